@@ -13,6 +13,7 @@ pub mod fix;
 mod fix_client;
 mod listener;
 mod python;
+pub mod tier;
 mod venue;
 
 pub use fix_client::FixClient;

@@ -1,0 +1,44 @@
+//! The two test tiers, and tests that cannot run on this host.
+//!
+//! `scripts/test` runs the basic tier. `scripts/test --full` sets `PORTCULLIS_FULL=1` and also runs
+//! the tests marked `#[ignore = "full tier: …"]`. The test harness has no result "skipped" and hides
+//! the output of a test that returns early, so every such test calls [`skip`] or [`skip_for_kernel`].
+
+use std::fmt::Display;
+use std::fs::File;
+use std::io::Write;
+
+/// Whether this is a run of the full tier.
+pub fn is_full() -> bool {
+    std::env::var_os("PORTCULLIS_FULL").is_some_and(|value| value == "1")
+}
+
+/// Number of seeds or cases of a random test: `full` in the full tier, otherwise a tenth.
+pub fn cases(full: u64) -> u64 {
+    if is_full() { full } else { full.div_ceil(10) }
+}
+
+/// Reports that the calling test lacks a program or a privilege. This fails CI.
+pub fn skip(reason: impl Display) {
+    report("missing", &reason);
+}
+
+/// Reports that the calling test needs a feature that this kernel lacks. CI accepts that.
+pub fn skip_for_kernel(reason: impl Display) {
+    report("kernel", &reason);
+}
+
+/// Appends a line to the file `PORTCULLIS_SKIPS`, which `scripts/test` prints at its end.
+fn report(kind: &str, reason: &dyn Display) {
+    let thread = std::thread::current();
+    let test = thread.name().unwrap_or("a test");
+    let line = format!("SKIPPED ({kind}) {test}: {}\n", reason.to_string().replace('\n', " "));
+    let written = match std::env::var_os("PORTCULLIS_SKIPS") {
+        Some(path) => {
+            File::options().create(true).append(true).open(path).unwrap().write_all(line.as_bytes())
+        }
+        // The harness would capture `eprintln!`.
+        None => std::io::stderr().write_all(line.as_bytes()),
+    };
+    written.unwrap();
+}
