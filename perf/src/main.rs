@@ -23,10 +23,10 @@ mod measure;
 mod report;
 mod workload;
 
+use app::VERSION;
+use app::manual::{ManualArgs, write};
 use baseline::{answers, floor, skeleton};
 use clap::{CommandFactory, Parser, Subcommand};
-use gateway::cli::VERSION;
-use gateway::cli::install::manual::{ManualArgs, write};
 use measure::{codec, feed, latency, load};
 use report::page;
 use std::process::ExitCode;
@@ -76,7 +76,7 @@ enum Command {
 
 /// Huge pages: the tables of an engine are large and accessed at random.
 #[global_allocator]
-static MEMORY: gateway::io::huge::Counted = gateway::io::huge::Counted;
+static MEMORY: sys::huge::Counted = sys::huge::Counted;
 
 fn main() -> ExitCode {
     let result = match Arguments::parse().command {

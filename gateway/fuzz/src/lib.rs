@@ -1,6 +1,6 @@
 //! Properties that hold for any input of a client, as functions that panic if they do not.
 //!
-//! Two drivers call them: libFuzzer (`fuzz_targets`, nightly compiler), and `gateway/tests/fuzz`,
+//! Two drivers call them: libFuzzer (`fuzz_targets`, nightly compiler), and `gateway/tests/components/fuzz`,
 //! which includes these files and generates its input from a seed. [`frame`] checks where messages
 //! begin and end, [`decode`] one message, [`connection`] (`venue.rs`) a logged-on client and the
 //! engine, [`sbe_connection`] (`sbe.rs`) the same for a binary client.
@@ -11,18 +11,18 @@ pub mod venue;
 pub use sbe::sbe_connection;
 pub use venue::connection;
 
+use codecs::command_slot::Slot;
+use codecs::directory::Directory;
+use codecs::fix::dictionary::{Kind, field};
+use codecs::fix::fields::{Fields, Scanner};
+use codecs::fix::frame::{Frame, checksum, next};
+use codecs::fix::inbound::{Expected, command, msg_type_of};
+use codecs::fix::tables::tag;
+use codecs::fix::time::{Precision, Stamp, parse_timestamp};
+use codecs::fix::validate::check;
+use codecs::fix::write::Writer;
+use codecs::fix::{SOH, decimal};
 use engine::fake_log::Dice;
-use gateway::command_slot::Slot;
-use gateway::directory::Directory;
-use gateway::fix::dictionary::{Kind, field};
-use gateway::fix::fields::{Fields, Scanner};
-use gateway::fix::frame::{Frame, checksum, next};
-use gateway::fix::inbound::{Expected, command, msg_type_of};
-use gateway::fix::tables::tag;
-use gateway::fix::time::{Precision, Stamp, parse_timestamp};
-use gateway::fix::validate::check;
-use gateway::fix::write::Writer;
-use gateway::fix::{SOH, decimal};
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CommandHead, Verdict};

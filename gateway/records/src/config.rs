@@ -1,11 +1,11 @@
 //! The configuration of `portcullis-records`.
 
 use anyhow::{Context, anyhow, bail};
-use gateway::server::config::log_stream_key;
-use gateway::storage::log_stream::Source;
+use app::keys::log_stream_key;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use storage::log_stream::Source;
 
 /// What runs without a file: the demo venue into a file of SQLite.
 pub const DEMO: &str = include_str!("demo.toml");

@@ -13,6 +13,7 @@
 //!
 //! Without the feature `databases` only the tables and `history.rs` are built; `stores` adds Redis, Kafka and
 //! archives.
+#![forbid(unsafe_code)]
 
 pub mod facts;
 pub mod history;

@@ -1,9 +1,10 @@
 //! The command line of `portcullis-records`.
+#![forbid(unsafe_code)]
 
 use anyhow::Context;
+use app::VERSION;
+use app::manual::{ManualArgs, write};
 use clap::{Args, CommandFactory, Parser, Subcommand};
-use gateway::cli::VERSION;
-use gateway::cli::install::manual::{ManualArgs, write};
 use records::config::{Config, DEMO};
 use records::stores::status;
 #[cfg(feature = "stores")]

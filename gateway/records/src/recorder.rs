@@ -124,7 +124,6 @@ fn read(text: &str) -> Result<String, Failure> {
     if !["env:", "file:", "credential:"].iter().any(|place| text.starts_with(place)) {
         return Ok(text.to_owned());
     }
-    let found =
-        gateway::server::config::key_at(text, 1).and_then(|key| String::from_utf8(key).ok());
+    let found = app::keys::key_at(text, 1).and_then(|key| String::from_utf8(key).ok());
     found.ok_or_else(|| Failure::Away(format!("there is no text at {text}")))
 }

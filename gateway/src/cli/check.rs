@@ -1,11 +1,11 @@
 //! `portcullis check`: whether a venue would start with a configuration.
 
 use crate::cli::end_with_reader;
-use crate::io::clock::utc_now_ns;
 use crate::server::config::{Change, Config, ConfigError};
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use sys::threads::clock::utc_now_ns;
 
 /// Days that `--calendar` prints.
 const DAYS: u64 = 14;

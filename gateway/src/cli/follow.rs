@@ -1,17 +1,17 @@
 //! `portcullis follow`: copies a running venue's log to this host and keeps the copy current.
 
-use crate::io::storage::file::DataDir;
-use crate::server::config::log_stream_key;
-use crate::storage::journal::Durability;
-use crate::storage::log_stream::copy::LogCopy;
-use crate::storage::log_stream::subscription::Subscription;
-use crate::storage::log_stream::{Source, StartAt, StreamError};
 use anyhow::{Context, anyhow, bail};
+use app::keys::log_stream_key;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+use storage::journal::Durability;
+use storage::log_stream::copy::LogCopy;
+use storage::log_stream::subscription::Subscription;
+use storage::log_stream::{Source, StartAt, StreamError};
+use sys::fs::file::DataDir;
 
 /// Longest wait for the next batch; bounds how late a signal is noticed.
 const WAIT: Duration = Duration::from_millis(100);

@@ -12,6 +12,7 @@
 //! | `rest/` | requests and answers |
 //! | `streams/` | WebSocket |
 //! | `page/` | the page at `/` |
+#![forbid(unsafe_code)]
 
 pub mod accounts;
 mod connections;
@@ -24,9 +25,6 @@ pub mod streams;
 use accounts::Accounts;
 use accounts::entry::{Entry, Queue};
 use accounts::keys::Keys;
-use gateway::io::host::start_again;
-use gateway::storage::log_stream::batches::{Batches, Next};
-use gateway::storage::log_stream::{Refusal, Source, StartAt, StreamError};
 use market::Exchange;
 use market::past::Past;
 use rest::Limits;
@@ -34,8 +32,11 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use storage::log_stream::batches::{Batches, Next};
+use storage::log_stream::{Refusal, Source, StartAt, StreamError};
 use streams::depth::Depths;
 use streams::hub::Hub;
+use sys::host::start_again;
 
 /// Commands that a state may lack when it begins to answer.
 const LAG_MAX: u64 = 64;

@@ -1,14 +1,15 @@
 //! The command line of `portcullis-web`.
+#![forbid(unsafe_code)]
 
 use anyhow::anyhow;
+use app::VERSION;
+use app::keys::{key_at, log_stream_key};
+use app::manual;
 use clap::{CommandFactory, Parser};
-use gateway::cli::VERSION;
-use gateway::cli::install::manual;
-use gateway::server::config::{key_at, log_stream_key};
-use gateway::storage::log_stream::Source;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use storage::log_stream::Source;
 use web::accounts::keys::Keys;
 use web::market::past::Past;
 

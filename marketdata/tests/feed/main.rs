@@ -8,6 +8,7 @@
 
 mod books;
 mod document;
+mod earlier_names;
 mod events;
 mod golden;
 mod hostile;

@@ -3,11 +3,11 @@
 
 use anyhow::{Context, bail};
 use clap::Args;
-use gateway::fix::fields::{Fields, Scanner};
-use gateway::fix::frame::{Frame, next};
-use gateway::fix::tables::{msg_type, tag};
-use gateway::fix::time::Precision;
-use gateway::fix::write::Writer;
+use codecs::fix::fields::{Fields, Scanner};
+use codecs::fix::frame::{Frame, next};
+use codecs::fix::tables::{msg_type, tag};
+use codecs::fix::time::Precision;
+use codecs::fix::write::Writer;
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::time::{SystemTime, UNIX_EPOCH};

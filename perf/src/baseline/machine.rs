@@ -7,7 +7,7 @@
 
 use crate::report::distribution::{Distribution, head};
 use anyhow::{Context, anyhow};
-use gateway::io::udp::MulticastSender;
+use net::multicast::udp::MulticastSender;
 use rustix::fs::OFlags;
 use serde_json::{Value, json};
 use std::fs::{File, OpenOptions};

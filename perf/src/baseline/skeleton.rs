@@ -13,21 +13,14 @@
 //! ```
 
 use super::{REPLY_BYTES, REQUEST_BYTES};
+use acceptors::command_ring::{CommandReceivers, CommandSender};
+use acceptors::order_entry::connection::Ring;
 use anyhow::{Context, bail, ensure};
 use clap::Args;
+use codecs::command_slot::Slot;
 use engine::command::{CommandBuffer, Commands, head};
 use engine::{Event, Inputs};
-use gateway::command_slot::Slot;
-use gateway::connection::Ring;
-use gateway::io::clock::SteadyClock;
-use gateway::io::disk::DISK_BLOCK;
-use gateway::io::event_ring::{EventReader, EventWriter, event_ring};
-use gateway::io::{
-    self, Access, Blocks, BoxedTransport, Close, ConnId, Disk, DiskWrite, Doorbell, NetEvent,
-    RealDisk, Sleeper, TransportKind, TransportLimits, cpu,
-};
-use gateway::rings::{CommandReceivers, CommandSender};
-use gateway::run::{Idle, Waiting};
+use net::{BoxedTransport, Close, ConnId, NetEvent, TransportKind, TransportLimits};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::NewOrder;
 use std::io::{BufRead, BufReader, Read};
@@ -36,6 +29,12 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+use sys::fs::disk::DISK_BLOCK;
+use sys::threads::clock::SteadyClock;
+use sys::threads::cpu;
+use sys::threads::event_ring::{EventReader, EventWriter, event_ring};
+use sys::threads::idle::{Idle, Waiting};
+use sys::{Access, Blocks, Disk, DiskWrite, Doorbell, RealDisk, Sleeper};
 use zerocopy::FromZeros;
 
 /// The value of the demo venue.
@@ -95,7 +94,7 @@ fn transport_kind(word: &str) -> Result<TransportKind, String> {
 /// The transport is not available on this machine.
 pub(crate) fn run(args: &SkeletonArgs) -> anyhow::Result<String> {
     let limits = TransportLimits { connections_max: 8, ..TransportLimits::default() };
-    let (mut transport, _) = io::open(args.transport, limits).context("no transport")?;
+    let (mut transport, _) = net::open(args.transport, limits).context("no transport")?;
     let address = transport.listen(SocketAddr::from(([127, 0, 0, 1], 0)))?;
     println!("{SERVES}{address}");
     std::thread::spawn(|| {

@@ -75,7 +75,7 @@ fn put(core: usize) -> anyhow::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use gateway::io::cpu::allowed_cores;
+    use sys::threads::cpu::allowed_cores;
 
     #[test]
     fn two_numbers_are_two_cores_and_nothing_else_is() {

@@ -10,13 +10,13 @@
 use crate::client::drive::{Heard, Request, Talk};
 use crate::workload::mix::{BID, Mix, OFFER, ONE, STEPS};
 use anyhow::{Context, anyhow, bail, ensure};
-use gateway::fix::SOH;
-use gateway::fix::decimal::{Printed, parse_uint};
-use gateway::fix::fields::{Fields, Scanner};
-use gateway::fix::frame::{Frame, next};
-use gateway::fix::tables::{msg_type, tag};
-use gateway::fix::time::Precision;
-use gateway::fix::write::Writer;
+use codecs::fix::SOH;
+use codecs::fix::decimal::{Printed, parse_uint};
+use codecs::fix::fields::{Fields, Scanner};
+use codecs::fix::frame::{Frame, next};
+use codecs::fix::tables::{msg_type, tag};
+use codecs::fix::time::Precision;
+use codecs::fix::write::Writer;
 use memchr::memchr_iter;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 

@@ -15,12 +15,12 @@ use clap::Args;
 use engine::log::Tail;
 use engine::partition::{Inputs, ReferenceData};
 use engine::{AppendError, CommandBuffer, Engine, Limits, Log, LogEvent, NoSink, Partition};
-use gateway::io::RealDisk;
-use gateway::journal::{Begin, Durability, Journal, Settings};
-use gateway::snapshots::Snapshots;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
+use storage::derived::snapshots::Snapshots;
+use storage::journal::{Begin, Durability, Journal, Settings};
+use sys::RealDisk;
 
 const PARTITION: u32 = 1;
 
@@ -156,7 +156,7 @@ fn append(journal: &mut Journal, commands: &CommandBuffer, time: u64) {
 }
 
 /// The position in the log just after a sequence number.
-fn tail_behind(mut reader: gateway::journal::JournalReader, seq: u64) -> anyhow::Result<Tail> {
+fn tail_behind(mut reader: storage::journal::JournalReader, seq: u64) -> anyhow::Result<Tail> {
     while reader.tail().next_seq <= seq {
         ensure!(reader.next_batch()?.is_some(), "the journal ends before sequence {seq}");
     }

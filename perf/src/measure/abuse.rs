@@ -11,9 +11,9 @@
 use super::rounds::{Rounds, alternate};
 use crate::report::distribution::{Distribution, micros, ratio};
 use anyhow::Context;
-use gateway::fix::tables::{msg_type, tag};
-use gateway::fix::time::Precision;
-use gateway::fix::write::Writer;
+use codecs::fix::tables::{msg_type, tag};
+use codecs::fix::time::Precision;
+use codecs::fix::write::Writer;
 use serde_json::{Value, json};
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};

@@ -10,20 +10,19 @@
 
 use anyhow::ensure;
 use clap::Args;
+use codecs::command_slot::Slot;
+use codecs::directory::Directory;
+use codecs::fix::fields::Scanner;
+use codecs::fix::frame::{Frame, next};
+use codecs::fix::inbound::{Expected, command, msg_type_of};
+use codecs::fix::outbound::{Envelope, MESSAGE_BYTES_MAX, message};
+use codecs::fix::tables::{msg_type, tag};
+use codecs::fix::time::Precision;
+use codecs::fix::validate::check;
+use codecs::fix::write::Writer;
+use codecs::sbe;
+use codecs::sbe::frame::Width;
 use engine::Event;
-use gateway::command_slot::Slot;
-use gateway::directory::Directory;
-use gateway::fix::fields::Scanner;
-use gateway::fix::frame::{Frame, next};
-use gateway::fix::inbound::{Expected, command, msg_type_of};
-use gateway::fix::outbound::{Envelope, MESSAGE_BYTES_MAX, message};
-use gateway::fix::tables::{msg_type, tag};
-use gateway::fix::time::Precision;
-use gateway::fix::validate::check;
-use gateway::fix::write::Writer;
-use gateway::io::huge::Counted;
-use gateway::sbe;
-use gateway::sbe::frame::Width;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::market_data::InstrumentDefinition;
 use sbe_schemas::order_entry::{self as oe, ExecutionReportNew};
@@ -33,6 +32,7 @@ use sbe_schemas::types::{
 use serde_json::{Value, json};
 use std::hint::black_box;
 use std::time::Instant;
+use sys::huge::Counted;
 
 /// 2026-01-02 09:30 UTC.
 const NOW_NS: u64 = 1_767_346_200_000_000_000;
@@ -106,7 +106,7 @@ fn measure(batches: u32) -> anyhow::Result<Report> {
     let mut buffer = [0; MESSAGE_BYTES_MAX];
     let sample = write(&events[7], &directory, &mut buffer);
     let (report_bytes, report_fields) =
-        (sample.len(), sample.iter().filter(|byte| **byte == gateway::fix::SOH).count());
+        (sample.len(), sample.iter().filter(|byte| **byte == codecs::fix::SOH).count());
 
     let frame = time(batches, |at| {
         black_box(next(black_box(&orders[at]), MESSAGE_BYTES_MAX));

@@ -6,7 +6,7 @@ use super::stages::Stages;
 use crate::baseline::floor::Floors;
 use crate::client::Load;
 use crate::client::cores::Cores;
-use gateway::gateways::order_entry::stage_times::STAGES;
+use acceptors::order_entry::stage_times::STAGES;
 use serde_json::{Value, json};
 use std::time::Duration;
 

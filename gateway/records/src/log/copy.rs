@@ -1,15 +1,15 @@
 //! The thread that copies the log.
 
 use anyhow::Context;
-use gateway::io::storage::file::DataDir;
-use gateway::storage::journal::{Durability, JournalReaders};
-use gateway::storage::log_stream::copy::LogCopy;
-use gateway::storage::log_stream::subscription::Subscription;
-use gateway::storage::log_stream::{Refusal, Source, StartAt, StreamError};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
+use storage::journal::{Durability, JournalReaders};
+use storage::log_stream::copy::LogCopy;
+use storage::log_stream::subscription::Subscription;
+use storage::log_stream::{Refusal, Source, StartAt, StreamError};
+use sys::fs::file::DataDir;
 
 /// Longest wait for the next batch.
 const WAIT: Duration = Duration::from_millis(100);

@@ -9,16 +9,16 @@ use crate::facts::{Changes, orders};
 use anyhow::{Context, bail};
 use engine::log::Tail;
 use engine::{Engine, Event, Limits, NoSink, Sink, Step};
-use gateway::io::RealDisk;
-use gateway::storage::derived::snapshots::{Snapshots, restore};
-use gateway::storage::journal::{JournalReader, JournalReaders};
-use gateway::storage::recovery::limits_of_log;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::CommandHead;
 use std::path::{Path, PathBuf};
+use storage::derived::snapshots::{Snapshots, restore};
+use storage::journal::{JournalReader, JournalReaders};
+use storage::recovery::limits_of_log;
+use sys::RealDisk;
 use zerocopy::{FromZeros, IntoBytes};
 
 /// Between two snapshots of a store's engine there are at least so many commands, and so much time.

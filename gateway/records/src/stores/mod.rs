@@ -17,12 +17,12 @@ pub mod writer;
 use crate::facts::{Changes, Wants};
 use engine::Engine;
 use engine::log::Tail;
-use gateway::storage::journal::JournalReaders;
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
+use storage::journal::JournalReaders;
 
 /// Why a store has not taken something.
 #[derive(Debug)]

@@ -4,7 +4,7 @@ use crate::log::copy::Shared;
 use crate::recorder::Running;
 use crate::stores::Status;
 use anyhow::{Context, anyhow};
-use gateway::io::tcp::health::{Answer, HealthListener};
+use app::health::{Answer, HealthListener};
 use std::fmt::Write;
 use std::net::SocketAddr;
 use std::sync::atomic::Ordering;

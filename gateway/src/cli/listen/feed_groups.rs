@@ -1,8 +1,8 @@
 //! Options that say where a feed comes from: shared by `listen` and `relay`.
 
-use crate::io::multicast::udp::MulticastReceiver;
 use anyhow::Context as _;
 use marketdata::Line;
+use net::multicast::udp::MulticastReceiver;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
 // An ordinary comment, because clap would show a doc comment as the text of the whole command.

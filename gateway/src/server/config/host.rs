@@ -1,17 +1,17 @@
 //! Tables of this host: threads, addresses, sizes. They are not in the log, so each host has its own.
 
-use crate::feed::channels::FeedTransport;
-use crate::gateways::fix_market_data::Settings;
-use crate::gateways::limits::ConnectionLimits;
-use crate::io::TransportKind;
-use crate::io::tcp::post::HttpPost;
 use crate::server::config::{Config, ConfigError, NS_PER_MS, is_name};
-use crate::storage::journal::Durability;
+use acceptors::fix_market_data::Settings;
+use acceptors::limits::ConnectionLimits;
+use app::post::HttpPost;
 use engine::Limits;
+use feed::channels::FeedTransport;
+use net::TransportKind;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::path::PathBuf;
+use storage::journal::Durability;
 
 /// `[host]`
 #[derive(Clone, Debug, Deserialize)]
@@ -170,7 +170,7 @@ pub enum Placement {
 pub struct Fix {
     /// Address of order entry.
     pub listen: SocketAddr,
-    /// Connections that may be logged on at the same time. `gateways/admission.rs` has a few more
+    /// Connections that may be logged on at the same time. `acceptors/src/admission.rs` has a few more
     /// places for connections before their logon.
     pub connections_max: u16,
     /// Connections from one address, logged on or not; absent: no separate limit.
@@ -239,7 +239,7 @@ pub struct Feed {
     pub interface: Ipv4Addr,
     /// Multicast TTL.
     pub ttl: u8,
-    /// Subscribers clear their books when it rises. 0: that of the log (`storage/feed_epoch.rs`).
+    /// Subscribers clear their books when it rises. 0: that of the log (`storage/src/feed_epoch.rs`).
     #[serde(default)]
     pub epoch: u32,
     /// Kernel interface for lines A and B.

@@ -3,20 +3,20 @@
 //! Threads that are in a hurry only add to counters. The shadow engine tells how many orders and
 //! sessions there are; it is a few milliseconds behind the log.
 
-use crate::gateways::back_pressure::Health;
-use crate::gateways::order_entry::stage_times::StageReader;
-use crate::io::host::resident_bytes;
 use crate::server::operator::Asker;
-use crate::storage::derived::report_counts::ReportCounts;
-use crate::storage::journal::JournalReaders;
-use crate::storage::log_stream::server::Followers;
-use crate::storage::replication::Shared;
+use acceptors::back_pressure::Health;
+use acceptors::order_entry::stage_times::StageReader;
 use engine::Engine;
 use sbe_schemas::types::OrdRejReasonCode;
 use std::fmt::{Display, Write};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
+use storage::derived::report_counts::ReportCounts;
+use storage::journal::JournalReaders;
+use storage::log_stream::server::Followers;
+use storage::membership::Shared;
+use sys::host::resident_bytes;
 
 /// A venue that does not answer in this time is told without its state.
 const PATIENCE: Duration = Duration::from_millis(500);

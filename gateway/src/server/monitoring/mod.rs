@@ -5,5 +5,6 @@ pub mod log;
 pub(crate) mod metrics;
 pub mod monitor;
 pub(crate) mod ready;
+pub mod systemd;
 pub(crate) mod traces;
 mod watchdog;

@@ -3,15 +3,15 @@
 //! A cold thread checks the free disk space and the counters of other threads a few times a second.
 //! It logs every change of state, and counters at most every ten seconds.
 
-use crate::gateways::back_pressure::Health;
-use crate::io::{Disk, RealDisk};
 use crate::server::config::Config;
-use crate::storage::replication::Shared;
-use crate::storage::replication::status::Asked;
+use acceptors::back_pressure::Health;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
+use storage::membership::Shared;
+use storage::membership::status::Asked;
+use sys::{Disk, RealDisk};
 
 /// Interval of the checks.
 const MONITOR_EVERY: Duration = Duration::from_millis(250);

@@ -1,16 +1,16 @@
 //! `host.ready`: answers load balancers and Prometheus over HTTP. The same thread reports to systemd.
 
-use crate::gateways::back_pressure::Health;
-use crate::io::tcp::health::{Answer, HealthListener};
-use crate::io::threads::thread::spawn;
 use crate::server::config::Config;
 use crate::server::monitoring::metrics::{self, Known};
 use crate::server::monitoring::watchdog::Watchdog;
+use acceptors::back_pressure::Health;
 use anyhow::anyhow;
+use app::health::{Answer, HealthListener};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
+use sys::threads::thread::spawn;
 
 /// Interval at which the thread looks for requests.
 const LOOK_EVERY: Duration = Duration::from_millis(10);

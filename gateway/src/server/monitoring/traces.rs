@@ -2,11 +2,11 @@
 //!
 //! An order is a trace, whose id is made of its OrderID (37). Each report is a span, and the parts of the
 //! venue that it has passed are spans below it. The gateway only fills a ring
-//! (`gateways/order_entry/traces.rs`). While the collector does not answer, traces are lost.
+//! (`acceptors/src/order_entry/traces.rs`). While the collector does not answer, traces are lost.
 
-use crate::gateways::order_entry::stage_times::STAGES;
-use crate::gateways::order_entry::traces::TracedReport;
-use crate::io::tcp::post::HttpPost;
+use acceptors::order_entry::stage_times::STAGES;
+use acceptors::order_entry::traces::TracedReport;
+use app::post::HttpPost;
 use sbe_schemas::order_entry as oe;
 use serde_json::{Value, json};
 use std::sync::atomic::{AtomicBool, Ordering};

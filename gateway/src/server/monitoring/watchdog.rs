@@ -1,7 +1,7 @@
 //! Tells systemd that the venue works. If it hears nothing for `WatchdogSec=`, it starts the service
 //! again.
 
-use crate::gateways::back_pressure::{GATEWAYS_MAX, Health};
+use acceptors::back_pressure::{GATEWAYS_MAX, Health};
 use sd_notify::NotifyState;
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -2,17 +2,17 @@
 //!
 //! A host that does not lead answers these commands, too, and no others.
 
-use crate::io::local::LocalListener;
-use crate::io::thread;
-use crate::server::operator::{PATIENCE, SOCKET, TICK};
-use crate::storage::replication::status::Asked;
-use crate::storage::replication::{Shared, Status};
+use crate::server::operator::{COMMAND_TIMEOUT, POLL_INTERVAL, SOCKET};
 use anyhow::Context;
 use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
+use storage::membership::status::Asked;
+use storage::membership::{Shared, Status};
+use sys::local::LocalListener;
+use sys::threads::thread;
 
 /// First word of these commands.
 pub(crate) const CLUSTER: &str = "cluster";
@@ -86,8 +86,8 @@ impl FollowerDesk {
         let until = Arc::clone(&stop);
         let thread = thread::spawn("operator", move || {
             while !until.load(Ordering::Acquire) {
-                let Some(mut stream) = listener.accept(PATIENCE) else {
-                    std::thread::sleep(TICK);
+                let Some(mut stream) = listener.accept(COMMAND_TIMEOUT) else {
+                    std::thread::sleep(POLL_INTERVAL);
                     continue;
                 };
                 let Ok(line) = stream.read_line() else { continue };

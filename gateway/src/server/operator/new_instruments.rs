@@ -4,10 +4,10 @@
 //! Everything else in the file counts from the next start on. Both read the same file, so that
 //! start finds these instruments as they are.
 
-use crate::codecs::command_slot::Slot;
-use crate::gateways::command_ring::Ring;
-use crate::server::operator::{Names, Operator, PATIENCE, TICK};
+use crate::server::operator::{COMMAND_TIMEOUT, Names, Operator, POLL_INTERVAL};
+use acceptors::command_ring::Ring;
 use anyhow::{bail, ensure};
+use codecs::command_slot::Slot;
 use sbe_schemas::header::text;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::CommandHead;
@@ -28,7 +28,8 @@ impl Operator {
     fn try_to_add(&mut self, head: CommandHead) -> anyhow::Result<Vec<String>> {
         let config = self.config.read_again()?;
         let wanted = config.reference_data()?;
-        let new = self.shadow_engine.with(PATIENCE, move |engine| wanted.new_instruments(engine));
+        let new =
+            self.shadow_engine.with(COMMAND_TIMEOUT, move |engine| wanted.new_instruments(engine));
         let new = new?.map_err(|refused| config.refused(&refused))?;
         // A start refuses a file whose instruments have another order than the log.
         let is_new = |symbol: &str| new.iter().any(|i| text(&i.symbol) == symbol.as_bytes());
@@ -49,13 +50,13 @@ impl Operator {
         let symbols = new.iter().map(|i| String::from_utf8_lossy(text(&i.symbol)).into_owned());
         let symbols: Vec<String> = symbols.collect();
         let since = Instant::now();
-        while since.elapsed() < PATIENCE {
-            let names = self.shadow_engine.with(PATIENCE, Names::of)?;
+        while since.elapsed() < COMMAND_TIMEOUT {
+            let names = self.shadow_engine.with(COMMAND_TIMEOUT, Names::of)?;
             if symbols.iter().all(|symbol| names.symbols.contains(symbol)) {
                 self.names = names;
                 return Ok(symbols);
             }
-            std::thread::sleep(TICK);
+            std::thread::sleep(POLL_INTERVAL);
         }
         bail!("no answer from the engine. `show instruments` lists what there is")
     }

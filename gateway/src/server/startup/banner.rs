@@ -1,12 +1,12 @@
 //! The start-up lines on standard output: what the venue runs on and where it listens, then
 //! `ready`.
 
-use crate::io::host::is_in_memory;
 use crate::server::config::{Config, Placement};
-use crate::server::threads::Waiting;
-use crate::storage::journal::Durability;
 use std::io::Write;
 use std::net::SocketAddr;
+use storage::journal::Durability;
+use sys::host::is_in_memory;
+use sys::threads::idle::Waiting;
 
 /// Facts that are known only after the start.
 pub(super) struct Started<'a> {

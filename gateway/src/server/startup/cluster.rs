@@ -4,24 +4,11 @@
 //! of a single host. Every other one begins empty: it copies the data of the most advanced host and
 //! makes itself known, and the leader lets it take part. A host that has lost its disk does the same.
 
-use crate::io::host::boot;
-use crate::io::tcp::encrypted::SharedKey;
-use crate::io::{Doorbell, RealDisk};
 use crate::server::config::{Cluster as Table, Config};
-use crate::storage::journal::{Durability, Journal};
-use crate::storage::log_stream::StartAt;
-use crate::storage::log_stream::copy::{
-    begin_receiving, finish_receiving, is_unfinished, log_in, receive_files, receive_until,
-};
-use crate::storage::log_stream::subscription::{Source, Subscription, status_of};
-use crate::storage::replication::members::Hello;
-use crate::storage::replication::network::{Entrance, TcpNetwork};
-use crate::storage::replication::old_batches::FromLogStream;
-use crate::storage::replication::vote_file::HostState;
-use crate::storage::replication::{
-    Member, Part, Replica, Settings, Shared, Status, StoredVote, network,
-};
 use anyhow::{Context, bail};
+use cluster::network::TcpNetwork;
+use cluster::old_batches::FromLogStream;
+use cluster::{Replica, Settings, network};
 use engine::log::RULES_VERSION;
 use std::hash::{BuildHasher, RandomState};
 use std::io::Write;
@@ -29,6 +16,19 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+use storage::journal::{Durability, Journal};
+use storage::log_stream::StartAt;
+use storage::log_stream::copy::{
+    begin_receiving, finish_receiving, is_unfinished, log_in, receive_files, receive_until,
+};
+use storage::log_stream::entrance::Entrance;
+use storage::log_stream::subscription::{Source, Subscription, status_of};
+use storage::membership::members::Hello;
+use storage::membership::vote_file::HostState;
+use storage::membership::{Member, Part, Shared, Status, StoredVote};
+use sys::host::boot;
+use sys::tcp::encrypted::SharedKey;
+use sys::{Doorbell, RealDisk};
 
 /// Interval at which a host without data looks for the others.
 const LOOK_EVERY: Duration = Duration::from_millis(200);

@@ -2,29 +2,31 @@
 //! connection to one of them. The first one shares its thread with the feed.
 
 use super::{ColdThreads, pin};
-use crate::gateways::admission::Admission;
-use crate::gateways::auth::AuthClient;
-use crate::gateways::back_pressure::Health;
-use crate::gateways::command_ring::CommandSender;
-use crate::gateways::order_entry::connected::Connected;
-use crate::gateways::order_entry::stage_times::{StageClock, StageReader};
-use crate::gateways::order_entry::traces::Tracer;
-use crate::gateways::order_entry::{Gateway, Settings};
-use crate::io::threads::clock::{self, SteadyClock};
-use crate::io::threads::event_ring::EventReader;
-use crate::io::threads::thread::spawn;
-use crate::io::tls::TlsTransport;
-use crate::io::{self, BoxedTransport, tcp};
 use crate::server::config::Config;
 use crate::server::monitoring::traces::TraceSender;
 use crate::server::operator::Names;
-use crate::server::threads::{Flags, Waiting, run_gateway};
-use crate::storage::derived::shadow_engine::OutboxClient;
+use crate::server::threads::{Flags, run_gateway};
+use acceptors::admission::Admission;
+use acceptors::auth::AuthClient;
+use acceptors::back_pressure::Health;
+use acceptors::command_ring::CommandSender;
+use acceptors::order_entry::connected::Connected;
+use acceptors::order_entry::stage_times::{StageClock, StageReader};
+use acceptors::order_entry::traces::Tracer;
+use acceptors::order_entry::{Gateway, Settings};
 use anyhow::{Context, anyhow};
 use engine::Event;
+use net::BoxedTransport;
+use net::stream::tls::TlsTransport;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::thread::JoinHandle;
+use storage::derived::shadow_engine::OutboxClient;
+use sys::tcp;
+use sys::threads::clock::{self, SteadyClock};
+use sys::threads::event_ring::EventReader;
+use sys::threads::idle::Waiting;
+use sys::threads::thread::spawn;
 
 /// What a gateway is connected to.
 pub(super) struct Ends {
@@ -37,7 +39,7 @@ pub(super) struct Ends {
 /// A transport for one gateway, and why it is not io_uring.
 pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport, Option<String>)> {
     let limits = config.transport_limits();
-    let (mut transport, fallback) = io::open(config.host.transport.into(), limits)
+    let (mut transport, fallback) = net::open(config.host.transport.into(), limits)
         .context("cannot open a transport; try --transport mio")?;
     let listeners = config.listeners();
     if let Some(first) = listeners.iter().position(|(key, ..)| key.starts_with("tls"))

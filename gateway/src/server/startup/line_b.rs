@@ -1,17 +1,17 @@
 //! Line B of the feed, sent by a host that follows the leader. The packets are those of line A,
 //! because they are a function of the log.
 
-use crate::feed::channels::OutLines;
-use crate::feed::publisher::Lines;
 use crate::server::config::Config;
-use crate::server::open_feed::open_line_b;
 use crate::server::startup::CHANNEL_INCREMENTAL;
-use crate::storage::replication::Shared;
-use crate::storage::venue_log::VenueLog;
+use crate::server::startup::open_feed::open_line_b;
+use cluster::venue_log::VenueLog;
 use engine::Partition;
+use feed::channels::OutLines;
+use feed::publisher::Lines;
 use marketdata::packer::Packer;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use storage::membership::Shared;
 
 /// The line; see the top of this file.
 pub(super) struct LineB {

@@ -1,13 +1,13 @@
 //! Opens the log stream, if the configuration has an address for it.
 
 use crate::server::config::Config;
-use crate::storage::journal::JournalReaders;
-use crate::storage::log_stream::LogStreamServer;
-use crate::storage::log_stream::server::Stored;
-use crate::storage::replication::network::Entrance;
 use anyhow::anyhow;
 use engine::Limits;
 use std::net::SocketAddr;
+use storage::journal::JournalReaders;
+use storage::log_stream::LogStreamServer;
+use storage::log_stream::entrance::Entrance;
+use storage::log_stream::server::Stored;
 
 /// The server, which is to be moved to its thread, and its address.
 ///

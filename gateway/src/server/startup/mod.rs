@@ -11,50 +11,40 @@
 
 mod banner;
 mod cluster;
+pub mod fix_market_data;
 mod gateways;
 mod line_b;
 mod log_stream;
+pub mod open_feed;
 mod replay;
 mod replay_service;
 mod shadow_thread;
 
-use crate::feed::channels::OutLines;
-use crate::feed::publisher::Publisher;
-use crate::gateways::auth::auth_ways;
-use crate::gateways::back_pressure::{Health, StallWatch};
-use crate::gateways::command_ring::{CommandReceivers, CommandSender, EventSender};
-use crate::gateways::order_entry::Gateway;
-use crate::io::host::{keep_files_private, raise_open_files};
-use crate::io::storage::file::DataDir;
-use crate::io::threads::clock::{self, SteadyClock};
-use crate::io::threads::event_ring::{EventReader, event_ring};
-use crate::io::threads::thread::spawn;
-use crate::io::{self, BoxedTransport, Doorbell, RealDisk, Sleeper, cpu};
 use crate::server::config::{Config, Placement};
-use crate::server::fix_market_data::{Opened, open as open_market_data};
 use crate::server::monitoring::metrics::{Known, Metrics};
 use crate::server::monitoring::monitor::{Counted, Monitor};
 use crate::server::monitoring::ready::answer_ready;
-use crate::server::open_feed::{OpenFeed, open_feed};
 use crate::server::operator::{ANSWERS_MAX, Names, Operator, questions};
+use crate::server::startup::fix_market_data::{Opened, open as open_market_data};
+use crate::server::startup::open_feed::{OpenFeed, open_feed};
 use crate::server::threads::{
-    EdgePart, EnginePart, Flags, Released, Waiting, run_engine, run_fused, run_split,
+    EdgePart, EnginePart, Flags, Released, run_engine, run_fused, run_split,
 };
-use crate::storage::derived::feed_history as history;
-use crate::storage::derived::shadow_engine::{
-    DerivedStores, OutboxClient, ShadowEngine, outbox_way,
-};
-use crate::storage::feed_epoch::feed_epoch;
-use crate::storage::journal::{self, JournalReader, JournalReaders, Recovered};
-use crate::storage::recovery::{Start, start};
-use crate::storage::venue_log::VenueLog;
+use ::cluster::venue_log::VenueLog;
+use acceptors::auth::auth_ways;
+use acceptors::back_pressure::{Health, StallWatch};
+use acceptors::command_ring::{CommandReceivers, CommandSender, EventSender};
+use acceptors::order_entry::Gateway;
 use anyhow::{Context, anyhow, bail};
 use banner::{Started, announce};
 use engine::{Event, Limits, Partition};
+use feed::channels::OutLines;
+use feed::publisher::Publisher;
 use gateways::{Ends, listen, open_gateways, open_transport, spawn_gateways, time_stages};
 use log_stream::open_log_stream;
 use marketdata::packer::Packer;
 use marketdata::snapshot::SnapshotCycle;
+use net::BoxedTransport;
 use replay::{Follower, replay};
 use replay_service::{Service, open_replay, spawn_service};
 use shadow_thread::{Doorbells, SnapshotFeed, spawn_shadow_engine};
@@ -65,6 +55,19 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::sync_channel;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+use storage::derived::feed_history as history;
+use storage::derived::shadow_engine::{DerivedStores, OutboxClient, ShadowEngine, outbox_way};
+use storage::feed_epoch::feed_epoch;
+use storage::journal::{self, JournalReader, JournalReaders, Recovered};
+use storage::recovery::{Start, start};
+use sys::fs::file::DataDir;
+use sys::host::{keep_files_private, raise_open_files};
+use sys::threads::clock::{self, SteadyClock};
+use sys::threads::cpu;
+use sys::threads::event_ring::{EventReader, event_ring};
+use sys::threads::idle::Waiting;
+use sys::threads::thread::spawn;
+use sys::{Doorbell, RealDisk, Sleeper};
 use zerocopy::FromZeros;
 
 /// Channel numbers of the feed.
@@ -579,7 +582,7 @@ fn hash_seed() -> u64 {
 
 /// Touches and locks all memory, so that no hot thread has to allocate pages later.
 fn lock_memory(config: &Config) -> anyhow::Result<()> {
-    io::host::lock_memory().map_err(|error| {
+    sys::host::lock_memory().map_err(|error| {
         config
             .error(
                 "host.lock_memory",

@@ -1,21 +1,23 @@
 //! Replays the log until this process leads, before any client can connect, and compares the
 //! configuration with the log. In a cluster that can take days: the host follows another one.
 
-use crate::io::host::start_again;
-use crate::io::{Sleeper, StreamTransport};
 use crate::server::config::{Config, Instrument, ScheduleLine};
 use crate::server::operator::FollowerDesk;
 use crate::server::startup::line_b::LineB;
-use crate::server::threads::{EnginePart, Idle, Waiting, carry_writes};
-use crate::storage::log_stream::copy::begin_receiving;
-use crate::storage::replication::Shared;
+use crate::server::threads::{EnginePart, carry_writes};
 use anyhow::bail;
+use net::StreamTransport;
 use sbe_schemas::header::text;
 use std::io::Write;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+use storage::log_stream::copy::begin_receiving;
+use storage::membership::Shared;
+use sys::Sleeper;
+use sys::host::start_again;
+use sys::threads::idle::{Idle, Waiting};
 
 /// Longest sleep of a follower; bounds how late it notices that the leader is silent.
 const FOLLOWER_SLEEP: Duration = Duration::from_millis(5);

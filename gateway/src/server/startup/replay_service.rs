@@ -1,27 +1,28 @@
 //! The thread of `feed.replay`: old feed messages by UDP and TCP, the live feed and its views by
 //! TCP. It reads the feed history and taps on the channels.
 
-use crate::feed::channels::OutLines;
-use crate::feed::replay::service::{FeedService, Viewer};
-use crate::feed::replay::source::Supply;
-use crate::feed::replay::tcp;
-use crate::feed::replay::udp::UdpReplay;
-use crate::feed::tap::tap;
-use crate::feed::unicast::Fanout;
-use crate::io::multicast::udp::UnicastSocket;
-use crate::io::threads::thread::spawn;
-use crate::io::{self, RealDisk, clock};
 use crate::server::config::Config;
 use crate::server::startup::CHANNEL_INCREMENTAL;
-use crate::storage::derived::feed_history as history;
 use anyhow::anyhow;
+use feed::channels::OutLines;
+use feed::replay::service::{FeedService, Viewer};
+use feed::replay::source::Supply;
+use feed::replay::tcp;
+use feed::replay::udp::UdpReplay;
+use feed::tap::tap;
+use feed::unicast::Fanout;
 use marketdata::SubscriberLimits;
 use marketdata::views::Views;
+use net::multicast::udp::UnicastSocket;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
+use storage::derived::feed_history as history;
+use sys::RealDisk;
+use sys::threads::clock;
+use sys::threads::thread::spawn;
 
 /// Packets that may wait for this thread: a tenth of a second at a million messages per second.
 const TAP_PACKETS: usize = 1024;
@@ -54,14 +55,14 @@ pub(super) fn open_replay(
             config.file
         )
     };
-    let limits = io::TransportLimits {
+    let limits = net::TransportLimits {
         connections_max: feed.replay_connections_max,
-        when_full: io::WhenFull::Refuse,
+        when_full: net::WhenFull::Refuse,
         receive_bytes: tcp::RECEIVE_BYTES,
         send_bytes: tcp::SEND_BYTES,
         linger: Duration::from_secs(1),
     };
-    let (mut transport, _) = io::open(io::TransportKind::Mio, limits).map_err(refused)?;
+    let (mut transport, _) = net::open(net::TransportKind::Mio, limits).map_err(refused)?;
     let address = transport.listen(wanted).map_err(refused)?;
     let datagrams = UnicastSocket::bind(address).map_err(refused)?;
     let settings = tcp::Settings {

@@ -2,14 +2,10 @@
 //! snapshots, serves resends, answers the operator's questions, and sends the snapshot channel in
 //! small bursts.
 
-use crate::feed::channels::OutLines;
-use crate::feed::publisher::Lines;
-use crate::io::threads::thread::{give_way, spawn};
-use crate::io::{self, Sleeper};
 use crate::server::monitoring::monitor::Monitor;
 use crate::server::operator::Question;
-use crate::storage::derived::shadow_engine::{ShadowEngine, Stop};
-use crate::storage::journal::{Durability, JournalReader};
+use feed::channels::OutLines;
+use feed::publisher::Lines;
 use marketdata::snapshot::SnapshotCycle;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -17,6 +13,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Receiver;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+use storage::derived::shadow_engine::{ShadowEngine, Stop};
+use storage::journal::{Durability, JournalReader};
+use sys::Sleeper;
+use sys::threads::thread::{give_way, spawn};
 
 /// Longest interval at which the shadow engine polls for batches while it is not behind. On a core
 /// shared with hot threads, fewer and longer turns delay fewer orders.
@@ -36,7 +36,7 @@ const SNAPSHOT_BURST: usize = 16;
 /// The doorbell of this thread, and those of the gateways.
 pub(super) struct Doorbells {
     pub(super) own: Sleeper,
-    pub(super) gateways: Vec<io::Doorbell>,
+    pub(super) gateways: Vec<sys::Doorbell>,
 }
 
 /// What the thread does beside following, once this host leads.
@@ -73,7 +73,7 @@ pub(super) fn spawn_shadow_engine(
             questions.try_iter().for_each(|question| question.answer(shadow_engine.engine()));
             let done = shadow_engine.turn().unwrap_or_else(|stop| fail(&stop));
             if done.pieces > 0 {
-                doorbells.gateways.iter().for_each(io::Doorbell::ring);
+                doorbells.gateways.iter().for_each(sys::Doorbell::ring);
             }
             if let Some(feed) = &mut feed {
                 let knows = shadow_engine.engine().seq() >= feed.begins_at;

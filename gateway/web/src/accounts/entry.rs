@@ -8,14 +8,14 @@
 
 use super::keys::Venue;
 use super::orders::Order;
+use codecs::fix::fields::Scanner;
+use codecs::fix::frame::{self, Frame};
+use codecs::fix::inbound::msg_type_of;
+use codecs::fix::outbound::session;
+use codecs::fix::tables::{msg_type, tag};
+use codecs::fix::time::Precision;
+use codecs::fix::write::Writer;
 use engine::Event;
-use gateway::codecs::fix::fields::Scanner;
-use gateway::codecs::fix::frame::{self, Frame};
-use gateway::codecs::fix::inbound::msg_type_of;
-use gateway::codecs::fix::outbound::session;
-use gateway::codecs::fix::tables::{msg_type, tag};
-use gateway::codecs::fix::time::Precision;
-use gateway::codecs::fix::write::Writer;
 use std::collections::{BTreeMap, HashSet};
 use std::hash::{BuildHasher, RandomState};
 use std::io;

@@ -1,10 +1,10 @@
 //! The file with the API keys, and the signatures that clients make with them.
 
 use anyhow::{Context, bail, ensure};
+use app::keys::{key_at, public_key};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use ed25519_dalek::{Signature, VerifyingKey};
-use gateway::server::config::{key_at, public_key};
 use hmac::{Hmac, KeyInit, Mac};
 use sbe_schemas::header::fill_text;
 use serde::Deserialize;
@@ -128,7 +128,7 @@ impl Keys {
         let text = match path.to_str().filter(|place| place.starts_with("env:")) {
             Some(variable) => text_at(variable)?,
             None => {
-                let text = gateway::io::file::read(path).with_context(name)?;
+                let text = sys::fs::file::read(path).with_context(name)?;
                 String::from_utf8(text).with_context(name)?
             }
         };

@@ -12,14 +12,14 @@ use candles::Candles;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
 use engine::{Engine, Event};
-use gateway::storage::log_stream::batches::Next;
-use gateway::storage::log_stream::follower::apply;
 use levels::Levels;
 use marketdata::{Book, BookMessage};
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, EventKind, Phase, Side};
 use std::collections::HashMap;
+use storage::log_stream::batches::Next;
+use storage::log_stream::follower::apply;
 use trades::{Trade, Trades};
 
 /// One instrument.

@@ -1,7 +1,7 @@
 //! Errors in the words and numbers of Binance Spot, so that clients recognise them.
 
 use axum::http::StatusCode;
-use gateway::codecs::fix::outbound::texts;
+use codecs::fix::outbound::texts;
 use sbe_schemas::types::{CxlRejReason, OrdRejReason};
 use serde_json::{Value, json};
 

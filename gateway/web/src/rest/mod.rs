@@ -7,6 +7,7 @@
 pub mod endpoints;
 pub mod error;
 pub mod general;
+mod history;
 pub mod limits;
 pub mod market_data;
 pub mod parameters;
@@ -18,7 +19,7 @@ use axum::body::{Body, to_bytes};
 use axum::extract::{ConnectInfo, Path, RawQuery, State};
 use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode, header};
 use axum::response::IntoResponse;
-use endpoints::{Work, older};
+use endpoints::Work;
 use error::ApiError;
 use parameters::Parameters;
 use private::Credentials;
@@ -134,5 +135,5 @@ async fn answer(app: &App, call: Call<'_>) -> Answer {
     };
     let answer = public(&app.exchange(), &mut parameters)?;
     parameters.finish()?;
-    Ok(older::extend(app, path, None, parameters, answer).await)
+    Ok(history::extend(app, path, None, parameters, answer).await)
 }

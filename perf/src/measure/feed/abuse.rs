@@ -11,7 +11,7 @@ use crate::measure::latency::{self, LatencyArgs};
 use crate::measure::rounds::{Rounds, alternate};
 use anyhow::{Context, anyhow};
 use clap::{Args, Parser};
-use gateway::feed::control::{ControlPacket, OPEN, push_framed};
+use feed::replay::control::{ControlPacket, OPEN, push_framed};
 use sbe_schemas::market_data as md;
 use serde_json::{Value, json};
 use std::io::Write;

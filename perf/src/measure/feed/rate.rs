@@ -11,12 +11,12 @@ use crate::workload::flow::generate::{FlowArgs, draw};
 use anyhow::{Context, anyhow, ensure};
 use clap::{Args, ValueEnum};
 use engine::Event;
-use gateway::io::burst::SocketSender;
-use gateway::io::datagram::{DatagramKind, DatagramRoute, DatagramTransport, open_datagrams};
-use gateway::io::udp::{MulticastReceiver, MulticastSender};
 use marketdata::packer::Packer;
 use marketdata::packet::{PACKET_BYTES_MAX, Packet};
 use marketdata::{Line, Statistics, Subscriber, SubscriberLimits};
+use net::multicast::burst::SocketSender;
+use net::multicast::datagram::{DatagramKind, DatagramRoute, DatagramTransport, open_datagrams};
+use net::multicast::udp::{MulticastReceiver, MulticastSender};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::BatchEnd;
 use sbe_schemas::types::{EventHead, EventKind};
@@ -372,7 +372,7 @@ fn subscribed(args: &RateArgs, told: &Told, rate: u64, apart: Apart) -> anyhow::
 type Apart = Option<(usize, usize)>;
 
 fn apart() -> Apart {
-    match gateway::io::cpu::allowed_cores().unwrap_or_default()[..] {
+    match sys::threads::cpu::allowed_cores().unwrap_or_default()[..] {
         [first, .., last] => Some((first, last)),
         _ => None,
     }
@@ -381,7 +381,7 @@ fn apart() -> Apart {
 /// Pins this thread, if that is possible.
 fn pin(core: Option<usize>) {
     if let Some(core) = core {
-        let _ = gateway::io::cpu::pin(core);
+        let _ = sys::threads::cpu::pin(core);
     }
 }
 

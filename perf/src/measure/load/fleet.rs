@@ -11,7 +11,6 @@ use crate::client::fix::{self, Identity};
 use crate::client::sbe;
 use crate::workload::mix::Mix;
 use anyhow::{Context, bail, ensure};
-use gateway::io::clock::monotonic_ns;
 use mio::net::TcpStream;
 use mio::unix::SourceFd;
 use mio::{Events, Interest, Poll, Token};
@@ -23,6 +22,7 @@ use rustix::time::{
 use std::io::{ErrorKind, Read, Write};
 use std::net::SocketAddr;
 use std::time::{Duration, SystemTime};
+use sys::threads::clock::monotonic_ns;
 
 const NS_PER_S: u64 = 1_000_000_000;
 /// Capacity for received bytes that are not handled yet.

@@ -16,9 +16,9 @@ use crate::client::drive::Request;
 use crate::report::distribution::Distribution;
 use crate::workload::mix::STEPS;
 use anyhow::Context;
-use gateway::io::clock::monotonic_ns;
 use std::io::IsTerminal;
 use std::time::Duration;
+use sys::threads::clock::monotonic_ns;
 
 const NS_PER_S: u64 = 1_000_000_000;
 /// Most outstanding requests of a session in the open loop. Further requests wait, and are counted.

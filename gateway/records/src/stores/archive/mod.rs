@@ -16,8 +16,6 @@ pub mod restore;
 use crate::facts::{Changes, Wants};
 use crate::stores::{Base, Failure, Pace, Store};
 use engine::Engine;
-use gateway::io::{RealDisk, clock};
-use gateway::storage::feed_epoch::feed_epoch;
 use jiff::Timestamp;
 use object_store::aws::AmazonS3Builder;
 use object_store::local::LocalFileSystem;
@@ -28,6 +26,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
+use storage::feed_epoch::feed_epoch;
+use sys::RealDisk;
+use sys::threads::clock;
 use tokio::runtime::Runtime;
 
 /// Most rows of one file.

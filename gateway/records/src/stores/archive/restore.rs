@@ -4,14 +4,15 @@ use super::{BASE, BaseFile, Files, PROGRESS, Reached};
 use crate::stores::Failure;
 use anyhow::{Context, anyhow, bail, ensure};
 use engine::log::BatchRef;
-use gateway::io::{RealDisk, clock};
-use gateway::storage::feed_epoch::feed_epoch;
-use gateway::storage::journal::Durability;
-use gateway::storage::log_stream::copy::{LogCopy, log_in};
-use gateway::storage::recovery::limits_of_log;
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::Path;
+use storage::feed_epoch::feed_epoch;
+use storage::journal::Durability;
+use storage::log_stream::copy::{LogCopy, log_in};
+use storage::recovery::limits_of_log;
+use sys::RealDisk;
+use sys::threads::clock;
 
 fn explained(failure: Failure) -> anyhow::Error {
     let (Failure::Away(why) | Failure::Refused(why)) = failure;

@@ -1,17 +1,17 @@
 //! Reads the files of a journal without a lock, also while the venue is running.
 //!
-//! Uses the code of a start to read batches (`storage/journal/walk.rs`) and to judge the end of the
-//! log (`storage/journal/recovery.rs`). The venue may write at the same time, so an apparent end or
+//! Uses the code of a start to read batches (`storage/src/journal/walk.rs`) and to judge the end of the
+//! log (`storage/src/journal/recovery.rs`). The venue may write at the same time, so an apparent end or
 //! damage is read again before it counts. A segment that the venue has reused is distinguished from
 //! one that is lost.
 
-use crate::io::Access;
-use crate::io::storage::file::RealDisk;
-use crate::io::storage::reading::Reading;
-use crate::storage::journal::{Found, Layout, OpenError, Walk, check_files, judge};
 use engine::log::{BATCH_ALIGN, BatchError, BatchRef, Tail};
 use std::io;
 use std::path::{Path, PathBuf};
+use storage::journal::{Found, Layout, OpenError, Walk, check_files, judge};
+use sys::Access;
+use sys::fs::file::RealDisk;
+use sys::fs::reading::Reading;
 
 /// Attempts to find the beginning while a running venue moves it.
 const TRIES: usize = 100;

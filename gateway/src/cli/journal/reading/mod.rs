@@ -1,5 +1,5 @@
 //! Reading of a data directory: journal files, snapshots, and a progress bar.
 
 pub(super) mod files;
-pub(super) mod progress;
+pub(in crate::cli) mod progress;
 pub(super) mod waypoints;

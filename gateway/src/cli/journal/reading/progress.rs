@@ -7,14 +7,14 @@ use indicatif::{ProgressBar, ProgressStyle};
 const EVERY: u64 = 256;
 
 /// The progress bar.
-pub(in crate::cli::journal) struct Progress {
+pub(in crate::cli) struct Progress {
     bar: ProgressBar,
     batches: u64,
 }
 
 impl Progress {
     /// For `length` bytes.
-    pub(in crate::cli::journal) fn new(length: u64, what: &'static str) -> Self {
+    pub(in crate::cli) fn new(length: u64, what: &'static str) -> Self {
         let bar = ProgressBar::new(length);
         if let Ok(style) = ProgressStyle::with_template("{msg} {bar:32} {percent:>3} %  {eta} left")
         {
@@ -25,7 +25,7 @@ impl Progress {
     }
 
     /// Records that a batch was read.
-    pub(in crate::cli::journal) fn at(&mut self, place: Place) {
+    pub(in crate::cli) fn at(&mut self, place: Place) {
         self.batches += 1;
         if self.batches.is_multiple_of(EVERY) {
             self.bar.set_position(place.read);
@@ -33,7 +33,7 @@ impl Progress {
     }
 
     /// Records that `bytes` were read.
-    pub(in crate::cli::journal) fn add(&self, bytes: u64) {
+    pub(in crate::cli) fn add(&self, bytes: u64) {
         self.bar.inc(bytes);
     }
 }

@@ -1,8 +1,8 @@
 //! A file that is written sequentially, in large pieces.
 
-use crate::io::{Access, Disk, DiskFile, RealDisk};
 use std::io;
 use std::path::Path;
+use sys::{Access, Disk, DiskFile, RealDisk};
 
 /// Bytes written in one call.
 const RUN_BYTES: usize = 64 << 10;

@@ -14,16 +14,16 @@
 //! Prices count 10⁻⁹ and sizes count lots, because DBN has only integers. `ts_event` is the
 //! engine's time, `ts_recv` the time of receipt, `sequence` that of the feed. The last record of an
 //! event per instrument has F_LAST. Source: databento.com/docs, "Databento Binary Encoding" and
-//! "MBO"; `gateway/tests/wire/dbn.rs` reads the files with Databento's library.
+//! "MBO"; `gateway/tests/process/wire/dbn.rs` reads the files with Databento's library.
 
 use crate::cli::listen::recording::append::Append;
-use crate::io::threads::clock::utc_now_ns;
 use marketdata::{BookMessage, FeedEvent, RestingOrder, State, Subscriber};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, Phase, PhaseCode, Side};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
+use sys::threads::clock::utc_now_ns;
 
 const VERSION: u8 = 3;
 /// Longest symbol, with its NUL.

@@ -3,11 +3,10 @@
 //! Every part and every table is checked on its own, so that all of them are told at once. The
 //! tables of the exchange are in `reference_data.rs`, passwords and keys in `secrets.rs`.
 
-use crate::feed::channels::FeedTransport;
-use crate::gateways::admission;
-use crate::gateways::back_pressure::GATEWAYS_MAX;
-use crate::io;
 use crate::server::config::{Config, Cores, Placement};
+use acceptors::admission;
+use acceptors::back_pressure::GATEWAYS_MAX;
+use feed::channels::FeedTransport;
 use sbe_schemas::header::fill_text;
 use std::fmt;
 use std::path::Path;
@@ -250,7 +249,7 @@ pub(super) fn first(mistakes: Vec<ConfigError>) -> ConfigError {
 /// Path and text of a file.
 pub(super) fn text_of(path: &Path) -> Result<(String, String), ConfigError> {
     let file = path.display().to_string();
-    let text = io::file::read(path)
+    let text = sys::fs::file::read(path)
         .and_then(|bytes| String::from_utf8(bytes).map_err(std::io::Error::other));
     match text {
         Ok(text) => Ok((file, text)),

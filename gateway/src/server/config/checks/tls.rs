@@ -1,7 +1,7 @@
 //! `[tls]`: which listeners there are, and whether the certificate can be used.
 
-use crate::io::tls::certificates::{CertificateFiles, Certificates, Part};
 use crate::server::config::{Config, ConfigError};
+use net::stream::tls::certificates::{CertificateFiles, Certificates, Part};
 
 impl Config {
     pub(super) fn check_tls(&self) -> Result<(), ConfigError> {

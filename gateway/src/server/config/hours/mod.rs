@@ -1,15 +1,15 @@
 //! `[[hours]]`: session hours in a local time zone, and when sequence numbers are reset.
 //!
-//! Only this folder and `codecs/trading_day.rs` know time zones; `timetable.rs` has the trading
+//! Only this folder and `codecs/src/trading_day.rs` know time zones; `timetable.rs` has the trading
 //! phases. The leading partition
 //! asks [`Timetables`] for the next windows in UTC and writes them to the log
 //! (engine/src/rules/session/hours.rs). The rules of a zone come from the system, otherwise from
 //! the copy built into jiff, as of the time when the configuration was read. A local time that a
 //! clock change skips is read on the clock before the change; one that occurs twice is the first.
 
-use crate::codecs::trading_day::TradingDay;
 use crate::server::config::tables::Weekday;
 use crate::server::config::{Config, ConfigError};
+use codecs::trading_day::TradingDay;
 use engine::hours::{Calendar, HOURS_MAX, Window};
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;

@@ -1,6 +1,5 @@
 //! All endpoints, once for the REST API, the WebSocket API and the OpenAPI document.
 
-pub(super) mod older;
 pub mod openapi;
 
 use super::parameters::Parameters;

@@ -6,8 +6,9 @@ mod operator;
 pub mod orders;
 pub mod payloads;
 
-use super::endpoints::{Endpoint, Work, older};
+use super::endpoints::{Endpoint, Work};
 use super::error::ApiError;
+use super::history;
 use super::parameters::Parameters;
 use super::{Answer, ORDERS_MAX};
 use crate::accounts::keys::CompId;
@@ -138,13 +139,13 @@ pub(super) async fn answer(
             let answer = read(&app.exchange(), &asked.caller, &mut parameters);
             let answer = match answer {
                 Err(unknown) if endpoint.path == "order" => {
-                    let old = older::forgotten(app, &asked.caller.session, &mut parameters).await;
+                    let old = history::forgotten(app, &asked.caller.session, &mut parameters).await;
                     (old.ok_or(unknown)?, 4)
                 }
                 answer => answer?,
             };
             parameters.finish()?;
-            Ok(older::extend(app, endpoint.path, session, parameters, answer).await)
+            Ok(history::extend(app, endpoint.path, session, parameters, answer).await)
         }
         Work::CountOrders => Ok((account::order_count(trading.orders.used(asked.caller.key)), 40)),
         Work::Test => orders::test(app, parameters),

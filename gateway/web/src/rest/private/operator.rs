@@ -7,9 +7,9 @@ use super::Asked;
 use crate::App;
 use crate::decimal::text as decimal;
 use crate::market::Exchange;
+use app::operator;
 use engine::Engine;
 use engine::state::indices::SessionIndex;
-use gateway::cli::operate;
 use sbe_schemas::header::text;
 use sbe_schemas::types::Protocol;
 use serde_json::{Value, json};
@@ -84,7 +84,7 @@ pub(super) async fn command(asked: &Asked<'_>, mut parameters: Parameters) -> An
 async fn tell(asked: &Asked<'_>, words: &str) -> Result<Value, ApiError> {
     let data = asked.trading.keys.venue.data.clone().ok_or_else(ApiError::no_operating)?;
     let words = words.to_owned();
-    let told = tokio::task::spawn_blocking(move || operate::ask(&data, &words)).await;
+    let told = tokio::task::spawn_blocking(move || operator::request(&data, &words)).await;
     let answer = told.map_err(|_| ApiError::unknown_result())?;
     answer.map_err(|error| ApiError::refused(format!("{error:#}").as_bytes()))
 }

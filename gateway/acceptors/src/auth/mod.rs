@@ -1,0 +1,412 @@
+//! Checks secrets on a cold thread, behind a bounded queue in which each address has its share
+//! (`waiting.rs`). The same thread logs every Logon that is refused without an answer, because the
+//! client does not learn the reason.
+//!
+//! The check of a password costs tens of milliseconds by design (argon2), so it never runs on a hot
+//! thread; signatures are checked here as well. An unknown CompID costs as much time as a wrong
+//! secret and gets the same answer, so a client cannot tell them apart.
+
+pub mod logon;
+mod waiting;
+
+use crate::limits::Bucket;
+use argon2::password_hash::phc::PasswordHash;
+use argon2::{Argon2, PasswordVerifier};
+use hmac::{Hmac, KeyInit, Mac};
+use net::ConnId;
+use sbe_schemas::header::text;
+use sha2::Sha256;
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use sys::Doorbell;
+use sys::threads::clock::monotonic_ns;
+use waiting::{Check, Waiting, network};
+
+/// Logons that may wait for their check.
+const QUEUE_MAX: usize = 1024;
+/// Those of one address.
+const QUEUE_ADDRESS_MAX: usize = 64;
+/// Refused Logons that may wait to be logged.
+const REFUSED_MAX: usize = 64;
+/// Refused Logons that are logged in a second; the rest is counted.
+const LOGGED_PER_S: u32 = 10;
+
+/// A first message that was refused before any secret was checked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RefusedLogon {
+    /// CompID as it came, NUL padded; empty: it had none.
+    pub comp_id: [u8; 24],
+    /// What was wrong.
+    pub reason: &'static str,
+    /// The tag that it is about.
+    pub tag: Option<i32>,
+}
+
+enum Question {
+    Check(Check),
+    Log(IpAddr, RefusedLogon),
+    Replace(HashMap<[u8; 24], Secret>),
+}
+
+/// A session's secret, as configured.
+#[derive(Clone)]
+pub enum Secret {
+    /// Of a FIX session.
+    Password {
+        /// Username (553) that the client must send. `None`: the CompID, or no username.
+        username: Option<String>,
+        /// PHC string of the password.
+        password_hash: String,
+    },
+    /// Of an SBE session: the key that both sides know.
+    Hmac(Vec<u8>),
+    /// The client's public key.
+    Ed25519(ed25519_dalek::VerifyingKey),
+}
+
+impl std::fmt::Debug for Secret {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("a secret")
+    }
+}
+
+/// The PHC string of a password with a fresh salt, as `password_hash` in the configuration expects
+/// it.
+///
+/// # Errors
+/// The host has no random bytes.
+pub fn hash(password: &str) -> anyhow::Result<String> {
+    use argon2::PasswordHasher;
+    let hashed = Argon2::default().hash_password(password.as_bytes());
+    Ok(hashed.map_err(|error| anyhow::anyhow!("cannot hash: {error}"))?.to_string())
+}
+
+/// Result of one check.
+#[derive(Clone, Copy, Debug)]
+pub struct Answer {
+    /// Connection that sent the secret.
+    pub conn: ConnId,
+    /// Its address.
+    address: IpAddr,
+    /// The secret is right.
+    pub is_right: bool,
+}
+
+/// A gateway's end of the queue.
+pub struct AuthClient {
+    /// Its place among the gateways, from 0.
+    gateway: usize,
+    questions: SyncSender<Question>,
+    answers: Receiver<Answer>,
+    /// Addresses with checks that are not answered yet, and how many. Never grows.
+    asked: Vec<(IpAddr, usize)>,
+    /// Refused Logons that wait to be logged.
+    refused: Arc<AtomicUsize>,
+}
+
+impl AuthClient {
+    /// Queues a check. `false`: too many wait, of this address or of all, and the logon must be
+    /// refused.
+    pub fn ask(&mut self, conn: ConnId, address: IpAddr, credentials: Credentials) -> bool {
+        let of_all: usize = self.asked.iter().map(|(_, count)| count).sum();
+        if of_all >= QUEUE_MAX {
+            return false;
+        }
+        let network = network(address);
+        match self.asked.iter_mut().find(|(other, _)| *other == network) {
+            Some((_, count)) if *count >= QUEUE_ADDRESS_MAX => return false,
+            Some((_, count)) => *count += 1,
+            None => self.asked.push((network, 1)),
+        }
+        let check = Check { gateway: self.gateway, conn, address, credentials };
+        self.questions.try_send(Question::Check(check)).is_ok()
+    }
+
+    /// For another thread.
+    pub fn secrets_sender(&self) -> SecretsSender {
+        SecretsSender(self.questions.clone())
+    }
+
+    /// Has a refused Logon logged, unless too much waits.
+    pub fn log_refused(&self, address: IpAddr, refused: RefusedLogon) {
+        if self.refused.load(Ordering::Relaxed) < REFUSED_MAX {
+            self.refused.fetch_add(1, Ordering::Relaxed);
+            let _ = self.questions.try_send(Question::Log(address, refused));
+        }
+    }
+
+    /// The next result, if there is one.
+    pub fn answer(&mut self) -> Option<Answer> {
+        let answer = self.answers.try_recv().ok()?;
+        let network = network(answer.address);
+        if let Some(at) = self.asked.iter().position(|(other, _)| *other == network)
+            && let Some((_, count)) = self.asked.get_mut(at)
+        {
+            *count -= 1;
+            if *count == 0 {
+                self.asked.swap_remove(at);
+            }
+        }
+        Some(answer)
+    }
+}
+
+/// Replaces the secrets of a running venue.
+#[derive(Clone)]
+pub struct SecretsSender(SyncSender<Question>);
+
+impl SecretsSender {
+    /// Logons that are checked from now on need these secrets. `false`: the thread is too busy.
+    pub fn replace(&self, secrets: HashMap<[u8; 24], Secret>) -> bool {
+        self.0.try_send(Question::Replace(secrets)).is_ok()
+    }
+}
+
+/// The checking thread's end of the queue.
+pub struct Checker {
+    secrets: HashMap<[u8; 24], Secret>,
+    /// Hash that is checked for an unknown CompID, so that the check takes as long.
+    decoy: String,
+    questions: Receiver<Question>,
+    /// One for each gateway.
+    answers: Vec<SyncSender<Answer>>,
+    waiting: Waiting,
+    log: RefusalLog,
+    refused: Arc<AtomicUsize>,
+}
+
+/// Creates both ends for one gateway. `secrets` are keyed by CompID, padded with NUL.
+pub fn auth_way(secrets: HashMap<[u8; 24], Secret>) -> (AuthClient, Checker) {
+    let (mut clients, checker) = auth_ways(secrets, 1);
+    (clients.remove(0), checker)
+}
+
+/// The same for several gateways, which share the checking thread.
+pub fn auth_ways(
+    secrets: HashMap<[u8; 24], Secret>,
+    gateways: usize,
+) -> (Vec<AuthClient>, Checker) {
+    let (ask, questions) = sync_channel(gateways * (QUEUE_MAX + REFUSED_MAX) + 1);
+    let refused = Arc::<AtomicUsize>::default();
+    let (clients, answers) = (0..gateways)
+        .map(|gateway| {
+            let (answers, answered) = sync_channel(QUEUE_MAX);
+            let client = AuthClient {
+                gateway,
+                questions: ask.clone(),
+                answers: answered,
+                asked: Vec::with_capacity(QUEUE_MAX),
+                refused: Arc::clone(&refused),
+            };
+            (client, answers)
+        })
+        .unzip();
+    let decoy = decoy(&secrets);
+    let log = RefusalLog { budget: Bucket::new(monotonic_ns(), LOGGED_PER_S), dropped: 0 };
+    let waiting = Waiting::default();
+    (clients, Checker { secrets, decoy, questions, answers, waiting, log, refused })
+}
+
+fn decoy(secrets: &HashMap<[u8; 24], Secret>) -> String {
+    let hash = |secret: &Secret| match secret {
+        Secret::Password { password_hash, .. } => Some(password_hash.clone()),
+        Secret::Hmac(_) | Secret::Ed25519(_) => None,
+    };
+    secrets.values().find_map(hash).unwrap_or_default()
+}
+
+impl Checker {
+    /// Checks secrets until the gateways have ended, and rings their doorbells after each result.
+    pub fn run(mut self, gateways: &[Doorbell]) {
+        while let Ok(question) = self.questions.recv() {
+            self.take(question);
+            while self.turn() {
+                gateways.iter().for_each(Doorbell::ring);
+            }
+        }
+    }
+
+    /// Takes what has arrived and does the next check. `false`: none waits.
+    pub fn turn(&mut self) -> bool {
+        while let Ok(question) = self.questions.try_recv() {
+            self.take(question);
+        }
+        let Some(check) = self.waiting.next() else { return false };
+        let Check { gateway, conn, address, credentials } = check;
+        let is_right = self.check(&credentials);
+        self.waiting.on_checked(address, is_right, monotonic_ns());
+        if is_right {
+            let comp_id = String::from_utf8_lossy(text(&credentials.comp_id));
+            tracing::debug!("logon: {comp_id} from {address} has the right secret");
+        } else {
+            let (comp_id, reason) = (credentials.comp_id, "unknown CompID or wrong secret");
+            self.log.write(address, &RefusedLogon { comp_id, reason, tag: None });
+        }
+        let answer = Answer { conn, address, is_right };
+        self.answers.get(gateway).is_some_and(|gateway| gateway.send(answer).is_ok())
+    }
+
+    fn take(&mut self, question: Question) {
+        match question {
+            Question::Check(check) => self.waiting.push(check),
+            Question::Replace(secrets) => {
+                self.decoy = decoy(&secrets);
+                self.secrets = secrets;
+            }
+            Question::Log(address, refused) => {
+                self.refused.fetch_sub(1, Ordering::Relaxed);
+                self.log.write(address, &refused);
+            }
+        }
+    }
+
+    fn check(&self, credentials: &Credentials) -> bool {
+        let secret = self.secrets.get(&credentials.comp_id);
+        match &credentials.proof {
+            Proof::Password { username, password } => {
+                self.check_password(&credentials.comp_id, text(username), text(password))
+            }
+            Proof::Signature { signed: (bytes, count), signature } => {
+                check_signature(secret, bytes.get(..*count).unwrap_or(&[]), signature)
+            }
+        }
+    }
+
+    fn check_password(&self, comp_id: &[u8; 24], username: &[u8], password: &[u8]) -> bool {
+        let (wanted, hash) = match self.secrets.get(comp_id) {
+            Some(Secret::Password { username, password_hash }) => (Some(username), password_hash),
+            _ => (None, &self.decoy),
+        };
+        let Ok(hash) = PasswordHash::new(hash) else { return false };
+        let right = Argon2::default().verify_password(password, &hash).is_ok();
+        right
+            && wanted.is_some_and(|wanted| match wanted {
+                Some(expected) => username == expected.as_bytes(),
+                None => username.is_empty() || username == text(comp_id),
+            })
+    }
+}
+
+/// Lines about refused Logons, at a bounded rate.
+struct RefusalLog {
+    budget: Bucket,
+    dropped: u64,
+}
+
+impl RefusalLog {
+    fn write(&mut self, address: IpAddr, refused: &RefusedLogon) {
+        if !self.budget.take(monotonic_ns()) {
+            self.dropped += 1;
+            return;
+        }
+        let client = match text(&refused.comp_id) {
+            [] => "no CompID".into(),
+            comp_id => String::from_utf8_lossy(comp_id),
+        };
+        let tag = refused.tag.map_or(String::new(), |tag| format!(" (tag {tag})"));
+        let dropped = match std::mem::take(&mut self.dropped) {
+            0 => String::new(),
+            dropped => format!("; {dropped} more refused logons are not logged"),
+        };
+        tracing::warn!("logon refused: {client} from {address}: {}{tag}{dropped}", refused.reason);
+    }
+}
+
+/// Checks a signature over `bytes`: HMAC-SHA-256 padded with zeros, or Ed25519.
+fn check_signature(secret: Option<&Secret>, bytes: &[u8], signature: &[u8; 64]) -> bool {
+    let key = match secret {
+        Some(Secret::Ed25519(key)) => {
+            let signature = ed25519_dalek::Signature::from_bytes(signature);
+            return key.verify_strict(bytes, &signature).is_ok();
+        }
+        Some(Secret::Hmac(key)) => key.as_slice(),
+        // An empty key: takes as long as a wrong signature.
+        Some(Secret::Password { .. }) | None => &[],
+    };
+    let Ok(mut mac) = Hmac::<Sha256>::new_from_slice(key) else { return false };
+    mac.update(bytes);
+    let (mac_given, padding) = signature.split_at(32);
+    let right = mac.verify_slice(mac_given).is_ok() && padding.iter().all(|byte| *byte == 0);
+    right && !key.is_empty()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use ed25519_dalek::Signer;
+
+    fn signed_with(key: &[u8], bytes: &[u8]) -> [u8; 64] {
+        let mut mac = Hmac::<Sha256>::new_from_slice(key).expect("any key");
+        mac.update(bytes);
+        let mut signature = [0; 64];
+        signature[..32].copy_from_slice(&mac.finalize().into_bytes());
+        signature
+    }
+
+    #[test]
+    fn only_the_owner_of_the_key_signs_right() {
+        let hmac = Secret::Hmac(b"key".to_vec());
+        let good = signed_with(b"key", b"words");
+        assert!(check_signature(Some(&hmac), b"words", &good));
+        assert!(!check_signature(Some(&hmac), b"other", &good));
+        assert!(!check_signature(Some(&hmac), b"words", &signed_with(b"yek", b"words")));
+        assert!(!check_signature(None, b"words", &signed_with(b"", b"words")), "nobody's");
+        let mut padded = good;
+        padded[63] = 1;
+        assert!(!check_signature(Some(&hmac), b"words", &padded));
+
+        let key = ed25519_dalek::SigningKey::from_bytes(&[7; 32]);
+        let public = Secret::Ed25519(key.verifying_key());
+        let good = key.sign(b"words").to_bytes();
+        assert!(check_signature(Some(&public), b"words", &good));
+        assert!(!check_signature(Some(&public), b"other", &good));
+    }
+}
+
+/// What a client sends to prove its identity. Checked off the hot threads.
+#[derive(Clone, Debug)]
+pub struct Credentials {
+    /// CompID of the session.
+    pub comp_id: [u8; 24],
+    /// Password or signature.
+    pub proof: Proof,
+}
+
+/// Proof of identity.
+#[derive(Clone)]
+pub enum Proof {
+    /// From a Logon (A).
+    Password {
+        /// Username (553); empty if absent.
+        username: [u8; 32],
+        /// Password (554).
+        password: [u8; 64],
+    },
+    /// From a Negotiate, an Establish, or a Logon.
+    Signature {
+        /// The signed bytes, and how many of them are used.
+        signed: ([u8; SIGNED_BYTES_MAX], usize),
+        /// The signature over them.
+        signature: [u8; 64],
+    },
+}
+
+/// Longest message before a signature.
+pub const SIGNED_BYTES_MAX: usize = 112;
+
+impl Drop for Proof {
+    fn drop(&mut self) {
+        if let Self::Password { password, .. } = self {
+            *password = [0; 64];
+        }
+    }
+}
+
+impl std::fmt::Debug for Proof {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("a secret")
+    }
+}

@@ -1,0 +1,202 @@
+//! The rings between gateways and partition: commands in, events out. Each gateway has its own ring
+//! of commands, in granules of 64 bytes; all of them read one ring of events.
+
+use crate::back_pressure::GATEWAYS_MAX;
+use engine::command::{CommandBuffer, GRANULE_BYTES, head, slot_bytes};
+use engine::log::{BATCH_ALIGN, HEADER_BYTES};
+use engine::{Event, Inputs, Sink};
+use sbe_schemas::header::Message;
+use sbe_schemas::{journal as j, market_data as md};
+use sys::Doorbell;
+use sys::threads::event_ring::EventWriter;
+
+/// Granules in a ring. Bounds the work that one flooding client can put in front of others to a few
+/// milliseconds.
+const RING_GRANULES: usize = 4096;
+
+/// Commands taken from one ring in a turn. Bounds how long the other rings wait. With the header of
+/// their batch, so many orders fill eight pages of the log; one more would begin a ninth.
+pub(super) const RING_COMMANDS_MAX: usize = 170;
+const _: () = {
+    let order_bytes = slot_bytes::<j::NewOrder>();
+    let (batch, pages) = (HEADER_BYTES + RING_COMMANDS_MAX * order_bytes, 8 * BATCH_ALIGN);
+    assert!(batch <= pages && batch + order_bytes > pages);
+};
+
+type Granule = [u8; GRANULE_BYTES];
+
+/// The gateway's end of a ring.
+pub struct CommandSender {
+    ring: rtrb::Producer<Granule>,
+    /// Set if the partition runs, and sleeps, on another thread.
+    partition: Option<Doorbell>,
+    offered: bool,
+    /// Granules offered since the start.
+    granules: u64,
+}
+
+impl CommandSender {
+    /// Sets the doorbell of a partition that runs on another thread.
+    pub fn wakes(&mut self, partition: Doorbell) {
+        self.partition = Some(partition);
+    }
+
+    /// Bytes of commands that the partition has not taken.
+    pub fn waiting_bytes(&self) -> usize {
+        (RING_GRANULES - self.ring.slots()) * GRANULE_BYTES
+    }
+
+    /// Position in all that was ever offered: its end, and how far the partition has taken it.
+    pub fn positions(&self) -> (u64, u64) {
+        (self.granules, self.granules - (RING_GRANULES - self.ring.slots()) as u64)
+    }
+
+    /// Wakes the partition if anything was offered since the last call.
+    pub fn ring_bell(&mut self) {
+        if std::mem::take(&mut self.offered)
+            && let Some(partition) = &self.partition
+        {
+            partition.ring();
+        }
+    }
+}
+
+impl Ring for CommandSender {
+    fn offer(&mut self, slot: &[u8]) -> bool {
+        let (granules, rest) = slot.as_chunks::<GRANULE_BYTES>();
+        assert!(rest.is_empty(), "slots are whole granules");
+        match self.ring.write_chunk_uninit(granules.len()) {
+            Ok(chunk) => {
+                let filled = chunk.fill_from_iter(granules.iter().copied());
+                assert_eq!(filled, granules.len(), "the chunk has room for the slot");
+                self.offered = true;
+                self.granules += granules.len() as u64;
+                true
+            }
+            Err(_) => false,
+        }
+    }
+}
+
+/// The partition's end of the event ring. It knows which gateways wait for something.
+pub struct EventSender {
+    ring: EventWriter<Event>,
+    /// Doorbells of gateways with other threads than the partition, by number.
+    gateways: Vec<Doorbell>,
+    /// A bit for each gateway that has got an event since its bell was rung.
+    addressed: u32,
+}
+
+impl EventSender {
+    /// `gateways`: those that run, and sleep, on other threads. The first one also gets what is for
+    /// nobody in particular, because the feed and the operator's answers are on its thread.
+    pub fn new(ring: EventWriter<Event>, gateways: Vec<Doorbell>) -> Self {
+        Self { ring, gateways, addressed: 0 }
+    }
+
+    /// Wakes the gateways for which there is something. The others read it when they wake, or when
+    /// the ring would be full without them.
+    pub fn ring_bells(&mut self) {
+        let is_half_full = self.ring.free() < self.ring.capacity() / 2;
+        let addressed = std::mem::take(&mut self.addressed);
+        for (at, gateway) in self.gateways.iter().enumerate() {
+            if is_half_full || addressed & 1 << at != 0 {
+                gateway.ring();
+            }
+        }
+    }
+}
+
+impl Sink for EventSender {
+    fn free(&mut self) -> usize {
+        self.ring.free()
+    }
+
+    fn slot(&mut self) -> &mut Event {
+        self.ring.slot()
+    }
+
+    fn publish(&mut self) {
+        if !self.gateways.is_empty() {
+            let event = self.ring.slot();
+            self.addressed |= match event.head.gateway.get() {
+                0 if is_for_all(event) => u32::MAX,
+                gateway if (1..=GATEWAYS_MAX).contains(&gateway.into()) => 1 << (gateway - 1),
+                _ => 1,
+            };
+        }
+        self.ring.publish();
+    }
+}
+
+/// Whether every gateway must know it before it reads the next order.
+fn is_for_all(event: &Event) -> bool {
+    match event.template() {
+        (md::SCHEMA_ID, template) => template == md::InstrumentDefinition::TEMPLATE_ID,
+        (j::SCHEMA_ID, template) => matches!(
+            template,
+            j::SessionDefined::TEMPLATE_ID
+                | j::ThirdPartyDefined::TEMPLATE_ID
+                | j::Opened::TEMPLATE_ID
+        ),
+        _ => false,
+    }
+}
+
+/// The partition's end of all command rings.
+#[derive(Default)]
+pub struct CommandReceivers {
+    rings: Vec<rtrb::Consumer<Granule>>,
+    first: usize,
+}
+
+impl CommandReceivers {
+    /// Adds a ring and returns the gateway's end.
+    pub fn add(&mut self) -> CommandSender {
+        let (producer, consumer) = rtrb::RingBuffer::new(RING_GRANULES);
+        self.rings.push(consumer);
+        CommandSender { ring: producer, partition: None, offered: false, granules: 0 }
+    }
+
+    /// Whether commands wait in any ring.
+    pub fn has_commands(&self) -> bool {
+        self.rings.iter().any(|ring| !ring.is_empty())
+    }
+}
+
+impl Inputs for CommandReceivers {
+    fn take(&mut self, batch: &mut CommandBuffer) -> usize {
+        let rings = self.rings.len();
+        let mut taken = 0;
+        for turn in 0..rings {
+            if let Some(ring) = self.rings.get_mut((self.first + turn) % rings) {
+                taken += take_some(ring, batch);
+            }
+        }
+        self.first = (self.first + 1) % rings.max(1);
+        taken
+    }
+}
+
+fn take_some(ring: &mut rtrb::Consumer<Granule>, batch: &mut CommandBuffer) -> usize {
+    for taken in 0..RING_COMMANDS_MAX {
+        let Ok(first) = ring.peek() else { return taken };
+        let length = head(first).map_or(0, |head| usize::from(head.length.get()));
+        let granules = length / GRANULE_BYTES;
+        assert!(granules > 0, "a ring holds whole commands");
+        if batch.free() < length {
+            return taken;
+        }
+        let chunk = ring.read_chunk(granules).expect("a command is offered as a whole");
+        let (a, b) = chunk.as_slices();
+        assert!(batch.push_parts(a.as_flattened(), b.as_flattened()));
+        chunk.commit_all();
+    }
+    RING_COMMANDS_MAX
+}
+
+/// Accepts commands for the partition.
+pub trait Ring {
+    /// Offers one command. `false`: the ring is full; offer it again later.
+    fn offer(&mut self, slot: &[u8]) -> bool;
+}

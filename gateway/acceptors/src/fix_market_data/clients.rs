@@ -1,0 +1,311 @@
+//! One market data client: its session, its subscriptions, and the sending of what is due while its
+//! connection has room.
+
+use crate::admission::{PendingLogon, Shown};
+use crate::fix_market_data::books::Books;
+use crate::fix_market_data::messages::{
+    self, ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, ListHead, REPLY_BYTES_MAX,
+};
+use crate::fix_market_data::requests::{Answers, Desk, ELSEWHERE};
+use crate::fix_market_data::session::{Rules, Session};
+use crate::fix_market_data::streams::{Due, MESSAGE_ENTRIES_MAX};
+use net::{ConnId, StreamTransport};
+use std::collections::HashMap;
+use std::net::IpAddr;
+
+/// Messages sent to one client before the thread serves other clients and the feed.
+const TURN_MESSAGES_MAX: usize = 4;
+/// Instruments in one SecurityList (y).
+const LIST_MAX: usize = 50;
+
+/// A connected client; see the top of this file.
+pub(super) struct Client {
+    pub(super) id: ConnId,
+    pub(super) address: IpAddr,
+    pub(super) session: Session,
+    pub(super) desk: Desk,
+    /// The secret was correct.
+    pub(super) may_enter: bool,
+    /// The connection has unread bytes.
+    pub(super) readable: bool,
+    /// The client has closed its side of the connection.
+    pub(super) gone: bool,
+    /// Garbled bytes in a row.
+    pub(super) garbage_bytes: usize,
+    /// Since when messages are due but the connection has no room.
+    blocked_since: Option<u64>,
+    /// A message is due, or may be.
+    pending: bool,
+    /// Version of the books up to which the client was served.
+    version: u64,
+    /// Time at which the next message becomes due.
+    again_at: u64,
+    /// The subscription that is served next.
+    turn: usize,
+}
+
+/// Everything that sending needs.
+pub(super) struct Sending<'a> {
+    pub(super) now: u64,
+    pub(super) rules: &'a Rules<'a>,
+    pub(super) books: &'a Books,
+    pub(super) currencies: &'a HashMap<Vec<u8>, String>,
+    pub(super) elsewhere: &'a [(String, String)],
+    pub(super) transport: &'a mut dyn StreamTransport,
+    pub(super) entries: &'a mut Vec<Entry>,
+}
+
+/// Result of trying to send one message.
+enum Progress {
+    /// The message was sent.
+    Sent,
+    /// No message was due.
+    Nothing,
+    /// The connection has no room.
+    NoRoom,
+}
+
+impl Client {
+    pub(super) fn new(id: ConnId, address: IpAddr, session: Session) -> Self {
+        Self {
+            id,
+            address,
+            session,
+            desk: Desk::default(),
+            may_enter: false,
+            readable: false,
+            gone: false,
+            garbage_bytes: 0,
+            blocked_since: None,
+            pending: false,
+            version: 0,
+            again_at: u64::MAX,
+            turn: 0,
+        }
+    }
+
+    /// A client with a correct secret no longer counts as pending: it waits for the venue.
+    pub(super) fn as_pending_logon(&self) -> Option<PendingLogon> {
+        let (deadline, is_checked) = self.session.as_pending_logon().filter(|_| !self.may_enter)?;
+        let shown = if is_checked { Shown::Secret } else { Shown::Nothing };
+        Some(PendingLogon { conn: self.id, address: self.address, shown, deadline })
+    }
+
+    /// The client has sent a request.
+    pub(super) fn has_news(&mut self) {
+        self.pending = true;
+    }
+
+    /// The connection has room again.
+    pub(super) fn has_room(&mut self) {
+        self.blocked_since = None;
+    }
+
+    /// The connection has no room for a message that is due.
+    pub(super) fn is_blocked(&mut self, now: u64) {
+        self.blocked_since.get_or_insert(now);
+    }
+
+    /// Whether the client has read nothing for `slow_ns`.
+    pub(super) fn is_slow(&self, now: u64, slow_ns: u64) -> bool {
+        self.blocked_since.is_some_and(|since| now.saturating_sub(since) > slow_ns)
+    }
+
+    /// Sends what is due while there is room. Returns the number of messages.
+    pub(super) fn send_due(&mut self, mut sending: Sending<'_>) -> usize {
+        let version = sending.books.version();
+        let due = self.pending || self.version != version || sending.now >= self.again_at;
+        // Books in the middle of an event are not sent; the rest of the event follows.
+        if !due || !sending.books.is_between_events() || self.blocked_since.is_some() {
+            return 0;
+        }
+        (self.pending, self.again_at) = (false, u64::MAX);
+        let mut sent_count = 0;
+        while sent_count < TURN_MESSAGES_MAX {
+            match self.send_next(&mut sending) {
+                Progress::Sent => sent_count += 1,
+                Progress::Nothing => {
+                    self.version = version;
+                    return sent_count;
+                }
+                Progress::NoRoom => {
+                    self.is_blocked(sending.now);
+                    break;
+                }
+            }
+        }
+        self.pending = true;
+        sent_count
+    }
+
+    fn send_next(&mut self, sending: &mut Sending<'_>) -> Progress {
+        if !self.desk.lists.is_empty() {
+            return self.send_list(sending);
+        }
+        for at in 0..self.desk.watches.len() {
+            match self.send_watch(at, sending) {
+                Progress::Nothing => {}
+                sent_count => return sent_count,
+            }
+        }
+        for _ in 0..self.desk.subscriptions.len() {
+            // Rotation, so that a subscription with constant changes does not starve the others.
+            self.turn = (self.turn + 1) % self.desk.subscriptions.len();
+            match self.send_subscription(self.turn, sending) {
+                Progress::Nothing => {}
+                sent_count => return sent_count,
+            }
+        }
+        Progress::Nothing
+    }
+
+    fn send_list(&mut self, sending: &mut Sending<'_>) -> Progress {
+        let Some(list) = self.desk.lists.front_mut() else { return Progress::Nothing };
+        let before = list.sent_up_to;
+        let wanted = |number: u32| list.only.is_none_or(|only| only == number) && number > before;
+        let mut rest = sending.books.iter().filter(|(number, _)| wanted(*number)).peekable();
+        let others = (ELSEWHERE..).zip(sending.elsewhere);
+        let mut others = others.filter(|(number, _)| wanted(*number)).peekable();
+        let mut part = Vec::with_capacity(LIST_MAX);
+        let mut sent_up_to = list.sent_up_to;
+        for (number, listed) in rest.by_ref().take(LIST_MAX) {
+            let currency = sending.currencies.get(listed.symbol());
+            part.push((listed, currency.map_or(&b""[..], |currency| currency.as_bytes())));
+            sent_up_to = number;
+        }
+        let mut elsewhere = Vec::new();
+        for (number, other) in others.by_ref().take(LIST_MAX - part.len()) {
+            elsewhere.push(other);
+            sent_up_to = number;
+        }
+        let is_last = rest.peek().is_none() && others.peek().is_none();
+        let total = match list.only {
+            Some(_) => (part.len() + elsewhere.len()) as u64,
+            None => (sending.books.iter().count() + sending.elsewhere.len()) as u64,
+        };
+        let result = if total == 0 { 2 } else { 0 };
+        let head = ListHead { req_id: &list.id, response: list.response, result, total, is_last };
+        let room = FRAME_BYTES_MAX + (part.len() + elsewhere.len()) * ENTRY_BYTES_MAX;
+        let Some(buffer) = sending.transport.reserve(self.id, room) else {
+            return Progress::NoRoom;
+        };
+        let envelope = self.session.envelope(sending.now, self.session.next_out(), sending.rules);
+        let written = messages::security_list(&envelope, &head, &part, &elsewhere, buffer);
+        list.sent_up_to = sent_up_to;
+        if is_last {
+            self.desk.lists.pop_front();
+        }
+        self.commit(written, sending)
+    }
+
+    fn send_watch(&mut self, at: usize, sending: &mut Sending<'_>) -> Progress {
+        let Some(watch) = self.desk.watches.get_mut(at) else { return Progress::Nothing };
+        let Some(listed) = sending.books.get(watch.instrument) else { return Progress::Nothing };
+        let count = listed.status().count;
+        if watch.sent_count == Some(count) {
+            return Progress::Nothing;
+        }
+        let unsolicited = watch.sent_count.is_some();
+        let Some(buffer) = sending.transport.reserve(self.id, REPLY_BYTES_MAX) else {
+            return Progress::NoRoom;
+        };
+        let envelope = self.session.envelope(sending.now, self.session.next_out(), sending.rules);
+        let (id, symbol) = (&watch.id, listed.symbol());
+        let written = match watch.answers {
+            Answers::Security => messages::security_status(
+                &envelope,
+                id,
+                symbol,
+                Some(listed),
+                unsolicited,
+                b"",
+                buffer,
+            ),
+            Answers::Session => {
+                let about = messages::Session::Of(listed);
+                messages::session_status(&envelope, id, symbol, about, unsolicited, buffer)
+            }
+        };
+        watch.sent_count = Some(count);
+        if watch.once {
+            self.desk.watches.remove(at);
+        }
+        self.commit(written, sending)
+    }
+
+    fn send_subscription(&mut self, at: usize, sending: &mut Sending<'_>) -> Progress {
+        let Some(subscription) = self.desk.subscriptions.get_mut(at) else {
+            return Progress::Nothing;
+        };
+        let (wants, now) = (subscription.wants, sending.now);
+        let mut sent = None;
+        let streams = subscription.streams.len();
+        for offset in 1..=streams {
+            // Rotation, as for subscriptions: starts after the stream that was served last.
+            let number = (subscription.turn + offset) % streams;
+            let Some(stream) = subscription.streams.get_mut(number) else { continue };
+            let Some(listed) = sending.books.get(stream.instrument) else { continue };
+            let Some(book) = sending.books.orders(stream.instrument) else { continue };
+            let (due, progress) = stream.next(now, listed, book, &wants, sending.entries);
+            if matches!(due, Due::Snapshot | Due::Increment(..)) {
+                let entries = sending.entries.len().min(MESSAGE_ENTRIES_MAX);
+                let room = FRAME_BYTES_MAX + entries * ENTRY_BYTES_MAX;
+                let Some(buffer) = sending.transport.reserve(self.id, room) else {
+                    return Progress::NoRoom;
+                };
+                let envelope = self.session.envelope(now, self.session.next_out(), sending.rules);
+                let (id, entries) = (&subscription.id, &sending.entries[..]);
+                let written = match due {
+                    Due::Increment(seq, rpt_seq) => messages::increment(
+                        &envelope,
+                        id,
+                        listed.symbol(),
+                        (seq, rpt_seq),
+                        entries,
+                        buffer,
+                    ),
+                    _ => messages::snapshot(&envelope, id, listed, entries, buffer),
+                };
+                sent = Some((number, written));
+            }
+            if let Due::Later(at) = due {
+                self.again_at = self.again_at.min(at);
+            }
+            stream.on_sent(now, due, progress, listed, &wants);
+            if sent.is_some() {
+                subscription.turn = number;
+                break;
+            }
+        }
+        let Some((number, written)) = sent else { return Progress::Nothing };
+        if wants.once {
+            subscription.streams.remove(number);
+            if subscription.streams.is_empty() {
+                self.desk.subscriptions.remove(at);
+            }
+        }
+        self.commit(written, sending)
+    }
+
+    fn commit(&mut self, written: messages::Written, sending: &mut Sending<'_>) -> Progress {
+        // Room for the longest message was checked before. A message that still does not fit is
+        // dropped.
+        if let Ok(bytes) = written {
+            sending.transport.commit(self.id, bytes);
+            self.session.on_sent(sending.now);
+        }
+        Progress::Sent
+    }
+}
+
+/// Sends bytes. `false`: there was no room.
+pub(super) fn send(transport: &mut dyn StreamTransport, conn: ConnId, bytes: &[u8]) -> bool {
+    if bytes.is_empty() {
+        return true;
+    }
+    let Some(room) = transport.reserve(conn, bytes.len()) else { return false };
+    let Some(place) = room.get_mut(..bytes.len()) else { return false };
+    place.copy_from_slice(bytes);
+    transport.commit(conn, bytes.len());
+    true
+}

@@ -1,0 +1,501 @@
+//! Market data over FIX 4.4: reads the feed's packets and serves FIX sessions of its own.
+//!
+//! ```text
+//! publisher ─feed/tap.rs─► books.rs ─streams.rs─► messages.rs ─► TCP
+//! TCP ─► codecs/src/fix/frame.rs, fields.rs ─► session.rs ─► requests.rs
+//! ```
+//! This gateway is an ordinary subscriber of the feed, in the venue's process but on its own cold
+//! thread. It changes nothing in the exchange, nothing waits for it, and the log has nothing of it.
+//! Clients have no queues: the next message for a client is composed when its connection has room
+//! (`streams.rs`). The page for clients is docs/fix/market-data.md.
+
+#![cfg_attr(
+    not(test),
+    deny(clippy::indexing_slicing, clippy::unwrap_used, clippy::panic, clippy::string_slice)
+)]
+
+pub mod books;
+mod clients;
+pub mod messages;
+pub mod requests;
+pub mod session;
+pub mod streams;
+
+use crate::admission::{self, Admission};
+use crate::auth::AuthClient;
+use crate::limits::ConnectionLimits;
+use books::Books;
+use clients::Client;
+use codecs::fix::fields::Scanner;
+use codecs::fix::frame::{Frame, next};
+use codecs::fix::inbound::msg_type_of;
+use feed::tap::TapOut;
+use marketdata::Line;
+use messages::{ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, REPLY_BYTES_MAX, Replies};
+use net::{Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits};
+use requests::Request;
+use session::{Rules, Session, SessionAction};
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Duration;
+
+/// Packets read in one turn.
+const TURN_PACKETS_MAX: usize = 256;
+/// Messages read from one connection before the others are served.
+const TURN_MESSAGES_MAX: usize = 16;
+/// Interval at which deadlines and heartbeats are checked.
+const TICK_NS: u64 = 20_000_000;
+/// The tap stays open this long after the last client has left, so that a client that reconnects
+/// finds the books current.
+const LINGER_NS: u64 = 60_000_000_000;
+/// Interval at which packets are polled while clients are connected.
+const SLEEP: Duration = Duration::from_millis(1);
+/// Interval at which new connections are polled while there are no clients.
+const SLEEP_ALONE: Duration = Duration::from_millis(100);
+
+/// Configuration of this gateway.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// The venue's CompID.
+    pub venue: String,
+    /// Bounds of a connection; `rate_soft` applies to requests.
+    pub limits: ConnectionLimits,
+    /// Shortest and longest HeartBtInt (108), seconds.
+    pub heartbeat_s: (u32, u32),
+    /// A client that reads nothing for this long while messages are due is disconnected.
+    pub slow_ns: u64,
+    /// Connections that one address may have at the same time.
+    pub per_address_max: u16,
+    /// Streams and watches that one connection may have.
+    pub subscriptions_max: usize,
+    /// Largest number of instruments of the venue.
+    pub instruments_max: usize,
+    /// Largest number of orders in all books.
+    pub orders_max: usize,
+    /// Currency (15) by symbol.
+    pub currencies: HashMap<Vec<u8>, String>,
+    /// Instruments of other partitions, with the address for their orders.
+    pub elsewhere: Vec<(String, String)>,
+    /// CompIDs of the sessions that always get the venue's own tags.
+    pub venue_tags_for: Vec<[u8; 24]>,
+}
+
+/// Buffer sizes of the transport: the largest message must fit an empty buffer.
+pub fn transport_limits(connections_max: u16) -> TransportLimits {
+    let limits = TransportLimits {
+        receive_bytes: 32 << 10,
+        send_bytes: FRAME_BYTES_MAX + streams::MESSAGE_ENTRIES_MAX * ENTRY_BYTES_MAX,
+        linger: Duration::from_secs(1),
+        ..TransportLimits::default()
+    };
+    admission::transport_limits(connections_max, limits)
+}
+
+/// Both channels of the feed, from inside the process.
+pub struct Packets {
+    /// The incremental channel.
+    pub incremental: TapOut,
+    /// The snapshot channel, open only while a book needs it.
+    pub snapshots: TapOut,
+}
+
+/// State of the feed's taps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Feed {
+    Closed,
+    /// The taps are open: clients are connected, or were until recently.
+    Open {
+        until: u64,
+    },
+}
+
+/// The gateway; see the top of this file.
+pub struct FixFeed {
+    settings: Settings,
+    transport: Box<dyn StreamTransport + Send>,
+    auth: AuthClient,
+    packets: Packets,
+    books: Books,
+    feed: Feed,
+    clients: Vec<Option<Client>>,
+    admission: Admission,
+    net_events: Vec<NetEvent>,
+    scanner: Scanner,
+    replies: Replies,
+    entries: Vec<Entry>,
+    next_tick: u64,
+    /// How far the times of the turns are ahead of UTC.
+    ahead_ns: i64,
+    stopping: bool,
+}
+
+impl FixFeed {
+    /// Creates a gateway on a transport that is already listening.
+    pub fn new(
+        settings: Settings,
+        transport: Box<dyn StreamTransport + Send>,
+        connections_max: u16,
+        auth: AuthClient,
+        packets: Packets,
+    ) -> Self {
+        let books = Books::new(settings.instruments_max, settings.orders_max);
+        Self {
+            settings,
+            transport,
+            auth,
+            packets,
+            books,
+            feed: Feed::Closed,
+            clients: (0..Admission::places(connections_max)).map(|_| None).collect(),
+            admission: Admission::new(connections_max),
+            net_events: Vec::with_capacity(256),
+            scanner: Scanner::new(),
+            replies: Replies::default(),
+            entries: Vec::with_capacity(streams::MESSAGE_ENTRIES_MAX),
+            next_tick: 0,
+            ahead_ns: 0,
+            stopping: false,
+        }
+    }
+
+    /// Serves until `stop` is set and every client has got its Logout. `clock` returns the time and
+    /// how far it is ahead of UTC.
+    pub fn run(mut self, stop: &AtomicBool, grace_ns: u64, mut clock: impl FnMut() -> (u64, i64)) {
+        loop {
+            let now;
+            (now, self.ahead_ns) = clock();
+            let done = self.turn(now);
+            if stop.load(Ordering::Relaxed) && !self.stopping {
+                self.begin_stop(now, grace_ns);
+            }
+            if self.has_stopped() {
+                self.transport.flush();
+                return;
+            }
+            if done == 0 {
+                let alone = self.feed == Feed::Closed && !self.stopping;
+                self.transport.wait(if alone { SLEEP_ALONE } else { SLEEP });
+            }
+        }
+    }
+
+    /// Runs one turn at time `now`. Returns the amount of work done.
+    pub fn turn(&mut self, now: u64) -> usize {
+        let mut done = self.take_packets(now);
+        done += self.take_net_events(now);
+        self.take_answers();
+        let is_tick = now >= self.next_tick;
+        if is_tick {
+            self.next_tick = now + TICK_NS;
+            self.mind_the_feed(now);
+        }
+        for slot in 0..self.clients.len() {
+            done += self.serve(now, slot, is_tick);
+        }
+        self.make_room();
+        self.transport.flush();
+        done
+    }
+
+    /// Number of connections evicted before their logon.
+    pub fn evicted(&self) -> Arc<AtomicU64> {
+        self.admission.evicted()
+    }
+
+    /// The current books.
+    pub fn books(&self) -> &Books {
+        &self.books
+    }
+
+    /// Sends News and a Logout to all clients, waits `grace_ns` for their answers, and accepts no
+    /// new connections.
+    pub fn begin_stop(&mut self, now: u64, grace_ns: u64) {
+        self.stopping = true;
+        self.transport.stop_listening();
+        let rules = rules(&self.settings, self.ahead_ns);
+        for client in self.clients.iter_mut().flatten() {
+            self.replies.clear();
+            client.session.begin_stop(now, grace_ns, &rules, &mut self.replies);
+            // A client without room has not read for a long time: it is treated as gone.
+            clients::send(&mut *self.transport, client.id, self.replies.bytes());
+        }
+    }
+
+    /// Whether all clients are disconnected.
+    pub fn has_stopped(&self) -> bool {
+        self.stopping && self.clients.iter().all(Option::is_none)
+    }
+
+    fn take_packets(&mut self, now: u64) -> usize {
+        let Self { packets, books, .. } = self;
+        let mut done = 0;
+        while done < TURN_PACKETS_MAX
+            && let Some(packet) = packets.incremental.next_packet()
+        {
+            books.on_packet(Line::A, packet, now);
+            done += 1;
+        }
+        // Read after the incremental channel: a snapshot must not be older than the packets already
+        // applied.
+        for _ in 0..TURN_PACKETS_MAX {
+            let Some(packet) = packets.snapshots.next_packet() else { break };
+            books.on_packet(Line::Snapshot, packet, now);
+            done += 1;
+        }
+        done
+    }
+
+    /// Opens and closes the taps. Packets cost the venue time only while clients are connected.
+    fn mind_the_feed(&mut self, now: u64) {
+        let wanted = self.clients.iter().any(Option::is_some) && !self.stopping;
+        match self.feed {
+            Feed::Closed if wanted => {
+                let Settings { instruments_max, orders_max, .. } = self.settings;
+                self.books = Books::new(instruments_max, orders_max);
+                self.packets.incremental.set_open(true);
+                self.feed = Feed::Open { until: now + LINGER_NS };
+            }
+            Feed::Open { .. } if wanted => self.feed = Feed::Open { until: now + LINGER_NS },
+            Feed::Open { until } if now >= until => {
+                self.packets.incremental.set_open(false);
+                self.feed = Feed::Closed;
+            }
+            Feed::Open { .. } | Feed::Closed => {}
+        }
+        let snapshots = self.feed != Feed::Closed && self.books.needs_snapshots();
+        self.packets.snapshots.set_open(snapshots);
+    }
+
+    fn take_net_events(&mut self, now: u64) -> usize {
+        let done = self.transport.poll(&mut self.net_events);
+        for at in 0..self.net_events.len() {
+            let Some(event) = self.net_events.get(at).copied() else { break };
+            match event {
+                NetEvent::Accepted { conn, peer, .. } => self.on_accepted(now, conn, peer.ip()),
+                NetEvent::Readable { conn } => {
+                    self.with(conn, |client| {
+                        client.readable = true;
+                        client.session.on_bytes(now); // Even an incomplete message counts.
+                    });
+                }
+                NetEvent::Writable { conn } => {
+                    self.with(conn, Client::has_room);
+                }
+                NetEvent::Closed { conn, why: CloseReason::Eof } => {
+                    self.with(conn, |client| (client.readable, client.gone) = (true, true));
+                }
+                // The client is gone, so answers to its last messages are pointless.
+                NetEvent::Closed { conn, .. } => self.end(conn, Close::Now),
+            }
+        }
+        done
+    }
+
+    fn with<T>(&mut self, conn: ConnId, act: impl FnOnce(&mut Client) -> T) -> Option<T> {
+        let place = self.clients.get_mut(usize::from(conn.slot))?;
+        place.as_mut().filter(|client| client.id == conn).map(act)
+    }
+
+    fn on_accepted(&mut self, now: u64, conn: ConnId, address: IpAddr) {
+        let others = self.clients.iter().flatten().filter(|c| c.address == address).count();
+        let full = others >= usize::from(self.settings.per_address_max);
+        match self.clients.get_mut(usize::from(conn.slot)) {
+            Some(place) if !full && !self.stopping => {
+                let session = Session::new(now, &self.settings.limits);
+                *place = Some(Client::new(conn, address, session));
+                self.admission.on_accepted();
+            }
+            _ => self.transport.close(conn, Close::Now),
+        }
+        self.next_tick = 0; // The tap opens with the first client.
+    }
+
+    /// Closes connections that have not logged on until the table is within its limits.
+    fn make_room(&mut self) {
+        self.admission.review(self.clients.iter().flatten().map(Client::as_pending_logon));
+        while let Some(conn) = self.admission.next_to_evict() {
+            self.end(conn, Close::Now);
+        }
+    }
+
+    fn is_full(&self) -> bool {
+        self.admission.is_full(self.clients.iter().flatten().map(Client::as_pending_logon))
+    }
+
+    fn take_answers(&mut self) {
+        while let Some(answer) = self.auth.answer() {
+            if answer.is_right && self.is_full() {
+                self.end(answer.conn, Close::Now);
+            } else if answer.is_right {
+                self.with(answer.conn, |client| client.may_enter = true);
+            } else {
+                // Closed without a Logout, as in order entry.
+                self.end(answer.conn, Close::Flushed);
+            }
+        }
+    }
+
+    fn end(&mut self, conn: ConnId, how: Close) {
+        self.transport.close(conn, how);
+        if let Some(place) = self.clients.get_mut(usize::from(conn.slot)) {
+            place.take_if(|client| client.id == conn);
+        }
+    }
+
+    /// Serves one client: completes its logon, reads its messages, sends what is due, checks its
+    /// timers.
+    fn serve(&mut self, now: u64, slot: usize, is_tick: bool) -> usize {
+        let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else { return 0 };
+        let id = client.id;
+        let rules = rules(&self.settings, self.ahead_ns);
+        let mut action = SessionAction::Nothing;
+        let mut done = 0;
+        if client.may_enter && self.books.is_complete() {
+            client.may_enter = false;
+            self.replies.clear();
+            action = client.session.enter(now, &rules, &mut self.replies);
+            clients::send(&mut *self.transport, id, self.replies.bytes());
+            client.readable = true;
+        }
+        if action == SessionAction::Nothing && client.readable {
+            (action, done) = self.read(now, slot);
+        }
+        let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else { return done };
+        let rules = self::rules(&self.settings, self.ahead_ns);
+        if action == SessionAction::Nothing && client.session.is_live() {
+            let sending = clients::Sending {
+                now,
+                rules: &rules,
+                books: &self.books,
+                currencies: &self.settings.currencies,
+                elsewhere: &self.settings.elsewhere,
+                transport: &mut *self.transport,
+                entries: &mut self.entries,
+            };
+            done += client.send_due(sending);
+        }
+        if client.is_slow(now, self.settings.slow_ns) {
+            action = SessionAction::Drop;
+        }
+        if action == SessionAction::Nothing && is_tick {
+            self.replies.clear();
+            if self.transport.reserve(id, REPLY_BYTES_MAX).is_none() {
+                client.is_blocked(now);
+            } else {
+                action = client.session.on_tick(now, &rules, &mut self.replies);
+                clients::send(&mut *self.transport, id, self.replies.bytes());
+            }
+        }
+        match action {
+            SessionAction::Close => self.end(id, Close::Flushed),
+            SessionAction::Drop => self.end(id, Close::Now),
+            _ => {}
+        }
+        done
+    }
+
+    /// Reads a few messages, each only if there is room for its answer.
+    fn read(&mut self, now: u64, slot: usize) -> (SessionAction, usize) {
+        let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else {
+            return (SessionAction::Nothing, 0);
+        };
+        let id = client.id;
+        let limits = self.settings.limits;
+        let rules = rules(&self.settings, self.ahead_ns);
+        for done in 0..TURN_MESSAGES_MAX {
+            if client.session.is_checking() {
+                return (SessionAction::Nothing, done);
+            }
+            if self.transport.reserve(id, REPLY_BYTES_MAX).is_none() {
+                client.is_blocked(now);
+                return (SessionAction::Nothing, done);
+            }
+            let bytes = self.transport.received(id);
+            self.replies.clear();
+            let (used, action) = match next(bytes, limits.message_bytes_max) {
+                Frame::Incomplete { .. } => {
+                    client.readable = false;
+                    let over =
+                        if client.gone { SessionAction::Drop } else { SessionAction::Nothing };
+                    return (over, done);
+                }
+                Frame::Lost { .. } => return (SessionAction::Drop, done),
+                Frame::Garbled { skip, .. } => {
+                    client.garbage_bytes += skip;
+                    let too_much = client.garbage_bytes > limits.message_bytes_max;
+                    let end = client.session.awaits_logon() || too_much;
+                    (skip, if end { SessionAction::Drop } else { SessionAction::Nothing })
+                }
+                Frame::OtherVersion { len } => {
+                    (len, client.session.on_other_version(now, &rules, &mut self.replies))
+                }
+                Frame::Message { body, len } => {
+                    client.garbage_bytes = 0;
+                    let fields = self.scanner.scan(body);
+                    let kind = msg_type_of(body);
+                    let out = &mut self.replies;
+                    let mut action = client.session.on_message(now, &fields, kind, &rules, out);
+                    if let Some(refused) = client.session.take_refused() {
+                        self.auth.log_refused(client.address, refused);
+                    }
+                    match action {
+                        SessionAction::Application => {
+                            let request = Request {
+                                now,
+                                fields: &fields,
+                                kind,
+                                books: &self.books,
+                                elsewhere: &self.settings.elsewhere,
+                                subscriptions_max: self.settings.subscriptions_max,
+                                rules: &rules,
+                            };
+                            action = requests::take(
+                                &request,
+                                &mut client.desk,
+                                &mut client.session,
+                                out,
+                            );
+                            client.has_news();
+                        }
+                        SessionAction::Resend => {
+                            client.desk.restart();
+                            client.has_news();
+                            action = SessionAction::Nothing;
+                        }
+                        SessionAction::Check => {
+                            let credentials = client.session.take_credentials();
+                            let asked =
+                                credentials.is_some_and(|c| self.auth.ask(id, client.address, c));
+                            action =
+                                if asked { SessionAction::Nothing } else { SessionAction::Drop };
+                        }
+                        _ => {}
+                    }
+                    (len, action)
+                }
+            };
+            client.session.on_bytes(now);
+            self.transport.consume(id, used);
+            clients::send(&mut *self.transport, id, self.replies.bytes());
+            if action != SessionAction::Nothing {
+                return (action, done + 1);
+            }
+        }
+        (SessionAction::Nothing, TURN_MESSAGES_MAX)
+    }
+}
+
+fn rules(settings: &Settings, ahead_ns: i64) -> Rules<'_> {
+    Rules {
+        ahead_ns,
+        venue: settings.venue.as_bytes(),
+        limits: &settings.limits,
+        heartbeat_s: settings.heartbeat_s,
+        venue_tags_for: &settings.venue_tags_for,
+    }
+}
+
+/// Stops [`FixFeed::run`] from another thread.
+pub type Stop = Arc<AtomicBool>;

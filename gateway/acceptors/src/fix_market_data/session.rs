@@ -1,0 +1,666 @@
+//! The FIX session of a market data client: bytes and time in, answers out. No socket, no clock, no
+//! log.
+//!
+//! ```text
+//! AwaitLogon ──Logon──► Checking ──secret correct, books complete──► Live ──► Leaving ──► closed
+//! ```
+//! The session changes nothing in the exchange, so its sequence numbers last as long as the
+//! connection: both sides begin at 1. A ResendRequest is answered with a gap fill and a new
+//! snapshot of every subscription (`fix_market_data/mod.rs`). The checks are those of
+//! order entry (`codecs/src/fix/inbound/mod.rs`), in the same order and with the same texts. Rules:
+//! docs/fix/market-data.md.
+
+use crate::auth::logon::proof_of;
+use crate::auth::{Credentials, RefusedLogon};
+use crate::fix_market_data::messages::{self, Envelope, Replies};
+use crate::limits::{Bucket, ConnectionLimits, silence_ns};
+use codecs::fix::decimal::parse_uint;
+use codecs::fix::fields::{Fields, Reason};
+use codecs::fix::inbound::{Bad, Expected, TAG_VENUE_TAGS, check_session};
+use codecs::fix::outbound::session;
+use codecs::fix::outbound::texts::{logout_text, reject_text};
+use codecs::fix::tables::{msg_type, tag};
+use codecs::fix::validate::check;
+use codecs::fix::write::Writer;
+use sbe_schemas::header::fill_text;
+use sbe_schemas::types::{LogoutReason, Verdict};
+
+const NS_PER_S: u64 = 1_000_000_000;
+/// Largest step of a SequenceReset. A larger one is a mistake or an attack.
+const AHEAD_MAX: u64 = 1_000_000;
+/// Times that the same range may be requested in a row.
+const SAME_RANGE_MAX: u32 = 3;
+/// Longest TestReqID (112), as in order entry.
+const TEST_REQ_ID_BYTES_MAX: usize = 64;
+/// SessionRejectReason (373): other.
+const NOT_EXPECTED: u8 = 99;
+/// SessionRejectReason (373): value is incorrect.
+const INCORRECT: u8 = Reason::ValueIsIncorrect as u8;
+/// RefSeqNum (45) of a Reject for a message without a number.
+const NO_NUMBER: u64 = 0;
+
+/// Rules for all sessions.
+#[derive(Clone, Copy, Debug)]
+pub struct Rules<'a> {
+    /// The venue's CompID.
+    pub venue: &'a [u8],
+    /// Bounds.
+    pub limits: &'a ConnectionLimits,
+    /// Shortest and longest HeartBtInt (108), seconds.
+    pub heartbeat_s: (u32, u32),
+    /// CompIDs of the sessions that always get the venue's own tags.
+    pub venue_tags_for: &'a [[u8; 24]],
+    /// How far the times of the turns are ahead of UTC; 0 unless the host's clock was stepped.
+    pub ahead_ns: i64,
+}
+
+impl Rules<'_> {
+    /// The host's clock, for SendingTime (52).
+    fn utc(&self, now: u64) -> u64 {
+        now.saturating_add_signed(self.ahead_ns.saturating_neg())
+    }
+}
+
+/// State of a session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum State {
+    /// Connected. The only valid message is a Logon.
+    AwaitLogon {
+        deadline: u64,
+    },
+    /// The secret is being checked, or the books are not complete yet. Nothing is read.
+    Checking {
+        deadline: u64,
+        heartbeat_s: u32,
+        reset: bool,
+    },
+    Live,
+    /// The venue has sent a Logout and waits for the answer.
+    Leaving {
+        deadline: u64,
+    },
+}
+
+/// What the caller must do after a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SessionAction {
+    /// Nothing.
+    Nothing,
+    /// Check the secret of this Logon.
+    Check,
+    /// Handle an application message; its header and sequence are valid.
+    Application,
+    /// Start every subscription again: the client has requested a resend.
+    Resend,
+    /// Close the connection after the answers are sent.
+    Close,
+    /// Close the connection at once, without an answer.
+    Drop,
+}
+
+/// The session; see the top of this file.
+#[derive(Debug)]
+pub struct Session {
+    state: State,
+    comp_id: [u8; 24],
+    comp_id_len: usize,
+    credentials: Option<Credentials>,
+    /// Messages have the venue's own tags.
+    venue_tags: bool,
+    refused: Option<RefusedLogon>,
+    next_in: u64,
+    next_out: u64,
+    /// A ResendRequest was sent. It is not repeated until the gap is closed.
+    asked: bool,
+    heartbeat_ns: u64,
+    last_received: u64,
+    last_sent: u64,
+    /// A TestRequest was sent.
+    tested: bool,
+    tests: u64,
+    range: (u64, u64),
+    range_count: u32,
+    rate: Bucket,
+}
+
+impl Session {
+    /// A new connection.
+    pub fn new(now: u64, limits: &ConnectionLimits) -> Self {
+        Self {
+            state: State::AwaitLogon { deadline: now + limits.logon_ns },
+            comp_id: [0; 24],
+            comp_id_len: 0,
+            credentials: None,
+            venue_tags: false,
+            refused: None,
+            next_in: 1,
+            next_out: 1,
+            asked: false,
+            heartbeat_ns: 0,
+            last_received: now,
+            last_sent: now,
+            tested: false,
+            tests: 0,
+            range: (0, 0),
+            range_count: 0,
+            rate: Bucket::new(now, limits.rate_soft),
+        }
+    }
+
+    /// Records a sign of life: any received bytes count.
+    pub fn on_bytes(&mut self, now: u64) {
+        self.last_received = now;
+        self.tested = false;
+    }
+
+    /// Handles a message with a correct frame.
+    pub fn on_message(
+        &mut self,
+        now: u64,
+        fields: &Fields<'_>,
+        kind: &[u8],
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        match self.state {
+            State::AwaitLogon { deadline } => self.on_first(now, fields, kind, deadline, rules),
+            State::Checking { .. } => SessionAction::Nothing,
+            State::Live => self.on_live(now, fields, kind, rules, out),
+            State::Leaving { .. } if kind == msg_type::LOGOUT => SessionAction::Drop,
+            State::Leaving { .. } => SessionAction::Nothing,
+        }
+    }
+
+    /// Handles a whole message of another FIX version.
+    pub fn on_other_version(
+        &mut self,
+        now: u64,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        match self.state {
+            State::Live => self.send_away(now, b"Incorrect BeginString", rules, out),
+            _ => SessionAction::Drop,
+        }
+    }
+
+    /// Handles the first message: a Logon. Anything else closes the connection without an answer.
+    fn on_first(
+        &mut self,
+        now: u64,
+        fields: &Fields<'_>,
+        kind: &[u8],
+        deadline: u64,
+        rules: &Rules<'_>,
+    ) -> SessionAction {
+        let comp_id = fields.get(tag::SENDER_COMP_ID).unwrap_or(&[]);
+        let printable = !comp_id.is_empty() && comp_id.iter().all(u8::is_ascii_graphic);
+        let (Some(padded), Some(proof)) = (fill_text::<24>(comp_id), proof_of(fields)) else {
+            return self.refuse_first(
+                "CompID, username or password is too long, or RawData (96) has no signature",
+                None,
+            );
+        };
+        if kind != msg_type::LOGON || !printable {
+            return self.refuse_first("the first message is not a Logon with a CompID", Some(35));
+        }
+        (self.comp_id, self.comp_id_len) = (padded, comp_id.len());
+        let number = number_of(fields);
+        let checked = check_session(fields, kind, number, &self.expected(now, rules));
+        if let Err(bad) = checked.and_then(|()| check(fields).map_err(Bad::from)) {
+            let reason = std::str::from_utf8(reject_text(bad.reason)).unwrap_or_default();
+            return self.refuse_first(reason, bad.tag);
+        }
+        if fields.get(tag::ENCRYPT_METHOD) != Some(b"0") {
+            return self.refuse_first("EncryptMethod is not 0", Some(98));
+        }
+        let heartbeat_s = fields.get(tag::HEART_BT_INT).and_then(|value| parse_uint(value).ok());
+        let heartbeat_s = heartbeat_s.and_then(|value| u32::try_from(value).ok()).unwrap_or(0);
+        let reset = fields.get(tag::RESET_SEQ_NUM_FLAG) == Some(b"Y");
+        self.venue_tags =
+            fields.get(TAG_VENUE_TAGS) == Some(b"Y") || rules.venue_tags_for.contains(&padded);
+        self.next_in = number.unwrap_or(0);
+        self.credentials = Some(Credentials { comp_id: padded, proof });
+        self.state = State::Checking { deadline, heartbeat_s, reset };
+        SessionAction::Check
+    }
+
+    fn refuse_first(&mut self, reason: &'static str, tag: Option<i32>) -> SessionAction {
+        self.refused = Some(RefusedLogon { comp_id: self.comp_id, reason, tag });
+        SessionAction::Drop
+    }
+
+    /// Why its first message was refused, for the operator; given once.
+    pub fn take_refused(&mut self) -> Option<RefusedLogon> {
+        self.refused.take()
+    }
+
+    /// The secret to check. Can be taken once.
+    pub fn take_credentials(&mut self) -> Option<Credentials> {
+        self.credentials.take()
+    }
+
+    /// Completes the logon after the secret was correct and the books are complete, or refuses it
+    /// with a reason.
+    pub fn enter(&mut self, now: u64, rules: &Rules<'_>, out: &mut Replies) -> SessionAction {
+        let State::Checking { heartbeat_s, reset, .. } = self.state else {
+            return SessionAction::Nothing;
+        };
+        let (min, max) = rules.heartbeat_s;
+        if !(min..=max).contains(&heartbeat_s) {
+            return self.send_away(now, b"HeartBtInt is out of range", rules, out);
+        }
+        if self.next_in != 1 {
+            let words = b"a market data session begins with MsgSeqNum 1 (141=Y)";
+            return self.send_away(now, words, rules, out);
+        }
+        self.next_in = 2;
+        self.heartbeat_ns = u64::from(heartbeat_s) * NS_PER_S;
+        self.state = State::Live;
+        self.on_bytes(now);
+        self.send_session(now, rules, out, msg_type::LOGON, |w| {
+            session::logon(w, heartbeat_s, reset);
+        });
+        SessionAction::Nothing
+    }
+
+    fn on_live(
+        &mut self,
+        now: u64,
+        fields: &Fields<'_>,
+        kind: &[u8],
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        let number = number_of(fields);
+        let gap_fill = fields.get(tag::GAP_FILL_FLAG) == Some(b"Y");
+        let is_reset = kind == msg_type::SEQUENCE_RESET && !gap_fill;
+        let acts_always = is_reset || matches!(kind, msg_type::LOGOUT | msg_type::RESEND_REQUEST);
+        let again = fields.get(tag::POSS_DUP_FLAG) == Some(b"Y");
+        let verdict = check_session(fields, kind, number, &self.expected(now, rules))
+            .and_then(|()| check(fields).map_err(Bad::from));
+        let at = number.unwrap_or(NO_NUMBER);
+        let restarts =
+            kind == msg_type::LOGON && at == 1 && fields.get(tag::RESET_SEQ_NUM_FLAG) == Some(b"Y");
+        if at > 0 && !acts_always && !restarts {
+            if at > self.next_in {
+                self.ask_for_the_rest(now, rules, out);
+                return SessionAction::Nothing;
+            }
+            if at < self.next_in {
+                return match verdict {
+                    _ if !again => self.too_low(now, at, rules, out),
+                    Err(bad) if bad.tag == Some(tag::ORIG_SENDING_TIME.into()) => {
+                        self.refuse(now, at, kind, bad, rules, out)
+                    }
+                    _ => SessionAction::Nothing,
+                };
+            }
+        }
+        if at == self.next_in && !is_reset {
+            self.next_in += 1;
+            self.asked = false;
+        }
+        if let Err(bad) = verdict {
+            return self.refuse(now, at, kind, bad, rules, out);
+        }
+        let action = self.act(now, fields, kind, at, rules, out);
+        if acts_always && !is_reset && at > self.next_in && action != SessionAction::Close {
+            self.ask_for_the_rest(now, rules, out);
+        }
+        action
+    }
+
+    /// Handles a message that has passed all checks.
+    fn act(
+        &mut self,
+        now: u64,
+        fields: &Fields<'_>,
+        kind: &[u8],
+        at: u64,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        match kind {
+            msg_type::HEARTBEAT | msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT => {
+                SessionAction::Nothing
+            }
+            msg_type::TEST_REQUEST => {
+                let id = fields.get(tag::TEST_REQ_ID).unwrap_or(&[]);
+                if id.len() > TEST_REQ_ID_BYTES_MAX {
+                    return self.incorrect(now, at, kind, tag::TEST_REQ_ID, rules, out);
+                }
+                self.send_session(now, rules, out, msg_type::HEARTBEAT, |w| {
+                    session::heartbeat(w, id)
+                });
+                SessionAction::Nothing
+            }
+            msg_type::LOGOUT => self.send_away(now, b"", rules, out),
+            msg_type::RESEND_REQUEST => self.on_resend(now, fields, at, rules, out),
+            msg_type::SEQUENCE_RESET => self.on_sequence_reset(now, fields, at, rules, out),
+            msg_type::LOGON => self.on_second_logon(now, fields, at, rules, out),
+            _ if !self.rate.take(now) => {
+                let words = b"too many messages; slow down";
+                self.business_reject(now, at, kind, (0, words), rules, out);
+                SessionAction::Nothing
+            }
+            _ => SessionAction::Application,
+        }
+    }
+
+    fn on_resend(
+        &mut self,
+        now: u64,
+        fields: &Fields<'_>,
+        at: u64,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        let number = |tag| fields.get(tag).and_then(|value| parse_uint(value).ok()).unwrap_or(0);
+        let (first, last) = (number(tag::BEGIN_SEQ_NO), number(tag::END_SEQ_NO));
+        let sent = self.next_out - 1;
+        let wrong = match (first, last) {
+            (0, _) => Some(tag::BEGIN_SEQ_NO),
+            _ if first > sent => Some(tag::BEGIN_SEQ_NO),
+            (_, 1..) if last < first => Some(tag::END_SEQ_NO),
+            _ => None,
+        };
+        if let Some(tag) = wrong {
+            return self.incorrect(now, at, msg_type::RESEND_REQUEST, tag, rules, out);
+        }
+        if self.range != (first, last) {
+            (self.range, self.range_count) = ((first, last), 0);
+        }
+        self.range_count += 1;
+        if self.range_count > SAME_RANGE_MAX {
+            return self.send_away(now, b"the same range was requested too often", rules, out);
+        }
+        let next = if last == 0 { sent } else { last.min(sent) } + 1;
+        let envelope = self.envelope(now, first, rules);
+        out.push(|buffer| messages::gap_fill(&envelope, next, buffer));
+        self.last_sent = now;
+        SessionAction::Resend
+    }
+
+    fn on_sequence_reset(
+        &mut self,
+        now: u64,
+        fields: &Fields<'_>,
+        at: u64,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        let new = fields.get(tag::NEW_SEQ_NO).and_then(|value| parse_uint(value).ok()).unwrap_or(0);
+        let gap_fill = fields.get(tag::GAP_FILL_FLAG) == Some(b"Y");
+        // A gap fill is counted already: `next_in` is one above its own number.
+        let goes_on = new >= self.next_in;
+        if !goes_on || new - self.next_in > AHEAD_MAX {
+            if !gap_fill && at == self.next_in {
+                self.next_in += 1;
+            }
+            return self.incorrect(now, at, msg_type::SEQUENCE_RESET, tag::NEW_SEQ_NO, rules, out);
+        }
+        (self.next_in, self.asked) = (new, false);
+        SessionAction::Nothing
+    }
+
+    fn on_second_logon(
+        &mut self,
+        now: u64,
+        fields: &Fields<'_>,
+        at: u64,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        let reset = fields.get(tag::RESET_SEQ_NUM_FLAG) == Some(b"Y");
+        let heartbeat_s = (self.heartbeat_ns / NS_PER_S) as u32;
+        if !reset || at != 1 {
+            let bad = Bad { verdict: Verdict::SessionReject, reason: NOT_EXPECTED, tag: None };
+            return self.refuse(now, at, msg_type::LOGON, bad, rules, out);
+        }
+        (self.next_in, self.next_out, self.asked) = (2, 1, false);
+        self.send_session(now, rules, out, msg_type::LOGON, |w| {
+            session::logon(w, heartbeat_s, true);
+        });
+        SessionAction::Nothing
+    }
+
+    /// Handles timeouts and heartbeats.
+    pub fn on_tick(&mut self, now: u64, rules: &Rules<'_>, out: &mut Replies) -> SessionAction {
+        match self.state {
+            State::AwaitLogon { deadline }
+            | State::Checking { deadline, .. }
+            | State::Leaving { deadline }
+                if now >= deadline =>
+            {
+                return SessionAction::Drop;
+            }
+            State::Live => {}
+            _ => return SessionAction::Nothing,
+        }
+        let silence = now.saturating_sub(self.last_received);
+        if silence >= 2 * silence_ns(self.heartbeat_ns) && self.tested {
+            return SessionAction::Drop; // The client would not receive a Logout.
+        }
+        if silence >= silence_ns(self.heartbeat_ns) && !self.tested {
+            self.tested = true;
+            self.tests += 1;
+            let id = self.tests;
+            self.send_session(now, rules, out, msg_type::TEST_REQUEST, |w| {
+                session::test_request(w, id);
+            });
+        }
+        if now.saturating_sub(self.last_sent) >= self.heartbeat_ns {
+            self.send_session(now, rules, out, msg_type::HEARTBEAT, |w| session::heartbeat(w, b""));
+        }
+        SessionAction::Nothing
+    }
+
+    /// Starts the planned stop: News, then a Logout, with `grace_ns` for the answer.
+    pub fn begin_stop(&mut self, now: u64, grace_ns: u64, rules: &Rules<'_>, out: &mut Replies) {
+        if self.state == State::Live {
+            self.send(now, rules, out, messages::news_of_the_end);
+            self.send_session(now, rules, out, msg_type::LOGOUT, |w| {
+                session::logout(w, b"the venue stops; log on again later");
+            });
+            self.state = State::Leaving { deadline: now + grace_ns };
+        } else {
+            self.state = State::Leaving { deadline: now };
+        }
+    }
+
+    /// Rejects a message type that this session does not support.
+    pub fn unsupported(
+        &mut self,
+        now: u64,
+        fields: &Fields<'_>,
+        kind: &[u8],
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) {
+        let at = number_of(fields).unwrap_or(NO_NUMBER);
+        self.business_reject(now, at, kind, (3, b"Unsupported Message Type"), rules, out);
+    }
+
+    fn business_reject(
+        &mut self,
+        now: u64,
+        ref_seq_num: u64,
+        kind: &[u8],
+        (reason, text): (u64, &[u8]),
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) {
+        self.send_session(now, rules, out, msg_type::BUSINESS_MESSAGE_REJECT, |w| {
+            session::business_reject(w, ref_seq_num, short(kind), b"", reason, text);
+        });
+    }
+
+    /// Rejects a message because the value of `tag` is not valid.
+    pub fn incorrect(
+        &mut self,
+        now: u64,
+        at: u64,
+        kind: &[u8],
+        tag: u16,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        let bad = Bad { verdict: Verdict::SessionReject, reason: INCORRECT, tag: Some(tag.into()) };
+        self.refuse(now, at, kind, bad, rules, out)
+    }
+
+    /// Sends a session message with the next number.
+    fn send_session(
+        &mut self,
+        now: u64,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+        kind: &[u8],
+        write: impl FnOnce(&mut Writer<'_>),
+    ) {
+        self.send(now, rules, out, |envelope, buffer| {
+            messages::session_message(kind, envelope, buffer, write)
+        });
+    }
+
+    /// Sends a message with the next number.
+    pub fn send(
+        &mut self,
+        now: u64,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+        write: impl FnOnce(&Envelope<'_>, &mut [u8]) -> messages::Written,
+    ) {
+        let envelope = self.envelope(now, self.next_out, rules);
+        if out.push(|buffer| write(&envelope, buffer)) {
+            self.on_sent(now);
+        }
+    }
+
+    /// Header of the message with this number.
+    pub fn envelope<'a>(&'a self, now: u64, number: u64, rules: &Rules<'a>) -> Envelope<'a> {
+        let (client, venue_tags) = (self.comp_id(), self.venue_tags);
+        Envelope { venue: rules.venue, client, number, now: rules.utc(now), venue_tags }
+    }
+
+    /// Number of the next message.
+    pub fn next_out(&self) -> u64 {
+        self.next_out
+    }
+
+    /// Records that a message with the next number was sent.
+    pub fn on_sent(&mut self, now: u64) {
+        self.next_out += 1;
+        self.last_sent = now;
+    }
+
+    /// Whether the client is logged on and may send requests.
+    pub fn is_live(&self) -> bool {
+        self.state == State::Live
+    }
+
+    /// Whether no Logon has arrived yet.
+    pub fn awaits_logon(&self) -> bool {
+        matches!(self.state, State::AwaitLogon { .. })
+    }
+
+    /// Before the logon: its deadline, and whether the secret is being checked.
+    pub fn as_pending_logon(&self) -> Option<(u64, bool)> {
+        match self.state {
+            State::AwaitLogon { deadline } => Some((deadline, false)),
+            State::Checking { deadline, .. } => Some((deadline, true)),
+            State::Live | State::Leaving { .. } => None,
+        }
+    }
+
+    /// Whether reading is suspended until the logon is complete.
+    pub fn is_checking(&self) -> bool {
+        matches!(self.state, State::Checking { .. })
+    }
+
+    /// CompID of the client, as received.
+    pub fn comp_id(&self) -> &[u8] {
+        self.comp_id.get(..self.comp_id_len).unwrap_or(&[])
+    }
+
+    fn expected<'a>(&'a self, now: u64, rules: &Rules<'a>) -> Expected<'a> {
+        Expected {
+            client: self.comp_id(),
+            venue: rules.venue,
+            now: rules.utc(now),
+            sending_time_tolerance_ns: rules.limits.sending_time_tolerance_ns,
+            throttled: false,
+            refuses_orders: false,
+            acts_for_others: false,
+        }
+    }
+
+    fn ask_for_the_rest(&mut self, now: u64, rules: &Rules<'_>, out: &mut Replies) {
+        if !std::mem::replace(&mut self.asked, true) {
+            let from = self.next_in;
+            self.send_session(now, rules, out, msg_type::RESEND_REQUEST, |w| {
+                session::resend_request(w, from, 0);
+            });
+        }
+    }
+
+    fn too_low(
+        &mut self,
+        now: u64,
+        at: u64,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        let expected = self.next_in;
+        let text = logout_text(LogoutReason::MsgSeqNumTooLow);
+        self.send_session(now, rules, out, msg_type::LOGOUT, |w| {
+            session::logout_with_numbers(w, text, expected, at);
+        });
+        SessionAction::Close
+    }
+
+    /// Sends a Reject. An error of the session itself also ends it. A Reject is never answered.
+    fn refuse(
+        &mut self,
+        now: u64,
+        at: u64,
+        kind: &[u8],
+        bad: Bad,
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        let is_reject = matches!(kind, msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT);
+        if is_reject && bad.verdict == Verdict::SessionReject {
+            return SessionAction::Nothing;
+        }
+        let tag = bad.tag.map(i64::from);
+        self.send_session(now, rules, out, msg_type::REJECT, |w| {
+            session::reject(w, at, short(kind), bad.reason, tag);
+        });
+        if bad.verdict == Verdict::Fatal {
+            return self.send_away(now, b"see the Reject before this", rules, out);
+        }
+        SessionAction::Nothing
+    }
+
+    fn send_away(
+        &mut self,
+        now: u64,
+        words: &[u8],
+        rules: &Rules<'_>,
+        out: &mut Replies,
+    ) -> SessionAction {
+        self.send_session(now, rules, out, msg_type::LOGOUT, |w| session::logout(w, words));
+        SessionAction::Close
+    }
+}
+
+/// MsgType (35) of the client, shortened for RefMsgType (372).
+fn short(kind: &[u8]) -> &[u8] {
+    kind.get(..kind.len().min(8)).unwrap_or(&[])
+}
+
+fn number_of(fields: &Fields<'_>) -> Option<u64> {
+    fields.get(tag::MSG_SEQ_NUM).and_then(|value| parse_uint(value).ok())
+}

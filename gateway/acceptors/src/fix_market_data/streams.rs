@@ -1,0 +1,525 @@
+//! One stream per subscription and instrument: what the client has received, and what it gets next.
+//!
+//! A stream has no queue, only a position in the instrument's ring of changes. The next message is
+//! composed when there is room to send it, so a slow client gets fewer and larger messages. A
+//! client that is behind by more than the ring starts again with a snapshot (W).
+//!
+//! ```text
+//! full depth:  W with the best of each side ─► X: changes from the ring, and the rest of the book
+//! N levels:    W ─► X: differences between the levels sent and the best N now
+//! ```
+
+use crate::fix_market_data::books::{
+    AuctionOutcome, BookChange, Change, Level, Listed, PublishedTrade, What,
+};
+use crate::fix_market_data::messages::Entry;
+use marketdata::Book;
+use sbe_schemas::types::{Decimal8, Side};
+
+/// Levels or orders per side in a snapshot. The rest follows in X, if the subscription has X.
+pub const SIDE_MAX: usize = 1000;
+/// Entries after which an X is complete.
+pub const ENTRIES_MAX: usize = 128;
+/// Largest MarketDepth (264); 0 means the full book.
+pub const DEPTH_MAX: usize = 100;
+/// Most entries of a message: a snapshot with both sides, a trade and an auction, or an X whose
+/// last change had the largest number of entries.
+pub const MESSAGE_ENTRIES_MAX: usize = 2 * SIDE_MAX + 8;
+/// Shortest time between two full refreshes (265=0) of an instrument.
+const REFRESH_NS: u64 = 100_000_000;
+
+const SIDES: [Side; 2] = [Side::Buy, Side::Sell];
+
+/// Set of entry types.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Kinds(u8);
+
+impl Kinds {
+    /// The bit of an MDEntryType (269); `None`: not supported.
+    pub fn of(kind: &[u8]) -> Option<Self> {
+        Some(Self(match kind {
+            b"0" => 1,
+            b"1" => 2,
+            b"2" => 4,
+            b"4" => 8,
+            b"5" => 16,
+            b"A" => 32,
+            _ => return None,
+        }))
+    }
+
+    /// Union of both sets.
+    pub fn with(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+
+    fn has(self, bit: u8) -> bool {
+        self.0 & bit != 0
+    }
+
+    fn has_side(self, side: Side) -> bool {
+        self.has(if side == Side::Buy { 1 } else { 2 })
+    }
+
+    fn has_trades(self) -> bool {
+        self.has(4)
+    }
+}
+
+/// What a subscription asks for.
+#[derive(Clone, Copy, Debug)]
+pub struct Wants {
+    /// Levels per side; 0: all.
+    pub depth: usize,
+    /// Aggregated by price level; otherwise order by order.
+    pub aggregated: bool,
+    /// X after the first W; otherwise W again.
+    pub incremental: bool,
+    /// One W only.
+    pub once: bool,
+    /// Types of entries.
+    pub kinds: Kinds,
+}
+
+/// How far the book of one side was sent, in priority order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Walk {
+    /// Up to and including this order or level.
+    To { price: Decimal8, priority: u64 },
+    /// Completely. Every further change is sent.
+    All,
+}
+
+/// What the client knows of the book.
+#[derive(Clone, Debug)]
+enum Sent {
+    /// Nothing valid.
+    Nothing,
+    /// That the book is being recovered.
+    Recovering,
+    /// These levels of both sides.
+    Window([Vec<(Decimal8, Level)>; 2]),
+    /// The full book, as far as it was sent.
+    Full([Walk; 2]),
+}
+
+/// A stream; see the top of this file.
+#[derive(Clone, Debug)]
+pub struct Stream {
+    /// Number of its instrument.
+    pub instrument: u32,
+    generation: u64,
+    cursor: u64,
+    sent: Sent,
+    refresh_at: u64,
+}
+
+/// The message that is due next.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Due {
+    /// None.
+    Nothing,
+    /// A snapshot (W).
+    Snapshot,
+    /// Changes (X); log sequence and `rptSeq` of the last one.
+    Increment(u64, u64),
+    /// Changes that this subscription does not include.
+    Unconcerned,
+    /// A snapshot, but not before this time.
+    Later(u64),
+}
+
+/// State of the stream after the message is sent.
+#[derive(Clone, Copy, Debug)]
+pub struct Progress {
+    cursor: u64,
+    walked: [Walk; 2],
+}
+
+impl Stream {
+    /// A stream that has sent nothing.
+    pub fn new(instrument: u32) -> Self {
+        Self { instrument, generation: 0, cursor: 0, sent: Sent::Nothing, refresh_at: 0 }
+    }
+
+    /// Starts again with a snapshot.
+    pub fn restart(&mut self) {
+        (self.sent, self.refresh_at) = (Sent::Nothing, 0);
+    }
+
+    /// Composes the next message and writes its entries to `entries`. The stream changes only in
+    /// [`Self::on_sent`].
+    pub fn next(
+        &self,
+        now: u64,
+        listed: &Listed,
+        book: &Book,
+        wants: &Wants,
+        entries: &mut Vec<Entry>,
+    ) -> (Due, Progress) {
+        entries.clear();
+        let mut progress = Progress { cursor: listed.end(), walked: [Walk::All; 2] };
+        let is_current = self.generation == listed.generation() && self.cursor >= listed.first();
+        let has_begun = is_current && !matches!(self.sent, Sent::Nothing);
+        let has_more = wants.incremental && self.has_more_to_walk();
+        if has_begun && self.cursor == listed.end() && !has_more {
+            return (Due::Nothing, progress);
+        }
+        if !has_begun || !wants.incremental {
+            if has_begun && !self.concerns(listed, wants) {
+                return (Due::Unconcerned, progress);
+            }
+            if has_begun && now < self.refresh_at {
+                return (Due::Later(self.refresh_at), progress);
+            }
+            progress.walked = snapshot(listed, book, wants, entries);
+            return (Due::Snapshot, progress);
+        }
+        let (mut seq, mut rpt_seq) = (listed.seq(), listed.rpt_seq());
+        if let Some(last) = self.changes(listed, wants, entries, &mut progress) {
+            (seq, rpt_seq) = (last.seq, last.rpt_seq);
+        }
+        match &self.sent {
+            Sent::Window(sent) if progress.cursor == listed.end() => {
+                for (side, sent) in SIDES.into_iter().zip(sent) {
+                    let best = listed.levels(side).take(wants.depth);
+                    if wants.kinds.has_side(side) {
+                        difference(side, sent, best, entries);
+                    }
+                }
+            }
+            // The book is newer than the cursor until the end of the ring is reached; only then can
+            // the rest of it be sent.
+            Sent::Full(walked) if progress.cursor == listed.end() => {
+                progress.walked = *walked;
+                for (side, walked) in SIDES.into_iter().zip(&mut progress.walked) {
+                    let room = ENTRIES_MAX.saturating_sub(entries.len());
+                    *walked = walk(*walked, side, room, listed, book, wants, entries);
+                }
+            }
+            Sent::Full(walked) => progress.walked = *walked,
+            _ => {}
+        }
+        if entries.is_empty() {
+            return (Due::Unconcerned, progress);
+        }
+        (Due::Increment(seq, rpt_seq), progress)
+    }
+
+    /// Records that the message was sent, or that none was needed.
+    pub fn on_sent(
+        &mut self,
+        now: u64,
+        due: Due,
+        progress: Progress,
+        listed: &Listed,
+        wants: &Wants,
+    ) {
+        match due {
+            Due::Nothing | Due::Later(_) => return,
+            Due::Snapshot => {
+                (self.generation, self.refresh_at) = (listed.generation(), now + REFRESH_NS);
+                self.sent = match wants.depth {
+                    _ if !listed.is_live() => Sent::Recovering,
+                    0 => Sent::Full(progress.walked),
+                    depth => Sent::Window([Vec::with_capacity(depth), Vec::with_capacity(depth)]),
+                };
+            }
+            Due::Increment(..) | Due::Unconcerned => {}
+        }
+        self.cursor = progress.cursor;
+        match &mut self.sent {
+            Sent::Window(sent) if progress.cursor == listed.end() => {
+                for (side, sent) in SIDES.into_iter().zip(sent) {
+                    sent.clear();
+                    sent.extend(listed.levels(side).take(wants.depth));
+                }
+            }
+            Sent::Full(walked) => *walked = progress.walked,
+            _ => {}
+        }
+    }
+
+    fn has_more_to_walk(&self) -> bool {
+        matches!(self.sent, Sent::Full(walked) if walked != [Walk::All; 2])
+    }
+
+    /// Whether a change after the cursor has a type that the subscription includes.
+    fn concerns(&self, listed: &Listed, wants: &Wants) -> bool {
+        let window_differs = |sent: &[Vec<(Decimal8, Level)>; 2]| {
+            SIDES.into_iter().zip(sent).any(|(side, sent)| {
+                wants.kinds.has_side(side)
+                    && !sent.iter().copied().eq(listed.levels(side).take(wants.depth))
+            })
+        };
+        let mut changes = (self.cursor..listed.end()).filter_map(|number| listed.change(number));
+        changes.any(|change| match (&change.what, &self.sent) {
+            (What::Book(_), Sent::Window(_)) => false,
+            (What::Book(book), _) => wants.kinds.has_side(book.side),
+            (What::Trade(_) | What::Bust(_), _) => wants.kinds.has_trades(),
+            (What::Auction(auction), _) => wants.kinds.has(auction_bit(auction) | 32),
+        }) || matches!(&self.sent, Sent::Window(sent) if window_differs(sent))
+    }
+
+    /// Reads entries from the ring until the message is full. Returns the last change that was
+    /// read.
+    fn changes(
+        &self,
+        listed: &Listed,
+        wants: &Wants,
+        entries: &mut Vec<Entry>,
+        progress: &mut Progress,
+    ) -> Option<Change> {
+        let mut last = None;
+        progress.cursor = self.cursor;
+        while entries.len() < ENTRIES_MAX
+            && let Some(change) = listed.change(progress.cursor)
+        {
+            progress.cursor += 1;
+            last = Some(*change);
+            match &change.what {
+                What::Trade(trade) if wants.kinds.has_trades() => entries.push(trade_entry(trade)),
+                What::Bust(trade) if wants.kinds.has_trades() => {
+                    entries.push(Entry { action: 2, ..trade_entry(trade) });
+                }
+                What::Trade(_) | What::Bust(_) => {}
+                What::Auction(auction) => auction_entries(auction, wants, entries),
+                What::Book(book)
+                    if wants.kinds.has_side(book.side) && self.has_sent(book, wants) =>
+                {
+                    match wants.aggregated {
+                        true => level_entry(book, entries),
+                        false => entries.push(order_entry(book)),
+                    }
+                }
+                What::Book(_) => {}
+            }
+        }
+        // Removes levels that appeared and disappeared within this message.
+        entries.retain(|entry| entry.action != ACTION_NONE);
+        last
+    }
+
+    /// Whether the client knows the place of this change; the rest of the side comes with the walk.
+    /// A window is compared as a whole.
+    fn has_sent(&self, change: &BookChange, wants: &Wants) -> bool {
+        let Sent::Full([bids, asks]) = &self.sent else { return false };
+        let walk = if change.side == Side::Buy { bids } else { asks };
+        match walk {
+            Walk::All => true,
+            Walk::To { price, priority } => {
+                let better = match change.side {
+                    Side::Buy => change.price.get() > price.get(),
+                    Side::Sell => change.price.get() < price.get(),
+                };
+                let same = change.price.get() == price.get();
+                better || same && (wants.aggregated || change.priority <= *priority)
+            }
+        }
+    }
+}
+
+/// Marks an entry that is not sent. Not a value of MDUpdateAction.
+const ACTION_NONE: u8 = 9;
+
+/// Writes a snapshot. Returns how far each side was sent.
+fn snapshot(listed: &Listed, book: &Book, wants: &Wants, entries: &mut Vec<Entry>) -> [Walk; 2] {
+    let mut walked = [Walk::All; 2];
+    if !listed.is_live() {
+        return walked;
+    }
+    for (side, walked) in SIDES.into_iter().zip(&mut walked) {
+        if !wants.kinds.has_side(side) {
+            continue;
+        }
+        let room = if wants.depth == 0 { SIDE_MAX } else { wants.depth };
+        let before = entries.len();
+        if wants.aggregated {
+            let levels = listed.levels(side).take(room);
+            entries.extend(levels.map(|(price, level)| entry_of_level(0, side, price, level)));
+            let next = listed.levels(side).nth(room);
+            if let Some((price, _)) = next.and_then(|_| listed.levels(side).nth(room - 1)) {
+                *walked = Walk::To { price, priority: 0 };
+            }
+        } else {
+            let mut orders = book.side(side);
+            entries.extend(orders.by_ref().take(room).map(|order| {
+                entry_of_order(0, side, order.order_id, order.price, order.qty.get())
+            }));
+            let sent = entries.len() - before;
+            if let (Some(_), Some(last)) = (orders.next(), book.side(side).nth(sent.max(1) - 1)) {
+                *walked = Walk::To { price: last.price, priority: last.priority };
+            }
+        }
+    }
+    if let Some(trade) = listed.last_trade().filter(|_| wants.kinds.has_trades()) {
+        entries.push(Entry { id: 0, ..trade_entry(&trade) });
+    }
+    if let Some(auction) = listed.auction() {
+        auction_entries(&auction, wants, entries);
+        entries.retain(|entry| entry.action != 2);
+    }
+    walked
+}
+
+/// Writes the next part of a side that was not sent completely.
+fn walk(
+    from: Walk,
+    side: Side,
+    room: usize,
+    listed: &Listed,
+    book: &Book,
+    wants: &Wants,
+    entries: &mut Vec<Entry>,
+) -> Walk {
+    let Walk::To { price, priority } = from else { return from };
+    let before = entries.len();
+    let mut to = from;
+    if wants.aggregated {
+        for (price, level) in listed.levels_after(side, price).take(room) {
+            entries.push(entry_of_level(0, side, price, level));
+            to = Walk::To { price, priority: 0 };
+        }
+    } else {
+        for order in book.side_after(side, price, priority).take(room) {
+            entries.push(entry_of_order(0, side, order.order_id, order.price, order.qty.get()));
+            to = Walk::To { price: order.price, priority: order.priority };
+        }
+    }
+    // Fewer entries than room: the side is complete.
+    if entries.len() - before < room { Walk::All } else { to }
+}
+
+/// Writes the entries that change `told` into `best`. Both are sorted, best first.
+fn difference(
+    side: Side,
+    sent: &[(Decimal8, Level)],
+    best: impl Iterator<Item = (Decimal8, Level)>,
+    entries: &mut Vec<Entry>,
+) {
+    let is_better = |a: Decimal8, b: Decimal8| match side {
+        Side::Buy => a.get() > b.get(),
+        Side::Sell => a.get() < b.get(),
+    };
+    let mut sent = sent.iter().peekable();
+    for (price, level) in best {
+        while let Some((gone, _)) = sent.next_if(|(known, _)| is_better(*known, price)) {
+            entries.push(entry_of_level(2, side, *gone, Level::default()));
+        }
+        match sent.next_if(|(known, _)| known.get() == price.get()) {
+            Some((_, known)) if *known == level => {}
+            Some(_) => entries.push(entry_of_level(1, side, price, level)),
+            None => entries.push(entry_of_level(0, side, price, level)),
+        }
+    }
+    entries.extend(sent.map(|(gone, _)| entry_of_level(2, side, *gone, Level::default())));
+}
+
+/// A level of the full depth has changed: one entry per message and level, with the level's final
+/// state.
+fn level_entry(change: &BookChange, entries: &mut Vec<Entry>) {
+    let kind = kind_of(change.side);
+    let is_same = |entry: &&mut Entry| {
+        entry.kind == kind && entry.price == Some(change.price.get()) && !entry.is_order
+    };
+    let was = change.level_before.orders > 0;
+    match entries.iter_mut().find(is_same) {
+        Some(entry) => {
+            // The client knows the level unless this message adds it.
+            let known = matches!(entry.action, 1 | 2);
+            let action = action(known, change.level.orders > 0);
+            *entry = entry_of_level(action, change.side, change.price, change.level);
+        }
+        None => {
+            let action = action(was, change.level.orders > 0);
+            entries.push(entry_of_level(action, change.side, change.price, change.level));
+        }
+    }
+}
+
+fn action(was: bool, is: bool) -> u8 {
+    match (was, is) {
+        (false, true) => 0,
+        (true, true) => 1,
+        (true, false) => 2,
+        (false, false) => ACTION_NONE,
+    }
+}
+
+fn order_entry(change: &BookChange) -> Entry {
+    let action = action(change.was, change.qty > 0);
+    entry_of_order(action, change.side, change.order_id, change.price, change.qty)
+}
+
+fn entry_of_level(action: u8, side: Side, price: Decimal8, level: Level) -> Entry {
+    let gone = !matches!(action, 0 | 1);
+    Entry {
+        price: Some(price.get()),
+        qty: (!gone).then_some(level.qty),
+        orders: if gone { 0 } else { level.orders },
+        ..Entry::of(action, kind_of(side))
+    }
+}
+
+fn entry_of_order(action: u8, side: Side, order_id: u64, price: Decimal8, qty: i64) -> Entry {
+    let gone = action == 2;
+    Entry {
+        id: order_id,
+        is_order: true,
+        price: Some(price.get()),
+        qty: (!gone).then_some(qty.into()),
+        ..Entry::of(action, kind_of(side))
+    }
+}
+
+fn trade_entry(trade: &PublishedTrade) -> Entry {
+    Entry {
+        id: trade.trade_id,
+        price: Some(trade.price),
+        qty: Some(trade.qty.into()),
+        time: trade.time,
+        ..Entry::of(0, b'2')
+    }
+}
+
+/// Opening or closing price, and imbalance. Each replaces the value sent before.
+fn auction_entries(auction: &AuctionOutcome, wants: &Wants, entries: &mut Vec<Entry>) {
+    let kind = if auction.is_closing { b'5' } else { b'4' };
+    if wants.kinds.has(auction_bit(auction)) {
+        entries.push(match auction.price {
+            None => Entry::of(2, kind),
+            Some(price) => Entry {
+                price: Some(price),
+                qty: Some(auction.qty.into()),
+                time: auction.time,
+                // Session price, or theoretical price.
+                flag: Some(if auction.is_result { b'1' } else { b'5' }),
+                ..Entry::of(0, kind)
+            },
+        });
+    }
+    if wants.kinds.has(32) {
+        // More buyers, or more sellers.
+        let condition = match auction.imbalance_side {
+            1 => Some(b'P'),
+            2 => Some(b'Q'),
+            _ => None,
+        };
+        let imbalance = Entry {
+            qty: Some(auction.imbalance_qty.into()),
+            time: auction.time,
+            condition,
+            ..Entry::of(0, b'A')
+        };
+        let nothing = condition.is_none() || auction.is_result;
+        entries.push(if nothing { Entry::of(2, b'A') } else { imbalance });
+    }
+}
+
+fn auction_bit(auction: &AuctionOutcome) -> u8 {
+    if auction.is_closing { 16 } else { 8 }
+}
+
+fn kind_of(side: Side) -> u8 {
+    if side == Side::Buy { b'0' } else { b'1' }
+}

@@ -1,0 +1,12 @@
+//! TCP gateways of the venue, and what they share: admission control, authentication,
+//! back-pressure.
+#![forbid(unsafe_code)]
+
+pub mod admission;
+pub mod auth;
+pub mod back_pressure;
+pub mod command_ring;
+pub mod fix_market_data;
+pub mod limits;
+pub mod operator_answers;
+pub mod order_entry;

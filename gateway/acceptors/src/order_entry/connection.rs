@@ -1,0 +1,591 @@
+//! State of one client connection: bytes and time in, commands and actions out. No socket, no
+//! clock.
+//!
+//! ```text
+//! AwaitLogon ──Logon──► Checking ──secret is right──► Entering ──LogonAccepted──► Live ──► Closed
+//!     ▲                                                   │
+//!     └──────────── SBE: NegotiateResponse ───────────────┘
+//! ```
+//! FIX and SBE differ here only in their codecs (`codecs/src/fix`, `codecs/src/sbe`) and in the first
+//! message. Only one message is parsed before the logon is answered. When the connection is live,
+//! every well-framed message becomes exactly one command, and garbled bytes become none. The
+//! connection knows no sequence numbers: it reports elapsed time (`Due`), and the engine decides
+//! what follows.
+
+use crate::admission::Shown;
+use crate::auth::logon::proof_of;
+pub use crate::auth::{Credentials, Proof, RefusedLogon, SIGNED_BYTES_MAX};
+pub use crate::command_ring::Ring;
+pub use crate::limits::ConnectionLimits;
+pub(crate) use crate::limits::{Bucket, NS_PER_S, silence_ns};
+use codecs::command_slot::Slot;
+use codecs::directory::Directory;
+use codecs::fix::fields::Scanner;
+use codecs::fix::frame::{self, Frame};
+use codecs::fix::inbound::{self, TAG_VENUE_TAGS, msg_type_of};
+use codecs::fix::outbound::texts::reject_text;
+use codecs::fix::tables::{msg_type, tag};
+use codecs::sbe;
+use codecs::sbe::frame::Width;
+use codecs::sbe::inbound::Entering;
+use sbe_schemas::header::{Message, fill_text};
+use sbe_schemas::journal as j;
+use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::{
+    CommandHead, DisconnectReason, DueWhat, EstablishRejectReason, NegotiateRejectReason,
+};
+
+/// A `Due` without effect is reported again after this time.
+const DUE_AGAIN_NS: u64 = NS_PER_S;
+
+/// Protocol of a connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WireProtocol {
+    /// FIX 4.4.
+    Fix,
+    /// SBE in frames of this width.
+    Sbe(Width),
+}
+
+/// Answer to a refused first message. FIX has none, because a Logout would need a sequence number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Refusal {
+    /// To a Negotiate.
+    Negotiate(oe::NegotiateReject),
+    /// To an Establish.
+    Establish(oe::EstablishReject),
+}
+
+/// State of a connection.
+#[derive(Debug)]
+enum State {
+    /// One message is accepted: a Logon, a Negotiate or an Establish.
+    AwaitLogon {
+        deadline: u64,
+        /// The client has negotiated, with the right secret.
+        is_known: bool,
+    },
+    /// Its secret is being checked. Nothing is read.
+    Checking {
+        deadline: u64,
+    },
+    /// Its Logon is on the way through the log. Nothing is read.
+    Entering,
+    Live(Live),
+    /// All input is dropped.
+    Closed,
+}
+
+#[derive(Debug)]
+struct Live {
+    heartbeat_ns: u64,
+    last_received: u64,
+    last_sent: u64,
+    heartbeat_due_at: u64,
+    silence_due_at: u64,
+}
+
+/// Result of reading the received bytes.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// Continue when more bytes arrive.
+    NeedsBytes,
+    /// Messages wait: the client's rate is used up, or other clients have their turn.
+    Waits,
+    /// Messages wait: the command ring is full.
+    RingFull,
+    /// A Logon whose secret must be checked. Nothing more is read until then.
+    Check,
+    /// Send this answer and close the connection; the log does not know it.
+    Refuse(Refusal),
+    /// Close the connection. If it is bound, the log must learn the reason.
+    Close(DisconnectReason),
+}
+
+/// What all connections of a gateway share.
+pub struct Shared<'a> {
+    /// The table into which messages are scanned.
+    pub scanner: &'a mut Scanner,
+    /// Buffer for the command of the current message.
+    pub slot: &'a mut Slot,
+    /// Symbols and sessions.
+    pub directory: &'a Directory,
+    /// Our CompID.
+    pub venue: &'a [u8],
+    /// Time limits and rates.
+    pub limits: &'a ConnectionLimits,
+    /// The venue is fully defined: logons are read.
+    pub open: bool,
+    /// New orders and replaces are refused.
+    pub refuses_orders: bool,
+    /// The client is still receiving an earlier resend.
+    pub resending: bool,
+    /// How far the log's time is ahead of UTC; 0 unless the host's clock was stepped.
+    pub log_ahead_ns: i64,
+    /// Sessions that always get the venue's own tags, by CompID.
+    pub venue_tags_for: &'a [[u8; 24]],
+    /// Sessions that send requests for others, by CompID.
+    pub acting: &'a [[u8; 24]],
+}
+
+impl Shared<'_> {
+    /// The host's clock at the log's time `now`, for times that clients send.
+    fn utc(&self, now: u64) -> u64 {
+        now.saturating_add_signed(self.log_ahead_ns.saturating_neg())
+    }
+}
+
+/// A connection: see the diagram above.
+#[derive(Debug)]
+pub struct Connection {
+    protocol: WireProtocol,
+    state: State,
+    /// Session and connection, for the head of every command.
+    head: CommandHead,
+    comp_id: [u8; 24],
+    comp_id_len: usize,
+    credentials: Option<Credentials>,
+    /// The Logon, kept until its secret has been checked.
+    logon: Option<Slot>,
+    /// Answer if the secret is wrong.
+    refusal: Option<Refusal>,
+    /// FIX: messages have the venue's own tags.
+    venue_tags: bool,
+    /// Why the first message was refused, for the log.
+    refused: Option<RefusedLogon>,
+    /// Garbled bytes in a row.
+    garbage_bytes: usize,
+    /// Soft rate: a message without a token is refused.
+    soft: Bucket,
+    /// Hard rate: a message without a token is not read.
+    hard: Bucket,
+}
+
+impl Connection {
+    /// A new connection. `head` has gateway, slot and generation.
+    pub fn new(
+        now: u64,
+        protocol: WireProtocol,
+        head: CommandHead,
+        limits: &ConnectionLimits,
+    ) -> Self {
+        Self {
+            protocol,
+            state: State::AwaitLogon { deadline: now + limits.logon_ns, is_known: false },
+            head,
+            comp_id: [0; 24],
+            comp_id_len: 0,
+            credentials: None,
+            logon: None,
+            refusal: None,
+            venue_tags: false,
+            refused: None,
+            garbage_bytes: 0,
+            soft: Bucket::new(now, limits.rate_soft),
+            hard: Bucket::new(now, limits.rate_hard),
+        }
+    }
+
+    /// Reads at most `messages_max` messages from `bytes`. Returns how many bytes are done with.
+    pub fn on_bytes(
+        &mut self,
+        now: u64,
+        bytes: &[u8],
+        messages_max: usize,
+        shared: &mut Shared<'_>,
+        ring: &mut impl Ring,
+    ) -> (usize, Outcome) {
+        if let State::Live(live) = &mut self.state {
+            live.on_received(now); // Any bytes at all are a sign of life.
+        }
+        let mut done = 0;
+        for _ in 0..messages_max {
+            let rest = bytes.get(done..).unwrap_or(&[]);
+            match &self.state {
+                State::Closed => return (bytes.len(), Outcome::NeedsBytes),
+                State::Checking { .. } | State::Entering => return (done, Outcome::NeedsBytes),
+                State::AwaitLogon { .. } if !shared.open => return (done, Outcome::Waits),
+                State::AwaitLogon { .. } | State::Live(_) => {}
+            }
+            match self.frame(rest, shared.limits.message_bytes_max) {
+                Frame::Incomplete { .. } => return (done, Outcome::NeedsBytes),
+                Frame::Lost { .. } => return (done, Outcome::Close(DisconnectReason::FramingLost)),
+                Frame::Garbled { skip, .. } => {
+                    done += skip;
+                    self.garbage_bytes += skip;
+                    let awaits_logon = matches!(self.state, State::AwaitLogon { .. });
+                    if awaits_logon {
+                        return (done, self.refuse_first([0; 24], "no FIX message", None));
+                    }
+                    if self.garbage_bytes > shared.limits.message_bytes_max {
+                        return (done, Outcome::Close(DisconnectReason::FramingLost));
+                    }
+                }
+                Frame::OtherVersion { len } => {
+                    if matches!(self.state, State::AwaitLogon { .. }) {
+                        let reason = "BeginString is not FIX.4.4";
+                        return (done, self.refuse_first([0; 24], reason, Some(8)));
+                    }
+                    self.head.received.set(now);
+                    if !ring.offer(inbound::other_version(self.head).bytes()) {
+                        return (done, Outcome::RingFull);
+                    }
+                    done += len;
+                }
+                Frame::Message { body, len } => {
+                    self.garbage_bytes = 0;
+                    if let State::AwaitLogon { deadline, .. } = self.state {
+                        let outcome = match self.protocol {
+                            WireProtocol::Fix => self.on_first(now, body, deadline, shared),
+                            WireProtocol::Sbe(_) => self.on_entrance(now, body, deadline, shared),
+                        };
+                        return (done + len, outcome);
+                    }
+                    if !self.hard.take(now) {
+                        return (done, Outcome::Waits);
+                    }
+                    let counts = self.counts(body);
+                    let throttled = counts && !self.soft.take(now);
+                    if !self.on_message(now, body, throttled, shared, ring) {
+                        self.hard.give_back();
+                        if counts && !throttled {
+                            self.soft.give_back();
+                        }
+                        return (done, Outcome::RingFull);
+                    }
+                    done += len;
+                }
+            }
+        }
+        (done, Outcome::Waits)
+    }
+
+    /// Does the soft rate count this message? Session messages are free.
+    fn counts(&self, body: &[u8]) -> bool {
+        match self.protocol {
+            WireProtocol::Fix => !inbound::is_session_message(msg_type_of(body)),
+            WireProtocol::Sbe(_) => sbe::inbound::is_request(body),
+        }
+    }
+
+    fn frame<'b>(&self, bytes: &'b [u8], message_bytes_max: usize) -> Frame<'b> {
+        match self.protocol {
+            WireProtocol::Fix => frame::next(bytes, message_bytes_max),
+            WireProtocol::Sbe(width) => match sbe::frame::next(bytes, width, message_bytes_max) {
+                sbe::frame::Frame::Message { message, len } => {
+                    Frame::Message { body: message, len }
+                }
+                sbe::frame::Frame::Incomplete => {
+                    Frame::Incomplete { bytes_needed: bytes.len() + 1 }
+                }
+                sbe::frame::Frame::Lost => Frame::Lost { body_bytes: 0 },
+            },
+        }
+    }
+
+    /// Handles a message of a live connection. `false`: the command ring is full.
+    fn on_message(
+        &mut self,
+        now: u64,
+        body: &[u8],
+        throttled: bool,
+        shared: &mut Shared<'_>,
+        ring: &mut impl Ring,
+    ) -> bool {
+        self.head.received.set(now);
+        self.command(now, body, throttled, shared);
+        ring.offer(shared.slot.bytes())
+    }
+
+    /// Writes the command for a message into the shared slot.
+    fn command(&self, now: u64, body: &[u8], throttled: bool, shared: &mut Shared<'_>) {
+        let utc = shared.utc(now);
+        let Shared { scanner, slot, directory, .. } = shared;
+        if let WireProtocol::Sbe(_) = self.protocol {
+            let expected = sbe::inbound::Expected {
+                throttled,
+                refuses_orders: shared.refuses_orders,
+                resending: shared.resending,
+            };
+            return sbe::inbound::command(body, self.head, &expected, directory, slot);
+        }
+        let expected = inbound::Expected {
+            client: self.comp_id(),
+            venue: shared.venue,
+            now: utc,
+            sending_time_tolerance_ns: shared.limits.sending_time_tolerance_ns,
+            throttled,
+            refuses_orders: shared.refuses_orders,
+            acts_for_others: shared.acting.contains(&self.comp_id),
+        };
+        let fields = scanner.scan(body);
+        let kind = msg_type_of(body);
+        inbound::command(&fields, kind, self.head, &expected, directory, slot);
+    }
+
+    /// The first message of a binary client must be a Negotiate or an Establish.
+    fn on_entrance(
+        &mut self,
+        now: u64,
+        message: &[u8],
+        deadline: u64,
+        shared: &Shared<'_>,
+    ) -> Outcome {
+        const BAD: Outcome = Outcome::Close(DisconnectReason::BadFirstMessage);
+        let Some(entrance) = sbe::inbound::entrance(message) else { return BAD };
+        let mut signed = [0; SIGNED_BYTES_MAX];
+        let bytes = message.get(..entrance.signed_bytes);
+        let (Some(place), Some(bytes)) = (signed.get_mut(..entrance.signed_bytes), bytes) else {
+            return BAD;
+        };
+        place.copy_from_slice(bytes);
+        if entrance.timestamp.abs_diff(shared.utc(now)) > shared.limits.timestamp_tolerance_ns {
+            return Outcome::Refuse(refusal(&entrance.command, false));
+        }
+        self.refusal = Some(refusal(&entrance.command, true));
+        let signed = (signed, entrance.signed_bytes);
+        let proof = Proof::Signature { signed, signature: entrance.signature };
+        self.take_name(entrance.comp_id, shared);
+        self.credentials = Some(Credentials { comp_id: entrance.comp_id, proof });
+        self.head.received.set(now);
+        self.logon = Some(entrance.command.slot(self.head));
+        self.state = State::Checking { deadline };
+        Outcome::Check
+    }
+
+    /// An unknown CompID is handled like a wrong secret, so that a client cannot tell them apart.
+    fn take_name(&mut self, comp_id: [u8; 24], shared: &Shared<'_>) {
+        (self.comp_id, self.comp_id_len) = (comp_id, sbe_schemas::header::text(&comp_id).len());
+        self.head.session.set(shared.directory.session(&comp_id).unwrap_or(0));
+    }
+
+    /// The first message of a FIX client must be a Logon.
+    fn on_first(
+        &mut self,
+        now: u64,
+        body: &[u8],
+        deadline: u64,
+        shared: &mut Shared<'_>,
+    ) -> Outcome {
+        let fields = shared.scanner.scan(body);
+        let comp_id = fields.get(tag::SENDER_COMP_ID).filter(|comp_id| is_printable(comp_id));
+        let Some(padded) = comp_id.and_then(fill_text::<24>) else {
+            return self.refuse_first([0; 24], "no CompID of this venue", Some(49));
+        };
+        if msg_type_of(body) != msg_type::LOGON {
+            return self.refuse_first(padded, "the first message is not a Logon", Some(35));
+        }
+        let Some(proof) = proof_of(&fields) else {
+            return self.refuse_first(
+                padded,
+                "username or password is too long, or RawData (96) has no signature",
+                None,
+            );
+        };
+        self.venue_tags =
+            fields.get(TAG_VENUE_TAGS) == Some(b"Y") || shared.venue_tags_for.contains(&padded);
+        self.credentials = Some(Credentials { comp_id: padded, proof });
+        self.take_name(padded, shared);
+        self.head.received.set(now);
+        self.command(now, body, false, shared);
+        if let Ok((refused, ..)) = j::Refused::decode(shared.slot.bytes()) {
+            // If the secret is right, the engine answers with a Logout.
+            let reason = std::str::from_utf8(reject_text(refused.head.reason)).unwrap_or_default();
+            let tag = refused.ref_tag.get();
+            self.refused = Some(RefusedLogon { comp_id: padded, reason, tag });
+        }
+        self.logon = Some(shared.slot.clone());
+        self.state = State::Checking { deadline };
+        Outcome::Check
+    }
+
+    fn refuse_first(
+        &mut self,
+        comp_id: [u8; 24],
+        reason: &'static str,
+        tag: Option<i32>,
+    ) -> Outcome {
+        self.refused = Some(RefusedLogon { comp_id, reason, tag });
+        Outcome::Close(DisconnectReason::BadFirstMessage)
+    }
+
+    /// Why the first message was refused. Can be taken once.
+    pub fn take_refused(&mut self) -> Option<RefusedLogon> {
+        self.refused.take()
+    }
+
+    /// The secret to check. Can be taken once.
+    pub fn take_credentials(&mut self) -> Option<Credentials> {
+        self.credentials.take()
+    }
+
+    /// Answer to a wrong secret; `None`: there is none.
+    pub fn refusal(&self) -> Option<Refusal> {
+        self.refusal
+    }
+
+    /// The protocol that it uses.
+    pub fn protocol(&self) -> WireProtocol {
+        self.protocol
+    }
+
+    /// FIX: do messages have the venue's own tags?
+    pub fn venue_tags(&self) -> bool {
+        self.venue_tags
+    }
+
+    /// SBE: the new version is accepted; an Establish may follow within `limits`.
+    pub fn on_negotiated(&mut self, now: u64, limits: &ConnectionLimits) {
+        self.state = State::AwaitLogon { deadline: now + limits.logon_ns, is_known: true };
+    }
+
+    /// The secret is right: sends the Logon to the log. `false`: the command ring is full, call
+    /// again.
+    pub fn enter(&mut self, ring: &mut impl Ring) -> bool {
+        if let Some(slot) = &self.logon {
+            if !ring.offer(slot.bytes()) {
+                return false;
+            }
+            self.logon = None;
+            self.state = State::Entering;
+        }
+        true
+    }
+
+    /// The log has accepted the Logon.
+    pub fn on_logon_accepted(&mut self, now: u64, heartbeat_ns: u64) {
+        self.state = State::Live(Live {
+            heartbeat_ns,
+            last_received: now,
+            last_sent: now,
+            heartbeat_due_at: now + heartbeat_ns,
+            silence_due_at: now + silence_ns(heartbeat_ns),
+        });
+    }
+
+    /// A message was sent to the client.
+    pub fn on_sent(&mut self, now: u64) {
+        if let State::Live(live) = &mut self.state {
+            live.last_sent = now;
+            live.heartbeat_due_at = now + live.heartbeat_ns;
+        }
+    }
+
+    /// A delay on our side must not count as silence of the client.
+    pub fn on_stall(&mut self, now: u64) {
+        if let State::Live(live) = &mut self.state {
+            live.on_received(now);
+        }
+    }
+
+    /// Actions that are due at `now`. A `Due` is repeated until it has had its effect.
+    pub fn on_tick(&mut self, now: u64) -> Tick {
+        match &mut self.state {
+            State::AwaitLogon { deadline, .. } | State::Checking { deadline }
+                if now >= *deadline =>
+            {
+                Tick::Close
+            }
+            State::Live(live) if now >= live.silence_due_at => {
+                live.silence_due_at = now + silence_ns(live.heartbeat_ns);
+                Tick::Due(DueWhat::Silence)
+            }
+            State::Live(live) if now >= live.heartbeat_due_at => {
+                live.heartbeat_due_at = now + DUE_AGAIN_NS;
+                Tick::Due(DueWhat::Heartbeat)
+            }
+            _ => Tick::Nothing,
+        }
+    }
+
+    /// Head of a command that the connection causes itself.
+    pub fn head(&self) -> CommandHead {
+        let mut head = CommandHead::ZERO;
+        head.session = self.head.session;
+        head.gateway = self.head.gateway;
+        head.slot = self.head.slot;
+        head.conn_generation = self.head.conn_generation;
+        head
+    }
+
+    /// Session of the connection, or the one it wants; 0: none.
+    pub fn session(&self) -> u32 {
+        self.head.session.get()
+    }
+
+    /// CompID of the client, as it was sent.
+    pub fn comp_id(&self) -> &[u8] {
+        self.comp_id.get(..self.comp_id_len).unwrap_or(&[])
+    }
+
+    /// The log may know the connection: its Logon is on the way or was accepted.
+    pub fn is_known_to_log(&self) -> bool {
+        matches!(self.state, State::Entering | State::Live(_))
+    }
+
+    /// For a connection that has not logged on and has nothing on the way into the log: its
+    /// deadline, and what it has shown.
+    pub fn as_pending_logon(&self) -> Option<(u64, Shown)> {
+        match self.state {
+            State::AwaitLogon { deadline, is_known: false } => Some((deadline, Shown::Nothing)),
+            State::AwaitLogon { deadline, is_known: true } => Some((deadline, Shown::RightSecret)),
+            State::Checking { deadline } => Some((deadline, Shown::Secret)),
+            State::Entering | State::Live(_) | State::Closed => None,
+        }
+    }
+
+    /// Is an answer awaited? Until then nothing is read.
+    pub fn waits_for_answer(&self) -> bool {
+        matches!(self.state, State::Checking { .. } | State::Entering)
+    }
+
+    /// Stops reading.
+    pub fn close(&mut self) {
+        self.state = State::Closed;
+    }
+}
+
+/// Answer to wrong credentials or a wrong timestamp.
+fn refusal(to: &Entering, timestamp_is_right: bool) -> Refusal {
+    match to {
+        Entering::Negotiate(asked) => Refusal::Negotiate(oe::NegotiateReject {
+            version_id: asked.version_id,
+            request_timestamp: asked.timestamp,
+            reason: match timestamp_is_right {
+                true => NegotiateRejectReason::Credentials.into(),
+                false => NegotiateRejectReason::Timestamp.into(),
+            },
+            ..oe::NegotiateReject::ZERO
+        }),
+        Entering::Establish(asked) => Refusal::Establish(oe::EstablishReject {
+            version_id: asked.version_id,
+            request_timestamp: asked.timestamp,
+            reason: match timestamp_is_right {
+                true => EstablishRejectReason::Credentials.into(),
+                false => EstablishRejectReason::Timestamp.into(),
+            },
+        }),
+    }
+}
+
+/// See [`Connection::on_tick`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tick {
+    /// Nothing to do.
+    Nothing,
+    /// Report it to the log.
+    Due(DueWhat),
+    /// No Logon arrived in time.
+    Close,
+}
+
+impl Live {
+    fn on_received(&mut self, now: u64) {
+        self.last_received = now;
+        self.silence_due_at = now + silence_ns(self.heartbeat_ns);
+    }
+}
+
+fn is_printable(value: &[u8]) -> bool {
+    value.iter().all(u8::is_ascii_graphic)
+}

@@ -1,0 +1,254 @@
+//! How long requests take in each part of the venue.
+//!
+//! ```text
+//! bytes read ── to engine ──► batch ── commit, match ──► report ── write ──► given to the kernel
+//! ```
+//! The first two moments are in every report; they are equal if gateway and engine share a thread.
+//! The gateway reads the clock twice more in a turn that writes reports, however many they are, so
+//! an order pays for six additions. `portcullis operate timings` prints the result.
+
+use crate::order_entry::traces::Tracer;
+use engine::Event;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// Names of the stages, in order.
+pub const STAGES: [&str; 3] = ["to_engine", "commit_and_match", "write"];
+
+/// Buckets for each doubling: a time is at most 1/8 shorter than what is printed.
+const PER_DOUBLING: usize = 8;
+const BUCKETS: usize = 64 * PER_DOUBLING;
+
+/// Doublings between the buckets for metrics: from a microsecond to 17 seconds.
+const DOUBLINGS: std::ops::Range<usize> = 10..35;
+
+/// A histogram with one writer.
+struct Times {
+    buckets: [AtomicU64; BUCKETS],
+    sum_ns: AtomicU64,
+}
+
+/// What a monitoring system reads of a histogram.
+pub struct Distribution {
+    /// Upper ends in nanoseconds, with how many times there were up to each.
+    pub up_to: Vec<(u64, u64)>,
+    /// Number of times.
+    pub count: u64,
+    /// Their sum, nanoseconds.
+    pub sum_ns: u64,
+}
+
+impl Times {
+    fn record(&self, ns: u64, count: u64) {
+        let ns = ns | 1;
+        let doublings = ns.ilog2() as usize;
+        // The three bits below the highest one.
+        let rest = (ns << (63 - doublings) >> 60) as usize % PER_DOUBLING;
+        add(&self.buckets[doublings * PER_DOUBLING + rest], count);
+        add(&self.sum_ns, ns.saturating_mul(count));
+    }
+}
+
+/// The histograms of one or several writers at one moment.
+struct Counts {
+    buckets: Vec<u64>,
+    sum_ns: u64,
+}
+
+impl Counts {
+    fn of<'a>(writers: impl Iterator<Item = &'a Times>) -> Self {
+        let mut all = Self { buckets: vec![0; BUCKETS], sum_ns: 0 };
+        for times in writers {
+            for (sum, bucket) in all.buckets.iter_mut().zip(&times.buckets) {
+                *sum += bucket.load(Ordering::Relaxed);
+            }
+            all.sum_ns = all.sum_ns.wrapping_add(times.sum_ns.load(Ordering::Relaxed));
+        }
+        all
+    }
+
+    /// Numbers of times by their upper end in nanoseconds, without those that there were not.
+    fn histogram(&self) -> serde_json::Value {
+        let some = self.buckets.iter().enumerate().filter(|(_, count)| **count > 0);
+        some.map(|(at, count)| (end_of(at).to_string(), (*count).into()))
+            .collect::<serde_json::Map<_, _>>()
+            .into()
+    }
+
+    fn distribution(&self) -> Distribution {
+        let mut count = 0;
+        let mut up_to = Vec::new();
+        for (doublings, buckets) in self.buckets.chunks(PER_DOUBLING).enumerate() {
+            count += buckets.iter().sum::<u64>();
+            if DOUBLINGS.contains(&doublings) {
+                up_to.push((2 << doublings, count));
+            }
+        }
+        Distribution { up_to, count, sum_ns: self.sum_ns }
+    }
+
+    /// Number of times, and the longest ones of these shares, nanoseconds.
+    fn read<const N: usize>(&self, shares: [f64; N]) -> (u64, [u64; N]) {
+        let all = self.buckets.iter().sum();
+        let at = |share: f64| {
+            let wanted = ((all as f64 * share).ceil() as u64).max(1);
+            let mut seen = 0;
+            let reached = self.buckets.iter().position(|count| {
+                seen += count;
+                seen >= wanted
+            });
+            reached.map_or(0, end_of)
+        };
+        (all, shares.map(at))
+    }
+}
+
+/// One thread writes, so nothing is lost between the two.
+fn add(sum: &AtomicU64, more: u64) {
+    sum.store(sum.load(Ordering::Relaxed).wrapping_add(more), Ordering::Relaxed);
+}
+
+/// The longest time in a bucket.
+fn end_of(bucket: usize) -> u64 {
+    let (doublings, rest) = (bucket / PER_DOUBLING, (bucket % PER_DOUBLING) as u128);
+    let end = ((PER_DOUBLING as u128 + rest + 1) << doublings) / PER_DOUBLING as u128;
+    u64::try_from(end).unwrap_or(u64::MAX)
+}
+
+/// The times of all stages since the start, as one gateway writes them.
+pub struct StageTimes([Times; STAGES.len()]);
+
+impl Default for StageTimes {
+    fn default() -> Self {
+        Self([(); STAGES.len()].map(|()| Times {
+            buckets: [const { AtomicU64::new(0) }; BUCKETS],
+            sum_ns: AtomicU64::new(0),
+        }))
+    }
+}
+
+/// Reads the times of all gateways of a host.
+#[derive(Clone, Default)]
+pub struct StageReader(pub Vec<Arc<StageTimes>>);
+
+impl StageReader {
+    fn stages(&self) -> impl Iterator<Item = (&'static str, Counts)> {
+        let counts = |at: usize| Counts::of(self.0.iter().map(move |times| &times.0[at]));
+        STAGES.into_iter().enumerate().map(move |(at, name)| (name, counts(at)))
+    }
+
+    /// For each stage the number of requests, p50, p99 and the longest time, nanoseconds, and how
+    /// many took how long.
+    pub fn json(&self) -> serde_json::Value {
+        let told = self.stages().map(|(name, times)| {
+            let (count, [p50, p99, longest]) = times.read([0.5, 0.99, 1.0]);
+            let told = serde_json::json!({
+                "count": count, "p50_ns": p50, "p99_ns": p99, "max_ns": longest,
+                "histogram_ns": times.histogram(),
+            });
+            (name.to_owned(), told)
+        });
+        told.collect::<serde_json::Map<_, _>>().into()
+    }
+
+    /// The distribution of each stage.
+    pub fn distributions(&self) -> impl Iterator<Item = (&'static str, Distribution)> {
+        self.stages().map(|(name, times)| (name, times.distribution()))
+    }
+}
+
+/// The gateway's end: records the reports of one turn.
+pub struct StageClock {
+    times: Arc<StageTimes>,
+    now_ns: fn() -> u64,
+    /// How far the log's time is ahead of `now_ns`.
+    pub log_ahead_ns: i64,
+    /// Traces some of the orders.
+    pub tracer: Option<Tracer>,
+    /// When this turn began to write reports; 0: it has none yet.
+    begun: u64,
+    reports: u64,
+}
+
+impl StageClock {
+    /// `now_ns` is the host's clock, UTC.
+    pub fn new(times: Arc<StageTimes>, now_ns: fn() -> u64) -> Self {
+        Self { times, now_ns, log_ahead_ns: 0, tracer: None, begun: 0, reports: 0 }
+    }
+
+    fn now(&self) -> u64 {
+        (self.now_ns)().saturating_add_signed(self.log_ahead_ns)
+    }
+
+    /// A report is about to be written.
+    pub fn on_report(&mut self, report: &Event) {
+        let (received, batch) = (report.head.received.get(), report.head.time.get());
+        if received == 0 {
+            return; // A timer has caused it.
+        }
+        if self.begun == 0 {
+            self.begun = self.now();
+        }
+        let [to_engine, commit, _] = &self.times.0;
+        to_engine.record(batch.saturating_sub(received), 1);
+        commit.record(self.begun.saturating_sub(batch), 1);
+        self.reports += 1;
+        if let Some(tracer) = &mut self.tracer {
+            tracer.on_report(report, self.begun);
+        }
+    }
+
+    /// The kernel has everything that this turn has written.
+    pub fn end_turn(&mut self) {
+        if self.reports > 0 {
+            let now = self.now();
+            self.times.0[2].record(now.saturating_sub(self.begun), self.reports);
+            if let Some(tracer) = &mut self.tracer {
+                tracer.end_turn(now, self.log_ahead_ns);
+            }
+            (self.begun, self.reports) = (0, 0);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use zerocopy::FromZeros;
+
+    #[test]
+    fn a_time_is_printed_at_most_an_eighth_too_long() {
+        for ns in (0..60).flat_map(|n| [1 << n, (1 << n) + (1 << n) / 3, (2 << n) - 1]) {
+            let times = StageTimes::default();
+            times.0[0].record(ns, 3);
+            let (count, [told]) = Counts::of(times.0[..1].iter()).read([0.5]);
+            assert!(count == 3 && told >= ns && told - ns <= ns / 8 + 2, "{ns}: {told}");
+        }
+    }
+
+    #[test]
+    fn every_report_of_a_turn_has_its_three_stages() {
+        let times = Arc::new(StageTimes::default());
+        let mut clock = StageClock::new(Arc::clone(&times), || 5_000);
+        let report = |received: u64, batch: u64| {
+            let mut report = Event::new_zeroed();
+            (report.head.received, report.head.time) = (received.into(), batch.into());
+            report
+        };
+        clock.on_report(&report(0, 1_000)); // A timer's.
+        clock.end_turn();
+        for received in [1_000, 1_900] {
+            clock.on_report(&report(received, 2_000));
+        }
+        clock.end_turn();
+        clock.end_turn();
+        let told = StageReader(vec![Arc::clone(&times), Arc::default()]).json();
+        for (stage, p50, longest) in
+            [("to_engine", 104, 1024), ("commit_and_match", 3072, 3072), ("write", 1, 1)]
+        {
+            let told = &told[stage];
+            assert_eq!((&told["count"], &told["max_ns"]), (&2.into(), &longest.into()), "{stage}");
+            assert!(told["p50_ns"].as_u64().unwrap() >= p50, "{stage}: {told}");
+        }
+    }
+}

@@ -1,0 +1,66 @@
+//! The end of a gateway: a planned stop, in which clients log out, or the loss of leadership.
+
+use crate::command_ring::Ring;
+use crate::order_entry::{Gateway, NS_PER_S};
+use codecs::command_slot::Slot;
+use net::Close;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+
+/// Progress of a planned stop.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Stopping {
+    No,
+    /// `LogoutAll` is not in the log yet.
+    Asking,
+    /// Clients have until this time to answer the Logout.
+    Until(u64),
+}
+
+impl Gateway {
+    /// Starts the planned stop: no new connections, a Logout to all clients, `grace_ns` for their
+    /// answers.
+    pub fn begin_stop(&mut self, now: u64, grace_ns: u64) {
+        if self.stopping == Stopping::No {
+            self.transport.stop_listening();
+            self.stopping = Stopping::Asking;
+            self.try_ask_all_to_leave(now + grace_ns);
+        }
+    }
+
+    /// The same, if another gateway asks all clients to leave.
+    pub fn stop_with_others(&mut self, now: u64, grace_ns: u64) {
+        if self.stopping == Stopping::No {
+            self.transport.stop_listening();
+            self.stopping = Stopping::Until(now + grace_ns);
+        }
+    }
+
+    /// Whether all clients are disconnected, or the grace time is over.
+    pub fn has_stopped(&mut self, now: u64) -> bool {
+        if self.stopping == Stopping::Asking {
+            self.try_ask_all_to_leave(now + NS_PER_S);
+        }
+        let Stopping::Until(end) = self.stopping else { return false };
+        if now >= end {
+            self.drop_all(); // The grace time is over; nothing more is read.
+        }
+        self.clients.iter().all(Option::is_none)
+    }
+
+    fn try_ask_all_to_leave(&mut self, until: u64) {
+        if self.ring.offer(Slot::of(&j::LogoutAll::ZERO).bytes()) {
+            self.stopping = Stopping::Until(until);
+        }
+    }
+
+    /// Closes all connections without a message: this process no longer leads.
+    pub(super) fn drop_all(&mut self) {
+        for slot in 0..self.clients.len() {
+            if let Some(client) = self.clients.get(slot).and_then(Option::as_ref) {
+                let id = client.id;
+                self.remove(id, Close::Now);
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+//! Reads keys from the environment, files, systemd credentials or the configuration itself.
+
+use std::path::Path;
+use sys::tcp::encrypted::SharedKey;
+
+/// The key of the log stream opens the whole exchange for reading.
+const LOG_KEY_BYTES_MIN: usize = 16;
+
+/// Reads the key at a place that a configuration or an option names: `env:NAME`, `file:PATH`,
+/// `credential:NAME` for one of systemd's, or `text:KEY`. White space at the end of a text is left
+/// out; a file of random bytes is taken as it is. `None`: there is no key of `least` bytes.
+pub fn key_at(place: &str, least: usize) -> Option<Vec<u8>> {
+    let key = match place.split_once(':')? {
+        ("env", name) => std::env::var_os(name).map(|key| key.into_encoded_bytes()),
+        ("file", path) => sys::fs::file::read(Path::new(path)).ok(),
+        ("credential", name) => {
+            let folder = std::env::var_os("CREDENTIALS_DIRECTORY")?;
+            sys::fs::file::read(&Path::new(&folder).join(name)).ok()
+        }
+        ("text", key) => Some(key.as_bytes().to_vec()),
+        _ => None,
+    };
+    key.map(without_line_end).filter(|key| key.len() >= least)
+}
+
+fn without_line_end(key: Vec<u8>) -> Vec<u8> {
+    let is_text = key.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'..=b'\r'));
+    if is_text { key.trim_ascii_end().to_vec() } else { key }
+}
+
+/// The key of a log stream, for both of its ends.
+///
+/// # Errors
+/// There is no key at this place; says what to do.
+pub fn log_stream_key(place: &str) -> Result<SharedKey, [String; 2]> {
+    let key = key_at(place, LOG_KEY_BYTES_MIN).map(|key| SharedKey::new(&key));
+    key.ok_or_else(|| {
+        [
+            format!("there is no key of {LOG_KEY_BYTES_MIN} bytes or more at {place:?}"),
+            "write env:NAME or file:PATH, and give both hosts the same key, for example from \
+             `openssl rand -hex 32`; text:KEY is for tests"
+                .into(),
+        ]
+    })
+}
+
+/// An Ed25519 public key from 64 hexadecimal digits.
+pub fn public_key(hexadecimal: &str) -> Option<ed25519_dalek::VerifyingKey> {
+    let mut bytes = [0; 32];
+    let digits = hexadecimal.as_bytes();
+    if digits.len() != 64 {
+        return None;
+    }
+    for (byte, pair) in bytes.iter_mut().zip(digits.chunks_exact(2)) {
+        *byte = u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok()?;
+    }
+    ed25519_dalek::VerifyingKey::from_bytes(&bytes).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::without_line_end;
+
+    #[test]
+    fn a_key_of_random_bytes_keeps_its_last_one() {
+        assert_eq!(without_line_end(b"secret key \r\n".to_vec()), b"secret key");
+        assert_eq!(without_line_end(b"\x80secret \n".to_vec()), b"\x80secret \n");
+    }
+}

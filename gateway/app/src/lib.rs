@@ -1,0 +1,12 @@
+//! What all portcullis programs share: version, keys, health endpoint, manual pages, and the client
+//! of the operator socket. Nothing here runs on a hot thread.
+#![forbid(unsafe_code)]
+
+pub mod health;
+pub mod keys;
+pub mod manual;
+pub mod operator;
+pub mod post;
+
+/// Version of the programs; a release build also names its commit.
+pub const VERSION: &str = env!("PORTCULLIS_VERSION");

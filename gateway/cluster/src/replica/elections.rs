@@ -1,0 +1,80 @@
+//! Time as Raft counts it, and elections.
+
+use super::Replica;
+use super::membership::MEMBERS_TICKS;
+use raft::StateRole;
+use storage::membership::members::Part;
+use sys::Disk;
+
+/// After the leader's death, elections are begun for so many ticks without waiting for its silence;
+/// each host begins one every third tick.
+const HURRY_TICKS: u64 = 9;
+const HURRY_EVERY: u64 = 3;
+
+impl<D: Disk> Replica<D> {
+    pub(super) fn tick(&mut self, now: u64) -> usize {
+        if self.next_tick == 0 {
+            self.next_tick = now + self.settings.tick_ns;
+        }
+        let mut ticks = 0;
+        // After a pause, two elections' time is enough to find out that others have gone on. A
+        // leader gets only one: in each it needs a new answer from a majority, and here it reads
+        // none in between.
+        let is_leader = self.node.raft.state == StateRole::Leader;
+        let ticks_max = self.settings.election_ticks * if is_leader { 1 } else { 2 };
+        while self.next_tick <= now && ticks < ticks_max {
+            self.choose_timeout();
+            self.hurry();
+            let was = self.node.raft.state;
+            self.node.tick();
+            self.elections += u64::from(was != self.node.raft.state);
+            self.next_tick += self.settings.tick_ns;
+            (ticks, self.ticks) = (ticks + 1, self.ticks + 1);
+            if self.ticks.is_multiple_of(MEMBERS_TICKS) {
+                self.administrate();
+                self.report();
+            }
+        }
+        if self.next_tick <= now {
+            self.next_tick = now + self.settings.tick_ns;
+        }
+        ticks
+    }
+
+    /// Chooses how long to wait for a leader: differently on each host and each time, but the same
+    /// in each run of a simulation.
+    pub(super) fn choose_timeout(&mut self) {
+        let least = self.settings.election_ticks as u64;
+        let of = [self.vote.state.id, self.node.raft.term, self.elections];
+        let hash = of.iter().fold(0xCBF2_9CE4_8422_2325_u64, |hash, part| {
+            (hash ^ part).wrapping_mul(0x9E37_79B9_7F4A_7C15).rotate_left(29)
+        });
+        self.node.raft.set_randomized_election_timeout((least + (hash >> 33) % least) as usize);
+    }
+
+    /// If the leader's process has died, all others see its connections end at once and need not
+    /// wait for its silence. If only the connection is lost, the others still hear from the leader
+    /// and refuse an election.
+    pub(super) fn on_end(&mut self, host: u64) {
+        let raft = &mut self.node.raft;
+        if raft.state == StateRole::Follower && raft.leader_id == host {
+            let term = raft.term;
+            raft.become_follower(term, 0);
+            self.hurry = HURRY_TICKS;
+        }
+    }
+
+    /// Begins an election soon after the leader has died, the hosts one after the other.
+    pub(super) fn hurry(&mut self) {
+        let raft = &self.node.raft;
+        if self.hurry == 0 || raft.leader_id != 0 || raft.state == StateRole::Leader {
+            return;
+        }
+        self.hurry -= 1;
+        let members = self.vote.state.members.iter();
+        let place = members.filter(|m| m.part == Part::Voter).position(|m| m.id == raft.id);
+        if place.is_some_and(|place| place as u64 % HURRY_EVERY == self.hurry % HURRY_EVERY) {
+            let _ = self.node.campaign();
+        }
+    }
+}

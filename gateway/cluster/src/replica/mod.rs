@@ -1,0 +1,571 @@
+//! The log of one host of a cluster: what the partition appends to and polls.
+//!
+//! ```text
+//! append ─► Raft ─► entries in memory ─► other hosts          (at once, before this host's device has them)
+//!                                    └─► journal ─► written ─► Raft: a majority? ─► poll … release
+//! ```
+//! Messages of other hosts come and go through a [`Network`], which tests simulate. The journal is
+//! written as on a single host.
+//!
+//! Here are entries and messages; `membership.rs` has who takes part, `elections.rs` the time,
+//! `loading.rs` the start, `catching_up.rs` a host that was away.
+
+mod catching_up;
+mod elections;
+mod loading;
+mod membership;
+
+use crate::entries::Entries;
+use crate::network::{Arrived, Network};
+use crate::old_batches::OldBatches;
+use anyhow::Context;
+use engine::log::encoded_bytes;
+use engine::snapshot::Header;
+use engine::{AppendError, CommandBuffer, Log, LogEvent};
+use loading::{Loaded, load};
+use raft::eraftpb::{Entry, HardState, Message, MessageType};
+use raft::{Config, RawNode, SnapshotStatus, StateRole, Storage};
+use sbe_schemas::journal::HostChange;
+use std::collections::{HashMap, VecDeque};
+use std::io;
+use std::sync::Arc;
+use storage::journal::{CopyError, Journal};
+use storage::membership::members::Member;
+use storage::membership::status::Shared;
+use storage::membership::vote_file::{StoredVote, VoteFile};
+use sys::{Disk, RealDisk};
+
+/// Batches that may wait for a majority. Commands that arrive meanwhile go together in the next one.
+const IN_FLIGHT_BATCHES: u64 = 8;
+/// Bytes of entries in one message.
+const MESSAGE_BYTES: u64 = 1 << 20;
+/// Messages with entries that a host may not have answered.
+const MESSAGES_IN_FLIGHT: usize = 64;
+/// A leader sends a heartbeat after this many ticks.
+const HEARTBEAT_TICKS: usize = 2;
+/// The other hosts learn with the next batch which ones are committed. If none follows for so long,
+/// the leader tells them.
+const TELL_COMMITTED_NS: u64 = 500_000;
+
+/// Time as Raft counts it, and memory.
+#[derive(Clone, Copy, Debug)]
+pub struct Settings {
+    /// Bytes of batches that are kept in memory for slow hosts.
+    pub kept_bytes: usize,
+    /// Length of a tick.
+    pub tick_ns: u64,
+    /// A host that has not heard from a leader for this many ticks, up to twice as many, starts an
+    /// election. A leader that does not hear from a majority for so long steps down.
+    pub election_ticks: usize,
+    /// The newest rules that this program knows.
+    pub rules: u16,
+}
+
+/// What the partition is going through.
+enum Phase {
+    /// It gets the snapshot, then so many batches that were committed in earlier lives.
+    Replaying {
+        restored: bool,
+        left: u64,
+    },
+    Live,
+}
+
+/// What depends on entries that are being written.
+struct Waiting {
+    /// Number that Raft has given to it.
+    ready: u64,
+    /// The last batch that must be written.
+    last: u64,
+    /// May be sent then.
+    messages: Vec<Message>,
+}
+
+/// The log of one host; see the top of this file.
+pub struct Replica<D: Disk = RealDisk> {
+    node: RawNode<Entries>,
+    journal: Journal<D>,
+    vote: StoredVote<D>,
+    network: Box<dyn Network>,
+    old: Box<dyn OldBatches>,
+    shared: Arc<Shared>,
+    settings: Settings,
+    next_tick: u64,
+    ticks: u64,
+    /// By host: the tick in which it was last heard.
+    heard: HashMap<u64, u64>,
+    /// Elections that this host has begun.
+    elections: u64,
+    /// Ticks for which elections are begun at once.
+    hurry: u64,
+    phase: Phase,
+    /// Last batch that is committed, as far as this host knows.
+    committed: u64,
+    /// As leader: the last committed batch of which the others know, and when to tell them more.
+    told: u64,
+    tell_at: u64,
+    /// Last batch that the journal has accepted, and the last that it has written.
+    journaled: u64,
+    written: u64,
+    /// The journal has batches after `journaled` that another leader has replaced.
+    must_rewind: bool,
+    waiting: VecDeque<Waiting>,
+    /// Committed changes of the hosts that are not on the device, by batch.
+    changing: VecDeque<(u64, HostChange)>,
+    /// The term in which the partition leads, as it was told.
+    leads: Option<u64>,
+    /// Batches up to this one come from `old`, and the last one that has come.
+    behind: Option<(u64, u64)>,
+    needs_snapshot: bool,
+    has_lost_lead: bool,
+    /// The newest rules of this log, or that all hosts know.
+    rules: u16,
+}
+
+impl<D: Disk> Replica<D> {
+    /// Continues the log in `journal`. `begin` is the number of the batch before the first one
+    /// after the snapshot, if the snapshot has it. Also returns this number.
+    ///
+    /// # Errors
+    /// The journal cannot be read, or does not belong to the vote file.
+    pub fn open(
+        mut journal: Journal<D>,
+        mut vote: StoredVote<D>,
+        begin: Option<u64>,
+        mut network: Box<dyn Network>,
+        old: Box<dyn OldBatches>,
+        shared: Arc<Shared>,
+        settings: Settings,
+    ) -> anyhow::Result<(Self, u64)> {
+        let Loaded { entries, begin, committed, state } =
+            load(&journal, &vote, begin, settings.kept_bytes)?;
+        journal.replicate(entries.end_of(committed).next_seq);
+        vote.state = state;
+        vote.save_soon();
+        vote.knows(committed);
+        network.connect_to(&entries.members);
+        let last = entries.last();
+        let config = Config {
+            id: vote.state.id,
+            election_tick: settings.election_ticks,
+            heartbeat_tick: HEARTBEAT_TICKS,
+            applied: committed,
+            max_size_per_msg: MESSAGE_BYTES,
+            max_inflight_msgs: MESSAGES_IN_FLIGHT,
+            check_quorum: true,
+            pre_vote: true,
+            skip_bcast_commit: true,
+            ..Config::default()
+        };
+        let silent = slog::Logger::root(slog::Discard, slog::o!());
+        let node = RawNode::new(&config, entries, &silent).context("Raft refuses this log")?;
+        let mut replica = Self {
+            node,
+            journal,
+            vote,
+            network,
+            old,
+            shared,
+            settings,
+            next_tick: 0,
+            ticks: 0,
+            heard: HashMap::new(),
+            elections: 0,
+            hurry: 0,
+            phase: Phase::Replaying { restored: false, left: committed.wrapping_sub(begin) },
+            committed,
+            told: committed,
+            tell_at: 0,
+            journaled: last,
+            written: last,
+            must_rewind: false,
+            waiting: VecDeque::new(),
+            changing: VecDeque::new(),
+            leads: None,
+            behind: None,
+            needs_snapshot: false,
+            has_lost_lead: false,
+            rules: 1,
+        };
+        replica.take_ready();
+        replica.report();
+        Ok((replica, begin))
+    }
+
+    /// The files of this host.
+    pub fn journal(&self) -> &Journal<D> {
+        &self.journal
+    }
+
+    /// The same, for writes.
+    pub fn journal_mut(&mut self) -> &mut Journal<D> {
+        &mut self.journal
+    }
+
+    /// Writes everything to the device: the last step of a planned stop.
+    ///
+    /// # Errors
+    /// See [`Journal::sync`] and [`StoredVote::save`].
+    pub fn end(&mut self) -> io::Result<()> {
+        self.journal.sync()?;
+        self.vote.end_life()
+    }
+
+    /// Whether batches wait to be committed or applied.
+    pub fn is_busy(&self) -> bool {
+        let store = self.node.store();
+        store.last() > self.committed || store.applied < self.committed
+    }
+
+    /// Whether the other hosts must soon be told what is committed.
+    pub fn has_news(&self) -> bool {
+        self.tell_at > 0
+    }
+
+    /// Whether another host has taken over from this one. Clients of this process must go there.
+    pub fn has_lost_lead(&self) -> bool {
+        self.has_lost_lead
+    }
+
+    /// The hosts of the cluster.
+    pub fn members(&self) -> &[Member] {
+        &self.vote.state.members
+    }
+
+    /// The file with the hosts of the cluster, for the shadow engine's thread.
+    pub fn vote_file(&self) -> Arc<VoteFile<D>> {
+        self.vote.file()
+    }
+
+    /// Number of this host.
+    pub fn id(&self) -> u64 {
+        self.vote.state.id
+    }
+
+    /// Number of the leader, as far as this host knows; 0: there is none.
+    pub fn leader(&self) -> u64 {
+        self.node.raft.leader_id
+    }
+
+    /// The current term.
+    pub fn term(&self) -> u64 {
+        self.node.raft.term
+    }
+
+    /// Whether this host leads and everything from before its term is committed.
+    pub fn leads(&self) -> bool {
+        self.node.raft.state == StateRole::Leader && self.node.raft.commit_to_current_term()
+    }
+
+    /// Its state in words, for failed tests.
+    pub fn describe(&self) -> String {
+        let (raft, store) = (&self.node.raft, self.node.store());
+        let hosts: Vec<_> = raft.prs().iter().collect();
+        format!(
+            "{:?} of {:?} in term {}: applied {}, committed {}, written {}, journaled {}, last {}; \
+             leads {:?}, waiting {:?}, {hosts:?}",
+            raft.state,
+            self.vote.state.members,
+            raft.term,
+            store.applied,
+            self.committed,
+            self.written,
+            self.journaled,
+            store.last(),
+            self.leads,
+            self.waiting.iter().map(|w| (w.ready, w.last)).collect::<Vec<_>>(),
+        )
+    }
+
+    /// Last committed batch.
+    pub fn committed(&self) -> u64 {
+        self.committed
+    }
+
+    /// Whether no host has the batches that follow here. The process must replace all of its data
+    /// except the vote file by a copy of another host's, and start again.
+    pub fn needs_snapshot(&self) -> bool {
+        self.needs_snapshot
+    }
+
+    // ----- time and messages -----
+
+    fn receive(&mut self) -> usize {
+        let mut done = 0;
+        while let Some(arrived) = self.network.receive() {
+            done += 1;
+            let message = match arrived {
+                Arrived::Message(message) => message,
+                Arrived::End(host) => {
+                    self.on_end(host);
+                    continue;
+                }
+            };
+            if message.to != self.vote.state.id {
+                continue; // For the host that had this address before.
+            }
+            self.heard.insert(message.from, self.ticks);
+            let snapshot = message.get_snapshot().get_metadata();
+            let (until, term) = (snapshot.index, snapshot.term);
+            // If this host has that batch, Raft tells the leader so.
+            let has_it =
+                until < self.committed || self.node.store().term(until).is_ok_and(|t| t == term);
+            if message.get_msg_type() == MessageType::MsgSnapshot && !has_it {
+                // The leader no longer has what follows here. It is read from the log stream.
+                self.behind.get_or_insert((until, self.committed)).0 = until;
+                continue;
+            }
+            let (has_entries, store) = (!message.get_entries().is_empty(), self.node.store());
+            if has_entries && self.written < store.last() && store.is_full() {
+                continue; // The disk is too slow. The leader sends it again.
+            }
+            // An error means that the message is of no use to this host, which Raft allows.
+            let _ = self.node.step(message);
+            self.take_ready();
+        }
+        done
+    }
+
+    fn send(&mut self, messages: Vec<Message>) {
+        for message in messages {
+            if message.get_msg_type() == MessageType::MsgSnapshot {
+                // Otherwise Raft waits for ever if it is lost. So it asks again after a heartbeat.
+                self.node.report_snapshot(message.to, SnapshotStatus::Failure);
+            }
+            self.network.send(message);
+        }
+    }
+
+    /// As leader: tells the others which batches are committed, if no batch does.
+    fn tell_committed(&mut self, now: u64) -> usize {
+        if self.told >= self.committed || self.node.raft.state != StateRole::Leader {
+            self.tell_at = 0;
+            return 0;
+        }
+        if self.tell_at == 0 {
+            self.tell_at = now + TELL_COMMITTED_NS;
+        }
+        if now < self.tell_at {
+            return 0;
+        }
+        self.node.raft.bcast_append();
+        (self.told, self.tell_at) = (self.committed, 0);
+        1
+    }
+
+    // ----- entries -----
+
+    /// Does what Raft asks for: entries into memory, votes to the device, messages to the others.
+    fn take_ready(&mut self) {
+        while self.node.has_ready() {
+            let mut ready = self.node.ready();
+            let leads = self.node.raft.state == StateRole::Leader;
+            if let Some(now) = ready.ss() {
+                let term = self.node.raft.term;
+                tracing::info!("cluster: {:?} in term {term}", now.raft_state);
+            }
+            // A leader sends entries before its own device has them.
+            let messages = ready.take_messages();
+            self.send(messages);
+            assert!(ready.snapshot().is_empty(), "snapshots are not given to Raft");
+            for entry in ready.take_entries() {
+                self.take_entry(entry, leads);
+            }
+            if let Some(state) = ready.hs() {
+                self.remember(state.clone());
+            }
+            if let Some(last) = ready.take_committed_entries().last() {
+                self.committed = last.index;
+                let next_seq = self.node.store().end_of(last.index).next_seq;
+                self.journal.commit_to(next_seq);
+            }
+            let mut messages = ready.take_persisted_messages();
+            // A host whose disk is slow is alive: otherwise the leader would step down.
+            let alive = |m: &mut Message| m.get_msg_type() == MessageType::MsgHeartbeatResponse;
+            let at_once = messages.extract_if(.., alive).collect();
+            self.send(at_once);
+            self.waiting.push_back(Waiting {
+                ready: ready.number(),
+                last: self.node.store().last(),
+                messages,
+            });
+            self.node.advance_append_async(ready);
+            self.write();
+        }
+    }
+
+    fn take_entry(&mut self, entry: Entry, is_own: bool) {
+        let store = self.node.mut_store();
+        let before = entry.index - 1;
+        if store.last() > before {
+            // Another leader has replaced what this host had from the one before.
+            store.truncate(before);
+            for waiting in &mut self.waiting {
+                waiting.last = waiting.last.min(before);
+            }
+            if self.journaled > before {
+                (self.journaled, self.must_rewind) = (before, true);
+                self.written = self.written.min(before);
+            }
+        }
+        store.push(entry, is_own);
+    }
+
+    /// Term and vote are on the device before any message that depends on them leaves.
+    fn remember(&mut self, state: HardState) {
+        if (state.term, state.vote) != (self.vote.state.term, self.vote.state.vote) {
+            (self.vote.state.term, self.vote.state.vote) = (state.term, state.vote);
+            self.save_vote();
+        }
+        self.node.mut_store().hard_state = state;
+    }
+
+    fn save_vote(&mut self) {
+        if let Err(error) = self.vote.save() {
+            panic!("cluster.vote cannot be written: {error}. Stopping: this host could vote twice");
+        }
+    }
+
+    /// Tells Raft what is applied: a change of the hosts only once it is on the device.
+    fn tell_applied(&mut self) {
+        let store = self.node.mut_store();
+        let applied = self.changing.front().map_or(store.applied, |(number, _)| number - 1);
+        store.forget(applied);
+        self.node.advance_apply_to(applied);
+    }
+
+    /// Moves entries to the journal, and tells Raft what is written.
+    fn write(&mut self) -> usize {
+        if self.must_rewind {
+            if !self.journal.is_written() {
+                return 0;
+            }
+            self.journal.rewind(self.node.store().end_of(self.journaled));
+            self.must_rewind = false;
+        }
+        let mut done = 0;
+        while let Some(slot) = self.node.store().get(self.journaled + 1) {
+            match self.journal.append_copy(&slot.batch()) {
+                Ok(()) => self.journaled += 1,
+                Err(CopyError::Full) => break,
+                Err(CopyError::OtherLog) => panic!("journal and entries differ: a bug"),
+            }
+            done += 1;
+        }
+        let durable_seq = self.journal.durable_seq();
+        while self.written < self.journaled
+            && self.node.store().end_of(self.written + 1).next_seq <= durable_seq + 1
+        {
+            self.written += 1;
+        }
+        while self.waiting.front().is_some_and(|first| first.last <= self.written)
+            && let Some(waiting) = self.waiting.pop_front()
+        {
+            // What was true in an earlier term may have been replaced since.
+            let term = self.node.raft.term;
+            self.send(waiting.messages.into_iter().filter(|m| m.term >= term).collect());
+            self.node.on_persist_ready(waiting.ready);
+            done += 1;
+        }
+        done
+    }
+}
+
+impl<D: Disk> Log for Replica<D> {
+    fn append(&mut self, commands: &CommandBuffer, time: u64) -> Result<(), AppendError> {
+        let raft = &self.node.raft;
+        if raft.state != StateRole::Leader || self.leads != Some(raft.term) {
+            return Err(AppendError::NotLeader);
+        }
+        let store = self.node.store();
+        if store.last() >= self.committed + IN_FLIGHT_BATCHES {
+            return Err(AppendError::Full);
+        }
+        let durable_seq = store.end_of(self.committed).next_seq - 1;
+        let mut tail = store.place(store.end_of(store.last()), encoded_bytes(commands));
+        let batch = tail.encode_unpadded(self.rules, commands, raft.term, time, durable_seq);
+        // Refused while leadership is handed over.
+        let proposed = self.node.propose(Vec::new(), batch);
+        self.told = self.committed;
+        self.take_ready();
+        proposed.map_err(|_| AppendError::Full)
+    }
+
+    fn poll(&mut self) -> LogEvent<'_> {
+        if let Phase::Replaying { restored, left } = &mut self.phase {
+            if !std::mem::replace(restored, true) || *left > 0 {
+                let event = self.journal.poll();
+                self.rules = self.rules.max(rules_of(&event));
+                return event;
+            }
+            self.journal.begin_copying();
+            self.phase = Phase::Live;
+        }
+        let applied = self.node.store().applied;
+        if applied < self.committed {
+            let slot = self.node.store().get(applied + 1);
+            let batch = slot.expect("not forgotten before it is applied").batch();
+            self.rules = self.rules.max(batch.header.rules_version.get());
+            return LogEvent::Committed(batch);
+        }
+        let raft = &self.node.raft;
+        let leads = (self.leads() && self.node.store().term(applied).ok() == Some(raft.term))
+            .then_some(raft.term);
+        match (self.leads, leads) {
+            (before, now) if before == now => LogEvent::Nothing,
+            (None, Some(term)) => {
+                self.leads = leads;
+                self.compare_rules();
+                LogEvent::Leading { term }
+            }
+            _ => {
+                (self.leads, self.has_lost_lead) = (None, true);
+                LogEvent::Following
+            }
+        }
+    }
+
+    fn release(&mut self) {
+        if let Phase::Replaying { left, .. } = &mut self.phase {
+            self.journal.release();
+            *left -= 1;
+            return;
+        }
+        let store = self.node.mut_store();
+        store.applied += 1;
+        let applied = store.applied;
+        let change = store.get(applied).and_then(|slot| slot.change());
+        if let Some(change) = change {
+            self.take_change(applied, &change);
+        }
+        self.vote.knows(applied);
+        self.tell_applied();
+    }
+
+    fn snapshot_taken(&mut self, seq: u64) {
+        self.journal.snapshot_taken(seq);
+    }
+
+    fn turn(&mut self, now: u64) -> usize {
+        self.finish_changes();
+        let mut done = self.journal.turn(now) + self.write();
+        done += self.receive();
+        done += self.catch_up();
+        done += self.tick(now) + self.tell_committed(now);
+        self.take_ready();
+        done
+    }
+
+    fn rules(&self) -> u16 {
+        self.rules
+    }
+}
+
+/// Rules under which the log was written so far.
+fn rules_of(event: &LogEvent<'_>) -> u16 {
+    match event {
+        LogEvent::Restore(snapshot) => Header::read(snapshot).map_or(1, |h| h.rules_version.get()),
+        LogEvent::Committed(batch) => batch.header.rules_version.get(),
+        _ => 1,
+    }
+}

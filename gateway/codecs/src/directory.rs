@@ -1,0 +1,115 @@
+//! Directory of a gateway: symbols with their instruments, CompIDs with their sessions. The gateway
+//! learns both from events of the engine and stores neither.
+
+use crate::trading_day::TradingDay;
+use engine::Event;
+use sbe_schemas::journal::{SessionDefined, ThirdPartyDefined};
+use sbe_schemas::market_data::InstrumentDefinition;
+use std::collections::HashMap;
+
+/// Symbol (55), NUL padded.
+pub type Symbol = [u8; 16];
+/// CompID, NUL padded.
+pub type CompId = [u8; 24];
+
+/// The directory of one partition.
+#[derive(Debug, Default)]
+pub struct Directory {
+    symbols: Vec<Symbol>,
+    /// Sorted by symbol: every order needs a look-up, and there are few instruments.
+    instruments: Vec<(u128, u32)>,
+    comp_ids: Vec<CompId>,
+    sessions: HashMap<CompId, u32>,
+    third_parties: Vec<CompId>,
+    currencies: HashMap<Vec<u8>, String>,
+    trading_day: TradingDay,
+}
+
+impl Directory {
+    /// An empty directory, with the quote currencies of instruments by symbol.
+    pub fn new(currencies: HashMap<Vec<u8>, String>, trading_day: TradingDay) -> Self {
+        Self { currencies, trading_day, ..Self::default() }
+    }
+
+    /// When trading days end.
+    pub fn trading_day(&self) -> &TradingDay {
+        &self.trading_day
+    }
+
+    /// Quote currency of an instrument; `None`: unknown.
+    pub fn currency(&self, symbol: &[u8]) -> Option<&[u8]> {
+        self.currencies.get(symbol).map(String::as_bytes)
+    }
+
+    /// Adds the instrument, session or third party of a definition; ignores other events.
+    pub fn learn(&mut self, event: &Event) {
+        if let Some(defined) = event.get::<SessionDefined>() {
+            let session = defined.session.get();
+            put(&mut self.comp_ids, session, defined.comp_id);
+            self.sessions.insert(defined.comp_id, session);
+        } else if let Some(defined) = event.get::<ThirdPartyDefined>() {
+            put(&mut self.third_parties, defined.number.get(), defined.comp_id);
+        } else if let Some(definition) = event.get::<InstrumentDefinition>() {
+            let instrument = definition.instrument.get();
+            put(&mut self.symbols, instrument, definition.symbol);
+            let key = u128::from_be_bytes(definition.symbol);
+            match self.instruments.binary_search_by_key(&key, |(key, _)| *key) {
+                Ok(at) => self.instruments[at].1 = instrument,
+                Err(at) => self.instruments.insert(at, (key, instrument)),
+            }
+        }
+    }
+
+    /// The instrument with this symbol (without padding); 0: none.
+    #[inline]
+    pub fn instrument(&self, symbol: &[u8]) -> u32 {
+        if symbol.len() > size_of::<Symbol>() {
+            return 0;
+        }
+        let text = symbol.iter().fold(0_u128, |text, byte| text << 8 | u128::from(*byte));
+        let padding = size_of::<Symbol>() - symbol.len();
+        let key = text.checked_shl(8 * padding as u32).unwrap_or(0);
+        let at = self.instruments.binary_search_by_key(&key, |(key, _)| *key);
+        at.ok().and_then(|at| self.instruments.get(at)).map_or(0, |(_, instrument)| *instrument)
+    }
+
+    /// The symbol of an instrument; empty: unknown.
+    pub fn symbol(&self, instrument: u32) -> &[u8] {
+        name(&self.symbols, instrument)
+    }
+
+    /// The same, padded with NUL; zeros: unknown.
+    pub fn padded_symbol(&self, instrument: u32) -> Symbol {
+        self.symbols.get(instrument as usize).copied().unwrap_or_default()
+    }
+
+    /// The session with this CompID; `None`: none.
+    pub fn session(&self, comp_id: &CompId) -> Option<u32> {
+        self.sessions.get(comp_id).copied()
+    }
+
+    /// The CompID of a session; empty: unknown.
+    pub fn comp_id(&self, session: u32) -> &[u8] {
+        name(&self.comp_ids, session)
+    }
+
+    /// The CompID of a third party; empty: unknown.
+    pub fn third_party(&self, number: u32) -> &[u8] {
+        name(&self.third_parties, number)
+    }
+}
+
+/// Numbers are consecutive and begin at 1.
+fn put<const N: usize>(names: &mut Vec<[u8; N]>, number: u32, value: [u8; N]) {
+    let at = number as usize;
+    if names.len() <= at {
+        names.resize(at + 1, [0; N]);
+    }
+    if let Some(place) = names.get_mut(at) {
+        *place = value;
+    }
+}
+
+fn name<const N: usize>(names: &[[u8; N]], number: u32) -> &[u8] {
+    names.get(number as usize).map_or(&[], |name| sbe_schemas::header::text(name))
+}

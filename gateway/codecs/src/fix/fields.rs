@@ -1,0 +1,670 @@
+//! Fields: one scan of a message body, after which every tag can be looked up directly.
+//!
+//! A [`Scanner`] is created once and reused, so a scan allocates nothing. The scan checks
+//! everything that depends on the order of fields: where each one begins and ends (data fields may
+//! contain SOH), its repeating group and entry, duplicates, and the order of header, body and
+//! trailer. It always continues to the end, because a faulty message has a MsgSeqNum as well. It
+//! keeps the first fault for `validate.rs`, which checks the values.
+//!
+//! ```text
+//! 35=D|55=ACME|453=2|448=JOE|452=1|448=ANN|452=3|54=1|       453 NoPartyIDs, 448 its delimiter
+//! 0    0       0     1┘      1     1┘      1     0           depth; ┘ starts an entry
+//! ```
+//! A member of a group is never found on the top level. In this example 54 is found there, because
+//! no entry of 453 has it.
+
+use crate::fix::SOH;
+use crate::fix::decimal::{parse_int, parse_uint};
+use crate::fix::dictionary::{self, Class, Field, Group, Kind, Layout, Message, Part, TagSet};
+use crate::fix::tables::{HEADER, TAG_MAX, tag};
+use wide::u8x64;
+
+/// Fields per message. The longest messages that FIX 4.4 clients send to a venue have about a
+/// hundred.
+pub const FIELDS_MAX: usize = 256;
+/// Digits of the largest tag number, 65535.
+const TAG_DIGITS_MAX: usize = 5;
+/// Nesting depth of groups. A test compares this with the tables.
+pub const DEPTH_MAX: usize = 4;
+
+/// Why a message is rejected: the values of SessionRejectReason (373) that the venue uses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[repr(u8)]
+pub enum Reason {
+    /// Not a tag number, or one that FIX 4.4 does not define.
+    InvalidTagNumber = 0,
+    /// A required field is missing.
+    RequiredTagMissing = 1,
+    /// A tag of FIX 4.4, but not of this message.
+    TagNotDefinedForThisMessageType = 2,
+    /// The tag is empty: `55=`.
+    TagSpecifiedWithoutValue = 4,
+    /// The value is not in FIX 4.4's list.
+    ValueIsIncorrect = 5,
+    /// The value does not have the format of its type.
+    IncorrectDataFormat = 6,
+    /// The MsgType does not exist in FIX 4.4.
+    InvalidMsgType = 11,
+    /// The tag occurs twice on one level.
+    TagAppearsMoreThanOnce = 13,
+    /// Fields of header, body and trailer are mixed.
+    TagSpecifiedOutOfRequiredOrder = 14,
+    /// An entry does not begin with its delimiter.
+    RepeatingGroupFieldsOutOfOrder = 15,
+    /// NumInGroup differs from the number of entries.
+    IncorrectNumInGroupCount = 16,
+    /// More than [`FIELDS_MAX`] fields.
+    Other = 99,
+}
+
+/// Content of a Reject (35=3).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Refusal {
+    /// SessionRejectReason (373).
+    pub reason: Reason,
+    /// RefTagID (371) as written by the client; it need not be a valid tag.
+    pub tag: Option<i32>,
+}
+
+/// Position of a field in the body and in the tree of groups.
+#[derive(Clone, Copy, Default)]
+struct Slot {
+    start: u32,
+    len: u32,
+    tag: u16,
+    depth: u8,
+    starts_entry: bool,
+}
+
+/// A group that is being read.
+#[derive(Clone, Copy)]
+struct OpenGroup {
+    group: &'static Group,
+    /// Value of its NumInGroup.
+    declared: u64,
+    entries: u64,
+    /// Tags of the current entry so far.
+    seen: TagSet,
+}
+
+/// The table for one scanned message, about five kilobytes.
+pub struct Scanner {
+    slots: Box<[Slot; FIELDS_MAX]>,
+    len: usize,
+    message: Option<&'static Message>,
+    /// Tags of the top level, with the index in `slots` of the first of each. Old indices are never
+    /// cleared; an index is valid only if its tag is in the set.
+    seen: TagSet,
+    /// The message has tags that FIX 4.4 does not define.
+    has_undefined: bool,
+    places: Box<[u8; TAG_MAX as usize + 1]>,
+    part: Part,
+    open: [Option<OpenGroup>; DEPTH_MAX],
+    depth: usize,
+    /// The first fault, with the index of its field.
+    fault: Option<(usize, Refusal)>,
+}
+
+impl Default for Scanner {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl Scanner {
+    /// Allocates the table.
+    pub fn new() -> Self {
+        Self {
+            slots: Box::new([Slot::default(); FIELDS_MAX]),
+            len: 0,
+            message: None,
+            seen: TagSet::EMPTY,
+            has_undefined: false,
+            places: Box::new([0; TAG_MAX as usize + 1]),
+            part: Part::Header,
+            open: [None; DEPTH_MAX],
+            depth: 0,
+            fault: None,
+        }
+    }
+
+    /// Scans `body`, which comes from
+    /// [`Frame::Message`](crate::fix::frame::Frame::Message).
+    ///
+    /// Never fails: [`check`](crate::fix::validate::check) reports faults of the message.
+    pub fn scan<'a>(&'a mut self, body: &'a [u8]) -> Fields<'a> {
+        self.reset();
+        // `tag=` and length of the data field announced by the previous length field.
+        let mut promised = None;
+        let mut ends = Ends::new(body);
+        let mut at = 0;
+        while at < body.len() {
+            if self.len > 0 && self.depth == 0 && promised.is_none() {
+                at = self.plain_fields(body, at, &mut ends);
+                if at >= body.len() {
+                    break;
+                }
+            }
+            if self.len == FIELDS_MAX {
+                self.fault_of(Reason::Other, None);
+                break;
+            }
+            let rest = body.get(at..).unwrap_or_default();
+            let Some((tag, digits)) = split_tag(rest) else {
+                let end = ends.from(at);
+                self.fault_of(
+                    Reason::InvalidTagNumber,
+                    no_tag(body.get(at..end).unwrap_or_default()),
+                );
+                at = end + 1;
+                continue;
+            };
+            let value_at = at + digits + 1;
+            let defined = dictionary::field(tag);
+            let end = self.value_end(tag, defined, value_at, &mut ends, promised.take());
+            let value = body.get(value_at..end).unwrap_or_default();
+            if value.is_empty() {
+                self.fault(Reason::TagSpecifiedWithoutValue, tag);
+            }
+            if let Some(&Field { kind: Kind::Length, pair: data @ 1.., .. }) = defined {
+                promised = parse_uint(value).ok().map(|bytes| (data, bytes));
+            }
+            self.push(tag, defined, value, value_at);
+            at = end + 1;
+        }
+        if let Some((data, _)) = promised {
+            self.fault(Reason::RequiredTagMissing, data);
+        }
+        while self.depth > 0 {
+            self.close_group();
+        }
+        Fields { scanner: self, body }
+    }
+
+    /// Fast path: scans fields from `at` on, while they are valid and independent of other fields,
+    /// as nearly all are. Returns the offset of the first other field.
+    #[inline(never)] // Registers for this loop alone.
+    fn plain_fields(&mut self, body: &[u8], mut at: usize, ends: &mut Ends<'_>) -> usize {
+        let Self { slots, places, seen, .. } = self;
+        let (mut len, mut part) = (self.len, self.part);
+        while let Some(slot) = slots.get_mut(len) {
+            let rest = body.get(at..).unwrap_or_default();
+            let Some((tag, digits)) = split_tag(rest) else { break };
+            let class = dictionary::class(tag);
+            // The search begins at the tag, which has no SOH, so it need not wait for the tag's
+            // length.
+            let (start, end) = (at + digits + 1, ends.from(at));
+            let Some(place) = places.get_mut(usize::from(tag)) else { break };
+            if !class.is_plain() || class.part() < part || start == end || !seen.insert(tag) {
+                break;
+            }
+            part = class.part();
+            *place = len as u8;
+            let (start, bytes) = (start as u32, (end - start) as u32);
+            *slot = Slot { start, len: bytes, tag, depth: 0, starts_entry: false };
+            len += 1;
+            at = end + 1;
+        }
+        (self.len, self.part) = (len, part);
+        at
+    }
+
+    fn reset(&mut self) {
+        self.len = 0;
+        self.message = None;
+        self.seen = TagSet::EMPTY;
+        self.has_undefined = false;
+        // The frame has these fields already, so another one in the body is a duplicate.
+        for framed in [tag::BEGIN_STRING, tag::BODY_LENGTH, tag::CHECK_SUM] {
+            self.seen.insert(framed);
+        }
+        self.part = Part::Header;
+        self.depth = 0;
+        self.fault = None;
+    }
+
+    #[cold]
+    fn fault(&mut self, reason: Reason, tag: u16) {
+        self.fault_of(reason, Some(tag.into()));
+    }
+
+    /// Records a fault, unless there is an earlier one.
+    fn fault_of(&mut self, reason: Reason, tag: Option<i32>) {
+        if self.fault.is_none() {
+            self.fault = Some((self.len, Refusal { reason, tag }));
+        }
+    }
+
+    /// End of the value that begins at `at`: the next SOH, or for a data field the announced
+    /// length.
+    fn value_end(
+        &mut self,
+        tag: u16,
+        defined: Option<&Field>,
+        at: usize,
+        ends: &mut Ends<'_>,
+        promised: Option<(u16, u64)>,
+    ) -> usize {
+        match promised {
+            Some((data, bytes)) if data == tag => {
+                let end = usize::try_from(bytes).unwrap_or(usize::MAX).saturating_add(at);
+                if ends.body.get(end) == Some(&SOH) {
+                    return end;
+                }
+                let length = defined.map_or(0, |field| field.pair);
+                self.fault(Reason::IncorrectDataFormat, length);
+            }
+            Some((data, _)) => self.fault(Reason::RequiredTagMissing, data),
+            None => {
+                if let Some(&Field { kind: Kind::Data, pair: length, .. }) = defined {
+                    self.fault(Reason::RequiredTagMissing, length);
+                }
+            }
+        }
+        ends.from(at)
+    }
+
+    fn push(&mut self, tag: u16, defined: Option<&Field>, value: &[u8], start: usize) {
+        if self.len == 0 && tag == tag::MSG_TYPE {
+            self.message = dictionary::message(value);
+        }
+        // Undefined tags belong to the venue and its clients, and may occur anywhere.
+        self.has_undefined |= defined.is_none();
+        let starts_entry = defined.is_some() && self.place(tag);
+        let depth = self.depth;
+        if matches!(defined, Some(field) if field.kind == Kind::NumInGroup) {
+            self.open_group(tag, value);
+        }
+        self.store(depth, tag, start, value.len(), starts_entry);
+    }
+
+    #[inline]
+    fn store(&mut self, depth: usize, tag: u16, start: usize, len: usize, starts_entry: bool) {
+        if let Some(free) = self.slots.get_mut(self.len) {
+            let (start, len) = (start as u32, len as u32);
+            *free = Slot { start, len, tag, depth: depth as u8, starts_entry };
+            self.len += 1;
+        }
+    }
+
+    /// Finds the level of `tag` and closes the groups that end before it. True: it starts an entry.
+    fn place(&mut self, tag: u16) -> bool {
+        while let Some(open) = self.innermost() {
+            let entry = &open.group.entry;
+            if tag == open.group.delimiter {
+                let missing = entry.required.first_not_in(&open.seen);
+                let first = open.entries == 0;
+                open.entries += 1;
+                open.seen = TagSet::EMPTY;
+                open.seen.insert(tag);
+                if let (Some(missing), false) = (missing, first) {
+                    self.fault(Reason::RequiredTagMissing, missing);
+                }
+                return true;
+            }
+            if entry.fields.contains(tag) {
+                if open.entries == 0 {
+                    self.fault(Reason::RepeatingGroupFieldsOutOfOrder, tag);
+                } else if !open.seen.insert(tag) {
+                    self.fault(Reason::TagAppearsMoreThanOnce, tag);
+                }
+                return false;
+            }
+            self.close_group();
+        }
+        self.place_on_top(tag, dictionary::class(tag));
+        false
+    }
+
+    #[inline]
+    fn place_on_top(&mut self, tag: u16, class: Class) {
+        let part = class.part();
+        if !self.seen.insert(tag) {
+            return self.fault(Reason::TagAppearsMoreThanOnce, tag);
+        }
+        if let Some(place) = self.places.get_mut(usize::from(tag)) {
+            *place = self.len as u8;
+        }
+        if part < self.part {
+            self.fault(Reason::TagSpecifiedOutOfRequiredOrder, tag);
+        } else {
+            self.part = part;
+        }
+    }
+
+    fn innermost(&mut self) -> Option<&mut OpenGroup> {
+        self.open.get_mut(self.depth.checked_sub(1)?)?.as_mut()
+    }
+
+    /// If `tag` starts a group on this level, the following fields can be its entries.
+    fn open_group(&mut self, tag: u16, value: &[u8]) {
+        let starts = |layout: &Layout| layout.group(tag);
+        let group = match self.innermost() {
+            Some(open) => starts(&open.group.entry),
+            None => {
+                let message = self.message.and_then(|message| starts(&message.body));
+                message.or_else(|| starts(&HEADER))
+            }
+        };
+        let Some(group) = group else { return };
+        // `validate.rs` reports a count that is not a number; it checks that field first.
+        let declared = parse_uint(value).unwrap_or(0);
+        if let Some(free) = self.open.get_mut(self.depth) {
+            *free = Some(OpenGroup { group, declared, entries: 0, seen: TagSet::EMPTY });
+            self.depth += 1;
+        }
+    }
+
+    fn close_group(&mut self) {
+        if let Some(&mut OpenGroup { group, declared, entries, seen }) = self.innermost() {
+            let missing = group.entry.required.first_not_in(&seen);
+            match missing {
+                _ if entries != declared => {
+                    self.fault(Reason::IncorrectNumInGroupCount, group.count);
+                }
+                Some(missing) if entries > 0 => self.fault(Reason::RequiredTagMissing, missing),
+                _ => {}
+            }
+        }
+        self.depth = self.depth.saturating_sub(1);
+    }
+
+    fn used(&self) -> &[Slot] {
+        self.slots.get(..self.len).unwrap_or_default()
+    }
+}
+
+/// The tag at the start of `bytes` and its number of digits: `11=…` is (11, 2). `None`: there is no
+/// tag.
+///
+/// One to five digits without a leading zero, at most 65535, followed by `=`. A larger number is
+/// not a tag; truncated to 16 bits, `65571=F` would replace `35=D`.
+#[inline(always)]
+fn split_tag(bytes: &[u8]) -> Option<(u16, usize)> {
+    // The usual case: one to three digits. The shortest field is `1=x|`.
+    let digit = |byte: u8| u16::from(byte - b'0');
+    match bytes.first_chunk().copied() {
+        Some([a @ b'1'..=b'9', b @ b'0'..=b'9', b'=', _]) => {
+            return Some((digit(a) * 10 + digit(b), 2));
+        }
+        Some([a @ b'1'..=b'9', b @ b'0'..=b'9', c @ b'0'..=b'9', b'=']) => {
+            return Some((digit(a) * 100 + digit(b) * 10 + digit(c), 3));
+        }
+        Some([a @ b'1'..=b'9', b'=', ..]) => return Some((digit(a), 1)),
+        _ => {}
+    }
+    let mut tag = 0_u32;
+    for (digits, &byte) in bytes.iter().take(TAG_DIGITS_MAX + 1).enumerate() {
+        match byte {
+            b'0'..=b'9' => tag = tag * 10 + u32::from(byte - b'0'),
+            b'=' if digits > 0 => return Some((u16::try_from(tag).ok()?, digits)),
+            _ => return None,
+        }
+        if tag == 0 {
+            return None; // A leading zero.
+        }
+    }
+    None
+}
+
+/// The number before `=`, if it is not a valid tag; `None`: it is not a number either.
+fn no_tag(field: &[u8]) -> Option<i32> {
+    let number = field.get(..memchr::memchr(b'=', field)?)?;
+    i32::try_from(parse_int(number).ok()?).ok().filter(|number| *number != i32::MIN)
+}
+
+/// Finds the ends of fields: the SOHs in 64 bytes, searched at once and kept as bits.
+struct Ends<'a> {
+    body: &'a [u8],
+    /// Offset of the 64 bytes.
+    start: usize,
+    /// One bit per byte, the lowest for the first.
+    bits: u64,
+}
+
+impl<'a> Ends<'a> {
+    const BYTES: usize = 64;
+
+    fn new(body: &'a [u8]) -> Self {
+        let mut ends = Self { body, start: 0, bits: 0 };
+        ends.look(0);
+        ends
+    }
+
+    /// The first SOH from `at` on, or the end of the body. Fast if `at` only increases.
+    #[inline]
+    fn from(&mut self, mut at: usize) -> usize {
+        loop {
+            let ahead = at.wrapping_sub(self.start);
+            let bits = if ahead < Self::BYTES { self.bits >> ahead } else { 0 };
+            if bits != 0 {
+                return at + bits.trailing_zeros() as usize;
+            }
+            let seen = self.start + Self::BYTES;
+            if at >= self.start {
+                if seen >= self.body.len() {
+                    return self.body.len();
+                }
+                at = at.max(seen);
+            }
+            self.look(at);
+        }
+    }
+
+    /// Searches the 64 bytes from `at` on, or the last ones of the body.
+    fn look(&mut self, at: usize) {
+        self.start = at.min(self.body.len().saturating_sub(Self::BYTES));
+        let bytes = self.body.get(self.start..).unwrap_or_default();
+        self.bits = if let Some(bytes) = bytes.first_chunk() {
+            soh_bits(bytes)
+        } else {
+            let mut padded = [0; Self::BYTES];
+            if let Some(place) = padded.get_mut(..bytes.len()) {
+                place.copy_from_slice(bytes);
+            }
+            soh_bits(&padded)
+        };
+    }
+}
+
+/// One bit per SOH, the lowest for the first byte.
+fn soh_bits(bytes: &[u8; Ends::BYTES]) -> u64 {
+    u8x64::new(*bytes).simd_eq(u8x64::splat(SOH)).to_bitmask()
+}
+
+/// The fields of one message. Borrows the scanner and the body, and is cheap to copy.
+#[derive(Clone, Copy)]
+pub struct Fields<'a> {
+    scanner: &'a Scanner,
+    body: &'a [u8],
+}
+
+impl<'a> Fields<'a> {
+    /// Definition of the message in FIX 4.4; `None`: its MsgType (35) does not exist.
+    pub fn message(&self) -> Option<&'static Message> {
+        self.scanner.message
+    }
+
+    /// The value of `tag` on the top level, or the first of several; never that of a group member.
+    /// A tag that FIX 4.4 does not define has no level, so it is searched in the whole message.
+    #[inline]
+    pub fn get(&self, tag: u16) -> Option<&'a [u8]> {
+        if !self.scanner.seen.contains(tag) {
+            if !self.scanner.has_undefined || dictionary::field(tag).is_some() {
+                return None;
+            }
+            let slot = self.scanner.used().iter().find(|slot| slot.tag == tag)?;
+            return value(self.body, slot);
+        }
+        let place = usize::from(*self.scanner.places.get(usize::from(tag))?);
+        // The three tags of the frame are in the set but have no slot.
+        let slot = self.scanner.used().get(place).filter(|slot| slot.tag == tag)?;
+        value(self.body, slot)
+    }
+
+    /// Whether `tag`, which FIX 4.4 does not define, occurs more than once.
+    #[inline]
+    pub(super) fn comes_twice(&self, tag: u16) -> bool {
+        let slots = self.scanner.used().iter();
+        self.scanner.has_undefined && slots.filter(|slot| slot.tag == tag).count() > 1
+    }
+
+    /// The entries of a group on the top level, by its NumInGroup tag.
+    #[inline]
+    pub fn group(&self, count_tag: u16) -> Entries<'a> {
+        if !self.scanner.seen.contains(count_tag) {
+            return Entries { slots: &[], body: self.body, depth: 1 };
+        }
+        group(self.scanner.used(), self.body, 0, count_tag)
+    }
+
+    /// All fields in the order of the message, including group members.
+    pub fn iter(&self) -> impl Iterator<Item = Placed<'a>> {
+        let body = self.body;
+        self.scanner.used().iter().map(move |slot| Placed {
+            tag: slot.tag,
+            value: value(body, slot).unwrap_or_default(),
+            depth: slot.depth,
+        })
+    }
+
+    /// The fields whose value can be invalid although it is printable text. Requires that all tags
+    /// are defined in FIX 4.4.
+    pub(super) fn values_in_question(&self) -> impl Iterator<Item = (u16, &'a [u8])> {
+        let body = self.body;
+        let slots = self.scanner.used().iter();
+        let slots = slots.filter(|slot| !dictionary::class(slot.tag).is_any_text());
+        slots.map(move |slot| (slot.tag, value(body, slot).unwrap_or_default()))
+    }
+
+    /// The scanned body.
+    pub(super) fn body(&self) -> &'a [u8] {
+        self.body
+    }
+
+    /// Tags on the top level, including those of the frame.
+    pub(super) fn seen(&self) -> &'a TagSet {
+        &self.scanner.seen
+    }
+
+    /// The first fault of the scan, and the number of fields before it.
+    pub(super) fn fault(&self) -> Option<(usize, Refusal)> {
+        self.scanner.fault
+    }
+}
+
+/// Fields of one level: a message, or an entry of a group.
+pub trait Level<'a> {
+    /// The value of `tag` on this level.
+    fn get(&self, tag: u16) -> Option<&'a [u8]>;
+}
+
+impl<'a> Level<'a> for Fields<'a> {
+    #[inline]
+    fn get(&self, tag: u16) -> Option<&'a [u8]> {
+        Fields::get(self, tag)
+    }
+}
+
+impl<'a> Level<'a> for Entry<'a> {
+    fn get(&self, tag: u16) -> Option<&'a [u8]> {
+        Entry::get(self, tag)
+    }
+}
+
+/// A field with its position.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Placed<'a> {
+    /// Its tag.
+    pub tag: u16,
+    /// The bytes between `=` and SOH.
+    pub value: &'a [u8],
+    /// Number of groups around the field; 0: top level.
+    pub depth: u8,
+}
+
+/// Iterates over the entries of a repeating group.
+#[derive(Clone, Copy)]
+pub struct Entries<'a> {
+    slots: &'a [Slot],
+    body: &'a [u8],
+    depth: u8,
+}
+
+impl<'a> Iterator for Entries<'a> {
+    type Item = Entry<'a>;
+
+    fn next(&mut self) -> Option<Entry<'a>> {
+        let (_, behind_first) = self.slots.split_first()?;
+        let starts = |slot: &Slot| slot.starts_entry && slot.depth == self.depth;
+        let len = behind_first.iter().position(starts).unwrap_or(behind_first.len()) + 1;
+        let (slots, rest) = self.slots.split_at_checked(len)?;
+        self.slots = rest;
+        Some(Entry { slots, body: self.body, depth: self.depth })
+    }
+}
+
+/// One entry of a repeating group.
+#[derive(Clone, Copy)]
+pub struct Entry<'a> {
+    slots: &'a [Slot],
+    body: &'a [u8],
+    depth: u8,
+}
+
+impl<'a> Entry<'a> {
+    /// The value of `tag` in this entry; never that of a nested group.
+    pub fn get(&self, tag: u16) -> Option<&'a [u8]> {
+        let here = |slot: &&Slot| slot.tag == tag && slot.depth == self.depth;
+        value(self.body, self.slots.iter().find(here)?)
+    }
+
+    /// The entries of a nested group, by its NumInGroup tag.
+    pub fn group(&self, count_tag: u16) -> Entries<'a> {
+        group(self.slots, self.body, self.depth, count_tag)
+    }
+}
+
+fn value<'a>(body: &'a [u8], slot: &Slot) -> Option<&'a [u8]> {
+    body.get(slot.start as usize..)?.get(..slot.len as usize)
+}
+
+fn group<'a>(slots: &'a [Slot], body: &'a [u8], depth: u8, count_tag: u16) -> Entries<'a> {
+    let mut behind = slots.iter();
+    let found = behind.any(|slot| slot.tag == count_tag && slot.depth == depth);
+    let slots = if found { behind.as_slice() } else { &[] };
+    let len = slots.iter().position(|slot| slot.depth <= depth).unwrap_or(slots.len());
+    Entries { slots: slots.get(..len).unwrap_or_default(), body, depth: depth + 1 }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Ends, SOH};
+
+    #[test]
+    fn the_end_of_a_field_is_found_wherever_it_stands_and_whatever_stands_around_it() {
+        for other in [0, 2, 0x80, 0x81, 0xFF, b'='] {
+            for length in 0..200 {
+                for at in 0..length {
+                    let mut body = vec![other; length];
+                    body[at] = SOH;
+                    let mut ends = Ends::new(&body);
+                    assert_eq!(ends.from(0), at, "of {length}");
+                    assert_eq!((ends.from(at), ends.from(at + 1)), (at, length), "of {length}");
+                }
+                let body = vec![other; length];
+                assert_eq!(Ends::new(&body).from(length / 2), length);
+            }
+        }
+        // Backwards as well: a caller may ask for an earlier offset.
+        let body: Vec<u8> = (0..200).map(|at| if at % 70 == 69 { SOH } else { b'x' }).collect();
+        for (first, then) in (0..200).flat_map(|first| (0..200).map(move |then| (first, then))) {
+            let end = |at: usize| [69, 139, 200].into_iter().find(|end| *end >= at).unwrap();
+            let mut ends = Ends::new(&body);
+            assert_eq!((ends.from(first), ends.from(then)), (end(first), end(then)));
+        }
+        let ends = vec![SOH; 200];
+        let mut found = Ends::new(&ends);
+        assert!((0..200).all(|at| found.from(at) == at));
+    }
+}

@@ -1,0 +1,226 @@
+//! Framing: finds the end of a message in a stream of bytes, and checks that it is intact.
+//!
+//! ```text
+//!  8=FIX.4.4|9=65|35=D|…|52=20260102-09:30:00.000|10=128|        | is SOH (0x01)
+//!  ^ start        ^ body, 65 bytes                ^ end
+//!                 └──── counted by BodyLength ──┘
+//!  └──────────── added by CheckSum ──────────────┘
+//! ```
+//! [`next`] reads only the first message and keeps no state. So the same bytes lead to the same
+//! frames, however reads have divided them. FIX 4.4 vol. 2, "Message format" and "Garbled message".
+//!
+//! # Finding the way back
+//!
+//! A garbled message is dropped without an answer; both sides notice the gap in the sequence.
+//! - CheckSum is wrong or MsgType is not the third field: the whole frame is skipped.
+//! - There is no `|10=ddd|` at the place given by BodyLength: the message ends with the first
+//!   `|10=…|` after that. Everything that a wrong BodyLength covers is garbled as well, as in
+//!   QuickFIX. So bytes sent as part of one message can never be taken for another message.
+//! - It does not begin with `8=FIX…|9=digits|`: bytes are skipped up to the next `8=FIX…|9=` after
+//!   an SOH. A possible beginning is kept, and so are the bytes that show that the next one is
+//!   inside a field; about thirteen bytes in total.
+//! - The message would exceed the limit: the stream is [`Frame::Lost`]. The caller also adds up
+//!   `skip` of consecutive garbled frames, and closes the connection beyond the same limit.
+
+use crate::fix::SOH;
+
+/// Beginning of every message: BeginString (8), then BodyLength (9).
+const START: &[u8] = b"8=FIX.4.4\x019=";
+/// Beginning of messages of any FIX version.
+const FAMILY: &[u8] = b"8=FIX";
+/// Longest known BeginString: `FIXT.1.1`.
+const BEGIN_STRING_BYTES_MAX: usize = 8;
+/// `10=ddd|`.
+const TRAILER_BYTES: usize = 7;
+/// Digits of BodyLength, including leading zeros. Ten digits have room for any `u32` and cannot
+/// overflow.
+const BODY_LENGTH_DIGITS_MAX: usize = 10;
+
+/// Result of reading a frame from the stream.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Frame<'a> {
+    /// The message is not complete. The result cannot change before there are `bytes_needed` bytes.
+    Incomplete {
+        /// Total number of bytes, more than there are now.
+        bytes_needed: usize,
+    },
+    /// A complete message with correct lengths and checksum.
+    Message {
+        /// From `35=` to the SOH before `10=`.
+        body: &'a [u8],
+        /// Length of the whole message, to be consumed from the stream.
+        len: usize,
+    },
+    /// A complete message with the BeginString (8) of another version. Consume `len` bytes.
+    OtherVersion {
+        /// Length of the whole message.
+        len: usize,
+    },
+    /// Not a message: consume `skip` bytes (at least one), and send no answer.
+    Garbled {
+        /// Number of bytes to the next possible beginning of a message.
+        skip: usize,
+        /// For logs and counters.
+        why: Garbled,
+    },
+    /// The message exceeds the limit. The next one cannot be found: close the connection.
+    Lost {
+        /// Value of BodyLength (9), in bytes.
+        body_bytes: u64,
+    },
+}
+
+/// Why bytes are not a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Garbled {
+    /// They do not begin with `8=FIX…|9=`.
+    Start,
+    /// BodyLength is empty, too long, or has other characters than digits.
+    BodyLength,
+    /// There is no `|10=ddd|` at the place given by BodyLength.
+    Trailer,
+    /// The third field is not MsgType (35).
+    MsgType,
+    /// CheckSum (10) is not the sum of the bytes before it.
+    CheckSum,
+}
+
+/// Reads the first frame of `bytes`. `message_bytes_max` is the longest allowed message.
+///
+/// Repeated calls are cheap: of an incomplete message, only the beginning and the length are read.
+pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
+    let start_len = match start(bytes) {
+        Ok(Some(len)) => len,
+        Ok(None) => return Frame::Incomplete { bytes_needed: bytes.len() + 1 },
+        Err(()) => return resynchronise(bytes, Garbled::Start),
+    };
+    let after_start = bytes.get(start_len..).unwrap_or_default();
+    let (body_bytes, digits) = match body_length(after_start) {
+        Ok(Some(found)) => found,
+        Ok(None) => return Frame::Incomplete { bytes_needed: bytes.len() + 1 },
+        Err(()) => return resynchronise(bytes, Garbled::BodyLength),
+    };
+    let body_start = start_len + digits + 1;
+    let len = body_bytes.saturating_add((body_start + TRAILER_BYTES) as u64);
+    if len > message_bytes_max as u64 {
+        return Frame::Lost { body_bytes };
+    }
+    let len = len as usize;
+    let Some((summed, trailer)) =
+        bytes.get(..len).and_then(|message| message.split_last_chunk::<TRAILER_BYTES>())
+    else {
+        return Frame::Incomplete { bytes_needed: len };
+    };
+    let (Some(sum), Some(&SOH)) = (checksum_field(trailer), summed.last()) else {
+        return end_of_garbled(bytes, summed.len() - 1, message_bytes_max, body_bytes);
+    };
+    let body = summed.get(body_start..).unwrap_or_default();
+    if !body.starts_with(b"35=") {
+        return Frame::Garbled { skip: len, why: Garbled::MsgType };
+    }
+    if sum != u16::from(checksum(summed)) {
+        return Frame::Garbled { skip: len, why: Garbled::CheckSum };
+    }
+    if bytes.starts_with(START) {
+        Frame::Message { body, len }
+    } else {
+        Frame::OtherVersion { len }
+    }
+}
+
+/// The sum of all bytes modulo 256, as for CheckSum (10).
+pub fn checksum(bytes: &[u8]) -> u8 {
+    // Without early exit and index, the compiler adds sixteen or more bytes at a time.
+    bytes.iter().fold(0, |sum: u8, &byte| sum.wrapping_add(byte))
+}
+
+/// Length of `8=FIX…|9=`; `None`: there are too few bytes to decide.
+fn start(bytes: &[u8]) -> Result<Option<usize>, ()> {
+    if bytes.starts_with(START) {
+        return Ok(Some(START.len()));
+    }
+    let (family, rest) = bytes.split_at_checked(FAMILY.len()).unwrap_or((bytes, &[]));
+    if !FAMILY.starts_with(family) {
+        return Err(());
+    }
+    let version_max = BEGIN_STRING_BYTES_MAX + 2 - FAMILY.len();
+    match rest.iter().position(|byte| !matches!(byte, b'.' | b'0'..=b'9' | b'A'..=b'Z')) {
+        Some(at) if at <= version_max => match rest.get(at..).unwrap_or_default() {
+            [SOH, b'9', b'=', ..] => Ok(Some(FAMILY.len() + at + 3)),
+            [SOH] | [SOH, b'9'] => Ok(None),
+            _ => Err(()),
+        },
+        None if rest.len() <= version_max => Ok(None),
+        _ => Err(()),
+    }
+}
+
+/// End of a message with a wrong BodyLength: after the first `|10=…|` from `from` on.
+fn end_of_garbled(
+    bytes: &[u8],
+    from: usize,
+    message_bytes_max: usize,
+    body_bytes: u64,
+) -> Frame<'_> {
+    let rest = bytes.get(from..).unwrap_or_default();
+    let end = memchr::memmem::find(rest, b"\x0110=")
+        .and_then(|at| Some(at + 4 + memchr::memchr(SOH, rest.get(at + 4..)?)? + 1));
+    match end {
+        Some(end) => Frame::Garbled { skip: from + end, why: Garbled::Trailer },
+        None if bytes.len() >= message_bytes_max => Frame::Lost { body_bytes },
+        None => Frame::Incomplete { bytes_needed: bytes.len() + 1 },
+    }
+}
+
+/// Whether `bytes` can be the beginning of a message of any FIX version.
+///
+/// Other versions count as well. A read that ends in `8=FIX.4.` keeps these bytes, and the next
+/// call could find a message of another version. Without this rule, one call with all bytes would
+/// not find it.
+fn agrees_with_start(bytes: &[u8]) -> bool {
+    start(bytes).is_ok()
+}
+
+/// BodyLength and its number of digits; `None`: its SOH has not arrived yet.
+fn body_length(bytes: &[u8]) -> Result<Option<(u64, usize)>, ()> {
+    let mut length = 0_u64;
+    for (digits, &byte) in bytes.iter().enumerate() {
+        match byte {
+            b'0'..=b'9' if digits < BODY_LENGTH_DIGITS_MAX => {
+                length = length * 10 + u64::from(byte - b'0');
+            }
+            SOH if digits > 0 => return Ok(Some((length, digits))),
+            _ => return Err(()),
+        }
+    }
+    Ok(None)
+}
+
+/// The value in `10=ddd|`.
+fn checksum_field(trailer: &[u8; TRAILER_BYTES]) -> Option<u16> {
+    let digit = |byte: u8| byte.is_ascii_digit().then(|| u16::from(byte - b'0'));
+    let &[b'1', b'0', b'=', hundreds, tens, ones, SOH] = trailer else { return None };
+    Some(digit(hundreds)? * 100 + digit(tens)? * 10 + digit(ones)?)
+}
+
+/// Skips to the next possible beginning of a message; see the top of this file.
+fn resynchronise(bytes: &[u8], why: Garbled) -> Frame<'_> {
+    let starts = memchr::memchr_iter(SOH, bytes).map(|soh| soh + 1);
+    let agreeing = |&at: &usize| bytes.get(at..).is_some_and(agrees_with_start);
+    let skip = starts.into_iter().find(agreeing).unwrap_or_else(|| inside_a_field(bytes));
+    match skip {
+        0 => Frame::Incomplete { bytes_needed: bytes.len() + 1 },
+        skip => Frame::Garbled { skip, why },
+    }
+}
+
+/// Offset of the shortest end of `bytes` that cannot be taken for the beginning of a message.
+///
+/// Otherwise, after a read that ends in the middle of `58=x8=FIX.4.4|`, the next one would begin
+/// with what looks like a message, and the frames would depend on how reads divide the bytes.
+fn inside_a_field(bytes: &[u8]) -> usize {
+    (0..bytes.len())
+        .rev()
+        .find(|&at| bytes.get(at..).is_some_and(|end| !agrees_with_start(end)))
+        .unwrap_or(0)
+}

@@ -1,0 +1,450 @@
+//! Translates a FIX message of a client into one command of the log.
+//!
+//! Anything wrong with a well-framed message becomes a *verdict* in the command. Only the engine
+//! answers, because it numbers the rejects. Checks run in this order: MsgSeqNum, CompIDs,
+//! SendingTime, OrigSendingTime, the dictionary, what the venue supports. docs/fix/sessions.md has
+//! the rules. Next: `orders.rs` for orders, `lists.rs` for order lists, `accounts.rs` for accounts;
+//! `acceptors/src/order_entry/connection.rs`.
+
+mod accounts;
+mod lists;
+mod orders;
+
+pub use lists::TAG_CONTINGENCY_TYPE;
+pub use orders::{
+    PARTY_ROLES, TAG_MASS_CANCEL_ACCOUNT, TAG_MASS_CANCEL_SCOPE, TAG_POST_ONLY_SLIDE,
+    TAG_SELF_TRADE, TAG_TRIGGER_PRICE_TYPE,
+};
+
+use crate::command_slot::Slot;
+use crate::directory::Directory;
+use crate::fix::decimal::parse_uint;
+use crate::fix::dictionary::treatment::{Treatment, is_plain_request, treatment};
+use crate::fix::fields::{Fields, Placed, Reason, Refusal};
+use crate::fix::tables::{msg_type, tag};
+use crate::fix::time::{TimeError, parse_timestamp};
+use crate::fix::validate::check;
+use sbe_schemas::header::Message;
+use sbe_schemas::header::fill_text;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{Boolean, BooleanCode, CommandFlags, CommandHead, RefTag, Route, Verdict};
+
+/// Cancel on disconnect, set at logon: `Y`, `L` (not after a Logout of the client) or `N`. A tag of
+/// the venue's own.
+pub const TAG_CANCEL_ON_DISCONNECT: u16 = 8013;
+// FIX reserves these numbers for users.
+const _: () = assert!(TAG_CANCEL_ON_DISCONNECT >= 5000 && TAG_CANCEL_ON_DISCONNECT <= 9999);
+/// Dead-man timer in milliseconds, set at logon. A tag of the venue's own.
+pub const TAG_DEAD_MAN_MS: u16 = 5023;
+
+/// `Y` at logon: messages to this client include the venue's own tags. Otherwise they have only
+/// tags that stock FIX 4.4 dictionaries know. A tag of the venue's own.
+pub const TAG_VENUE_TAGS: u16 = 5026;
+
+/// The venue's own tags that a client may send.
+const OWN_TAGS: [u16; 9] = [
+    TAG_CONTINGENCY_TYPE,
+    TAG_TRIGGER_PRICE_TYPE,
+    TAG_VENUE_TAGS,
+    TAG_CANCEL_ON_DISCONNECT,
+    TAG_DEAD_MAN_MS,
+    TAG_POST_ONLY_SLIDE,
+    TAG_SELF_TRADE,
+    TAG_MASS_CANCEL_SCOPE,
+    TAG_MASS_CANCEL_ACCOUNT,
+];
+
+/// SessionRejectReason (373): CompID problem.
+const COMP_ID_PROBLEM: u8 = 9;
+/// SessionRejectReason (373): SendingTime accuracy problem.
+const SENDING_TIME_ACCURACY: u8 = 10;
+/// BusinessRejectReason (380): unsupported message type.
+const UNSUPPORTED_MESSAGE: u8 = 3;
+/// BusinessRejectReason (380): application not available.
+const APPLICATION_NOT_AVAILABLE: u8 = 4;
+/// Origin of a third party's message: CompID, SubID, LocationID.
+const ON_BEHALF_OF: [u16; 3] =
+    [tag::ON_BEHALF_OF_COMP_ID, tag::ON_BEHALF_OF_SUB_ID, tag::ON_BEHALF_OF_LOCATION_ID];
+/// Destination of a third party's message.
+const DELIVER_TO: [u16; 3] =
+    [tag::DELIVER_TO_COMP_ID, tag::DELIVER_TO_SUB_ID, tag::DELIVER_TO_LOCATION_ID];
+
+/// What a message is checked against.
+#[derive(Clone, Copy, Debug)]
+pub struct Expected<'a> {
+    /// SenderCompID (49) of this client.
+    pub client: &'a [u8],
+    /// Our CompID.
+    pub venue: &'a [u8],
+    /// Current time, nanoseconds since 1970 UTC.
+    pub now: u64,
+    /// Largest difference between SendingTime (52) and `now`.
+    pub sending_time_tolerance_ns: u64,
+    /// The client exceeds its soft rate: application messages are refused.
+    pub throttled: bool,
+    /// The venue accepts no new orders and replaces at the moment.
+    pub refuses_orders: bool,
+    /// OnBehalfOfCompID (115) is the session for which this client sends a request.
+    pub acts_for_others: bool,
+}
+
+/// A verdict that is not `Fine`.
+#[derive(Clone, Copy, Debug)]
+pub struct Bad {
+    /// What the session does with the message.
+    pub verdict: Verdict,
+    /// Reason code of the reject.
+    pub reason: u8,
+    /// RefTagID (371).
+    pub tag: Option<i32>,
+}
+
+pub(crate) const fn reject(reason: Reason, tag: u16) -> Bad {
+    Bad { verdict: Verdict::SessionReject, reason: reason as u8, tag: Some(tag as i32) }
+}
+
+const fn fatal(reason: u8, tag: u16) -> Bad {
+    Bad { verdict: Verdict::Fatal, reason, tag: Some(tag as i32) }
+}
+
+const fn business(verdict: Verdict, reason: u8) -> Bad {
+    Bad { verdict, reason, tag: None }
+}
+
+impl From<Refusal> for Bad {
+    fn from(Refusal { reason, tag }: Refusal) -> Self {
+        Self { verdict: Verdict::SessionReject, reason: reason as u8, tag }
+    }
+}
+
+/// MsgType (35), the first field of a body.
+pub fn msg_type_of(body: &[u8]) -> &[u8] {
+    let value = body.get(3..).unwrap_or(&[]);
+    if let [one, crate::fix::SOH, ..] = value {
+        return std::slice::from_ref(one);
+    }
+    value.get(..memchr::memchr(crate::fix::SOH, value).unwrap_or(value.len())).unwrap_or(&[])
+}
+
+/// Writes the command for a message into `slot`. `head` has the session, the connection and the
+/// time of arrival.
+pub fn command(
+    fields: &Fields<'_>,
+    kind: &[u8],
+    mut head: CommandHead,
+    expected: &Expected<'_>,
+    directory: &Directory,
+    slot: &mut Slot,
+) {
+    let flag = |tag| fields.get(tag) == Some(b"Y");
+    head.flags = CommandFlags::EMPTY;
+    if flag(tag::POSS_DUP_FLAG) {
+        head.flags = head.flags.with(CommandFlags::POSS_DUP);
+    }
+    if flag(tag::POSS_RESEND) {
+        head.flags = head.flags.with(CommandFlags::POSS_RESEND);
+    }
+    let mut third_party = third_party(fields, kind);
+    let mut named = Ok(());
+    if expected.acts_for_others
+        && let Some(comp_id) = third_party.take()
+    {
+        let session = directory.session(&comp_id);
+        head.reserved.set(session.unwrap_or(0)); // `engine::command::sent_for`
+        let unknown = reject(Reason::ValueIsIncorrect, tag::ON_BEHALF_OF_COMP_ID);
+        named = session.map(|_| ()).ok_or(unknown);
+    }
+    if third_party.is_some() {
+        head.flags = head.flags.with(CommandFlags::ON_BEHALF_OF);
+    }
+    let number = fields.get(tag::MSG_SEQ_NUM).and_then(|value| parse_uint(value).ok());
+    head.msg_seq_num.set(number.unwrap_or(0));
+    let checked = check_session(fields, kind, number, expected)
+        .and_then(|()| check(fields).map_err(Bad::from))
+        .and_then(|()| own_tags_once(fields))
+        .and(named)
+        .and_then(|()| check_instructions(fields, kind))
+        .and_then(|()| check_rate(kind, expected));
+    match (checked.and_then(|()| translate(fields, kind, head, directory, slot)), third_party) {
+        (Err(bad), _) => refused(fields, kind, head, bad, slot),
+        (Ok(()), Some(comp_id)) => slot.put_tail(comp_id),
+        (Ok(()), None) => {}
+    }
+}
+
+/// OnBehalfOfCompID (115) of an application message.
+fn third_party(fields: &Fields<'_>, kind: &[u8]) -> Option<[u8; 24]> {
+    if !fields.seen().contains(tag::ON_BEHALF_OF_COMP_ID) || is_session_message(kind) {
+        return None;
+    }
+    let is_name = |value: &&[u8]| !value.is_empty() && value.iter().all(u8::is_ascii_graphic);
+    fields.get(tag::ON_BEHALF_OF_COMP_ID).filter(is_name).and_then(fill_text)
+}
+
+#[cold]
+fn refused(fields: &Fields<'_>, kind: &[u8], mut head: CommandHead, bad: Bad, slot: &mut Slot) {
+    let is_reject = matches!(kind, msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT);
+    if is_reject && bad.verdict == Verdict::SessionReject {
+        // A Reject is never answered with a Reject, even if it is malformed.
+        return slot.set(&j::PeerReject { head, ref_seq_num: 0.into() });
+    }
+    head.verdict = bad.verdict.into();
+    head.reason = bad.reason;
+    let printable = |value: &&[u8]| value.iter().all(u8::is_ascii_graphic);
+    let ref_id = fields.get(tag::CL_ORD_ID).filter(printable).and_then(fill_text::<36>);
+    slot.set(&j::Refused {
+        head,
+        ref_msg_type: Some(kind).filter(printable).and_then(fill_text::<8>).unwrap_or([0; 8]),
+        ref_id: ref_id.unwrap_or([0; 36]),
+        ref_tag: RefTag::new(bad.tag),
+        on_behalf_of: route(fields, ON_BEHALF_OF),
+        deliver_to: route(fields, DELIVER_TO),
+        ref_template: 0.into(),
+    });
+}
+
+/// A message with another BeginString (8) on a live session. Its other fields are not read.
+pub fn other_version(mut head: CommandHead) -> Slot {
+    head.verdict = Verdict::OtherVersion.into();
+    Slot::of(&j::Refused { head, ref_tag: RefTag::NULL, ..j::Refused::ZERO })
+}
+
+/// CompID, SubID and LocationID of a third party; values that are too long are left out.
+fn route(fields: &Fields<'_>, tags: [u16; 3]) -> Route {
+    let printable = |value: &&[u8]| value.iter().all(|byte| matches!(byte, b' '..=b'~'));
+    let [comp_id, sub_id, location_id] =
+        tags.map(|tag| fields.get(tag).filter(printable).and_then(fill_text).unwrap_or_default());
+    Route { comp_id, sub_id, location_id }
+}
+
+/// Header checks that FIX 4.4 vol. 2 puts before all others.
+pub fn check_session(
+    fields: &Fields<'_>,
+    kind: &[u8],
+    number: Option<u64>,
+    expected: &Expected<'_>,
+) -> Result<(), Bad> {
+    // A SequenceReset-Reset is applied whatever its number is, and some engines send none.
+    let any_number =
+        kind == msg_type::SEQUENCE_RESET && fields.get(tag::GAP_FILL_FLAG) != Some(b"Y");
+    if number.is_none_or(|number| number == 0 && !any_number) {
+        let reason = match fields.get(tag::MSG_SEQ_NUM) {
+            None => Reason::RequiredTagMissing,
+            Some([]) => Reason::TagSpecifiedWithoutValue,
+            Some(_) if number.is_some() => Reason::ValueIsIncorrect,
+            Some(_) => Reason::IncorrectDataFormat,
+        };
+        return Err(fatal(reason as u8, tag::MSG_SEQ_NUM));
+    }
+    let comp_ids = [(tag::SENDER_COMP_ID, expected.client), (tag::TARGET_COMP_ID, expected.venue)];
+    for (tag, ours) in comp_ids {
+        match fields.get(tag) {
+            None => return Err(reject(Reason::RequiredTagMissing, tag)),
+            Some([]) => return Err(reject(Reason::TagSpecifiedWithoutValue, tag)),
+            Some(theirs) if theirs != ours => return Err(fatal(COMP_ID_PROBLEM, tag)),
+            Some(_) => {}
+        }
+    }
+    let sent = match fields.get(tag::SENDING_TIME).map(parse_timestamp) {
+        Some(Ok(sent)) => sent,
+        // A valid time outside the supported years, such as 1969 or 9999.
+        Some(Err(TimeError::Range)) => return Err(fatal(SENDING_TIME_ACCURACY, tag::SENDING_TIME)),
+        // Missing or malformed: the dictionary check gives a better reason.
+        None | Some(Err(TimeError::Format)) => return Ok(()),
+    };
+    if sent.abs_diff(expected.now) > expected.sending_time_tolerance_ns {
+        return Err(fatal(SENDING_TIME_ACCURACY, tag::SENDING_TIME));
+    }
+    if fields.get(tag::POSS_DUP_FLAG) != Some(b"Y") {
+        return Ok(());
+    }
+    match fields.get(tag::ORIG_SENDING_TIME) {
+        // Some engines send a gap fill without OrigSendingTime, because it replaces several
+        // messages.
+        None if kind == msg_type::SEQUENCE_RESET => Ok(()),
+        None => Err(reject(Reason::RequiredTagMissing, tag::ORIG_SENDING_TIME)),
+        Some(value) => match parse_timestamp(value) {
+            Ok(original) if original > sent => {
+                Err(fatal(SENDING_TIME_ACCURACY, tag::ORIG_SENDING_TIME))
+            }
+            Ok(_) => Ok(()),
+            Err(_) => Err(reject(Reason::IncorrectDataFormat, tag::ORIG_SENDING_TIME)),
+        },
+    }
+}
+
+/// The dictionary allows user-defined tags to appear twice. The venue's own tags may not, because
+/// they have an effect.
+fn own_tags_once(fields: &Fields<'_>) -> Result<(), Bad> {
+    let twice = |tag: &u16| fields.comes_twice(*tag);
+    match OWN_TAGS.into_iter().find(twice) {
+        Some(tag) => Err(reject(Reason::TagAppearsMoreThanOnce, tag)),
+        None => Ok(()),
+    }
+}
+
+/// Refuses a request that asks for something the venue does not do.
+fn check_instructions(fields: &Fields<'_>, kind: &[u8]) -> Result<(), Bad> {
+    let is_list = kind == msg_type::NEW_ORDER_LIST;
+    if !is_list && is_plain_request(kind, fields.seen()) {
+        return Ok(());
+    }
+    // The entries of a list are orders.
+    let kind_at = |depth| match depth {
+        0 => Some(kind),
+        1 if is_list => Some(msg_type::NEW_ORDER_SINGLE),
+        _ => None,
+    };
+    let of = |field: &Placed<'_>| treatment(kind_at(field.depth)?, field.tag);
+    let is_refused = |field: &Placed<'_>| match of(field) {
+        Some(Treatment::Refused) => true,
+        Some(Treatment::HarmlessWith(values)) => !values.contains(&field.value),
+        _ => false,
+    };
+    match fields.iter().find(is_refused) {
+        Some(field) => Err(reject(Reason::ValueIsIncorrect, field.tag)),
+        None => Ok(()),
+    }
+}
+
+/// Is it a session message, not an application message?
+pub fn is_session_message(kind: &[u8]) -> bool {
+    matches!(kind, [b'0'..=b'5' | b'A'])
+}
+
+fn check_rate(kind: &[u8], expected: &Expected<'_>) -> Result<(), Bad> {
+    if expected.throttled && !is_session_message(kind) {
+        return Err(business(Verdict::Throttled, 0));
+    }
+    if expected.refuses_orders
+        && matches!(
+            kind,
+            msg_type::NEW_ORDER_SINGLE
+                | msg_type::NEW_ORDER_LIST
+                | msg_type::ORDER_CANCEL_REPLACE_REQUEST
+        )
+    {
+        return Err(business(Verdict::BusinessReject, APPLICATION_NOT_AVAILABLE));
+    }
+    Ok(())
+}
+
+fn translate(
+    fields: &Fields<'_>,
+    kind: &[u8],
+    head: CommandHead,
+    directory: &Directory,
+    slot: &mut Slot,
+) -> Result<(), Bad> {
+    match kind {
+        msg_type::HEARTBEAT => slot.set(&j::Heartbeat { head }),
+        msg_type::TEST_REQUEST => {
+            let test_req_id = text(fields, tag::TEST_REQ_ID)?;
+            slot.set(&j::TestRequest { head, test_req_id });
+        }
+        msg_type::RESEND_REQUEST => slot.set(&j::ResendRequest {
+            head,
+            begin_seq_no: number(fields, tag::BEGIN_SEQ_NO)?.into(),
+            end_seq_no: number(fields, tag::END_SEQ_NO)?.into(),
+        }),
+        msg_type::SEQUENCE_RESET => slot.set(&j::SequenceReset {
+            head,
+            new_seq_no: number(fields, tag::NEW_SEQ_NO)?.into(),
+            gap_fill: boolean(fields.get(tag::GAP_FILL_FLAG) == Some(b"Y")),
+        }),
+        msg_type::LOGOUT => slot.set(&j::Logout { head }),
+        msg_type::LOGON => logon(fields, head, slot)?,
+        msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT => {
+            let ref_seq_num = fields.get(tag::REF_SEQ_NUM).and_then(|v| parse_uint(v).ok());
+            slot.set(&j::PeerReject { head, ref_seq_num: ref_seq_num.unwrap_or(0).into() });
+        }
+        msg_type::NEW_ORDER_SINGLE => orders::new_order(fields, head, directory, slot)?,
+        msg_type::NEW_ORDER_LIST => lists::new_order_list(fields, head, directory, slot)?,
+        msg_type::ORDER_CANCEL_REQUEST => orders::cancel_order(fields, head, directory, slot)?,
+        msg_type::ORDER_CANCEL_REPLACE_REQUEST => {
+            orders::replace_order(fields, head, directory, slot)?
+        }
+        msg_type::ORDER_STATUS_REQUEST => orders::order_status(fields, head, directory, slot)?,
+        msg_type::ORDER_MASS_STATUS_REQUEST => orders::mass_status(fields, head, directory, slot)?,
+        msg_type::ORDER_MASS_CANCEL_REQUEST => orders::mass_cancel(fields, head, directory, slot)?,
+        msg_type::REQUEST_FOR_POSITIONS => accounts::positions(fields, head, slot)?,
+        msg_type::TRADE_CAPTURE_REPORT_REQUEST => accounts::trades(fields, head, slot)?,
+        msg_type::COLLATERAL_INQUIRY => accounts::balances(fields, head, slot)?,
+        _ => return Err(business(Verdict::BusinessReject, UNSUPPORTED_MESSAGE)),
+    }
+    Ok(())
+}
+
+/// Logon (A), without its secrets.
+fn logon(fields: &Fields<'_>, head: CommandHead, slot: &mut Slot) -> Result<(), Bad> {
+    if fields.get(tag::ENCRYPT_METHOD) != Some(b"0") {
+        return Err(reject(Reason::ValueIsIncorrect, tag::ENCRYPT_METHOD));
+    }
+    let heartbeat_s = u32::try_from(number(fields, tag::HEART_BT_INT)?)
+        .map_err(|_| reject(Reason::ValueIsIncorrect, tag::HEART_BT_INT))?;
+    let next_expected = match fields.get(tag::NEXT_EXPECTED_MSG_SEQ_NUM) {
+        None => 0,
+        Some(_) => match number(fields, tag::NEXT_EXPECTED_MSG_SEQ_NUM)? {
+            0 => return Err(reject(Reason::ValueIsIncorrect, tag::NEXT_EXPECTED_MSG_SEQ_NUM)),
+            next => next,
+        },
+    };
+    let dead_man_ms = match fields.get(TAG_DEAD_MAN_MS) {
+        None => 0,
+        Some(_) => u32::try_from(number(fields, TAG_DEAD_MAN_MS)?)
+            .map_err(|_| reject(Reason::ValueIsIncorrect, TAG_DEAD_MAN_MS))?,
+    };
+    let on_disconnect = fields.get(TAG_CANCEL_ON_DISCONNECT);
+    slot.set(&j::Logon {
+        head,
+        heartbeat_s: heartbeat_s.into(),
+        reset_seq_num: boolean(fields.get(tag::RESET_SEQ_NUM_FLAG) == Some(b"Y")),
+        cancel_on_disconnect: boolean(matches!(on_disconnect, Some(b"Y" | b"L"))),
+        next_expected: next_expected.into(),
+        keep_on_logout: boolean(on_disconnect == Some(b"L")),
+        dead_man_ms: dead_man_ms.into(),
+    });
+    Ok(())
+}
+
+/// A required text that must fit.
+fn text<const N: usize>(fields: &Fields<'_>, tag: u16) -> Result<[u8; N], Bad> {
+    let mut field = [0; N];
+    copy_text(fields, tag, &mut field)?;
+    Ok(field)
+}
+
+/// Writes a required text straight to its destination, for the fields that are read most: copying
+/// it again right after it was written would stall on store forwarding.
+fn copy_text<const N: usize>(
+    fields: &Fields<'_>,
+    tag: u16,
+    field: &mut [u8; N],
+) -> Result<(), Bad> {
+    let value = fields.get(tag).ok_or(reject(Reason::RequiredTagMissing, tag))?;
+    let room = field.get_mut(..value.len()).ok_or(reject(Reason::ValueIsIncorrect, tag))?;
+    room.copy_from_slice(value);
+    Ok(())
+}
+
+fn optional_text<const N: usize>(fields: &Fields<'_>, tag: u16) -> Result<[u8; N], Bad> {
+    fill_text(fields.get(tag).unwrap_or(&[])).ok_or(reject(Reason::ValueIsIncorrect, tag))
+}
+
+fn number(fields: &Fields<'_>, tag: u16) -> Result<u64, Bad> {
+    let value = fields.get(tag).ok_or(reject(Reason::RequiredTagMissing, tag))?;
+    parse_uint(value).map_err(|_| reject(Reason::ValueIsIncorrect, tag))
+}
+
+fn boolean(value: bool) -> BooleanCode {
+    if value { Boolean::True.into() } else { Boolean::False.into() }
+}
+
+/// A FIX char as in our schemas: a digit as its value, anything else as its ASCII byte.
+pub fn code(value: Option<&[u8]>) -> u8 {
+    match value {
+        Some([digit @ b'0'..=b'9']) => digit - b'0',
+        Some([letter]) => *letter,
+        _ => u8::MAX,
+    }
+}

@@ -1,0 +1,178 @@
+//! Answers about an account: PositionReport (AP), CollateralReport (BA) and TradeCaptureReport (AE),
+//! or their acknowledgements (AO, BG, AQ) if there is nothing to report.
+
+use crate::directory::Directory;
+use crate::fix::decimal::Printed;
+use crate::fix::outbound::session::join;
+use crate::fix::outbound::texts;
+use crate::fix::tables::{msg_type, tag};
+use crate::fix::time::{Precision, Stamp};
+use crate::fix::write::Writer;
+use engine::Event;
+use sbe_schemas::header::text;
+use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::{AccountResult, AccountResultCode, Boolean};
+
+/// AccountType (581): the account is carried on the books of the customer.
+const CUSTOMER: u64 = 1;
+/// PosType (703): total transaction quantity.
+const TOTAL: &[u8] = b"TOT";
+/// SettlPriceType (731): theoretical, because the venue settles at no price of its own.
+const THEORETICAL: u64 = 2;
+/// CollStatus (910): assigned (accepted).
+const ASSIGNED: u64 = 3;
+
+/// TradeRequestResult (749): invalid parties.
+const INVALID_PARTIES: u64 = 3;
+/// CommType (13): an amount.
+const ABSOLUTE: u64 = 3;
+/// Symbol (55) where FIX 4.4 wants one and there is none.
+const NO_SYMBOL: &[u8] = b"[N/A]";
+
+/// Own tags: quantities of an account's open orders, and what it pays for a trade.
+const TAG_OPEN_BUY_QTY: u16 = 5027;
+const TAG_OPEN_SELL_QTY: u16 = 5028;
+const TAG_MAKER_FEE: u16 = 5029;
+const TAG_TAKER_FEE: u16 = 5030;
+/// Mantissa of a millionth.
+const MILLIONTH: i64 = 100;
+
+/// MsgType (35) of an answer about an account.
+pub(super) fn msg_type_of(event: &Event) -> Option<&'static [u8]> {
+    if let Some(m) = event.get::<oe::PositionReport>() {
+        let ack = msg_type::REQUEST_FOR_POSITIONS_ACK;
+        return Some(if found(m.result) { msg_type::POSITION_REPORT } else { ack });
+    }
+    if let Some(m) = event.get::<oe::TradeReport>() {
+        let ack = msg_type::TRADE_CAPTURE_REPORT_REQUEST_ACK;
+        return Some(if found(m.result) { msg_type::TRADE_CAPTURE_REPORT } else { ack });
+    }
+    let m = event.get::<oe::BalanceReport>()?;
+    let ack = msg_type::COLLATERAL_INQUIRY_ACK;
+    Some(if found(m.result) { msg_type::COLLATERAL_REPORT } else { ack })
+}
+
+/// Whether the answer has a position, balance or trade.
+fn found(result: AccountResultCode) -> bool {
+    matches!(result.known(), Some(AccountResult::Found | AccountResult::Changed))
+}
+
+fn is_refused(result: AccountResultCode) -> bool {
+    use AccountResult::{TooManySubscriptions, UnknownAccount};
+    matches!(result.known(), Some(UnknownAccount | TooManySubscriptions))
+}
+
+/// PosReqResult (728): 0 valid, 1 invalid, 2 none found, 99 another reason.
+fn result_code(result: AccountResultCode) -> u64 {
+    match result.known() {
+        Some(AccountResult::UnknownAccount) => 1,
+        Some(AccountResult::Nothing) => 2,
+        Some(AccountResult::TooManySubscriptions) => 99,
+        _ => 0,
+    }
+}
+
+pub(super) fn position(w: &mut Writer<'_>, m: &oe::PositionReport, event: &Event, d: &Directory) {
+    report_id(w, tag::POS_MAINT_RPT_ID, event, m.instrument.get());
+    w.text(tag::POS_REQ_ID, text(&m.request_id));
+    w.uint(tag::POS_REQ_RESULT, result_code(m.result));
+    if m.result.known() == Some(AccountResult::Changed) {
+        w.bool(tag::UNSOLICITED_INDICATOR, true);
+    }
+    w.text(tag::ACCOUNT, text(&m.account));
+    w.uint(tag::ACCOUNT_TYPE, CUSTOMER);
+    if !found(m.result) {
+        let refused = is_refused(m.result);
+        w.uint(tag::POS_REQ_STATUS, if refused { 2 } else { 0 }); // Rejected; completed.
+        w.text(tag::TEXT, m.result.known().map_or(b"", texts::no_positions));
+        return;
+    }
+    w.uint(tag::POS_REQ_TYPE, 0);
+    let stamp = Stamp::new(event.head.time.get(), Precision::Millis);
+    w.text(tag::CLEARING_BUSINESS_DATE, stamp.as_bytes().get(..8).unwrap_or_default());
+    w.text(tag::SYMBOL, d.symbol(m.instrument.get()));
+    w.decimal(tag::SETTL_PRICE, m.last_px.get());
+    w.uint(tag::SETTL_PRICE_TYPE, THEORETICAL);
+    w.decimal(tag::PRIOR_SETTL_PRICE, m.last_px.get());
+    let position = m.position.get();
+    w.uint(tag::NO_POSITIONS, 1);
+    w.text(tag::POS_TYPE, TOTAL);
+    w.decimal(tag::LONG_QTY, position.max(0));
+    w.decimal(tag::SHORT_QTY, position.min(0).saturating_neg());
+}
+
+pub(super) fn balance(w: &mut Writer<'_>, m: &oe::BalanceReport, event: &Event) {
+    let inquiry = text(&m.request_id);
+    if !found(m.result) {
+        let refused = is_refused(m.result);
+        w.text(tag::COLL_INQUIRY_ID, if inquiry.is_empty() { b"NONE" } else { inquiry });
+        w.uint(tag::COLL_INQUIRY_STATUS, if refused { 4 } else { 2 }); // Rejected; completed.
+        w.text(tag::ACCOUNT, text(&m.account));
+        w.text(tag::TEXT, m.result.known().map_or(b"", texts::no_balances));
+        return;
+    }
+    let (balance, reserved) = (m.balance.get(), m.reserved.get());
+    report_id(w, tag::COLL_RPT_ID, event, event.head.number.get() as u32);
+    w.text(tag::COLL_INQUIRY_ID, inquiry);
+    w.uint(tag::COLL_STATUS, ASSIGNED);
+    w.bool(tag::LAST_RPT_REQUESTED, m.is_last == Boolean::True.into());
+    w.text(tag::ACCOUNT, text(&m.account));
+    w.text(tag::CURRENCY, text(&m.asset));
+    w.decimal(tag::MARGIN_EXCESS, balance.saturating_sub(reserved));
+    w.decimal(tag::END_CASH, balance);
+}
+
+/// Added to a position for clients that want the venue's own tags.
+pub(super) fn open_quantities(w: &mut Writer<'_>, m: &oe::PositionReport) {
+    if found(m.result) {
+        w.decimal(TAG_OPEN_BUY_QTY, m.open_buy_qty.get());
+        w.decimal(TAG_OPEN_SELL_QTY, m.open_sell_qty.get());
+    }
+}
+
+/// The same for a balance.
+pub(super) fn fees(w: &mut Writer<'_>, m: &oe::BalanceReport) {
+    if found(m.result) {
+        w.decimal(TAG_MAKER_FEE, m.maker_ppm.get().saturating_mul(MILLIONTH));
+        w.decimal(TAG_TAKER_FEE, m.taker_ppm.get().saturating_mul(MILLIONTH));
+    }
+}
+
+pub(super) fn trade(w: &mut Writer<'_>, m: &oe::TradeReport, event: &Event, d: &Directory) {
+    if !found(m.result) {
+        let refused = is_refused(m.result);
+        w.text(tag::TRADE_REQUEST_ID, text(&m.request_id));
+        w.uint(tag::TRADE_REQUEST_TYPE, 0);
+        w.uint(tag::TRADE_REQUEST_RESULT, if refused { INVALID_PARTIES } else { 0 });
+        w.uint(tag::TRADE_REQUEST_STATUS, if refused { 2 } else { 1 }); // Rejected; completed.
+        w.text(tag::SYMBOL, NO_SYMBOL);
+        w.text(tag::TEXT, m.result.known().map_or(b"", texts::no_trades));
+        return;
+    }
+    report_id(w, tag::TRADE_REPORT_ID, event, event.head.number.get() as u32);
+    w.text(tag::TRADE_REQUEST_ID, text(&m.request_id));
+    w.bool(tag::PREVIOUSLY_REPORTED, true);
+    w.bool(tag::LAST_RPT_REQUESTED, m.is_last == Boolean::True.into());
+    w.uint(tag::EXEC_ID, m.exec_id.get());
+    w.text(tag::SYMBOL, d.symbol(m.instrument.get()));
+    w.decimal(tag::LAST_QTY, m.last_qty.get());
+    w.decimal(tag::LAST_PX, m.last_px.get());
+    let stamp = Stamp::new(m.time.get(), Precision::Millis);
+    w.text(tag::TRADE_DATE, stamp.as_bytes().get(..8).unwrap_or_default());
+    w.timestamp(tag::TRANSACT_TIME, m.time.get(), Precision::Millis);
+    w.uint(tag::NO_SIDES, 1);
+    w.char(tag::SIDE, b'0' + m.side.0);
+    w.uint(tag::ORDER_ID, m.order_id.get());
+    w.text(tag::CL_ORD_ID, text(&m.cl_ord_id));
+    w.text(tag::ACCOUNT, text(&m.account));
+    w.decimal(tag::COMMISSION, m.fee.get());
+    w.uint(tag::COMM_TYPE, ABSOLUTE);
+}
+
+/// A name for the report: the log sequence of the request, and which of its answers it is.
+fn report_id(w: &mut Writer<'_>, tag: u16, event: &Event, part: u32) {
+    let (seq, part) = (Printed::uint(event.head.seq.get()), Printed::uint(part.into()));
+    let mut id = [0; 32];
+    let length = join(&mut id, &[seq.as_bytes(), b"-", part.as_bytes()]);
+    w.text(tag, id.get(..length).unwrap_or_default());
+}

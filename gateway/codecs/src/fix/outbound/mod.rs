@@ -1,0 +1,230 @@
+//! Translates an event into a FIX message.
+//!
+//! The result depends on nothing but the event, so a client gets the same message after a crash,
+//! from another host, or on a resend. SendingTime (52) is the time of the batch that caused the
+//! event. A resend has the current time in 52 and the first time in OrigSendingTime (122); all else
+//! is equal. While the log's time differs from the host's clock, 52 and 122 follow the clock.
+//!
+//! `session.rs` writes header and session messages, `reports.rs` the reports of orders,
+//! `accounts.rs` answers about accounts, `texts.rs` has every Text (58).
+
+mod accounts;
+mod reports;
+pub mod session;
+pub mod texts;
+
+use crate::directory::Directory;
+use crate::fix::decimal::Printed;
+use crate::fix::inbound::{
+    TAG_DEAD_MAN_MS, TAG_MASS_CANCEL_ACCOUNT, TAG_MASS_CANCEL_SCOPE, TAG_POST_ONLY_SLIDE,
+    TAG_TRIGGER_PRICE_TYPE, TAG_VENUE_TAGS,
+};
+use crate::fix::outbound::texts::{logout_text, reject_text};
+use crate::fix::tables::{msg_type, tag};
+use crate::fix::write::{Full, Writer};
+use engine::Event;
+use sbe_schemas::header::{Message, fill_text, text};
+use sbe_schemas::journal as j;
+use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::{Boolean, Conditions, EventFlags, LogoutReason, Route, Side};
+use session::{Header, ThirdParties};
+
+/// Log sequence of the cause of the message. A tag of the venue's own.
+pub const TAG_LOG_SEQ: u16 = 5022;
+
+/// Length of the longest FIX message.
+pub const MESSAGE_BYTES_MAX: usize = 1024;
+
+/// Header data of a message.
+#[derive(Clone, Copy)]
+pub struct Envelope<'a> {
+    /// Our CompID.
+    pub venue: &'a [u8],
+    /// The client's.
+    pub client: &'a [u8],
+    /// Time of a resend, nanoseconds since 1970 UTC; `None`: sent for the first time.
+    pub resent_at: Option<u64>,
+    /// How far the log's time is ahead of UTC; 0 unless the host's clock was stepped.
+    pub log_ahead_ns: i64,
+    /// Include the venue's own tags, as the client has asked.
+    pub venue_tags: bool,
+}
+
+impl<'a> Envelope<'a> {
+    fn header(&self, number: u64, time: u64, poss_resend: bool) -> Header<'a> {
+        let Self { venue, client, resent_at, log_ahead_ns, .. } = *self;
+        let time = utc_of(time, log_ahead_ns);
+        let resent_at = resent_at.map(|now| utc_of(now, log_ahead_ns));
+        Header { venue, client, number, time, resent_at, poss_resend }
+    }
+}
+
+/// The time of the log as the host's clock had it.
+fn utc_of(time: u64, log_ahead_ns: i64) -> u64 {
+    time.saturating_add_signed(log_ahead_ns.saturating_neg())
+}
+
+/// Writes a report into `buffer` and returns its bytes; `Ok(None)`: FIX clients do not get it.
+///
+/// # Errors
+/// [`Full`]: `buffer` is smaller than [`MESSAGE_BYTES_MAX`].
+pub fn message<'b>(
+    event: &Event,
+    envelope: &Envelope<'_>,
+    directory: &Directory,
+    buffer: &'b mut [u8],
+) -> Result<Option<&'b [u8]>, Full> {
+    let Some(kind) = msg_type_of(event) else { return Ok(None) };
+    let order = reports::order_echo(event);
+    let copy_of = order.as_ref().and_then(|order| order.copy_of);
+    let mut w = begin(event, kind, copy_of, envelope, directory, buffer);
+    if event.template().0 == oe::SCHEMA_ID {
+        reports::report(&mut w, event, order.as_ref(), directory);
+    } else {
+        session_message(&mut w, event);
+    }
+    if envelope.venue_tags {
+        venue_tags(&mut w, event);
+    }
+    w.finish().map(Some)
+}
+
+/// A gap fill in place of the messages `from` to `next` - 1. `time` is that of the first of them.
+///
+/// # Errors
+/// [`Full`]: `buffer` is smaller than [`MESSAGE_BYTES_MAX`].
+pub fn gap_fill<'b>(
+    from: u64,
+    next: u64,
+    time: u64,
+    envelope: &Envelope<'_>,
+    buffer: &'b mut [u8],
+) -> Result<&'b [u8], Full> {
+    let mut w = Writer::begin(buffer, msg_type::SEQUENCE_RESET);
+    envelope.header(from, time, false).write(&mut w, None);
+    session::gap_fill(&mut w, next);
+    w.finish()
+}
+
+fn msg_type_of(event: &Event) -> Option<&'static [u8]> {
+    const SESSION: u16 = j::SCHEMA_ID;
+    const ORDERS: u16 = oe::SCHEMA_ID;
+    Some(match event.template() {
+        (SESSION, j::LogonAccepted::TEMPLATE_ID) => msg_type::LOGON,
+        (SESSION, j::LogoutSent::TEMPLATE_ID) => msg_type::LOGOUT,
+        (SESSION, j::HeartbeatSent::TEMPLATE_ID) => msg_type::HEARTBEAT,
+        (SESSION, j::TestRequestSent::TEMPLATE_ID) => msg_type::TEST_REQUEST,
+        (SESSION, j::ResendRequestSent::TEMPLATE_ID) => msg_type::RESEND_REQUEST,
+        (SESSION, j::SessionRejectSent::TEMPLATE_ID) => msg_type::REJECT,
+        (ORDERS, oe::CancelReject::TEMPLATE_ID) => msg_type::ORDER_CANCEL_REJECT,
+        (ORDERS, oe::BusinessReject::TEMPLATE_ID) => msg_type::BUSINESS_MESSAGE_REJECT,
+        (ORDERS, oe::MassActionReport::TEMPLATE_ID) => msg_type::ORDER_MASS_CANCEL_REPORT,
+        (
+            ORDERS,
+            oe::PositionReport::TEMPLATE_ID
+            | oe::BalanceReport::TEMPLATE_ID
+            | oe::TradeReport::TEMPLATE_ID,
+        ) => return accounts::msg_type_of(event),
+        (ORDERS, _) => msg_type::EXECUTION_REPORT,
+        _ => return None,
+    })
+}
+
+fn begin<'b>(
+    event: &Event,
+    kind: &[u8],
+    copy_of: Option<u32>,
+    envelope: &Envelope<'_>,
+    directory: &Directory,
+    buffer: &'b mut [u8],
+) -> Writer<'b> {
+    let mut w = Writer::begin(buffer, kind);
+    let poss_resend = event.head.flags.has(EventFlags::POSS_RESEND);
+    let mut parties = None;
+    if let Some(reject) = event.get::<j::SessionRejectSent>() {
+        let names = |r: &Route| [r.comp_id, r.sub_id, r.location_id];
+        let (on_behalf_of, deliver_to) = (names(&reject.on_behalf_of), names(&reject.deliver_to));
+        parties = Some(ThirdParties { on_behalf_of, deliver_to });
+    } else if let Some(session) = copy_of {
+        let comp_id = fill_text(directory.comp_id(session)).unwrap_or_default();
+        let on_behalf_of = [comp_id, [0; 24], [0; 24]];
+        parties = Some(ThirdParties { on_behalf_of, ..ThirdParties::default() });
+    } else if event.third_party() != 0 {
+        let comp_id = fill_text(directory.third_party(event.third_party())).unwrap_or_default();
+        let deliver_to = [comp_id, [0; 24], [0; 24]];
+        parties = Some(ThirdParties { deliver_to, ..ThirdParties::default() });
+    }
+    let (number, time) = (event.head.number.get(), event.head.time.get());
+    envelope.header(number, time, poss_resend).write(&mut w, parties.as_ref());
+    w
+}
+
+fn session_message(w: &mut Writer<'_>, event: &Event) {
+    if let Some(m) = event.get::<j::HeartbeatSent>() {
+        session::heartbeat(w, text(&m.test_req_id));
+    } else if let Some(m) = event.get::<j::LogonAccepted>() {
+        session::logon(w, m.heartbeat_s.get(), m.reset_seq_num.known() == Some(Boolean::True));
+        if m.next_expected.get() != 0 {
+            w.uint(tag::NEXT_EXPECTED_MSG_SEQ_NUM, m.next_expected.get());
+        }
+    } else if let Some(m) = event.get::<j::TestRequestSent>() {
+        session::test_request(w, m.test_req_id.get());
+    } else if let Some(m) = event.get::<j::ResendRequestSent>() {
+        session::resend_request(w, m.begin_seq_no.get(), m.end_seq_no.get());
+    } else if let Some(m) = event.get::<j::LogoutSent>() {
+        logout(w, m);
+    } else if let Some(m) = event.get::<j::SessionRejectSent>() {
+        let ref_tag = m.ref_tag.get().map(i64::from);
+        session::reject(w, m.ref_seq_num.get(), text(&m.ref_msg_type), m.reason, ref_tag);
+    }
+}
+
+/// Tags that stock dictionaries do not know: the log sequence of the cause, and what the client has
+/// set with the venue's own tags.
+fn venue_tags(w: &mut Writer<'_>, event: &Event) {
+    if let Some(m) = event.get::<j::LogonAccepted>() {
+        w.bool(TAG_VENUE_TAGS, true);
+        if m.dead_man_ms.get() != 0 {
+            w.uint(TAG_DEAD_MAN_MS, m.dead_man_ms.get().into());
+        }
+    } else if let Some(m) = event.get::<oe::ExecutionReportNew>() {
+        if m.conditions.has(Conditions::POST_ONLY_SLIDE) {
+            w.bool(TAG_POST_ONLY_SLIDE, true);
+        }
+        if m.conditions.has(Conditions::BY_QUOTE) {
+            let is_buyer = m.side.known() == Some(Side::Buy);
+            w.char(TAG_TRIGGER_PRICE_TYPE, if is_buyer { b'1' } else { b'3' });
+        }
+    } else if let Some(m) = event.get::<oe::MassActionReport>() {
+        w.uint(TAG_MASS_CANCEL_SCOPE, m.scope.0.into());
+        w.text(TAG_MASS_CANCEL_ACCOUNT, text(&m.account));
+    } else if let Some(m) = event.get::<oe::PositionReport>() {
+        accounts::open_quantities(w, m);
+    } else if let Some(m) = event.get::<oe::BalanceReport>() {
+        accounts::fees(w, m);
+    }
+    if event.template().0 == oe::SCHEMA_ID && event.get::<oe::BusinessReject>().is_none() {
+        w.uint(TAG_LOG_SEQ, event.head.seq.get());
+    }
+}
+
+fn logout(w: &mut Writer<'_>, m: &j::LogoutSent) {
+    match m.reason.known() {
+        Some(reason @ (LogoutReason::MsgSeqNumTooLow | LogoutReason::NextExpectedTooHigh)) => {
+            let (expected, received) = (m.expected.get(), m.received.get());
+            session::logout_with_numbers(w, logout_text(reason), expected, received);
+        }
+        Some(reason @ LogoutReason::MessagesMissing) => {
+            let [first, last] = [m.expected, m.received].map(|number| Printed::uint(number.get()));
+            let parts = [logout_text(reason), first.as_bytes(), b" to ", last.as_bytes()];
+            session::logout_joined(w, &parts);
+        }
+        Some(reason @ LogoutReason::InvalidLogon) => {
+            let tag = Printed::uint(m.expected.get());
+            let why = reject_text(m.received.get().try_into().unwrap_or(u8::MAX));
+            session::logout_joined(w, &[logout_text(reason), why, b" (", tag.as_bytes(), b")"]);
+        }
+        Some(reason) => session::logout(w, logout_text(reason)),
+        None => {}
+    }
+}

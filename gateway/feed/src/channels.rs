@@ -1,0 +1,68 @@
+//! Destinations of the feed's packets: the hot thread sends both lines, a cold thread the snapshot
+//! channel. Both also write to the taps of other threads in this process.
+
+use crate::publisher::Lines;
+use crate::tap::TapIn;
+use net::multicast::datagram::BoxedDatagrams;
+use serde::Deserialize;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+/// Multicast groups and taps of one channel.
+pub struct OutLines {
+    transport: BoxedDatagrams,
+    /// Threads of this process that read the channel.
+    pub taps: Vec<TapIn>,
+    /// Set while another host sends line B.
+    pub only_a: Option<Arc<AtomicBool>>,
+    unsent: Arc<AtomicU64>,
+}
+
+impl OutLines {
+    /// Sends through `transport`.
+    pub fn new(transport: BoxedDatagrams) -> Self {
+        Self { transport, taps: Vec::new(), only_a: None, unsent: Arc::default() }
+    }
+
+    /// Packets that could not be sent, counted once per group, for the monitor.
+    pub fn unsent(&self) -> Arc<AtomicU64> {
+        Arc::clone(&self.unsent)
+    }
+
+    /// Name of the transport in use.
+    pub fn describe(&self) -> String {
+        self.transport.name()
+    }
+}
+
+impl Lines for OutLines {
+    fn send(&mut self, packet: &[u8]) {
+        // Counts packets that could not be sent. Receivers request them, or wait for the next
+        // snapshot cycle.
+        self.transport.send(packet);
+        self.taps.send(packet);
+    }
+
+    fn flush(&mut self) {
+        self.transport.flush();
+        self.unsent.store(self.transport.dropped(), Ordering::Relaxed);
+        if let Some(only_a) = &self.only_a {
+            let lines = if only_a.load(Ordering::Relaxed) { 1 } else { 2 };
+            self.transport.send_to_first(lines);
+        }
+    }
+}
+
+/// Transport of the feed's lines.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, clap::ValueEnum)]
+#[serde(rename_all = "lowercase")]
+pub enum FeedTransport {
+    /// UDP sockets.
+    #[default]
+    Socket,
+    /// UDP sockets that send packets of equal length together (UDP_SEGMENT), or one by one if the
+    /// kernel refuses that.
+    Burst,
+    /// AF_XDP, or sockets if the kernel refuses it.
+    Xdp,
+}

@@ -1,0 +1,90 @@
+//! The publisher's turn: encodes market events into packets and sends them on both lines.
+//!
+//! It reads the event ring with its own cursor. A line that cannot accept a packet loses it, and
+//! its transport counts the loss. Receivers have the other line, retransmission (`feed/`) and the
+//! snapshot channel.
+
+use engine::Event;
+use marketdata::packer::Packer;
+use std::collections::VecDeque;
+use sys::threads::event_ring::EventReader;
+
+/// Events taken in one turn.
+const TURN_EVENTS_MAX: usize = 1024;
+
+/// Destination of packets. Both lines of a channel get the same bytes.
+pub trait Lines {
+    /// Accepts a packet and never blocks. The packet is sent with the next [`Self::flush`] at the
+    /// latest.
+    fn send(&mut self, packet: &[u8]);
+
+    /// Sends what was accepted. Not needed by lines that send at once.
+    fn flush(&mut self) {}
+}
+
+/// The publisher; see the top of this file.
+pub struct Publisher<L> {
+    events: EventReader<Event>,
+    packer: Packer,
+    lines: L,
+    heartbeat_ns: u64,
+    next_heartbeat: u64,
+}
+
+impl<L: Lines> Publisher<L> {
+    /// A publisher of one channel.
+    pub fn new(events: EventReader<Event>, packer: Packer, lines: L, heartbeat_ns: u64) -> Self {
+        Self { events, packer, lines, heartbeat_ns, next_heartbeat: 0 }
+    }
+
+    /// Sends the last `packets` published before this process led again, and continues from there.
+    /// Called before the first turn.
+    pub fn send_again<'a>(&mut self, events: impl Iterator<Item = &'a Event>, packets: usize) {
+        let mut last = VecDeque::with_capacity(packets + 1);
+        for event in events {
+            self.packer.on_event(event, |packet| last.push_back(packet.to_vec()));
+            if last.len() > packets {
+                last.pop_front();
+            }
+        }
+        last.iter().for_each(|packet| self.lines.send(packet));
+        self.lines.flush();
+    }
+
+    /// Runs one turn at time `now`. Returns the amount of work done.
+    pub fn turn(&mut self, now: u64) -> usize {
+        let (packer, lines) = (&mut self.packer, &mut self.lines);
+        let mut done = 0;
+        while done < TURN_EVENTS_MAX
+            && let Some(event) = self.events.peek()
+        {
+            packer.on_event(event, |packet| {
+                lines.send(packet);
+                self.next_heartbeat = now + self.heartbeat_ns;
+            });
+            self.events.release();
+            done += 1;
+        }
+        if now >= self.next_heartbeat
+            && let Some(heartbeat) = self.packer.heartbeat(now)
+        {
+            self.lines.send(heartbeat);
+            self.next_heartbeat = now + self.heartbeat_ns;
+        }
+        self.lines.flush();
+        done
+    }
+
+    /// Publishes the planned stop of the venue, after everything else.
+    pub fn end(&mut self, now: u64) {
+        if let Some(last) = self.packer.end_of_session(now) {
+            self.lines.send(last);
+            self.lines.flush();
+        }
+    }
+
+    /// The destinations.
+    pub fn lines(&mut self) -> &mut L {
+        &mut self.lines
+    }
+}

@@ -1,8 +1,0 @@
-//! Event ring and doorbell without the rest of the gateway, so that loom tries every interleaving of
-//! their threads after a short build: `RUSTFLAGS="--cfg loom" cargo test -p loom-tests`.
-#![expect(dead_code, reason = "the transports use the rest")]
-
-#[path = "../src/io/threads/doorbell.rs"]
-pub mod doorbell;
-#[path = "../src/io/threads/event_ring.rs"]
-pub mod event_ring;

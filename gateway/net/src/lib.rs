@@ -1,0 +1,54 @@
+//! Non-blocking network transports of the hot threads. They move bytes and know no protocol.
+//!
+//! Connections: `stream/transport.rs` is the trait; io_uring, mio and a simulator implement it, and
+//! `stream/tls/` adds TLS to any of them. Datagrams: `multicast/datagram.rs` is the trait of the
+//! feed's transports, which use sockets (`burst.rs`) or bypass the kernel's stack (`af_xdp.rs`).
+
+pub mod multicast;
+pub mod stream;
+
+pub use stream::transport::{
+    Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
+    WhenFull,
+};
+use stream::{mio, uring};
+
+/// Implementation of the transport for client connections.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum TransportKind {
+    /// io_uring if the host allows it, otherwise mio.
+    #[default]
+    Auto,
+    /// io_uring; an error if the host does not allow it.
+    Uring,
+    /// Non-blocking sockets and epoll.
+    Mio,
+}
+
+/// A transport on the heap, ready to be moved to its thread.
+pub type BoxedTransport = Box<dyn StreamTransport + Send>;
+
+/// Opens a transport. With `Auto`, also returns why it is not io_uring.
+///
+/// The io_uring transport belongs to the thread that first polls, flushes or waits on it. Before
+/// that it may be opened, told to listen, and moved to another thread.
+///
+/// # Errors
+/// An error of the kernel. `Auto` falls back only if io_uring is *forbidden or unknown*. If the
+/// host lacks memory or descriptors, mio would fail next, so that is an error.
+pub fn open(
+    kind: TransportKind,
+    limits: TransportLimits,
+) -> std::io::Result<(BoxedTransport, Option<String>)> {
+    let fallback = match kind {
+        TransportKind::Mio => None,
+        TransportKind::Uring | TransportKind::Auto => match uring::probe() {
+            Ok(()) => return Ok((Box::new(uring::UringTransport::new(limits)?), None)),
+            Err(missing @ uring::ProbeError::Unsupported { .. }) if kind == TransportKind::Auto => {
+                Some(missing.to_string())
+            }
+            Err(error) => return Err(error.into()),
+        },
+    };
+    Ok((Box::new(mio::MioTransport::new(limits)?), fallback))
+}

@@ -1,0 +1,269 @@
+//! Datagrams by UDP sockets, one per group. Packets are sent one by one or in bursts: neighbouring
+//! packets of equal length are passed to the kernel in one call (UDP_SEGMENT), and the kernel or
+//! the network card cuts them apart. Tools that watch loopback or veth (tcpdump, nft) see the burst
+//! before it is cut, so bursts must be configured.
+//!
+//! In a burst, a packet waits for the next one at most until `flush`. If the kernel refuses to cut
+//! bursts, packets are sent one by one from then on, and one warning is logged.
+
+use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
+use crate::multicast::udp::MulticastSender;
+use std::io;
+
+/// Packets in one burst. The kernel allows 64 packets and 64 KiB.
+const BURST_PACKETS_MAX: usize = 32;
+
+/// The sender; see the top of this file.
+pub struct SocketSender {
+    groups: Vec<MulticastSender>,
+    /// So many of them get packets.
+    used: usize,
+    burst: Burst,
+    /// Bursts are configured, and the kernel has not refused them.
+    cuts: bool,
+}
+
+impl SocketSender {
+    /// Opens sockets for the groups of `route`.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn open(route: &DatagramRoute) -> io::Result<Self> {
+        let open = |group| MulticastSender::open(group, route.interface, route.ttl, true);
+        let groups = route.groups.iter().copied().map(open).collect::<io::Result<_>>()?;
+        let used = route.groups.len();
+        Ok(Self { groups, used, burst: Burst::new(route.packet_bytes_max), cuts: false })
+    }
+
+    /// Enables bursts of packets with equal length.
+    #[must_use]
+    pub fn in_bursts(self) -> Self {
+        Self { cuts: true, ..self }
+    }
+
+    fn send_each(groups: &[MulticastSender], packet: &[u8]) {
+        for group in groups {
+            let _ = group.send(packet); // The sender counts errors.
+        }
+    }
+
+    fn send_burst(&mut self) {
+        let Burst { bytes, segment, .. } = &self.burst;
+        for group in &self.groups[..self.used] {
+            if self.cuts {
+                match group.send_segments(bytes, *segment) {
+                    Ok(()) => continue,
+                    // A link that is down fails like any packet, and comes back.
+                    Err(error) if !is_refusal(&error) => {}
+                    Err(error) => {
+                        self.cuts = false;
+                        tracing::warn!(
+                            "UDP_SEGMENT is not available ({error}): packets are sent one by one"
+                        );
+                    }
+                }
+            }
+            bytes.chunks(*segment).for_each(|packet| {
+                let _ = group.send(packet);
+            });
+        }
+    }
+}
+
+impl DatagramTransport for SocketSender {
+    fn send(&mut self, packet: &[u8]) {
+        if !self.cuts || !self.burst.could_hold(packet) {
+            self.flush();
+            return Self::send_each(&self.groups[..self.used], packet);
+        }
+        if !self.burst.takes(packet) {
+            self.flush();
+        }
+        self.burst.push(packet);
+    }
+
+    fn flush(&mut self) {
+        match self.burst.packets {
+            0 => return,
+            1 => Self::send_each(&self.groups[..self.used], &self.burst.bytes),
+            _ => self.send_burst(),
+        }
+        self.burst.clear();
+    }
+
+    fn send_to_first(&mut self, groups: usize) {
+        let groups = groups.min(self.groups.len());
+        if groups != self.used {
+            self.flush();
+            self.used = groups;
+        }
+    }
+
+    fn dropped(&self) -> u64 {
+        self.groups.iter().map(MulticastSender::dropped).sum()
+    }
+
+    fn name(&self) -> String {
+        if self.cuts { "sockets, in bursts of one length" } else { "sockets" }.to_owned()
+    }
+}
+
+/// Whether the kernel or the network card cannot cut bursts.
+fn is_refusal(error: &io::Error) -> bool {
+    let refusals = [libc::EINVAL, libc::EMSGSIZE, libc::EIO, libc::EOPNOTSUPP, libc::ENOPROTOOPT];
+    error.raw_os_error().is_some_and(|code| refusals.contains(&code))
+}
+
+/// Consecutive packets of `segment` bytes; only the last may be shorter.
+struct Burst {
+    bytes: Vec<u8>,
+    segment: usize,
+    packets: usize,
+    packet_bytes_max: usize,
+}
+
+impl Burst {
+    fn new(packet_bytes_max: usize) -> Self {
+        let bytes = Vec::with_capacity(BURST_PACKETS_MAX * packet_bytes_max);
+        Self { bytes, segment: 0, packets: 0, packet_bytes_max }
+    }
+
+    /// Whether the packet has an allowed length. An empty one cannot be part of a burst.
+    fn could_hold(&self, packet: &[u8]) -> bool {
+        (1..=self.packet_bytes_max).contains(&packet.len())
+    }
+
+    /// Whether the packet can be the next one of this burst.
+    fn takes(&self, packet: &[u8]) -> bool {
+        let is_open = self.bytes.len() == self.segment * self.packets;
+        self.packets == 0
+            || is_open && packet.len() <= self.segment && self.packets < BURST_PACKETS_MAX
+    }
+
+    fn push(&mut self, packet: &[u8]) {
+        assert!(self.takes(packet) && self.could_hold(packet), "its room is taken once");
+        if self.packets == 0 {
+            self.segment = packet.len();
+        }
+        self.bytes.extend_from_slice(packet);
+        self.packets += 1;
+    }
+
+    fn clear(&mut self) {
+        self.bytes.clear();
+        self.packets = 0;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::multicast::udp::MulticastReceiver;
+    use std::net::{Ipv4Addr, SocketAddrV4};
+    use std::time::Duration;
+
+    #[test]
+    fn a_link_that_is_down_is_no_refusal() {
+        let refuses = |code| is_refusal(&io::Error::from_raw_os_error(code));
+        assert!(refuses(libc::EINVAL) && refuses(libc::EIO));
+        assert!(!refuses(libc::ENETDOWN) && !refuses(libc::ENETUNREACH));
+    }
+
+    fn route(last: u8) -> DatagramRoute {
+        let free = std::net::UdpSocket::bind("127.0.0.1:0").unwrap();
+        let port = free.local_addr().unwrap().port();
+        let group = |n| SocketAddrV4::new(Ipv4Addr::new(239, 255, 78, n), port);
+        DatagramRoute {
+            groups: vec![group(last), group(last + 1)],
+            interface: Ipv4Addr::LOCALHOST,
+            ttl: 0,
+            packet_bytes_max: 1472,
+        }
+    }
+
+    /// Packets of these lengths with different content.
+    fn packets(lengths: &[usize]) -> Vec<Vec<u8>> {
+        let packet = |(n, length): (usize, &usize)| (0..*length).map(move |at| (n * 7 + at) as u8);
+        lengths.iter().enumerate().map(|each| packet(each).collect()).collect()
+    }
+
+    fn come_as_they_are(mut sender: SocketSender, route: &DatagramRoute, lengths: &[usize]) {
+        let join = |group: &SocketAddrV4| {
+            let receiver = MulticastReceiver::join(*group, route.interface).unwrap();
+            receiver.set_read_timeout(Duration::from_secs(5)).unwrap();
+            receiver
+        };
+        let receivers: Vec<_> = route.groups.iter().map(join).collect();
+        let sent = packets(lengths);
+        // A few at a time, because the receivers' buffers are limited.
+        for run in sent.chunks(40) {
+            run.iter().for_each(|packet| sender.send(packet));
+            sender.flush();
+            let mut buffer = [0; 2048];
+            for receiver in &receivers {
+                for packet in run {
+                    let length = receiver.receive(&mut buffer).unwrap().unwrap();
+                    assert_eq!(&buffer[..length], packet);
+                }
+                receiver.set_read_timeout(Duration::from_millis(1)).unwrap();
+                assert_eq!(receiver.receive(&mut buffer).unwrap(), None, "one too many");
+                receiver.set_read_timeout(Duration::from_secs(5)).unwrap();
+            }
+        }
+        assert_eq!(sender.dropped(), 0);
+    }
+
+    /// Packets of equal length, single ones, a shorter last one, full bursts and one more, and a
+    /// mix of all.
+    fn lengths() -> Vec<usize> {
+        let mut lengths = vec![100; 40];
+        lengths.extend([1472, 1472, 1472, 60, 61, 61, 60, 60, 1, 1, 1472, 9]);
+        lengths.extend((0..200).map(|n| if n % 7 < 4 { 700 } else { 1 + n * 37 % 1472 }));
+        lengths
+    }
+
+    #[test]
+    fn bursts_come_as_the_packets_they_were() {
+        let route = route(1);
+        let sender = SocketSender::open(&route).unwrap().in_bursts();
+        come_as_they_are(sender, &route, &lengths());
+    }
+
+    #[test]
+    fn one_by_one_the_same_packets_come() {
+        let route = route(3);
+        let sender = SocketSender::open(&route).unwrap();
+        come_as_they_are(sender, &route, &lengths());
+    }
+
+    #[test]
+    fn a_burst_that_the_kernel_refuses_goes_one_by_one_from_then_on() {
+        // Longer than the MTU after cutting. On an interface with MTU 1500 the kernel returns
+        // EINVAL for a burst and EMSGSIZE for a single packet. Loopback accepts everything, so this
+        // test uses a segment length that no packet can have.
+        let route = DatagramRoute { packet_bytes_max: 65_600, ..route(5) };
+        let mut sender = SocketSender::open(&route).unwrap().in_bursts();
+        let big = vec![1; 40_000];
+        sender.send(&big);
+        sender.send(&big); // Together more than a datagram can be.
+        sender.flush();
+        assert!(!sender.cuts);
+        assert_eq!(sender.dropped(), 0, "each was sent by itself");
+    }
+
+    #[test]
+    fn a_burst_is_full_when_its_room_is() {
+        let mut burst = Burst::new(10);
+        for _ in 0..BURST_PACKETS_MAX {
+            assert!(burst.takes(&[0; 10]));
+            burst.push(&[0; 10]);
+        }
+        assert!(!burst.takes(&[0; 10]));
+        burst.clear();
+        burst.push(&[0; 10]);
+        assert!(!burst.takes(&[0; 11]), "longer than the first");
+        burst.push(&[0; 9]);
+        assert!(!burst.takes(&[0; 9]), "only the last may be shorter");
+        assert!(!burst.could_hold(&[]) && !burst.could_hold(&[0; 11]));
+    }
+}

@@ -1,0 +1,73 @@
+//! Transport of datagrams to multicast groups: one trait, implemented with sockets (`burst.rs`) and
+//! with AF_XDP (`af_xdp.rs`).
+//!
+//! Every group gets identical bytes from every implementation. Sending never blocks: packets that
+//! cannot be sent are dropped and counted, as on the network.
+
+use crate::multicast::af_xdp::XdpSender;
+use crate::multicast::burst::SocketSender;
+use std::net::{Ipv4Addr, SocketAddrV4};
+
+/// Sends the same datagrams to one or more multicast groups.
+pub trait DatagramTransport: Send {
+    /// Accepts one packet for all groups. It is sent with the next [`Self::flush`] at the latest.
+    fn send(&mut self, packet: &[u8]);
+    /// Sends what was accepted.
+    fn flush(&mut self);
+    /// Only the first `groups` groups get the packets that are accepted from now on.
+    fn send_to_first(&mut self, groups: usize);
+    /// Packets that were not sent, counted once per group.
+    fn dropped(&self) -> u64;
+    /// Name of the transport.
+    fn name(&self) -> String;
+}
+
+/// Kind of the transport.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum DatagramKind {
+    /// UDP sockets, packets one by one.
+    #[default]
+    Socket,
+    /// UDP sockets, packets of equal length in bursts.
+    Burst,
+    /// AF_XDP on this queue of the interface; sockets if the kernel refuses it.
+    Xdp {
+        /// Queue of the interface.
+        queue: u32,
+    },
+}
+
+/// Destination and parameters of datagrams.
+#[derive(Clone, Debug)]
+pub struct DatagramRoute {
+    /// Every packet is sent to each group, in this order.
+    pub groups: Vec<SocketAddrV4>,
+    /// Address of the network interface to send on.
+    pub interface: Ipv4Addr,
+    /// Multicast TTL; 0: packets stay on this host.
+    pub ttl: u8,
+    /// Longest packet.
+    pub packet_bytes_max: usize,
+}
+
+/// A transport on the heap.
+pub type BoxedDatagrams = Box<dyn DatagramTransport>;
+
+/// Opens a transport. Also returns why AF_XDP is not used, if it was requested.
+///
+/// # Errors
+/// An error of the kernel while opening sockets.
+pub fn open_datagrams(
+    kind: DatagramKind,
+    route: &DatagramRoute,
+) -> std::io::Result<(BoxedDatagrams, Option<String>)> {
+    let refused = match kind {
+        DatagramKind::Socket => None,
+        DatagramKind::Burst => return Ok((Box::new(SocketSender::open(route)?.in_bursts()), None)),
+        DatagramKind::Xdp { queue } => match XdpSender::open(route, queue) {
+            Ok(sender) => return Ok((Box::new(sender), None)),
+            Err(refused) => Some(refused.to_string()),
+        },
+    };
+    Ok((Box::new(SocketSender::open(route)?), refused))
+}

@@ -1,0 +1,296 @@
+//! `portcullis snapshot`: lists and checks the snapshots of a venue.
+//!
+//! The checks are those of a start (`storage/src/derived/snapshots.rs`): the file, every section, the
+//! restored state, the messages it needs in the outboxes, and the log after it. A running venue
+//! takes and deletes snapshots meanwhile, so a snapshot that disappears is ignored.
+
+use crate::cli::journal::outboxes::missing_behind;
+use crate::cli::journal::reading::progress::Progress;
+use crate::cli::journal::{End, JournalFiles, end_text, ends_well, grouped, time_text};
+use engine::log::Tail;
+use engine::snapshot::Header;
+use serde_json::{Value, json};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use storage::derived::snapshots::{Snapshots, Unusable, restore};
+use sys::fs::reading::Reading;
+use sys::{Disk, RealDisk};
+
+/// Read snapshots: list or verify them.
+///
+/// DIR is a data directory, the directory of its snapshots, or one snapshot. The venue may be
+/// running: nothing is locked or written.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "EXAMPLES:
+  portcullis snapshot list portcullis-data                all snapshots, and the one that a start would use
+  portcullis snapshot verify portcullis-data              check every snapshot and the state in it for damage
+  portcullis snapshot list portcullis-data --json | jq -r '.begunFrom'
+
+Exit codes: 0 no damage, 1 damaged, 2 wrong usage. Docs: docs/operating.md, docs/wire/snapshot.md.")]
+pub struct SnapshotArgs {
+    #[command(subcommand)]
+    what: What,
+}
+
+#[derive(Clone, Debug, clap::Subcommand)]
+enum What {
+    /// Print one line per snapshot, the newest first.
+    ///
+    /// Sequence, time, term, bytes, open orders, sessions, state hash, and which one a start would
+    /// use: that one is checked as by `verify`. Exit code 1: a snapshot is damaged.
+    List(ListArgs),
+    /// Check every snapshot: header, CRC of each section, and the hash of the restored state.
+    ///
+    /// In a data directory also check that the outboxes have the messages that it needs, and that
+    /// the log continues from it. Exit code 1: a snapshot is not usable.
+    Verify(ListArgs),
+}
+
+#[derive(Clone, Debug, clap::Args)]
+struct ListArgs {
+    /// Data directory, the directory of its snapshots, or one snapshot.
+    dir: PathBuf,
+    /// Print JSON.
+    #[arg(long)]
+    json: bool,
+}
+
+/// A snapshot with correct CRCs.
+pub(super) struct Whole {
+    pub(super) path: PathBuf,
+    /// Position of the log.
+    pub(super) tail: Tail,
+    pub(super) header: Header,
+    /// Output of `Engine::save`.
+    pub(super) bytes: Vec<u8>,
+}
+
+impl Whole {
+    /// Reads a snapshot and checks its CRCs; `None`: the file no longer exists.
+    pub(super) fn read(path: &Path) -> Option<Result<Self, Unusable>> {
+        let whole = Snapshots::on(RealDisk, Path::new("")).read(path).and_then(|(tail, bytes)| {
+            let header = *Header::read(&bytes)?;
+            Ok(Self { path: path.to_owned(), tail, header, bytes })
+        });
+        match whole {
+            Err(Unusable::Io(error)) if error.kind() == io::ErrorKind::NotFound => None,
+            whole => Some(whole),
+        }
+    }
+
+    /// Last sequence included.
+    pub(super) fn seq(&self) -> u64 {
+        self.header.seq.get()
+    }
+}
+
+/// Snapshot files of a data directory, the newest first.
+pub(super) fn of_data(data: &Path) -> io::Result<Vec<PathBuf>> {
+    Snapshots::on(RealDisk, data).list()
+}
+
+/// Log position of the newest intact snapshot of this partition.
+pub(super) fn newest_whole(data: &Path, partition: u32) -> io::Result<Option<Tail>> {
+    let whole = of_data(data)?.into_iter().filter_map(|path| Whole::read(&path)?.ok());
+    Ok(whole.map(|whole| whole.tail).find(|tail| tail.partition == partition))
+}
+
+/// Result of checking one snapshot.
+struct Checked {
+    path: PathBuf,
+    file_bytes: u64,
+    /// Its header, if the CRCs are correct.
+    says: Option<(Tail, Header)>,
+    wrong: Option<String>,
+}
+
+/// The directory of the snapshots, and the files around it.
+struct Place {
+    paths: Vec<PathBuf>,
+    /// The data directory; `None`: only snapshots were given.
+    data: Option<PathBuf>,
+}
+
+pub(super) fn run(args: &SnapshotArgs, out: &mut impl Write) -> anyhow::Result<ExitCode> {
+    let (args, verify) = match &args.what {
+        What::List(args) => (args, false),
+        What::Verify(args) => (args, true),
+    };
+    let place = Place::find(&args.dir)?;
+    let (checked, begun_from) = check(&place, verify)?;
+    if args.json {
+        let begun_from = begun_from.map(|at| checked[at].path.display().to_string());
+        let all: Vec<_> = checked.iter().map(Checked::json).collect();
+        writeln!(out, "{}", json!({ "snapshots": all, "begunFrom": begun_from }))?;
+    } else {
+        print(&place, &checked, begun_from, out)?;
+    }
+    let fine = checked.iter().all(|snapshot| snapshot.wrong.is_none());
+    Ok(if fine { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// Checks all snapshots, and finds the one that a start would use. Restoring the state is
+/// expensive, so it is done only for `verify` and to find that one.
+fn check(place: &Place, verify: bool) -> anyhow::Result<(Vec<Checked>, Option<usize>)> {
+    let progress = Progress::new(place.bytes(), "checking");
+    let partition = place.partition();
+    let (mut checked, mut begun_from) = (Vec::new(), None);
+    for path in &place.paths {
+        let bytes = file_bytes(path);
+        let Some(whole) = Whole::read(path) else { continue };
+        let mut snapshot =
+            Checked { path: path.clone(), file_bytes: bytes, says: None, wrong: None };
+        match whole {
+            Err(why) => snapshot.wrong = Some(why.to_string()),
+            Ok(whole) => {
+                snapshot.says = Some((whole.tail, whole.header));
+                if verify || begun_from.is_none() {
+                    snapshot.wrong = place.wrong(&whole, partition)?;
+                }
+            }
+        }
+        if snapshot.wrong.is_none() && begun_from.is_none() {
+            begun_from = Some(checked.len());
+        }
+        progress.add(bytes);
+        checked.push(snapshot);
+    }
+    Ok((checked, begun_from))
+}
+
+impl Place {
+    fn find(path: &Path) -> io::Result<Self> {
+        if path.is_file() {
+            return Ok(Self { paths: vec![path.to_owned()], data: None });
+        }
+        let paths = of_data(path)?;
+        let is_data = !paths.is_empty() || JournalFiles::open(path).is_ok();
+        if is_data {
+            return Ok(Self { paths, data: Some(path.to_owned()) });
+        }
+        let mut paths = RealDisk.list(path, ".snap")?;
+        paths.reverse();
+        if !paths.is_empty() {
+            return Ok(Self { paths, data: None });
+        }
+        let what = "no snapshot and no journal found: use a data directory, the directory with \
+                    its *.snap files, or one of them";
+        Err(io::Error::new(io::ErrorKind::NotFound, format!("{}: {what}", path.display())))
+    }
+
+    fn bytes(&self) -> u64 {
+        self.paths.iter().map(|path| file_bytes(path)).sum()
+    }
+
+    /// Partition of the log in the data directory, if there is one.
+    fn partition(&self) -> Option<u32> {
+        let mut files = JournalFiles::open(self.data.as_ref()?).ok()?;
+        files.next_batch().ok()??;
+        Some(files.partition())
+    }
+
+    /// Why a start cannot use the snapshot.
+    fn wrong(&self, whole: &Whole, partition: Option<u32>) -> anyhow::Result<Option<String>> {
+        if let Some(expected) = partition.filter(|partition| *partition != whole.tail.partition) {
+            let seen = whole.tail.partition;
+            return Ok(Some(format!(
+                "it belongs to partition {seen}, the log to partition {expected}"
+            )));
+        }
+        let engine = match restore(whole.header.limits(0), &whole.bytes) {
+            Ok(engine) => engine,
+            Err(why) => return Ok(Some(why.to_string())),
+        };
+        let Some(data) = &self.data else { return Ok(None) };
+        if let Some((session, generation, number)) = missing_behind(data, &engine)?.first().copied()
+        {
+            return Ok(Some(Unusable::Outbox { session, generation, number }.to_string()));
+        }
+        log_does_not_carry_on(data, whole)
+    }
+}
+
+/// Reads the log from the snapshot to the end: only the last batch proves that none before it is
+/// lost.
+fn log_does_not_carry_on(data: &Path, whole: &Whole) -> anyhow::Result<Option<String>> {
+    let mut files = match JournalFiles::open(data) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+        opened => opened?,
+    };
+    files.begin_at(whole.tail);
+    let carries_on = files.next_batch()?.is_some();
+    // The log continues after the snapshot, or ends there, or the running venue no longer needs the
+    // snapshot.
+    if carries_on || ends_well(&files) || matches!(files.end(), End::Recycled { .. }) {
+        return Ok(None);
+    }
+    Ok(end_text(&files))
+}
+
+fn file_bytes(path: &Path) -> u64 {
+    Reading::open(path).and_then(|file| file.length()).unwrap_or(0)
+}
+
+impl Checked {
+    fn json(&self) -> Value {
+        let mut report = json!({
+            "file": self.path.display().to_string(), "bytes": self.file_bytes,
+            "ok": self.wrong.is_none(), "wrong": self.wrong,
+        });
+        if let Some((tail, header)) = &self.says {
+            report["seq"] = header.seq.get().into();
+            report["time"] = time_text(header.time.get()).into();
+            report["term"] = header.term.get().into();
+            report["partition"] = tail.partition.into();
+            report["orders"] = header.counts.orders.get().into();
+            report["sessions"] = header.counts.sessions.get().into();
+            report["stateHash"] = hash_text(header.state_hash.get()).into();
+            report["eventHash"] = hash_text(header.event_hash.get()).into();
+        }
+        report
+    }
+}
+
+fn print(
+    place: &Place,
+    checked: &[Checked],
+    begun_from: Option<usize>,
+    out: &mut impl Write,
+) -> anyhow::Result<()> {
+    for (at, snapshot) in checked.iter().enumerate() {
+        let word = match (begun_from == Some(at), &snapshot.wrong) {
+            (true, _) if place.data.is_some() => "fine, the next start uses it",
+            (_, None) => "fine",
+            _ => "NOT USABLE",
+        };
+        writeln!(out, "{}: {word}", snapshot.path.display())?;
+        if let Some((tail, header)) = &snapshot.says {
+            let (seq, term, counts) = (header.seq, header.term, &header.counts);
+            let time = time_text(header.time.get());
+            writeln!(
+                out,
+                "  sequence   {seq} · {time} · term {term}, partition {}",
+                tail.partition
+            )?;
+            let orders = grouped(counts.orders.get().into());
+            writeln!(out, "  has        {orders} open orders · {} sessions", counts.sessions)?;
+            writeln!(out, "  state hash {}", hash_text(header.state_hash.get()))?;
+        }
+        writeln!(out, "  bytes      {}", grouped(snapshot.file_bytes))?;
+        if let Some(wrong) = &snapshot.wrong {
+            writeln!(out, "  WRONG      {wrong}")?;
+        }
+    }
+    match (&place.data, begun_from) {
+        (Some(_), None) if checked.is_empty() => writeln!(out, "no snapshot yet")?,
+        (Some(_), None) => writeln!(out, "a start can use none of them: docs/operating.md")?,
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Format of hashes, as in `journal replay`.
+pub(super) fn hash_text(hash: u64) -> String {
+    format!("{hash:#018x}")
+}

@@ -1,0 +1,167 @@
+//! `portcullis top`: one screen about a running venue, drawn again every second.
+//!
+//! It asks the operator's socket, as `portcullis operate` does. Times and rates are those of the
+//! last interval.
+
+use acceptors::order_entry::stage_times::STAGES;
+use app::operator::request;
+use serde_json::Value;
+use std::fmt::Write as _;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+/// Moves the cursor to the top left and clears the screen.
+const CLEAR: &str = "\u{1b}[H\u{1b}[J";
+/// Rows of sessions and of instruments.
+const ROWS: usize = 10;
+
+/// Watch a running venue: its health, how long requests take, who is connected.
+#[derive(Clone, Debug, clap::Args)]
+pub struct TopArgs {
+    /// Data directory of the running venue.
+    #[arg(long, value_name = "DIR", default_value = "portcullis-data")]
+    data: PathBuf,
+    /// Seconds between two screens.
+    #[arg(long, value_name = "SECONDS", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=3600))]
+    every: u64,
+    /// Print one screen, of the first interval, and exit.
+    #[arg(long)]
+    once: bool,
+}
+
+/// What the venue has said, and when.
+struct Seen {
+    at: Instant,
+    status: Value,
+    timings: Value,
+    sessions: Value,
+    instruments: Value,
+}
+
+impl Seen {
+    fn request(data: &Path) -> anyhow::Result<Self> {
+        Ok(Self {
+            at: Instant::now(),
+            status: request(data, "status")?,
+            timings: request(data, "timings")?,
+            sessions: request(data, "show sessions")?,
+            instruments: request(data, "show instruments")?,
+        })
+    }
+
+    fn commands(&self) -> u64 {
+        self.sessions["sequence"].as_u64().unwrap_or(0)
+    }
+}
+
+/// Runs until it is interrupted, or the venue ends.
+///
+/// # Errors
+/// The venue cannot be reached.
+pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
+    let mut before = Seen::request(&args.data)?;
+    loop {
+        std::thread::sleep(Duration::from_secs(args.every));
+        let now = Seen::request(&args.data)?;
+        let screen = draw(&before, &now);
+        let mut out = std::io::stdout().lock();
+        if args.once {
+            out.write_all(screen.as_bytes())?;
+            return Ok(ExitCode::SUCCESS);
+        }
+        write!(out, "{CLEAR}{screen}")?;
+        out.flush()?;
+        before = now;
+    }
+}
+
+fn draw(before: &Seen, now: &Seen) -> String {
+    let mut out = String::new();
+    let seconds = now.at.duration_since(before.at).as_secs_f64();
+    let commands = now.commands();
+    let rate = commands.saturating_sub(before.commands()) as f64 / seconds;
+    let _ = writeln!(out, "{commands} commands in the log, {rate:.0} a second");
+    let _ = writeln!(out, "{}\n", health(&now.status["rows"][0]));
+
+    let _ = writeln!(out, "{:<18}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs");
+    for stage in STAGES {
+        let times = recent(&before.timings, &now.timings, stage);
+        let [p50, p99] = [0.5, 0.99].map(|share| longest_of(&times, share));
+        let count: u64 = times.iter().map(|(_, count)| count).sum();
+        let stage = stage.replace('_', " ");
+        let _ = writeln!(out, "{stage:<18}{count:>10}{p50:>10.1}{p99:>10.1}");
+    }
+
+    let rows = |table: &Value| table["rows"].as_array().cloned().unwrap_or_default();
+    let mut sessions = rows(&now.sessions);
+    let all = sessions.len();
+    sessions.retain(|session| session["connected"] == true);
+    let _ = writeln!(out, "\n{} of {all} sessions are logged on", sessions.len());
+    sessions.sort_by_key(|session| std::cmp::Reverse(session["openOrders"].as_u64()));
+    for session in sessions.iter().take(ROWS) {
+        let blocked = if session["blocked"] == true { ", blocked" } else { "" };
+        let (name, orders) = (text(&session["session"]), session["openOrders"].to_string());
+        let silent = &session["silentSeconds"];
+        let _ =
+            writeln!(out, "  {name:<26}{orders:>8} open orders, silent for {silent} s{blocked}");
+    }
+
+    let mut instruments = rows(&now.instruments);
+    let _ = writeln!(out, "\n{} instruments", instruments.len());
+    instruments.sort_by_key(|instrument| std::cmp::Reverse(instrument["shownOrders"].as_u64()));
+    for i in instruments.iter().take(ROWS) {
+        let [symbol, phase, bid, offer, last] =
+            ["symbol", "phase", "bid", "offer", "last"].map(|column| text(&i[column]));
+        let orders = i["shownOrders"].to_string();
+        let _ = writeln!(
+            out,
+            "  {symbol:<18}{phase:<20}{bid:>12}{offer:>12}  last{last:>12}{orders:>8} orders"
+        );
+    }
+    out
+}
+
+fn health(status: &Value) -> String {
+    let ahead = status["logAheadOfClockSeconds"].as_i64().unwrap_or(0);
+    let troubles = [
+        (status["diskIsLow"] == true)
+            .then(|| "the disk is nearly full: new orders are refused".into()),
+        (status["journalIsStalled"] == true).then(|| "the log commits nothing".into()),
+        (ahead != 0)
+            .then(|| format!("the clock of the host was set: {ahead} s from the log's time")),
+    ];
+    let troubles: Vec<String> = troubles.into_iter().flatten().collect();
+    if troubles.is_empty() { "healthy".into() } else { troubles.join("; ") }
+}
+
+/// Times in microseconds, rising, with how many there were since `before`.
+fn recent(before: &Value, now: &Value, stage: &str) -> Vec<(f64, u64)> {
+    let counts = |seen: &Value| seen["timings"][stage]["histogram_ns"].as_object().cloned();
+    let (before, now) = (counts(before).unwrap_or_default(), counts(now).unwrap_or_default());
+    let new = |(end, count): (&String, &Value)| {
+        let earlier = before.get(end).and_then(Value::as_u64).unwrap_or(0);
+        let ns: u64 = end.parse().ok()?;
+        Some((ns, count.as_u64()?.saturating_sub(earlier)))
+    };
+    let mut times: Vec<(u64, u64)> = now.iter().filter_map(new).collect();
+    times.sort_unstable();
+    times.into_iter().map(|(ns, count)| (ns as f64 / 1000.0, count)).collect()
+}
+
+/// The longest time of this share of the requests, microseconds.
+fn longest_of(times: &[(f64, u64)], share: f64) -> f64 {
+    let all: u64 = times.iter().map(|(_, count)| count).sum();
+    let wanted = (all as f64 * share).ceil() as u64;
+    let mut seen = 0;
+    let reached = times.iter().find(|(_, count)| {
+        seen += count;
+        seen >= wanted && wanted > 0
+    });
+    reached.map_or(0.0, |(end, _)| *end)
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or("-")
+}

@@ -1,0 +1,77 @@
+//! Paths under which earlier versions exported what is now in other crates. They stay for programs
+//! that use them; new code depends on those crates directly.
+
+pub use ::acceptors as gateways;
+pub use ::codecs;
+
+/// The crates `sys` and `net`.
+pub mod io {
+    pub use self::net::{client, mio, sim, tcp, tls, transport, uring};
+    pub use ::net::multicast::{self, af_xdp, burst, datagram, udp};
+    pub use ::net::{
+        BoxedTransport, Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportKind,
+        TransportLimits, TransportStats, WhenFull, open,
+    };
+    pub use sys::fs::{self as storage, disk, file, reading, sim_disk};
+    pub use sys::threads::{self, clock, cpu, doorbell, event_ring, thread};
+    pub use sys::{
+        Access, Blocks, Disk, DiskFile, DiskWrite, DiskWritten, Doorbell, RealDisk, Sleeper, huge,
+        local,
+    };
+
+    /// This process and its host.
+    pub mod host {
+        pub use crate::cli::doctor::facts::{Facts, ThisHost};
+        pub use sys::host::*;
+    }
+
+    /// Byte streams.
+    pub mod net {
+        pub use ::net::stream::*;
+        pub use sys::tcp::client;
+
+        /// Blocking TCP and HTTP.
+        pub mod tcp {
+            pub use app::{health, post};
+            pub use sys::tcp::*;
+        }
+    }
+}
+
+/// The crates `storage` and `cluster`.
+pub mod storage {
+    pub use ::storage::derived::{feed_history, outbox, shadow_engine, snapshots};
+    pub use ::storage::*;
+    pub use cluster::venue_log;
+
+    /// Raft and membership.
+    pub mod replication {
+        pub use ::storage::membership::*;
+        pub use cluster::*;
+    }
+}
+
+/// The crate `feed`.
+pub mod feed {
+    pub use ::feed::replay::{
+        control, rate_limit as rate, recent_packets as window, service, source as supply, tcp, udp,
+    };
+    pub use ::feed::{channels as lines, unicast as fanout, *};
+}
+
+#[doc(hidden)]
+pub use {
+    self::storage::{
+        feed_history as history, journal, outbox, recovery as start, shadow_engine, snapshots,
+    },
+    crate::cli::{doctor, journal as tools, listen, relay},
+    crate::server::monitoring::monitor as care,
+    crate::server::{config, operator, startup as venue, threads as run},
+    ::codecs::{command_slot, directory, fix, sbe},
+    ::feed::publisher,
+    acceptors::order_entry::{connection, resend_cursor as flow},
+    acceptors::{
+        admission as door, auth, back_pressure as health, command_ring as rings,
+        fix_market_data as fix_feed, order_entry as gateway,
+    },
+};

@@ -1,0 +1,92 @@
+//! Starts the FIX market data gateway from its configuration.
+
+use crate::server::config::Config;
+use acceptors::auth::{Checker, SecretsSender, auth_way};
+use acceptors::fix_market_data::{FixFeed, Packets, Stop, transport_limits};
+use anyhow::{Context, anyhow};
+use feed::tap::{TapIn, tap};
+use net::TransportKind;
+use net::stream::tls::TlsTransport;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::thread::JoinHandle;
+use sys::Doorbell;
+use sys::threads::clock::SteadyClock;
+use sys::threads::thread::spawn;
+
+/// Packets that may wait for the thread, which polls every millisecond.
+const TAP_PACKETS: usize = 4096;
+/// Time that clients have to answer the Logout of a planned stop.
+const STOP_GRACE_NS: u64 = 2_000_000_000;
+
+/// The gateway listens, but does not serve yet.
+pub struct Opened {
+    feed: FixFeed,
+    checker: Checker,
+    bell: Doorbell,
+    /// The address on which it listens.
+    pub address: SocketAddr,
+    /// For changed secrets.
+    pub secrets: SecretsSender,
+    /// The same over TLS.
+    pub over_tls: Option<SocketAddr>,
+}
+
+/// Listens, if the configuration has `[fix_market_data]`. The packets come through taps on the
+/// incremental and the snapshot channel.
+///
+/// # Errors
+/// The address cannot be used; the error names the key and the fix.
+pub fn open(config: &Config) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
+    let Some(table) = &config.fix_market_data else { return Ok(None) };
+    let limits = transport_limits(table.connections_max);
+    let (mut transport, _) =
+        net::open(TransportKind::Mio, limits).context("cannot open a transport for market data")?;
+    let over_tls = config.tls.as_ref().and_then(|tls| tls.fix_market_data);
+    if over_tls.is_some()
+        && let Some(certificates) = config.certificates()?
+    {
+        transport = Box::new(TlsTransport::new(transport, limits, 1, certificates));
+    }
+    let mut listen = |key: &str, wanted: SocketAddr| {
+        transport.listen(wanted).map_err(|error| {
+            anyhow!(
+                "{}: {key}: cannot listen on {wanted}: {error}\n  fix: stop the program that uses \
+                 it, choose another address, or remove the table",
+                config.file
+            )
+        })
+    };
+    let address = listen("fix_market_data.listen", table.listen)?;
+    let over_tls = over_tls.map(|wanted| listen("tls.fix_market_data", wanted)).transpose()?;
+    let bell = transport.doorbell();
+    let (auth, checker) = auth_way(config.secrets()?);
+    let secrets = auth.secrets_sender();
+    let (tap_incremental, incremental) = tap(TAP_PACKETS);
+    let (tap_snapshots, snapshots) = tap(TAP_PACKETS);
+    let packets = Packets { incremental, snapshots };
+    let settings = config.market_data_settings(table);
+    let feed = FixFeed::new(settings, transport, table.connections_max, auth, packets);
+    Ok(Some((
+        Opened { feed, checker, bell, address, secrets, over_tls },
+        [tap_incremental, tap_snapshots],
+    )))
+}
+
+impl Opened {
+    /// Number of connections evicted before their logon.
+    pub fn evicted(&self) -> Arc<AtomicU64> {
+        self.feed.evicted()
+    }
+
+    /// Serves on cold threads until `stop` is set.
+    pub fn serve(self, stop: Stop) -> JoinHandle<()> {
+        let Self { feed, checker, bell, .. } = self;
+        let _ = spawn("md-secrets", move || checker.run(&[bell]));
+        spawn("market-data", move || {
+            let mut clock = SteadyClock::default();
+            feed.run(&stop, STOP_GRACE_NS, || (clock.now_ns(), clock.ahead_ns()));
+        })
+    }
+}

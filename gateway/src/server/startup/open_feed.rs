@@ -1,0 +1,70 @@
+//! Opens the feed's multicast channels from the configuration.
+
+use crate::server::config::{Config, FeedTransport};
+use anyhow::Context;
+use feed::channels::OutLines;
+use marketdata::packet::PACKET_BYTES_MAX;
+use net::multicast::datagram::{BoxedDatagrams, DatagramKind, DatagramRoute, open_datagrams};
+use std::net::SocketAddrV4;
+
+/// The open channels of the feed.
+pub struct OpenFeed {
+    /// Lines A and B.
+    pub lines: OutLines,
+    /// The snapshot channel. It always uses sockets: it is paced, and another thread sends it.
+    pub snapshots: OutLines,
+    /// Why the lines do not use the configured transport.
+    pub fallback: Option<String>,
+}
+
+/// Opens the configured channels.
+///
+/// # Errors
+/// A group cannot be sent to. The error names the file, the key and the cause.
+pub fn open_feed(config: &Config) -> anyhow::Result<OpenFeed> {
+    let feed = &config.feed;
+    let (lines, fallback) = open_lines(config, "feed.a, feed.b", &[feed.a, feed.b])?;
+    let (snapshots, _) = open(config, "feed.snapshot", DatagramKind::Socket, &[feed.snapshot])?;
+    Ok(OpenFeed { lines, snapshots: OutLines::new(snapshots), fallback })
+}
+
+/// Opens line B alone, for a host that follows.
+///
+/// # Errors
+/// See [`open_feed`].
+pub fn open_line_b(config: &Config) -> anyhow::Result<OutLines> {
+    Ok(open_lines(config, "feed.b", &[config.feed.b])?.0)
+}
+
+fn open_lines(
+    config: &Config,
+    key: &str,
+    groups: &[SocketAddrV4],
+) -> anyhow::Result<(OutLines, Option<String>)> {
+    let kind = match config.feed.transport {
+        FeedTransport::Socket => DatagramKind::Socket,
+        FeedTransport::Burst => DatagramKind::Burst,
+        FeedTransport::Xdp => DatagramKind::Xdp { queue: config.feed.xdp_queue },
+    };
+    let (lines, fallback) = open(config, key, kind, groups)?;
+    if let Some(why) = &fallback {
+        tracing::warn!("AF_XDP is refused ({why}): feed lines A and B use sockets");
+    }
+    Ok((OutLines::new(lines), fallback))
+}
+
+fn open(
+    config: &Config,
+    key: &str,
+    kind: DatagramKind,
+    groups: &[SocketAddrV4],
+) -> anyhow::Result<(BoxedDatagrams, Option<String>)> {
+    let route = DatagramRoute {
+        groups: groups.to_vec(),
+        interface: config.feed.interface,
+        ttl: config.feed.ttl,
+        packet_bytes_max: PACKET_BYTES_MAX,
+    };
+    open_datagrams(kind, &route)
+        .with_context(|| format!("{}: {key}: cannot send to {groups:?}", config.file))
+}

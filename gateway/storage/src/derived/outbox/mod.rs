@@ -1,0 +1,326 @@
+//! Outboxes: all numbered messages of a session, kept for resends.
+//!
+//! `sessions/<id>/<generation>.out` has message *n* in block *n* / 256, and each block its own
+//! place, so the file needs no index. Most of a block's place is never written and takes no room on
+//! the device. A message is stored with a checksum, so a resent one equals the original or is not
+//! sent. The shadow engine writes outboxes from the log, on a cold thread. Next: `packed.rs` (how
+//! messages are stored), `messages.rs` (reading).
+
+mod messages;
+mod packed;
+
+pub use messages::{Found, Messages};
+
+use engine::{EVENT_BYTES, Event};
+use messages::Place;
+use packed::{BLOCK_BYTES, BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
+use std::collections::{BTreeSet, HashMap};
+use std::io;
+use std::path::{Path, PathBuf};
+use sys::{Access, Disk, DiskFile, RealDisk};
+use zerocopy::{FromZeros, IntoBytes};
+
+/// When so many messages of all sessions wait, they are written.
+const WAITING_MAX: usize = 4096;
+/// Buffers that are kept for the next messages.
+const SPARE_MAX: usize = 64;
+/// Generations of a session's sequence numbers that are kept: the current one and the one before.
+pub const GENERATIONS_KEPT: u32 = 2;
+/// Files kept open. When there are more, all are closed and opened again as needed.
+const OPEN_MAX: usize = 256;
+
+/// Identifies an outbox: a session and a generation of its sequence numbers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct OutboxId {
+    /// Number of the session, from 1.
+    pub session: u32,
+    /// Generation, from 1.
+    pub generation: u32,
+}
+
+/// The end of an outbox.
+struct Run {
+    generation: u32,
+    /// Number after the last message.
+    next: u64,
+    /// Messages that are not written yet.
+    bytes: Vec<u8>,
+    messages: usize,
+    /// Where they belong in the file.
+    from: u64,
+    /// `None`: the block began in the older form.
+    packed: Option<Packed>,
+}
+
+/// An event with its checksum, as it is stored in the older form.
+fn stored(event: &Event) -> Event {
+    let mut slot = *event;
+    slot.head.crc.set(0);
+    slot.head.crc.set(crc32c::crc32c(slot.as_bytes()));
+    slot
+}
+
+impl OutboxId {
+    /// Checks and removes the checksum of message `number` in this outbox. `false`: `slot` does not
+    /// have that message.
+    fn unseal(self, number: u64, slot: &mut Event) -> bool {
+        let head = &slot.head;
+        let is_it = (head.session.get(), head.generation.get(), head.number.get())
+            == (self.session, self.generation, number);
+        let crc = head.crc.get();
+        slot.head.crc.set(0);
+        is_it && crc32c::crc32c(slot.as_bytes()) == crc
+    }
+}
+
+/// All outboxes of a partition.
+pub struct Outboxes<D: Disk = RealDisk> {
+    disk: D,
+    directory: PathBuf,
+    files: HashMap<OutboxId, D::File>,
+    /// Outboxes that were written but not synced.
+    dirty: BTreeSet<OutboxId>,
+    /// By session. Sessions take turns, so each has its own run: a call of the kernel for every
+    /// message would take longer than all other work.
+    runs: Vec<Option<Box<Run>>>,
+    /// Sessions whose runs were begun, in order.
+    begun: Vec<u32>,
+    /// Messages in all runs.
+    waiting: usize,
+    spare: Vec<Vec<u8>>,
+    error: Option<io::Error>,
+}
+
+impl Outboxes {
+    /// Under `data/sessions` on this host.
+    pub fn new(data: &Path) -> Self {
+        Self::on(RealDisk, data)
+    }
+}
+
+impl<D: Disk> Outboxes<D> {
+    /// Under `data/sessions` of `disk`.
+    pub fn on(disk: D, data: &Path) -> Self {
+        Self {
+            disk,
+            directory: data.join("sessions"),
+            files: HashMap::new(),
+            dirty: BTreeSet::new(),
+            runs: Vec::new(),
+            begun: Vec::new(),
+            waiting: 0,
+            spare: Vec::new(),
+            error: None,
+        }
+    }
+
+    /// Adds a report. The next [`Self::flush`] writes it at the latest, and [`Self::read`] finds it.
+    pub fn put(&mut self, event: &Event) {
+        let (session, number) = (event.head.session.get(), event.head.number.get());
+        let id = OutboxId { session, generation: event.head.generation.get() };
+        let at = session as usize;
+        if at >= self.runs.len() {
+            self.runs.resize_with(at + 1, || None);
+        }
+        let continues = |run: &Run| run.generation == id.generation && run.next == number;
+        let is_new = number.is_multiple_of(BLOCK_MESSAGES);
+        if is_new || !self.runs[at].as_deref().is_some_and(continues) {
+            self.write_run(session);
+            match self.begin_run(id, number) {
+                Ok(run) => self.runs[at] = Some(Box::new(run)),
+                Err(error) => {
+                    self.error.get_or_insert(error);
+                    return;
+                }
+            }
+        }
+        let Some(run) = &mut self.runs[at] else { return };
+        if run.messages == 0 {
+            self.begun.push(session);
+            if run.bytes.is_empty() {
+                run.bytes = self.spare.pop().unwrap_or_default();
+            }
+        }
+        match &mut run.packed {
+            Some(packed) => packed.pack(event, &mut run.bytes),
+            None => run.bytes.extend_from_slice(stored(event).as_bytes()),
+        }
+        run.next += 1;
+        run.messages += 1;
+        self.waiting += 1;
+        if self.waiting == WAITING_MAX {
+            self.write_runs();
+        }
+    }
+
+    /// Writes all added reports to the kernel.
+    ///
+    /// # Errors
+    /// The first error since the last flush. The outboxes are then incomplete, and the process must
+    /// stop.
+    pub fn flush(&mut self) -> io::Result<()> {
+        self.write_runs();
+        self.outcome()
+    }
+
+    /// Whether all writes so far have succeeded.
+    ///
+    /// # Errors
+    /// The first error since the last call, as from [`Self::flush`].
+    pub fn outcome(&mut self) -> io::Result<()> {
+        self.error.take().map_or(Ok(()), Err)
+    }
+
+    /// Writes all added reports to the device.
+    ///
+    /// # Errors
+    /// An error of the kernel; the process must stop.
+    pub fn sync(&mut self) -> io::Result<()> {
+        self.flush()?;
+        for id in std::mem::take(&mut self.dirty) {
+            self.file(id)?.sync()?;
+            self.disk.sync_dir(&self.directory_of(id))?;
+        }
+        Ok(())
+    }
+
+    /// Whether message `number` and all before it exist.
+    ///
+    /// # Errors
+    /// An error of the kernel. A missing file is not an error.
+    pub fn has(&self, id: OutboxId, number: u64) -> io::Result<bool> {
+        let path = self.path_of(id);
+        let file = match self.disk.open(&path, Access::Read) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),
+            opened => opened?,
+        };
+        let found = Messages::new(file, id, number).read(&mut Event::new_zeroed())?;
+        Ok(found == Found::Message)
+    }
+
+    /// Deletes the generation that is `GENERATIONS_KEPT` older than this one, if it exists.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn forget_old(&mut self, id: OutboxId) -> io::Result<()> {
+        let Some(generation) = id.generation.checked_sub(GENERATIONS_KEPT) else { return Ok(()) };
+        let old = OutboxId { generation, ..id };
+        self.files.remove(&old);
+        match self.disk.remove(&self.path_of(old)) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+            _ => Ok(()),
+        }
+    }
+
+    /// Reads message `number` and those after it into `into`. Returns the count, which is smaller
+    /// than requested only if fewer were written.
+    ///
+    /// # Errors
+    /// An error of the kernel, or a damaged message.
+    pub fn read(&mut self, id: OutboxId, number: u64, into: &mut [Event]) -> io::Result<usize> {
+        self.write_runs();
+        let mut messages = Messages::new(self.file(id)?.clone(), id, number);
+        for (count, place) in into.iter_mut().enumerate() {
+            match messages.read(place)? {
+                Found::Message => {}
+                Found::Nothing if !self.has_put(id, &mut messages)? => return Ok(count),
+                Found::Nothing | Found::Damaged => return Err(self.damaged(id, messages.number())),
+            }
+        }
+        Ok(into.len())
+    }
+
+    /// Whether the next message must exist.
+    fn has_put(&self, id: OutboxId, messages: &mut Messages<D::File>) -> io::Result<bool> {
+        let run = self.runs.get(id.session as usize).and_then(Option::as_deref);
+        match run.filter(|run| run.generation == id.generation) {
+            Some(run) => Ok(messages.number() < run.next),
+            None => messages.has_more_behind(),
+        }
+    }
+
+    fn damaged(&self, id: OutboxId, number: u64) -> io::Error {
+        let path = self.path_of(id);
+        io::Error::new(
+            io::ErrorKind::InvalidData,
+            format!(
+                "{}: message {number} is damaged. Restore the file from a backup. Or, if the log \
+                 begins at sequence 1, stop the venue, delete the directories sessions and \
+                 snapshots, and start it: it rebuilds both",
+                path.display()
+            ),
+        )
+    }
+
+    /// Begins a block, or continues one that an earlier process has begun.
+    fn begin_run(&mut self, id: OutboxId, number: u64) -> io::Result<Run> {
+        let block = number / BLOCK_MESSAGES;
+        let (mut from, mut packed) = (block * BLOCK_BYTES, Some(Packed::begin(id, block)));
+        let (mut bytes, mut place) = (Vec::new(), None);
+        if number > 1 && !number.is_multiple_of(BLOCK_MESSAGES) {
+            let mut before = Messages::new(self.file(id)?.clone(), id, number - 1);
+            match before.read(&mut Event::new_zeroed())? {
+                Found::Message => place = before.into_place(),
+                Found::Nothing => {}
+                Found::Damaged => return Err(self.damaged(id, number - 1)),
+            }
+        }
+        match place {
+            None => bytes.extend_from_slice(&BLOCK_HEAD),
+            Some(Place::Packed(at, last)) => (from, packed) = (at, Some(*last)),
+            Some(Place::Slots) => (from, packed) = (number * EVENT_BYTES as u64, None),
+        }
+        let generation = id.generation;
+        Ok(Run { generation, next: number, bytes, messages: 0, from, packed })
+    }
+
+    fn write_runs(&mut self) {
+        let mut begun = std::mem::take(&mut self.begun);
+        begun.drain(..).for_each(|session| self.write_run(session));
+        self.begun = begun;
+    }
+
+    fn write_run(&mut self, session: u32) {
+        let run = self.runs.get_mut(session as usize).and_then(Option::as_deref_mut);
+        // A session whose block was full has been written before.
+        let Some(run) = run.filter(|run| run.messages > 0) else { return };
+        let (from, mut bytes) = (run.from, std::mem::take(&mut run.bytes));
+        run.from += bytes.len() as u64;
+        self.waiting -= std::mem::take(&mut run.messages);
+        if run.packed.is_some() {
+            bytes.extend_from_slice(&END);
+        }
+        let id = OutboxId { session, generation: run.generation };
+        self.dirty.insert(id);
+        let result = self.file(id).and_then(|file| file.write_at(&bytes, from));
+        if let Err(error) = result {
+            self.error.get_or_insert(error);
+        }
+        if self.spare.len() < SPARE_MAX {
+            bytes.clear();
+            self.spare.push(bytes);
+        }
+    }
+
+    fn file(&mut self, id: OutboxId) -> io::Result<&D::File> {
+        if self.files.len() >= OPEN_MAX && !self.files.contains_key(&id) {
+            self.files.clear();
+        }
+        if !self.files.contains_key(&id) {
+            self.disk.make_dir(&self.directory_of(id))?;
+            self.files.insert(id, self.disk.open(&self.path_of(id), Access::WriteOrCreate)?);
+        }
+        Ok(&self.files[&id])
+    }
+
+    fn directory_of(&self, id: OutboxId) -> PathBuf {
+        self.directory.join(id.session.to_string())
+    }
+
+    fn path_of(&self, id: OutboxId) -> PathBuf {
+        self.directory_of(id).join(format!("{}.out", id.generation))
+    }
+}
+
+#[cfg(test)]
+mod tests;

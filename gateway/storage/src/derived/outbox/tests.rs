@@ -1,0 +1,195 @@
+//! Outboxes in both forms: whole, continued by another process, and damaged.
+
+use super::*;
+use sbe_schemas::types::EventHead;
+use sys::fs::sim_disk::SimDisk;
+
+const ID: OutboxId = OutboxId { session: 1, generation: 1 };
+const OTHER: OutboxId = OutboxId { session: 2, ..ID };
+
+/// A repeatable sequence of numbers.
+struct Dice(u64);
+
+impl Dice {
+    fn below(&mut self, end: u64) -> u64 {
+        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963);
+        (self.0 >> 33) % end
+    }
+}
+
+/// Message `number`. Some differ from the one before in a few bytes, some in all.
+fn message(id: OutboxId, number: u64) -> Event {
+    let mut event = Event::new_zeroed();
+    event.head = EventHead {
+        session: id.session.into(),
+        generation: id.generation.into(),
+        number: number.into(),
+        seq: (number * 3).into(),
+        ..EventHead::ZERO
+    };
+    let mut dice = Dice(number);
+    match number % 7 {
+        0 => event.message.iter_mut().for_each(|byte| *byte = dice.below(256) as u8),
+        1 => {}
+        _ => (0..5).for_each(|_| event.message[dice.below(200) as usize] = dice.below(256) as u8),
+    }
+    event
+}
+
+fn on(disk: &SimDisk) -> Outboxes<SimDisk> {
+    Outboxes::on(disk.clone(), Path::new("data"))
+}
+
+fn put(outboxes: &mut Outboxes<SimDisk>, id: OutboxId, numbers: std::ops::RangeInclusive<u64>) {
+    numbers.for_each(|number| outboxes.put(&message(id, number)));
+}
+
+fn assert_has(outboxes: &mut Outboxes<SimDisk>, id: OutboxId, from: u64, to: u64) {
+    let mut read = vec![Event::new_zeroed(); (to - from + 1) as usize];
+    let count = outboxes.read(id, from, &mut read).unwrap();
+    assert_eq!(count as u64, to + 1 - from, "messages {from} to {to}");
+    for (number, event) in (from..).zip(&read[..count]) {
+        assert_eq!(event.as_bytes(), message(id, number).as_bytes(), "message {number}");
+    }
+}
+
+#[test]
+fn messages_come_back_as_they_were_whenever_they_are_written_and_read() {
+    for seed in 0..40 {
+        let (disk, mut dice) = (SimDisk::new(seed), Dice(seed));
+        let mut outboxes = on(&disk);
+        let mut last = [0, 0];
+        for _ in 0..30 {
+            let (at, id) = if dice.below(2) == 0 { (0, ID) } else { (1, OTHER) };
+            let more = last[at] + 1 + dice.below(200);
+            put(&mut outboxes, id, last[at] + 1..=more);
+            last[at] = more;
+            match dice.below(4) {
+                0 => outboxes.flush().unwrap(),
+                1 => {
+                    // A new process begins a little earlier, and writes the same again.
+                    outboxes.flush().unwrap();
+                    outboxes = on(&disk);
+                    for (last, id) in last.iter_mut().zip([ID, OTHER]) {
+                        *last -= dice.below(300).min(*last);
+                        assert!(*last == 0 || outboxes.has(id, *last).unwrap());
+                    }
+                }
+                _ => {
+                    let from = 1 + dice.below(more);
+                    assert_has(&mut outboxes, id, from, more);
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn usual_messages_take_a_fifth_of_their_length() {
+    let disk = SimDisk::new(1);
+    let mut outboxes = on(&disk);
+    let usual = |number| Event { message: [7; 200], ..message(ID, number) };
+    (1..=255).for_each(|number| outboxes.put(&usual(number)));
+    outboxes.flush().unwrap();
+    let bytes = disk.open(&outboxes.path_of(ID), Access::Read).unwrap().bytes().unwrap();
+    assert!(bytes < 255 * 50, "{bytes} bytes");
+    let mut read = vec![Event::new_zeroed(); 300];
+    assert_eq!(outboxes.read(ID, 1, &mut read).unwrap(), 255, "no more were written");
+}
+
+#[test]
+fn a_block_has_room_for_messages_that_differ_in_everything() {
+    let (disk, mut dice) = (SimDisk::new(1), Dice(1));
+    let mut outboxes = on(&disk);
+    let mut all = Vec::new();
+    for number in 1..=600_u64 {
+        let mut event = Event::new_zeroed();
+        event.as_mut_bytes().iter_mut().for_each(|byte| *byte = dice.below(256) as u8);
+        let (session, generation) = (ID.session.into(), ID.generation.into());
+        event.head =
+            EventHead { session, generation, number: number.into(), crc: 0.into(), ..event.head };
+        outboxes.put(&event);
+        all.push(event);
+    }
+    let mut read = vec![Event::new_zeroed(); 600];
+    assert_eq!(outboxes.read(ID, 1, &mut read).unwrap(), 600);
+    assert!(read.iter().zip(&all).all(|(read, event)| read.as_bytes() == event.as_bytes()));
+}
+
+/// An outbox as versions before the packed form have left it, with `last` messages.
+fn older(disk: &SimDisk, last: u64) -> PathBuf {
+    let path = on(disk).path_of(ID);
+    disk.make_dir(path.parent().unwrap()).unwrap();
+    let file = disk.open(&path, Access::WriteOrCreate).unwrap();
+    for number in 1..=last {
+        let slot = stored(&message(ID, number));
+        file.write_at(slot.as_bytes(), number * EVENT_BYTES as u64).unwrap();
+    }
+    path
+}
+
+#[test]
+fn an_outbox_of_the_older_form_goes_on_and_is_read_whole() {
+    for last in [1, 100, 255, 256, 300, 511, 512] {
+        let disk = SimDisk::new(last);
+        older(&disk, last);
+        let mut outboxes = on(&disk);
+        assert!(outboxes.has(ID, last).unwrap() && !outboxes.has(ID, last + 1).unwrap());
+        put(&mut outboxes, ID, last + 1..=last + 150);
+        assert_has(&mut outboxes, ID, 1, last + 150);
+        // The next process begins a little earlier.
+        let mut outboxes = on(&disk);
+        put(&mut outboxes, ID, last + 100..=last + 700);
+        assert_has(&mut outboxes, ID, 1, last + 700);
+        // All is written again from the log.
+        let mut outboxes = on(&disk);
+        put(&mut outboxes, ID, 1..=last + 700);
+        assert_has(&mut outboxes, ID, 1, last + 700);
+    }
+}
+
+#[test]
+fn what_is_not_the_message_is_never_read() {
+    let write = |disk: &SimDisk, path: &Path, at: u64, bytes: &[u8]| {
+        disk.open(path, Access::WriteOrCreate).unwrap().write_at(bytes, at).unwrap();
+    };
+    let read_whole = |disk: &SimDisk, path: &Path| {
+        let file = disk.open(path, Access::Read).unwrap();
+        let mut bytes = vec![0; file.bytes().unwrap() as usize];
+        file.read_at(&mut bytes, 0).unwrap();
+        bytes
+    };
+    // Every byte of the packed form, and the file of another session.
+    let whole = || {
+        let disk = SimDisk::new(1);
+        let mut outboxes = on(&disk);
+        [ID, OTHER].into_iter().for_each(|id| put(&mut outboxes, id, 1..=9));
+        outboxes.sync().unwrap();
+        (disk, outboxes)
+    };
+    let (disk, outboxes) = whole();
+    let bytes = read_whole(&disk, &outboxes.path_of(ID));
+    let others = read_whole(&disk, &outboxes.path_of(OTHER));
+    let each = (0..bytes.len() - END.len()).map(|at| (at as u64, vec![bytes[at] ^ 0x10]));
+    for (at, harm) in each.chain([(0, others), (0, vec![0; bytes.len()])]) {
+        let (disk, mut outboxes) = whole();
+        write(&disk, &outboxes.path_of(ID), at, &harm);
+        let mut read = [Event::new_zeroed(); 9];
+        let error = outboxes.read(ID, 1, &mut read).unwrap_err().to_string();
+        assert!(error.contains("sessions/1/1.out: message "), "byte {at}: {error}");
+        assert!(!outboxes.has(ID, 9).unwrap(), "byte {at}");
+    }
+    // The older form.
+    let slot = |message| stored(&message).as_bytes().to_vec();
+    let other = slot(message(OTHER, 2));
+    for harm in [vec![0xFF], slot(message(ID, 3)), other, vec![0; EVENT_BYTES]] {
+        let disk = SimDisk::new(1);
+        let path = older(&disk, 3);
+        write(&disk, &path, 2 * EVENT_BYTES as u64, &harm);
+        let (mut outboxes, mut read) = (on(&disk), [Event::new_zeroed(); 3]);
+        let error = outboxes.read(ID, 1, &mut read).unwrap_err().to_string();
+        assert!(error.contains("sessions/1/1.out: message 2 is damaged"), "{error}");
+        assert!(!outboxes.has(ID, 2).unwrap());
+        assert_eq!(outboxes.read(ID, 1, &mut read[..1]).unwrap(), 1, "the first is whole");
+    }
+}

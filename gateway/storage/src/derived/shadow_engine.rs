@@ -1,0 +1,427 @@
+//! The shadow engine: a second engine that applies the committed batches on a cold thread.
+//!
+//! It writes all derived data: outboxes, feed history, snapshots of the state, and the snapshot
+//! channel of the feed. It reads the journal's files, so it may lag by any amount and no thread
+//! waits for it. Every 4096 batches its event hash must equal that of the hot engine. It also sends
+//! old messages to the gateways, in bounded pieces.
+
+use crate::derived::feed_history::History;
+use crate::derived::outbox::{OutboxId, Outboxes};
+use crate::derived::report_counts::ReportCounts;
+use crate::derived::snapshots::Snapshots;
+use crate::journal::JournalReader;
+use crate::membership::VoteFile;
+use engine::log::{BATCH_ALIGN, BatchRef, Tail};
+use engine::partition::CHECKPOINT_BATCHES;
+use engine::{Engine, Event, Sink};
+use marketdata::{Assembled, EventAssembler};
+use sbe_schemas::types::EventKind;
+use std::collections::VecDeque;
+use std::io;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use sys::{Disk, Doorbell, RealDisk};
+use zerocopy::FromZeros;
+
+/// Messages in one piece of an outbox.
+pub const PIECE_MESSAGES: usize = 64;
+/// After this many commands a turn begins no further batch. The messages of a turn are written
+/// together, and requests for old messages do not wait long.
+const TURN_COMMANDS_MAX: usize = 1024;
+
+/// A request of a gateway for messages `from` to `to`, of which it gets at most one piece.
+#[derive(Clone, Copy, Debug)]
+pub struct PieceRequest {
+    /// Returned with the piece.
+    pub ticket: u64,
+    /// The outbox.
+    pub id: OutboxId,
+    /// First number.
+    pub from: u64,
+    /// Last number.
+    pub to: u64,
+}
+
+impl PieceRequest {
+    /// A unique ticket: `count` rises, `slot` is the connection's slot.
+    pub fn ticket(count: u64, slot: u16) -> u64 {
+        count << 16 | u64::from(slot)
+    }
+
+    fn slot(&self) -> u16 {
+        self.ticket as u16
+    }
+}
+
+/// Messages with consecutive numbers.
+#[derive(Clone)]
+pub struct Piece {
+    /// Ticket of the request.
+    pub ticket: u64,
+    /// Valid entries of `messages`, at least 1.
+    pub count: usize,
+    /// The messages.
+    pub messages: [Event; PIECE_MESSAGES],
+}
+
+/// The gateway's end of the channel to the shadow engine.
+pub struct OutboxClient {
+    requests: rtrb::Producer<PieceRequest>,
+    /// Doorbell of the shadow engine's thread.
+    bell: Option<Doorbell>,
+    /// Requested pieces.
+    pub pieces: rtrb::Consumer<Piece>,
+}
+
+impl OutboxClient {
+    /// Sets the doorbell of the shadow engine's thread.
+    pub fn wakes(&mut self, shadow_engine: Doorbell) {
+        self.bell = Some(shadow_engine);
+    }
+
+    /// Sends a request; at most one per connection may be open. `false`: no room.
+    pub fn ask(&mut self, request: PieceRequest) -> bool {
+        let asked = self.requests.push(request).is_ok();
+        if let Some(bell) = &self.bell {
+            bell.ring();
+        }
+        asked
+    }
+}
+
+/// The shadow engine's end of the channel.
+pub struct OutboxServer {
+    requests: rtrb::Consumer<PieceRequest>,
+    pieces: rtrb::Producer<Piece>,
+    /// Requests for messages that are in the log, but that the shadow engine has not reached yet.
+    waiting: VecDeque<PieceRequest>,
+}
+
+/// A channel with room for `connections_max` requests.
+pub fn outbox_way(connections_max: usize) -> (OutboxClient, OutboxServer) {
+    let (request_in, request_out) = rtrb::RingBuffer::new(connections_max);
+    let (piece_in, piece_out) = rtrb::RingBuffer::new(connections_max);
+    (
+        OutboxClient { requests: request_in, bell: None, pieces: piece_out },
+        OutboxServer { requests: request_out, pieces: piece_in, waiting: VecDeque::new() },
+    )
+}
+
+/// Source of committed batches: the journal's files, or the simulator's log.
+pub trait Source {
+    /// The next committed batch; `None`: there is none yet.
+    ///
+    /// # Errors
+    /// A committed batch cannot be read back. The process must stop.
+    fn next_batch(&mut self) -> io::Result<Option<BatchRef<'_>>>;
+
+    /// Position after the last returned batch.
+    fn tail(&self) -> Tail;
+}
+
+impl<D: Disk> Source for JournalReader<D> {
+    fn next_batch(&mut self) -> io::Result<Option<BatchRef<'_>>> {
+        Self::next_batch(self)
+    }
+
+    fn tail(&self) -> Tail {
+        Self::tail(self)
+    }
+}
+
+/// Why the shadow engine stops the process.
+#[derive(Debug)]
+pub enum Stop {
+    /// A file could not be read or written.
+    Io(io::Error),
+    /// Hot engine and shadow engine differ.
+    Disagree {
+        /// Number of batches after which they differ.
+        batches: u64,
+    },
+}
+
+impl std::fmt::Display for Stop {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Io(error) => write!(f, "shadow engine: {error}"),
+            Self::Disagree { batches } => write!(
+                f,
+                "shadow engine: after {batches} batches its events differ from the hot engine's: \
+                 memory is damaged or the engine is not deterministic. Keep the data directory \
+                 and report it"
+            ),
+        }
+    }
+}
+
+impl std::error::Error for Stop {}
+
+/// Work done in one turn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Done {
+    /// Commands applied.
+    pub commands: usize,
+    /// Pieces sent to gateways.
+    pub pieces: usize,
+}
+
+impl Done {
+    /// Whether there was no work.
+    pub fn is_nothing(self) -> bool {
+        self.commands == 0 && self.pieces == 0
+    }
+
+    /// Whether the next turn should follow at once. After a few commands it should not: each turn
+    /// costs several writes, on a core that other threads may need.
+    pub fn is_behind(self) -> bool {
+        self.commands >= TURN_COMMANDS_MAX || self.pieces > 0
+    }
+}
+
+/// Derived data beside the outboxes, and the interval of snapshots.
+pub struct DerivedStores<D: Disk = RealDisk> {
+    /// Messages published on the feed; continues at the engine's state.
+    pub history: History<D>,
+    /// The snapshots.
+    pub snapshots: Snapshots<D>,
+    /// Commands between two snapshots; 0: no snapshots.
+    pub every_commands: u64,
+    /// Last sequence that the log may delete.
+    pub released: Arc<AtomicU64>,
+    /// In a cluster: the number of the batch after which the engine begins, and the file that says who
+    /// takes part.
+    pub cluster: Option<(u64, Arc<VoteFile<D>>)>,
+}
+
+struct ToFiles<'a, D: Disk> {
+    outboxes: &'a mut Outboxes<D>,
+    history: &'a mut History<D>,
+    event_assembler: &'a mut EventAssembler,
+    counts: &'a ReportCounts,
+    slot: Event,
+}
+
+impl<D: Disk> Sink for ToFiles<'_, D> {
+    fn free(&mut self) -> usize {
+        usize::MAX
+    }
+
+    fn slot(&mut self) -> &mut Event {
+        &mut self.slot
+    }
+
+    fn publish(&mut self) {
+        match self.slot.kind() {
+            Some(EventKind::Report) => {
+                self.counts.add(&self.slot);
+                self.outboxes.put(&self.slot);
+            }
+            Some(EventKind::Market | EventKind::Control) => {
+                self.event_assembler.on_event(&self.slot, |gathered| match gathered {
+                    Assembled::Message(message) => self.history.put(message),
+                    Assembled::BatchEnd => {}
+                });
+            }
+            None => {}
+        }
+    }
+}
+
+/// The shadow engine; see the top of this file.
+pub struct ShadowEngine<S, D: Disk = RealDisk> {
+    engine: Engine,
+    source: S,
+    outboxes: Outboxes<D>,
+    event_assembler: EventAssembler,
+    counts: Arc<ReportCounts>,
+    /// One for each gateway.
+    servers: Vec<OutboxServer>,
+    checkpoints: rtrb::Consumer<(u64, u64)>,
+    /// Its own event hashes that are not compared with the hot engine's yet.
+    own: VecDeque<(u64, u64)>,
+    batches: u64,
+    keeping: DerivedStores<D>,
+    /// Last sequence of the newest snapshot.
+    kept_seq: u64,
+    /// First feed message after that snapshot.
+    kept_feed_seq: u64,
+}
+
+impl<S: Source, D: Disk> ShadowEngine<S, D> {
+    /// `engine` is at genesis, or restored from a snapshot. `source` continues at the same
+    /// position.
+    pub fn new(
+        engine: Engine,
+        source: S,
+        outboxes: Outboxes<D>,
+        keeping: DerivedStores<D>,
+        servers: Vec<OutboxServer>,
+        checkpoints: rtrb::Consumer<(u64, u64)>,
+    ) -> Self {
+        let counts = ReportCounts::default();
+        counts.on_snapshot(&engine);
+        Self {
+            kept_seq: engine.seq(),
+            kept_feed_seq: engine.feed_seq(),
+            engine,
+            source,
+            outboxes,
+            event_assembler: EventAssembler::default(),
+            counts: Arc::new(counts),
+            servers,
+            checkpoints,
+            own: VecDeque::new(),
+            batches: 0,
+            keeping,
+        }
+    }
+
+    /// Its engine, between two batches.
+    pub fn engine(&self) -> &Engine {
+        &self.engine
+    }
+
+    /// What it has seen reported.
+    pub fn counts(&self) -> Arc<ReportCounts> {
+        Arc::clone(&self.counts)
+    }
+
+    /// Runs one turn. Returns the work done.
+    ///
+    /// # Errors
+    /// See [`Stop`]; the process must stop then.
+    pub fn turn(&mut self) -> Result<Done, Stop> {
+        if let Some((_, vote_file)) = &self.keeping.cluster {
+            vote_file.save_members(0).map_err(Stop::Io)?;
+        }
+        let mut commands = 0;
+        while commands < TURN_COMMANDS_MAX {
+            match self.apply_next().map_err(Stop::Io)? {
+                0 => break,
+                applied => commands += applied,
+            }
+        }
+        // While more commands come, messages gather, so that fewer calls of the kernel write them.
+        let written = if commands == 0 { self.outboxes.flush() } else { self.outboxes.outcome() };
+        written.map_err(Stop::Io)?;
+        self.keeping.history.flush().map_err(Stop::Io)?;
+        let length = self.source.tail().position * BATCH_ALIGN as u64;
+        self.counts.log_bytes.store(length, Ordering::Relaxed);
+        self.compare()?;
+        self.keep().map_err(Stop::Io)?;
+        Ok(Done { commands, pieces: self.serve().map_err(Stop::Io)? })
+    }
+
+    /// Applies a batch. Returns the number of its commands; 0: there is no batch.
+    fn apply_next(&mut self) -> io::Result<usize> {
+        let Some(batch) = self.source.next_batch()? else { return Ok(0) };
+        let commands = batch.header.count.get() as usize;
+        let mut sink = ToFiles {
+            outboxes: &mut self.outboxes,
+            history: &mut self.keeping.history,
+            event_assembler: &mut self.event_assembler,
+            counts: &self.counts,
+            slot: Event::new_zeroed(),
+        };
+        self.engine.apply_batch(&batch, &mut sink);
+        self.batches += 1;
+        if self.batches.is_multiple_of(CHECKPOINT_BATCHES) {
+            self.own.push_back((self.batches, self.engine.event_hash()));
+        }
+        Ok(commands)
+    }
+
+    /// Takes a snapshot if one is due. All messages before it must be in the outboxes and the feed
+    /// history.
+    fn keep(&mut self) -> io::Result<()> {
+        let every = self.keeping.every_commands;
+        if every == 0 || self.engine.seq() < self.kept_seq + every {
+            return Ok(());
+        }
+        let mut batch = None;
+        if let Some((begun, vote_file)) = &self.keeping.cluster {
+            let number = begun.wrapping_add(self.batches);
+            if !vote_file.save_members(number)? {
+                return Ok(()); // The next turn tries again.
+            }
+            batch = Some(number);
+        }
+        self.outboxes.sync()?;
+        self.keeping.history.sync()?;
+        let released = self.keeping.snapshots.write(self.source.tail(), batch, &self.engine)?;
+        for (session, s) in (1..).zip(self.engine.sessions()) {
+            self.outboxes.forget_old(OutboxId { session, generation: s.generation })?;
+        }
+        // A start may still use the previous snapshot.
+        self.keeping.history.forget_old(self.kept_feed_seq)?;
+        (self.kept_seq, self.kept_feed_seq) = (self.engine.seq(), self.engine.feed_seq());
+        self.keeping.released.store(released, Ordering::Release);
+        self.counts.on_snapshot(&self.engine);
+        tracing::debug!("snapshot: the state after {} commands is written", self.kept_seq);
+        Ok(())
+    }
+
+    fn compare(&mut self) -> Result<(), Stop> {
+        while let Some(own) = self.own.front() {
+            let Ok(hot) = self.checkpoints.peek() else { return Ok(()) };
+            if hot != own {
+                return Err(Stop::Disagree { batches: own.0 });
+            }
+            self.own.pop_front();
+            let _ = self.checkpoints.pop();
+        }
+        Ok(())
+    }
+
+    fn serve(&mut self) -> io::Result<usize> {
+        let mut done = 0;
+        for server in &mut self.servers {
+            while let Ok(request) = server.requests.pop() {
+                // A connection waits for only one piece, so its earlier request is void.
+                server.waiting.retain(|older| older.slot() != request.slot());
+                server.waiting.push_back(request);
+            }
+            for _ in 0..server.waiting.len() {
+                if server.pieces.is_full() {
+                    break;
+                }
+                let Some(request) = server.waiting.pop_front() else { break };
+                match piece(&self.engine, &mut self.outboxes, &request)? {
+                    Some(piece) => {
+                        done += 1;
+                        let _ = server.pieces.push(piece);
+                    }
+                    None => server.waiting.push_back(request),
+                }
+            }
+        }
+        Ok(done)
+    }
+}
+
+/// The first messages of a request; `None`: the engine has not reached them yet.
+fn piece<D: Disk>(
+    engine: &Engine,
+    outboxes: &mut Outboxes<D>,
+    request: &PieceRequest,
+) -> io::Result<Option<Piece>> {
+    let mut piece =
+        Piece { ticket: request.ticket, count: 0, messages: [Event::new_zeroed(); PIECE_MESSAGES] };
+    // Only messages written by this process: slots after them may belong to a log that has been
+    // truncated since.
+    let sessions = engine.sessions();
+    let Some(session) = sessions.get((request.id.session as usize).wrapping_sub(1)) else {
+        return Ok(None);
+    };
+    let written = match session.generation.cmp(&request.id.generation) {
+        std::cmp::Ordering::Less => 0,
+        std::cmp::Ordering::Equal => session.next_out - 1,
+        std::cmp::Ordering::Greater => u64::MAX,
+    };
+    let wanted = (request.to.min(written) + 1).saturating_sub(request.from);
+    let wanted = usize::try_from(wanted).unwrap_or(usize::MAX).min(PIECE_MESSAGES);
+    let into = &mut piece.messages[..wanted];
+    piece.count = outboxes.read(request.id, request.from, into)?;
+    Ok((piece.count > 0).then_some(piece))
+}

@@ -1,0 +1,499 @@
+//! The local journal: the log of a partition on this host's disk.
+//!
+//! Segments `journal/<n>.log` hold consecutive batches (layout: engine/src/log/batch.rs). The
+//! durability setting defines when a batch is committed: `disk`, when the device has it; `process`,
+//! when the kernel has it; `none`, at once. At startup the journal returns all existing batches,
+//! then it leads.
+//!
+//! ```text
+//! append ─► current group ─► next_write ─► device ─► on_written ─► poll … release
+//! ```
+//! With `disk` there is one write at a time, and everything appended meanwhile is in the next one.
+//! The journal does not perform writes itself: its own thread does ([`Journal::write_on_thread`]),
+//! or the gateway's ring (`gateway/src/server/threads.rs`), or a test. `recovery.rs` finds the end of the log,
+//! `segments.rs` manages the files, `walk.rs` reads them, and `reader.rs` follows the log while it
+//! is written.
+
+mod copying;
+mod errors;
+mod reader;
+mod recovery;
+mod segments;
+mod walk;
+mod writer;
+
+pub use copying::CopyError;
+pub use errors::OpenError;
+pub use reader::{JournalReader, JournalReaders};
+pub use recovery::Recovered;
+pub use segments::SegmentAllocator;
+
+// The journal tools (cli/journal/files.rs) use the same checks as a start.
+pub use recovery::{check_files, judge};
+pub use segments::Layout;
+pub use walk::{Found, Walk};
+
+use engine::log::{BATCH_ENCODED_MAX, BatchRef, Tail, encoded_bytes};
+use engine::{AppendError, CommandBuffer, Log, LogEvent};
+use segments::Segments;
+use std::collections::VecDeque;
+use std::io;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use sys::threads::thread;
+use sys::{Access, Blocks, Disk, DiskFile, DiskWrite, DiskWritten, Doorbell, RealDisk};
+use writer::WritingThread;
+
+/// Size of a segment.
+pub const SEGMENT_BYTES: u64 = 64 << 20;
+/// Size of a group, the largest amount written to the device at once.
+pub const GROUP_BYTES: usize = 2 * BATCH_ENCODED_MAX;
+/// One is being filled, one written, and one returned by `poll`.
+const GROUPS: usize = 3;
+
+/// When a batch counts as committed.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize, clap::ValueEnum,
+)]
+#[serde(rename_all = "lowercase")]
+pub enum Durability {
+    /// The device has it: it survives a power loss.
+    Disk,
+    /// The kernel has it: it survives `kill -9`, but not a power loss.
+    Process,
+    /// At once: it survives nothing. For tests.
+    None,
+}
+
+impl Durability {
+    /// Name in the configuration.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Disk => "disk",
+            Self::Process => "process",
+            Self::None => "none",
+        }
+    }
+}
+
+/// Settings of a journal.
+#[derive(Clone, Copy, Debug)]
+pub struct Settings {
+    /// Partition of the log.
+    pub partition: u32,
+    /// When a batch counts as committed.
+    pub durability: Durability,
+    /// Size of a segment: [`SEGMENT_BYTES`], or less in tests. A log keeps the size with which it
+    /// began.
+    pub segment_bytes: u64,
+}
+
+impl Settings {
+    /// With segments of the default size.
+    pub fn new(partition: u32, durability: Durability) -> Self {
+        Self { partition, durability, segment_bytes: SEGMENT_BYTES }
+    }
+}
+
+/// The snapshot from which a log is replayed.
+pub struct Begin {
+    /// Position of the log at the time of the snapshot.
+    pub tail: Tail,
+    /// The snapshot's bytes, for [`LogEvent::Restore`].
+    pub snapshot: Vec<u8>,
+}
+
+/// Batches that are written to the device together.
+struct Group {
+    buffer: Blocks,
+    /// Bytes of the batches in it.
+    bytes: usize,
+    /// Offset of the first batch in the segment.
+    offset: u64,
+    /// Sequence of the first command.
+    first_seq: u64,
+    /// Sequence after the last command.
+    end_seq: u64,
+    /// Bytes of the batches already released.
+    released: usize,
+}
+
+/// The group that is being written to the device.
+struct UnderWay {
+    bytes: usize,
+    end_seq: u64,
+}
+
+/// The next event of the start, until `Leading`.
+enum Start<D: Disk> {
+    Opened(Vec<u8>),
+    /// `Restore` has been returned.
+    Restored(Vec<u8>),
+    /// The batch at the walk's tail has been returned.
+    Replaying(Box<Walk<D>>),
+    /// `Leading` has been returned.
+    Lead,
+    Leading,
+}
+
+/// The journal of one partition.
+pub struct Journal<D: Disk = RealDisk> {
+    disk: D,
+    layout: Layout,
+    durability: Durability,
+    start: Start<D>,
+    begin: Tail,
+    /// End of the log as left by earlier processes.
+    end: Tail,
+    /// Position after the last appended batch.
+    tail: Tail,
+    recovered: Recovered,
+    segments: Segments<D::File>,
+    segment_allocator: Option<SegmentAllocator<D>>,
+    /// The group that accepts batches; `None`: all groups are in use.
+    filling: Option<Group>,
+    under_way: Option<UnderWay>,
+    /// Oldest first.
+    committed: VecDeque<Group>,
+    idle: Vec<Blocks>,
+    thread: Option<WritingThread<D::File>>,
+    /// Sequence after the last committed command; readers stop here.
+    committed_seq: Arc<AtomicU64>,
+    durable_seq: u64,
+    /// A batch counts as committed when a majority of hosts has it, not when this one has.
+    is_replicated: bool,
+}
+
+impl<D: Disk> Journal<D> {
+    /// Opens `data/journal` and checks it from `begin` (`None`: genesis) to its end. An unfinished
+    /// batch at the end is removed.
+    ///
+    /// The journal accepts batches only while segments are allocated: call
+    /// [`Self::allocate_segments_on_thread`], or run the turns of [`Self::segment_allocator`]. With
+    /// `disk`, writes must be performed as well: by [`Self::write_on_thread`], or by
+    /// [`Self::next_write`] and [`Self::on_written`].
+    ///
+    /// # Errors
+    /// See [`OpenError`]. Nothing was changed then.
+    pub fn open(
+        disk: D,
+        data: &Path,
+        settings: Settings,
+        begin: Option<Begin>,
+    ) -> Result<Self, OpenError> {
+        let layout = Layout::new(data, settings.segment_bytes);
+        let begin = begin.unwrap_or_else(|| Begin {
+            tail: Tail::genesis(settings.partition),
+            snapshot: Vec::new(),
+        });
+        let end = recovery::recover(&disk, &layout, &settings, begin.tail)?;
+        let tail = end.tail;
+        let (segments, segment_allocator) =
+            segments::open(&disk, &layout, &settings, tail.position, &end.numbers, end.known)
+                .map_err(|error| OpenError::io(&layout.directory, error))?;
+        let mut journal = Self {
+            disk,
+            layout,
+            durability: settings.durability,
+            begin: begin.tail,
+            start: Start::Opened(begin.snapshot),
+            end: tail,
+            tail,
+            recovered: end.recovered,
+            segments,
+            segment_allocator: Some(segment_allocator),
+            filling: None,
+            under_way: None,
+            committed: VecDeque::with_capacity(GROUPS),
+            idle: (0..GROUPS).map(|_| Blocks::zeroed(GROUP_BYTES)).collect(),
+            thread: None,
+            committed_seq: Arc::new(AtomicU64::new(tail.next_seq)),
+            durable_seq: tail.next_seq - 1,
+            is_replicated: false,
+        };
+        journal.fill_next();
+        Ok(journal)
+    }
+
+    /// Result of the recovery.
+    pub fn recovered(&self) -> Recovered {
+        self.recovered
+    }
+
+    /// The segment allocator, which is to be moved to a cold thread.
+    ///
+    /// # Panics
+    /// If it is called twice.
+    pub fn segment_allocator(&mut self) -> SegmentAllocator<D> {
+        self.segment_allocator.take().expect("the segment allocator is taken once")
+    }
+
+    /// Runs the segment allocator on its own thread. `is_replicated`: for the log of a cluster.
+    pub fn allocate_segments_on_thread(&mut self, is_replicated: bool) {
+        let mut segment_allocator = self.segment_allocator();
+        segment_allocator.is_replicated = is_replicated;
+        thread::spawn("segments", move || segment_allocator.run());
+    }
+
+    /// Lets a thread of the journal perform the writes. Has no effect unless the durability is
+    /// `disk`.
+    pub fn write_on_thread(&mut self) {
+        if self.durability == Durability::Disk {
+            self.thread = Some(WritingThread::start());
+        }
+    }
+
+    /// Sets the doorbell of the thread that polls this journal. It is rung when a batch is on the
+    /// device.
+    pub fn wakes(&mut self, poller: Doorbell) {
+        if let Some(thread) = &self.thread {
+            let _ = thread.bell.set(poller);
+        }
+    }
+
+    /// Whether batches wait for the device.
+    pub fn is_busy(&self) -> bool {
+        let waiting = self.filling.as_ref().is_some_and(|group| group.bytes > 0);
+        waiting || self.under_way.is_some() || !self.committed.is_empty()
+    }
+
+    /// Whether a write is in progress.
+    pub fn is_writing(&self) -> bool {
+        self.under_way.is_some()
+    }
+
+    /// How writes reach the device, as text; `None` while there is no segment.
+    pub fn path_to_device(&self) -> Option<&'static str> {
+        self.segments.current_number()?;
+        Some(match (self.durability, self.segments.current().is_direct()) {
+            (Durability::Disk, true) => "O_DIRECT and RWF_DSYNC",
+            (Durability::Disk, false) => {
+                "the kernel's cache and a sync, as this file system has no O_DIRECT"
+            }
+            (Durability::Process | Durability::None, _) => "pwrite",
+        })
+    }
+
+    /// A reader that follows this journal from `from`, or from where the journal began.
+    pub fn reader(&self, from: Option<Tail>) -> JournalReader<D> {
+        self.readers().at(from.unwrap_or(self.begin))
+    }
+
+    /// Opens readers while the journal itself is on another thread.
+    pub fn readers(&self) -> JournalReaders<D> {
+        let (disk, layout) = (self.disk.clone(), self.layout.clone());
+        JournalReaders::new(disk, layout, self.durability, Arc::clone(&self.committed_seq))
+    }
+
+    /// Writes everything to the device: the last step of a planned stop.
+    ///
+    /// # Errors
+    /// An error of the kernel. Then the last batches are only as safe as with `process`.
+    pub fn sync(&mut self) -> io::Result<()> {
+        if self.durability == Durability::Disk {
+            return Ok(()); // Every batch is durable already.
+        }
+        let Some(current) = self.segments.current_number() else { return Ok(()) };
+        for number in self.layout.number(self.end.position)..=current {
+            match self.disk.open(&self.layout.path(number), Access::Write) {
+                Err(error) if error.kind() == io::ErrorKind::NotFound => {} // The segment was reused.
+                opened => opened?.sync()?,
+            }
+        }
+        self.disk.sync_dir(&self.layout.directory)
+    }
+
+    // ----- writes to the device -----
+
+    /// With `disk`: the next write, if there is one and none is in progress. The caller performs it
+    /// and returns it to [`Self::on_written`].
+    pub fn next_write(&mut self) -> Option<DiskWrite<D::File>> {
+        if self.under_way.is_some() || self.durability != Durability::Disk {
+            return None;
+        }
+        let group = self.filling.take_if(|group| group.bytes > 0)?;
+        self.fill_next();
+        self.under_way = Some(UnderWay { bytes: group.bytes, end_seq: group.end_seq });
+        let file = self.segments.current().clone();
+        let Group { buffer, bytes, offset, .. } = group;
+        Some(DiskWrite { file, offset, bytes, buffer })
+    }
+
+    /// Records that the write has ended: its batches are committed.
+    ///
+    /// # Panics
+    /// If the write has failed. It is never repeated: the content of the device is unknown, so no
+    /// further commit can be guaranteed.
+    pub fn on_written(&mut self, written: DiskWritten) {
+        if let Err(error) = written.result {
+            panic!(
+                "journal: a write to {} failed: {error}. Stopping: no further batch can be \
+                 committed. All acknowledged commands are in the log. Check the disk, then start \
+                 again",
+                self.layout.directory.display()
+            );
+        }
+        let UnderWay { bytes, end_seq } = self.under_way.take().expect("a write is under way");
+        let buffer = written.buffer;
+        self.commit(Group { buffer, bytes, offset: 0, first_seq: 0, end_seq, released: 0 });
+    }
+
+    fn commit(&mut self, group: Group) {
+        self.durable_seq = group.end_seq - 1;
+        if !self.is_replicated {
+            self.committed_seq.store(group.end_seq, Ordering::Release);
+        }
+        self.committed.push_back(group);
+    }
+
+    /// Writes the current group to the kernel, which is sufficient for `process`.
+    fn write_through(&mut self) {
+        let Some(group) = self.filling.take() else { return };
+        let written = self.segments.current().write_at(&group.buffer[..group.bytes], group.offset);
+        if let Err(error) = written {
+            // After a failed write the process must stop: it cannot keep what it has acknowledged.
+            panic!(
+                "journal: a write to {} failed: {error}. Stopping. All acknowledged commands are \
+                 in the log. Check the disk, then start again",
+                self.layout.directory.display()
+            );
+        }
+        self.commit(group);
+        self.fill_next();
+    }
+
+    fn fill_next(&mut self) {
+        if self.filling.is_none()
+            && let Some(buffer) = self.idle.pop()
+        {
+            let (offset, first_seq, end_seq) = (0, 0, 0);
+            self.filling =
+                Some(Group { buffer, bytes: 0, offset, first_seq, end_seq, released: 0 });
+        }
+    }
+
+    /// Whether the current group and its segment have room for a batch of `bytes` at the tail.
+    fn has_room(&mut self, bytes: usize) -> bool {
+        let Some(group) = &self.filling else { return false };
+        if group.bytes + bytes > GROUP_BYTES {
+            return false;
+        }
+        if self.segments.holds(self.tail.position, bytes) {
+            return true;
+        }
+        // A write must not cross a segment's end.
+        if group.bytes > 0 {
+            return false;
+        }
+        let next = self.segments.advance(self.tail.next_seq);
+        self.tail.position = next.unwrap_or(self.tail.position);
+        next.is_some()
+    }
+}
+
+impl<D: Disk> Log for Journal<D> {
+    fn append(&mut self, commands: &CommandBuffer, time: u64) -> Result<(), AppendError> {
+        if !matches!(self.start, Start::Lead | Start::Leading) {
+            return Err(AppendError::NotLeader);
+        }
+        if !self.has_room(encoded_bytes(commands)) {
+            return Err(AppendError::Full);
+        }
+        let group = self.filling.as_mut().expect("has_room has looked");
+        if group.bytes == 0 {
+            group.offset = self.layout.offset(self.tail.position);
+            group.first_seq = self.tail.next_seq;
+        }
+        let (term, out) = (self.end.term + 1, &mut group.buffer[group.bytes..]);
+        group.bytes += self.tail.encode(commands, term, time, self.durable_seq, out);
+        group.end_seq = self.tail.next_seq;
+        if self.durability != Durability::Disk {
+            self.write_through();
+        }
+        Ok(())
+    }
+
+    fn poll(&mut self) -> LogEvent<'_> {
+        self.start_on();
+        match &self.start {
+            Start::Opened(snapshot) | Start::Restored(snapshot) => LogEvent::Restore(snapshot),
+            Start::Replaying(walk) => LogEvent::Committed(walk.batch()),
+            Start::Lead => LogEvent::Leading { term: self.end.term + 1 },
+            Start::Leading => match self.committed.front() {
+                Some(group) => LogEvent::Committed(own(&group.buffer[group.released..group.bytes])),
+                None => LogEvent::Nothing,
+            },
+        }
+    }
+
+    fn release(&mut self) {
+        if let Start::Replaying(walk) = &mut self.start {
+            walk.advance();
+            return;
+        }
+        let Some(group) = self.committed.front_mut() else { return };
+        group.released += own(&group.buffer[group.released..]).encoded_bytes();
+        if group.released == group.bytes
+            && let Some(group) = self.committed.pop_front()
+        {
+            self.idle.push(group.buffer);
+            self.fill_next();
+        }
+    }
+
+    fn snapshot_taken(&mut self, seq: u64) {
+        self.segments.release(seq);
+    }
+
+    fn turn(&mut self, _: u64) -> usize {
+        let mut done = 0;
+        while let Some(written) = self.thread.as_ref().and_then(WritingThread::written) {
+            self.on_written(written);
+            done += 1;
+        }
+        if self.thread.is_some()
+            && let Some(write) = self.next_write()
+            && let Some(thread) = &self.thread
+        {
+            thread.write(write);
+        }
+        done
+    }
+}
+
+impl<D: Disk> Journal<D> {
+    /// Advances the start by one step.
+    fn start_on(&mut self) {
+        let walk = match std::mem::replace(&mut self.start, Start::Leading) {
+            Start::Opened(snapshot) => {
+                self.start = Start::Restored(snapshot);
+                return;
+            }
+            Start::Restored(_) => {
+                let (disk, layout) = (self.disk.clone(), self.layout.clone());
+                Box::new(Walk::new(disk, layout, Access::Read, self.begin))
+            }
+            Start::Replaying(walk) => walk,
+            Start::Lead | Start::Leading => return,
+        };
+        self.start = self.replay_on(walk);
+    }
+
+    fn replay_on(&self, mut walk: Box<Walk<D>>) -> Start<D> {
+        let found = walk.find().unwrap_or_else(|error| {
+            let path = self.layout.path(self.layout.number(walk.tail.position));
+            panic!("journal: {}: {error}, after it had been read", path.display())
+        });
+        if found == Found::Batch {
+            return Start::Replaying(walk);
+        }
+        assert_eq!(walk.tail, self.end, "the log changed between check and replay");
+        Start::Lead
+    }
+}
+
+/// A batch of this process, or one whose CRC was checked just before.
+fn own(bytes: &[u8]) -> BatchRef<'_> {
+    BatchRef::trusted(bytes).expect("written here")
+}

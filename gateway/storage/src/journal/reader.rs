@@ -1,0 +1,154 @@
+//! Follows a journal by reading its files. The shadow engine uses it and may lag by any amount.
+
+use crate::journal::Durability;
+use crate::journal::segments::Layout;
+use crate::journal::walk::{Found, Walk};
+use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, BatchRef, Tail};
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use sys::{Access, Disk, RealDisk};
+
+/// Opens readers of a journal, on any thread.
+#[derive(Clone)]
+pub struct JournalReaders<D: Disk = RealDisk> {
+    disk: D,
+    layout: Layout,
+    durability: Durability,
+    committed_seq: Arc<AtomicU64>,
+}
+
+impl<D: Disk> JournalReaders<D> {
+    pub(super) fn new(
+        disk: D,
+        layout: Layout,
+        durability: Durability,
+        committed_seq: Arc<AtomicU64>,
+    ) -> Self {
+        Self { disk, layout, durability, committed_seq }
+    }
+
+    /// A reader whose first batch is the one at `tail`.
+    pub fn at(&self, tail: Tail) -> JournalReader<D> {
+        // Reads the segments in the same mode in which they are written. With direct writes, a
+        // cached block would have to be evicted by the next write beside it, which would delay that
+        // write. With cached writes, a direct read would first force blocks to the device.
+        let access = match self.durability {
+            Durability::Disk => Access::ReadDirect,
+            Durability::Process | Durability::None => Access::Follow,
+        };
+        let walk = Walk::new(self.disk.clone(), self.layout.clone(), access, tail);
+        JournalReader {
+            walk,
+            committed_seq: Arc::clone(&self.committed_seq),
+            final_seq: 0,
+            at_batch: false,
+        }
+    }
+
+    /// Sequence after the last committed command.
+    pub fn committed_seq(&self) -> u64 {
+        self.committed_seq.load(Ordering::Acquire)
+    }
+
+    /// Size of a segment.
+    pub fn segment_bytes(&self) -> u64 {
+        self.layout.segment_bytes
+    }
+
+    /// The segment that has the position of `tail`: its file, and the offset in it.
+    pub fn place(&self, tail: Tail) -> (PathBuf, u64) {
+        let number = self.layout.number(tail.position);
+        (self.layout.path(number), self.layout.offset(tail.position))
+    }
+
+    /// Whether the batch before `tail` is that of this log. Also true if it is not in the same
+    /// segment: then the next batch shows it.
+    ///
+    /// # Errors
+    /// An error of the file system.
+    pub fn leads_to(&self, tail: Tail) -> io::Result<bool> {
+        let number = self.layout.number(tail.position);
+        let blocks = (BATCH_ENCODED_MAX / BATCH_ALIGN) as u64;
+        let from = tail.position.saturating_sub(blocks).max(self.layout.start(number));
+        if from == tail.position {
+            return Ok(true);
+        }
+        let (mut walk, mut is_there) = (self.at(Tail { position: from, ..tail }).walk, false);
+        walk.search(number, |batch, position| {
+            let end = position + (batch.encoded_bytes() / BATCH_ALIGN) as u64;
+            is_there |= end == tail.position && batch.header.crc.get() == tail.chain;
+            end >= tail.position
+        })?;
+        Ok(is_there)
+    }
+
+    /// Whether the segment of this position still exists.
+    ///
+    /// # Errors
+    /// An error of the file system.
+    pub fn has(&self, tail: Tail) -> io::Result<bool> {
+        Ok(self.layout.numbers(&self.disk)?.contains(&self.layout.number(tail.position)))
+    }
+
+    /// Whether the log still begins at its first command.
+    ///
+    /// # Errors
+    /// An error of the file system.
+    pub fn has_beginning(&self) -> io::Result<bool> {
+        Ok(self.layout.numbers(&self.disk)?.first().is_none_or(|first| *first == 0))
+    }
+}
+
+/// Reads a journal, but only committed batches. For cold threads only.
+pub struct JournalReader<D: Disk = RealDisk> {
+    walk: Walk<D>,
+    committed_seq: Arc<AtomicU64>,
+    /// What the walk has read ahead is final below this sequence. Later batches were not committed
+    /// then, and another leader may have replaced them since.
+    final_seq: u64,
+    /// The last returned batch is still at the tail.
+    at_batch: bool,
+}
+
+impl<D: Disk> JournalReader<D> {
+    /// The next committed batch; `None`: there is none yet.
+    ///
+    /// # Errors
+    /// An error of the file system, or a committed batch that cannot be read back.
+    pub fn next_batch(&mut self) -> io::Result<Option<BatchRef<'_>>> {
+        if std::mem::take(&mut self.at_batch) {
+            self.walk.advance();
+        }
+        if self.walk.tail.next_seq >= self.final_seq {
+            let committed_seq = self.committed_seq.load(Ordering::Acquire);
+            if self.walk.tail.next_seq >= committed_seq {
+                return Ok(None);
+            }
+            self.final_seq = committed_seq;
+            self.walk.forget_ahead();
+        }
+        match self.walk.find()? {
+            Found::Batch => self.at_batch = true,
+            Found::Nothing(why) => {
+                let seq = self.walk.tail.next_seq;
+                let lost = format!(
+                    "journal: sequence {seq} was committed but cannot be read back ({why:?}): the \
+                     disk lost it, or its segment was reused before it was read"
+                );
+                return Err(io::Error::new(io::ErrorKind::InvalidData, lost));
+            }
+        }
+        Ok(Some(self.walk.batch()))
+    }
+
+    /// Position after the last returned batch.
+    pub fn tail(&self) -> Tail {
+        let mut tail = self.walk.tail;
+        if self.at_batch {
+            tail.advance(&self.walk.batch());
+        }
+        tail
+    }
+}

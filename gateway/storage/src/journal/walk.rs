@@ -1,0 +1,189 @@
+//! Reads batches from segments: at startup, for a replay, and to follow a running journal.
+//!
+//! Memory use is one window, however long the log is. The next batch is at the tail or, if it did
+//! not fit there, at the beginning of the next segment.
+
+use crate::journal::own;
+use crate::journal::segments::Layout;
+use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, BatchError, BatchRef, Tail};
+use std::io;
+use sys::{Access, Blocks, Disk, DiskFile};
+
+/// Bytes per read while reading ahead; at most a segment.
+const WINDOW: usize = 1 << 20;
+
+const _: () = assert!(WINDOW >= 2 * BATCH_ENCODED_MAX);
+
+/// What was found at the tail.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Found {
+    /// A batch that continues the log.
+    Batch,
+    /// No batch, and why the bytes there are none. `Magic` also stands for a batch that does not
+    /// belong there.
+    Nothing(BatchError),
+}
+
+/// A reader at some position of the log.
+pub struct Walk<D: Disk> {
+    disk: D,
+    layout: Layout,
+    access: Access,
+    /// Current position.
+    pub tail: Tail,
+    file: Option<(u64, D::File)>,
+    window: Blocks,
+    /// Position of the window's first byte.
+    from: u64,
+    /// Valid bytes in the window.
+    have: usize,
+    /// Size of the next read. It grows while reading ahead, and is one block while following.
+    reach: usize,
+}
+
+impl<D: Disk> Walk<D> {
+    /// Starts at the batch that follows `tail`.
+    pub fn new(disk: D, layout: Layout, access: Access, tail: Tail) -> Self {
+        let segment = usize::try_from(layout.segment_bytes).unwrap_or(WINDOW);
+        let window = Blocks::zeroed(segment.clamp(BATCH_ENCODED_MAX, WINDOW));
+        let from = tail.position;
+        Self { disk, layout, access, tail, file: None, window, from, have: 0, reach: BATCH_ALIGN }
+    }
+
+    /// Looks for a batch at the tail.
+    ///
+    /// # Errors
+    /// An error of the file system. A missing file is not an error.
+    pub fn find(&mut self) -> io::Result<Found> {
+        let here = self.look(self.tail)?;
+        let (Err(error), true) = (here, self.layout.offset(self.tail.position) > 0) else {
+            return Ok(here.map_or_else(Found::Nothing, |()| Found::Batch));
+        };
+        let position = self.layout.start(self.layout.number(self.tail.position) + 1);
+        let next = Tail { position, ..self.tail };
+        Ok(match self.look(next)? {
+            Ok(()) => {
+                self.tail = next;
+                Found::Batch
+            }
+            Err(version @ BatchError::Version { .. }) => Found::Nothing(version),
+            Err(_) => Found::Nothing(error),
+        })
+    }
+
+    /// The batch that [`Self::find`] has found.
+    pub fn batch(&self) -> BatchRef<'_> {
+        own(self.bytes(self.tail.position))
+    }
+
+    /// Forgets what was read ahead. Little more than the next batch can be new, so the next read is
+    /// short.
+    pub fn forget_ahead(&mut self) {
+        (self.have, self.reach) = (0, BATCH_ALIGN / 2);
+    }
+
+    /// Moves past the batch.
+    pub fn advance(&mut self) {
+        let mut tail = self.tail;
+        tail.advance(&self.batch());
+        self.tail = tail;
+    }
+
+    /// Passes every valid batch from the tail to the end of segment `last` to the callback, until
+    /// it returns true. Only batches at their own position count.
+    ///
+    /// # Errors
+    /// An error of the file system.
+    pub fn search(
+        &mut self,
+        last: u64,
+        mut is_it: impl FnMut(&BatchRef<'_>, u64) -> bool,
+    ) -> io::Result<bool> {
+        let (mut position, end) = (self.tail.position, self.layout.start(last + 1));
+        self.have = 0;
+        while position < end {
+            if !self.covers(position) {
+                self.reach = self.window.len();
+                self.fill(position)?;
+            }
+            let bytes = self.bytes(position);
+            if bytes.is_empty() {
+                position = self.layout.start(self.layout.number(position) + 1);
+                continue;
+            }
+            let at_home = |batch: &BatchRef<'_>| batch.header.position.get() == position as u32;
+            match BatchRef::parse(bytes).ok().filter(at_home) {
+                Some(batch) if is_it(&batch, position) => return Ok(true),
+                Some(batch) => position += (batch.encoded_bytes() / BATCH_ALIGN) as u64,
+                None => position += 1,
+            }
+        }
+        Ok(false)
+    }
+
+    /// The bytes at the tail, batch or not, as far as they were read.
+    pub fn raw(&mut self) -> io::Result<&[u8]> {
+        self.have = 0;
+        self.fill(self.tail.position)?;
+        Ok(self.bytes(self.tail.position))
+    }
+
+    fn look(&mut self, tail: Tail) -> io::Result<Result<(), BatchError>> {
+        let mut fresh = false;
+        loop {
+            if !self.covers(tail.position) {
+                self.fill(tail.position)?;
+                fresh = true;
+            }
+            let error = match BatchRef::parse(self.bytes(tail.position)) {
+                Ok(batch) if tail.continues(&batch) => return Ok(Ok(())),
+                Ok(_) => BatchError::Magic,
+                Err(error) => error,
+            };
+            if fresh {
+                return Ok(Err(error));
+            }
+            // The window may have been read before the batch was written.
+            (self.have, self.reach) = (0, BATCH_ALIGN / 2);
+        }
+    }
+
+    /// Whether the window has the largest possible batch at `position`.
+    fn covers(&self, position: u64) -> bool {
+        let bytes = self.bytes(position);
+        let room = self.layout.segment_bytes - self.layout.offset(position);
+        let needed = BatchRef::encoded_length(bytes).clamp(BATCH_ALIGN, BATCH_ENCODED_MAX);
+        bytes.len() as u64 >= room.min(needed as u64)
+    }
+
+    /// Bytes of the window from `position` on.
+    fn bytes(&self, position: u64) -> &[u8] {
+        let blocks =
+            position.checked_sub(self.from).and_then(|blocks| usize::try_from(blocks).ok());
+        let offset = blocks.and_then(|blocks| blocks.checked_mul(BATCH_ALIGN));
+        offset.and_then(|offset| self.window[..self.have].get(offset..)).unwrap_or(&[])
+    }
+
+    /// Reads the window at `position`.
+    fn fill(&mut self, position: u64) -> io::Result<()> {
+        self.reach = (self.reach * 2).clamp(BATCH_ALIGN, self.window.len());
+        (self.from, self.have) = (position, 0);
+        let number = self.layout.number(position);
+        if self.file.as_ref().is_none_or(|(open, _)| *open != number) {
+            self.file = None;
+            match self.disk.open(&self.layout.path(number), self.access) {
+                Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+                opened => self.file = Some((number, opened?)),
+            }
+        }
+        let Some((_, file)) = &self.file else { return Ok(()) };
+        let offset = self.layout.offset(position);
+        let room = usize::try_from(self.layout.segment_bytes - offset).unwrap_or(usize::MAX);
+        self.have = file.read_at(&mut self.window[..self.reach.min(room)], offset)?;
+        if !self.covers(position) {
+            let needed = BATCH_ENCODED_MAX.min(room);
+            self.have = file.read_at(&mut self.window[..needed], offset)?;
+        }
+        Ok(())
+    }
+}

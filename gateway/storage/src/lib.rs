@@ -1,0 +1,17 @@
+//! The files of a venue: the log on one host, and everything derived from it.
+//!
+//! | module | contents |
+//! | --- | --- |
+//! | [`journal`] | the log on this host |
+//! | [`derived`] | snapshots, message stores and feed history, written by the shadow engine |
+//! | [`log_stream`] | the log for consumers and other hosts |
+//! | [`membership`] | the cluster's members and this host's vote; Raft itself is in `cluster` |
+//! | [`recovery`] | restores all of it at startup |
+#![forbid(unsafe_code)]
+
+pub mod derived;
+pub mod feed_epoch;
+pub mod journal;
+pub mod log_stream;
+pub mod membership;
+pub mod recovery;

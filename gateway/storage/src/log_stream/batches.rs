@@ -1,0 +1,207 @@
+//! The committed batches of a venue, one after the other, however often the connection is lost.
+
+use crate::derived::snapshots;
+use crate::log_stream::messages::{Committed, Message, Refusal, StartAt};
+use crate::log_stream::subscription::{Source, StreamError, Subscription};
+use engine::Engine;
+use engine::log::{BatchRef, RULES_VERSION, Tail};
+use std::hash::{BuildHasher, RandomState};
+use std::time::{Duration, Instant};
+
+/// Shortest and longest pause before the next attempt to connect.
+const RETRY: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(5));
+
+/// Result of [`Batches::next`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Update {
+    /// Nothing has happened within the time to wait.
+    Nothing,
+    /// The state comes from a snapshot, or from the beginning of the log. Events before it are not
+    /// passed on, so whatever was derived from earlier events must be made again.
+    Restored,
+    /// A batch was applied, and its events were passed on.
+    Applied {
+        /// Sequence after its last command.
+        next_seq: u64,
+        /// Its time, nanoseconds since 1970.
+        time: u64,
+    },
+}
+
+/// What comes next.
+pub enum Next<'a> {
+    /// The state at which the following batches begin.
+    Begin(Box<Engine>),
+    /// A batch.
+    Batch(BatchRef<'a>),
+}
+
+/// The batches; see the top of this file.
+pub struct Batches {
+    source: Source,
+    start: StartAt,
+    subscription: Option<Subscription>,
+    /// Position after the last batch.
+    tail: Option<Tail>,
+    committed: Option<Committed>,
+    retry: Retry,
+}
+
+impl Batches {
+    /// Begins at `start`. Nothing is connected before [`Self::next`] is called.
+    pub fn new(source: Source, start: StartAt) -> Self {
+        let (subscription, tail, committed) = (None, None, None);
+        Self { source, start, subscription, tail, committed, retry: Retry::new() }
+    }
+
+    /// Committed commands that have not come yet, as far as is known; `None`: there is no
+    /// connection.
+    pub fn lag(&self) -> Option<u64> {
+        let (tail, committed) = (self.tail?, self.committed?);
+        self.subscription.as_ref()?;
+        Some((committed.seq + 1).saturating_sub(tail.next_seq))
+    }
+
+    /// Waits for the next batch and passes it to `take`. Connects first if necessary; a lost
+    /// connection is no error.
+    ///
+    /// # Errors
+    /// What only a person can correct: another key, another partition, another version.
+    pub fn next(
+        &mut self,
+        wait: Duration,
+        take: impl FnOnce(Next<'_>),
+    ) -> Result<Update, StreamError> {
+        let result = match &self.subscription {
+            Some(_) => self.receive(wait, take),
+            None => self.connect(wait, take),
+        };
+        result.or_else(|error| self.on_error(error))
+    }
+
+    /// Connects, unless it is too early for the next attempt.
+    fn connect(
+        &mut self,
+        wait: Duration,
+        take: impl FnOnce(Next<'_>),
+    ) -> Result<Update, StreamError> {
+        if !self.retry.is_due(wait) {
+            return Ok(Update::Nothing);
+        }
+        let start = self.tail.map_or(self.start, |tail| StartAt::Position(tail.into()));
+        let mut subscription = Subscription::open(&self.source, start, false)?;
+        let mut update = Update::Nothing;
+        if self.tail.is_none() {
+            let (engine, tail) = restore(&mut subscription)?;
+            (self.tail, update) = (Some(tail), Update::Restored);
+            take(Next::Begin(Box::new(engine)));
+        }
+        self.subscription = Some(subscription);
+        self.retry = Retry::new();
+        Ok(update)
+    }
+
+    fn receive(
+        &mut self,
+        wait: Duration,
+        take: impl FnOnce(Next<'_>),
+    ) -> Result<Update, StreamError> {
+        let (Some(subscription), Some(tail)) = (&mut self.subscription, &mut self.tail) else {
+            return Ok(Update::Nothing);
+        };
+        let host = subscription.host().to_owned();
+        match subscription.next(wait)? {
+            Some(Message::Batch(batch)) if tail.continues(&batch) => {
+                let rules = batch.header.rules_version.get();
+                if rules > RULES_VERSION {
+                    return Err(StreamError::damaged(
+                        &host,
+                        &format!(
+                            "the venue writes rules {rules}, newer than rules {RULES_VERSION} of this \
+                             program. Use the same release on both hosts"
+                        ),
+                    ));
+                }
+                tail.advance(&batch);
+                take(Next::Batch(batch));
+                Ok(Update::Applied { next_seq: tail.next_seq, time: tail.time })
+            }
+            Some(Message::Batch(_)) => Err(StreamError::damaged(&host, "a batch is missing")),
+            Some(Message::Committed(committed)) => {
+                self.committed = Some(committed);
+                Ok(Update::Nothing)
+            }
+            _ => Ok(Update::Nothing),
+        }
+    }
+
+    /// Decides whether to go on.
+    fn on_error(&mut self, error: StreamError) -> Result<Update, StreamError> {
+        self.subscription = None;
+        match &error {
+            // The end of the log has changed hands, or this follower was away for too long.
+            StreamError::Refused {
+                refusal: Refusal::Behind | Refusal::OtherLog { .. }, ..
+            } if self.tail.is_some() => {
+                tracing::warn!("{error}. Following starts again from a snapshot");
+                (self.tail, self.start) = (None, StartAt::Newest);
+            }
+            StreamError::Refused { refusal: Refusal::Busy { .. }, .. } => {}
+            StreamError::Io { error: why, .. }
+                if self.tail.is_some() || why.kind() != std::io::ErrorKind::PermissionDenied => {}
+            _ => return Err(error),
+        }
+        self.retry.failed(&error);
+        Ok(Update::Nothing)
+    }
+}
+
+/// The state at which the subscription begins.
+fn restore(subscription: &mut Subscription) -> Result<(Engine, Tail), StreamError> {
+    let (host, begin) = (subscription.host().to_owned(), subscription.begin());
+    let tail = Tail::from(begin.tail);
+    let limits = begin.sizes.limits(RandomState::new().hash_one(tail.time));
+    if tail.next_seq == 1 {
+        return Ok((Engine::new(limits), tail));
+    }
+    let (mut file, mut bytes) = (Vec::new(), None);
+    while bytes != Some(file.len() as u64) {
+        match subscription.next(Duration::from_secs(10))? {
+            Some(Message::File(head)) => bytes = Some(head.bytes),
+            Some(Message::Piece(piece)) => file.extend_from_slice(piece),
+            _ => return Err(StreamError::damaged(&host, "its snapshot is incomplete")),
+        }
+    }
+    let restored = snapshots::parse(&file)
+        .and_then(|(tail, bytes)| Ok((snapshots::restore(limits, bytes)?, tail)));
+    restored
+        .map_err(|why| StreamError::damaged(&host, &format!("its snapshot cannot be used: {why}")))
+}
+
+/// Pauses between attempts to connect. Each is longer than the one before and partly random, so
+/// that many followers do not come back at the same moment.
+pub(super) struct Retry {
+    pause: Duration,
+    next: Instant,
+}
+
+impl Retry {
+    pub(super) fn new() -> Self {
+        Self { pause: RETRY.0, next: Instant::now() }
+    }
+
+    /// Waits for the next attempt, but at most `wait`. `false`: it is not due yet.
+    pub(super) fn is_due(&self, wait: Duration) -> bool {
+        let rest = self.next.saturating_duration_since(Instant::now());
+        std::thread::sleep(rest.min(wait));
+        rest <= wait
+    }
+
+    /// Logs why the last attempt failed, and plans the next one.
+    pub(super) fn failed(&mut self, why: &StreamError) {
+        tracing::warn!("log stream: {why}. Trying again");
+        let random = RandomState::new().hash_one(0) % 500;
+        self.next = Instant::now() + self.pause.mul_f64(0.5 + random as f64 / 1000.0);
+        self.pause = (2 * self.pause).min(RETRY.1);
+    }
+}

@@ -1,0 +1,374 @@
+//! A copy of a venue's data directory that is kept current. `serve` can start from it.
+//!
+//! The first time it gets the newest snapshot and the files that belong to it. Then it appends each
+//! batch to a journal of its own, as it is, and a shadow engine writes outboxes, feed history and
+//! snapshots from it, like in the venue.
+
+use crate::derived::feed_history;
+use crate::derived::shadow_engine::{DerivedStores, OutboxClient, ShadowEngine, outbox_way};
+use crate::derived::snapshots::Snapshots;
+use crate::feed_epoch::feed_epoch;
+use crate::journal::{self, CopyError, Durability, Journal, JournalReader, JournalReaders};
+use crate::log_stream::messages::{File, Message, Refusal, StartAt};
+use crate::log_stream::subscription::{StreamError, Subscription};
+use crate::recovery::{limits_of_log, start};
+use anyhow::{Context, bail};
+use engine::log::{BATCH_ENCODED_MAX, BatchRef, RULES_VERSION, Tail};
+use engine::{Limits, Log};
+use std::io;
+use std::path::{Component, Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+use sys::threads::clock;
+use sys::{Access, Blocks, Disk, DiskFile, RealDisk};
+
+/// Commands between two snapshots.
+const SNAPSHOT_COMMANDS: u64 = 1_000_000;
+/// Pause while the device writes.
+const WRITING: Duration = Duration::from_micros(100);
+/// Batches after which the shadow engine runs, even while more arrive.
+const BATCHES: u32 = 64;
+/// Exists while the first files of a copy arrive.
+const UNFINISHED: &str = "copy.unfinished";
+
+/// The copy; see the top of this file.
+pub struct LogCopy {
+    journal: Journal,
+    shadow: ShadowEngine<JournalReader>,
+    released: Arc<AtomicU64>,
+    /// Others still need the log from this sequence on.
+    needed_from: Arc<AtomicU64>,
+    /// Batches since the shadow engine ran.
+    batches: u32,
+    /// Last command that the venue had committed when it was last heard.
+    committed_seq: Option<u64>,
+    /// The other ends of the shadow engine's rings, which nobody uses here.
+    _unused: (OutboxClient, rtrb::Producer<(u64, u64)>),
+}
+
+impl LogCopy {
+    /// Opens the copy, or the data directory of a stopped venue; `None`: there is no log yet.
+    ///
+    /// # Errors
+    /// The directory cannot be used; the message says why.
+    pub fn existing(data: &Path, durability: Durability) -> anyhow::Result<Option<Self>> {
+        if is_unfinished(data)? {
+            return Ok(None);
+        }
+        let Some((partition, limits)) = log_in(data)? else { return Ok(None) };
+        Self::open(data, partition, limits, durability).map(Some)
+    }
+
+    /// Opens a copy in `data` for the log of this partition, which may be empty.
+    ///
+    /// # Errors
+    /// The directory cannot be used; the message says why.
+    pub fn open(
+        data: &Path,
+        partition: u32,
+        limits: Limits,
+        durability: Durability,
+    ) -> anyhow::Result<Self> {
+        let epoch = feed_epoch(&RealDisk, data, 0, clock::utc_now_ns())?;
+        let settings = journal::Settings::new(partition, durability);
+        let of_feed = feed_history::Settings::new(partition, epoch);
+        let begun = start(&RealDisk, data, limits, settings, of_feed)?;
+        let mut journal = begun.journal;
+        journal.allocate_segments_on_thread(false);
+        journal.write_on_thread();
+        journal.begin_copying();
+        let released = Arc::new(AtomicU64::new(0));
+        let stores = DerivedStores {
+            history: begun.history,
+            snapshots: begun.snapshots,
+            every_commands: SNAPSHOT_COMMANDS,
+            released: Arc::clone(&released),
+            cluster: None,
+        };
+        let (outbox_client, server) = outbox_way(1);
+        let (checkpoint_in, checkpoints) = rtrb::RingBuffer::new(1);
+        let shadow = ShadowEngine::new(
+            begun.shadow,
+            begun.source,
+            begun.outboxes,
+            stores,
+            vec![server],
+            checkpoints,
+        );
+        let unused = (outbox_client, checkpoint_in);
+        Ok(Self {
+            journal,
+            shadow,
+            released,
+            needed_from: Arc::new(AtomicU64::new(u64::MAX)),
+            batches: 0,
+            committed_seq: None,
+            _unused: unused,
+        })
+    }
+
+    /// Receives the files of a new copy into `data`, which has no log, and opens it.
+    ///
+    /// # Errors
+    /// The connection was lost, or the directory cannot be written. The next call begins again.
+    pub fn receive(
+        data: &Path,
+        subscription: &mut Subscription,
+        durability: Durability,
+    ) -> anyhow::Result<Self> {
+        receive_files(data, subscription)?;
+        finish_receiving(data)?;
+        let begin = subscription.begin();
+        Self::open(data, Tail::from(begin.tail).partition, begin.sizes.limits(0), durability)
+    }
+
+    /// Partition of the log.
+    pub fn partition(&self) -> u32 {
+        self.journal.tail().partition
+    }
+
+    /// Opens readers of the copy on other threads.
+    pub fn readers(&self) -> JournalReaders {
+        self.journal.readers()
+    }
+
+    /// Keeps the log from the sequence in `needed_from` on, however many snapshots there are.
+    pub fn keep(&mut self, needed_from: Arc<AtomicU64>) {
+        self.needed_from = needed_from;
+    }
+
+    /// The request for what is missing.
+    pub fn start(&self) -> StartAt {
+        StartAt::Position(self.journal.tail().into())
+    }
+
+    /// Last command that is in the copy.
+    pub fn seq(&self) -> u64 {
+        self.journal.tail().next_seq - 1
+    }
+
+    /// Committed commands that are not in the copy; `None`: not known yet.
+    pub fn lag(&self) -> Option<u64> {
+        self.committed_seq.map(|seq| seq.saturating_sub(self.seq()))
+    }
+
+    /// Waits for the next batch and writes it.
+    ///
+    /// # Errors
+    /// [`StreamError`]: the connection has ended. Others: the copy cannot be written.
+    pub fn turn(&mut self, subscription: &mut Subscription, wait: Duration) -> anyhow::Result<()> {
+        let (mut is_idle, host) = (false, subscription.host().to_owned());
+        match subscription.next(wait)? {
+            Some(Message::Batch(batch)) if batch.header.rules_version.get() > RULES_VERSION => {
+                bail!(
+                    "{host}: the venue writes rules {}, newer than rules {RULES_VERSION} of this \
+                 program. Use the same release of portcullis on both hosts",
+                    batch.header.rules_version
+                )
+            }
+            Some(Message::Batch(batch)) => {
+                if !self.append(&batch) {
+                    let refusal = Refusal::OtherLog { seq: batch.end_seq() - 1 };
+                    bail!(StreamError::Refused { host, refusal });
+                }
+            }
+            Some(Message::Committed(committed)) => {
+                self.committed_seq = Some(committed.seq);
+                is_idle = true;
+            }
+            _ => is_idle = true,
+        }
+        self.batches += 1;
+        self.journal.turn(0);
+        if is_idle || self.batches >= BATCHES {
+            self.derive()?;
+        }
+        Ok(())
+    }
+
+    /// Writes a batch. `false`: it does not follow on the last one.
+    fn append(&mut self, batch: &BatchRef<'_>) -> bool {
+        loop {
+            match self.journal.append_copy(batch) {
+                Ok(()) => return true,
+                Err(CopyError::OtherLog) => return false,
+                Err(CopyError::Full) => {
+                    if self.journal.turn(0) == 0 {
+                        std::thread::sleep(WRITING);
+                    }
+                }
+            }
+        }
+    }
+
+    /// Writes a batch that was kept elsewhere. Those that the copy has already are passed over.
+    ///
+    /// # Errors
+    /// It does not follow on the last one, or the copy cannot be written.
+    pub fn restore(&mut self, batch: &BatchRef<'_>) -> anyhow::Result<()> {
+        let (first, has) = (batch.header.first_seq.get(), self.seq());
+        if batch.end_seq() - 1 <= has {
+            return Ok(());
+        }
+        if !self.append(batch) {
+            bail!("the batch from command {first} does not follow on command {has}");
+        }
+        self.batches += 1;
+        self.journal.turn(0);
+        if self.batches >= BATCHES {
+            self.derive()?;
+        }
+        Ok(())
+    }
+
+    /// Lets the shadow engine apply what is in the journal.
+    fn derive(&mut self) -> anyhow::Result<bool> {
+        self.batches = 0;
+        let done = self.shadow.turn()?;
+        let needed_from = self.needed_from.load(Ordering::Acquire);
+        let released = self.released.load(Ordering::Acquire).min(needed_from);
+        self.journal.snapshot_taken(released);
+        Ok(!done.is_nothing())
+    }
+
+    /// Writes everything to the device.
+    ///
+    /// # Errors
+    /// An error of the file system.
+    pub fn finish(mut self) -> anyhow::Result<()> {
+        while self.journal.is_writing() || self.journal.turn(0) > 0 || self.derive()? {
+            self.journal.turn(0);
+        }
+        self.journal.sync().context("the copy could not be synced at the end")
+    }
+}
+
+/// Whether the files in `data` are incomplete: [`receive_files`] has begun and not ended.
+///
+/// # Errors
+/// An error of the file system.
+pub fn is_unfinished(data: &Path) -> io::Result<bool> {
+    Ok(!RealDisk.list(data, UNFINISHED)?.is_empty())
+}
+
+/// Marks the files in `data` as incomplete, so that the next start replaces them.
+///
+/// # Errors
+/// An error of the file system.
+pub fn begin_receiving(data: &Path) -> io::Result<()> {
+    RealDisk.create(&data.join(UNFINISHED), 0)?;
+    RealDisk.sync_dir(data)
+}
+
+/// Replaces log and snapshots in `data` by those of a venue.
+///
+/// # Errors
+/// The connection was lost, or the directory cannot be written.
+pub fn receive_files(data: &Path, subscription: &mut Subscription) -> anyhow::Result<()> {
+    let begin = subscription.begin().clone();
+    if is_unfinished(data)? {
+        let logs = RealDisk.list(&data.join("journal"), ".log")?;
+        let snapshots = RealDisk.list(&data.join("snapshots"), ".snap")?;
+        for left in logs.iter().chain(&snapshots) {
+            RealDisk.remove(left)?;
+        }
+    }
+    begin_receiving(data)?;
+    feed_epoch(&RealDisk, data, begin.feed_epoch, clock::utc_now_ns())?;
+    if Tail::from(begin.tail).next_seq > 1 {
+        while !receive_file(data, subscription)? {}
+    }
+    Ok(())
+}
+
+/// Copies the batches after these files until `next_seq` is the next command.
+///
+/// # Errors
+/// See [`LogCopy::turn`].
+pub fn receive_until(
+    next_seq: u64,
+    data: &Path,
+    subscription: &mut Subscription,
+) -> anyhow::Result<()> {
+    let begin = subscription.begin();
+    if Tail::from(begin.tail).next_seq >= next_seq {
+        return Ok(());
+    }
+    let (partition, sizes) = (Tail::from(begin.tail).partition, begin.sizes.limits(0));
+    let mut copy = LogCopy::open(data, partition, sizes, Durability::Process)?;
+    while copy.seq() + 1 < next_seq {
+        copy.turn(subscription, Duration::from_millis(100))?;
+    }
+    copy.finish()
+}
+
+/// The files are complete.
+///
+/// # Errors
+/// An error of the file system.
+pub fn finish_receiving(data: &Path) -> io::Result<()> {
+    RealDisk.remove(&data.join(UNFINISHED))?;
+    RealDisk.sync_dir(data)
+}
+
+/// Partition and sizes of the log in `data`; `None`: there is none, or it is empty.
+///
+/// # Errors
+/// An error of the file system.
+pub fn log_in(data: &Path) -> anyhow::Result<Option<(u32, Limits)>> {
+    let snapshots = Snapshots::on(RealDisk, data);
+    for path in snapshots.list()? {
+        if let Ok(tail) = snapshots.position(&path) {
+            return Ok(Some((tail.partition, Limits::default())));
+        }
+    }
+    let segments = RealDisk.list(&data.join("journal"), ".log")?;
+    let Some(first) = segments.first() else { return Ok(None) };
+    let mut bytes = Blocks::zeroed(BATCH_ENCODED_MAX);
+    let have = RealDisk.open(first, Access::Read)?.read_at(&mut bytes, 0)?;
+    let batch = BatchRef::parse(&bytes[..have]).ok();
+    Ok(batch.map(|batch| (batch.header.partition.get(), limits_of_log(&batch, 0))))
+}
+
+/// Receives one file. Returns whether it was the snapshot, which is the last one.
+fn receive_file(data: &Path, subscription: &mut Subscription) -> anyhow::Result<bool> {
+    let head = match subscription.next(Duration::from_secs(10))? {
+        Some(Message::File(head)) => head,
+        _ => bail!("{}: the venue has sent no file", subscription.host()),
+    };
+    let path = inside(data, &head)?;
+    let is_snapshot = path.starts_with(data.join("snapshots"));
+    let directory = path.parent().context("a file has a directory")?.to_owned();
+    RealDisk.make_dir(&directory)?;
+    let begun = directory.join("new.tmp");
+    RealDisk.create(&begun, head.size)?;
+    let (file, mut at) = (RealDisk.open(&begun, Access::Write)?, 0);
+    while at < head.bytes {
+        let Some(Message::Piece(piece)) = subscription.next(Duration::from_secs(10))? else {
+            bail!("{}: {} is incomplete", subscription.host(), head.path);
+        };
+        // Outboxes have long gaps of zeros, which take no room if they are not written.
+        let used = piece.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
+        file.write_at(&piece[..used], at)?;
+        at += piece.len() as u64;
+    }
+    file.sync()?;
+    RealDisk.rename(&begun, &path)?;
+    RealDisk.sync_dir(&directory)?;
+    Ok(is_snapshot)
+}
+
+/// Where a file goes. Only the directories that a venue has are written.
+fn inside(data: &Path, file: &File) -> anyhow::Result<PathBuf> {
+    let path = Path::new(&file.path);
+    let mut parts = path.components();
+    let known =
+        ["journal", "snapshots", "sessions", "feed"].map(|name| Component::Normal(name.as_ref()));
+    if !parts.next().is_some_and(|first| known.contains(&first))
+        || !parts.all(|part| matches!(part, Component::Normal(_)))
+    {
+        bail!("the venue has sent a file with the path {:?}", file.path);
+    }
+    Ok(data.join(path))
+}

@@ -1,0 +1,28 @@
+//! The log stream: whoever follows the log has the exchange.
+//!
+//! The venue sends its committed batches to other programs, byte for byte, and nothing that they do
+//! can delay it. A follower applies them with the same engine and so has the same books, orders and
+//! events, each with its sequence in the log.
+//!
+//! | file | has |
+//! | --- | --- |
+//! | `messages.rs` | what both ends say (docs/wire/log-stream.md) |
+//! | `server.rs` | the venue's end: reads the journal's files, one cold thread for each follower |
+//! | `entrance.rs` | passes connections of cluster members to the replica |
+//! | `subscription.rs` | one connection to a venue, for the two below |
+//! | `batches.rs` | the batches of a venue, through lost connections |
+//! | `follower.rs` | a library: an engine that follows, and passes on every event |
+//! | `copy.rs` | `portcullis follow`: a data directory that `serve` can start from |
+
+pub mod batches;
+pub mod copy;
+pub mod entrance;
+pub mod follower;
+pub mod messages;
+pub mod server;
+pub mod subscription;
+
+pub use follower::{Follower, Update};
+pub use messages::{Refusal, StartAt};
+pub use server::LogStreamServer;
+pub use subscription::{Source, StreamError};

@@ -1,0 +1,394 @@
+//! The venue's end of the log stream.
+//!
+//! One thread accepts followers, and each of them has a thread that reads the journal's files. So a
+//! slow follower costs its own connection and nothing else. Only committed batches are sent.
+
+use crate::derived::snapshots::Snapshots;
+use crate::journal::{JournalReader, JournalReaders};
+use crate::log_stream::entrance::Entrance;
+use crate::log_stream::messages::{
+    Begin, Committed, File, Kind, Refusal, Request, Sizes, StartAt, VERSION,
+};
+use crate::membership::members::Hello;
+use engine::Limits;
+use engine::log::Tail;
+use serde::Serialize;
+use std::io;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+use sys::tcp::encrypted::{EncryptedListener, Sender, SharedKey, Unproven};
+use sys::threads::{clock, thread};
+use sys::{Access, Blocks, Disk, DiskFile, RealDisk};
+use zerocopy::IntoBytes;
+
+/// Interval at which an idle thread looks for new batches. A follower has a batch half as long after
+/// its commit, on average.
+const POLL: Duration = Duration::from_millis(1);
+/// Interval at which the listening thread looks whether it must stop.
+const LOOK_FOR_STOP: Duration = Duration::from_millis(50);
+/// Interval at which a follower learns how far the venue is.
+const COMMITTED_EVERY: Duration = Duration::from_millis(250);
+/// Time in which a follower must send its request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// Time that followers have to receive the end of the log in a planned stop.
+const STOP_GRACE: Duration = Duration::from_secs(2);
+/// Bytes sent in one call.
+const FLUSH_BYTES: usize = 256 << 10;
+const PIECE_BYTES: usize = 64 << 10;
+
+/// What the venue has on disk, for all followers.
+#[derive(Clone)]
+pub struct Stored {
+    /// The data directory.
+    pub data: PathBuf,
+    /// Opens the journal.
+    pub journal: JournalReaders,
+    /// Partition of the log.
+    pub partition: u32,
+    /// Epoch of the feed.
+    pub feed_epoch: u32,
+    /// Sizes of the engine's tables.
+    pub limits: Limits,
+    /// Where the other hosts of a cluster arrive.
+    pub cluster: Option<Entrance>,
+}
+
+/// Programs that follow the log, and the last command that each one was sent.
+#[derive(Debug, Default)]
+pub struct Followers(Mutex<Vec<(SocketAddr, Arc<AtomicU64>)>>);
+
+impl Followers {
+    /// All of them.
+    pub fn list(&self) -> Vec<(SocketAddr, u64)> {
+        let sent = |(address, sent): &(SocketAddr, Arc<AtomicU64>)| {
+            (*address, sent.load(Ordering::Relaxed))
+        };
+        self.lock().iter().map(sent).collect()
+    }
+
+    /// `None`: there are `most` already.
+    fn enter(&self, address: SocketAddr, most: usize) -> Option<Arc<AtomicU64>> {
+        let mut followers = self.lock();
+        let sent = Arc::<AtomicU64>::default();
+        (followers.len() < most).then(|| followers.push((address, Arc::clone(&sent))))?;
+        Some(sent)
+    }
+
+    fn leave(&self, address: SocketAddr) {
+        self.lock().retain(|(other, _)| *other != address);
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Vec<(SocketAddr, Arc<AtomicU64>)>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Accepts followers; see the top of this file.
+pub struct LogStreamServer {
+    listener: EncryptedListener,
+    key: SharedKey,
+    stored: Stored,
+    followers: Arc<Followers>,
+    followers_max: usize,
+}
+
+impl LogStreamServer {
+    /// Listens on `address`. Also returns the address to which it is bound.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn open(
+        address: SocketAddr,
+        key: SharedKey,
+        followers_max: usize,
+        stored: Stored,
+    ) -> io::Result<(Self, SocketAddr)> {
+        let (listener, bound) = EncryptedListener::open(address)?;
+        let followers = Arc::default();
+        Ok((Self { listener, key, stored, followers, followers_max }, bound))
+    }
+
+    /// Those who follow, as they come and go.
+    pub fn followers(&self) -> Arc<Followers> {
+        Arc::clone(&self.followers)
+    }
+
+    /// Serves until `stop` is set and every follower has the end of the log.
+    pub fn run(self, stop: &Arc<AtomicBool>) {
+        while !stop.load(Ordering::Acquire) {
+            let Some((peer, address)) = self.listener.accept(LOOK_FOR_STOP) else { continue };
+            let (key, stored, stop) = (self.key.clone(), self.stored.clone(), Arc::clone(stop));
+            let (followers, most) = (Arc::clone(&self.followers), self.followers_max);
+            thread::spawn("follower", move || {
+                match serve((peer, address), &key, &stored, (&followers, most), &stop) {
+                    Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
+                        tracing::warn!("log stream: {address}: {error}");
+                    }
+                    Err(error) => tracing::debug!("log stream: {address} has left: {error}"),
+                    Ok(()) => {}
+                }
+            });
+        }
+        let since = Instant::now();
+        while !self.followers.lock().is_empty() && since.elapsed() < STOP_GRACE {
+            std::thread::sleep(POLL);
+        }
+    }
+}
+
+/// Serves one connection, until it ends.
+fn serve(
+    (peer, address): (Unproven, SocketAddr),
+    key: &SharedKey,
+    stored: &Stored,
+    (followers, most): (&Followers, usize),
+    stop: &AtomicBool,
+) -> io::Result<()> {
+    let (sender, mut receiver) = peer.prove(key)?;
+    let mut to_peer = ToFollower { sender };
+    let first = receiver.receive(REQUEST_TIMEOUT)?.and_then(First::parse);
+    match first {
+        Some(First::Request(request)) => {
+            let Some(sent) = followers.enter(address, most) else {
+                return to_peer.refuse(&Refusal::Busy { most });
+            };
+            tracing::debug!("log stream: {address} follows");
+            let served = serve_follower(&mut to_peer, &request, stored, (&sent, stop));
+            followers.leave(address);
+            served
+        }
+        Some(First::Hello(hello)) => match &stored.cluster {
+            Some(entrance) => {
+                entrance.enter(hello, (to_peer.sender, receiver));
+                Ok(())
+            }
+            None => Ok(()),
+        },
+        Some(First::Status) => {
+            let status = stored.cluster.as_ref().map(Entrance::status);
+            to_peer.put_json(Kind::Status, &status)?;
+            to_peer.sender.flush()
+        }
+        None => Err(io::Error::new(io::ErrorKind::InvalidData, "it has sent no request")),
+    }
+}
+
+/// The first message of a connection.
+enum First {
+    Request(Request),
+    Hello(Hello),
+    Status,
+}
+
+impl First {
+    fn parse(message: &[u8]) -> Option<Self> {
+        let (kind, json) = message.split_first()?;
+        match *kind {
+            k if k == Kind::Request as u8 => serde_json::from_slice(json).ok().map(Self::Request),
+            k if k == Kind::Hello as u8 => serde_json::from_slice(json).ok().map(Self::Hello),
+            k if k == Kind::Status as u8 => Some(Self::Status),
+            _ => None,
+        }
+    }
+}
+
+fn serve_follower(
+    to_follower: &mut ToFollower,
+    request: &Request,
+    stored: &Stored,
+    (sent, stop): (&AtomicU64, &AtomicBool),
+) -> io::Result<()> {
+    let begun = stored.begin(request)?;
+    let (tail, snapshot) = match begun {
+        Ok(begun) => begun,
+        Err(refusal) => return to_follower.refuse(&refusal),
+    };
+    let mut reader = stored.journal.at(tail);
+    let begin = Begin {
+        tail: tail.into(),
+        feed_epoch: stored.feed_epoch,
+        segment_bytes: stored.journal.segment_bytes(),
+        sizes: Sizes::from(stored.limits),
+    };
+    to_follower.put_json(Kind::Begin, &begin)?;
+    if let Some(snapshot) = snapshot {
+        stored.send_files(to_follower, tail, &snapshot, request.files)?;
+    }
+    to_follower.sender.flush()?;
+    match follow(&mut reader, &stored.journal, to_follower, (sent, stop)) {
+        // What follows on the follower's last batch cannot be read: it is gone, or never existed.
+        Err(error) if error.kind() == io::ErrorKind::InvalidData => {
+            let refusal = stored.missing(reader.tail())?;
+            to_follower.refuse(&refusal)
+        }
+        ended => ended,
+    }
+}
+
+/// Sends batches until the follower leaves, or `stop` is set and it has all of them.
+fn follow(
+    reader: &mut JournalReader,
+    journal: &JournalReaders,
+    to_follower: &mut ToFollower,
+    (sent, stop): (&AtomicU64, &AtomicBool),
+) -> io::Result<()> {
+    let (mut reported, mut is_current) = (Instant::now(), false);
+    loop {
+        // Read first: a batch that is committed before `stop` is set is still sent.
+        let stopping = stop.load(Ordering::Acquire);
+        let batch = reader.next_batch()?;
+        let has_all = batch.is_none();
+        if let Some(batch) = batch {
+            let kind = [Kind::Batch as u8];
+            to_follower.sender.put(&[&kind, batch.header.as_bytes(), batch.bytes])?;
+            let (first, count) = (batch.header.first_seq.get(), batch.header.count.get());
+            sent.store(first + u64::from(count) - 1, Ordering::Relaxed);
+        }
+        if has_all && !is_current || reported.elapsed() >= COMMITTED_EVERY {
+            let committed =
+                Committed { seq: journal.committed_seq() - 1, time: clock::utc_now_ns() };
+            to_follower.put_json(Kind::Committed, &committed)?;
+            reported = Instant::now();
+        }
+        is_current = has_all;
+        if has_all || to_follower.sender.waiting_bytes() >= FLUSH_BYTES {
+            to_follower.sender.flush()?;
+        }
+        if has_all && stopping {
+            return Ok(());
+        }
+        if has_all {
+            std::thread::sleep(POLL);
+        }
+    }
+}
+
+impl Stored {
+    /// The position at which the batches begin, and the snapshot to send first.
+    fn begin(&self, request: &Request) -> io::Result<Result<(Tail, Option<PathBuf>), Refusal>> {
+        if request.version != VERSION {
+            return Ok(Err(Refusal::Version { venue: VERSION }));
+        }
+        let before = match request.start {
+            StartAt::Position(position) => return self.go_on(position.into()),
+            StartAt::Newest => u64::MAX,
+            StartAt::Before { seq } => seq,
+        };
+        let snapshots = Snapshots::on(RealDisk, &self.data);
+        for path in snapshots.list()? {
+            // It may have been replaced since it was listed.
+            if let Ok(tail) = snapshots.position(&path)
+                && tail.partition == self.partition
+                && tail.next_seq <= before
+            {
+                return Ok(Ok((tail, Some(path))));
+            }
+        }
+        Ok(match self.journal.has_beginning()? {
+            true => Ok((Tail::genesis(self.partition), None)),
+            false => Err(Refusal::Behind),
+        })
+    }
+
+    /// Checks that the log continues at `tail`, the end of the follower's log.
+    fn go_on(&self, tail: Tail) -> io::Result<Result<(Tail, Option<PathBuf>), Refusal>> {
+        if tail.partition != self.partition {
+            return Ok(Err(Refusal::Partition { venue: self.partition }));
+        }
+        let is_ahead = tail.next_seq > self.journal.committed_seq();
+        let continues = !is_ahead
+            && match self.journal.at(tail).next_batch() {
+                Ok(Some(_)) => true,
+                Ok(None) => self.journal.leads_to(tail)?,
+                Err(_) => false,
+            };
+        if continues { Ok(Ok((tail, None))) } else { Ok(Err(self.missing(tail)?)) }
+    }
+
+    /// Why the log has no batch at `tail`.
+    fn missing(&self, tail: Tail) -> io::Result<Refusal> {
+        let seq = self.journal.committed_seq() - 1;
+        let was_there = !self.journal.has(tail)? && tail.next_seq <= seq;
+        Ok(if was_there { Refusal::Behind } else { Refusal::OtherLog { seq } })
+    }
+
+    /// Sends the snapshot, after the files that a start from it needs if `all` is set.
+    fn send_files(
+        &self,
+        to: &mut ToFollower,
+        tail: Tail,
+        snapshot: &Path,
+        all: bool,
+    ) -> io::Result<()> {
+        if all {
+            // The beginning of the segment in which the log continues: whole batches, so that the
+            // copy's tools can read all of its files.
+            let (segment, bytes) = self.journal.place(tail);
+            self.send_file(to, &segment, Access::ReadDirect, Some(bytes))?;
+            for directory in RealDisk.list(&self.data.join("sessions"), "")? {
+                for outbox in RealDisk.list(&directory, ".out")? {
+                    self.send_file(to, &outbox, Access::Read, None)?;
+                }
+            }
+            // Retention deletes the oldest, so the newest come first and the rest may be missing.
+            for history in RealDisk.list(&self.data.join("feed"), "")?.iter().rev() {
+                match self.send_file(to, history, Access::Read, None) {
+                    Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+                    sent => sent?,
+                }
+            }
+        }
+        // Last: a copy with its snapshot is complete.
+        self.send_file(to, snapshot, Access::Read, None)
+    }
+
+    /// Sends the first `bytes` of a file, or all that it has now.
+    fn send_file(
+        &self,
+        to: &mut ToFollower,
+        path: &Path,
+        access: Access,
+        bytes: Option<u64>,
+    ) -> io::Result<()> {
+        let file = RealDisk.open(path, access)?;
+        let size = file.bytes()?;
+        let bytes = bytes.unwrap_or(size);
+        let inside = path.strip_prefix(&self.data).map_err(io::Error::other)?;
+        let head = File { path: inside.display().to_string(), bytes, size };
+        to.put_json(Kind::File, &head)?;
+        let (mut buffer, mut at) = (Blocks::zeroed(PIECE_BYTES), 0);
+        while at < bytes {
+            let wanted = (bytes - at).min(PIECE_BYTES as u64) as usize;
+            let length = wanted.next_multiple_of(if file.is_direct() { 4096 } else { 1 });
+            if file.read_at(&mut buffer[..length], at)? < wanted {
+                return Err(io::ErrorKind::UnexpectedEof.into());
+            }
+            to.sender.put(&[&[Kind::Piece as u8], &buffer[..wanted]])?;
+            at += wanted as u64;
+            if to.sender.waiting_bytes() >= FLUSH_BYTES {
+                to.sender.flush()?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The connection to a follower.
+struct ToFollower {
+    sender: Sender,
+}
+
+impl ToFollower {
+    fn put_json(&mut self, kind: Kind, message: &impl Serialize) -> io::Result<()> {
+        let json = serde_json::to_vec(message)?;
+        self.sender.put(&[&[kind as u8], &json])
+    }
+
+    fn refuse(&mut self, refusal: &Refusal) -> io::Result<()> {
+        self.put_json(Kind::Refused, refusal)?;
+        self.sender.flush()
+    }
+}

@@ -1,0 +1,84 @@
+//! The hosts that take part, and the command of the log that changes them.
+//!
+//! A host is known by a random number that belongs to its data directory. A host that has lost its
+//! disk begins with a new directory and so with a new number: its old vote is gone, and nobody may
+//! count on what it had written.
+
+use sbe_schemas::header::{Message, fill_text, text};
+use sbe_schemas::journal::HostChange;
+use sbe_schemas::types::HostPart;
+use serde::{Deserialize, Serialize};
+
+/// First message on a connection between two hosts: who sends on it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Hello {
+    /// Number of its data directory.
+    pub id: u64,
+    /// Its name in the configuration.
+    pub name: String,
+    /// Host and port of its log stream.
+    pub address: String,
+    /// The newest rules that its program knows.
+    #[serde(default = "rules_of_first_clusters")]
+    pub rules: u16,
+    /// Whether it reads answers on the connection on which it sends. Earlier programs do not.
+    #[serde(default)]
+    pub reads_answers: bool,
+}
+
+/// Of programs that do not say it.
+fn rules_of_first_clusters() -> u16 {
+    3
+}
+
+/// What a host does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Part {
+    /// Counts for the majority and can lead.
+    Voter,
+    /// Gets the log and does not count yet.
+    Learner,
+}
+
+/// A host of the cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Member {
+    /// Number of its data directory.
+    pub id: u64,
+    /// Its name in the configuration.
+    pub name: String,
+    /// Host and port of its log stream.
+    pub address: String,
+    /// What it does.
+    pub part: Part,
+}
+
+/// The command that gives a host this part; `None`: removes it.
+pub fn command(member: &Member, part: Option<Part>) -> HostChange {
+    let part = match part {
+        Some(Part::Voter) => HostPart::Voter,
+        Some(Part::Learner) => HostPart::Learner,
+        None => HostPart::Removed,
+    };
+    HostChange {
+        host: member.id.into(),
+        name: fill_text(member.name.as_bytes()).unwrap_or_default(),
+        address: fill_text(member.address.as_bytes()).unwrap_or([0; 64]),
+        part: part.into(),
+        ..HostChange::ZERO
+    }
+}
+
+/// Applies a committed change.
+pub fn apply(members: &mut Vec<Member>, command: &HostChange) {
+    let id = command.host.get();
+    members.retain(|member| member.id != id);
+    let part = match command.part.known() {
+        Some(HostPart::Voter) => Part::Voter,
+        Some(HostPart::Learner) => Part::Learner,
+        Some(HostPart::Removed) | None => return,
+    };
+    let of = |bytes: &[u8]| String::from_utf8_lossy(text(bytes)).into_owned();
+    members.push(Member { id, name: of(&command.name), address: of(&command.address), part });
+}

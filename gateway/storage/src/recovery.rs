@@ -1,0 +1,157 @@
+//! Recovers the state at startup: the newest usable snapshot, the journal after it, and the engine
+//! of the shadow engine at the same position.
+//!
+//! Independent of sockets, configuration and threads: `gateway/src/server/startup/mod.rs` uses it to start a
+//! process, the simulator to start one on a failing disk.
+
+use crate::derived::feed_history::{self as history, History, HistoryError};
+use crate::derived::outbox::{OutboxId, Outboxes};
+use crate::derived::snapshots::{Snapshots, Unusable, Usable};
+use crate::journal::{Begin, Journal, JournalReader, OpenError, Settings};
+use engine::log::BatchRef;
+use engine::{Engine, Limits};
+use sbe_schemas::header::Message;
+use sbe_schemas::journal::VenueDefine;
+use std::io;
+use std::path::Path;
+use sys::Disk;
+
+/// Why a process cannot start with the data on disk.
+#[derive(Debug)]
+pub enum StartError {
+    /// The directory of snapshots cannot be read.
+    Snapshots(io::Error),
+    /// See [`OpenError`].
+    Journal(OpenError),
+    /// The feed's history cannot be read or written.
+    History(io::Error),
+}
+
+impl std::fmt::Display for StartError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Snapshots(error) => write!(f, "cannot read the snapshots: {error}"),
+            Self::Journal(error) => write!(f, "{error}"),
+            Self::History(error) => write!(f, "cannot continue the feed history: {error}"),
+        }
+    }
+}
+
+impl std::error::Error for StartError {}
+
+/// The durable parts of a process that has just started.
+pub struct Start<D: Disk> {
+    /// The journal: checked, without an unfinished batch, ready to replay. Its segment allocator
+    /// and its writer do not run yet.
+    pub journal: Journal<D>,
+    /// Reads the journal for the shadow engine.
+    pub source: JournalReader<D>,
+    /// Engine of the shadow engine, at the position where the replay begins.
+    pub shadow: Engine,
+    /// Last sequence in that state; 0: genesis.
+    pub begun_seq: u64,
+    /// Number of its last batch, if a host of a cluster has written the snapshot.
+    pub begun_batch: Option<u64>,
+    /// Messages sent to sessions.
+    pub outboxes: Outboxes<D>,
+    /// Existing snapshots, and the place of new ones.
+    pub snapshots: Snapshots<D>,
+    /// Messages published on the feed; continues at the state of `shadow`.
+    pub history: History<D>,
+}
+
+/// Recovers from the files in `data`. Logs a warning for each newer snapshot that is not usable.
+///
+/// # Errors
+/// See [`StartError`]. Nothing was changed then, except after an error while writing the feed
+/// history.
+pub fn start<D: Disk>(
+    disk: &D,
+    data: &Path,
+    limits: Limits,
+    settings: Settings,
+    of_feed: history::Settings,
+) -> Result<Start<D>, StartError> {
+    let outboxes = Outboxes::on(disk.clone(), data);
+    let snapshots = Snapshots::on(disk.clone(), data);
+    let begun_from = newest(&snapshots, &outboxes, limits, settings.partition);
+    let (begin, begun_batch, shadow) = match begun_from.map_err(StartError::Snapshots)? {
+        Some(Usable { tail, batch, bytes, engine, .. }) => {
+            (Some(Begin { tail, snapshot: bytes }), batch, engine)
+        }
+        None => (None, None, Engine::new(limits)),
+    };
+    let begun_seq = shadow.seq();
+    let journal =
+        Journal::open(disk.clone(), data, settings, begin).map_err(StartError::Journal)?;
+    let source = journal.reader(None);
+    let history = go_on(disk, data, of_feed, shadow.feed_seq())?;
+    Ok(Start { journal, source, shadow, begun_seq, begun_batch, outboxes, snapshots, history })
+}
+
+/// The feed history from message `next` on. It is derived data, so the venue also starts without
+/// it.
+fn go_on<D: Disk>(
+    disk: &D,
+    data: &Path,
+    settings: history::Settings,
+    next: u64,
+) -> Result<History<D>, StartError> {
+    let mut history = History::open(disk.clone(), data, settings).map_err(StartError::History)?;
+    match history.begin_at(next) {
+        Ok(()) => {}
+        Err(HistoryError::Io(error)) => return Err(StartError::History(error)),
+        Err(damage) => {
+            tracing::warn!("{damage}. The feed history starts again at message {next}");
+            history.begin_empty_at(next).map_err(StartError::History)?;
+        }
+    }
+    Ok(history)
+}
+
+/// The newest snapshot that this start can use.
+fn newest<D: Disk>(
+    snapshots: &Snapshots<D>,
+    outboxes: &Outboxes<D>,
+    limits: Limits,
+    partition: u32,
+) -> io::Result<Option<Usable>> {
+    let has_messages = |engine: &Engine| {
+        for (session, s) in (1..).zip(engine.sessions()) {
+            let id = OutboxId { session, generation: s.generation };
+            let number = s.next_out - 1;
+            if number > 0 && !outboxes.has(id, number)? {
+                return Err(Unusable::Outbox { session, generation: s.generation, number });
+            }
+        }
+        Ok(())
+    };
+    let pass_over = |path: &Path, why| {
+        tracing::warn!(
+            "{}: snapshot skipped: {why}. Trying an older snapshot, then a full replay",
+            path.display()
+        );
+    };
+    snapshots.newest(partition, limits, has_messages, pass_over)
+}
+
+/// The limits that the first batch of a log defines.
+pub fn limits_of_log(first: &BatchRef<'_>, hash_seed: u64) -> Limits {
+    let mut limits = Limits { hash_seed, ..Limits::default() };
+    let define =
+        first.commands().find_map(|c| VenueDefine::decode(c).ok().map(|(define, ..)| define));
+    let Some(define) = define else { return limits };
+    for (size, wanted) in [
+        (&mut limits.sessions_max, define.sessions_max),
+        (&mut limits.instruments_max, define.instruments_max),
+        (&mut limits.orders_max, define.orders_max),
+        (&mut limits.pages_max, define.pages_max),
+        (&mut limits.accounts_max, define.accounts_max),
+        (&mut limits.assets_max, define.assets_max),
+    ] {
+        if wanted.get() != 0 {
+            *size = wanted.get() as usize;
+        }
+    }
+    limits
+}

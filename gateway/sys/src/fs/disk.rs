@@ -1,0 +1,217 @@
+//! The disk interface of the venue: a few files, read and written by offset, with reliable syncs.
+//!
+//! Two implementations: `file.rs`, the file system of this host, and `fs/sim_disk/mod.rs`,
+//! an in-memory disk whose faults follow from a seed. The caller selects the thread: every call may
+//! block, except [`DiskFile::read_at`] of cached data.
+
+use std::io;
+use std::path::{Path, PathBuf};
+use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout};
+
+/// Writes that bypass the kernel's cache need offsets and lengths that are multiples of this.
+pub const DISK_BLOCK: usize = 4096;
+
+/// Purpose for which a file is opened.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Access {
+    /// Reading.
+    Read,
+    /// Reading a file while it is being written, without read-ahead, because there is nothing to
+    /// read ahead.
+    Follow,
+    /// Reading past the kernel's cache if the file system supports it: whole blocks only.
+    ReadDirect,
+    /// Reading and writing.
+    Write,
+    /// Reading and writing; creates the file if it does not exist.
+    WriteOrCreate,
+    /// Writing past the kernel's cache if the file system supports it: whole blocks only.
+    WriteDirect,
+}
+
+/// A file system.
+pub trait Disk: Clone + Send + 'static {
+    /// An open file. Clones refer to the same one.
+    type File: DiskFile;
+
+    /// Files of a directory whose names have this ending, sorted by name; empty if the directory
+    /// does not exist.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn list(&self, directory: &Path, ending: &str) -> io::Result<Vec<PathBuf>>;
+
+    /// Creates a directory and its parents, and syncs them.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn make_dir(&self, path: &Path) -> io::Result<()>;
+
+    /// Opens a file.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn open(&self, path: &Path, access: Access) -> io::Result<Self::File>;
+
+    /// Creates a file of `bytes` zeros, replacing an existing one. It has its size but no blocks,
+    /// and need not be on the device.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn create(&self, path: &Path, bytes: u64) -> io::Result<()>;
+
+    /// As `create`, but all zeros are written and on the device, so later writes need no new
+    /// blocks. `bytes` is a multiple of the block size.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn create_written(&self, path: &Path, bytes: u64) -> io::Result<()>;
+
+    /// As `create`, but all zeros are in the kernel's cache, not necessarily on the device, so
+    /// later writes need neither blocks nor pages. `bytes` is a multiple of the block size.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn create_cached(&self, path: &Path, bytes: u64) -> io::Result<()>;
+
+    /// As `create_cached`, but the kernel need not write the zeros to the device. It locks the pages
+    /// that it writes, and on a busy disk a later write would wait for them. On an idle disk a later
+    /// write takes longer than after `create_cached`.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn create_clean(&self, path: &Path, bytes: u64) -> io::Result<()>;
+
+    /// Renames a file within its directory, replacing an existing one. Durable after
+    /// [`Self::sync_dir`].
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
+
+    /// Deletes a file. Durable after [`Self::sync_dir`].
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn remove(&self, path: &Path) -> io::Result<()>;
+
+    /// Writes the names in a directory to the device.
+    ///
+    /// # Errors
+    /// An error of the kernel; final, like those of [`DiskFile::sync`].
+    fn sync_dir(&self, directory: &Path) -> io::Result<()>;
+
+    /// Free bytes for this process on the file system of `path`.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn free_bytes(&self, path: &Path) -> io::Result<u64>;
+}
+
+/// A file that is read and written by offset.
+pub trait DiskFile: Clone + Send + Sync + 'static {
+    /// Its size in bytes.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn bytes(&self) -> io::Result<u64>;
+
+    /// Reads at `offset` until `bytes` is full or the file ends. Returns the number of bytes.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn read_at(&self, bytes: &mut [u8], offset: u64) -> io::Result<usize>;
+
+    /// Writes all of `bytes` at `offset` to the kernel.
+    ///
+    /// # Errors
+    /// An error of the kernel. A part may have been written.
+    fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<()>;
+
+    /// Writes all of `bytes` at `offset` to the device.
+    ///
+    /// # Errors
+    /// An error of the kernel. Final: the content of the device is unknown.
+    fn write_durable_at(&self, bytes: &[u8], offset: u64) -> io::Result<()>;
+
+    /// Writes all earlier writes to the device.
+    ///
+    /// # Errors
+    /// An error of the kernel. Final: the kernel may have dropped data, and a second sync that
+    /// succeeds proves nothing.
+    fn sync(&self) -> io::Result<()>;
+
+    /// Whether writes bypass the kernel's cache.
+    fn is_direct(&self) -> bool;
+}
+
+/// One block with the alignment that devices need.
+#[derive(Clone, FromBytes, IntoBytes, Immutable, KnownLayout)]
+#[repr(C, align(4096))]
+struct Block([u8; DISK_BLOCK]);
+
+const _: () = assert!(size_of::<Block>() == DISK_BLOCK && align_of::<Block>() == DISK_BLOCK);
+
+/// Memory with the alignment for direct writes.
+pub struct Blocks(Box<[Block]>);
+
+impl Blocks {
+    /// Zeroed memory; `bytes` is rounded up to whole blocks.
+    pub fn zeroed(bytes: usize) -> Self {
+        Self(vec![Block([0; DISK_BLOCK]); bytes.div_ceil(DISK_BLOCK)].into())
+    }
+}
+
+impl std::ops::Deref for Blocks {
+    type Target = [u8];
+    fn deref(&self) -> &[u8] {
+        self.0.as_bytes()
+    }
+}
+
+impl std::ops::DerefMut for Blocks {
+    fn deref_mut(&mut self) -> &mut [u8] {
+        self.0.as_mut_bytes()
+    }
+}
+
+/// A durable write, to be performed by any thread or ring.
+pub struct DiskWrite<F> {
+    /// The file.
+    pub file: F,
+    /// Offset in the file.
+    pub offset: u64,
+    /// Length, from the start of `buffer`.
+    pub bytes: usize,
+    /// The data. It belongs to the performer of the write until the kernel has finished.
+    pub buffer: Blocks,
+}
+
+impl<F: DiskFile> DiskWrite<F> {
+    /// Performs the write on this thread.
+    pub fn run(self) -> DiskWritten {
+        let result = self.file.write_durable_at(&self.buffer[..self.bytes], self.offset);
+        DiskWritten { buffer: self.buffer, result }
+    }
+}
+
+/// Result of a [`DiskWrite`].
+pub struct DiskWritten {
+    /// The buffer, returned for reuse.
+    pub buffer: Blocks,
+    /// Success, or a final error.
+    pub result: io::Result<()>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn blocks_lie_where_a_device_wants_them() {
+        let mut blocks = Blocks::zeroed(DISK_BLOCK + 1);
+        assert_eq!((blocks.len(), blocks.as_ptr() as usize % DISK_BLOCK), (2 * DISK_BLOCK, 0));
+        blocks[DISK_BLOCK] = 7;
+        assert_eq!(blocks.iter().filter(|byte| **byte != 0).count(), 1);
+    }
+}

@@ -1,0 +1,264 @@
+//! The disk of this host: the locked data directory, and [`RealDisk`].
+//!
+//! Durable writes bypass the kernel's cache if the file system supports it (`O_DIRECT`, one
+//! `pwritev2` with `RWF_DSYNC`); otherwise they use `pwrite` and `fdatasync`. Contract: `disk.rs`.
+
+use crate::fs::disk::{Access, Blocks, DISK_BLOCK, Disk, DiskFile};
+use crate::fs::reading::read_at;
+use rustix::fs::{Advice, FallocateFlags};
+use rustix::io::{Errno, ReadWriteFlags};
+use std::fs::{File, OpenOptions};
+use std::io;
+use std::os::fd::{AsRawFd, RawFd};
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// A data directory that is locked by this process.
+#[derive(Debug)]
+pub struct DataDir {
+    path: PathBuf,
+    // Holds the lock, which the kernel releases when the process ends in any way.
+    _lock: File,
+}
+
+impl DataDir {
+    /// Creates the directory if necessary, and locks it.
+    ///
+    /// # Errors
+    /// `WouldBlock`: another process has the lock. Others: the directory cannot be written.
+    pub fn lock(path: &Path) -> io::Result<Self> {
+        std::fs::create_dir_all(path)?;
+        let file =
+            OpenOptions::new().create(true).truncate(false).write(true).open(path.join("lock"))?;
+        let exclusive = rustix::fs::FlockOperation::NonBlockingLockExclusive;
+        rustix::fs::flock(&file, exclusive).map_err(io::Error::from)?;
+        Ok(Self { path: path.to_owned(), _lock: file })
+    }
+
+    /// Path of the directory.
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+}
+
+/// The file system of this host.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct RealDisk;
+
+impl Disk for RealDisk {
+    type File = RealFile;
+
+    fn list(&self, directory: &Path, ending: &str) -> io::Result<Vec<PathBuf>> {
+        let mut paths = Vec::new();
+        match std::fs::read_dir(directory) {
+            Err(e) if e.kind() == io::ErrorKind::NotFound => return Ok(paths),
+            Err(e) => return Err(e),
+            Ok(entries) => {
+                for entry in entries {
+                    let path = entry?.path();
+                    if path.to_string_lossy().ends_with(ending) {
+                        paths.push(path);
+                    }
+                }
+            }
+        }
+        paths.sort();
+        Ok(paths)
+    }
+
+    fn make_dir(&self, path: &Path) -> io::Result<()> {
+        if path.is_dir() {
+            return Ok(());
+        }
+        let parent = path.parent().filter(|parent| !parent.as_os_str().is_empty());
+        if let Some(parent) = parent {
+            self.make_dir(parent)?;
+        }
+        match std::fs::create_dir(path) {
+            Err(e) if e.kind() != io::ErrorKind::AlreadyExists => return Err(e),
+            _ => {}
+        }
+        self.sync_dir(parent.unwrap_or(Path::new(".")))
+    }
+
+    fn open(&self, path: &Path, access: Access) -> io::Result<RealFile> {
+        let mut options = OpenOptions::new();
+        let direct = matches!(access, Access::ReadDirect | Access::WriteDirect);
+        options.read(true);
+        options.write(!matches!(access, Access::Read | Access::Follow | Access::ReadDirect));
+        options.create(access == Access::WriteOrCreate);
+        if direct && let Some(file) = open_direct(options.clone(), path)? {
+            return Ok(RealFile { file: Arc::new(file), direct });
+        }
+        let file = options.open(path)?;
+        if access == Access::Follow {
+            // Otherwise the kernel reads ahead megabytes that were never written, which took 19 ms
+            // on the test host.
+            rustix::fs::fadvise(&file, 0, None, Advice::Random)?;
+        }
+        Ok(RealFile { file: Arc::new(file), direct: false })
+    }
+
+    fn create(&self, path: &Path, bytes: u64) -> io::Result<()> {
+        OpenOptions::new().create(true).truncate(true).write(true).open(path)?.set_len(bytes)
+    }
+
+    fn create_written(&self, path: &Path, bytes: u64) -> io::Result<()> {
+        self.create(path, bytes)?;
+        // Bypasses the cache, as later writes do, so 64 MiB of zeros do not evict useful data.
+        let file = self.open(path, Access::WriteDirect)?;
+        file.write_zeros(bytes, 1 << 20)?;
+        file.file.sync_all()
+    }
+
+    fn create_cached(&self, path: &Path, bytes: u64) -> io::Result<()> {
+        self.create(path, bytes)?;
+        // In small steps. After larger writes the kernel caches the file in larger pages, and a
+        // later write of 4 KiB checks every block of its page.
+        self.open(path, Access::Write)?.write_zeros(bytes, 64 << 10)
+    }
+
+    fn create_clean(&self, path: &Path, bytes: u64) -> io::Result<()> {
+        self.create(path, bytes)?;
+        let file = self.open(path, Access::Write)?;
+        match rustix::fs::fallocate(&file.file, FallocateFlags::empty(), 0, bytes) {
+            // The file system has no such call.
+            Err(Errno::OPNOTSUPP | Errno::NOSYS) => file.write_zeros(bytes, DISK_BLOCK)?,
+            allocated => allocated?,
+        }
+        // Without this advice the kernel caches many blocks as one page. A write would then wait
+        // while the kernel writes an earlier one in the same page.
+        rustix::fs::fadvise(&file.file, 0, None, Advice::Random)?;
+        let mut blocks = Blocks::zeroed(64 << 10);
+        (0..bytes).step_by(blocks.len()).try_for_each(|at| file.read_at(&mut blocks, at).map(drop))
+    }
+
+    fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
+        std::fs::rename(from, to)
+    }
+
+    fn remove(&self, path: &Path) -> io::Result<()> {
+        std::fs::remove_file(path)
+    }
+
+    fn sync_dir(&self, directory: &Path) -> io::Result<()> {
+        File::open(directory)?.sync_all()
+    }
+
+    fn free_bytes(&self, path: &Path) -> io::Result<u64> {
+        let stat = rustix::fs::statvfs(path)?;
+        Ok(stat.f_bavail * stat.f_frsize)
+    }
+}
+
+/// Opens a file for direct access; `None`: the file system does not support it. Some report that at
+/// `open`, others only with the first access.
+fn open_direct(mut options: OpenOptions, path: &Path) -> io::Result<Option<File>> {
+    let refused = |error: &io::Error| error.raw_os_error() == Some(libc::EINVAL);
+    let file = match options.custom_flags(libc::O_DIRECT).open(path) {
+        Err(error) if refused(&error) => return Ok(None),
+        opened => opened?,
+    };
+    match file.read_at(&mut Blocks::zeroed(DISK_BLOCK), 0) {
+        Err(error) if refused(&error) => Ok(None),
+        Err(error) => Err(error),
+        Ok(_) => Ok(Some(file)),
+    }
+}
+
+/// An open file of this host.
+#[derive(Clone, Debug)]
+pub struct RealFile {
+    file: Arc<File>,
+    direct: bool,
+}
+
+impl AsRawFd for RealFile {
+    fn as_raw_fd(&self) -> RawFd {
+        self.file.as_raw_fd()
+    }
+}
+
+impl RealFile {
+    /// Writes `bytes` zeros from the beginning, `step` at a time.
+    fn write_zeros(&self, bytes: u64, step: usize) -> io::Result<()> {
+        let zeros = Blocks::zeroed(step);
+        let mut at = 0;
+        while at < bytes {
+            let length = (bytes - at).min(step as u64);
+            self.write_at(&zeros[..length as usize], at)?;
+            at += length;
+        }
+        Ok(())
+    }
+}
+
+impl DiskFile for RealFile {
+    fn bytes(&self) -> io::Result<u64> {
+        Ok(self.file.metadata()?.len())
+    }
+
+    fn read_at(&self, bytes: &mut [u8], offset: u64) -> io::Result<usize> {
+        read_at(&self.file, bytes, offset)
+    }
+
+    fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<()> {
+        self.file.write_all_at(bytes, offset)
+    }
+
+    fn write_durable_at(&self, bytes: &[u8], offset: u64) -> io::Result<()> {
+        if !self.direct {
+            self.file.write_all_at(bytes, offset)?;
+            return self.file.sync_data();
+        }
+        let mut done = 0;
+        while done < bytes.len() {
+            let rest = [io::IoSlice::new(&bytes[done..])];
+            let at = offset + done as u64;
+            match rustix::io::pwritev2(&self.file, &rest, at, ReadWriteFlags::DSYNC) {
+                Ok(0) => return Err(io::ErrorKind::WriteZero.into()),
+                Ok(n) => done += n,
+                Err(Errno::INTR) => {}
+                Err(e) => return Err(e.into()),
+            }
+        }
+        Ok(())
+    }
+
+    fn sync(&self) -> io::Result<()> {
+        self.file.sync_data()
+    }
+
+    fn is_direct(&self) -> bool {
+        self.direct
+    }
+}
+
+/// Reads a whole file.
+///
+/// # Errors
+/// An error of the kernel.
+pub fn read(path: &Path) -> io::Result<Vec<u8>> {
+    std::fs::read(path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_prepared_file_has_its_size_and_only_zeros() {
+        const BYTES: u64 = 3 << 16;
+        let path = std::env::temp_dir().join(format!("prepared-{}", std::process::id()));
+        for prepare in [Disk::create_written, Disk::create_cached, Disk::create_clean] {
+            prepare(&RealDisk, &path, BYTES).unwrap();
+            assert_eq!(read(&path).unwrap(), vec![0; BYTES as usize]);
+            // The next file replaces this one, with what was written.
+            let file = RealDisk.open(&path, Access::Write).unwrap();
+            file.write_at(&[7; 100], BYTES - 100).unwrap();
+            assert_eq!(file.bytes().unwrap(), BYTES);
+        }
+        std::fs::remove_file(path).unwrap();
+    }
+}

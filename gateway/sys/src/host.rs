@@ -1,0 +1,81 @@
+//! This process on its host: memory, file limits and permissions, restart in place.
+
+use std::path::Path;
+use std::process::Command;
+
+/// Touches and locks all memory of this process.
+///
+/// # Errors
+/// An error of the kernel: there is too little memory, or no permission.
+pub fn lock_memory() -> std::io::Result<()> {
+    Ok(rustix::mm::mlockall(rustix::mm::MlockAllFlags::CURRENT)?)
+}
+
+/// Files that this process creates from now on can be read by its group, and by nobody else.
+pub fn keep_files_private() {
+    rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o027));
+}
+
+/// Whether files there are kept in memory only.
+pub fn is_in_memory(path: &Path) -> bool {
+    const TMPFS: i64 = 0x0102_1994;
+    const RAMFS: i64 = 0x8584_58F6;
+    rustix::fs::statfs(path).is_ok_and(|found| [TMPFS, RAMFS].contains(&found.f_type))
+}
+
+/// Raises the limit of open files as far as this process may.
+///
+/// # Errors
+/// The limit, if it is still below `needed`.
+pub fn raise_open_files(needed: u64) -> Result<(), u64> {
+    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+    let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
+    let raised = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum });
+    let limit = if raised.is_ok() { maximum } else { current };
+    limit.filter(|limit| *limit < needed).map_or(Ok(()), Err)
+}
+
+/// Memory that this process occupies; 0: the kernel does not tell.
+pub fn resident_bytes() -> u64 {
+    let pages = std::fs::read_to_string("/proc/self/statm").ok();
+    let pages = pages.and_then(|pages| pages.split(' ').nth(1)?.parse::<u64>().ok());
+    pages.unwrap_or(0) * rustix::param::page_size() as u64
+}
+
+/// Replaces this process by a new one with the same arguments. Its connections end.
+pub fn start_again() -> ! {
+    use std::os::unix::process::CommandExt;
+    // WHY: io_uring and other libraries may have opened descriptors that a new program would keep,
+    // and clients would wait on connections that nobody reads.
+    // SAFETY: marks descriptors above the standard ones as closed by `exec`; touches no memory.
+    unsafe {
+        libc::syscall(libc::SYS_close_range, 3, libc::c_uint::MAX, libc::CLOSE_RANGE_CLOEXEC);
+    }
+    let error = match std::env::current_exe() {
+        Ok(program) => Command::new(program).args(std::env::args_os().skip(1)).exec(),
+        Err(error) => error,
+    };
+    panic!("cannot start again: {error}")
+}
+
+/// Names the time since this machine was started; empty if the kernel does not tell.
+pub fn boot() -> String {
+    let id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id");
+    id.unwrap_or_default().trim().to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_limit_of_open_files_goes_as_far_as_it_may() {
+        use rustix::process::{Resource, getrlimit};
+        assert_eq!(raise_open_files(1), Ok(()));
+        let limit = getrlimit(Resource::Nofile);
+        assert_eq!(limit.current, limit.maximum);
+        if let Some(maximum) = limit.maximum {
+            assert_eq!(raise_open_files(maximum + 1), Err(maximum));
+        }
+    }
+}

@@ -1,0 +1,23 @@
+//! The operating system: files, clocks, threads, memory and blocking TCP connections.
+//!
+//! Knows no message, session or order. This crate and `net` are the only ones with `unsafe` code.
+//!
+//! | module | contents |
+//! | --- | --- |
+//! | [`fs`] | the `Disk` trait, this host's disk, and a simulated disk with faults |
+//! | [`threads`] | clocks, CPU pinning, idle strategy, doorbells and the event ring |
+//! | [`tcp`] | listeners, and blocking connections in the clear or encrypted |
+//! | [`local`] | Unix sockets |
+//! | [`huge`] | an allocator that uses huge pages |
+//! | [`host`] | limits, memory and restart of this process |
+
+pub mod fs;
+pub mod host;
+pub mod huge;
+pub mod local;
+pub mod tcp;
+pub mod threads;
+
+pub use fs::disk::{Access, Blocks, Disk, DiskFile, DiskWrite, DiskWritten};
+pub use fs::file::RealDisk;
+pub use threads::doorbell::{Doorbell, Sleeper};

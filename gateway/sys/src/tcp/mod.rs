@@ -1,0 +1,9 @@
+//! TCP sockets: listeners for the transports, and blocking connections for programs that serve one
+//! peer per thread, in the clear or encrypted.
+
+pub mod client;
+pub mod encrypted;
+pub mod inbox;
+mod listener;
+
+pub use listener::{free_address, listener, listener_number};

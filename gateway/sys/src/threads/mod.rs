@@ -1,0 +1,9 @@
+//! Threads, and the channels between them.
+
+pub mod clock;
+pub mod cpu;
+pub mod doorbell;
+pub mod event_ring;
+mod event_sink;
+pub mod idle;
+pub mod thread;

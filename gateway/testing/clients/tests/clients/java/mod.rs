@@ -1,0 +1,273 @@
+//! QuickFIX/J with the settings file of docs/examples and the official SBE tool, both from Maven.
+//! Without Java and Maven the tests do nothing but say so.
+
+use crate::server;
+
+use server::{Server, Way};
+use std::io::{BufRead, BufReader, Write};
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
+use std::sync::OnceLock;
+use std::sync::mpsc::{Receiver, channel};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use testkit::{FixClient, Venue};
+
+const PATIENCE: Duration = Duration::from_secs(60);
+const SETTINGS: &str = include_str!("../../../../../../docs/examples/quickfix-j.cfg");
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
+const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/clients/java");
+const DAY_S: u64 = 86_400;
+
+/// The libraries of `pom.xml`, as a class path. `None`: Java, Maven or its repository is missing.
+fn libraries() -> Option<&'static str> {
+    static LIBRARIES: OnceLock<Option<String>> = OnceLock::new();
+    let libraries = LIBRARIES.get_or_init(|| {
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("java");
+        let ran = Command::new("mvn")
+            .args(["-q", "-B", "-f", &format!("{HERE}/pom.xml"), "dependency:copy-dependencies"])
+            .arg(format!("-DoutputDirectory={}", folder.display()))
+            .status();
+        if !ran.as_ref().is_ok_and(ExitStatus::success) {
+            eprintln!("SKIPPED: mvn: {ran:?}");
+            return None;
+        }
+        Some(format!("{}/*", folder.display()))
+    });
+    libraries.as_deref()
+}
+
+/// The initiator of `Trader.java`.
+struct Trader {
+    process: Child,
+    input: ChildStdin,
+    lines: Receiver<String>,
+    story: Vec<String>,
+}
+
+impl Trader {
+    /// `clock`: seconds by which its clock is ahead.
+    fn start(libraries: &str, server: &Server, clock: u64) -> Self {
+        let folder = server.directory.join("quickfix-j");
+        let ports = [server.port, server.market_data_port];
+        Self::with(libraries, &folder, SETTINGS, ports, clock)
+    }
+
+    /// `ports`: of order entry and of market data.
+    fn with(libraries: &str, folder: &Path, settings: &str, ports: [u16; 2], clock: u64) -> Self {
+        let settings = settings
+            .replace("=9001", &format!("={}", ports[0]))
+            .replace("=9003", &format!("={}", ports[1]))
+            .replace("ReconnectInterval=5", "ReconnectInterval=1\nCheckLatency=N")
+            .replace("=store", &format!("={}/store", folder.display()))
+            .replace("=log", &format!("={}/log", folder.display()));
+        std::fs::create_dir_all(folder).unwrap();
+        let file: PathBuf = folder.join("settings.cfg");
+        std::fs::write(&file, settings).unwrap();
+        let mut process = Command::new(if clock == 0 { "java" } else { "faketime" });
+        if clock != 0 {
+            process.env("DONT_FAKE_MONOTONIC", "1").args(["-f", &format!("+{clock}s"), "java"]);
+        }
+        process.args(["-cp", libraries, &format!("{HERE}/Trader.java")]).arg(&file);
+        process.current_dir(ROOT).stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut process = process.spawn().unwrap();
+        let input = process.stdin.take().unwrap();
+        let output = BufReader::new(process.stdout.take().unwrap());
+        let (send, lines) = channel();
+        std::thread::spawn(move || {
+            output.lines().map_while(Result::ok).try_for_each(|line| send.send(line))
+        });
+        Self { process, input, lines, story: Vec::new() }
+    }
+
+    fn send(&mut self, message: &str) {
+        writeln!(self.input, "{message}").unwrap();
+    }
+
+    /// Waits for a line that begins with `kind` and has all of `fields`.
+    fn expect(&mut self, kind: &str, fields: &str) -> String {
+        let deadline = Instant::now() + PATIENCE;
+        loop {
+            let left = deadline.saturating_duration_since(Instant::now());
+            let Ok(line) = self.lines.recv_timeout(left) else {
+                panic!("no {kind} {fields} after {:#?}", self.story);
+            };
+            self.story.push(line.clone());
+            assert!(!line.contains("|35=3|") && !line.contains("|35=j|"), "{line}");
+            let has = |field: &str| line.contains(&format!("|{field}|"));
+            if line.starts_with(kind) && fields.split_whitespace().all(has) {
+                return line;
+            }
+        }
+    }
+
+    fn signal(&self, name: &str) {
+        let pid = self.process.id().to_string();
+        assert!(Command::new("kill").args([&format!("-{name}"), &pid]).status().unwrap().success());
+    }
+
+    /// Logs out and ends.
+    fn finish(mut self) {
+        drop(self.input);
+        assert!(self.process.wait().unwrap().success());
+    }
+}
+
+#[test]
+fn quickfix_j_trades_on_whatever_happens() {
+    let Some(libraries) = libraries() else { return };
+    let way = Way { transport: "auto", placement: "fused", durability: "process" };
+    let mut server = Server::start(way);
+    let mut trader = Trader::start(libraries, &server, 0);
+    trader.expect("logged on", "");
+
+    trader.send("D|11=a|55=ACME|54=1|38=10|40=2|44=5|59=1");
+    trader.expect("application", "35=8 150=0 11=a");
+    trader.send("G|11=b|41=a|55=ACME|54=1|38=20|40=2|44=6");
+    trader.expect("application", "35=8 150=5 11=b 41=a 38=20 44=6 59=1");
+    trader.send("D|11=c|55=ACME|54=2|38=4|40=2|44=6|59=3");
+    trader.expect("application", "35=8 150=F 39=2 11=c 32=4 31=6");
+    trader.send("F|11=d|41=a|55=ACME|54=1|38=20"); // By its first name.
+    trader.expect("application", "35=8 150=4 11=d 14=4");
+
+    the_session_is_taken_over_while_it_stands_still(&server, &trader);
+    trader.expect("logged on", "");
+    trader.send("D|11=e|55=ACME|54=1|38=1|40=2|44=5|59=1");
+    let order = trader.expect("application", "35=8 150=0 11=e");
+
+    server.kill_9();
+    server.restart();
+    trader.expect("logged on", "");
+    trader.send("H|11=e|55=ACME|54=1|790=still-there");
+    let status = trader.expect("application", "35=8 150=I 39=0 11=e 790=still-there");
+    assert_eq!(field(&status, "37"), field(&order, "37"));
+    trader.finish();
+
+    // Another day begins for the client, while it is connected.
+    if Command::new("faketime").arg("--version").output().is_err() {
+        return eprintln!("SKIPPED: midnight: faketime is missing");
+    }
+    server.venue().reconfigure(|config| {
+        let (before, after) = config.split_once("sending_time_tolerance_s = ").unwrap();
+        let (_, after) = after.split_once('\n').unwrap();
+        format!("{before}sending_time_tolerance_s = {}\n{after}", 2 * DAY_S)
+    });
+    server.kill_9();
+    server.restart();
+    let now = || SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
+    let clock = DAY_S - now() % DAY_S + DAY_S - 20;
+    let mut trader = Trader::start(libraries, &server, clock);
+    let midnight = now() + 20;
+    trader.expect("logged on", "");
+    std::thread::sleep(Duration::from_secs((midnight + 2).saturating_sub(now())));
+    trader.send("F|11=f|41=e|55=ACME|54=1|38=1");
+    trader.expect("application", "35=8 150=4 11=f");
+    assert!(!trader.story.iter().any(|line| line == "logged out"), "{:#?}", trader.story);
+    trader.finish();
+}
+
+/// As docs/fix/connect.md has it.
+#[test]
+fn quickfix_j_trades_over_tls() {
+    let Some(libraries) = libraries() else { return };
+    let folder = testkit::scratch("quickfix-tls");
+    let run = |program: &str, arguments: &str| {
+        let arguments = arguments.split_whitespace();
+        let ran = Command::new(program).args(arguments).current_dir(&folder).output().unwrap();
+        assert!(ran.status.success(), "{program}: {}", String::from_utf8_lossy(&ran.stderr));
+    };
+    run(
+        "openssl",
+        "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 -subj /CN=venue \
+         -addext subjectAltName=IP:127.0.0.1 -keyout venue.key -out venue.crt",
+    );
+    run(
+        "keytool",
+        "-importcert -noprompt -alias venue -file venue.crt -keystore trust.p12 -storetype PKCS12 \
+         -storepass changeit",
+    );
+    let venue = Venue::start("auto", "fused", |demo| {
+        let file = |name: &str| folder.join(name).display().to_string();
+        format!(
+            "{demo}\n[tls]\ncertificate = {:?}\nkey = {:?}\nfix = \"127.0.0.1:0\"\n\
+             fix_market_data = \"127.0.0.1:0\"\n",
+            file("venue.crt"),
+            file("venue.key")
+        )
+    });
+    let settings = SETTINGS.replace(
+        "[default]",
+        &format!(
+            "[default]\nSocketUseSSL=Y\nEndpointIdentificationAlgorithm=HTTPS\n\
+             SocketTrustStore={}\nSocketTrustStorePassword=changeit\nTrustStoreType=PKCS12",
+            folder.join("trust.p12").display()
+        ),
+    );
+    let [orders, data] = [0, 2].map(|place| {
+        let address: SocketAddr = venue.tls_addresses()[place].parse().unwrap();
+        address.port()
+    });
+    let mut trader = Trader::with(libraries, &folder, &settings, [orders, data], 0);
+    trader.expect("logged on", "");
+    trader.send("D|11=a|55=ACME|54=1|38=10|40=2|44=5|59=1");
+    trader.expect("application", "35=8 150=0 11=a");
+    trader.finish();
+    std::fs::remove_dir_all(&folder).unwrap();
+}
+
+/// Somebody else with its password wants the session, and gets it when it does not answer.
+fn the_session_is_taken_over_while_it_stands_still(server: &Server, trader: &Trader) {
+    trader.signal("STOP");
+    let mut attempts = 0;
+    loop {
+        let mut other = FixClient::connect(server.venue().address(), "CLIENT3");
+        other.next_out = 1000;
+        attempts += 1;
+        if other.try_log_on() {
+            other.hang_up();
+            break;
+        }
+        assert!(attempts < 50, "the old connection still has the session");
+        std::thread::sleep(Duration::from_millis(500));
+    }
+    assert!(attempts > 1);
+    trader.signal("CONT");
+}
+
+fn field<'l>(line: &'l str, tag: &str) -> Option<&'l str> {
+    line.split('|').find_map(|field| field.strip_prefix(tag)?.strip_prefix('='))
+}
+
+/// With warnings as errors, as careful users have it.
+#[test]
+fn the_official_sbe_tool_takes_all_schemas_for_every_language() {
+    let Some(libraries) = libraries() else { return };
+    let schemas = Path::new(ROOT).join("sbe-schemas/schemas");
+    let out = Path::new(env!("CARGO_TARGET_TMPDIR")).join("sbe-tool");
+    for schema in [
+        "order-entry",
+        "market-data",
+        "journal",
+        "published/order-entry-0",
+        "published/order-entry-1",
+    ] {
+        let csharp = "uk.co.real_logic.sbe.generation.csharp.CSharp";
+        for language in ["Java", "Cpp", "Golang", "Rust", csharp] {
+            let ran = Command::new("java")
+                .arg("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED")
+                .args([
+                    "-Dsbe.validation.warnings.fatal=true",
+                    "-Dsbe.validation.stop.on.error=true",
+                ])
+                .arg(format!("-Dsbe.output.dir={}", out.display()))
+                .arg(format!("-Dsbe.target.language={language}"))
+                .args(["-cp", libraries, "uk.co.real_logic.sbe.SbeTool"])
+                .arg(schemas.join(schema).with_extension("xml"))
+                .output()
+                .unwrap();
+            let errors = String::from_utf8_lossy(&ran.stderr);
+            assert!(ran.status.success(), "{schema}, {language}: {errors}");
+        }
+    }
+    std::fs::remove_dir_all(out).unwrap();
+}

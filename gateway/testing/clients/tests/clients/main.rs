@@ -1,0 +1,15 @@
+//! QuickFIX C++, QuickFIX/J and the SBE reference tool against the real program.
+#![allow(
+    clippy::unwrap_used,
+    clippy::expect_used,
+    missing_docs,
+    unreachable_pub,
+    reason = "a test"
+)]
+
+mod client;
+mod java;
+mod market_data;
+mod orders;
+mod server;
+mod wireshark;

@@ -1,0 +1,388 @@
+//! One host: all real parts between network and disk.
+
+use cluster::{Arrived, Network, OldBatch, OldBatches, Replica};
+use engine::fake_log::Dice;
+use engine::log::BatchRef;
+use engine::{CommandBuffer, Event, Inputs, Limits, Partition, ReferenceData, Sink};
+use raft::eraftpb::Message;
+use sbe_schemas::header::{Message as _, fill_text};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{CommandHead, Decimal8, Phase};
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
+use storage::derived::shadow_engine::{DerivedStores, OutboxClient, ShadowEngine, outbox_way};
+use storage::journal::{Durability, JournalReader, JournalReaders, SegmentAllocator, Settings};
+use storage::membership::vote_file::HostState;
+use storage::membership::{Member, Part, Shared, Status, StoredVote};
+use storage::recovery;
+use sys::fs::sim_disk::{SimDisk, SimWrite};
+use sys::{Access, Disk, DiskFile};
+use zerocopy::{FromZeros, IntoBytes};
+
+const SEGMENT_BYTES: u64 = 20 * 4096;
+const RING: usize = 256;
+/// Little, so that hosts that were away need the log stream.
+const KEPT_BYTES: usize = 40_000;
+
+/// Readers of the journals of the hosts that run, by host.
+pub type Journals = Arc<Mutex<Vec<Option<JournalReaders<SimDisk>>>>>;
+
+pub fn data() -> PathBuf {
+    PathBuf::from("data")
+}
+
+fn limits() -> Limits {
+    Limits {
+        sessions_max: 2,
+        instruments_max: 2,
+        orders_max: 16,
+        pages_max: 16,
+        accounts_max: 8,
+        assets_max: 4,
+        finished_kept: 4,
+        parked_max: 4,
+        hash_seed: 5,
+    }
+}
+
+fn reference_data() -> ReferenceData {
+    let instrument = j::InstrumentDefine {
+        symbol: fill_text(b"ACME").unwrap(),
+        tick_size: Decimal8::new(1_000_000),
+        lot_size: Decimal8::new(100_000_000),
+        quantity_max: Decimal8::new(100_000_000_000),
+        price_max: Decimal8::new(100 * 100_000_000),
+        base: fill_text(b"X").unwrap(),
+        quote: fill_text(b"USD").unwrap(),
+        phase: Phase::Continuous.into(),
+        ..j::InstrumentDefine::ZERO
+    };
+    let account = j::AccountDefine {
+        account: fill_text(b"A").unwrap(),
+        firm: 1.into(),
+        ..j::AccountDefine::ZERO
+    };
+    let firm = j::FirmDefine { firm: 1.into(), ..j::FirmDefine::ZERO };
+    let venue = j::VenueDefine {
+        heartbeat_min_s: 1.into(),
+        heartbeat_max_s: 60.into(),
+        ..j::VenueDefine::ZERO
+    };
+    ReferenceData {
+        venue,
+        instruments: vec![instrument],
+        firms: vec![firm],
+        accounts: vec![account],
+        ..ReferenceData::default()
+    }
+}
+
+/// Commands of clients that this host has received.
+#[derive(Default)]
+pub struct Offers(pub Vec<u32>);
+
+impl Inputs for Offers {
+    fn take(&mut self, batch: &mut CommandBuffer) -> usize {
+        let mut taken = 0;
+        for ticket in &self.0 {
+            let head = CommandHead {
+                gateway: 1.into(),
+                conn_generation: (*ticket).into(),
+                ..CommandHead::ZERO
+            };
+            let deposit = j::Transfer {
+                head,
+                account: fill_text(b"A").unwrap(),
+                firm: 1.into(),
+                asset: fill_text(b"USD").unwrap(),
+                amount: Decimal8::new(i64::from(*ticket)),
+                ..j::Transfer::ZERO
+            };
+            if !batch.push(&deposit) {
+                break;
+            }
+            taken += 1;
+        }
+        self.0.drain(..taken);
+        taken
+    }
+}
+
+/// Answers to clients: ticket and sequence.
+pub struct Answers {
+    slot: Event,
+    pub given: Vec<(u32, u64)>,
+}
+
+impl Sink for Answers {
+    fn free(&mut self) -> usize {
+        usize::MAX
+    }
+
+    fn slot(&mut self) -> &mut Event {
+        &mut self.slot
+    }
+
+    fn publish(&mut self) {
+        let ticket = self.slot.head.conn_generation.get();
+        if ticket != 0 && self.slot.get::<j::AdminAnswer>().is_some() {
+            self.given.push((ticket, self.slot.head.seq.get()));
+        }
+    }
+}
+
+/// The ends of the network at a replica.
+struct Links {
+    incoming: rtrb::Consumer<Arrived>,
+    outgoing: rtrb::Producer<Message>,
+}
+
+impl Network for Links {
+    fn send(&mut self, message: Message) {
+        let _ = self.outgoing.push(message);
+    }
+
+    fn receive(&mut self) -> Option<Arrived> {
+        self.incoming.pop().ok()
+    }
+
+    fn connect_to(&mut self, _: &[Member]) {}
+}
+
+/// The log stream of the others.
+struct Others {
+    own: usize,
+    journals: Journals,
+    used: Arc<AtomicU64>,
+}
+
+impl OldBatches for Others {
+    fn next(&mut self, tail: engine::log::Tail) -> OldBatch {
+        let (journals, mut gone) = (self.journals.lock().unwrap(), 0);
+        for (host, readers) in journals.iter().enumerate() {
+            let Some(readers) = readers.as_ref().filter(|_| host != self.own) else { continue };
+            match readers.at(tail).next_batch() {
+                Ok(Some(batch)) => {
+                    self.used.fetch_add(1, Ordering::Relaxed);
+                    return OldBatch::Batch([batch.header.as_bytes(), batch.bytes].concat());
+                }
+                Ok(None) => {}
+                Err(_) => gone += u32::from(readers.has(tail).is_ok_and(|has| !has)),
+            }
+        }
+        if gone > 0 { OldBatch::Gone } else { OldBatch::NotYet }
+    }
+
+    fn finish(&mut self) {}
+}
+
+/// A process.
+pub struct Life {
+    disk: SimDisk,
+    pub partition: Partition<Replica<SimDisk>>,
+    pub offers: Offers,
+    pub answers: Answers,
+    pub to_replica: rtrb::Producer<Arrived>,
+    pub from_replica: rtrb::Consumer<Message>,
+    shadow: ShadowEngine<JournalReader<SimDisk>, SimDisk>,
+    /// Reads what is committed, like a follower of the log stream.
+    reader: JournalReader<SimDisk>,
+    segment_allocator: SegmentAllocator<SimDisk>,
+    writing: Option<(SimWrite, u64)>,
+    checkpoints: rtrb::Producer<(u64, u64)>,
+    released: Arc<AtomicU64>,
+    _outbox: OutboxClient,
+    pub shared: Arc<Shared>,
+}
+
+/// Replaces everything except the vote file by what another host has.
+pub fn copy(from: &SimDisk, to: &SimDisk) -> std::io::Result<()> {
+    let directories = |disk: &SimDisk| -> std::io::Result<Vec<PathBuf>> {
+        let sessions = disk.list(&data().join("sessions"), "")?;
+        let own = ["journal", "snapshots", "feed"].map(|name| data().join(name));
+        Ok(own.into_iter().chain(sessions).collect())
+    };
+    for directory in directories(to)? {
+        for file in to.list(&directory, "")? {
+            to.remove(&file)?;
+        }
+    }
+    for directory in directories(from)? {
+        to.make_dir(&directory)?;
+        for path in from.list(&directory, "")? {
+            let Some(bytes) = from.contents(&path) else { continue };
+            to.create(&path, bytes.len() as u64)?;
+            let file = to.open(&path, Access::Write)?;
+            file.write_at(&bytes, 0)?;
+            file.sync()?;
+        }
+        to.sync_dir(&directory)?;
+    }
+    Ok(())
+}
+
+/// What a host needs to start.
+pub struct Begin<'a> {
+    pub host: usize,
+    pub hosts: usize,
+    pub disk: &'a SimDisk,
+    pub durability: Durability,
+    pub journals: &'a Journals,
+    pub used: &'a Arc<AtomicU64>,
+    pub id: u64,
+    /// It begins with a copy of the data of the host with this status.
+    pub joins: Option<Status>,
+    /// The newest rules that its program knows.
+    pub rules: u16,
+}
+
+impl Life {
+    pub fn begin(of: &Begin<'_>) -> Result<Self, String> {
+        let said = |error: &dyn std::fmt::Display| format!("{error:#}");
+        let settings =
+            Settings { partition: 1, durability: of.durability, segment_bytes: SEGMENT_BYTES };
+        let of_feed = storage::derived::feed_history::Settings::new(1, 1);
+        let begun = recovery::start(of.disk, &data(), limits(), settings, of_feed);
+        let mut begun = begun.map_err(|error| said(&error))?;
+        let segment_allocator = begun.journal.segment_allocator();
+        let vote = StoredVote::open(of.disk, &data()).map_err(|error| said(&error))?;
+        let before = vote.as_ref().map(|vote| &vote.state);
+        let new = match &of.joins {
+            Some(status) => Some(HostState::with_copy(before, of.id, status.clone())),
+            None => before.is_none().then(|| first_state(of.host, of.hosts)),
+        };
+        let vote = match new {
+            Some(state) => StoredVote::create(of.disk, &data(), state),
+            None => Ok(vote.expect("it is not new")),
+        };
+        let vote = vote.map_err(|error| said(&error))?;
+        let shared = Arc::<Shared>::default();
+        let (to_replica, incoming) = rtrb::RingBuffer::new(RING);
+        let (outgoing, from_replica) = rtrb::RingBuffer::new(RING);
+        let others =
+            Others { own: of.host, journals: Arc::clone(of.journals), used: Arc::clone(of.used) };
+        let raft = cluster::Settings {
+            kept_bytes: KEPT_BYTES,
+            tick_ns: 10_000_000,
+            election_ticks: 10,
+            rules: of.rules,
+        };
+        let reader = begun.journal.reader(None);
+        of.journals.lock().unwrap()[of.host] = Some(begun.journal.readers());
+        let (replica, batch) = Replica::open(
+            begun.journal,
+            vote,
+            begun.begun_batch,
+            Box::new(Links { incoming, outgoing }),
+            Box::new(others),
+            Arc::clone(&shared),
+            raft,
+        )
+        .map_err(|error| said(&error))?;
+        let (released, vote_file) = (Arc::new(AtomicU64::new(0)), replica.vote_file());
+        let keeping = DerivedStores {
+            history: begun.history,
+            snapshots: begun.snapshots,
+            every_commands: 40,
+            released: Arc::clone(&released),
+            cluster: Some((batch, vote_file)),
+        };
+        let (outbox, server) = outbox_way(1);
+        let (checkpoints, of_hot) = rtrb::RingBuffer::new(1024);
+        let shadow = ShadowEngine::new(
+            begun.shadow,
+            begun.source,
+            begun.outboxes,
+            keeping,
+            vec![server],
+            of_hot,
+        );
+        Ok(Self {
+            disk: of.disk.clone(),
+            partition: Partition::new(limits(), replica, reference_data()),
+            offers: Offers::default(),
+            answers: Answers { slot: Event::new_zeroed(), given: Vec::new() },
+            to_replica,
+            from_replica,
+            shadow,
+            reader,
+            segment_allocator,
+            writing: None,
+            checkpoints,
+            released,
+            _outbox: outbox,
+            shared,
+        })
+    }
+
+    /// One turn of all its threads. A write takes fewer turns than `write_turns`.
+    pub fn turn(&mut self, now: u64, write_turns: u64, dice: &mut Dice) -> Result<(), String> {
+        if dice.hits(300) {
+            let _ = self.segment_allocator.turn();
+        }
+        self.carry_writes(write_turns, dice);
+        self.partition.turn(now, &mut self.offers, &mut self.answers);
+        if let Some(checkpoint) = self.partition.take_checkpoint() {
+            let _ = self.checkpoints.push(checkpoint);
+        }
+        self.carry_writes(write_turns, dice);
+        if dice.hits(200) {
+            self.shadow.turn().map_err(|stop| stop.to_string())?;
+            let released = self.released.load(Ordering::Relaxed);
+            if released > 0 {
+                engine::Log::snapshot_taken(self.partition.log_mut(), released);
+            }
+        }
+        Ok(())
+    }
+
+    fn carry_writes(&mut self, turns_max: u64, dice: &mut Dice) {
+        let journal = self.partition.log_mut().journal_mut();
+        match self.writing.take() {
+            Some((write, 0)) => journal.on_written(write.finish()),
+            Some((write, turns)) => self.writing = Some((write, turns - 1)),
+            None => {
+                if let Some(write) = journal.next_write() {
+                    self.writing = Some((self.disk.begin(write), dice.below(2 * turns_max - 1)));
+                }
+            }
+        }
+    }
+
+    /// Passes on the committed batches that were not read yet.
+    pub fn read(
+        &mut self,
+        mut on_batch: impl FnMut(&BatchRef<'_>) -> Result<(), String>,
+    ) -> Result<(), String> {
+        while let Some(batch) = self.reader.next_batch().map_err(|error| error.to_string())? {
+            on_batch(&batch)?;
+        }
+        Ok(())
+    }
+
+    /// Last sequence and state hash of both engines.
+    pub fn states(&self) -> [(u64, u64); 2] {
+        [self.partition.engine(), self.shadow.engine()].map(|e| (e.seq(), e.state_hash()))
+    }
+}
+
+/// All hosts begin together, with an empty log.
+fn first_state(host: usize, hosts: usize) -> HostState {
+    let member = |id: u64| Member {
+        id,
+        name: format!("host{id}"),
+        address: format!("host{id}:9005"),
+        part: Part::Voter,
+    };
+    HostState {
+        id: host as u64 + 1,
+        term: 0,
+        vote: 0,
+        mark: (1, 1),
+        members: (1..=hosts as u64).map(member).collect(),
+        members_at: 1,
+        removed: Vec::new(),
+        boot: String::new(),
+    }
+}

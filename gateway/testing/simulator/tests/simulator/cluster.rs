@@ -1,0 +1,91 @@
+//! Three simulated hosts with one replicated log. Seeds decide what the network, the disks and the
+//! clocks do, so a failure can be repeated: `CLUSTER_SEED=n CLUSTER_RUNS=1`.
+
+use simulator::cluster::world::{Ended, Plan, Planted, World};
+use storage::journal::Durability;
+
+fn setting(name: &str, default: u64) -> u64 {
+    std::env::var(name).map_or(default, |text| text.parse().expect(name))
+}
+
+fn run(plan: impl Fn(u64) -> Plan, runs: u64) -> Ended {
+    let (first, runs) = (setting("CLUSTER_SEED", 1), setting("CLUSTER_RUNS", runs));
+    let mut all = Ended::default();
+    for seed in first..first + runs {
+        let plan = plan(seed);
+        match World::new(seed, plan).run() {
+            Ok(ended) => all += ended,
+            Err(error) => panic!("CLUSTER_SEED={seed} CLUSTER_RUNS=1: {error}\n{plan:?}"),
+        }
+    }
+    println!("{runs} runs: {all:?}");
+    all
+}
+
+fn durability(seed: u64) -> Durability {
+    if seed.is_multiple_of(2) { Durability::Disk } else { Durability::Process }
+}
+
+#[test]
+fn a_quiet_cluster_elects_one_leader_and_commits() {
+    let all = run(|seed| Plan { durability: durability(seed), ..Plan::QUIET }, 10);
+    assert!(all.answered > 1000 && all.leaders <= 2 * setting("CLUSTER_RUNS", 10), "{all:?}");
+}
+
+#[test]
+fn hosts_that_join_and_are_silent_cost_nobody_the_lead() {
+    let joins = |seed| Plan { durability: durability(seed), begun_by_one: true, ..Plan::QUIET };
+    let all = run(joins, 10);
+    assert!(all.answered > 1000 && all.leaders <= setting("CLUSTER_RUNS", 10), "{all:?}");
+}
+
+#[test]
+fn hosts_that_start_from_a_snapshot_know_who_takes_part() {
+    let joins = |seed| Plan {
+        durability: durability(seed),
+        begun_by_one: true,
+        steps: 4000,
+        crash: 200,
+        ..Plan::QUIET
+    };
+    let all = run(joins, 20);
+    assert!(all.answered > 2000 && all.crashes > 50, "{all:?}");
+}
+
+#[test]
+fn hosts_with_slow_disks_keep_their_leader() {
+    // Writes of up to 300 ms. A leader that hears nothing for 100 ms steps down.
+    let slow = |seed| Plan { durability: durability(seed), write_steps: 300, ..Plan::QUIET };
+    let all = run(slow, 10);
+    assert!(all.answered > 1000 && all.leaders <= setting("CLUSTER_RUNS", 10), "{all:?}");
+}
+
+#[test]
+fn nothing_that_was_answered_is_lost_whatever_network_and_hosts_do() {
+    let all = run(|seed| Plan::random(seed, durability(seed)), 200);
+    let seen = all.leaders > 400 && all.crashes > 200 && all.cuts > 200 && all.caught_up > 20;
+    assert!(all.answered > 20_000 && seen, "too little has happened: {all:?}");
+}
+
+#[test]
+fn planted_faults_are_found() {
+    let with = [
+        (Planted::ForgetsVote, Durability::Disk),
+        (Planted::ConfirmsEarly, Durability::Disk),
+        (Planted::DisksLie, Durability::Disk),
+        (Planted::ForgetsOldPrograms, Durability::Disk),
+        (Planted::ForgetsPower, Durability::Process),
+    ];
+    for (fault, durability) in with {
+        let found = (1..=200).find_map(|seed| {
+            let random = Plan::random(seed, durability);
+            let often = Plan { crash: 200, cut: 200, loses_disk: true, ..random };
+            let plan = Plan { planted: Some(fault), ..often };
+            World::new(seed, plan).run().err()
+        });
+        println!(
+            "{fault:?}: {}",
+            found.expect("200 runs have not found it").lines().next().unwrap()
+        );
+    }
+}

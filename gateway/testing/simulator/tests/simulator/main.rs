@@ -1,0 +1,40 @@
+//! Seeded runs of the simulators.
+//!
+//! A failure prints its seed. `SIM_SEED=n cargo test -p simulator` repeats it.
+//! `SIM_SEEDS=n` sets the number of seeds, `SIM_FIRST=n` the first one.
+#![allow(
+    clippy::unwrap_used,
+    clippy::expect_used,
+    missing_docs,
+    unreachable_pub,
+    reason = "a test"
+)]
+
+mod abuse;
+mod binary_session;
+mod cluster;
+mod disk_fails;
+mod log_misbehaves;
+mod planted;
+
+use testkit::tier;
+
+fn number(name: &str) -> Option<u64> {
+    std::env::var(name).ok().and_then(|text| text.parse().ok())
+}
+
+/// The seeds of a test that has `full` of them in the full tier.
+fn seeds(full: u64) -> Vec<u64> {
+    match number("SIM_SEED") {
+        Some(seed) => vec![seed],
+        None => {
+            let first = number("SIM_FIRST").unwrap_or(1);
+            (first..first + number("SIM_SEEDS").unwrap_or(tier::cases(full))).collect()
+        }
+    }
+}
+
+/// Whether all seeds of the full tier run. Only then do the tests also check that all situations occur.
+fn plays_all() -> bool {
+    tier::is_full() && number("SIM_SEED").is_none() && number("SIM_SEEDS").is_none()
+}

@@ -1,0 +1,37 @@
+//! What the tests of several crates share. Only ever a dev-dependency.
+//!
+//! [`fix`] writes and reads FIX messages without I/O; [`FixClient`] drives it over a blocking
+//! socket; [`Venue`] is the `portcullis` binary as a child process with ports and data of its own,
+//! [`Listener`] a subscriber of its feed; [`allocations`] counts what a thread allocates, [`python`] installs programs of others. Nothing
+//! here depends on the venue's code, so an error in the venue's codec cannot hide behind the same
+//! error in its test client. Random numbers come from `engine::fake_log::Dice`, which the simulated
+//! log needs as well.
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test fails where it stands")]
+
+pub mod allocations;
+pub mod fix;
+mod fix_client;
+mod listener;
+mod python;
+pub mod tier;
+mod venue;
+
+pub use fix_client::FixClient;
+pub use listener::{Listener, is_live, orders};
+pub use python::python;
+pub use venue::{MATRIX, Venue, built, placed, program, scratch};
+
+use std::time::{Duration, Instant};
+
+/// How long a test waits for what must happen. Long enough for a host that is ten times slower than
+/// ours and busy; a test that passes never waits for the end of it.
+pub const PATIENCE: Duration = Duration::from_secs(120);
+
+/// Waits until `is_so`, and fails the test if that takes longer than [`PATIENCE`].
+pub fn wait_until(what: &str, mut is_so: impl FnMut() -> bool) {
+    let deadline = Instant::now() + PATIENCE;
+    while !is_so() {
+        assert!(Instant::now() < deadline, "not within {PATIENCE:?}: {what}");
+        std::thread::sleep(Duration::from_millis(2));
+    }
+}

@@ -1,0 +1,352 @@
+//! The `portcullis` binary as a child process with ports, multicast groups and a data directory of
+//! its own.
+
+use crate::{FixClient, Listener, PATIENCE, wait_until};
+use std::fs::File;
+use std::io::{BufRead, BufReader, Lines};
+use std::net::SocketAddrV4;
+use std::path::{Path, PathBuf};
+use std::process::{Child, ChildStdout, Command, ExitStatus, Output, Stdio};
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::{Duration, Instant};
+
+/// Both transports with every placement; see [`placed`].
+pub const MATRIX: [(&str, &str); 4] =
+    [("uring", "fused"), ("uring", "3 gateways"), ("mio", "fused"), ("mio", "split")];
+
+/// What `portcullis serve --print-config` prints.
+const DEMO: &str = include_str!("../../../src/server/config/demo.toml");
+
+/// What stands before the addresses in its start-up lines.
+const LABELS: [&str; 8] =
+    ["FIX 4.4", "SBE ", "FIX data", "replay ", "log stream", "TLS FIX", "TLS SBE", "TLS data"];
+
+/// Venues that this test program has started.
+static VENUES: AtomicU32 = AtomicU32::new(0);
+
+/// `target/PROFILE`, where cargo puts binaries: a test program is in `deps` below it.
+pub(crate) fn profile() -> PathBuf {
+    let test = std::env::current_exe().unwrap();
+    test.parent().and_then(Path::parent).expect("target/PROFILE/deps").to_owned()
+}
+
+/// The `portcullis` binary beside the test program.
+pub fn program() -> &'static Path {
+    static PROGRAM: OnceLock<PathBuf> = OnceLock::new();
+    PROGRAM.get_or_init(|| built("gateway", "portcullis"))
+}
+
+/// The path of a current `binary` of `package`. Cargo builds only those of the package under test,
+/// and `scripts/test` builds all (`PORTCULLIS_BUILT`); any other is built here.
+pub fn built(package: &str, binary: &str) -> PathBuf {
+    let is_under_test = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == package);
+    let profile = profile();
+    if !is_under_test && std::env::var_os("PORTCULLIS_BUILT").is_none() {
+        let mut build = Command::new(env!("CARGO"));
+        build.args(["build", "--quiet", "--package", package, "--bin", binary]);
+        build.arg("--target-dir").arg(profile.parent().expect("target"));
+        if profile.ends_with("release") {
+            build.arg("--release");
+        }
+        let status = build.current_dir(env!("CARGO_MANIFEST_DIR")).status().unwrap();
+        assert!(status.success(), "{package} does not build");
+    }
+    profile.join(binary)
+}
+
+/// The arguments for a placement, or for several gateways.
+pub fn placed(placement: &str) -> [&str; 2] {
+    match placement.strip_suffix(" gateways") {
+        Some(gateways) => ["--gateways", gateways],
+        None => ["--placement", placement],
+    }
+}
+
+/// An empty directory for one test; `name` is its beginning. It is on the disk of the build, or in
+/// `PORTCULLIS_SCRATCH`: in memory a venue starts four times as fast.
+pub fn scratch(name: &str) -> PathBuf {
+    static DIRECTORIES: AtomicU32 = AtomicU32::new(0);
+    let (pid, number) = (std::process::id(), DIRECTORIES.fetch_add(1, Ordering::Relaxed));
+    let folder = std::env::var_os("PORTCULLIS_SCRATCH").map(PathBuf::from);
+    let folder = folder.unwrap_or_else(|| profile().with_file_name("tmp"));
+    let directory = folder.join(format!("{name}-{pid}-{number}"));
+    let _ = std::fs::remove_dir_all(&directory);
+    std::fs::create_dir_all(&directory).unwrap();
+    directory
+}
+
+/// A venue, and what it left on the disk when it was stopped. Dropped, it is killed and its
+/// directory removed, except when the test has failed.
+#[derive(Debug)]
+pub struct Venue {
+    child: Option<Child>,
+    /// Has `venue.toml`, `data` and `stderr.txt`.
+    directory: PathBuf,
+    /// After `serve venue.toml --data data`.
+    arguments: Vec<String>,
+    /// Environment variables of the next start.
+    pub environment: Vec<(&'static str, String)>,
+    /// The first three bytes of its multicast groups.
+    groups: String,
+    /// Behind the `LABELS` in what it printed at its start.
+    addresses: [String; LABELS.len()],
+    keep: bool,
+}
+
+impl Venue {
+    /// The demo venue, changed by `change` and started.
+    pub fn start(transport: &str, placement: &str, change: impl Fn(String) -> String) -> Self {
+        let [option, value] = placed(placement);
+        let arguments = ["--transport", transport, option, value];
+        let mut venue = Self::new("venue", &arguments, change);
+        venue.launch();
+        venue
+    }
+
+    /// The demo venue with free ports, changed by `change`, not started yet.
+    pub fn new(name: &str, arguments: &[&str], change: impl Fn(String) -> String) -> Self {
+        let (pid, number) = (std::process::id(), VENUES.fetch_add(1, Ordering::Relaxed));
+        let directory = scratch(name);
+        // Test programs that run at the same time have groups of their own.
+        let groups = format!("239.{}.{}.", 192 + number % 50, pid % 251);
+        let demo = DEMO
+            .replace("127.0.0.1:9001", "127.0.0.1:0")
+            .replace("127.0.0.1:9002", "127.0.0.1:0")
+            .replace("127.0.0.1:9003", "127.0.0.1:0")
+            .replace("239.255.42.", &groups)
+            // Some tests write messages long before a slow host sends them.
+            .replace("sending_time_tolerance_s = 120", "sending_time_tolerance_s = 3600");
+        std::fs::write(directory.join("venue.toml"), change(demo)).unwrap();
+        let arguments = arguments.iter().map(ToString::to_string).collect();
+        let addresses = Default::default();
+        let environment = Vec::new();
+        Self { child: None, directory, arguments, environment, groups, addresses, keep: false }
+    }
+
+    fn command(&self) -> Command {
+        let mut command = Command::new(program());
+        command.arg("serve").arg(self.directory.join("venue.toml"));
+        command.arg("--data").arg(self.data()).args(&self.arguments);
+        command.envs(self.environment.iter().map(|(name, value)| (name, value)));
+        command
+    }
+
+    /// Begins to start on the data that is there; [`Self::await_ready`] waits for it.
+    pub fn spawn(&mut self) {
+        assert!(self.child.is_none(), "the venue runs already");
+        let stderr = self.directory.join("stderr.txt");
+        let stderr = File::options().create(true).append(true).open(stderr).unwrap();
+        let mut command = self.command();
+        self.child = Some(command.stdout(Stdio::piped()).stderr(stderr).spawn().unwrap());
+    }
+
+    /// Starts it with pipes for its output, which are closed once it is ready.
+    pub fn launch_unheard(&mut self) {
+        let mut command = self.command();
+        let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+        let stderr = self.child.insert(child.unwrap()).stderr.take();
+        assert!(self.read_until_ready().is_some(), "the venue did not start");
+        drop(stderr);
+    }
+
+    /// `false`: it ended instead; [`Self::stderr`] says why.
+    pub fn await_ready(&mut self) -> bool {
+        let Some(lines) = self.read_until_ready() else { return false };
+        std::thread::spawn(move || lines.count()); // Keeps the pipe open and empty.
+        true
+    }
+
+    fn read_until_ready(&mut self) -> Option<Lines<BufReader<ChildStdout>>> {
+        let stdout = self.child.as_mut().expect("spawned").stdout.take().unwrap();
+        let mut lines = BufReader::new(stdout).lines();
+        for line in &mut lines {
+            let line = line.unwrap();
+            for (label, address) in LABELS.iter().zip(&mut self.addresses) {
+                if let Some(rest) = line.trim().strip_prefix(label) {
+                    let first = rest.split_whitespace().next().unwrap_or_default();
+                    *address = first.trim_end_matches(',').to_owned();
+                }
+            }
+            if line == "ready" {
+                return Some(lines);
+            }
+        }
+        None
+    }
+
+    /// Starts on the data that is there, perhaps on other ports than before.
+    pub fn launch(&mut self) {
+        self.spawn();
+        assert!(self.await_ready(), "the venue did not start: {}", self.stderr());
+    }
+
+    /// Of FIX order entry.
+    pub fn address(&self) -> &str {
+        &self.addresses[0]
+    }
+
+    /// Of binary order entry.
+    pub fn sbe_address(&self) -> &str {
+        &self.addresses[1]
+    }
+
+    /// Of market data over FIX.
+    pub fn market_data(&self) -> &str {
+        &self.addresses[2]
+    }
+
+    /// Of the replay service; empty without one.
+    pub fn replay(&self) -> &str {
+        &self.addresses[3]
+    }
+
+    /// Of the log stream; empty without one.
+    pub fn log_stream(&self) -> &str {
+        &self.addresses[4]
+    }
+
+    /// Of FIX order entry, binary order entry and market data over TLS; empty without `[tls]`.
+    pub fn tls_addresses(&self) -> [&str; 3] {
+        [5, 6, 7].map(|at| self.addresses[at].as_str())
+    }
+
+    /// Group and port of line A (0), line B (1) or the snapshots (2).
+    pub fn group(&self, line: usize) -> SocketAddrV4 {
+        format!("{}{}:{}", self.groups, line + 1, 9101 + line).parse().unwrap()
+    }
+
+    /// Has `venue.toml`, `data` and `stderr.txt`.
+    pub fn directory(&self) -> &Path {
+        &self.directory
+    }
+
+    /// The data directory.
+    pub fn data(&self) -> PathBuf {
+        self.directory.join("data")
+    }
+
+    /// What all its processes have written to standard error.
+    pub fn stderr(&self) -> String {
+        std::fs::read_to_string(self.directory.join("stderr.txt")).unwrap_or_default()
+    }
+
+    /// A connection to FIX order entry.
+    pub fn connect(&self, comp_id: &str) -> FixClient {
+        FixClient::connect(self.address(), comp_id)
+    }
+
+    /// A new FIX session that is logged on.
+    pub fn log_on(&self, comp_id: &str) -> FixClient {
+        let mut client = self.connect(comp_id);
+        client.log_on();
+        client
+    }
+
+    /// Logs on again to the session of `before`, whose connection has ended: as soon as the venue
+    /// has seen that.
+    pub fn reconnect(&self, before: &FixClient) -> FixClient {
+        let mut client = self.connect(before.comp_id());
+        wait_until("the session is free", || {
+            client = self.connect(before.comp_id());
+            client.next_out = before.next_out;
+            client.try_log_on()
+        });
+        client
+    }
+
+    /// A subscriber of its feed: `portcullis listen --json` with these arguments.
+    pub fn listen(&self, arguments: &[&str]) -> Listener {
+        let [a, b, snapshot] = [0, 1, 2].map(|line| self.group(line).to_string());
+        let lines = ["listen", "--json", "--a", &a, "--b", &b, "--snapshot", &snapshot];
+        Listener::start(Command::new(program()).args(lines).args(arguments))
+    }
+
+    /// `portcullis journal WHAT DATA …`
+    pub fn journal(&self, what: &str, arguments: &[&str]) -> Output {
+        let mut command = Command::new(program());
+        command.args(["journal", what]).arg(self.data()).args(arguments).output().unwrap()
+    }
+
+    /// The same with `--json`: exit code and lines.
+    pub fn journal_json(&self, what: &str, arguments: &[&str]) -> (i32, Vec<serde_json::Value>) {
+        let output = self.journal(what, &[arguments, &["--json"]].concat());
+        let text = String::from_utf8(output.stdout).unwrap();
+        let lines = text.lines().map(|line| serde_json::from_str(line).expect(line)).collect();
+        (output.status.code().unwrap(), lines)
+    }
+
+    /// Starts a second process on the same data, which must fail; returns what it wrote to standard
+    /// error.
+    pub fn start_another(&self) -> String {
+        let output = self.command().output().unwrap();
+        assert!(!output.status.success());
+        String::from_utf8(output.stderr).unwrap()
+    }
+
+    /// Changes the file that the next start reads.
+    pub fn reconfigure(&self, change: impl Fn(String) -> String) {
+        let path = self.directory.join("venue.toml");
+        std::fs::write(&path, change(std::fs::read_to_string(&path).unwrap())).unwrap();
+    }
+
+    /// Process ID.
+    pub fn pid(&self) -> u32 {
+        self.child.as_ref().expect("it runs").id()
+    }
+
+    /// Sends `TERM`, `STOP` or `CONT`.
+    pub fn signal(&self, name: &str) {
+        let pid = self.pid().to_string();
+        assert!(Command::new("kill").args([&format!("-{name}"), &pid]).status().unwrap().success());
+    }
+
+    /// `kill -9`
+    pub fn kill_9(&mut self) {
+        let mut child = self.child.take().expect("it runs");
+        child.kill().unwrap();
+        child.wait().unwrap();
+    }
+
+    /// Whether it was started and not killed.
+    pub fn is_running(&self) -> bool {
+        self.child.is_some()
+    }
+
+    /// How the process ended, if it has.
+    pub fn has_ended(&mut self) -> Option<ExitStatus> {
+        self.child.as_mut().expect("spawned").try_wait().unwrap()
+    }
+
+    /// Waits for the process to end; returns its exit code.
+    pub fn wait_for_exit(&mut self) -> Option<i32> {
+        let deadline = Instant::now() + PATIENCE;
+        while Instant::now() < deadline {
+            if let Some(status) = self.has_ended() {
+                self.child = None;
+                return status.code();
+            }
+            std::thread::sleep(Duration::from_millis(2));
+        }
+        panic!("the venue does not stop: {}", self.stderr());
+    }
+
+    /// The directory stays when this is dropped.
+    pub fn keep(&mut self) {
+        self.keep = true;
+    }
+}
+
+impl Drop for Venue {
+    fn drop(&mut self) {
+        if let Some(mut child) = self.child.take() {
+            let _ = child.kill();
+            let _ = child.wait();
+        }
+        if std::thread::panicking() {
+            eprintln!("the venue's directory is kept: {}", self.directory.display());
+        } else if !self.keep {
+            let _ = std::fs::remove_dir_all(&self.directory);
+        }
+    }
+}

@@ -1,0 +1,307 @@
+//! Checks the layer rules of docs/ARCHITECTURE.md that the compiler does not: what each program
+//! links, which crates may do I/O, and the order of folders within a crate.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Sources of the `portcullis` program under `gateway/`. The first two may call the kernel.
+pub const GATEWAY_SOURCES: [&str; 9] = [
+    "gateway/sys/src",
+    "gateway/net/src",
+    "gateway/app/src",
+    "gateway/codecs/src",
+    "gateway/storage/src",
+    "gateway/cluster/src",
+    "gateway/feed/src",
+    "gateway/acceptors/src",
+    "gateway/src",
+];
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace").to_owned()
+}
+
+fn sources(folder: &str) -> Vec<(String, String)> {
+    let mut found = Vec::new();
+    let mut folders = vec![root().join(folder)];
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(&folder).expect("a folder of the tree") {
+            let path = entry.expect("an entry").path();
+            if path.is_dir() {
+                folders.push(path);
+            } else if path.extension().is_some_and(|e| e == "rs") {
+                let name = path.strip_prefix(root()).expect("inside").display().to_string();
+                found.push((name, fs::read_to_string(&path).expect("text")));
+            }
+        }
+    }
+    assert!(!found.is_empty(), "{folder} has sources");
+    found
+}
+
+/// Lines of code before the tests of the file, without comments.
+fn code(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let before_tests = text.split("\n#[cfg(test)]").next().unwrap_or("");
+    let before_tests = before_tests.split("\n#[cfg(all(test,").next().unwrap_or("");
+    let lines = before_tests.lines().enumerate();
+    lines.filter(|(_, line)| !line.trim_start().starts_with("//")).map(|(n, line)| (n + 1, line))
+}
+
+fn must_not_say(folder: &str, but_for: &[&str], words: &[&str]) {
+    for (name, text) in sources(folder) {
+        if but_for.iter().any(|allowed| name.contains(allowed)) {
+            continue;
+        }
+        for (n, line) in code(&text) {
+            for word in words {
+                assert!(!line.contains(word), "{name}:{n} says `{word}`: {line}");
+            }
+        }
+    }
+}
+
+#[test]
+fn only_sys_and_net_may_use_unsafe() {
+    let others = [
+        "sbe-schemas/src",
+        "engine/src",
+        "marketdata/src",
+        "gateway/web/src",
+        "gateway/records/src",
+        "perf/src",
+    ];
+    for folder in GATEWAY_SOURCES[2..].iter().chain(&others) {
+        let roots = ["lib.rs", "main.rs"].map(|file| root().join(folder).join(file));
+        for path in roots.iter().filter(|path| path.exists()) {
+            let text = fs::read_to_string(path).expect("text");
+            assert!(text.contains("#![forbid(unsafe_code)]"), "{}", path.display());
+        }
+    }
+}
+
+#[test]
+fn protocol_and_matching_code_does_no_io() {
+    let words =
+        ["std::net", "std::fs", "std::thread", "std::time", "SystemTime", "Instant", "std::env"];
+    let sans_io = [
+        "sbe-schemas/src",
+        "engine/src",
+        "marketdata/src",
+        "gateway/codecs/src/fix",
+        "gateway/codecs/src/sbe",
+    ];
+    for folder in sans_io {
+        must_not_say(folder, &[], &words);
+    }
+    let floats = [": f64", ": f32", "as f64", "as f32", "HashMap"];
+    for folder in
+        ["engine/src", "marketdata/src", "gateway/codecs/src/fix", "gateway/codecs/src/sbe"]
+    {
+        must_not_say(folder, &[], &floats);
+    }
+}
+
+#[test]
+fn the_codecs_know_no_socket_and_no_number_of_their_own() {
+    let words = ["next_in", "next_out", ".unwrap()", "Vec::new", "String::new"];
+    must_not_say("gateway/codecs/src/fix", &[], &words);
+    must_not_say("gateway/codecs/src/sbe", &[], &words);
+}
+
+/// Market data over FIX gets its time and its packets from `server/startup/mod.rs` and uses no part
+/// of the order path.
+#[test]
+fn market_data_over_fix_is_given_what_it_knows() {
+    let words = [
+        "std::thread",
+        "Instant",
+        "threads::clock",
+        ".unwrap()",
+        "crate::order_entry",
+        "crate::command_ring",
+        "storage::",
+        "engine::",
+        "f64",
+    ];
+    must_not_say("gateway/acceptors/src/fix_market_data", &[], &words);
+}
+
+#[test]
+fn files_and_sockets_are_opened_in_sys_and_net() {
+    let words =
+        ["std::fs", "File::open", "TcpListener", "TcpStream::connect", "UdpSocket", "Socket::new"];
+    for folder in &GATEWAY_SOURCES[2..] {
+        must_not_say(folder, &["app/src/health.rs", "cli/doctor/facts.rs"], &words);
+    }
+}
+
+#[test]
+fn threads_start_and_time_is_read_in_sys_and_net() {
+    for folder in &GATEWAY_SOURCES[2..] {
+        must_not_say(folder, &["cli/listen"], &["std::thread::spawn", "thread::Builder"]);
+        must_not_say(folder, &[], &["SystemTime", "utc_now_ns() -"]);
+    }
+}
+
+#[test]
+fn sys_and_net_know_no_message() {
+    for folder in &GATEWAY_SOURCES[..2] {
+        must_not_say(folder, &["event_sink.rs"], &["engine::", "sbe_schemas"]);
+    }
+}
+
+/// Names of the packages that `package` links, itself included.
+fn linked_by(package: &str) -> BTreeSet<String> {
+    let mut tree = Command::new(env!("CARGO"));
+    tree.args(["tree", "--locked", "--edges=normal", "--prefix=none", "--package", package]);
+    let output = tree.current_dir(root()).output().expect("cargo runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let text = String::from_utf8(output.stdout).expect("text");
+    text.lines().filter_map(|line| line.split(' ').next().map(str::to_owned)).collect()
+}
+
+#[test]
+fn no_crate_links_a_layer_that_it_does_not_need() {
+    let of_the_venue = ["gateway", "raft", "protobuf", "io-uring", "xdp", "argon2"];
+    let rules: [(&str, &[&str]); 8] = [
+        ("net", &["codecs", "marketdata"]),
+        ("codecs", &["sys"]),
+        ("storage", &["net", "codecs"]),
+        ("acceptors", &["raft"]),
+        ("gateway", &["tokio", "rusqlite", "postgres", "rdkafka", "ring"]),
+        ("web", &of_the_venue),
+        ("records", &of_the_venue),
+        ("perf", &["gateway", "raft"]),
+    ];
+    for (package, forbidden) in rules {
+        let linked = linked_by(package);
+        assert!(linked.contains(package), "{linked:?}");
+        for name in forbidden {
+            assert!(!linked.contains(*name), "{package} links {name}");
+        }
+    }
+}
+
+#[test]
+fn the_top_level_has_only_the_agreed_entries() {
+    let agreed = [
+        "Cargo.toml",
+        "Cargo.lock",
+        "README.md",
+        "LICENSE-APACHE",
+        "LICENSE-MIT",
+        "gateway",
+        "engine",
+        "marketdata",
+        "sbe-schemas",
+        "perf",
+        "scripts",
+        "docs",
+        "target",
+        "portcullis-data",
+    ];
+    for entry in fs::read_dir(root()).expect("the tree") {
+        let name = entry.expect("an entry").file_name().to_string_lossy().into_owned();
+        assert!(name.starts_with('.') || agreed.contains(&name.as_str()), "{name} is not expected");
+    }
+}
+
+#[test]
+fn every_file_opens_with_a_map() {
+    for folder in ["sbe-schemas/src", "engine/src", "marketdata/src", "perf/src"]
+        .into_iter()
+        .chain(GATEWAY_SOURCES)
+    {
+        for (name, text) in sources(folder) {
+            assert!(text.starts_with("//!"), "{name} does not say what it is for");
+        }
+    }
+}
+
+/// Folders of a crate; each may import only from those after it.
+fn imports_point_down(folder: &str, layers: &[&str]) {
+    let layer = |name: &str| layers.iter().position(|layer| *layer == name);
+    for (name, text) in sources(folder) {
+        let inside =
+            name.strip_prefix(folder).expect("a file of the folder").trim_start_matches('/');
+        let own = inside.split('/').next().unwrap_or_default().trim_end_matches(".rs");
+        let Some(own) = layer(own) else { continue }; // lib.rs, main.rs: they name everything.
+        for (n, line) in code(&text) {
+            for import in line.split("crate::").skip(1) {
+                let of = import.split(|c: char| !c.is_alphanumeric() && c != '_').next();
+                let above = of.and_then(layer).is_some_and(|of| of < own);
+                assert!(!above, "{name}:{n} imports from a folder above its own: {line}");
+            }
+        }
+    }
+}
+
+#[test]
+fn folders_import_only_from_below() {
+    let engine = ["partition", "rules", "state", "snapshot", "log", "collections", "limits"];
+    imports_point_down("engine/src", &engine);
+    imports_point_down("gateway/src", &["cli", "server"]);
+}
+
+/// Files that a file imports, by its paths after `crate::`.
+fn imports(folder: &str) -> BTreeMap<String, BTreeSet<String>> {
+    let module = |name: &str| {
+        let inside = name.strip_prefix(folder).expect("inside").trim_start_matches('/');
+        inside.trim_end_matches(".rs").trim_end_matches("/mod").replace('/', "::")
+    };
+    let files: BTreeMap<String, String> =
+        sources(folder).into_iter().map(|(name, text)| (module(&name), text)).collect();
+    let file_of = |path: &str| {
+        let mut path = path.to_owned();
+        while !files.contains_key(&path) {
+            path.truncate(path.rfind("::")?);
+        }
+        Some(path)
+    };
+    let is_path = |c: char| c.is_alphanumeric() || c == '_' || c == ':';
+    let of = |text: &str| {
+        let lines: Vec<&str> = code(text).map(|(_, line)| line).collect();
+        let text = lines.join("\n");
+        let paths = text.split("crate::").skip(1);
+        let paths = paths.filter_map(|rest| file_of(rest.split(|c| !is_path(c)).next()?));
+        paths.collect::<BTreeSet<String>>()
+    };
+    files.iter().map(|(name, text)| (name.clone(), of(text))).collect()
+}
+
+#[test]
+fn files_of_different_folders_import_each_other_in_no_circle() {
+    let folder =
+        |module: &str| module.rsplit_once("::").map_or("", |(folder, _)| folder).to_owned();
+    for crate_folder in
+        ["engine/src", "marketdata/src", "perf/src"].into_iter().chain(GATEWAY_SOURCES)
+    {
+        let imports = imports(crate_folder);
+        let reached = |from: &String| {
+            let (mut seen, mut next) = (BTreeSet::new(), vec![from]);
+            while let Some(module) = next.pop() {
+                next.extend(imports[module].iter().filter(|of| seen.insert((*of).clone())));
+            }
+            seen
+        };
+        let reached: BTreeMap<&String, BTreeSet<String>> =
+            imports.keys().map(|from| (from, reached(from))).collect();
+        for (one, others) in &reached {
+            for other in others.iter().filter(|other| reached[other].contains(*one)) {
+                // A folder's `mod.rs` and its files belong together.
+                let related = other.starts_with(one.as_str()) || one.starts_with(other.as_str());
+                assert!(
+                    related || folder(one) == folder(other),
+                    "{crate_folder}: {one} and {other} import each other in a circle"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn the_state_of_the_engine_knows_no_rule() {
+    must_not_say("engine/src/state", &[], &["crate::rules", "crate::partition"]);
+}

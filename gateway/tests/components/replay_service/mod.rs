@@ -1,0 +1,9 @@
+//! The replay service: old feed messages over TCP and UDP, on a simulated disk and network.
+//!
+//! A client gets the published bytes completely and in order, and no client gets more than its
+//! share of the bandwidth. `world.rs` simulates a feed whose history lags behind and whose packet
+//! buffer drops; `tcp.rs` and `udp.rs` have the tests.
+
+mod tcp;
+mod udp;
+mod world;

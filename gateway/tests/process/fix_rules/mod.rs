@@ -1,0 +1,271 @@
+//! The rules of docs/fix/sessions.md as scripts, played over the wire: one file for each rule.
+//!
+//! `session/`: sessions; `orders/`: orders and their reports; `abuse/`: hostile clients, with an
+//! ordinary one beside them; `strict/`: limits, in a venue with low limits; `slow/`: clients that
+//! do not read; `stop/`: a venue that stops; `hours/`: session hours, which need a simulated clock.
+//!
+//! `script.rs` explains the language, `cast.rs` the sessions, and `play.rs` plays a case.
+//! `binary.rs` plays them against the real program, `simulated.rs` in the simulator.
+//! `FIX_RULES=word` plays only files whose name contains the word.
+
+mod binary;
+mod cast;
+mod message;
+mod neighbour;
+mod play;
+mod player;
+mod required;
+mod script;
+mod simulated;
+
+use binary::{Binary, at_once, play_through};
+use neighbour::Neighbour;
+use play::Play;
+use script::{Act, Case};
+use simulated::Simulated;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+use testkit::{MATRIX, Venue};
+
+fn fail_if_any(wrong: &[String], where_: &str) {
+    assert!(wrong.is_empty(), "{where_}: {} went wrong\n{}", wrong.len(), wrong.join("\n\n"));
+}
+
+#[test]
+fn every_rule_holds_on_every_transport_and_placement() {
+    let cases = ["session", "orders"].into_iter().flat_map(script::read);
+    let (timed, cases): (Vec<Case>, Vec<Case>) = cases.partition(Case::is_timed);
+    for combination in MATRIX {
+        let host = Binary::start(combination, &cases, 0, |config| config);
+        let (wrong, _) = play_through(&host, &cases);
+        fail_if_any(&wrong, &format!("{combination:?}"));
+        drop(host);
+        play_timed(combination, &timed, |config| config);
+    }
+}
+
+/// Cases about time pass if one of three runs passes.
+fn play_timed(
+    combination: (&'static str, &'static str),
+    cases: &[Case],
+    change: impl Fn(String) -> String + Copy,
+) {
+    let mut wrong = Vec::new();
+    for _ in 0..3 {
+        let host = Binary::start(combination, cases, 0, change);
+        (wrong, _) = play_through(&host, cases);
+        if wrong.is_empty() {
+            return;
+        }
+    }
+    fail_if_any(&wrong, &format!("{combination:?}, three times"));
+}
+
+/// Kills the process after each line, before or after the answers have arrived. The clients
+/// reconnect, resend what the venue requests and request what they have missed. In the end each
+/// client must have received the same messages as in a run without a kill.
+#[test]
+fn orders_mean_the_same_when_the_venue_dies_after_any_line() {
+    let cases: Vec<Case> = script::read("orders").into_iter().filter(Case::survives).collect();
+    let calm = Binary::start(MATRIX[0], &cases, 0, |config| config);
+    let (wrong, stories) = play_through(&calm, &cases);
+    fail_if_any(&wrong, "without a crash");
+    drop(calm);
+    // Each line is followed by a kill in one of the four runs; in the last two also preceded by
+    // one.
+    let dies: [fn(usize) -> bool; 4] = [|n| n % 2 == 0, |n| n % 2 == 1, |n| n % 3 == 0, |_| true];
+    for (combination, dies) in MATRIX.into_iter().zip(dies) {
+        let mut host = Binary::start(combination, &cases, 0, |config| config);
+        let wrong = play_with_deaths(&mut host, &cases, &stories, dies);
+        fail_if_any(&wrong, &format!("{combination:?}"));
+    }
+}
+
+fn play_with_deaths(
+    host: &mut Binary,
+    cases: &[Case],
+    stories: &[Vec<String>],
+    dies: impl Fn(usize) -> bool,
+) -> Vec<String> {
+    let mut plays: Vec<_> = (0..).zip(cases).map(|(n, case)| Play::new(case, n, host)).collect();
+    let lines_max = cases.iter().map(|case| case.lines.len()).max().unwrap_or(0);
+    for line in 0..lines_max {
+        let mut wrong = at_once(&mut plays, |play| play.step(host));
+        if wrong.is_empty() && dies(line) {
+            host.kill_and_restart();
+            wrong = at_once(&mut plays, |play| play.recover(host));
+        }
+        if !wrong.is_empty() {
+            return wrong;
+        }
+    }
+    let mut wrong = at_once(&mut plays, |play| play.farewell(host));
+    for (play, story) in plays.iter().zip(stories) {
+        if play.story() != *story {
+            let (seen, wanted) = (play.story().join("\n      "), story.join("\n      "));
+            wrong.push(format!("{}\n      {seen}\n    is not\n      {wanted}", play.case.name));
+        }
+    }
+    wrong
+}
+
+#[test]
+fn abuse_gets_the_documented_answer_and_disturbs_no_neighbour() {
+    let cases = script::read("abuse");
+    if cases.is_empty() {
+        return; // Others are wished.
+    }
+    for combination in MATRIX {
+        let host = Binary::start(combination, &cases, 1, |config| config);
+        let neighbour = Neighbour::start(host.venue.connect("N000"));
+        let (wrong, _) = play_through(&host, &cases);
+        let waits = neighbour.stop();
+        fail_if_any(&wrong, &format!("{combination:?}"));
+        let (median, longest) = (waits[waits.len() / 2], waits[waits.len() - 1]);
+        println!(
+            "{combination:?}: {} answers, median {median:?}, longest {longest:?}",
+            waits.len()
+        );
+        // Generous, because the machine may be busy.
+        assert!(longest < Duration::from_secs(5), "a neighbour waited {longest:?}");
+    }
+}
+
+#[test]
+fn limits_are_kept() {
+    let (strict, slow) = (script::read("strict"), script::read("slow"));
+    for combination in MATRIX {
+        play_timed(combination, &strict, |config| {
+            config
+                .replace("logon_ms = 10000", "logon_ms = 500")
+                .replace("rate_soft = 50000", "rate_soft = 5")
+                .replace("rate_hard = 100000", "rate_hard = 20")
+                .replace("message_bytes_max = 8192", "message_bytes_max = 1024")
+        });
+        play_timed(combination, &slow, |config| config.replace("slow_ms = 30000", "slow_ms = 500"));
+    }
+}
+
+/// Also when the client gets no answer.
+#[test]
+fn the_log_says_why_a_logon_is_refused() {
+    let venue = Venue::start("auto", "fused", |config| config);
+    let logon = |password: &str, fields: &str| {
+        let mut client = venue.connect("CLIENT2");
+        client.send("A", &format!("553=CLIENT2|554={password}|{fields}"));
+        client
+    };
+    let mut first = venue.connect("CLIENT1");
+    first.log_on();
+    venue.connect("CLIENT1").try_log_on();
+    logon("wrong", "98=0|108=30|").expect_end();
+    logon("client2", "98=1|108=30|").expect("35=5");
+    logon("client2", "98=0|108=99999|").expect("35=5");
+    let reasons = [
+        "CLIENT1 from 127.0.0.1: the session is logged on elsewhere",
+        "CLIENT2 from 127.0.0.1: unknown CompID or wrong secret",
+        "CLIENT2 from 127.0.0.1: Value is incorrect (out of range) for this tag (tag 98)",
+        "CLIENT2 from 127.0.0.1: HeartBtInt is out of range",
+    ];
+    for reason in reasons {
+        let line = format!("logon refused: {reason}\n");
+        testkit::wait_until(&line, || venue.stderr().contains(&line));
+    }
+    assert_eq!(venue.stderr().matches("logon refused").count(), reasons.len());
+}
+
+/// Each case has its own venue, which is stopped by SIGTERM.
+#[test]
+fn a_venue_that_stops_says_so() {
+    for combination in MATRIX {
+        for case in script::read("stop") {
+            let cases = [case];
+            let mut host = Binary::start(combination, &cases, 0, |config| config);
+            let mut play = Play::new(&cases[0], 0, &host);
+            let mut played = Ok(());
+            while played.is_ok() && !play.is_over() {
+                if play.wants_it_back() {
+                    host.restart();
+                }
+                played = play.step(&host);
+            }
+            let played = played.and_then(|()| play.farewell(&host));
+            played.unwrap_or_else(|error| panic!("{combination:?}: {error}"));
+        }
+    }
+}
+
+/// Plays each case in the simulator: once as written, and once with a crash after every line if the
+/// case allows that. After a crash at any point, all clients must find their sessions in order.
+#[test]
+fn every_rule_holds_in_the_simulator() {
+    let directories = ["session", "orders", "hours"];
+    let cases: Vec<Case> = directories.into_iter().flat_map(script::read).collect();
+    let wrong = Mutex::new(Vec::new());
+    let next = AtomicUsize::new(0);
+    std::thread::scope(|scope| {
+        for _ in 0..2 {
+            scope.spawn(|| {
+                loop {
+                    let n = next.fetch_add(1, Ordering::Relaxed);
+                    let Some(case) = cases.get(n) else { return };
+                    if let Err(error) = simulate(n, case) {
+                        wrong.lock().unwrap().push(error);
+                    }
+                }
+            });
+        }
+    });
+    fail_if_any(&wrong.into_inner().unwrap(), "the simulator");
+}
+
+fn simulate(n: usize, case: &Case) -> Result<(), String> {
+    let host = Simulated::new(n, case);
+    let mut play = Play::new(case, n, &host);
+    play.run(&host)?;
+    if case.survives() {
+        for later_ms in [0, 2000] {
+            play_with_crashes(n, case, &play.story(), later_ms)
+                .map_err(|error| format!("{error}\n    (crashes, {later_ms} ms each)"))?;
+        }
+    }
+    let anew = case.lines.iter().any(|line| matches!(line.act, Act::BeginsAnew(_)));
+    for line in (1..=case.lines.len()).filter(|_| !case.survives()) {
+        if anew && case.lines[..line].iter().any(|line| matches!(line.act, Act::Waits(_))) {
+            continue; // They have begun anew, and the client has not been told.
+        }
+        if case.lines[line - 1].text.contains("141=Y") {
+            continue; // Nobody knows whether the numbers began again: a client has to ask its operator.
+        }
+        leave_at(n, case, line)
+            .map_err(|error| format!("{error}\n    (a crash behind step {line})"))?;
+    }
+    Ok(())
+}
+
+fn play_with_crashes(n: usize, case: &Case, story: &[String], later_ms: u64) -> Result<(), String> {
+    let host = Simulated::new(n, case);
+    let mut play = Play::new(case, n, &host);
+    while !play.is_over() {
+        play.step(&host)?;
+        host.crash(later_ms);
+        play.recover(&host)?;
+    }
+    play.farewell(&host)?;
+    if play.story() == *story {
+        return Ok(());
+    }
+    let (seen, wanted) = (play.story().join("\n      "), story.join("\n      "));
+    Err(format!("{}\n      {seen}\n    is not\n      {wanted}", case.name))
+}
+
+fn leave_at(n: usize, case: &Case, line: usize) -> Result<(), String> {
+    let host = Simulated::new(n, case);
+    let mut play = Play::new(case, n, &host);
+    (0..line).try_for_each(|_| play.step(&host))?;
+    host.crash(0);
+    play.recover(&host)?;
+    play.take_all()?;
+    play.farewell(&host)
+}

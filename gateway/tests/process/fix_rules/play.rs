@@ -1,0 +1,599 @@
+//! Plays one case against a venue and reports where it failed.
+//!
+//! Besides the script's own expectations, every message must have the right CompIDs and sequence
+//! number and no tag that the script does not expect, and a resend must repeat the first message.
+//! At the end each logged-on session gets an answer to a TestRequest, requests all messages again,
+//! and logs out.
+
+use crate::fix_rules::message::{Heard, Words};
+use crate::fix_rules::player::{Player, Wire};
+use crate::fix_rules::required::{check_required, is_remarkable};
+use crate::fix_rules::script::{Act, Case, Draft, Said, Wanted, Who};
+use codecs::fix::frame::{Frame, next};
+use std::collections::{BTreeMap, BTreeSet};
+
+const NS_PER_S: u64 = 1_000_000_000;
+/// Longest wait for the venue.
+const PATIENCE_NS: u64 = 120 * NS_PER_S;
+/// The venue usually notices a closed connection within this time. A Logon that it refuses before
+/// that is repeated.
+const NOTICED_MS: u64 = 250;
+const SILENCE_NS: u64 = NS_PER_S / 3;
+const MESSAGE_BYTES_MAX: usize = 1 << 16;
+
+/// A running venue.
+pub trait Host {
+    type Wire: Wire;
+    fn connect(&self) -> Self::Wire;
+    fn now_ns(&self) -> u64;
+    fn wait_ms(&self, ms: u64);
+    /// CompID of session `who` in case number `case`.
+    fn comp_id(&self, case: usize, who: Who) -> String;
+    fn symbol(&self, case: usize) -> String;
+    fn venue(&self) -> &str;
+    /// Stops the venue by its ordinary way.
+    fn stop(&self);
+}
+
+/// A case in progress.
+pub struct Play<'a, W> {
+    pub case: &'a Case,
+    index: usize,
+    at: usize,
+    players: Vec<Player<W>>,
+    known: BTreeMap<String, String>,
+    exec_ids: BTreeSet<String>,
+    symbol: String,
+    venue: String,
+}
+
+impl<'a, W: Wire> Play<'a, W> {
+    pub fn new<H: Host<Wire = W>>(case: &'a Case, index: usize, host: &H) -> Self {
+        let player = |who| Player::new(who, host.comp_id(index, who));
+        Self {
+            case,
+            index,
+            at: 0,
+            players: case.cast().into_iter().map(player).collect(),
+            known: BTreeMap::new(),
+            exec_ids: BTreeSet::new(),
+            symbol: host.symbol(index),
+            venue: host.venue().into(),
+        }
+    }
+
+    pub fn is_over(&self) -> bool {
+        self.at == self.case.lines.len()
+    }
+
+    /// The venue must be started again before the next line.
+    pub fn wants_it_back(&self) -> bool {
+        self.case.lines.get(self.at).is_some_and(|line| matches!(line.act, Act::VenueIsBack))
+    }
+
+    /// Plays the next line. An error has everything that is needed to understand it.
+    pub fn step<H: Host<Wire = W>>(&mut self, host: &H) -> Result<(), String> {
+        let Some(line) = self.case.lines.get(self.at) else { return Ok(()) };
+        let done = self.act(host, &line.act).map_err(|error| self.describe(&error));
+        self.at += 1;
+        done
+    }
+
+    pub fn run<H: Host<Wire = W>>(&mut self, host: &H) -> Result<(), String> {
+        while !self.is_over() {
+            self.step(host)?;
+        }
+        self.farewell(host)
+    }
+
+    fn describe(&self, error: &str) -> String {
+        let line = self.case.lines.get(self.at).map_or("at the end".into(), ToString::to_string);
+        let mut text = format!("{}\n    {line}\n      {error}", self.case.name);
+        for player in &self.players {
+            for said in &player.diary[player.diary.len().saturating_sub(6)..] {
+                text.push_str(&format!("\n        {} {said}", player.who));
+            }
+        }
+        text
+    }
+
+    fn act<H: Host<Wire = W>>(&mut self, host: &H, act: &Act) -> Result<(), String> {
+        match act {
+            Act::Waits(ms) => host.wait_ms(*ms),
+            Act::Connects(who) => self.connect(host, *who),
+            Act::LogsOn(who, said) => return self.log_on(host, *who, said),
+            Act::Sends(who, draft) => self.send(host, *who, draft),
+            Act::Body(who, body) => {
+                let bytes = self.words(host).framed(body);
+                let number =
+                    body.split('|').find_map(|field| field.strip_prefix("34=")?.parse().ok());
+                let player = self.player(*who);
+                player.count_to(number.map_or(0, |number: u64| number.saturating_add(1)));
+                player.transmit(&bytes);
+            }
+            Act::Bytes(who, bytes) => {
+                let bytes = self.words(host).bytes(bytes);
+                self.player(*who).transmit(&bytes);
+            }
+            Act::Hears(who, wanted) => return self.hear(host, *who, wanted),
+            Act::Ends(who) => return self.expect_end(host, *who),
+            Act::Nothing(who) => return self.expect_nothing(host, *who),
+            Act::Counts(who, number) => self.player(*who).next_out = *number,
+            Act::BeginsAnew(who) => self.player(*who).begin_anew(),
+            Act::HangsUp(who) => {
+                self.player(*who).hang_up();
+                self.player(*who).may_be_bound = true;
+                host.wait_ms(NOTICED_MS);
+            }
+            Act::ClosesHalf(who) => {
+                self.player(*who).wire.as_mut().expect("connected").close_half();
+            }
+            Act::StaysAway(who) => self.player(*who).stays_away = true,
+            Act::HoldsBack(who) => self.player(*who).held = Some(Vec::new()),
+            Act::LetsGo(who) => self.player(*who).let_go(),
+            Act::IsCutOff(who) => return self.read_to_the_end(host, *who),
+            Act::VenueStops => host.stop(),
+            Act::VenueIsBack => {} // Whoever runs the case has seen to it.
+        }
+        Ok(())
+    }
+
+    fn player(&mut self, who: Who) -> &mut Player<W> {
+        self.players.iter_mut().find(|player| player.who == who).expect("in the cast")
+    }
+
+    fn words<'b, H: Host<Wire = W>>(&'b self, host: &'b H) -> WordsOf<'b, W, H> {
+        WordsOf { play: self, host }
+    }
+
+    fn connect<H: Host<Wire = W>>(&mut self, host: &H, who: Who) {
+        let wire = host.connect();
+        let player = self.player(who);
+        player.diary.push("  (connects)".into());
+        (player.wire, player.is_on) = (Some(wire), false);
+        player.received.clear();
+    }
+
+    fn send<H: Host<Wire = W>>(&mut self, host: &H, who: Who, draft: &Draft) {
+        let number = self.player(who).next_out;
+        let bytes = self.words(host).message(&draft.kind, who, number, &draft.said);
+        let said = |tag: &str| draft.said.iter().find(|field| field.tag == tag);
+        let value = |tag: &str| said(tag).and_then(|field| field.value.as_deref()?.parse().ok());
+        let own_number = said("34").is_none();
+        let player = self.player(who);
+        let used = if own_number { number } else { value("34").unwrap_or(0) };
+        player.count_to(used.saturating_add(1));
+        if draft.kind == "4"
+            && let Some(new) = value("36")
+        {
+            player.count_to(new);
+        }
+        if draft.kind == "A" {
+            player.venue_tags = said("5026").into_iter().cloned().collect();
+        }
+        if draft.kind == "A"
+            && used == 1
+            && draft.said.iter().any(|f| f.tag == "141" && f.value.as_deref() == Some("Y"))
+        {
+            player.begin_anew();
+            player.next_out = 2;
+        }
+        let is_order = matches!(draft.kind.as_str(), "D" | "E" | "F" | "G" | "H" | "q");
+        let plain = ["8", "9", "10", "34", "49", "52", "56"].iter().all(|tag| said(tag).is_none());
+        if is_order && plain {
+            player.sent.insert(number, draft.clone());
+        }
+        player.transmit(&bytes);
+    }
+
+    fn log_on<H: Host<Wire = W>>(
+        &mut self,
+        host: &H,
+        who: Who,
+        said: &[Said],
+    ) -> Result<(), String> {
+        let (number, until) = (self.player(who).next_out, host.now_ns() + PATIENCE_NS);
+        loop {
+            self.connect(host, who);
+            self.send(host, who, &Draft { kind: "A".into(), said: said.to_vec() });
+            if !self.player(who).may_be_bound {
+                break;
+            }
+            let answer = self.next_message(host, who)?;
+            if answer.is_some() || host.now_ns() > until {
+                self.player(who).may_be_bound = false;
+                self.player(who).pending.extend(answer);
+                break;
+            }
+            self.player(who).next_out = number;
+            host.wait_ms(10);
+        }
+        let given =
+            |tag: &str| said.iter().find(|field| field.tag == tag).and_then(|f| f.value.clone());
+        let mut fields = vec![field("98", "0"), field("108", &given("108").unwrap_or("30".into()))];
+        if let Some(flag) = given("141").filter(|flag| flag == "Y") {
+            fields.push(field("141", &flag));
+        }
+        if given("789").is_some() {
+            fields.push(field("789", "*"));
+        }
+        self.hear(host, who, &Wanted { kind: "A".into(), fields })
+    }
+
+    /// The next message must be the expected one and pass the general checks.
+    fn hear<H: Host<Wire = W>>(
+        &mut self,
+        host: &H,
+        who: Who,
+        wanted: &Wanted,
+    ) -> Result<(), String> {
+        let heard = self.next_message(host, who)?.ok_or("the connection has ended")?;
+        if heard.kind() != wanted.kind {
+            return Err(format!("{heard} came"));
+        }
+        for (at, Said { tag, value }) in wanted.fields.iter().enumerate() {
+            // A repeated tag belongs to the next entry of a group.
+            let before = wanted.fields[..at].iter().filter(|field| field.tag == *tag).count();
+            self.compare(host, &heard, (tag, before), value.as_deref())?;
+        }
+        if let Some((tag, _)) =
+            heard.0.iter().find(|(tag, _)| is_remarkable(&heard, tag) && !wanted.mentions(tag))
+        {
+            return Err(format!("{tag} was not expected: {heard}"));
+        }
+        check_required(&heard)?;
+        let player = self.player(who);
+        player.take_note(&heard, wanted.value("34").is_some())?;
+        self.note_exec_id(&heard)
+    }
+
+    fn compare<H: Host<Wire = W>>(
+        &mut self,
+        host: &H,
+        heard: &Heard,
+        (tag, before): (&str, usize),
+        wanted: Option<&str>,
+    ) -> Result<(), String> {
+        let seen = heard.all(tag).nth(before).map(ToOwned::to_owned);
+        match (wanted, seen) {
+            (None, None) | (Some("*"), Some(_)) => return Ok(()),
+            (Some(name), Some(seen)) if name.starts_with('$') => {
+                let known = self.known.entry(name[1..].into()).or_insert(seen.clone());
+                if *known == seen {
+                    return Ok(());
+                }
+            }
+            (Some(wanted), Some(seen)) => {
+                let wanted =
+                    if wanted == "ACME" { wanted.into() } else { self.words(host).get(wanted) };
+                if wanted == seen {
+                    return Ok(());
+                }
+            }
+            _ => {}
+        }
+        let wanted = wanted.map_or(format!("no {tag}"), |value| format!("{tag}={value}"));
+        Err(format!("not {wanted}: {heard}"))
+    }
+
+    /// An ExecID names one report, and its copy for a drop copy session (115).
+    fn note_exec_id(&mut self, heard: &Heard) -> Result<(), String> {
+        // A TradeCaptureReport names the report of its trade.
+        let is_own = heard.kind() != "AE" && !heard.is_again() && heard.get("115").is_none();
+        match heard.get("17").filter(|id| *id != "0" && is_own) {
+            Some(id) if !self.exec_ids.insert(id.into()) => Err(format!("ExecID twice: {heard}")),
+            _ => Ok(()),
+        }
+    }
+
+    fn expect_end<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
+        if let Some(heard) = self.next_message(host, who)? {
+            return Err(format!("{heard} came"));
+        }
+        let player = self.player(who);
+        (player.wire, player.is_on) = (None, false);
+        Ok(())
+    }
+
+    /// The client has not read for a while: reads what was on its way, then the end.
+    fn read_to_the_end<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
+        let until = host.now_ns() + PATIENCE_NS;
+        while self.player(who).wire.as_mut().ok_or("not connected")?.read().is_some() {
+            if host.now_ns() > until {
+                return Err("it is not cut off".into());
+            }
+        }
+        self.player(who).lost();
+        Ok(())
+    }
+
+    fn expect_nothing<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
+        let until = host.now_ns() + SILENCE_NS;
+        while host.now_ns() < until {
+            let player = self.player(who);
+            let Some(bytes) = player.wire.as_mut().expect("connected").read() else {
+                return Err("the connection has ended".into());
+            };
+            player.received.extend(bytes);
+            if !player.received.is_empty() {
+                return Err(format!("{} came", String::from_utf8_lossy(&player.received)));
+            }
+        }
+        Ok(())
+    }
+
+    /// `None`: the connection has ended.
+    fn next_message<H: Host<Wire = W>>(
+        &mut self,
+        host: &H,
+        who: Who,
+    ) -> Result<Option<Heard>, String> {
+        let symbol = self.symbol.clone();
+        let venue = self.venue.clone();
+        let player = self.player(who);
+        if let Some(heard) = player.pending.pop_front() {
+            return Ok(Some(heard));
+        }
+        let until = host.now_ns() + PATIENCE_NS;
+        loop {
+            match next(&player.received, MESSAGE_BYTES_MAX) {
+                Frame::Message { len, .. } => {
+                    let heard = Heard::new(&player.received[..len], &symbol)?;
+                    player.received.drain(..len);
+                    player.diary.push(format!("< {heard}"));
+                    let to_us = (heard.get("49"), heard.get("56"));
+                    if to_us != (Some(venue.as_str()), Some(player.comp_id.as_str())) {
+                        return Err(format!("not for us: {to_us:?}"));
+                    }
+                    return Ok(Some(heard));
+                }
+                Frame::Incomplete { .. } => {}
+                other => return Err(format!("the venue sent {other:?}")),
+            }
+            let wire = player.wire.as_mut().ok_or("not connected")?;
+            match wire.read() {
+                Some(bytes) => player.received.extend(bytes),
+                None if player.received.is_empty() => {
+                    player.diary.push("< (the end)".into());
+                    return Ok(None);
+                }
+                None => return Err("the connection ended within a message".into()),
+            }
+            if host.now_ns() > until {
+                return Err("nothing comes".into());
+            }
+        }
+    }
+
+    /// The venue was killed: all clients reconnect, resend what it requests, and request what they
+    /// have missed.
+    pub fn recover<H: Host<Wire = W>>(&mut self, host: &H) -> Result<(), String> {
+        let members: Vec<Who> = self.players.iter().filter(|s| s.is_on).map(|s| s.who).collect();
+        for player in &mut self.players {
+            player.lost();
+        }
+        for who in members {
+            self.come_back(host, who).map_err(|error| self.describe(&error))?;
+        }
+        Ok(())
+    }
+
+    /// Accepts every message that a recovery has brought.
+    pub fn take_all(&mut self) -> Result<(), String> {
+        self.players.iter_mut().try_for_each(|player| {
+            let pending = std::mem::take(&mut player.pending);
+            pending.iter().try_for_each(|heard| player.take_note(heard, false))
+        })
+    }
+
+    fn come_back<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
+        self.connect(host, who);
+        let say = |kind: &str, said: Vec<Said>| Draft { kind: kind.into(), said };
+        let venue_tags = self.player(who).venue_tags.clone();
+        self.send(host, who, &say("A", venue_tags));
+        let logon = self.next_of_recovery(host, who)?;
+        if logon.kind() != "A" || logon.is_again() {
+            return Err(format!("{logon} answers a Logon"));
+        }
+        let player = self.player(who);
+        (player.is_on, player.is_member) = (true, true);
+        let (expected, first) = (player.next_in, logon.number("34"));
+        if first < expected {
+            return Err(format!("{first} was used before"));
+        }
+        let mut came = BTreeMap::from([(first, (first + 1, logon))]);
+        if first > expected {
+            let range = vec![field("7", &expected.to_string()), field("16", "0")];
+            self.send(host, who, &say("2", range));
+        }
+        let id = format!("back{}", self.player(who).next_out);
+        self.send(host, who, &say("1", vec![field("112", &id)]));
+        let mut end = None;
+        loop {
+            let known = covered(&came, expected);
+            if end.is_some_and(|end| known > end) {
+                break;
+            }
+            let heard = self.next_of_recovery(host, who)?;
+            let number = heard.number("34");
+            match heard.kind() {
+                "2" => self.send_again(host, who, heard.number("7"), heard.number("16")),
+                "0" if heard.get("112") == Some(&id) => end = Some(number),
+                _ => {}
+            }
+            if number >= expected {
+                let is_fill = heard.kind() == "4";
+                let behind = if is_fill { heard.number("36") } else { number + 1 };
+                came.entry(number).or_insert((behind, heard));
+            }
+        }
+        self.player(who).next_in = covered(&came, expected);
+        for (_, heard) in came.into_values() {
+            if !heard.is_admin() {
+                let fields = heard.0.into_iter().filter(|(tag, _)| tag != "43" && tag != "122");
+                self.player(who).pending.push_back(Heard(fields.collect()));
+            }
+        }
+        Ok(())
+    }
+
+    fn next_of_recovery<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<Heard, String> {
+        // Messages that wait for the script stay where they are.
+        let waiting = std::mem::take(&mut self.player(who).pending);
+        let heard = self.next_message(host, who);
+        self.player(who).pending = waiting;
+        heard?.ok_or("the connection has ended".into())
+    }
+
+    /// Resends orders with PossDup; other messages become gap fills.
+    fn send_again<H: Host<Wire = W>>(&mut self, host: &H, who: Who, first: u64, last: u64) {
+        let next_out = self.player(who).next_out;
+        let end = if last == 0 { next_out } else { next_out.min(last + 1) };
+        let mut fill_from = None;
+        for number in first..=end {
+            let draft = self.player(who).sent.get(&number).filter(|_| number < end).cloned();
+            if draft.is_none() && number < end {
+                fill_from.get_or_insert(number);
+                continue;
+            }
+            if let Some(from) = fill_from.take() {
+                let said = vec![field("123", "Y"), field("36", &number.to_string())];
+                self.again(host, who, from, Draft { kind: "4".into(), said });
+            }
+            if let Some(draft) = draft {
+                self.again(host, who, number, draft);
+            }
+        }
+    }
+
+    fn again<H: Host<Wire = W>>(&mut self, host: &H, who: Who, number: u64, mut draft: Draft) {
+        draft.said.retain(|field| field.tag != "43" && field.tag != "122");
+        draft.said.extend([field("43", "Y"), field("122", "NOW")]);
+        let bytes = self.words(host).message(&draft.kind, who, number, &draft.said);
+        self.player(who).transmit(&bytes);
+    }
+
+    /// Each session gets an answer, requests everything again, compares, and logs out.
+    pub fn farewell<H: Host<Wire = W>>(&mut self, host: &H) -> Result<(), String> {
+        let who: Vec<Who> =
+            self.players.iter().filter(|s| s.is_on && !s.stays_away).map(|s| s.who).collect();
+        who.into_iter()
+            .try_for_each(|who| self.leave(host, who))
+            .map_err(|error| self.describe(&format!("farewell: {error}")))
+    }
+
+    fn leave<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
+        let wanted = |kind: &str, fields| Wanted { kind: kind.into(), fields };
+        self.send(host, who, &Draft { kind: "1".into(), said: vec![field("112", "farewell")] });
+        self.hear(host, who, &wanted("0", vec![field("112", "farewell")]))?;
+        let last = self.player(who).next_in - 1;
+        let range = vec![field("7", "1"), field("16", &last.to_string())];
+        self.send(host, who, &Draft { kind: "2".into(), said: range });
+        let mut number = 1;
+        while number <= last {
+            let heard = self.next_message(host, who)?.ok_or("the connection has ended")?;
+            if heard.number("34") != number || !heard.is_again() || heard.get("122").is_none() {
+                return Err(format!("{number} again: {heard}"));
+            }
+            if heard.kind() == "4" {
+                let behind = heard.number("36");
+                if heard.get("123") != Some("Y") || behind <= number {
+                    return Err(format!("no gap fill: {heard}"));
+                }
+                let player = self.player(who);
+                if let Some((_, lost)) =
+                    player.heard.range(number..behind).find(|(_, heard)| !heard.is_admin())
+                {
+                    return Err(format!("not sent again: {lost}"));
+                }
+                number = behind;
+            } else {
+                if heard.is_admin() {
+                    return Err(format!("sent again: {heard}"));
+                }
+                self.player(who).compare_again(&heard)?;
+                number += 1;
+            }
+        }
+        self.send(host, who, &Draft { kind: "5".into(), said: Vec::new() });
+        self.hear(host, who, &wanted("5", Vec::new()))?;
+        self.expect_end(host, who)
+    }
+
+    /// Everything that the clients have received, for a comparison of two runs: without times and
+    /// message numbers, and with ids numbered by first appearance.
+    pub fn story(&self) -> Vec<String> {
+        let mut ids: BTreeMap<(String, String), usize> = BTreeMap::new();
+        let mut story = Vec::new();
+        for player in &self.players {
+            for heard in &player.told {
+                let mut line = format!("{}", player.who);
+                for (tag, value) in &heard.0 {
+                    match tag.as_str() {
+                        "8" | "9" | "10" | "34" | "43" | "49" | "52" | "56" | "60" | "122"
+                        | "45" | "126" | "5022" | "5026" => {}
+                        "17" | "37" | "527" if value != "0" && value != "NONE" => {
+                            let n = ids.len();
+                            let n = ids.entry((tag.clone(), value.clone())).or_insert(n);
+                            line.push_str(&format!(" {tag}=#{n}"));
+                        }
+                        _ => line.push_str(&format!(" {tag}={value}")),
+                    }
+                }
+                story.push(line);
+            }
+        }
+        story
+    }
+}
+
+/// Next number after `expected` and the received messages without a gap.
+fn covered(came: &BTreeMap<u64, (u64, Heard)>, expected: u64) -> u64 {
+    came.iter().fold(
+        expected,
+        |known, (number, (behind, _))| {
+            if *number <= known { known.max(*behind) } else { known }
+        },
+    )
+}
+
+fn field(tag: &str, value: &str) -> Said {
+    Said { tag: tag.into(), value: Some(value.into()) }
+}
+
+/// Values of the placeholders for this player.
+struct WordsOf<'b, W, H> {
+    play: &'b Play<'b, W>,
+    host: &'b H,
+}
+
+impl<W: Wire, H: Host<Wire = W>> WordsOf<'_, W, H> {
+    fn with<T>(&self, work: impl FnOnce(&Words<'_>) -> T) -> T {
+        let comp_id = |who| self.host.comp_id(self.play.index, who);
+        let known = |name: &str| self.play.known.get(name).cloned();
+        work(&Words {
+            now_ns: self.host.now_ns(),
+            comp_id: &comp_id,
+            venue: &self.play.venue,
+            firm: crate::fix_rules::cast::base(self.play.index),
+            symbol: &self.play.symbol,
+            known: &known,
+        })
+    }
+
+    fn get(&self, text: &str) -> String {
+        self.with(|words| words.value(text))
+    }
+
+    fn framed(&self, body: &str) -> Vec<u8> {
+        self.with(|words| words.framed(body))
+    }
+
+    fn bytes(&self, text: &str) -> Vec<u8> {
+        self.with(|words| words.bytes(text))
+    }
+
+    fn message(&self, kind: &str, who: Who, number: u64, said: &[Said]) -> Vec<u8> {
+        self.with(|words| words.message(kind, who, number, said))
+    }
+}

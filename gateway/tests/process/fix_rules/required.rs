@@ -1,0 +1,52 @@
+//! What every message of the venue must have, whatever the script expects.
+
+use crate::fix_rules::message::Heard;
+
+/// Tags that matter: a script that receives one must expect it.
+pub fn is_remarkable(heard: &Heard, tag: &str) -> bool {
+    const ALWAYS: [&str; 25] = [
+        "43", "97", "103", "102", "378", "41", "32", "31", "99", "111", "110", "126", "18", "371",
+        "141", "789", "112", "12", "115", "116", "144", "128", "129", "145", "453",
+    ];
+    // The text of a Reject only repeats its reason.
+    let text = tag == "58" && matches!(heard.kind(), "8" | "5");
+    let trade = heard.get("150") == Some("F") && (tag == "31" || tag == "32");
+    let refused = heard.kind() == "9" && (tag == "41" || tag == "102");
+    text || (ALWAYS.contains(&tag) && !trade && !refused)
+}
+
+/// Checks required fields of FIX 4.4 and the quantities of a report.
+pub fn check_required(heard: &Heard) -> Result<(), String> {
+    let required: &[&str] = match heard.kind() {
+        "8" => &["37", "17", "150", "39", "11", "55", "54", "151", "14", "6", "60"],
+        "9" => &["37", "11", "41", "39", "434", "102", "60"],
+        "3" => &["45", "373", "58"],
+        "j" => &["45", "372", "380", "58"],
+        "r" => &["37", "530", "531"],
+        "AO" => &["721", "728", "729", "1", "581", "58"],
+        "AP" => &["721", "728", "715", "1", "581", "730", "731", "734", "55", "702", "703"],
+        "BA" => &["908", "910", "912", "1", "15", "899", "922"],
+        "BG" => &["909", "945", "1", "58"],
+        "AE" => &["571", "570", "55", "32", "31", "75", "60", "552", "54", "37"],
+        "AQ" => &["568", "569", "749", "750", "55", "58"],
+        "2" => &["7", "16"],
+        "4" => &["36"],
+        "A" => &["98", "108"],
+        "1" => &["112"],
+        "0" | "5" => &[],
+        _ => return Err(format!("never sent: {heard}")),
+    };
+    if let Some(tag) = required.iter().find(|tag| heard.get(tag).is_none()) {
+        return Err(format!("{tag} is missing: {heard}"));
+    }
+    let whole = |tag| heard.get(tag).and_then(|value| value.parse::<u64>().ok());
+    if heard.kind() == "8"
+        && let (Some(qty), Some(left), Some(filled)) = (whole("38"), whole("151"), whole("14"))
+    {
+        let is_open = matches!(heard.get("39"), Some("0" | "1" | "2"));
+        if left != if is_open { qty - filled } else { 0 } {
+            return Err(format!("38, 14 and 151 do not fit: {heard}"));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,130 @@
+//! `portcullis follow` as a child process, and what is on the disk afterwards.
+
+use gateway::cli::journal::JournalFiles;
+use std::fs::File;
+use std::io::Read;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::time::Duration;
+use testkit::{Venue, program, wait_until};
+
+pub const KEY: &str = "the key of the tests";
+
+/// The demo venue with a log stream on a free port, not started yet.
+pub fn venue(name: &str, durability: &str, snapshot_commands: u64) -> Venue {
+    venue_at(name, "127.0.0.1:0", durability, snapshot_commands)
+}
+
+/// The same with a log stream at `address`.
+pub fn venue_at(name: &str, address: &str, durability: &str, snapshot_commands: u64) -> Venue {
+    Venue::new(name, &["--durability", durability], |config| {
+        let snapshots = format!("snapshot_commands = {snapshot_commands}");
+        config
+            .replace("orders_max = 262144", "orders_max = 20000")
+            .replace("snapshot_commands = 1000000", &snapshots)
+            + &format!("\n[log_stream]\nlisten = \"{address}\"\nkey = \"text:{KEY}\"\n")
+    })
+}
+
+/// A port that nobody uses now.
+pub fn free_port() -> u16 {
+    std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
+}
+
+/// The program. Dropped, it is killed.
+pub struct Copy {
+    child: Child,
+    output: std::path::PathBuf,
+}
+
+impl Copy {
+    /// Follows `venue` into `data`.
+    pub fn start(venue: &Venue, data: &Path, arguments: &[&str]) -> Self {
+        Self::with_key(venue, data, &format!("text:{KEY}"), arguments)
+    }
+
+    pub fn with_key(venue: &Venue, data: &Path, key: &str, arguments: &[&str]) -> Self {
+        let output = data.with_file_name("follow.txt");
+        let file = File::create(&output).unwrap();
+        let mut command = Command::new(program());
+        command.args(["follow", "--from", venue.log_stream(), "--key", key, "--data"]).arg(data);
+        let both = (Stdio::from(file.try_clone().unwrap()), Stdio::from(file));
+        let child = command.args(arguments).stdout(both.0).stderr(both.1).spawn().unwrap();
+        Self { child, output }
+    }
+
+    fn said(&self) -> String {
+        let mut text = String::new();
+        File::open(&self.output).unwrap().read_to_string(&mut text).unwrap();
+        text
+    }
+
+    /// Waits until it has printed `words`.
+    pub fn wait_for(&self, words: &str) {
+        wait_until(words, || self.said().contains(words));
+    }
+
+    /// Ends it by Ctrl-C; returns what it has printed.
+    pub fn stop(self) -> String {
+        let pid = self.child.id().to_string();
+        assert!(Command::new("kill").args(["-INT", &pid]).status().unwrap().success());
+        self.wait()
+    }
+
+    /// Waits until it ends by itself, without an error.
+    pub fn wait(mut self) -> String {
+        let status = self.child.wait().unwrap();
+        assert!(status.success(), "{}", self.said());
+        self.said()
+    }
+
+    /// Waits until it fails; returns what it has printed.
+    pub fn failure(mut self) -> String {
+        let status = self.child.wait().unwrap();
+        assert!(!status.success(), "{}", self.said());
+        self.said()
+    }
+
+    /// `kill -9`
+    pub fn kill(mut self) {
+        self.child.kill().unwrap();
+        self.child.wait().unwrap();
+        std::thread::sleep(Duration::from_millis(1));
+    }
+}
+
+impl Drop for Copy {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// Last sequence of the log in `data`; 0: there is none.
+pub fn end_of_log(data: &Path) -> u64 {
+    let Ok(mut files) = JournalFiles::open(data) else { return 0 };
+    while files.next_batch().unwrap().is_some() {}
+    files.tail().map_or(0, |tail| tail.next_seq - 1)
+}
+
+/// Both logs have the same batches, byte for byte, as far as both have them.
+pub fn same_batches(one: &Path, other: &Path) {
+    let (mut one, mut other) =
+        (JournalFiles::open(one).unwrap(), JournalFiles::open(other).unwrap());
+    let mut count = 0;
+    loop {
+        let (a, b) = (one.next_batch().unwrap(), other.next_batch().unwrap());
+        let (Some((place, a)), Some((at, b))) = (a, b) else { break };
+        assert_eq!((place.segment, place.at), (at.segment, at.at));
+        assert_eq!((a.header.crc, a.bytes), (b.header.crc, b.bytes));
+        count += 1;
+    }
+    assert!(count > 50, "only {count} batches");
+}
+
+/// State hash and last sequence to which a stopped venue's log leads. Its outboxes must be right.
+pub fn hashes(venue: &Venue) -> (String, u64) {
+    let (code, lines) = venue.journal_json("replay", &["--check-outboxes"]);
+    assert_eq!(code, 0, "{lines:?}");
+    (lines[0]["stateHash"].as_str().unwrap().to_owned(), lines[0]["seq"].as_u64().unwrap())
+}

@@ -1,0 +1,241 @@
+//! A venue in one network namespace and its subscriber in another.
+//!
+//! nft drops packets between them by count. The subscriber requests what both lines have lost, and
+//! in the end its books equal those of the venue. `xdp.rs` tests lines that are sent by AF_XDP, and
+//! `cluster.rs` three hosts between which the network is cut.
+//!
+//! Needs root, `ip` and `nft`; without them the test prints that and passes.
+
+mod cluster;
+mod xdp;
+
+use std::io::{BufRead, BufReader, Read, Write};
+use std::path::PathBuf;
+use std::process::{Child, Command, Output, Stdio};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use testkit::fix::{Route, now_ns};
+
+/// Two network namespaces connected by a cable; dropping this removes them.
+struct Cable {
+    names: [String; 2],
+}
+
+fn run(words: &str) -> std::io::Result<Output> {
+    let mut words = words.split_whitespace();
+    Command::new(words.next().unwrap()).args(words).output()
+}
+
+fn must(words: &str) -> Result<(), String> {
+    match run(words) {
+        Ok(output) if output.status.success() => Ok(()),
+        Ok(output) => Err(format!("{words}: {}", String::from_utf8_lossy(&output.stderr))),
+        Err(error) => Err(format!("{words}: {error}")),
+    }
+}
+
+impl Cable {
+    /// 10.77.0.1 (venue) and 10.77.0.2 (subscriber).
+    fn new(tag: char) -> Result<Self, String> {
+        let pid = std::process::id();
+        let cable = Self { names: [format!("pcv{tag}{pid}"), format!("pcs{tag}{pid}")] };
+        let [venue, subscriber] = &cable.names;
+        must("nft --version")?;
+        must(&format!("ip netns add {venue}"))?;
+        must(&format!("ip netns add {subscriber}"))?;
+        must(&format!("ip link add v0 netns {venue} type veth peer name v0 netns {subscriber}"))?;
+        for (n, name) in cable.names.iter().enumerate() {
+            must(&format!("ip -n {name} addr add 10.77.0.{}/24 dev v0", n + 1))?;
+            must(&format!("ip -n {name} link set v0 up"))?;
+            must(&format!("ip -n {name} link set lo up"))?;
+        }
+        Ok(cable)
+    }
+
+    fn command(&self, side: usize, program: &str) -> Command {
+        let mut command = Command::new("ip");
+        command.args(["netns", "exec", &self.names[side], program]);
+        command
+    }
+
+    /// Drops UDP packets to the subscriber at these ports, as `rule` says.
+    fn drops(&self, rules: &[&str]) {
+        let text: String = rules.iter().map(|rule| format!("  {rule} drop\n")).collect();
+        let table = format!(
+            "flush ruleset\ntable ip t {{\n chain in {{\n  type filter hook input priority 0;\n{text} }}\n}}\n"
+        );
+        let mut nft = self.command(1, "nft");
+        let mut nft = nft.args(["-f", "-"]).stdin(Stdio::piped()).spawn().unwrap();
+        nft.stdin.take().unwrap().write_all(table.as_bytes()).unwrap();
+        assert!(nft.wait().unwrap().success());
+    }
+}
+
+impl Drop for Cable {
+    fn drop(&mut self) {
+        for name in &self.names {
+            let _ = run(&format!("ip netns del {name}"));
+        }
+    }
+}
+
+struct Process(Child);
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+fn directory(tag: char) -> PathBuf {
+    let name = format!("namespaces-{tag}{}", std::process::id());
+    let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let _ = std::fs::remove_dir_all(&directory);
+    std::fs::create_dir_all(&directory).unwrap();
+    directory
+}
+
+/// Starts a venue on the cable with a changed configuration. Returns its start-up output; its log
+/// is in `venue.log`.
+fn venue(
+    cable: &Cable,
+    directory: &std::path::Path,
+    (from, to): (&str, &str),
+) -> (Process, Vec<String>) {
+    let config = gateway::server::config::DEMO
+        .replace("127.0.0.1:9001", "10.77.0.1:9001")
+        .replace("# replay = \"127.0.0.1:9104\"", "replay = \"10.77.0.1:9104\"")
+        .replace("interface = \"127.0.0.1\"", "interface = \"10.77.0.1\"")
+        .replace("ttl = 0 ", "ttl = 1 ")
+        .replace("heartbeat_ms = 1000", "heartbeat_ms = 50")
+        .replacen(from, to, 1);
+    std::fs::write(directory.join("venue.toml"), config).unwrap();
+    let mut command = cable.command(0, env!("CARGO_BIN_EXE_portcullis"));
+    command
+        .arg("serve")
+        .arg(directory.join("venue.toml"))
+        .arg("--data")
+        .arg(directory.join("data"));
+    let log = std::fs::File::create(directory.join("venue.log")).unwrap();
+    let mut child = command.stdout(Stdio::piped()).stderr(log).spawn().unwrap();
+    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
+    let mut said = Vec::new();
+    loop {
+        match lines.next() {
+            Some(Ok(line)) if line == "ready" => break,
+            Some(Ok(line)) => said.push(line),
+            _ => panic!("the venue did not start: {said:?}"),
+        }
+    }
+    std::thread::spawn(move || lines.count());
+    (Process(child), said)
+}
+
+/// Sends `orders` limit orders over FIX from inside the venue's namespace through the shell's
+/// /dev/tcp, because this process is in neither namespace.
+fn trade(cable: &Cable, client: &str, orders: usize) {
+    let route = Route::new(client, "PORTCULLIS");
+    let mut messages = Vec::new();
+    let mut push =
+        |number, kind, fields: &str| messages.push(route.message(kind, number, now_ns(), fields));
+    push(1, "A", &format!("98=0|108=30|554={}|", client.to_lowercase()));
+    for n in 0..orders {
+        // Both sides around one price: many orders trade and many rest.
+        let (side, price) = (1 + n % 2, 10_000 + (n * 7919) % 40);
+        let fields = format!(
+            "11=o{n}|55=ACME|54={side}|60=NOW|38={}|40=2|44={}.{:02}|",
+            1 + n % 9,
+            price / 100,
+            price % 100
+        );
+        push(n as u64 + 2, "D", &fields);
+    }
+    let script = "exec 3<>/dev/tcp/10.77.0.1/9001; cat <&3 >/dev/null & reader=$!; cat >&3; \
+                  sleep 1; kill $reader; exit 0";
+    let mut shell = cable.command(0, "bash");
+    let mut shell = shell.args(["-c", script]).stdin(Stdio::piped()).spawn().unwrap();
+    let mut stdin = shell.stdin.take().unwrap();
+    // The Logon first, then orders at the pace of a client, so that the feed has many packets.
+    for (n, message) in messages.iter().enumerate() {
+        stdin.write_all(message).unwrap();
+        stdin.flush().unwrap();
+        std::thread::sleep(Duration::from_micros(if n == 0 { 200_000 } else { 300 }));
+    }
+    drop(stdin);
+    assert!(shell.wait().unwrap().success());
+}
+
+struct Listener(Process);
+
+impl Listener {
+    fn start(cable: &Cable, words: &[&str]) -> Self {
+        let mut command = cable.command(1, env!("CARGO_BIN_EXE_portcullis"));
+        command.args(["listen", "--interface", "10.77.0.2", "--json", "--orders", "--verify"]);
+        let child = command.args(words).stdout(Stdio::piped()).spawn().unwrap();
+        Self(Process(child))
+    }
+
+    /// The last output: the summary, and the orders of all books.
+    fn finish(mut self) -> (serde_json::Value, Vec<String>) {
+        // `ip netns exec` has become the program.
+        let pid = self.0.0.id().to_string();
+        assert!(Command::new("kill").args(["-INT", &pid]).status().unwrap().success());
+        let mut text = String::new();
+        self.0.0.stdout.take().unwrap().read_to_string(&mut text).unwrap();
+        let lines: Vec<serde_json::Value> =
+            text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        let of = |kind: &'static str| lines.iter().filter(move |line| line["type"] == kind);
+        let verdict = of("verify").next().unwrap();
+        assert_eq!(verdict["ok"], true, "{verdict}");
+        (
+            of("summary").next().unwrap().clone(),
+            of("order").map(|order| order.to_string()).collect(),
+        )
+    }
+}
+
+/// The tests depend on time, so they do not run at the same time.
+static ALONE: Mutex<()> = Mutex::new(());
+
+fn alone() -> MutexGuard<'static, ()> {
+    ALONE.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+#[test]
+fn what_nft_drops_on_both_lines_is_asked_for_and_every_book_is_the_venues() {
+    let _alone = alone();
+    let cable = match Cable::new('n') {
+        Ok(cable) => cable,
+        Err(why) => return eprintln!("not run: no namespaces here: {why}"),
+    };
+    let directory = directory('n');
+    let (_venue, _) = venue(&cable, &directory, ("", ""));
+    // Both processes stop when the market is quiet. This ends them if the test fails before that.
+    let seconds = ["--seconds", "60"];
+    let replay = ["--replay", "10.77.0.1:9104"];
+    // Every fifth packet of each line is dropped, the same ones on both lines. Every third answer
+    // of the replay service is dropped as well.
+    cable.drops(&[
+        "udp dport 9101 numgen inc mod 5 == 2",
+        "udp dport 9102 numgen inc mod 5 == 2",
+        "udp sport 9104 numgen inc mod 3 == 1",
+    ]);
+    // The first subscriber reads everything from the beginning over TCP. Both must have the same
+    // books.
+    let truth = Listener::start(&cable, &[&seconds[..], &replay, &["--tcp"]].concat());
+    let listener = Listener::start(&cable, &[&seconds[..], &replay].concat());
+    std::thread::sleep(Duration::from_millis(700));
+    trade(&cable, "CLIENT1", 3000);
+    // Longer than an answer takes, than the venue's heartbeats, which reveal a gap at the end, and
+    // than the pause after a request without an answer on a busy host.
+    std::thread::sleep(Duration::from_secs(8));
+    let (told, orders) = listener.finish();
+    let (whole, truly) = truth.finish();
+    println!("{told}");
+    assert!(orders.len() > 20 && orders == truly, "{} and {} orders", orders.len(), truly.len());
+    assert!(told["asked"].as_u64().unwrap() > 20, "{told}");
+    assert!(told["messagesReplayed"].as_u64().unwrap() > 50, "{told}");
+    assert_eq!((told["gaps"].as_u64(), whole["gaps"].as_u64()), (Some(0), Some(0)), "{told}");
+    let _ = std::fs::remove_dir_all(&directory);
+}

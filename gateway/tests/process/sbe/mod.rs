@@ -1,0 +1,191 @@
+//! Binary order entry against the real program: a script for every rule of docs/wire/sbe.md, with
+//! both network back ends and placements. The client knows only the published XML. `SBE_RULES=word`
+//! runs only the scripts whose name contains the word.
+
+mod client;
+mod schema;
+mod script;
+mod together;
+mod wireshark;
+
+use schema::{Schema, XML, XML_0, XML_1};
+use script::Play;
+use std::fmt::Write;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Mutex, RwLock};
+use testkit::{MATRIX, Venue};
+use wireshark::Frame;
+
+/// Number of instruments in the demo venue; those of the scripts follow.
+const DEMO_INSTRUMENTS: u32 = 3;
+/// Scripts that run at the same time.
+const PLAYS_AT_ONCE: usize = 8;
+/// Scripts that send messages which are in no schema.
+const WRONG_ON_PURPOSE: [&str; 3] = ["credentials", "fields", "malformed"];
+
+fn scripts() -> Vec<(String, String)> {
+    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/process/sbe/rules");
+    let word = std::env::var("SBE_RULES").unwrap_or_default();
+    let mut scripts: Vec<_> = std::fs::read_dir(folder)
+        .expect("the rules")
+        .map(|entry| entry.expect("a rule").path())
+        .map(|path| {
+            let name = path.file_stem().expect("a name").to_string_lossy().into_owned();
+            (name, std::fs::read_to_string(path).expect("text"))
+        })
+        .collect();
+    scripts.sort();
+    scripts.retain(|(name, _)| name.contains(&word));
+    assert!(!scripts.is_empty());
+    scripts
+}
+
+/// The demo venue with an instrument and three sessions for each script.
+fn stage(demo: &str, scripts: usize, wide: bool) -> String {
+    let mut text = demo.replace("wide_frames = false", &format!("wide_frames = {wide}"));
+    text = text.replace("sessions_max = 64", "sessions_max = 512");
+    text = text.replace("accounts_max = 256", "accounts_max = 1024");
+    for n in 0..scripts {
+        let _ = write!(
+            text,
+            "\n[[instrument]]\nsymbol = \"R{n}\"\ntick = \"0.01\"\nlot = \"1\"\nquantity_max = \"1000\"\nprice_max = \"1000\"\n"
+        );
+        let _ = write!(text, "\n[[firm]]\nnumber = {}\n", 100 + n);
+        for who in ["A", "B", "D"] {
+            let drop_copy = if who == "D" { "drop_copy = true\n" } else { "" };
+            let _ = write!(
+                text,
+                "\n[[session]]\ncomp_id = \"S{n}{who}\"\nprotocol = \"sbe\"\nfirm = {}\nhmac_key = \"text:secret-key\"\n{drop_copy}",
+                100 + n
+            );
+        }
+    }
+    text
+}
+
+fn play_all(transport: &str, placement: &str, wide: bool) {
+    play_as(XML, &scripts(), transport, placement, wide);
+}
+
+fn play_as(xml: &str, scripts: &[(String, String)], transport: &str, placement: &str, wide: bool) {
+    let schema = Schema::read(xml);
+    let stage = |demo: String| stage(&demo, scripts.len(), wide);
+    let venue = RwLock::new(Venue::start(transport, placement, stage));
+    let (failed, frames) = (Mutex::new(String::new()), Mutex::new(Vec::new()));
+    let play = |n: usize| {
+        let (name, text) = &scripts[n];
+        let play = Play {
+            schema: &schema,
+            venue: &venue,
+            prefix: format!("S{n}"),
+            instrument: DEMO_INSTRUMENTS + 1 + n as u32,
+            narrow: !wide,
+        };
+        match play.run(text) {
+            Ok(mut all) if !WRONG_ON_PURPOSE.contains(&name.as_str()) => {
+                frames.lock().unwrap().append(&mut all);
+            }
+            Ok(_) => {}
+            Err(why) => {
+                let _ = write!(failed.lock().unwrap(), "\n{name}, {why}");
+            }
+        }
+    };
+    // Scripts mostly wait, so they run at the same time; those that kill the venue run alone.
+    let kills = |n: &usize| scripts[*n].1.lines().any(|line| line == "kill");
+    let (killing, others): (Vec<usize>, Vec<usize>) = (0..scripts.len()).partition(kills);
+    let next = AtomicUsize::new(0);
+    std::thread::scope(|scope| {
+        for _ in 0..PLAYS_AT_ONCE {
+            scope.spawn(|| {
+                while let Some(n) = others.get(next.fetch_add(1, Ordering::Relaxed)) {
+                    play(*n);
+                }
+            });
+        }
+    });
+    killing.into_iter().for_each(play);
+    let (failed, frames) = (failed.into_inner().unwrap(), frames.into_inner().unwrap());
+    assert!(failed.is_empty(), "{transport}, {placement}:{failed}");
+    if !wide && std::env::var("SBE_RULES").is_err() {
+        let name = |(_, frame): &Frame| schema.decode(&frame[4..]).expect("as in the schema").name;
+        let names: Vec<String> = frames.iter().map(name).collect();
+        if xml == XML {
+            wireshark::understands(&frames, &names);
+        }
+    }
+}
+
+/// A client of version 1 does not know accounts; everything else works.
+#[test]
+fn rules_hold_for_a_client_of_an_earlier_version() {
+    let mut scripts = scripts();
+    scripts.retain(|(name, _)| name != "accounts");
+    let scripts: Vec<_> = scripts
+        .into_iter()
+        .map(|(name, text)| (name, text.replace(" priceMin=0.01", "")))
+        .collect();
+    play_as(XML_1, &scripts, MATRIX[0].0, MATRIX[0].1, false);
+}
+
+/// The same for version 0, without quotes and assets.
+#[test]
+fn rules_hold_for_a_client_of_the_first_version() {
+    let mut scripts = scripts();
+    scripts.retain(|(name, _)| name != "quotes" && name != "accounts");
+    let scripts: Vec<_> = scripts.into_iter().map(|(name, text)| (name, without(&text))).collect();
+    play_as(XML_0, &scripts, MATRIX[0].0, MATRIX[0].1, false);
+}
+
+/// The schema without the additions of later versions.
+fn without(text: &str) -> String {
+    let text = text.replace(" baseAsset=BTC quote=USD priceMin=0.01", "");
+    let known = |line: &&str| !line.contains("MassQuote") && !line.contains("refTemplate=28");
+    text.lines().filter(known).collect::<Vec<_>>().join("\n")
+}
+
+/// A client of a future version: its requests are longer than the venue knows, and the reports are
+/// shorter than it knows. A request with an unknown template is refused.
+#[test]
+fn rules_hold_for_a_client_of_a_later_version() {
+    let later = r#"<field name="later" id="90" type="uint64" sinceVersion="5"/>"#;
+    let grown = |xml: String, message: &str| {
+        let (before, at) = xml.split_once(&format!("name=\"{message}\" id=")).expect("a message");
+        let end = at.find("<group").unwrap_or(usize::MAX);
+        let end = end.min(at.find("</sbe:message>").expect("its end"));
+        format!("{before}name=\"{message}\" id={}{later}{}", &at[..end], &at[end..])
+    };
+    let mut xml = XML.replacen("id=\"1\" version=\"4\"", "id=\"1\" version=\"5\"", 1);
+    assert_ne!(xml, XML);
+    for message in
+        ["NewOrder", "Cancel", "CancelReplace", "MassQuote", "ExecutionReportNew", "InstrumentInfo"]
+    {
+        xml = grown(xml, message);
+    }
+    let request = r#"<sbe:message name="Later" id="35" sinceVersion="5"><field name="head" id="1" type="RequestHead"/></sbe:message></sbe:messageSchema>"#;
+    let xml = xml.replace("</sbe:messageSchema>", request);
+    let mut scripts = scripts();
+    let asks = "A logs on\nA> Later\nA< BusinessReject refSeqNum=1 refTemplate=35 reason=3\n";
+    scripts.push(("later".into(), asks.into()));
+    play_as(&xml, &scripts, MATRIX[0].0, MATRIX[0].1, false);
+}
+
+#[test]
+fn rules_hold_over_io_uring_fused() {
+    play_all(MATRIX[0].0, MATRIX[0].1, false);
+}
+
+#[test]
+fn rules_hold_over_io_uring_split_in_wide_frames() {
+    play_all(MATRIX[1].0, MATRIX[1].1, true);
+}
+
+#[test]
+fn rules_hold_over_mio_fused() {
+    play_all(MATRIX[2].0, MATRIX[2].1, false);
+}
+
+#[test]
+fn rules_hold_over_mio_split() {
+    play_all(MATRIX[3].0, MATRIX[3].1, false);
+}

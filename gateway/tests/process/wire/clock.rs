@@ -1,0 +1,114 @@
+//! The clock of the host is stepped while the venue runs and before it starts again: clients are not
+//! locked out, timers go on, and the operator learns of it. `libfaketime` steps the clock of the
+//! real program; without it the test prints that it was skipped.
+
+use crate::wire::operator::operate;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+use testkit::fix::{Message, Route, now_ns, timestamp};
+use testkit::{FixClient, Venue, wait_until};
+
+const NS_PER_S: i64 = 1_000_000_000;
+
+fn library() -> Option<PathBuf> {
+    let architectures = std::fs::read_dir("/usr/lib").ok()?;
+    let below = |folder: PathBuf| folder.join("faketime/libfaketimeMT.so.1");
+    let mut candidates = architectures.filter_map(|entry| Some(below(entry.ok()?.path())));
+    candidates.find(|path| path.exists())
+}
+
+/// A venue whose clock differs from ours by the seconds in a file.
+struct Stepped {
+    venue: Venue,
+    offset_s: i64,
+}
+
+impl Stepped {
+    fn step(&mut self, offset_s: i64) {
+        self.offset_s = offset_s;
+        std::fs::write(self.venue.directory().join("clock"), format!("{offset_s:+}")).unwrap();
+    }
+
+    /// The venue's clock.
+    fn now_ns(&self) -> u64 {
+        now_ns().checked_add_signed(self.offset_s * NS_PER_S).unwrap()
+    }
+
+    /// Sends a message with the time of the venue's clock.
+    fn send(&self, client: &mut FixClient, kind: &str, fields: &str) {
+        let route = Route::new(client.comp_id(), "PORTCULLIS");
+        client.send_bytes(&route.message(kind, client.next_out, self.now_ns(), fields));
+        client.next_out += 1;
+    }
+
+    fn log_on(&self, comp_id: &str) -> FixClient {
+        let mut client = self.venue.connect(comp_id);
+        let password = comp_id.to_lowercase();
+        let fields = format!("98=0|108=2|141=Y|5023=20000|553={comp_id}|554={password}|");
+        self.send(&mut client, "A", &fields);
+        self.has_right_time(&client.expect("35=A"));
+        client
+    }
+
+    /// SendingTime (52) is at most 2 s away from the venue's clock.
+    fn has_right_time(&self, message: &Message) {
+        let now = self.now_ns();
+        let near = [now - 2 * NS_PER_S as u64, now + 2 * NS_PER_S as u64].map(timestamp);
+        let sent = message.get("52").unwrap();
+        assert!(near[0].as_str() <= sent && sent <= near[1].as_str(), "{near:?}: {message}");
+    }
+
+    /// The session stays alive, with a heartbeat every two seconds, and its order stays in the book.
+    fn goes_on(&self, client: &mut FixClient) {
+        self.send(client, "1", "112=begin|");
+        while !client.expect("35=0").has("112=begin") {}
+        for n in 0..2 {
+            let begun = Instant::now();
+            self.has_right_time(&client.expect("35=0"));
+            let took = begun.elapsed();
+            assert!(took < Duration::from_millis(3500), "a heartbeat after {took:?}");
+            self.send(client, "1", &format!("112=t{n}|"));
+            self.has_right_time(&client.expect(&format!("35=0 112=t{n}")));
+        }
+    }
+}
+
+#[test]
+fn a_step_of_the_clock_locks_nobody_out_and_stops_no_timer() {
+    let Some(library) = library() else {
+        return eprintln!("SKIPPED: no libfaketime (Debian package faketime)");
+    };
+    for (transport, placement, step_s) in [("uring", "fused", -3600), ("mio", "split", 3600)] {
+        let arguments = ["--transport", transport, "--placement", placement];
+        let strict = |demo: String| {
+            demo.replace("sending_time_tolerance_s = 3600", "sending_time_tolerance_s = 120")
+        };
+        let venue = Venue::new("clock", &arguments, strict);
+        let mut host = Stepped { venue, offset_s: 0 };
+        host.step(0);
+        host.venue.environment = vec![
+            ("LD_PRELOAD", library.display().to_string()),
+            ("FAKETIME_TIMESTAMP_FILE", host.venue.directory().join("clock").display().to_string()),
+            ("FAKETIME_CACHE_DURATION", "1".into()),
+            ("FAKETIME_DONT_FAKE_MONOTONIC", "1".into()),
+        ];
+        host.venue.launch();
+        let mut before = host.log_on("CLIENT1");
+        host.send(&mut before, "D", "11=a|55=ACME|54=1|60=NOW|38=1|40=2|44=10|59=1|");
+        before.expect("35=8 150=0");
+
+        host.step(step_s);
+        wait_until("the step is logged", || host.venue.stderr().contains("clock stepped"));
+        host.goes_on(&mut before);
+        host.goes_on(&mut host.log_on("CLIENT2"));
+        let (status, ok) = operate(&host.venue, "status");
+        let ahead = status["rows"][0]["logAheadOfClockSeconds"].as_i64().unwrap();
+        assert!(ok && (-step_s - ahead).abs() < 10, "{status}");
+
+        // The last time of the log is an hour ahead of the clock, or an hour behind it.
+        host.venue.signal("TERM");
+        assert_eq!(host.venue.wait_for_exit(), Some(0));
+        host.venue.launch();
+        host.goes_on(&mut host.log_on("CLIENT2"));
+    }
+}

@@ -1,0 +1,114 @@
+//! `host.ready` tells load balancers and Prometheus about a running venue. `promtool` checks the format, and a
+//! real Prometheus collects it, where they are installed.
+
+use std::io::{Read, Write};
+use std::net::{TcpListener, TcpStream};
+use std::process::{Child, Command, Stdio};
+use testkit::{MATRIX, Venue, scratch, wait_until};
+
+pub fn free_address() -> String {
+    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string()
+}
+
+/// Status line and body.
+fn get(address: &str, path: &str) -> (String, String) {
+    let mut socket = TcpStream::connect(address).unwrap();
+    write!(socket, "GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n").unwrap();
+    let mut answer = String::new();
+    socket.read_to_string(&mut answer).unwrap();
+    let (head, body) = answer.split_once("\r\n\r\n").unwrap();
+    (head.lines().next().unwrap().to_owned(), body.to_owned())
+}
+
+fn value(metrics: &str, name: &str) -> f64 {
+    let line = metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
+    line.unwrap_or_else(|| panic!("{name}: {metrics}")).parse().unwrap()
+}
+
+#[test]
+fn a_venue_tells_how_it_is() {
+    let ready = free_address();
+    let (transport, placement) = MATRIX[0];
+    let venue = Venue::start(transport, placement, |config| {
+        config.replace("[host]", &format!("[host]\nready = \"{ready}\""))
+    });
+    assert_eq!(get(&ready, "/ready"), ("HTTP/1.1 200 OK".into(), "ready\n".into()));
+    assert_eq!(get(&ready, "/live").1, "live\n");
+    let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
+    a.order("a1", "1", "10", "5");
+    a.expect("35=8 150=0");
+    b.order("b1", "2", "4", "5");
+    b.expect("35=8 150=0");
+    b.expect("35=8 150=F");
+    a.order("a2", "1", "1.5", "5");
+    a.expect("35=8 150=F");
+    a.expect("35=8 150=8 11=a2");
+
+    // The shadow engine counts, a moment later.
+    let rejected = "portcullis_rejected_orders_total{reason=\"IncorrectQuantity\"}";
+    wait_until("the reject is counted", || get(&ready, "/metrics").1.contains(rejected));
+    let (_, metrics) = get(&ready, "/metrics");
+    let of_stage = "portcullis_request_stage_seconds_count{stage=\"commit_and_match\"}";
+    for (name, wanted) in [
+        ("portcullis_ready", 1.0),
+        ("portcullis_open_orders", 1.0),
+        ("portcullis_sessions_connected", 2.0),
+        (rejected, 1.0),
+        ("portcullis_reports_total{kind=\"ExecutionReportTrade\"}", 2.0),
+        ("portcullis_disk_low", 0.0),
+        ("portcullis_clients_behind", 0.0),
+    ] {
+        assert_eq!(value(&metrics, name), wanted, "{name}: {metrics}");
+    }
+    assert!(value(&metrics, of_stage) >= 4.0, "{metrics}");
+    for name in ["resident_memory_bytes", "disk_free_bytes", "log_bytes_total"] {
+        assert!(value(&metrics, &format!("portcullis_{name}")) > 1e3, "{metrics}");
+    }
+
+    let tool = Command::new("promtool").args(["check", "metrics"]).stdin(Stdio::piped()).spawn();
+    if let Ok(mut tool) = tool {
+        tool.stdin.take().unwrap().write_all(metrics.as_bytes()).unwrap();
+        assert!(tool.wait().unwrap().success(), "{metrics}");
+        prometheus_collects_it(&ready);
+    }
+}
+
+struct Prometheus(Child);
+
+impl Drop for Prometheus {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+fn prometheus_collects_it(venue: &str) {
+    let (directory, address) = (scratch("prometheus"), free_address());
+    let config = format!(
+        "global: {{ scrape_interval: 1s }}\n\
+         scrape_configs: [{{ job_name: portcullis, static_configs: [{{ targets: ['{venue}'] }}] }}]\n"
+    );
+    let file = directory.join("prometheus.yml");
+    std::fs::write(&file, config).unwrap();
+    let mut command = Command::new("prometheus");
+    command.arg(format!("--config.file={}", file.display()));
+    command.arg(format!("--storage.tsdb.path={}", directory.join("data").display()));
+    command.arg(format!("--web.listen-address={address}"));
+    let process = Prometheus(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
+    wait_until("Prometheus has the open orders", || {
+        TcpStream::connect(&address).is_ok()
+            && get(&address, "/api/v1/query?query=portcullis_open_orders").1.contains(",\"1\"]")
+    });
+    // Every question of the dashboard has an answer, though it may be empty.
+    let dashboard = include_str!("../../../../docs/examples/grafana.json");
+    let dashboard: serde_json::Value = serde_json::from_str(dashboard).unwrap();
+    let panels = dashboard["panels"].as_array().unwrap().iter();
+    for target in panels.flat_map(|panel| panel["targets"].as_array().unwrap()) {
+        let escaped = target["expr"].as_str().unwrap().bytes().map(|byte| format!("%{byte:02x}"));
+        let path = format!("/api/v1/query?query={}", escaped.collect::<String>());
+        let (status, answer) = get(&address, &path);
+        assert_eq!(status, "HTTP/1.1 200 OK", "{target}: {answer}");
+    }
+    drop(process);
+    std::fs::remove_dir_all(directory).unwrap();
+}

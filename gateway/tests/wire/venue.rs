@@ -1,3 +1,0 @@
-//! The venue process of `gateway/testkit`, for `document.rs`.
-
-pub use testkit::Venue;

@@ -1,0 +1,16 @@
+//! Short runs of each measurement of the harness.
+#![allow(
+    clippy::unwrap_used,
+    clippy::expect_used,
+    missing_docs,
+    unreachable_pub,
+    reason = "a test"
+)]
+
+mod codec;
+mod common;
+mod feed;
+mod latency;
+mod load;
+mod page;
+mod tick;
