@@ -156,6 +156,6 @@ fn the_order_path_allocates_nothing_after_warm_up() {
     if net::stream::uring::probe().is_ok() {
         nothing_is_allocated(TransportKind::Uring, "uring");
     } else {
-        eprintln!("NOT RUN over io_uring: this host does not allow it");
+        testkit::tier::skip_for_kernel("io_uring is not available here");
     }
 }

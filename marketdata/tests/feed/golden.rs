@@ -208,7 +208,9 @@ fn dissected(capture: &std::path::Path) -> Option<(Vec<String>, Vec<String>)> {
     let output = match tshark.output() {
         Ok(output) => output,
         Err(why) => {
-            eprintln!("SKIPPED: no tshark here, so the dissector has read nothing: {why}");
+            testkit::tier::skip(format!(
+                "no tshark here, so the dissector has read nothing: {why}"
+            ));
             return None;
         }
     };
@@ -225,6 +227,7 @@ fn dissected(capture: &std::path::Path) -> Option<(Vec<String>, Vec<String>)> {
 }
 
 #[test]
+#[ignore = "full tier: tshark"]
 fn wireshark_reads_the_golden_day_with_the_published_dissector_and_has_no_complaint() {
     let Some((names, complaints)) = dissected(&file("day.pcap")) else { return };
     assert_eq!(complaints, [""; 0]);
@@ -243,6 +246,7 @@ fn wireshark_reads_the_golden_day_with_the_published_dissector_and_has_no_compla
 /// The golden images of the schema, one message per packet, including messages that are not sent by
 /// multicast.
 #[test]
+#[ignore = "full tier: tshark"]
 fn the_published_dissector_knows_every_message_of_the_schema() {
     let images = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../sbe-schemas/tests/golden");
     let (mut day, mut expected) = (Vec::new(), std::collections::BTreeSet::new());

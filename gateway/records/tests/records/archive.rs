@@ -38,6 +38,7 @@ fn last_command(data: &Path) -> u64 {
 }
 
 #[test]
+#[ignore = "full tier: an S3 server"]
 fn a_bucket_brings_back_the_exchange() {
     let Some(python) = python(&["moto[server]", "pyarrow"]) else { return };
     let server = s3(&python);

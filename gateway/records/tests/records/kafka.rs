@@ -16,6 +16,7 @@ fn read(server: &Server, topic: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "full tier: Kafka"]
 fn consumers_get_every_trade_once_whoever_is_killed() {
     let Some(mut server) = kafka(None) else { return };
     let venue = venue();
@@ -59,8 +60,9 @@ fn consumers_get_every_trade_once_whoever_is_killed() {
 
 #[test]
 #[cfg(feature = "kafka-tls")]
+#[ignore = "full tier: Kafka"]
 fn a_broker_with_tls_gets_every_trade() {
-    let port = crate::servers::free_port();
+    let port = testkit::free_port();
     let Some(server) = kafka(Some(port)) else { return };
     let venue = venue();
     let mut members = Members::of(&venue);

@@ -23,6 +23,7 @@ fn execute(port: u16, sql: &str) {
 }
 
 #[test]
+#[ignore = "full tier: PostgreSQL"]
 fn every_row_is_there_once_whoever_is_killed() {
     let Some(mut server) = postgres() else { return };
     let port = server.port;
@@ -70,6 +71,7 @@ fn every_row_is_there_once_whoever_is_killed() {
 }
 
 #[test]
+#[ignore = "full tier: PostgreSQL"]
 fn a_row_that_is_refused_is_set_aside_and_the_rest_goes_on() {
     let Some(server) = postgres() else { return };
     let port = server.port;

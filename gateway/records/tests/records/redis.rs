@@ -12,6 +12,7 @@ fn get(connection: &mut Connection, key: &str) -> Value {
 }
 
 #[test]
+#[ignore = "full tier: Redis"]
 fn the_market_is_there_as_it_is() {
     let Some(mut server) = redis() else { return };
     let url = format!("redis://127.0.0.1:{}", server.port);

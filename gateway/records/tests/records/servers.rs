@@ -1,14 +1,10 @@
 //! Servers that others have written, with data of their own, on loopback. Where they are missing, a test prints
 //! that and does nothing else.
 
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
-use testkit::{scratch, wait_until};
-
-pub fn free_port() -> u16 {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
-}
+use testkit::{free_port, scratch, wait_until};
 
 /// A process that listens on `port`.
 pub struct Server {
@@ -61,7 +57,7 @@ impl Drop for Server {
 }
 
 fn skipped<T>(what: &str) -> Option<T> {
-    eprintln!("SKIPPED: {what} is missing");
+    testkit::tier::skip(format!("{what} is missing"));
     None
 }
 

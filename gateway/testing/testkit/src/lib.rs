@@ -12,12 +12,14 @@ pub mod allocations;
 pub mod fix;
 mod fix_client;
 mod listener;
+mod ports;
 mod python;
 pub mod tier;
 mod venue;
 
 pub use fix_client::FixClient;
 pub use listener::{Listener, is_live, orders};
+pub use ports::{free_address, free_port};
 pub use python::python;
 pub use venue::{MATRIX, Venue, built, placed, program, scratch};
 

@@ -18,6 +18,34 @@ pub fn cases(full: u64) -> u64 {
     if is_full() { full } else { full.div_ceil(10) }
 }
 
+/// Whether a test that is in both tiers runs its step with the third-party `program`: only in the
+/// full tier, where a missing program is reported.
+pub fn runs_step_with(program: &str) -> bool {
+    if !is_full() {
+        report("full tier", &format_args!("the step with {program}"));
+    }
+    is_full() && has_program(program)
+}
+
+/// Whether `program` is installed. If not, reports that the calling test is skipped.
+pub fn has_program(program: &str) -> bool {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let is_installed = std::env::split_paths(&path).any(|folder| folder.join(program).is_file());
+    if !is_installed {
+        skip(format_args!("{program} is not installed"));
+    }
+    is_installed
+}
+
+/// Reports a failed setup as a missing kernel feature if `error` says so, otherwise as [`skip`].
+pub fn skip_for_error(error: &str) {
+    let of_kernel = ["not supported", "Unknown device type", "not implemented"];
+    match of_kernel.iter().any(|text| error.contains(text)) {
+        true => skip_for_kernel(error),
+        false => skip(error),
+    }
+}
+
 /// Reports that the calling test lacks a program or a privilege. This fails CI.
 pub fn skip(reason: impl Display) {
     report("missing", &reason);

@@ -5,6 +5,7 @@ use crate::{FixClient, Listener, PATIENCE, wait_until};
 use std::fs::File;
 use std::io::{BufRead, BufReader, Lines};
 use std::net::SocketAddrV4;
+use std::os::unix::net::UnixDatagram;
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, ExitStatus, Output, Stdio};
 use std::sync::OnceLock;
@@ -21,9 +22,6 @@ const DEMO: &str = include_str!("../../../src/server/config/demo.toml");
 /// What stands before the addresses in its start-up lines.
 const LABELS: [&str; 8] =
     ["FIX 4.4", "SBE ", "FIX data", "replay ", "log stream", "TLS FIX", "TLS SBE", "TLS data"];
-
-/// Venues that this test program has started.
-static VENUES: AtomicU32 = AtomicU32::new(0);
 
 /// `target/PROFILE`, where cargo puts binaries: a test program is in `deps` below it.
 pub(crate) fn profile() -> PathBuf {
@@ -89,6 +87,8 @@ pub struct Venue {
     pub environment: Vec<(&'static str, String)>,
     /// The first three bytes of its multicast groups.
     groups: String,
+    /// Keeps other venues out of these groups.
+    _groups_lock: UnixDatagram,
     /// Behind the `LABELS` in what it printed at its start.
     addresses: [String; LABELS.len()],
     keep: bool,
@@ -106,10 +106,9 @@ impl Venue {
 
     /// The demo venue with free ports, changed by `change`, not started yet.
     pub fn new(name: &str, arguments: &[&str], change: impl Fn(String) -> String) -> Self {
-        let (pid, number) = (std::process::id(), VENUES.fetch_add(1, Ordering::Relaxed));
         let directory = scratch(name);
-        // Test programs that run at the same time have groups of their own.
-        let groups = format!("239.{}.{}.", 192 + number % 50, pid % 251);
+        let (number, _groups_lock) = crate::ports::reserve();
+        let groups = format!("239.{}.{}.", number / 256, number % 256);
         let demo = DEMO
             .replace("127.0.0.1:9001", "127.0.0.1:0")
             .replace("127.0.0.1:9002", "127.0.0.1:0")
@@ -121,7 +120,16 @@ impl Venue {
         let arguments = arguments.iter().map(ToString::to_string).collect();
         let addresses = Default::default();
         let environment = Vec::new();
-        Self { child: None, directory, arguments, environment, groups, addresses, keep: false }
+        Self {
+            child: None,
+            directory,
+            arguments,
+            environment,
+            groups,
+            _groups_lock,
+            addresses,
+            keep: false,
+        }
     }
 
     fn command(&self) -> Command {

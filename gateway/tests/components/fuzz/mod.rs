@@ -17,11 +17,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-/// Default duration.
+/// Default duration in the full tier.
 const SECONDS: u64 = 10;
 
 #[test]
 fn whatever_a_client_sends_the_properties_hold() {
+    if std::env::var_os("GOLDEN_WRITE").is_some() {
+        write_corpus();
+    }
     let played = corpus();
     assert!(played >= 30, "a corpus of {played}");
     planted_faults_are_found();
@@ -75,12 +78,15 @@ fn for_a_while(name: &str, mut case: impl FnMut(u64) -> Result<usize, String>) -
     let first = number("FUZZ_SEED").unwrap_or_else(|| {
         SystemTime::now().duration_since(UNIX_EPOCH).map_or(1, |since| since.as_secs())
     });
-    let seconds = Duration::from_secs(number("FUZZ_SECONDS").unwrap_or(SECONDS));
+    let seconds =
+        Duration::from_secs(number("FUZZ_SECONDS").unwrap_or(testkit::tier::cases(SECONDS)));
     let cases_max = number("FUZZ_CASES").unwrap_or(u64::MAX);
     println!("FUZZ_SEED={first}");
     let begun = Instant::now();
     let (mut cases, mut bytes) = (0, 0);
-    while cases < cases_max && begun.elapsed() < seconds {
+    // A busy host takes longer in the full tier; it does not try less.
+    let cases_min = if testkit::tier::is_full() { 1000 } else { 1 };
+    while cases < cases_max && (cases < cases_min || begun.elapsed() < seconds) {
         let seed = first.wrapping_add(cases);
         bytes += case(seed).unwrap_or_else(|input| {
             let again = format!("FUZZ_SEED={seed} FUZZ_CASES=1 cargo test -p gateway fuzz::");
@@ -150,8 +156,6 @@ fn files(folder: &Path) -> Vec<PathBuf> {
 
 /// Each property must detect a planted fault.
 fn planted_faults_are_found() {
-    let silent = std::panic::take_hook();
-    std::panic::set_hook(Box::new(|_| {}));
     let fails = |what: &str, fault: &dyn Fn()| {
         assert!(catch_unwind(AssertUnwindSafe(fault)).is_err(), "not found: {what}");
     };
@@ -170,13 +174,10 @@ fn planted_faults_are_found() {
     fails("a number that is not counted", &|| {
         properties::sbe::a_number_that_is_not_counted(&request, width);
     });
-    std::panic::set_hook(silent);
 }
 
-/// Writes a new corpus: `cargo test -p gateway fuzz:: -- --ignored`.
-#[test]
-#[ignore = "writes files of the tree"]
-fn the_corpus_is_written_anew() {
+/// Writes a new corpus: `GOLDEN_WRITE=1 cargo test -p gateway fuzz::`.
+fn write_corpus() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/corpus");
     let write = |folder: &str, name: String, bytes: &[u8]| {
         std::fs::write(root.join(folder).join(name), bytes).unwrap();

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use storage::journal::{Durability, Journal, OpenError};
 use sys::fs::sim_disk::{Fault, Lie, SimDisk};
 use sys::{Access, Disk, DiskFile};
+use testkit::tier;
 
 /// First seed and number of seeds; JOURNAL_SEED and JOURNAL_SEEDS change them.
 fn seeds(count: u64) -> std::ops::Range<u64> {
@@ -56,7 +57,7 @@ fn play(plan: &Plan) -> Result<World, String> {
 #[test]
 fn whatever_dies_whenever_nothing_that_was_told_is_lost() {
     let (mut reused, mut batches) = (0, 0);
-    each_seed(2000, "whatever_dies", |seed| {
+    each_seed(tier::cases(2000), "whatever_dies", |seed| {
         let world = play(&Plan::new(seed, Durability::Disk))?;
         reused += world.reused;
         batches += world.told.len();
@@ -67,7 +68,7 @@ fn whatever_dies_whenever_nothing_that_was_told_is_lost() {
 
 #[test]
 fn what_the_kernel_has_survives_any_kill() {
-    each_seed(500, "what_the_kernel_has", |seed| {
+    each_seed(tier::cases(500), "what_the_kernel_has", |seed| {
         play(&Plan::new(seed, Durability::Process)).map(|_| ())
     });
 }
@@ -75,7 +76,7 @@ fn what_the_kernel_has_survives_any_kill() {
 #[test]
 fn a_crash_at_every_operation_and_another_during_recovery_change_nothing() {
     let mut most = 0;
-    each_seed(3, "a_crash_at_every_operation", |seed| {
+    each_seed(tier::cases(3), "a_crash_at_every_operation", |seed| {
         let plan = Plan::new(seed, Durability::Disk);
         let begin = || {
             let (disk, mut world) = (SimDisk::new(seed), World::default());

@@ -394,7 +394,7 @@ fn some_plays(count: usize) -> Vec<Vec<Op>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 10_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: testkit::tier::cases(10_000) as u32, ..ProptestConfig::default() })]
 
     #[test]
     fn each_report_is_seen_once_and_in_order(ops in plays()) {
@@ -413,13 +413,10 @@ fn enough_is_played() {
 
 #[test]
 fn planted_faults_are_found() {
-    let usual = std::panic::take_hook();
-    std::panic::set_hook(Box::new(|_| {}));
     let plays = some_plays(300);
     let finds = |fault| plays.iter().any(|ops| catch_unwind(|| play(ops, Some(fault))).is_err());
     let all = [Fault::NewNumbers, Fault::NoRepeats, Fault::Forgets, Fault::LostReport];
     let missed: Vec<_> = all.into_iter().filter(|fault| !finds(*fault)).collect();
-    std::panic::set_hook(usual);
     assert!(missed.is_empty(), "not found: {missed:?}");
 }
 

@@ -39,7 +39,7 @@ pub(crate) fn uring_available() -> bool {
     match net::stream::uring::probe() {
         Ok(()) => true,
         Err(error) => {
-            eprintln!("SKIPPED, NOT TESTED: {error}");
+            testkit::tier::skip_for_kernel(error);
             false
         }
     }

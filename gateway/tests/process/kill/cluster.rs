@@ -8,11 +8,11 @@ use engine::fake_log::Dice;
 use history::History;
 use std::cell::RefCell;
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::process::Command;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
-use testkit::{FixClient, PATIENCE, Venue, program, wait_until};
+use testkit::{FixClient, PATIENCE, Venue, free_address, program, wait_until};
 
 const HOSTS: usize = 3;
 const NAMES: [&str; HOSTS] = ["a", "b", "c"];
@@ -89,14 +89,6 @@ struct Cluster {
     life: usize,
 }
 
-/// Different addresses for each host. Connections come from 127.0.0.1, so none takes a port before
-/// the host does.
-fn free_addresses() -> [Vec<String>; 3] {
-    let listener = |_| TcpListener::bind("127.0.0.2:0").unwrap();
-    let bound = [(); 3].map(|()| (0..HOSTS).map(listener).collect::<Vec<_>>());
-    bound.map(|of| of.iter().map(|bound| bound.local_addr().unwrap().to_string()).collect())
-}
-
 /// The answer, or a part of it if the host starts again meanwhile.
 fn get(address: &str, path: &str) -> String {
     let mut socket = TcpStream::connect(address).unwrap();
@@ -108,7 +100,7 @@ fn get(address: &str, path: &str) -> String {
 
 impl Cluster {
     fn new(seed: u64) -> Self {
-        let [addresses, ready, streams] = free_addresses();
+        let [addresses, ready, streams] = [(); 3].map(|()| NAMES.map(|_| free_address()).to_vec());
         let named = NAMES.iter().zip(&streams).map(|(name, at)| format!("{name} = \"{at}\""));
         let named = named.collect::<Vec<_>>().join(", ");
         let transport = if seed.is_multiple_of(2) { "uring" } else { "mio" };

@@ -1,14 +1,12 @@
 //! A disk that really fills up under load: the data directory is on a small tmpfs.
 //!
 //! The venue stops with the reason. After the disk has free space again, it continues with every
-//! answered request. Needs root and permission to mount; without them the test prints that and
-//! passes.
+//! answered request. Needs root and permission to mount.
 
 use crate::kill::client::Client;
 use crate::kill::listener::Listener;
 use crate::kill::venue::MATRIX;
 use crate::kill::{Run, setting};
-use std::io::Write;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -65,20 +63,14 @@ impl Drop for Mount {
 }
 
 #[test]
+#[ignore = "full tier: root"]
 fn a_full_disk_stops_the_venue_with_words_and_nothing_answered_is_missing() {
     // Both durabilities, back ends and placements.
     for (seed, options) in (setting("KILL_SEED", 1)..).zip(&MATRIX[..3]) {
         let run = Run::with(seed, "full", *options);
         let _mount = match Mount::tmpfs(&run.venue.data(), ENOUGH) {
             Ok(mount) => mount,
-            Err(why) => {
-                // Written past the test harness, which would hide it.
-                let _ = writeln!(
-                    std::io::stderr(),
-                    "SKIPPED: a full disk: cannot mount a tmpfs: {why}"
-                );
-                return;
-            }
+            Err(why) => return testkit::tier::skip(format!("cannot mount a tmpfs: {why}")),
         };
         if let Err(panic) = catch_unwind(AssertUnwindSafe(|| play(run))) {
             let first = setting("KILL_SEED", 1);

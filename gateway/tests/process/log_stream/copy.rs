@@ -26,11 +26,6 @@ pub fn venue_at(name: &str, address: &str, durability: &str, snapshot_commands: 
     })
 }
 
-/// A port that nobody uses now.
-pub fn free_port() -> u16 {
-    std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
-}
-
 /// The program. Dropped, it is killed.
 pub struct Copy {
     child: Child,

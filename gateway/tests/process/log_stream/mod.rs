@@ -4,14 +4,14 @@
 
 mod copy;
 
-use copy::{Copy, KEY, end_of_log, free_port, hashes, same_batches, venue, venue_at};
+use copy::{Copy, KEY, end_of_log, hashes, same_batches, venue, venue_at};
 use marketdata::{Assembled, EventAssembler};
 use sbe_schemas::types::EventKind;
 use std::collections::HashMap;
 use std::time::Duration;
 use storage::log_stream::{Follower, Source, StartAt, StreamError, Update};
 use sys::tcp::encrypted::SharedKey;
-use testkit::{FixClient, Venue, wait_until};
+use testkit::{FixClient, Venue, free_port, wait_until};
 
 /// Orders that rest, trade and are cancelled. Every tenth rests at 10.00 until the end.
 fn trade(one: &mut FixClient, other: &mut FixClient, rounds: std::ops::Range<u32>) {

@@ -221,11 +221,12 @@ fn lines_leave_two_hosts(hosts: &Hosts<'_>, leader: usize) {
 }
 
 #[test]
+#[ignore = "full tier: root, network namespaces"]
 fn a_leader_that_is_cut_off_answers_nothing_and_another_one_goes_on() {
     let _alone = alone();
     let bridge = match Bridge::new() {
         Ok(bridge) => bridge,
-        Err(why) => return println!("NOT RUN: {why}"),
+        Err(why) => return testkit::tier::skip_for_error(&why),
     };
     let mut hosts = Hosts::start(&bridge);
     let example = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/examples/keep_trading.py");

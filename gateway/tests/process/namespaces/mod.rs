@@ -4,7 +4,7 @@
 //! in the end its books equal those of the venue. `xdp.rs` tests lines that are sent by AF_XDP, and
 //! `cluster.rs` three hosts between which the network is cut.
 //!
-//! Needs root, `ip` and `nft`; without them the test prints that and passes.
+//! Needs root, `ip` and `nft`.
 
 mod cluster;
 mod xdp;
@@ -203,11 +203,12 @@ fn alone() -> MutexGuard<'static, ()> {
 }
 
 #[test]
+#[ignore = "full tier: root, network namespaces"]
 fn what_nft_drops_on_both_lines_is_asked_for_and_every_book_is_the_venues() {
     let _alone = alone();
     let cable = match Cable::new('n') {
         Ok(cable) => cable,
-        Err(why) => return eprintln!("not run: no namespaces here: {why}"),
+        Err(why) => return testkit::tier::skip_for_error(&why),
     };
     let directory = directory('n');
     let (_venue, _) = venue(&cable, &directory, ("", ""));

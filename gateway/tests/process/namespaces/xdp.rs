@@ -24,7 +24,7 @@ fn venue_by_xdp(cable: &Cable, directory: &Path) -> Option<Process> {
     let by =
         said.iter().find(|line| line.trim_start().starts_with("lines by ")).expect("who sends");
     if by.contains("AF_XDP is refused") {
-        eprintln!("not run: {}", by.trim());
+        testkit::tier::skip_for_error(by.trim());
         return None;
     }
     assert_eq!(by.trim(), "lines by AF_XDP on v0, queue 0");
@@ -59,11 +59,12 @@ fn made_again(history: &mut HistoryReader, like: &Packet<'_>) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "full tier: root, network namespaces"]
 fn lines_by_af_xdp_are_the_historys_packets_and_every_book_is_the_venues() {
     let _alone = alone();
     let cable = match Cable::new('x') {
         Ok(cable) => cable,
-        Err(why) => return eprintln!("not run: no namespaces here: {why}"),
+        Err(why) => return testkit::tier::skip_for_error(&why),
     };
     let directory = directory('x');
     let Some(venue) = venue_by_xdp(&cable, &directory) else { return };
@@ -107,11 +108,12 @@ fn has_messages(packet: &[u8]) -> bool {
 }
 
 #[test]
+#[ignore = "full tier: root, network namespaces"]
 fn what_a_link_without_carrier_loses_is_said_and_asked_for() {
     let _alone = alone();
     let cable = match Cable::new('c') {
         Ok(cable) => cable,
-        Err(why) => return eprintln!("not run: no namespaces here: {why}"),
+        Err(why) => return testkit::tier::skip_for_error(&why),
     };
     let directory = directory('c');
     let Some(venue) = venue_by_xdp(&cable, &directory) else { return };

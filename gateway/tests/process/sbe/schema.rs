@@ -31,7 +31,6 @@ enum Kind {
 #[derive(Clone, Debug)]
 struct Field {
     name: String,
-    id: u16,
     offset: usize,
     size: usize,
     kind: Kind,
@@ -47,7 +46,6 @@ struct Message {
 
 struct Group {
     name: String,
-    id: u16,
     fields: Vec<Field>,
     entry_length: usize,
 }
@@ -96,9 +94,9 @@ impl Schema {
             let block = |node: roxmltree::Node<'_, '_>| {
                 let (mut fields, mut offset) = (vec![], 0);
                 for field in node.children().filter(|n| n.has_tag_name("field")) {
-                    let (name, id) = (field.attribute("name").expect("name"), number(field, "id"));
+                    let name = field.attribute("name").expect("name");
                     let kind = field.attribute("type").expect("a type");
-                    lay(&types, kind, name, id, &mut offset, &mut fields);
+                    lay(&types, kind, name, &mut offset, &mut fields);
                 }
                 (fields, offset)
             };
@@ -106,7 +104,7 @@ impl Schema {
             let group = node.children().find(|n| n.has_tag_name("group")).map(|node| {
                 let (fields, entry_length) = block(node);
                 let name = node.attribute("name").expect("a name").to_owned();
-                Group { name, id: number(node, "id"), fields, entry_length }
+                Group { name, fields, entry_length }
             });
             assert!(!node.children().any(|n| n.has_tag_name("data")), "no data");
             let message = Message { id: number(node, "id"), fields, block_length, group };
@@ -148,14 +146,6 @@ impl Schema {
         let fields = &self.messages[name].fields;
         let field = fields.iter().find(|f| f.name == field).expect("a field");
         (8 + field.offset, field.size)
-    }
-
-    /// Id of a field.
-    pub fn field_id(&self, name: &str, field: &str) -> u16 {
-        let message = &self.messages[name];
-        let group = message.group.as_ref().filter(|group| group.name == field);
-        let named = message.fields.iter().find(|f| f.name == field).map(|f| f.id);
-        named.or(group.map(|group| group.id)).expect("a field")
     }
 
     /// Name of the message in `bytes`; `None`: a later version has added it.
@@ -239,12 +229,11 @@ fn lay(
     types: &BTreeMap<&str, roxmltree::Node<'_, '_>>,
     kind: &str,
     name: &str,
-    id: u16,
     offset: &mut usize,
     fields: &mut Vec<Field>,
 ) {
     let mut push = |size, kind| {
-        fields.push(Field { name: name.to_owned(), id, offset: *offset, size, kind });
+        fields.push(Field { name: name.to_owned(), offset: *offset, size, kind });
         *offset += size;
     };
     let Some(node) = types.get(kind) else {
@@ -285,7 +274,7 @@ fn lay(
             for member in members {
                 let name = member.attribute("name").expect("a name");
                 let kind = member.attribute("type").or(member.attribute("primitiveType"));
-                lay(types, kind.expect("a type"), name, id, offset, fields);
+                lay(types, kind.expect("a type"), name, offset, fields);
             }
         }
         other => panic!("no type {other}"),

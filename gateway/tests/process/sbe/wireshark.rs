@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 static CAPTURES: AtomicUsize = AtomicUsize::new(0);
@@ -20,9 +20,7 @@ pub type Frame = (bool, Vec<u8>);
 
 /// Wireshark decodes every message, with our names and without an error.
 pub fn understands(frames: &[Frame], names: &[String]) {
-    let known = Command::new("tshark").arg("--version").stdout(Stdio::null()).status();
-    if !known.is_ok_and(|status| status.success()) {
-        eprintln!("SKIPPED: no tshark here, so the dissector has read nothing");
+    if !testkit::tier::runs_step_with("tshark") {
         return;
     }
     let directory = Path::new(env!("CARGO_TARGET_TMPDIR"));

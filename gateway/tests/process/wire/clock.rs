@@ -74,9 +74,10 @@ impl Stepped {
 }
 
 #[test]
+#[ignore = "full tier: libfaketime"]
 fn a_step_of_the_clock_locks_nobody_out_and_stops_no_timer() {
     let Some(library) = library() else {
-        return eprintln!("SKIPPED: no libfaketime (Debian package faketime)");
+        return testkit::tier::skip("no libfaketime (Debian package faketime)");
     };
     for (transport, placement, step_s) in [("uring", "fused", -3600), ("mio", "split", 3600)] {
         let arguments = ["--transport", transport, "--placement", placement];

@@ -41,6 +41,7 @@ fn sorted(orders: &Value) -> Vec<Value> {
 }
 
 #[test]
+#[ignore = "full tier: Databento's library"]
 fn a_dbn_file_has_the_books_and_trades_of_the_feed() {
     let Some(python) = python(&["databento-dbn"]) else { return };
     let venue = Venue::start("mio", "fused", |config| {

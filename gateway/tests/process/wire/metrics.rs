@@ -2,13 +2,9 @@
 //! real Prometheus collects it, where they are installed.
 
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::process::{Child, Command, Stdio};
-use testkit::{MATRIX, Venue, scratch, wait_until};
-
-pub fn free_address() -> String {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string()
-}
+use testkit::{MATRIX, Venue, free_address, scratch, wait_until};
 
 /// Status line and body.
 fn get(address: &str, path: &str) -> (String, String) {
@@ -65,8 +61,12 @@ fn a_venue_tells_how_it_is() {
         assert!(value(&metrics, &format!("portcullis_{name}")) > 1e3, "{metrics}");
     }
 
-    let tool = Command::new("promtool").args(["check", "metrics"]).stdin(Stdio::piped()).spawn();
-    if let Ok(mut tool) = tool {
+    if testkit::tier::runs_step_with("promtool") {
+        let mut tool = Command::new("promtool")
+            .args(["check", "metrics"])
+            .stdin(Stdio::piped())
+            .spawn()
+            .unwrap();
         tool.stdin.take().unwrap().write_all(metrics.as_bytes()).unwrap();
         assert!(tool.wait().unwrap().success(), "{metrics}");
         prometheus_collects_it(&ready);

@@ -163,8 +163,10 @@ fn a_listener_by_unicast_has_every_book() {
         seconds().count() >= 2 && seconds().any(|line| line["delayUsMax"].as_u64().unwrap() > 0)
     });
     assert_eq!(orders(&listener.finish(), "ACME").len(), 2);
-    check_record(&file, free.port());
-    check_dissected(&file, free.port());
+    if testkit::tier::runs_step_with("tshark") {
+        check_record(&file, free.port());
+        check_dissected(&file, free.port());
+    }
     std::fs::remove_file(&file).unwrap();
 }
 
@@ -176,10 +178,7 @@ fn check_dissected(file: &std::path::Path, port: u16) {
     tshark.arg("-X").arg(format!("lua_script:{}", script.display())).arg("-r").arg(file);
     tshark.arg("-d").arg(format!("udp.port=={port},portcullis")).args(["-T", "fields"]);
     tshark.args(["-e", "portcullis.template", "-e", "portcullis.malformed"]);
-    let output = match tshark.output() {
-        Ok(output) => output,
-        Err(why) => return eprintln!("not dissected: tshark: {why}"),
-    };
+    let output = tshark.output().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
     for line in text.lines() {
         assert_eq!(line.split('\t').nth(1).unwrap_or_default(), "", "{line}");
@@ -194,10 +193,7 @@ fn check_record(file: &std::path::Path, port: u16) {
     let mut tshark = Command::new("tshark");
     tshark.arg("-r").arg(file).args(["-o", "ip.check_checksum:TRUE", "-T", "fields"]);
     tshark.args(["-e", "ip.checksum.status", "-e", "udp.dstport", "-e", "udp.payload"]);
-    let output = match tshark.output() {
-        Ok(output) => output,
-        Err(why) => return eprintln!("not read back: tshark: {why}"),
-    };
+    let output = tshark.output().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
     let mut snapshots = 0;
     for line in text.lines() {

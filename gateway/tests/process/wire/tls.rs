@@ -121,6 +121,9 @@ impl Drop for Client {
 
 #[test]
 fn orders_and_market_data_go_over_tls() {
+    if !testkit::tier::has_program("openssl") {
+        return;
+    }
     let authority = Authority::new();
     authority.sign("venue", 2999);
     for ((transport, placement), version) in
@@ -162,6 +165,9 @@ fn orders_and_market_data_go_over_tls() {
 
 #[test]
 fn only_clients_with_a_certificate_get_in_if_the_venue_wants_one() {
+    if !testkit::tier::has_program("openssl") {
+        return;
+    }
     let authority = Authority::new();
     authority.sign("venue", 2999);
     authority.sign("member", 2999);
@@ -187,6 +193,9 @@ fn shown(address: &str) -> String {
 
 #[test]
 fn a_replaced_certificate_is_used_without_a_restart() {
+    if !testkit::tier::has_program("openssl") {
+        return;
+    }
     let authority = Authority::new();
     ["venue", "next"].iter().for_each(|name| authority.sign(name, 2999));
     let venue = Venue::start("auto", "fused", |demo| {

@@ -1,9 +1,8 @@
 //! A real OpenTelemetry collector gets traces of orders.
 
-use crate::wire::metrics::free_address;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use testkit::{MATRIX, Venue, python, scratch, wait_until};
+use testkit::{MATRIX, Venue, free_address, python, scratch, wait_until};
 
 /// Rotel, which prints what it gets.
 struct Collector {
@@ -45,6 +44,7 @@ impl Drop for Collector {
 }
 
 #[test]
+#[ignore = "full tier: an OTLP collector"]
 fn a_collector_gets_every_report_of_a_traced_order() {
     let Some(python) = python(&["rotel"]) else { return };
     let collector = Collector::start(&python);

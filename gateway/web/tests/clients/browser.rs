@@ -28,6 +28,7 @@ fn in_browser(address: &str) -> Option<String> {
 }
 
 #[test]
+#[ignore = "full tier: Chromium"]
 fn the_page_shows_book_and_trades() {
     let venue = venue();
     let web = Web::start(&venue);
@@ -38,7 +39,7 @@ fn the_page_shows_book_and_trades() {
     wait_until("the book is current", || web.get("depth?symbol=BTCUSD")["asks"][0].is_array());
     let address = format!("http://{}/", web.address);
     if in_browser(&address).is_none() {
-        return eprintln!("SKIPPED: there is no chromium");
+        return testkit::tier::skip("there is no chromium");
     }
     let texts = ["live", "50,001.25", "3.00000", "0.30000", "0.20000", "spread 1.25", "ETHUSD"];
     // The browser's own clock ends its look, perhaps before all has arrived.
@@ -49,12 +50,13 @@ fn the_page_shows_book_and_trades() {
 }
 
 #[test]
+#[ignore = "full tier: Chromium"]
 fn members_trade_on_the_page_and_go_on_after_a_lost_connection() {
     let Some(python) = python(&["playwright"]) else { return };
     let found = Command::new("sh").args(["-c", "command -v chromium"]).output().unwrap().stdout;
     let chromium = String::from_utf8(found).unwrap();
     if chromium.is_empty() {
-        return eprintln!("SKIPPED: there is no chromium");
+        return testkit::tier::skip("there is no chromium");
     }
     let venue = venue();
     let mut web = Web::start(&venue);

@@ -1,7 +1,7 @@
 //! Three hosts, of which the leader is killed: orders and a book that a client keeps go on.
 
 use crate::trading::{assert_all, trade};
-use crate::web::{LOG_KEY, Web, free_address};
+use crate::web::{LOG_KEY, Web};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -9,7 +9,7 @@ use std::net::TcpStream;
 use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use testkit::{Venue, program, wait_until};
+use testkit::{Venue, free_address, program, wait_until};
 use tungstenite::stream::MaybeTlsStream;
 use tungstenite::{Error, Message};
 

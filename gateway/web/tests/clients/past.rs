@@ -3,15 +3,11 @@
 use crate::web::{LOG_KEY, Web, order};
 use serde_json::Value;
 use std::process::Command;
-use testkit::{Venue, program, wait_until};
+use testkit::{Venue, built, wait_until};
 
 #[test]
 fn old_trades_orders_and_candles_are_still_there() {
-    // Built with the tests of its own package.
-    let recorder = program().with_file_name("portcullis-records");
-    if !recorder.exists() {
-        return eprintln!("SKIPPED: there is no {}", recorder.display());
-    }
+    let recorder = built("records", "portcullis-records");
     let venue = Venue::start("auto", "auto", |demo| {
         demo.replace("snapshot_commands = 1000000", "snapshot_commands = 5000")
             .replace("durability = \"disk\"", "durability = \"process\"")

@@ -1,14 +1,14 @@
 //! Real proxies between clients and the process: a load balancer, and one that keeps pages.
 
 use crate::trading::{LIMIT, assert_all};
-use crate::web::{Web, exchange, free_address, signed, venue};
+use crate::web::{Web, exchange, signed, venue};
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use testkit::wait_until;
+use testkit::{free_address, wait_until};
 
 /// A process that ends with this.
 struct Running(Child);
@@ -26,7 +26,7 @@ fn start(program: &str, option: &str, file: &Path, address: &str) -> Option<Runn
     let mut command = Command::new(program);
     let command = command.arg(option).arg(file).stdout(Stdio::null()).stderr(Stdio::null());
     let Ok(child) = command.spawn() else {
-        eprintln!("SKIPPED: there is no {program}");
+        testkit::tier::skip(format!("there is no {program}"));
         return None;
     };
     let ping = "GET /api/v3/ping HTTP/1.1";
@@ -35,6 +35,7 @@ fn start(program: &str, option: &str, file: &Path, address: &str) -> Option<Runn
 }
 
 #[test]
+#[ignore = "full tier: haproxy, nginx"]
 fn no_request_fails_behind_haproxy_while_one_of_two_instances_is_killed() {
     let venue = venue();
     let (mut one, two) = (Web::start_as(&venue, "WEB1"), Web::start_as(&venue, "WEB2"));
@@ -102,6 +103,7 @@ const NGINX: &str = r#"
 "#;
 
 #[test]
+#[ignore = "full tier: haproxy, nginx"]
 fn a_proxy_keeps_the_page_and_no_answer_of_the_api() {
     let venue = venue();
     let web = Web::start(&venue);

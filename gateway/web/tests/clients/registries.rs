@@ -9,6 +9,7 @@ use std::time::Duration;
 use testkit::python;
 
 #[test]
+#[ignore = "full tier: third-party clients"]
 fn clients_from_the_registries_need_only_another_address() {
     let pythons = [
         (python(&["ccxt", "python-binance"]), "market_data.py"),

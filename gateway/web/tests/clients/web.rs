@@ -4,11 +4,11 @@ use hmac::{Hmac, KeyInit, Mac};
 use serde_json::Value;
 use sha2::Sha256;
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{SystemTime, UNIX_EPOCH};
-use testkit::{FixClient, Venue, wait_until};
+use testkit::{FixClient, Venue, free_address, wait_until};
 
 pub(crate) const LOG_KEY: &str = "text:the key of the tests";
 
@@ -28,11 +28,6 @@ pub(crate) fn keep_ports(venue: &Venue) {
         let rest = rest.replacen("127.0.0.1:0", &orders, 1);
         format!("{start}[fix]{rest}[log_stream]{after}")
     });
-}
-
-/// A port that is free.
-pub(crate) fn free_address() -> String {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string()
 }
 
 pub(crate) fn now_ms() -> u128 {

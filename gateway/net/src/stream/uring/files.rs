@@ -80,7 +80,7 @@ mod tests {
     #[test]
     fn a_transport_that_ends_waits_for_its_write() {
         if super::super::probe().is_err() {
-            eprintln!("SKIPPED: io_uring is not available here");
+            testkit::tier::skip_for_kernel("io_uring is not available here");
             return;
         }
         let path = std::env::temp_dir().join(format!("ring-end-{}", std::process::id()));
@@ -103,7 +103,7 @@ mod tests {
     #[test]
     fn a_write_that_fails_says_so() {
         if super::super::probe().is_err() {
-            eprintln!("SKIPPED: io_uring is not available here");
+            testkit::tier::skip_for_kernel("io_uring is not available here");
             return;
         }
         let path = std::env::temp_dir().join(format!("ring-fail-{}", std::process::id()));
@@ -125,7 +125,7 @@ mod tests {
     #[test]
     fn writes_reach_the_file_and_their_end_ends_a_wait() {
         if super::super::probe().is_err() {
-            eprintln!("SKIPPED: io_uring is not available here");
+            testkit::tier::skip_for_kernel("io_uring is not available here");
             return;
         }
         let path = std::env::temp_dir().join(format!("ring-write-{}", std::process::id()));

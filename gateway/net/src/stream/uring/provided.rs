@@ -225,7 +225,7 @@ mod tests {
     #[test]
     fn a_backlog_gives_its_buffers_back_oldest_first() {
         let Ok(ring) = IoUring::new(8) else {
-            eprintln!("SKIPPED: io_uring is not available here");
+            testkit::tier::skip_for_kernel("io_uring is not available here");
             return;
         };
         let mut provided = Provided::new(&ring, Counts { buffers: 4, offered: 2 }).unwrap();

@@ -1,17 +1,7 @@
 //! The venue with constant ports, because QuickFIX reconnects to the port that it knows.
 
-use std::net::TcpListener;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicU16, Ordering};
-use testkit::Venue;
-
-/// Below the ports that the kernel assigns. Otherwise a client that tries to connect while the
-/// venue is down could get the venue's port as its own and connect to itself.
-const PORTS: std::ops::Range<u16> = 10_000..30_000;
-/// Most venues of a process at the same time.
-const SERVERS_MAX: u16 = 8;
-
-static SERVERS: AtomicU16 = AtomicU16::new(0);
+use testkit::{Venue, free_port};
 
 /// Settings of a venue.
 #[derive(Clone, Copy, Debug)]
@@ -33,8 +23,7 @@ pub struct Server {
 impl Server {
     /// Starts the demo venue on free ports.
     pub fn start(way: Way) -> Self {
-        let number = SERVERS.fetch_add(1, Ordering::Relaxed);
-        let [port, market_data_port] = free_ports(std::process::id(), number);
+        let [port, market_data_port] = [free_port(), free_port()];
         let Way { transport, placement, durability } = way;
         let arguments =
             ["--transport", transport, "--placement", placement, "--durability", durability];
@@ -71,15 +60,4 @@ impl Server {
     pub fn await_exit(&mut self) -> Option<i32> {
         self.venue.wait_for_exit()
     }
-}
-
-/// Finds free ports. Each venue of this process searches in its own range, so that two of them
-/// never find the same.
-fn free_ports(pid: u32, number: u16) -> [u16; 2] {
-    let stretch = PORTS.len() as u16 / SERVERS_MAX;
-    let first = PORTS.start + number % SERVERS_MAX * stretch;
-    let mut free = (0..stretch)
-        .map(|n| first + (pid as u16 % stretch + n) % stretch)
-        .filter(|&port| TcpListener::bind(("127.0.0.1", port)).is_ok());
-    [free.next().expect("a free port"), free.next().expect("a second free port")]
 }

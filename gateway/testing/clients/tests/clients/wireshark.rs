@@ -19,9 +19,7 @@ const TCP_BYTES: usize = 20;
 /// Wireshark recognises every message as FIX, with the right MsgType and MsgSeqNum, and reports no
 /// bad checksum, malformed field or unknown FIX tag.
 pub fn understands(messages: &[Fix], directory: &Path) {
-    let known = Command::new("tshark").arg("--version").stdout(Stdio::null()).status();
-    if !known.is_ok_and(|status| status.success()) {
-        eprintln!("SKIPPED: no tshark here, so Wireshark has not read the venue's messages");
+    if !testkit::tier::runs_step_with("tshark") {
         return;
     }
     let file = directory.join("venue.pcap");

@@ -62,9 +62,13 @@ fn hosts_with_slow_disks_keep_their_leader() {
 
 #[test]
 fn nothing_that_was_answered_is_lost_whatever_network_and_hosts_do() {
-    let all = run(|seed| Plan::random(seed, durability(seed)), 200);
-    let seen = all.leaders > 400 && all.crashes > 200 && all.cuts > 200 && all.caught_up > 20;
-    assert!(all.answered > 20_000 && seen, "too little has happened: {all:?}");
+    let runs = testkit::tier::cases(200);
+    let all = run(|seed| Plan::random(seed, durability(seed)), runs);
+    let seen = all.leaders > 2 * runs
+        && all.crashes > runs
+        && all.cuts > runs
+        && all.caught_up > runs / 10;
+    assert!(all.answered > 100 * runs && seen, "too little has happened: {all:?}");
 }
 
 #[test]

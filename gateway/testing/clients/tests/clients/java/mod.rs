@@ -29,7 +29,7 @@ fn libraries() -> Option<&'static str> {
             .arg(format!("-DoutputDirectory={}", folder.display()))
             .status();
         if !ran.as_ref().is_ok_and(ExitStatus::success) {
-            eprintln!("SKIPPED: mvn: {ran:?}");
+            testkit::tier::skip(format!("mvn: {ran:?}"));
             return None;
         }
         Some(format!("{}/*", folder.display()))
@@ -145,7 +145,7 @@ fn quickfix_j_trades_on_whatever_happens() {
 
     // Another day begins for the client, while it is connected.
     if Command::new("faketime").arg("--version").output().is_err() {
-        return eprintln!("SKIPPED: midnight: faketime is missing");
+        return testkit::tier::skip("midnight: faketime is missing");
     }
     server.venue().reconfigure(|config| {
         let (before, after) = config.split_once("sending_time_tolerance_s = ").unwrap();
