@@ -159,7 +159,7 @@ impl Network for TcpNetwork {
             let arrived = &mut self.arrived;
             self.inbox.read(|host, message| match message.map(Message::parse_from_bytes) {
                 Ok(Ok(message)) => arrived.push_back(Arrived::Message(message)),
-                Ok(Err(_)) => {} // No message that this version knows: as good as lost.
+                Ok(Err(error)) => tracing::warn!("cluster: dropped a malformed message: {error}"),
                 Err(_) => arrived.extend(host.map(Arrived::End)),
             });
         }

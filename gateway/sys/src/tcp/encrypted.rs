@@ -339,12 +339,12 @@ impl Receiver {
 
     /// Reads once what has arrived, and calls `take` with each complete message.
     pub(super) fn receive_some(&mut self, mut take: impl FnMut(&[u8])) -> io::Result<()> {
-        self.read_now()?;
+        let read = self.read_now();
+        // `receive` may have buffered messages; they precede the end of the connection.
         while self.open_record()? {
             take(&self.message);
-            self.message.clear();
         }
-        Ok(())
+        read.map(drop)
     }
 
     /// Ends the connection for both directions.
@@ -362,12 +362,8 @@ impl Receiver {
     /// # Errors
     /// The connection has ended, or somebody has changed what was sent.
     pub fn receive(&mut self, timeout: Duration) -> io::Result<Option<&[u8]>> {
-        if std::mem::take(&mut self.is_complete) {
-            self.message.clear();
-        }
         loop {
             if self.open_record()? {
-                self.is_complete = true;
                 return Ok(Some(&self.message));
             }
             if !self.read(timeout.max(Duration::from_micros(1)))? {
@@ -378,6 +374,9 @@ impl Receiver {
 
     /// Opens whole records until one completes the message.
     fn open_record(&mut self) -> io::Result<bool> {
+        if std::mem::take(&mut self.is_complete) {
+            self.message.clear();
+        }
         while let Some(head) = self.bytes[self.begin..self.end].first_chunk::<RECORD_HEAD_BYTES>() {
             let (length, last) = (usize::from(u16::from_le_bytes([head[0], head[1]])), head[2]);
             let from = self.begin + RECORD_HEAD_BYTES;
@@ -400,6 +399,7 @@ impl Receiver {
             self.records += 1;
             self.begin = from + length;
             if last == 1 {
+                self.is_complete = true;
                 return Ok(true);
             }
         }

@@ -11,12 +11,14 @@ use std::os::fd::OwnedFd;
 /// Connections that are read in one call.
 const READY_MAX: usize = 8;
 
-/// The connections; see the top of this file.
+/// A set of connections that are polled together.
 pub struct Inbox<P> {
     epoll: OwnedFd,
     /// By a number that no other connection had, with the peer as the caller calls it.
     connections: HashMap<u64, (P, Receiver)>,
     added: u64,
+    /// Connections up to this number have been read at least once.
+    polled: u64,
 }
 
 impl<P: Copy> Inbox<P> {
@@ -27,7 +29,7 @@ impl<P: Copy> Inbox<P> {
     pub fn new(bell: &Doorbell) -> io::Result<Self> {
         let epoll = epoll::create(CreateFlags::CLOEXEC)?;
         bell.watch(epoll.try_clone()?);
-        Ok(Self { epoll, connections: HashMap::new(), added: 0 })
+        Ok(Self { epoll, connections: HashMap::new(), added: 0, polled: 0 })
     }
 
     /// Reads this connection from now on.
@@ -49,8 +51,9 @@ impl<P: Copy> Inbox<P> {
         let mut ready = [nothing; READY_MAX];
         // An interrupted look is repeated in the next turn.
         let count = epoll::wait(&self.epoll, &mut ready, Some(&Timespec::default())).unwrap_or(0);
-        for event in &ready[..count] {
-            let number = event.data.u64();
+        // A new connection may have messages in its buffer, which epoll does not report.
+        let new = std::mem::replace(&mut self.polled, self.added) + 1..=self.added;
+        for number in new.chain(ready[..count].iter().map(|event| event.data.u64())) {
             let Some((peer, receiver)) = self.connections.get_mut(&number) else { continue };
             let peer = *peer;
             if let Err(error) = receiver.receive_some(|message| take(peer, Ok(message))) {
@@ -61,5 +64,38 @@ impl<P: Copy> Inbox<P> {
                 self.connections.remove(&number);
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Sleeper;
+    use crate::tcp::encrypted::{EncryptedListener, SharedKey, connect};
+    use std::time::Duration;
+
+    const TIMEOUT: Duration = Duration::from_secs(60);
+
+    #[test]
+    fn a_message_that_arrives_together_with_the_hello_is_delivered_whole_and_at_once() {
+        let (listener, address) = EncryptedListener::open("127.0.0.1:0".parse().unwrap()).unwrap();
+        let peer = std::thread::spawn(move || {
+            let key = SharedKey::new(b"secret");
+            let (mut sender, _) = connect(&address.to_string(), &key, TIMEOUT).unwrap();
+            sender.put(&[b"hello"]).unwrap();
+            sender.put(&[b"vote"]).unwrap();
+            sender.flush().unwrap();
+            sender
+        });
+        let unproven = listener.accept(TIMEOUT).unwrap().0;
+        let (_sender, mut receiver) = unproven.prove(&SharedKey::new(b"secret")).unwrap();
+        let _open = peer.join().unwrap();
+        assert_eq!(receiver.receive(TIMEOUT).unwrap().unwrap(), b"hello");
+
+        let mut inbox = Inbox::new(&Sleeper::new().unwrap().doorbell()).unwrap();
+        inbox.add((), receiver).unwrap();
+        let mut messages = Vec::new();
+        inbox.read(|(), message| messages.push(message.unwrap().to_vec()));
+        assert_eq!(messages, [b"vote"]);
     }
 }

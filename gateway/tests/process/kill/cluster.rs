@@ -77,6 +77,30 @@ fn a_cluster_begins_with_the_data_of_a_single_host() {
     }
 }
 
+/// The request for a vote is the first message between two followers. A host that is elected without
+/// it needs another term.
+#[test]
+fn a_hand_over_elects_the_named_host_in_one_election() {
+    let mut cluster = Cluster::new(1);
+    for host in &cluster.hosts {
+        // No election timeout may expire on a busy machine.
+        host.reconfigure(|config| config.replace("election_ms = 300", "election_ms = 3000"));
+    }
+    cluster.start_all();
+    let mut leader = cluster.leader(None);
+    for successor in [1, 2] {
+        wait_until("all hosts are voters", || cluster.is_whole(leader));
+        // Followers connect to each other once they have applied the membership.
+        std::thread::sleep(Duration::from_secs(2));
+        let term = cluster.operate(leader, &["cluster"])["cluster"]["term"].as_u64().unwrap();
+        cluster.operate(leader, &["cluster", "hand-over", NAMES[successor]]);
+        leader = cluster.leader(Some(leader));
+        assert_eq!(leader, successor);
+        wait_until("all hosts are back", || cluster.is_whole(leader));
+        assert_eq!(cluster.operate(leader, &["cluster"])["cluster"]["term"], term + 1);
+    }
+}
+
 struct Cluster {
     dice: Dice,
     hosts: Vec<Venue>,
@@ -173,12 +197,16 @@ impl Cluster {
         leader.unwrap()
     }
 
+    /// The response of a host to an operator command; null if there is none.
+    fn operate(&self, host: usize, command: &[&str]) -> serde_json::Value {
+        let mut operate = Command::new(program());
+        operate.args(["operate", "--json", "--data"]).arg(self.hosts[host].data());
+        serde_json::from_slice(&operate.args(command).output().unwrap().stdout).unwrap_or_default()
+    }
+
     /// Whether every host counts for the majority and is nearly current.
     fn is_whole(&self, leader: usize) -> bool {
-        let mut operate = Command::new(program());
-        operate.args(["operate", "--json", "--data"]).arg(self.hosts[leader].data());
-        let answer = operate.arg("cluster").output().unwrap().stdout;
-        let answer: serde_json::Value = serde_json::from_slice(&answer).unwrap_or_default();
+        let answer = self.operate(leader, &["cluster"]);
         let hosts = answer["cluster"]["hosts"].as_array().cloned().unwrap_or_default();
         let counts = |host: &&serde_json::Value| {
             host["part"] == "voter" && host["batchesBehind"].as_u64().is_some_and(|n| n < 100)
