@@ -69,6 +69,7 @@ Resources:
     Properties:
       Engine: aurora-postgresql
       EngineVersion: "17.7"
+      Port: 5432 # CloudFormation defaults to 3306, even for PostgreSQL.
       DatabaseName: portcullis
       MasterUsername: portcullis
       MasterUserPassword: !Sub "{{resolve:secretsmanager:${DatabaseLogin}}}"

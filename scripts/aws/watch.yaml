@@ -14,10 +14,29 @@ Parameters:
     Description: Who is told. The address must confirm the first message
 
 Resources:
+  # CloudWatch may not use the AWS managed key of SNS, whose policy cannot be changed.
+  AlarmKey:
+    Type: AWS::KMS::Key
+    Properties:
+      Description: !Sub "Encrypts the alarm topic of ${Venue}"
+      EnableKeyRotation: true
+      KeyPolicy:
+        Version: "2012-10-17"
+        Statement:
+          - Sid: AccountAdministersTheKey
+            Effect: Allow
+            Principal: { AWS: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:root" }
+            Action: kms:*
+            Resource: "*" # In a key policy: this key.
+          - Sid: AlarmsPublish
+            Effect: Allow
+            Principal: { Service: cloudwatch.amazonaws.com }
+            Action: [kms:Decrypt, kms:GenerateDataKey*]
+            Resource: "*"
   Alarms:
     Type: AWS::SNS::Topic
     Properties:
-      KmsMasterKeyId: alias/aws/sns
+      KmsMasterKeyId: !Ref AlarmKey
       Subscription: [{ Protocol: email, Endpoint: !Ref Mail }]
   NobodyCanTrade:
     Type: AWS::CloudWatch::Alarm

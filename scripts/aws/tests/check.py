@@ -62,6 +62,11 @@ FAULTS = [
         "{ Name: NoUserAgent_HEADER, ActionToUse: { Block: {} } }",
     ),
     ("multicast", "feed", "StaticSourcesSupport: disable", "StaticSourcesSupport: enable"),
+    ("ports", "records", "      Port: 5432", ""),
+    ("stores", "watch", "KmsMasterKeyId: !Ref AlarmKey", ""),
+    ("alarms", "watch", "!Ref AlarmKey", "alias/aws/sns"),
+    ("alarms", "watch", "Service: cloudwatch.amazonaws.com", "Service: sns.amazonaws.com"),
+    ("alarms", "watch", "kms:Decrypt, ", ""),
 ]
 """A rule, and a change of a template that it must find."""
 

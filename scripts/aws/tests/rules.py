@@ -89,6 +89,10 @@ def ports(stacks: Stacks) -> Iterator[str]:
         opened = {port for rule in rules for port in range(rule["FromPort"], rule["ToPort"] + 1)}
         if opened != used.get(name):
             yield f"{name}: opens {sorted(opened)}, used are {sorted(used.get(name, []))}"
+    for name, cluster in each(stacks, "AWS::RDS::DBCluster"):
+        port = int(cluster.get("Port", 3306))  # CloudFormation's default, even for PostgreSQL.
+        if {port} != used["records.DatabaseGroup"]:
+            yield f"{name}: listens on {port}, which the recorder does not use"
 
 
 def health(stacks: Stacks) -> Iterator[str]:
@@ -150,7 +154,6 @@ def stores(stacks: Stacks) -> Iterator[str]:
         "AWS::RDS::DBInstance": [("PubliclyAccessible", False)],
         "AWS::ElastiCache::ReplicationGroup": [("AtRestEncryptionEnabled", True), ("TransitEncryptionEnabled", True)],
         "AWS::SQS::Queue": [("SqsManagedSseEnabled", True)],
-        "AWS::SNS::Topic": [("KmsMasterKeyId", "alias/aws/sns")],
         "AWS::RedshiftServerless::Workgroup": [("PubliclyAccessible", False)],
     }
     for kind, settings in wanted.items():
@@ -158,6 +161,9 @@ def stores(stacks: Stacks) -> Iterator[str]:
             for key, value in settings:
                 if store.get(key) != value:
                     yield f"{name}: {key} must be {value}"
+    for name, topic in each(stacks, "AWS::SNS::Topic"):
+        if not topic.get("KmsMasterKeyId"):
+            yield f"{name}: not encrypted"
     for name, brokers in each(stacks, "AWS::MSK::Cluster"):
         if brokers["EncryptionInfo"]["EncryptionInTransit"] != {"ClientBroker": "TLS", "InCluster": True}:
             yield f"{name}: messages are not encrypted on their way"
@@ -214,4 +220,38 @@ def multicast(stacks: Stacks) -> Iterator[str]:
             yield f"{name}: IGMP and static sources exclude each other"
 
 
-RULES = [zones, hosts, ports, health, timeouts, sessions, secrets, stores, retained, permissions, firewall, multicast]
+def alarms(stacks: Stacks) -> Iterator[str]:
+    """CloudWatch may use the key of each topic to which an alarm publishes."""
+    for stack, template in stacks.items():
+        topics, keys = template.resources("AWS::SNS::Topic"), template.resources("AWS::KMS::Key")
+        for name, alarm in template.resources("AWS::CloudWatch::Alarm").items():
+            for target in alarm.get("AlarmActions", []) + alarm.get("OKActions", []):
+                key = topics.get(target.strip("<>"), {}).get("KmsMasterKeyId")
+                if key and not admits_cloudwatch(keys.get(key.strip("<>"), {})):
+                    yield f"{stack}.{name}: cannot publish, because CloudWatch may not use the key {key}"
+
+
+def admits_cloudwatch(key: dict[str, Any]) -> bool:
+    return any(
+        statement["Effect"] == "Allow"
+        and statement["Principal"] == {"Service": "cloudwatch.amazonaws.com"}
+        and {"kms:Decrypt", "kms:GenerateDataKey*"} <= set(statement["Action"])
+        for statement in key.get("KeyPolicy", {}).get("Statement", [])
+    )
+
+
+RULES = [
+    zones,
+    hosts,
+    ports,
+    health,
+    timeouts,
+    sessions,
+    secrets,
+    stores,
+    retained,
+    permissions,
+    firewall,
+    multicast,
+    alarms,
+]
