@@ -11,8 +11,8 @@
 //! | `stores/` | SQLite, PostgreSQL, Redis, Kafka, archives: everything once and in order |
 //! | `history.rs` | reads the tables, for other programs |
 //!
-//! Without the feature `databases` only the tables and `history.rs` are built; `stores` adds Redis, Kafka and
-//! archives.
+//! Without the feature `databases` only the tables and `history.rs` are built;
+//! `archive`, `kafka` and `redis` each add one store, and `stores` adds all three.
 #![forbid(unsafe_code)]
 
 pub mod facts;

@@ -6,9 +6,11 @@ use app::VERSION;
 use app::manual::{ManualArgs, write};
 use clap::{Args, CommandFactory, Parser, Subcommand};
 use records::config::{Config, DEMO};
+#[cfg(feature = "archive")]
+use records::stores::archive;
+#[cfg(feature = "kafka")]
+use records::stores::kafka;
 use records::stores::status;
-#[cfg(feature = "stores")]
-use records::stores::{archive, kafka};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -29,10 +31,10 @@ enum Command {
     /// Show how far each store is
     Status(File),
     /// Make a data directory from an archive, from which `portcullis serve` starts
-    #[cfg(feature = "stores")]
+    #[cfg(feature = "archive")]
     Restore(Restore),
     /// Print the schema of the messages in Kafka (JSON Schema)
-    #[cfg(feature = "stores")]
+    #[cfg(feature = "kafka")]
     Schema,
     #[command(hide = true)]
     Manual(ManualArgs),
@@ -63,7 +65,7 @@ impl File {
     }
 }
 
-#[cfg(feature = "stores")]
+#[cfg(feature = "archive")]
 #[derive(Args)]
 struct Restore {
     /// A folder, or s3://BUCKET/PREFIX
@@ -106,12 +108,12 @@ fn run() -> anyhow::Result<()> {
                 address.context("the configuration has no `listen`, so nobody answers")?;
             print!("{}", status::ask(address)?);
         }
-        #[cfg(feature = "stores")]
+        #[cfg(feature = "archive")]
         Command::Restore(Restore { archive, data, until }) => {
             let last = archive::restore::restore(&archive, &data, until)?;
             println!("{}: the log up to command {last}", data.display());
         }
-        #[cfg(feature = "stores")]
+        #[cfg(feature = "kafka")]
         Command::Schema => {
             let topics = kafka::TOPICS.iter().map(|(table, topic, _)| (*topic, table.schema()));
             let topics: std::collections::BTreeMap<_, _> = topics.collect();

@@ -80,6 +80,7 @@ fn thread(
     Ok(std::thread::Builder::new().name(name.into()).spawn(work)?)
 }
 
+#[cfg_attr(not(feature = "archive"), expect(unused_variables, reason = "`config` is for archives"))]
 fn connect(config: &Config, store: &StoreTable) -> anyhow::Result<Connect> {
     if let Some(path) = store.sqlite.clone() {
         if let Some(directory) = path.parent() {
@@ -91,31 +92,28 @@ fn connect(config: &Config, store: &StoreTable) -> anyhow::Result<Connect> {
     if let Some(url) = store.postgres.clone() {
         return Ok(Box::new(move || postgres::connect(&read(&url)?)));
     }
-    connect_other(config, store)
-}
-
-#[cfg(not(feature = "stores"))]
-fn connect_other(_: &Config, store: &StoreTable) -> anyhow::Result<Connect> {
-    anyhow::bail!("store {}: this program was built for SQLite and PostgreSQL alone", store.name)
-}
-
-#[cfg(feature = "stores")]
-fn connect_other(config: &Config, store: &StoreTable) -> anyhow::Result<Connect> {
-    use crate::stores::{archive, kafka, redis};
+    #[cfg(feature = "archive")]
     if let Some(place) = store.archive.clone() {
         let (every, data) = (Duration::from_secs(store.every_s), config.data.clone());
-        return Ok(Box::new(move || archive::connect(&place, every, &data)));
+        return Ok(Box::new(move || crate::stores::archive::connect(&place, every, &data)));
     }
+    #[cfg(feature = "kafka")]
     if let Some(brokers) = store.kafka.clone() {
         let (name, settings) = (store.name.clone(), store.kafka_settings.clone());
         return Ok(Box::new(move || {
             let secret = |(key, value): (&String, &String)| Ok((key.clone(), read(value)?));
             let settings = settings.iter().map(secret).collect::<Result<_, Failure>>()?;
-            kafka::connect(&brokers, &name, &settings)
+            crate::stores::kafka::connect(&brokers, &name, &settings)
         }));
     }
-    let url = store.redis.clone().unwrap_or_default();
-    Ok(Box::new(move || redis::connect(&read(&url)?)))
+    #[cfg(feature = "redis")]
+    if let Some(url) = store.redis.clone() {
+        return Ok(Box::new(move || crate::stores::redis::connect(&read(&url)?)));
+    }
+    anyhow::bail!(
+        "store {}: this build does not support its kind\n  fix: build with `--features stores`",
+        store.name
+    )
 }
 
 /// A text with a secret, or what is at its place. It is read for each connection, so it can be

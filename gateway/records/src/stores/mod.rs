@@ -4,11 +4,11 @@
 //! is slow or away delays no other. It keeps its position beside its content and changes both at
 //! once: whatever is lost, a restart goes on behind the last command.
 
-#[cfg(feature = "stores")]
+#[cfg(feature = "archive")]
 pub mod archive;
-#[cfg(feature = "stores")]
+#[cfg(feature = "kafka")]
 pub mod kafka;
-#[cfg(feature = "stores")]
+#[cfg(feature = "redis")]
 pub mod redis;
 pub mod sql;
 pub mod status;

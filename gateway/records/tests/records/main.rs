@@ -3,11 +3,15 @@
 //!
 //! `recorder.rs` has the process and the clients, `servers.rs` what others have written.
 #![allow(clippy::unwrap_used, missing_docs, unreachable_pub, reason = "a test")]
+#![cfg_attr(not(feature = "stores"), allow(dead_code, reason = "helpers of the other stores"))]
 
+#[cfg(feature = "archive")]
 mod archive;
+#[cfg(feature = "kafka")]
 mod kafka;
 mod postgres;
 mod recorder;
+#[cfg(feature = "redis")]
 mod redis;
 mod servers;
 mod sqlite;

@@ -11,6 +11,7 @@
 //! Everything here blocks, so each connection has a thread of its own; `inbox.rs` reads several on
 //! one thread.
 
+use super::noise_crypto::{AwsLcResolver, TAG_BYTES};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use sha2::{Digest, Sha256};
 use snow::{Builder, HandshakeState, StatelessTransportState};
@@ -28,8 +29,6 @@ const PATTERNS: [&str; 2] =
     ["Noise_NNpsk0_25519_AESGCM_SHA256", "Noise_NNpsk0_25519_ChaChaPoly_SHA256"];
 /// Longest sealed record, a limit of the Noise protocol.
 const SEALED_BYTES_MAX: usize = 65_535;
-/// Bytes by which sealing makes a record longer.
-const TAG_BYTES: usize = 16;
 const RECORD_HEAD_BYTES: usize = 3;
 /// Longest message that is received. It bounds the memory that a peer can use.
 pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
@@ -156,7 +155,9 @@ fn prepare(stream: &TcpStream) -> io::Result<()> {
 
 fn builder<'k>(pattern: &str, key: &'k SharedKey) -> io::Result<Builder<'k>> {
     let pattern = pattern.parse().map_err(io::Error::other)?;
-    Builder::new(pattern).psk(0, &key.0).map_err(io::Error::other)
+    Builder::with_resolver(pattern, Box::new(AwsLcResolver))
+        .psk(0, &key.0)
+        .map_err(io::Error::other)
 }
 
 /// Both ends of a connection whose handshake is complete.

@@ -5,5 +5,6 @@ pub mod client;
 pub mod encrypted;
 pub mod inbox;
 mod listener;
+mod noise_crypto;
 
 pub use listener::{free_address, listener, listener_number};
