@@ -2,6 +2,7 @@
 
 pub mod candles;
 pub mod levels;
+pub(crate) mod names;
 pub mod past;
 pub mod trades;
 
@@ -14,17 +15,17 @@ use engine::state::orders::table::OrderId;
 use engine::{Engine, Event};
 use levels::Levels;
 use marketdata::{Book, BookMessage};
+use names::Names;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, EventKind, Phase, Side};
-use std::collections::HashMap;
 use storage::log_stream::batches::Next;
 use storage::log_stream::follower::apply;
 use trades::{Trade, Trades};
 
 /// One instrument.
 pub struct Market {
-    /// Its name in the API: base and quote, or the letters and digits of the symbol.
+    /// Its unique name in the API; see `names.rs`.
     pub name: String,
     /// Trades.
     pub trades: Trades,
@@ -40,7 +41,7 @@ pub struct Exchange {
     engine: Option<Engine>,
     accounts: Accounts,
     markets: Vec<Market>,
-    by_name: HashMap<String, usize>,
+    names: Names,
 }
 
 /// What a batch has changed that subscribers hear of at once.
@@ -50,6 +51,8 @@ pub struct News {
     pub trades: Vec<(usize, Trade)>,
     /// Instruments whose books have changed.
     pub books: Vec<usize>,
+    /// Instruments that have lost their name to a new one.
+    pub renamed: Vec<usize>,
     /// What concerns clients with API keys.
     pub accounts: AccountNews,
 }
@@ -84,7 +87,7 @@ impl Exchange {
                 let has_more = engine.instruments().len() > known;
                 self.engine = Some(engine);
                 if has_more {
-                    self.add_markets();
+                    news.renamed = self.add_markets();
                 }
                 events.iter().for_each(|event| self.on_event(event, time, &mut news));
             }
@@ -142,7 +145,7 @@ impl Exchange {
 
     /// Position of the instrument with this name.
     pub fn find(&self, name: &str) -> Option<usize> {
-        self.by_name.get(name).copied()
+        self.names.find(name)
     }
 
     /// Books as the engine has them at the beginning.
@@ -154,16 +157,34 @@ impl Exchange {
         }
     }
 
-    fn add_markets(&mut self) {
-        let Some(engine) = &self.engine else { return };
+    /// Adds the engine's new instruments. Returns those that had to be renamed for them.
+    fn add_markets(&mut self) -> Vec<usize> {
+        let mut renamed = Vec::new();
+        let Some(engine) = &self.engine else { return renamed };
         for at in self.markets.len()..engine.instruments().len() {
-            let name = name_of(engine, at);
-            self.by_name.entry(name.clone()).or_insert(at);
+            let (base, quote) = assets_of(engine, at);
+            for earlier in self.names.add(text(&engine.instruments()[at].symbol), &(base + &quote))
+            {
+                self.markets[earlier].name = self.announce_name(engine, earlier);
+                renamed.push(earlier);
+            }
+            let name = self.announce_name(engine, at);
             let (trades, candles) = (Trades::default(), Candles::default());
             // Nobody could enter an order before the events that follow.
             let levels = Levels::new(Book::empty_at(0), engine.seq());
             self.markets.push(Market { name, trades, candles, levels });
         }
+        renamed
+    }
+
+    /// The published name of an instrument. Logs a warning if that is not its short name.
+    fn announce_name(&self, engine: &Engine, at: usize) -> String {
+        let name = self.names.published(at);
+        if !self.names.has_short_name(at) {
+            let symbol = String::from_utf8_lossy(text(&engine.instruments()[at].symbol));
+            tracing::warn!("{symbol} has no unique short name and is published as {name}");
+        }
+        name.to_owned()
     }
 
     fn on_event(&mut self, event: &Event, time: i64, news: &mut News) {
@@ -232,12 +253,6 @@ pub fn assets_of(engine: &Engine, at: usize) -> (String, String) {
         [0, ..] => (of(&engine.instruments()[at].symbol), String::new()),
         _ => (of(&money.base), of(&money.quote)),
     }
-}
-
-fn name_of(engine: &Engine, at: usize) -> String {
-    let (base, quote) = assets_of(engine, at);
-    let letters = (base + &quote).to_uppercase();
-    letters.chars().filter(char::is_ascii_alphanumeric).collect()
 }
 
 /// The phase in the words of the API.

@@ -176,6 +176,8 @@ async function connect() {
         get("ticker/24hr?type=MINI"),
       ]);
       if (socket !== opened) return;
+      // A new listing has taken the name of an instrument.
+      if (markets.some((one, at) => one.symbol !== tickers[at]?.symbol)) return await begin();
       candles = past.map((/** @type {any[]} */ [begin, ...rest]) => {
         const [open, high, low, close, volume] = rest.map(Number);
         return { begin, open, high, low, close, volume };
@@ -213,6 +215,8 @@ function choose(chosen) {
 
 async function begin() {
   const { symbols } = await get("exchangeInfo");
+  // Unlike its name, the position of an instrument never changes.
+  const position = market ? markets.indexOf(market) : 0;
   markets = symbols.map((/** @type {any} */ { symbol, baseAsset, quoteAsset, filters }) => ({
     symbol,
     base: baseAsset,
@@ -241,7 +245,7 @@ async function begin() {
     return button;
   });
   element("intervals").replaceChildren(...choices);
-  if (markets[0]) choose(markets[0]);
+  if (markets[0]) choose(markets[position] ?? markets[0]);
 }
 
 async function beginWhenReady() {

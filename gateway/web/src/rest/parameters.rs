@@ -2,6 +2,7 @@
 
 use super::error::ApiError;
 use crate::market::Exchange;
+use crate::market::names::is_name_byte;
 use serde_json::Value;
 
 /// End of the year 9999.
@@ -129,7 +130,7 @@ impl Parameters {
             (None, None) => Ok(((0..exchange.markets().len()).collect(), true)),
             (None, Some(list)) => {
                 let names: Vec<String> = serde_json::from_str(&list).map_err(|_| {
-                    ApiError::illegal("symbols", r#"^\["[A-Z0-9]+"(,"[A-Z0-9]+")*\]$"#)
+                    ApiError::illegal("symbols", r#"^\["[A-Z0-9_.-]+"(,"[A-Z0-9_.-]+")*\]$"#)
                 })?;
                 let found: Result<_, _> = names.iter().map(|name| find(exchange, name)).collect();
                 Ok((found?, true))
@@ -148,8 +149,8 @@ impl Parameters {
 }
 
 fn find(exchange: &Exchange, symbol: &str) -> Result<usize, ApiError> {
-    if symbol.is_empty() || !symbol.bytes().all(|b| b.is_ascii_uppercase() || b.is_ascii_digit()) {
-        return Err(ApiError::illegal("symbol", "^[A-Z0-9]{1,20}$"));
+    if symbol.is_empty() || !symbol.bytes().all(is_name_byte) {
+        return Err(ApiError::illegal("symbol", "^[A-Z0-9_.-]{1,48}$"));
     }
     exchange.find(symbol).ok_or_else(ApiError::symbol)
 }

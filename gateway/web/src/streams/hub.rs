@@ -17,7 +17,7 @@ pub struct Client {
     to: mpsc::Sender<Utf8Bytes>,
     /// Messages name their stream.
     pub is_combined: AtomicBool,
-    /// It reads too slowly.
+    /// Closes the connection: it reads too slowly, or one of its instruments was renamed.
     pub is_slow: Notify,
 }
 
@@ -85,6 +85,13 @@ impl Hub {
             if clients.is_empty() {
                 all.remove(&stream);
             }
+        }
+    }
+
+    /// Closes every connection that gets market data of this instrument.
+    pub(super) fn disconnect_subscribers(&self, instrument: usize) {
+        for (_, clients) in self.lock().extract_if(|stream, _| stream.covers(instrument)) {
+            clients.iter().for_each(|(client, _)| client.is_slow.notify_one());
         }
     }
 

@@ -134,6 +134,10 @@ async fn serve(
 
 /// Sends what a batch has changed. Called by the thread that follows the log.
 pub fn publish_news(app: &App, exchange: &Exchange, news: &News) {
+    // Subscribers would take its prices for those of the instrument that now has its name.
+    for at in &news.renamed {
+        app.hub.disconnect_subscribers(*at);
+    }
     for at in &news.books {
         if app.hub.has(Stream::BookTicker(*at)) {
             let message = payloads::of_best(exchange, *at).to_string();

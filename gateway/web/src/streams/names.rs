@@ -79,6 +79,23 @@ impl Stream {
             },
         })
     }
+
+    /// Whether it carries market data of this instrument.
+    pub(super) fn covers(self, instrument: usize) -> bool {
+        match self {
+            Self::Trade(at)
+            | Self::AggregateTrade(at)
+            | Self::BookTicker(at)
+            | Self::Candle(at, _)
+            | Self::AveragePrice(at)
+            | Self::Levels(at, ..)
+            | Self::Depth(at, _) => at == instrument,
+            Self::Ticker(at) | Self::MiniTicker(at) | Self::Window(at, _) => {
+                at.is_none_or(|at| at == instrument)
+            }
+            Self::User(_) => false,
+        }
+    }
 }
 
 impl Window {

@@ -8,5 +8,6 @@ mod market;
 mod past;
 mod proxies;
 mod registries;
+mod symbols;
 mod trading;
 mod web;

@@ -9,7 +9,7 @@ const SIGNED: [&str; 3] = ["timestamp*", "recvWindow", "signature*"];
 
 /// Parameters of more than one word's meaning: type, and what to write.
 const MEANINGS: [(&str, &str, &str); 24] = [
-    ("symbol", "string", "Base and quote without anything between: BTCUSD"),
+    ("symbol", "string", "A name from exchangeInfo, usually base and quote: BTCUSD"),
     ("symbols", "string", r#"Several: ["BTCUSD","ETHUSD"]"#),
     ("limit", "integer", "Largest number of entries"),
     ("fromId", "integer", "First trade"),

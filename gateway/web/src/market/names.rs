@@ -1,0 +1,142 @@
+//! Gives each instrument a unique name in the API.
+//!
+//! Clients of Binance expect a *short name*: the letters and digits of base and quote, or of the
+//! symbol. Short names can collide (`MET$A` and `META`), so each instrument also owns its *escaped
+//! symbol*, which cannot, and is published under that if another instrument has the stronger claim
+//! to the short name. Names depend only on the instruments in the log, so all instances agree.
+
+use std::collections::HashMap;
+
+/// Why an instrument claims a name, weakest first. Of equal claims, the first one wins.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Claim {
+    /// Its short name, after punctuation was removed or case changed.
+    Normalised,
+    /// Its short name: base and quote as they are spelled.
+    Assets,
+    /// Its escaped symbol.
+    Symbol,
+}
+
+/// The names of all instruments. An instrument is identified by its position in the engine.
+#[derive(Default)]
+pub(super) struct Names {
+    owners: HashMap<String, (usize, Claim)>,
+    instruments: Vec<Candidates>,
+}
+
+struct Candidates {
+    short: String,
+    escaped: String,
+}
+
+impl Names {
+    /// Adds the next instrument; `assets` is base and quote, or the symbol if it has none. Returns
+    /// the earlier instruments that lose their short name to it.
+    pub(super) fn add(&mut self, symbol: &[u8], assets: &str) -> Vec<usize> {
+        let at = self.instruments.len();
+        let escaped = escape(symbol);
+        let short: String =
+            assets.to_uppercase().chars().filter(char::is_ascii_alphanumeric).collect();
+        let claim = if short == assets { Claim::Assets } else { Claim::Normalised };
+        let renamed = [self.claim(&escaped, at, Claim::Symbol), self.claim(&short, at, claim)];
+        self.instruments.push(Candidates { short, escaped });
+        renamed.into_iter().flatten().collect()
+    }
+
+    /// The name of an instrument in responses and stream messages.
+    pub(super) fn published(&self, at: usize) -> &str {
+        let Candidates { short, escaped } = &self.instruments[at];
+        if self.has_short_name(at) { short } else { escaped }
+    }
+
+    /// Whether an instrument owns its short name.
+    pub(super) fn has_short_name(&self, at: usize) -> bool {
+        self.find(&self.instruments[at].short) == Some(at)
+    }
+
+    /// The instrument that owns a name.
+    pub(super) fn find(&self, name: &str) -> Option<usize> {
+        self.owners.get(name).map(|(at, _)| *at)
+    }
+
+    /// Takes the name unless its owner's claim is as strong. Returns the displaced owner.
+    fn claim(&mut self, name: &str, at: usize, claim: Claim) -> Option<usize> {
+        if name.is_empty() || self.owners.get(name).is_some_and(|(_, held)| *held >= claim) {
+            return None;
+        }
+        self.owners.insert(name.to_owned(), (at, claim)).map(|(displaced, _)| displaced)
+    }
+}
+
+/// Whether a name may contain this byte. None of these needs encoding in a URL.
+pub(crate) fn is_name_byte(byte: u8) -> bool {
+    matches!(byte, b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_')
+}
+
+/// `MET$A` becomes `MET_24A`. Lower case is escaped too, because stream names ignore case.
+fn escape(symbol: &[u8]) -> String {
+    let mut name = String::new();
+    for &byte in symbol {
+        if is_name_byte(byte) && byte != b'_' {
+            name.push(byte.into());
+        } else {
+            name += &format!("_{byte:02X}");
+        }
+    }
+    name
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Symbol, assets and expected name of each instrument, in listing order.
+    fn check(instruments: &[[&str; 3]]) {
+        let (mut names, mut published) = (Names::default(), Vec::<String>::new());
+        for [symbol, assets, _] in instruments {
+            for renamed in names.add(symbol.as_bytes(), assets) {
+                published[renamed] = names.published(renamed).into();
+            }
+            published.push(names.published(published.len()).into());
+        }
+        for (at, [symbol, _, expected]) in instruments.iter().enumerate() {
+            assert_eq!(published[at], *expected, "{instruments:?}");
+            assert_eq!(names.find(expected), Some(at));
+            assert_eq!(names.find(&escape(symbol.as_bytes())), Some(at));
+        }
+    }
+
+    fn check_every_order(mut instruments: [[&str; 3]; 3]) {
+        for step in 0..6 {
+            instruments.swap(step % 2, step % 2 + 1);
+            check(&instruments);
+        }
+    }
+
+    #[test]
+    fn an_unambiguous_short_name_is_published() {
+        check(&[["BTC-USD", "BTCUSD", "BTCUSD"], ["BRK.B", "BRK.B", "BRKB"], ["a", "a", "A"]]);
+    }
+
+    #[test]
+    fn an_exact_symbol_wins() {
+        check_every_order([["A$B", "A$B", "A_24B"], ["Ab", "Ab", "A_62"], ["AB", "AB", "AB"]]);
+        check_every_order([["A-B", "AB", "A-B"], ["A.B", "A.B", "A.B"], ["AB", "ABUSD", "ABUSD"]]);
+    }
+
+    #[test]
+    fn exact_assets_win_over_normalised_ones() {
+        check_every_order([["X", "A$USD", "X"], ["Y", "aUSD", "Y"], ["Z", "AUSD", "AUSD"]]);
+    }
+
+    #[test]
+    fn the_first_of_equal_claims_wins() {
+        check(&[["BTC-USD", "BTCUSD", "BTCUSD"], ["BTC/USD", "BTCUSD", "BTC_2FUSD"]]);
+    }
+
+    #[test]
+    fn an_escaped_symbol_collides_with_nothing() {
+        check_every_order([["$", "$", "_24"], ["_24", "_24", "_5F24"], ["24", "24", "24"]]);
+    }
+}
