@@ -1,0 +1,80 @@
+# shellcheck shell=bash
+# Parallel jobs for scripts/test: a log and a result line for each, and a summary with every skip.
+
+logs=
+groups=()
+
+open_logs() { # DIRECTORY
+    logs=$1
+    rm -rf "$logs"
+    mkdir -p "$logs"
+    export PORTCULLIS_SKIPS=$logs/skipped # Tests append to it: gateway/testing/testkit/src/tier.rs.
+    touch "$PORTCULLIS_SKIPS" "$logs/failed"
+}
+
+step() { printf '\n== %s (%d s so far)\n' "$*" "$SECONDS"; }
+skip() { echo "SKIPPED (missing) $*" >>"$PORTCULLIS_SKIPS"; }
+
+# Runs a command with its output in a log. Exit code 75 means that it cannot run on this host.
+job() { # NAME COMMAND...
+    local name=$1 status=0 result=ok times TIMEFORMAT='%0R s (CPU: %0U s user, %0S s system)'
+    times=$({ time "${@:2}" >"$logs/$name.log" 2>&1 </dev/null; } 2>&1) || status=$?
+    case $status in
+    0) ;;
+    75) result=skipped && skip "$name: $(tail -1 "$logs/$name.log")" ;;
+    *) result=FAILED && echo "$name" >>"$logs/failed" ;;
+    esac
+    printf '%-8s%-28s%s\n' "$result" "$name" "$times"
+}
+
+job_with() { # PROGRAM NAME COMMAND...
+    if command -v "$1" >/dev/null; then job "${@:2}"; else skip "$2: $1 is not installed"; fi
+}
+
+# Runs a function in the background, as a process group that `stop_jobs` can end.
+start() { # FUNCTION...
+    set -m
+    "$@" </dev/null &
+    set +m
+    groups+=($!)
+}
+
+# The same on CPU time that nothing else wants, so that tests with real timeouts are not delayed.
+start_idle() { start at_idle_priority "$1"; }
+at_idle_priority() {
+    local shell=$BASHPID
+    chrt --idle --pid 0 "$shell" || echo "running at normal priority" >&2
+    "$1"
+}
+
+await_jobs() {
+    local group
+    for group in "${groups[@]}"; do wait "$group"; done
+}
+
+stop_jobs() {
+    local group
+    for group in "${groups[@]}"; do kill -- "-$group" 2>/dev/null || true; done
+}
+
+# Prints failures, skips and totals. Fails if a job has failed, or if CI has skipped a test.
+summarise() {
+    local name status=0
+    while read -r name; do
+        step "output of $name"
+        sed '/^test .* \.\.\. ok$/d' "$logs/$name.log"
+        status=1
+    done <"$logs/failed"
+
+    step "summary; logs are in $logs"
+    sed -nE 's/^test (\S+) \.\.\. ignored, full tier: (.*)/SKIPPED (full tier) \1: \2/p' "$logs"/*.log |
+        sort -u - "$PORTCULLIS_SKIPS"
+    if [ "${CI:-}" = true ] && grep -q '^SKIPPED (missing)' "$PORTCULLIS_SKIPS"; then
+        echo "FAILED: CI may skip only the tests of features that the kernel lacks"
+        status=1
+    fi
+    sed 's/^/FAILED: /' "$logs/failed"
+    awk '/^test result:/ { passed += $4; failed += $6; ignored += $8 }
+        END { printf "%d passed, %d failed, %d skipped\n", passed, failed, ignored }' "$logs"/*.log
+    return $status
+}
