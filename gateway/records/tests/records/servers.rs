@@ -3,7 +3,7 @@
 
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Stdio};
+use std::process::{Child, Command, Stdio};
 use testkit::{free_port, scratch, wait_until};
 
 /// A process that listens on `port`.
@@ -128,15 +128,11 @@ pub fn redis() -> Option<Server> {
 /// A broker of Apache Kafka, from Maven. It also listens with TLS if it gets a port for that: see
 /// [`certificate`].
 pub fn kafka(tls: Option<u16>) -> Option<Server> {
-    let libraries = Path::new(env!("CARGO_TARGET_TMPDIR")).join("kafka");
-    let pom = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/records/pom.xml");
-    let fetched = Command::new("mvn")
-        .args(["-q", "-B", "-f", pom, "dependency:copy-dependencies"])
-        .arg(format!("-DoutputDirectory={}", libraries.display()))
-        .status();
-    if !fetched.as_ref().is_ok_and(ExitStatus::success) || !ran(Command::new("kcat").arg("-V")) {
+    let here = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/records");
+    let has_kcat = ran(Command::new("kcat").arg("-V"));
+    let (Ok(libraries), true) = (testkit::install(&["maven", here]), has_kcat) else {
         return skipped("Kafka or kcat");
-    }
+    };
     let (directory, port, controller) = (scratch("kafka"), free_port(), free_port());
     let settings = directory.join("server.properties");
     let tls = tls.map(|port| {

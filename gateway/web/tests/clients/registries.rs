@@ -54,17 +54,11 @@ fn clients_from_the_registries_need_only_another_address() {
 
 /// The same in JavaScript; `None`: this host has no npm, or it cannot install ccxt.
 fn node(scripts: &Path, address: &str) -> Option<Output> {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("web-clients-js");
-    std::fs::create_dir_all(&folder).unwrap();
-    // A script finds packages beside it.
-    std::fs::copy(scripts.join("orders.mjs"), folder.join("orders.mjs")).unwrap();
-    let mut npm = Command::new("npm");
-    npm.args(["install", "--silent", "--no-audit", "--ignore-scripts", "ccxt"]);
-    let is_there = folder.join("node_modules/ccxt").exists()
-        || npm.current_dir(&folder).output().is_ok_and(|ran| ran.status.success());
-    if !is_there {
+    let Ok(folder) = testkit::install(&["npm", scripts.to_str().unwrap()]) else {
         eprintln!("SKIPPED: there is no npm, or it cannot install ccxt");
         return None;
-    }
+    };
+    // A script finds packages beside it.
+    std::fs::copy(scripts.join("orders.mjs"), folder.join("orders.mjs")).unwrap();
     Some(Command::new("node").arg(folder.join("orders.mjs")).arg(address).output().unwrap())
 }

@@ -7,7 +7,7 @@ use server::{Server, Way};
 use std::io::{BufRead, BufReader, Write};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
+use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::OnceLock;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -23,15 +23,11 @@ const DAY_S: u64 = 86_400;
 fn libraries() -> Option<&'static str> {
     static LIBRARIES: OnceLock<Option<String>> = OnceLock::new();
     let libraries = LIBRARIES.get_or_init(|| {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("java");
-        let ran = Command::new("mvn")
-            .args(["-q", "-B", "-f", &format!("{HERE}/pom.xml"), "dependency:copy-dependencies"])
-            .arg(format!("-DoutputDirectory={}", folder.display()))
-            .status();
-        if !ran.as_ref().is_ok_and(ExitStatus::success) {
+        let ran = testkit::install(&["maven", HERE]);
+        let Ok(folder) = &ran else {
             testkit::tier::skip(format!("mvn: {ran:?}"));
             return None;
-        }
+        };
         Some(format!("{}/*", folder.display()))
     });
     libraries.as_deref()
