@@ -147,9 +147,9 @@ def check_records(database: Database, aws: list[str], trades: int) -> None:
     def recorded() -> int:
         return int(database.ask("SELECT count(*) FROM trades") or 0)
 
-    took = wait("the records have every trade", lambda: recorded() >= trades, 90)
+    took = wait("the records have every trade", lambda: recorded() >= trades, 90, interval_s=1)
     print(f"the host of the records has every trade in Aurora's place after another {took:.0f} s")
-    wait("the archive has files", lambda: succeeds(*aws, "s3", "ls", f"s3://{ARCHIVE}/venue"), 90)
+    wait("the archive has files", lambda: succeeds(*aws, "s3", "ls", f"s3://{ARCHIVE}/venue"), 90, interval_s=3)
 
 
 def check_second_region(follower: Host, orders: int) -> None:

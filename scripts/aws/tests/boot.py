@@ -17,6 +17,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -34,10 +35,12 @@ BUCKET = "portcullis-files-123456789012-eu-central-1"
 
 def debian(work: Path, package: Path) -> None:
     """What an image of Debian on EC2 has, with the packages that hosts would fetch."""
-    packages = "python3,systemd-sysv,apt-utils,awscli,curl,ethtool,iproute2,procps,e2fsprogs,ca-certificates"
     root = work / "debian"
-    if not succeeds("mmdebstrap", "--quiet", "--variant=apt", f"--include={packages}", "bookworm", root):
+    try:
+        shared = Path(run(FOLDER.parent / "tools/install", "debian", "ec2").strip())
+    except subprocess.CalledProcessError:
         sys.exit(75)
+    run("cp", "-a", shared / "root", root)
     for sources in [root / "etc/apt/sources.list", *root.glob("etc/apt/sources.list.d/*")]:
         sources.unlink(missing_ok=True)
     aws = root / "usr/local/bin/aws"
@@ -88,14 +91,15 @@ class Trader:
     """Trades through the load balancer, one trade after the other, and counts what was confirmed."""
 
     def __init__(self, inside: list[str]) -> None:
-        self.command = [*inside, "python3", str(FOLDER.parent.parent / "docs/examples/first_trade.py"), "9001"]
-        self.trades, self.is_over = 0, False
+        self.command = [*inside, sys.executable, str(FOLDER.parent.parent / "docs/examples/first_trade.py"), "9001"]
+        self.trades, self.is_over, self.pause_s = 0, False, 0.0
         self.thread = threading.Thread(target=self.trade, daemon=True)
         self.thread.start()
 
     def trade(self) -> None:
         while not self.is_over:
             self.trades += succeeds(*self.command)
+            time.sleep(self.pause_s)
 
     def end(self) -> int:
         self.is_over = True
@@ -140,11 +144,12 @@ def check(exchange: Exchange, services: list[str], balancer: Path) -> tuple[int,
         wait("members trade through the load balancer", lambda: trader.trades > 5)
         lost = exchange.leader()
         lost.lose()
+        trader.pause_s = 0.3  # The leader was lost at the full rate; now the booting hosts need the CPU.
         before = trader.trades
         took = wait("members trade again", lambda: trader.trades > before + 1)
         print(f"the leader is lost: members of the load balancer trade again after {took:.1f} s")
         lost.boot()
-        took = wait("a new host has taken the place of the lost one", exchange.is_whole)
+        took = wait("a new host has taken the place of the lost one", exchange.is_whole, interval_s=1)
         print(f"a new host with an empty volume has everything after {took:.0f} s")
         trades = trader.end()
     finally:
@@ -214,7 +219,7 @@ def main() -> None:
             print((hosts[0].work / "console").read_text(errors="replace")[-3000:])
             sys.exit(75)
         try:
-            took = wait("three hosts are one exchange", exchange.is_whole)
+            took = wait("three hosts are one exchange", exchange.is_whole, interval_s=1)
             print(f"three hosts are one exchange after {took:.0f} s")
             check_ports(exchange.leader(), rules, member)
             balancer = work / "haproxy.cfg"

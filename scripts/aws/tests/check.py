@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 import sys
 import tempfile
 from itertools import product
 from pathlib import Path
+from typing import Any
 
 from rules import RULES
 from templates import FOLDER, read, stacks
@@ -71,9 +71,9 @@ FAULTS = [
 """A rule, and a change of a template that it must find."""
 
 
-def problems(folder: Path) -> set[tuple[str, str]]:
+def problems(contents: dict[str, Any]) -> set[tuple[str, str]]:
     """What the rules find, with all sizes and placements of the hosts."""
-    found, contents = set(), read(folder)
+    found = set()
     for size, zones in product(["trial", "small", "production"], ["one", "three"]):
         templates = stacks(contents, {"Size": size, "Zones": zones})
         found |= {(rule.__name__, problem) for rule in RULES for problem in rule(templates)}
@@ -82,18 +82,18 @@ def problems(folder: Path) -> set[tuple[str, str]]:
 
 def main() -> int:
     lint = subprocess.run([Path(sys.executable).parent / "cfn-lint", *FOLDER.glob("*.yaml")], check=False)
-    found = problems(FOLDER)
+    contents = read()
+    found = problems(contents)
     for rule, problem in sorted(found):
         print(f"{problem} ({rule})")
     missed = 0
-    with tempfile.TemporaryDirectory() as folder:
-        for rule, name, right, wrong in FAULTS:
-            shutil.copytree(FOLDER, folder, dirs_exist_ok=True)
+    for rule, name, right, wrong in FAULTS:
+        with tempfile.TemporaryDirectory() as folder:
             file = Path(folder) / f"{name}.yaml"
-            text = file.read_text()
+            text = (FOLDER / file.name).read_text()
             assert right in text, f"{name}.yaml no longer has {right!r}"
             file.write_text(text.replace(right, wrong, 1))
-            if rule not in {rule for rule, _ in problems(Path(folder)) - found}:
+            if rule not in {rule for rule, _ in problems(contents | read(Path(folder))) - found}:
                 print(f"the rule {rule!r} does not find {wrong!r} in {name}.yaml")
                 missed += 1
     print(f"{len(FAULTS) - missed} of {len(FAULTS)} planted faults were found")

@@ -45,13 +45,13 @@ def succeeds(*command: str | Path) -> bool:
     return subprocess.run([str(word) for word in command], stdout=quiet, stderr=quiet, check=False).returncode == 0
 
 
-def wait(what: str, is_so: Callable[[], bool], seconds: float = 240) -> float:
+def wait(what: str, is_so: Callable[[], bool], seconds: float = 240, interval_s: float = 0.2) -> float:
     """How long it took."""
     start = time.monotonic()
     while not is_so():
         if time.monotonic() - start > seconds:
             raise TimeoutError(f"not within {seconds} s: {what}")
-        time.sleep(0.1)
+        time.sleep(interval_s)
     return time.monotonic() - start
 
 
@@ -143,6 +143,7 @@ class Host:
         place = f"/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol{self.name}"
         command = ["systemd-nspawn", "--quiet", "--boot", "--console=pipe", "--capability=all", f"--directory={root}"]
         command += [f"--network-namespace-path=/run/netns/{self.space}", f"--bind={self.loop}:{place}"]
+        command += [f"--machine={self.group}"]  # The default, "root", is not unique.
         environment, enter = dict(os.environ), ""
         if not Path("/run/systemd/system").is_dir():  # Nobody else gives the container a control group.
             command += ["--keep-unit", "--register=no"]
