@@ -5,6 +5,9 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  # New advisories appear without a commit.
+  schedule:
+    - cron: "17 5 * * 1"
 
 permissions:
   contents: read
@@ -17,7 +20,7 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    # Debian 12, where `scripts/test` installs what it needs. Its networks and faults need privileges.
+    # Debian 12, where `.ci/run` installs what it needs. Its networks and faults need privileges.
     container:
       image: rust:1.95-bookworm
       options: --privileged --shm-size=12g
@@ -25,7 +28,29 @@ jobs:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
       - uses: Swatinem/rust-cache@98c8021b550208e191a6a3145459bfc9fb29c4c0 # v2.8.0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: scripts/test
+      - run: .ci/run
+
+  minimum-rust:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - name: Install the rust-version of Cargo.toml
+        run: |
+          version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml).0
+          rustup toolchain install --profile minimal "$version"
+          rustup default "$version"
+      - uses: Swatinem/rust-cache@98c8021b550208e191a6a3145459bfc9fb29c4c0 # v2.8.0
+      - run: cargo build --locked --all-targets
+
+  advisories:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - run: |
+          tools=$(scripts/tools/install cargo-deny)
+          "$tools/bin/cargo-deny" --locked --workspace check --config .deny.toml advisories
 
   package:
     runs-on: ubuntu-24.04
