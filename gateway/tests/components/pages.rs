@@ -110,11 +110,11 @@ fn the_messages_that_the_operator_looks_up_are_those_of_the_program() {
     let source = source();
     let mut count = 0;
     for heading in [
-        "## It does not start",
-        "### A snapshot is skipped",
-        "## It has stopped",
-        "## Warnings in the log",
-        "## Keep a copy on another host",
+        "## Startup errors",
+        "### Skipped snapshots",
+        "## Crash recovery",
+        "## Server log warnings",
+        "## Standby replication",
     ] {
         let (_, section) = page.split_once(&format!("\n{heading}\n")).unwrap();
         let rows = section.lines().skip_while(|line| !line.starts_with('|')).skip(2);
