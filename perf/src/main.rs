@@ -32,10 +32,10 @@ use report::page;
 use std::process::ExitCode;
 use workload::flow::generate;
 
-/// Measures a venue from outside, as its clients see it, and matching by itself.
+/// Benchmark a venue end to end, or its components in isolation.
 ///
-/// A venue: start one with `portcullis serve`, then `portcullis-perf latency --with-floor`.
-/// Matching: `portcullis-perf flow busy.flow`, then `portcullis-perf match busy.flow`.
+/// End to end: run `portcullis serve`, then `portcullis-perf latency --with-floor`. Matching only:
+/// run `portcullis-perf flow busy.flow`, then `portcullis-perf match busy.flow`.
 #[derive(Parser)]
 #[command(name = "portcullis-perf", version = VERSION, propagate_version = true)]
 struct Arguments {
@@ -45,31 +45,30 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Latency from order or cancel to acknowledgement, over FIX or SBE.
+    /// Measure order and cancel acknowledgement latency over FIX or SBE.
     Latency(latency::LatencyArgs),
-    /// Throughput and latency with many sessions, at a fixed rate or as fast as possible.
+    /// Measure throughput and latency under open-loop or closed-loop load.
     Load(load::LoadArgs),
-    /// Lowest latencies of this machine: TCP echo, durable write, UDP packet, thread to thread,
-    /// clock.
+    /// Measure this machine's baselines: TCP echo, durable write, UDP send, thread handoff, clock.
     Floor(floor::FloorArgs),
-    /// Server that only answers, with a venue's threads and transport. `floor` and `latency
-    /// --with-floor` start it.
+    /// Run a no-op server with the venue's threads and transport. Used by `floor` and `latency
+    /// --with-floor`.
     #[command(hide = true)]
     Skeleton(skeleton::SkeletonArgs),
-    /// FIX server that only answers, for `scripts/perf-rival`.
+    /// Run a minimal FIX responder. Used by `scripts/perf-rival`.
     #[command(hide = true)]
     Answers(answers::AnswersArgs),
-    /// Generate a file of orders for `matching`. The same arguments give the same file everywhere.
+    /// Generate a deterministic workload file for `match` and `recover`.
     Flow(generate::FlowArgs),
-    /// Orders per second through the engine alone: no network, log or threads.
+    /// Measure matching throughput without network, log or threads.
     Match(matching::MatchArgs),
-    /// Time to decode an order and to encode a report, without network or threads.
+    /// Measure order decoding and report encoding.
     Codec(codec::CodecArgs),
-    /// Market data: time to build and send packets, and to build books from them.
+    /// Measure market data packing, sending and order book reconstruction.
     Feed(feed::FeedArgs),
-    /// Show one or two measurements as an HTML page with percentiles, histograms and a comparison.
+    /// Render one or two results as an HTML report with percentiles and histograms.
     Report(page::ReportArgs),
-    /// Start time of a venue, from a snapshot and from its log alone.
+    /// Measure recovery time, from a snapshot and by full log replay.
     Recover(matching::recover::RecoverArgs),
     Manual(ManualArgs),
 }

@@ -5,10 +5,10 @@ use anyhow::Context;
 use clap_complete::Shell;
 use std::path::{Path, PathBuf};
 
-/// Write manual pages and shell completions.
+/// Generate man pages and shell completions.
 #[derive(Clone, Debug, clap::Args)]
 pub struct ManualArgs {
-    /// Existing directory for the files.
+    /// Output directory; must exist.
     pub directory: PathBuf,
 }
 

@@ -60,9 +60,9 @@ pub enum FeedTransport {
     /// UDP sockets.
     #[default]
     Socket,
-    /// UDP sockets that send packets of equal length together (UDP_SEGMENT), or one by one if the
-    /// kernel refuses that.
+    /// UDP sockets with segmentation offload (UDP_SEGMENT) for packets of equal length; falls back
+    /// to individual sends.
     Burst,
-    /// AF_XDP, or sockets if the kernel refuses it.
+    /// AF_XDP; falls back to sockets if unavailable.
     Xdp,
 }

@@ -16,7 +16,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-/// What the exchange did, in databases: orders, trades, a ledger, candles
+/// Export a venue's orders, trades, ledger and candles to databases, Kafka or an archive
 #[derive(Parser)]
 #[command(name = "portcullis-records", version = VERSION, propagate_version = true)]
 struct Arguments {
@@ -26,33 +26,33 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Follow a venue and write its records until SIGTERM or Ctrl-C
+    /// Consume a venue's log and write to the configured stores until SIGTERM or Ctrl-C
     Run(Run),
-    /// Show how far each store is
+    /// Show the position and lag of each store
     Status(File),
-    /// Make a data directory from an archive, from which `portcullis serve` starts
+    /// Restore a data directory for `portcullis serve` from an archive
     #[cfg(feature = "archive")]
     Restore(Restore),
-    /// Print the schema of the messages in Kafka (JSON Schema)
+    /// Print the JSON Schema of the Kafka messages
     #[cfg(feature = "kafka")]
     Schema,
     #[command(hide = true)]
     Manual(ManualArgs),
 }
 
-/// Without CONFIG the records of a venue on this host go to a file of SQLite.
+/// Without CONFIG, exports the local venue to a SQLite file.
 #[derive(Args)]
 struct Run {
     #[command(flatten)]
     file: File,
-    /// Print the built-in configuration, commented, and exit
+    /// Print the default configuration, with comments, and exit
     #[arg(long)]
     print_config: bool,
 }
 
 #[derive(Args)]
 struct File {
-    /// TOML file; `run --print-config` prints one to start from
+    /// Configuration file (TOML); `run --print-config` prints a template
     config: Option<PathBuf>,
 }
 
@@ -68,12 +68,12 @@ impl File {
 #[cfg(feature = "archive")]
 #[derive(Args)]
 struct Restore {
-    /// A folder, or s3://BUCKET/PREFIX
+    /// Archive location: a directory or s3://BUCKET/PREFIX
     archive: String,
-    /// Empty directory for the log
+    /// Data directory to restore into; must be empty
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
-    /// Last command to restore; default: all
+    /// Sequence number of the last command to restore; default: the end of the archive
     #[arg(long, value_name = "SEQUENCE")]
     until: Option<u64>,
 }

@@ -10,12 +10,15 @@ use sys::threads::clock::utc_now_ns;
 /// Days that `--calendar` prints.
 const DAYS: u64 = 14;
 
-/// Check a configuration: whether a venue would start with it.
+/// Validate a configuration file.
+///
+/// Does not read the data directory, so conflicts with an existing log are detected only when the
+/// venue starts.
 #[derive(Clone, Debug, clap::Args)]
 pub struct CheckArgs {
-    /// TOML file.
+    /// Configuration file (TOML).
     pub config: PathBuf,
-    /// Print the changes of trading phase in the next two weeks.
+    /// Print the trading phase changes scheduled for the next two weeks.
     #[arg(long)]
     pub calendar: bool,
     /// Print JSON.

@@ -18,31 +18,31 @@ const WAIT: Duration = Duration::from_millis(100);
 /// Pause before the next attempt to connect.
 const RETRY: Duration = Duration::from_secs(1);
 
-/// Copy a running venue's log to this host and keep the copy current, until Ctrl-C.
+/// Replicate a running venue to a standby or backup directory.
 ///
-/// The copy is a data directory: if the venue's host is lost, `portcullis serve CONFIG --data DIR`
-/// starts from it. What the venue acknowledged in its last milliseconds may not have arrived. If DIR
-/// has an earlier part of the same log, only what is missing is sent.
+/// Runs until Ctrl-C, and resumes from whatever DIR already contains. If the primary is lost,
+/// promote the standby with `portcullis serve CONFIG --data DIR`. Replication is asynchronous, so
+/// the last acknowledged orders may be missing.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "EXAMPLES:
   portcullis follow --from 10.0.0.5:9005 --key file:/etc/portcullis/log.key --data standby
-  portcullis follow --from 10.0.0.5:9005 --key env:LOG_KEY --data backup --once     a backup of the running venue
+  portcullis follow --from 10.0.0.5:9005 --key env:LOG_KEY --data backup --once     online backup
 
-The venue needs the table [log_stream] in its configuration. Docs: docs/operating.md.")]
+The venue must have [log_stream] configured. Docs: docs/operating.md.")]
 pub struct FollowArgs {
-    /// Address of the venue's log stream. Of several, the first that answers is used.
+    /// Log stream addresses, separated by commas. The first that responds is used.
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
     from: Vec<String>,
-    /// Where the venue's key is: `env:NAME`, `file:PATH`, or `text:KEY` for tests.
-    #[arg(long, value_name = "PLACE")]
+    /// Log stream key: `env:NAME`, `file:PATH`, or `text:KEY` for tests.
+    #[arg(long, value_name = "SOURCE")]
     key: String,
-    /// Data directory of the copy.
+    /// Destination data directory.
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
-    /// When a batch counts as copied: once the device has it, or the kernel.
+    /// Durability level of the copy.
     #[arg(long, default_value = "process")]
     durability: Durability,
-    /// End as soon as the copy is current.
+    /// Exit once the copy has caught up.
     #[arg(long)]
     once: bool,
 }

@@ -17,17 +17,17 @@ use storage::derived::snapshots::{Snapshots, Unusable, restore};
 use sys::fs::reading::Reading;
 use sys::{Disk, RealDisk};
 
-/// Read snapshots: list or verify them.
+/// List or verify snapshots.
 ///
-/// DIR is a data directory, the directory of its snapshots, or one snapshot. The venue may be
-/// running: nothing is locked or written.
+/// DIR is a data directory, its snapshots subdirectory or a snapshot file. These commands are
+/// read-only and take no lock, so they are safe on a running venue.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "EXAMPLES:
-  portcullis snapshot list portcullis-data                all snapshots, and the one that a start would use
-  portcullis snapshot verify portcullis-data              check every snapshot and the state in it for damage
+  portcullis snapshot list portcullis-data                show which snapshot recovery would use
+  portcullis snapshot verify portcullis-data              check every snapshot for corruption
   portcullis snapshot list portcullis-data --json | jq -r '.begunFrom'
 
-Exit codes: 0 no damage, 1 damaged, 2 wrong usage. Docs: docs/operating.md, docs/wire/snapshot.md.")]
+Exit codes: 0 success, 1 corruption, 2 usage error. Docs: docs/operating.md, docs/wire/snapshot.md.")]
 pub struct SnapshotArgs {
     #[command(subcommand)]
     what: What,
@@ -35,21 +35,22 @@ pub struct SnapshotArgs {
 
 #[derive(Clone, Debug, clap::Subcommand)]
 enum What {
-    /// Print one line per snapshot, the newest first.
+    /// List snapshots, newest first.
     ///
-    /// Sequence, time, term, bytes, open orders, sessions, state hash, and which one a start would
-    /// use: that one is checked as by `verify`. Exit code 1: a snapshot is damaged.
+    /// Shows the sequence number, time, term, size, open orders, sessions and state hash. The
+    /// snapshot that recovery would use is marked and fully verified. Exits with 1 if a snapshot is
+    /// corrupt.
     List(ListArgs),
-    /// Check every snapshot: header, CRC of each section, and the hash of the restored state.
+    /// Check the header, section CRCs and state hash of every snapshot.
     ///
-    /// In a data directory also check that the outboxes have the messages that it needs, and that
-    /// the log continues from it. Exit code 1: a snapshot is not usable.
+    /// Given a data directory, also checks that the message stores contain the required messages
+    /// and that the log continues from the snapshot. Exits with 1 if a snapshot is unusable.
     Verify(ListArgs),
 }
 
 #[derive(Clone, Debug, clap::Args)]
 struct ListArgs {
-    /// Data directory, the directory of its snapshots, or one snapshot.
+    /// Data directory, its snapshots subdirectory or a snapshot file.
     dir: PathBuf,
     /// Print JSON.
     #[arg(long)]

@@ -17,16 +17,16 @@ const CLEAR: &str = "\u{1b}[H\u{1b}[J";
 /// Rows of sessions and of instruments.
 const ROWS: usize = 10;
 
-/// Watch a running venue: its health, how long requests take, who is connected.
+/// Monitor a running venue's health, latency and sessions.
 #[derive(Clone, Debug, clap::Args)]
 pub struct TopArgs {
     /// Data directory of the running venue.
     #[arg(long, value_name = "DIR", default_value = "portcullis-data")]
     data: PathBuf,
-    /// Seconds between two screens.
+    /// Refresh interval in seconds.
     #[arg(long, value_name = "SECONDS", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=3600))]
     every: u64,
-    /// Print one screen, of the first interval, and exit.
+    /// Print one screen after the first interval and exit.
     #[arg(long)]
     once: bool,
 }

@@ -13,28 +13,28 @@ use storage::log_stream::Source;
 use web::accounts::keys::Keys;
 use web::market::past::Past;
 
-/// The exchange over HTTP and WebSocket, in the dialect of Binance Spot
+/// Web interface and Binance Spot-compatible REST and WebSocket API for a venue
 #[derive(Parser)]
 #[command(name = "portcullis-web", version = VERSION)]
 struct Options {
-    /// Address of the API
+    /// HTTP listen address
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:8080")]
     listen: SocketAddr,
-    /// Log streams of the venue's hosts (`[log_stream]` in its configuration)
+    /// Log stream address of each venue node, separated by commas (`log_stream.listen`)
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', default_value = "127.0.0.1:9005")]
     from: Vec<String>,
-    /// Key of the log stream: env:NAME, file:PATH, or text:KEY for tests
+    /// Log stream key: env:NAME, file:PATH, or text:KEY for tests
     #[arg(long, value_name = "KEY", default_value = "env:PORTCULLIS_LOG_KEY")]
     key: String,
-    /// API keys and how to reach the venue with orders, in a file or at env:NAME; without it,
-    /// market data only
+    /// API keys and order entry settings, as a file or env:NAME. If omitted, only market data is
+    /// served
     #[arg(long, value_name = "FILE")]
     accounts: Option<PathBuf>,
-    /// Records of the venue, for what is older than this process: postgres://…, a file of SQLite, or
-    /// env:NAME or file:PATH with that
+    /// portcullis-records database for historical queries: postgres://…, a SQLite file, or env:NAME
+    /// or file:PATH containing either
     #[arg(long, value_name = "DATABASE")]
     records: Option<String>,
-    /// Write the manual page and shell completions to this directory, and end
+    /// Generate the man page and shell completions in this directory and exit
     #[arg(long, value_name = "DIR", hide = true)]
     manual: Option<PathBuf>,
 }

@@ -33,14 +33,14 @@ use std::path::{Path, PathBuf};
 const ECHO_REQUESTS_MAX: usize = 256;
 
 const HELP: &str = "\
-What it prints
-  durable write   4 KiB around the page cache, on the device when the call returns: what `disk` waits for.
-  UDP send        One datagram to a multicast group: what each packet of a feed costs.
-  ring hop        From one thread to another by a ring of cache lines: what `split` placement adds, twice.
-  clock           One reading of the clock.
-  echo            The same client as `latency` over a plain TCP echo, the same sizes and the same loop.
-  and followers   An echo that passes the requests to two others and answers once one has them: a cluster's floor.
-  fused, split    The same over a process with the venue's own transport, rings and threads, and nothing in between.
+Output
+  durable write   A synchronous 4 KiB write with direct I/O: the commit cost of `disk`.
+  UDP send        One multicast datagram: the cost of a feed packet.
+  ring hop        A handoff between threads through a ring. `split` placement adds two.
+  clock           One clock read.
+  echo            Round trip to a TCP echo server, with the client and message sizes of `latency`.
+  and followers   The cluster baseline: an echo that waits for one of two followers.
+  fused, split    Round trip to a skeleton: the venue's transport, rings and threads, without processing.
 
 Examples
   portcullis-perf floor
@@ -50,11 +50,11 @@ Examples
 #[derive(Args, Debug)]
 #[command(after_long_help = HELP)]
 pub(crate) struct FloorArgs {
-    /// Directory for the durable write. Default: the system's temporary directory.
+    /// Directory for the durable write test. Default: the system's temporary directory.
     #[arg(long, value_name = "DIR")]
     directory: Option<PathBuf>,
-    /// Network back end of the skeletons: uring, mio or auto.
-    #[arg(long, value_name = "WORD", default_value = "auto")]
+    /// I/O back end of the skeleton servers: uring, mio or auto.
+    #[arg(long, value_name = "MODE", default_value = "auto")]
     transport: String,
     #[command(flatten)]
     load: Load,
@@ -81,13 +81,13 @@ pub(crate) fn run(args: &FloorArgs) -> anyhow::Result<String> {
 /// The floor that a venue is compared with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Kind {
-    /// What fits the started venue; of one that runs elsewhere nothing is known: the echo.
+    /// The baseline that matches the venue with --start, otherwise the TCP echo.
     Auto,
-    /// The echo.
+    /// TCP echo.
     Echo,
-    /// The fused skeleton.
+    /// Skeleton server with fused placement.
     Fused,
-    /// The split skeleton.
+    /// Skeleton server with split placement.
     Split,
 }
 

@@ -53,7 +53,7 @@ const SERVES: &str = "serves ";
 pub(crate) enum Shape {
     /// One hot thread.
     Fused,
-    /// The network on one, the engine on another.
+    /// Separate network and engine threads.
     Split,
 }
 
@@ -67,13 +67,13 @@ impl Shape {
 /// How to serve one.
 #[derive(Args, Debug)]
 pub(crate) struct SkeletonArgs {
-    /// Placement of its threads: fused or split.
+    /// Thread placement.
     #[arg(value_enum)]
     shape: Shape,
-    /// Network back end: uring, mio or auto.
+    /// I/O back end: uring, mio or auto.
     #[arg(long, default_value = "auto", value_parser = transport_kind)]
     transport: TransportKind,
-    /// Write each batch to a file in this directory before it is answered. Needs `fused` and
+    /// Commit each batch to a file in this directory before responding. Requires `fused` and
     /// io_uring.
     #[arg(long, value_name = "DIR")]
     writes_in: Option<PathBuf>,

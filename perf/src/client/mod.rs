@@ -31,23 +31,23 @@ impl Protocol {
     }
 }
 
-/// How much, and how closely packed.
+/// Length and concurrency of a run.
 #[derive(Args, Clone, Copy, Debug)]
 pub(crate) struct Load {
-    /// Measured rounds. A round is an order and its cancel, or one request to the floor.
+    /// Measured iterations. Each is an order and its cancel, or one baseline request.
     #[arg(long, value_name = "N", default_value_t = 20_000, value_parser = clap::value_parser!(u64).range(1..=100_000_000))]
     pub(crate) orders: u64,
-    /// Rounds before the measurement.
+    /// Warm-up iterations.
     #[arg(long, value_name = "N", default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(0..=100_000_000))]
     pub(crate) warmup: u64,
-    /// Outstanding requests. With one, the latency is that of a single order.
+    /// Requests in flight; 1 measures the latency of a single order.
     #[arg(long, value_name = "D", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=drive::DEPTH_MAX as i64))]
     pub(crate) depth: u16,
-    /// Poll without sleeping while waiting for an answer. Needs its own core.
+    /// Busy-poll for responses. Requires a dedicated core.
     #[arg(long)]
     pub(crate) spin: bool,
-    /// Cores of the client and of the venue or floor; both may be the same. Default: chosen by the
-    /// system, which differs from run to run.
+    /// Pin the client and the server to these cores, which may be the same. Default: unpinned, so
+    /// placement varies between runs.
     #[arg(long, value_name = "CLIENT,VENUE")]
     pub(crate) cores: Option<Cores>,
     /// Print only JSON.

@@ -26,31 +26,31 @@ const ACCOUNTS: usize = 8;
 /// Sessions and connections that the demo configuration adds.
 const DEMO_SESSIONS: usize = 64;
 
-/// How to start one.
+/// Options for starting a temporary venue.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct StartArgs {
-    /// Start a venue for this run: the `portcullis` beside this program, with free ports and new
-    /// data.
+    /// Start a temporary venue with free ports and empty data, using the `portcullis` binary in
+    /// this program's directory.
     #[arg(long)]
     pub(crate) start: bool,
-    /// Durability of the started venue: disk, process or none.
-    #[arg(long, value_name = "WORD", default_value = "disk", requires = "start")]
+    /// With --start: durability level (disk, process or none).
+    #[arg(long, value_name = "MODE", default_value = "disk", requires = "start")]
     pub(crate) durability: String,
-    /// Placement of the started venue's threads: fused, split or auto.
-    #[arg(long, value_name = "WORD", default_value = "auto", requires = "start")]
+    /// With --start: thread placement (fused, split or auto).
+    #[arg(long, value_name = "MODE", default_value = "auto", requires = "start")]
     pub(crate) placement: String,
-    /// Gateways of the started venue, each on its own thread.
+    /// With --start: number of gateway threads.
     #[arg(long, value_name = "N", default_value_t = 1, requires = "start")]
     pub(crate) gateways: u16,
-    /// Network back end of the started venue: uring, mio or auto.
-    #[arg(long, value_name = "WORD", default_value = "auto", requires = "start")]
+    /// With --start: I/O back end (uring, mio or auto).
+    #[arg(long, value_name = "MODE", default_value = "auto", requires = "start")]
     pub(crate) transport: String,
-    /// Data directory of the started venue; with `disk` its device determines the latency. Default:
+    /// With --start: where to store data. With `disk`, this device determines the latency. Default:
     /// the system's temporary directory.
     #[arg(long, value_name = "DIR", requires = "start")]
     pub(crate) data: Option<PathBuf>,
-    /// Hosts of the started venue, all on this machine: 3 have one log, and an order is answered
-    /// once two have it.
+    /// With --start: number of cluster nodes, all on this machine. Orders are acknowledged once a
+    /// quorum has written them.
     #[arg(long, value_name = "N", default_value_t = 1, requires = "start", value_parser = clap::value_parser!(u8).range(1..=9))]
     pub(crate) hosts: u8,
 }

@@ -41,45 +41,45 @@ const SPARE: usize = 1024;
 const SESSIONS: u16 = 64;
 
 const HELP: &str = "\
-What it prints
-  ns/op      Time of the measured segment per operation: median and best repetition. Making commands
-             and reading results is not in it.
-  Mop/s      The same, as million operations per second.
-  one by one With --latency. What stands around a batch (64 commands) is not in it; the timer is.
-  memory     Most that was resident, and how much of it came after the flow was loaded.
-  trades     Checksums of the trades after the measured segment (tape) and after market orders that
-             consume all that rests (book). Each repetition must agree with a simple reference, or
-             nothing is printed but the error.
+Output
+  ns/op      Time per operation, for the median and the best repetition. Excludes building commands
+             and reading results.
+  Mop/s      Throughput in millions of operations per second.
+  one by one With --latency: per-operation times. Includes timer overhead but not the overhead of each
+             batch of 64 commands.
+  memory     Peak resident memory, and its growth after the workload was loaded.
+  trades     Trade checksums after the measured segment (tape) and after sweeping the order books (book).
+             The run fails if any repetition differs from the reference implementation.
 
 Examples
-  portcullis-perf flow busy.flow                          draw a file first
-  portcullis-perf match busy.flow                         the whole engine
-  portcullis-perf match busy.flow --layer book --latency  the book alone, operation by operation
-  portcullis-perf match busy.flow --ops 100000 --reps 20  a shorter segment, more often
+  portcullis-perf flow busy.flow                          generate a workload
+  portcullis-perf match busy.flow                         measure the full engine
+  portcullis-perf match busy.flow --layer book --latency  time individual order book operations
+  portcullis-perf match busy.flow --ops 100000 --reps 20  run more, shorter repetitions
 
-Times on a shared machine differ from minute to minute: compare runs that were made side by side.";
+Timings drift on a shared machine, so compare only runs made back to back.";
 
 /// How to replay which file.
 #[derive(Args, Debug)]
 #[command(after_long_help = HELP)]
 pub(crate) struct MatchArgs {
-    /// File written by `portcullis-perf flow`.
+    /// Workload file from `portcullis-perf flow`.
     flow: PathBuf,
-    /// Part to measure.
+    /// Layer to measure.
     #[arg(long, value_enum, default_value_t = LayerName::Engine)]
     layer: LayerName,
-    /// Repetitions, each with empty books at the start.
+    /// Repetitions, each starting from empty order books.
     #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=1000))]
     reps: u32,
-    /// Stop after so many measured operations. The final books and the checksum then differ from
-    /// those of the whole file.
+    /// Stop after N measured operations. The final order books and checksums then differ from those
+    /// of the whole file.
     #[arg(long, value_name = "N", default_value_t = u64::MAX, hide_default_value = true, value_parser = clap::value_parser!(u64).range(1..))]
     ops: u64,
-    /// Sessions of the engine. Those above 1000 are idle: a flow has 1000 accounts.
+    /// Number of sessions. A workload has 1000 accounts, so any further sessions are idle.
     #[arg(long, value_name = "N", default_value_t = SESSIONS, value_parser = clap::value_parser!(u16).range(1..=10_000))]
     sessions: u16,
-    /// Add a repetition that measures each operation. Its figures include the timer's own time,
-    /// which is measured and printed.
+    /// Add a repetition that times each operation. Results include the timer overhead, which is
+    /// also reported.
     #[arg(long)]
     latency: bool,
     /// Print only JSON.
@@ -90,22 +90,21 @@ pub(crate) struct MatchArgs {
 /// The layer to measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum LayerName {
-    /// The engine's book alone: no session, name, report or feed message. Cancels name OrderID.
+    /// The order book only, without sessions, reports or feed. Order IDs are resolved outside the
+    /// timer.
     Book,
-    /// The least that an engine can do: finds names, matches, and writes reports and feed messages.
-    /// No sessions, accounts or limits.
+    /// A minimal engine: ClOrdID lookup, matching, reports and feed messages. No sessions, accounts
+    /// or limits.
     Floor,
-    /// The same, and no request may have the ClOrdID of another one. Each client's last 4096 finished
-    /// ones are kept.
+    /// `floor` plus duplicate detection over open and the last 4096 completed ClOrdIDs per client.
     Names,
-    /// The same, and no order may exceed the limits of its account and firm for open orders, notional
-    /// and position.
+    /// `names` plus account and firm limits on open orders, notional and position.
     Limits,
-    /// The same, and every message has its number, connection and time, the last state of finished
-    /// orders is known, the feed has checksums, and a running hash finds differences.
+    /// `limits` plus message sequencing and timestamps, the status of completed orders, feed
+    /// checksums and the event hash.
     Sessions,
-    /// The engine: sessions, commands as a gateway writes them in batches of 64, reports and
-    /// feed messages into a ring of 2048 slots. Cancels name OrigClOrdID. No wire, log or thread.
+    /// The full engine, with batches of 64 commands and an event ring of 2048 slots. Cancels use
+    /// OrigClOrdID. No network, log or threads.
     Engine,
 }
 

@@ -25,26 +25,26 @@ use sys::RealDisk;
 const PARTITION: u32 = 1;
 
 const HELP: &str = "\
-What it prints
-  snapshot   What the saved state takes on disk, and the orders that are open in it.
-  restart    From the snapshot until clients would be let in: reading and checking the snapshot, the
-             two engines of a venue, checking the log behind it, replaying it.
-  replay     The same without a snapshot, from the beginning of the log. The rate is that of applying
-             commands; before it memory is taken and the whole log is checked.
+Output
+  snapshot   Snapshot size on disk and number of open orders.
+  restart    Recovery time from the snapshot: loading and verifying it, restoring both engines, and
+             verifying and replaying the rest of the log.
+  replay     Recovery time without a snapshot. The rate covers only applying commands, not memory
+             allocation or log verification.
 
 Examples
   portcullis-perf flow big.flow --live 1000000 --depth 200 --ops 1000000
   portcullis-perf recover big.flow --data /mnt/disk/recover
 
-The directory must be empty; it stays, for `portcullis journal verify` and others.";
+The directory must be empty. It is kept for inspection, e.g. with `portcullis journal verify`.";
 
 /// Which flow, and where.
 #[derive(Args, Debug)]
 #[command(after_long_help = HELP)]
 pub(crate) struct RecoverArgs {
-    /// File written by `portcullis-perf flow`.
+    /// Workload file from `portcullis-perf flow`.
     flow: PathBuf,
-    /// Data directory. Needs about 300 bytes for each operation of the flow and each open order.
+    /// Data directory. Requires about 300 bytes per operation and per open order.
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
     /// Print only JSON.

@@ -23,20 +23,20 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 const HELP: &str = "\
-What it prints
-  order > ack    From just before the call that sends an order to just after the one that brings its report.
-  cancel > ack   The same of its cancel.
-  - to gateway …   Over SBE: where the time of order > ack goes, by the stamps in the venue's reports.
-  in the venue …   With --start: where requests have spent their time, by the venue's own clock, warm-up included.
-  order > feed   With --feed: until the order's packet comes by multicast.
-  feed > trade   With --feed: from that packet to the execution of the order that it made the client send.
-  floor          With --with-floor, before and after: a plain TCP echo; the skeleton, which is a process with the
-                 started venue's transport, rings and threads and nothing in between; and, where the venue waits
-                 for the disk, a durable write. Ratios are to skeleton and write. Where before and after are more
-                 than 15 % apart it measures again, three times at most. With --hosts: an echo that answers once
-                 one of two followers has the request.
+Output
+  order > ack      From just before sending an order to just after receiving its report.
+  cancel > ack     The same for its cancel.
+  - to gateway …   With SBE: a breakdown of order > ack, from the timestamps in the reports.
+  in the venue …   With --start: latency by stage as measured by the venue, including the warm-up.
+  order > feed     With --feed: from sending an order to receiving its multicast packet.
+  feed > trade     With --feed: from that packet to the execution of the order sent in response.
+  floor            With --with-floor: baselines before and after the run. These are a TCP echo, a
+                   skeleton (the venue's transport, rings and threads, without processing) and, for
+                   `disk`, a durable write. Ratios are relative to skeleton plus write; with --hosts,
+                   to an echo that waits for one of two followers. If the baselines drift by more
+                   than 15 %, the run is repeated, at most three times.
 
-This loop is closed: it tells how long one order takes, not how a venue bears a rate; that is `load`.
+This is a closed-loop test. To measure latency at a given request rate, use `load --rate`.
 
 Examples
   portcullis-perf latency --start --durability process --with-floor
@@ -50,7 +50,7 @@ Examples
 #[derive(Args, Clone, Debug)]
 #[command(after_long_help = HELP)]
 pub(crate) struct LatencyArgs {
-    /// Protocol.
+    /// Order entry protocol.
     #[arg(long, value_enum, default_value_t = Protocol::Fix)]
     protocol: Protocol,
     #[command(flatten)]
@@ -58,40 +58,39 @@ pub(crate) struct LatencyArgs {
     /// Address of the venue. Default: the demo venue's port, 9001 for FIX and 9002 for SBE.
     #[arg(long, value_name = "ADDRESS:PORT", conflicts_with = "start")]
     pub(crate) connect: Option<SocketAddr>,
-    /// SenderCompID (49), or name of the binary session. Default: CLIENT1, BINARY1.
+    /// SenderCompID (49) or SBE session name. Default: CLIENT1 or BINARY1.
     #[arg(long)]
     session: Option<String>,
-    /// Password (554), or key of HMAC-SHA-256. Default: the session's name in lower case.
+    /// Password (554) or HMAC-SHA-256 key. Default: the session name in lower case.
     #[arg(long)]
     password: Option<String>,
     /// TargetCompID (56).
     #[arg(long, default_value = "PORTCULLIS")]
     venue: String,
-    /// Symbol (55). Its book should be empty: an order that trades ends the run.
+    /// Symbol (55). Its order book should be empty, because a trade aborts the run.
     #[arg(long, default_value = "ACME")]
     symbol: String,
-    /// Connect over TLS, with a new certificate for the started venue.
+    /// With --start: connect over TLS, using a generated certificate.
     #[arg(long, requires = "start")]
     tls: bool,
-    /// Also measure the floor before and after, and print the ratio.
+    /// Measure a baseline before and after the run, and report the ratio.
     #[arg(long, value_name = "KIND", value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "auto")]
     with_floor: Option<Kind>,
-    /// With --with-floor: number of repetitions. The one with the median ratio is printed.
+    /// With --with-floor: number of rounds. The round with the median ratio is reported.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=99))]
     rounds: u16,
-    /// Also measure order to feed and tick to trade. Joins line A of the feed at this address, by
-    /// default the demo venue's.
+    /// Also measure order-to-feed and tick-to-trade latency on this multicast group (line A).
+    /// Default: the demo venue's.
     #[arg(long, value_name = "GROUP:PORT", num_args = 0..=1, default_missing_value = "239.255.42.1:9101")]
     feed: Option<SocketAddrV4>,
-    /// Address of the interface on which to join it.
+    /// Address of the local interface to receive the feed on.
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1", requires = "feed")]
     interface: Ipv4Addr,
-    /// Compare rounds with and without hostile clients, and print how much slower this client
-    /// becomes.
+    /// Compare latency with and without concurrent abusive clients.
     #[arg(long, value_name = "ROUNDS", num_args = 0..=1, default_missing_value = "5", requires = "start",
         conflicts_with_all = ["feed", "with_floor", "hgrm"], value_parser = clap::value_parser!(u32).range(1..=1000))]
     beside_abuse: Option<u32>,
-    /// Write the percentiles of order to acknowledgement to this file, in HdrHistogram's format.
+    /// Write order-to-acknowledgement percentiles to this file in HdrHistogram format.
     #[arg(long, value_name = "FILE")]
     hgrm: Option<PathBuf>,
     #[command(flatten)]

@@ -24,11 +24,11 @@ const LEVELS: u64 = 16;
 /// A kind of round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Mix {
-    /// An order that rests, then its cancel; buy and sell in turn.
+    /// A resting order followed by its cancel, alternating between buy and sell.
     OrderCancel,
-    /// The same with side and instrument at random, as AWS's trading-latency-benchmark does.
+    /// As order-cancel, with a random side and instrument, as in AWS's trading-latency-benchmark.
     LimitCancel,
-    /// An order that rests, then one that trades: an execution for each.
+    /// A resting order followed by an aggressive order that fills it.
     Trade,
 }
 

@@ -9,16 +9,16 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 // The multicast groups of a feed, and the interface on which to join them.
 #[derive(Clone, Debug, clap::Args)]
 pub(crate) struct FeedGroups {
-    /// Group and port of line A.
+    /// Multicast group of line A.
     #[arg(long, value_name = "GROUP:PORT", default_value = "239.255.42.1:9101")]
     pub(crate) a: SocketAddrV4,
-    /// Group and port of line B, which has the same packets.
+    /// Multicast group of line B, the redundant copy of line A.
     #[arg(long, value_name = "GROUP:PORT", default_value = "239.255.42.2:9102")]
     pub(crate) b: SocketAddrV4,
-    /// Group and port of the snapshots.
+    /// Multicast group of the snapshot channel.
     #[arg(long, value_name = "GROUP:PORT", default_value = "239.255.42.3:9103")]
     pub(crate) snapshot: SocketAddrV4,
-    /// Address of the network interface on which to join.
+    /// Address of the local interface to receive on.
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1")]
     pub(crate) interface: Ipv4Addr,
     /// Accept packets only from this address (source-specific multicast).

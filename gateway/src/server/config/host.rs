@@ -134,9 +134,9 @@ fn replay_slow_ms() -> u64 {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
 pub enum Transport {
-    /// io_uring if the host allows it, otherwise mio.
+    /// io_uring if available, otherwise mio.
     Auto,
-    /// io_uring; an error if the host does not allow it.
+    /// io_uring; fails if unavailable.
     Uring,
     /// Sockets and epoll.
     Mio,
@@ -156,11 +156,11 @@ impl From<Transport> for TransportKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
 pub enum Placement {
-    /// Depends on the cores that this process may use: fused on one or two, split on more.
+    /// Fused with one or two available cores, otherwise split.
     Auto,
     /// Gateway, engine and publisher on one thread.
     Fused,
-    /// The engine on its own thread.
+    /// The engine runs on a dedicated thread.
     Split,
 }
 

@@ -11,9 +11,9 @@ use tracing_subscriber::{Layer, Registry, fmt, reload};
 /// Form of the lines.
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum LogFormat {
-    /// For people.
+    /// Human-readable text.
     Text,
-    /// A JSON object on each line.
+    /// One JSON object per line.
     Json,
 }
 

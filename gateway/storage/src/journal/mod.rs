@@ -58,11 +58,11 @@ const GROUPS: usize = 3;
 )]
 #[serde(rename_all = "lowercase")]
 pub enum Durability {
-    /// The device has it: it survives a power loss.
+    /// Synced to disk; survives power loss.
     Disk,
-    /// The kernel has it: it survives `kill -9`, but not a power loss.
+    /// Written to the page cache; survives `kill -9` but not power loss.
     Process,
-    /// At once: it survives nothing. For tests.
+    /// Committed immediately, with no guarantee. For tests only.
     None,
 }
 

@@ -32,19 +32,19 @@ const TICK: Duration = Duration::from_millis(1);
 /// The defaults take about a minute.
 #[derive(Args, Debug)]
 pub(crate) struct AbuseArgs {
-    /// Orders of a round.
+    /// Orders per round.
     #[arg(long, value_name = "N", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(100..=10_000_000))]
     orders: u64,
-    /// Rounds, of which the median is told.
+    /// Number of rounds; the median is reported.
     #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=100))]
     rounds: u32,
-    /// Datagrams of a flood, a second.
+    /// Flood rate in datagrams per second.
     #[arg(long, value_name = "N", default_value_t = 20_000, value_parser = clap::value_parser!(u64).range(1000..=10_000_000))]
     flood: u64,
-    /// What a command of the venue waits for: disk, process or none.
-    #[arg(long, value_name = "WORD", default_value = "process")]
+    /// Durability level of the venue: disk, process or none.
+    #[arg(long, value_name = "MODE", default_value = "process")]
     durability: String,
-    /// Print JSON and nothing else.
+    /// Print only JSON.
     #[arg(long)]
     json: bool,
 }

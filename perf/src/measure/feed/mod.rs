@@ -57,10 +57,9 @@ pub(crate) struct FeedArgs {
 
 #[derive(Subcommand, Debug)]
 enum FeedCommand {
-    /// Messages of a real engine at a fixed rate: packed, sent, and built into books by a
-    /// subscriber.
+    /// Measure throughput and loss from publisher to subscriber at fixed event rates.
     Rate(rate::RateArgs),
-    /// Latency of orders while subscribers stop reading, flood the venue and send garbage.
+    /// Measure order latency while subscribers stall, flood the venue and send garbage.
     Abuse(abuse::AbuseArgs),
 }
 

@@ -34,24 +34,24 @@ const TURN_EVENTS: usize = 1024;
 const QUIET: Duration = Duration::from_millis(50);
 
 const HELP: &str = "\
-What it prints
-  pack         Events to packets, an event.
-  send         Packets to both lines, a packet and line: one by one, in bursts of one length (UDP_SEGMENT), by AF_XDP.
-  floor        The same packets by plain sends of one socket.
-  subscriber   At each rate: events told and received a second, messages lost (median of the rounds), rounds
-               without any loss. Rate 0: as fast as it goes.
+Output
+  pack         Packing time per event.
+  send         Send time per packet and line: individually, in bursts (UDP_SEGMENT) and with AF_XDP.
+  floor        Baseline: the same packets sent through one plain socket.
+  subscriber   For each rate: events sent and received per second, median messages lost, and the
+               number of loss-free rounds. Rate 0 is unthrottled.
 
 Examples
   portcullis-perf feed rate
   portcullis-perf feed rate --commands 1 --rates 100000,200000 --transport burst
-  portcullis-perf feed rate --transport xdp --interface 10.77.0.1 --ttl 1   # on an Ethernet; nobody subscribes";
+  portcullis-perf feed rate --transport xdp --interface 10.77.0.1 --ttl 1   # needs Ethernet; no subscriber";
 
 /// The transport that sends the packets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum By {
     /// UDP sockets.
     Socket,
-    /// UDP sockets, packets of one length together.
+    /// UDP sockets with segmentation offload (UDP_SEGMENT).
     Burst,
     /// AF_XDP.
     Xdp,
@@ -61,17 +61,16 @@ enum By {
 #[derive(Args, Debug)]
 #[command(after_long_help = HELP)]
 pub(crate) struct RateArgs {
-    /// Orders, cancels and replaces behind the events.
+    /// Number of orders, cancels and replaces that generate the events.
     #[arg(long, value_name = "N", default_value_t = 500_000, value_parser = clap::value_parser!(u32).range(1000..=5_000_000))]
     ops: u32,
-    /// Books.
+    /// Number of instruments.
     #[arg(long, value_name = "N", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=1000))]
     symbols: u32,
-    /// Commands to a batch, and so behind a packet at most: 64 is what a busy engine takes at a
-    /// time, 1 a quiet one.
+    /// Commands per batch, and thus at most per packet: 64 models a busy engine, 1 a quiet one.
     #[arg(long, value_name = "N", default_value_t = 64, value_parser = clap::value_parser!(u64).range(1..=64))]
     commands: u64,
-    /// Events a second to tell a subscriber; 0: as fast as it goes.
+    /// Publishing rates to test, in events per second; 0 is unthrottled.
     #[arg(
         long,
         value_name = "N,N…",
@@ -79,25 +78,25 @@ pub(crate) struct RateArgs {
         default_value = "250000,500000,1000000,0"
     )]
     rates: Vec<u64>,
-    /// Rounds, of which the median is told.
+    /// Number of rounds; the median is reported.
     #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=100))]
     rounds: u32,
-    /// What sends to the subscriber.
+    /// Feed transport.
     #[arg(long, value_enum, default_value_t = By::Socket)]
     transport: By,
-    /// Queue of the interface, for xdp.
+    /// Interface queue for the `xdp` transport.
     #[arg(long, value_name = "N", default_value_t = 0)]
     queue: u32,
-    /// Interface by which packets leave, by its address.
+    /// Address of the local interface to send on.
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1")]
     interface: Ipv4Addr,
-    /// Hops.
+    /// Multicast TTL.
     #[arg(long, value_name = "N", default_value_t = 0)]
     ttl: u8,
-    /// Room of the subscriber's socket; without it what the system gives (net.core.rmem_default).
+    /// Receive buffer size of the subscriber. Default: net.core.rmem_default.
     #[arg(long, value_name = "BYTES")]
     buffer: Option<usize>,
-    /// Print JSON and nothing else.
+    /// Print only JSON.
     #[arg(long)]
     json: bool,
 }

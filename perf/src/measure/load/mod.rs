@@ -34,20 +34,21 @@ const REQUESTS_MIN: f64 = 10.0;
 const ACHIEVED_PERCENT: u64 = 98;
 
 const HELP: &str = "\
-How it loads
-  --rate R    open loop: R requests a second, evenly, whatever the venue does. Latency counts from when a
-              request was due, so a pause is seen by all that it delays (coordinated omission corrected).
-  --depth D   closed loop: every session has D requests on their way; a slow answer slows the load down.
-              Says how much goes through, not how long clients at a given rate wait.
+Load models
+  --rate R    Open loop: R evenly spaced requests per second, regardless of responses. Latency is measured
+              from the scheduled send time, which corrects for coordinated omission.
+  --depth D   Closed loop: each session keeps D requests in flight, so slow responses reduce the load.
+              Measures throughput, not latency at a given rate.
 
-What it prints
-  order, cancel (or trade)   due to answered
-  service                    sent to answered: what an uncorrected tool would tell
-  client late                due to sent. Where this is near the latency, the client is the bottleneck
-  lost, held back, pushed back   never answered; had 8192 on its way already; kernel took no more bytes
-  venue                      its processor time for each request, its memory, and that of a session: what a
-                             logon adds, and what one more adds to a venue that is started with room for it.
-                             Known with --start, all but the last with --pid of a venue on this machine
+Output
+  order, cancel (or trade)   Scheduled send time to response.
+  service                    Actual send time to response (uncorrected).
+  client late                Scheduled to actual send time. If close to the latency, the client is the bottleneck.
+  lost                       Requests without a response.
+  held back                  Requests delayed because 8192 were already in flight.
+  pushed back                Sends that found the socket buffer full.
+  venue                      CPU time per request, total memory, memory per logon and memory per configured
+                             session. Requires --start; --pid provides all but the last.
 
 Examples
   portcullis-perf load --start --durability process --rate 5000
@@ -56,8 +57,8 @@ Examples
   portcullis-perf load --start --sessions 16 --find-max --p99-us 1000 --json > max.json
   portcullis-perf load --connect 10.0.0.5:9001 --prefix CLIENT --sessions 8 --mix limit-cancel --depth 1
 
-limit-cancel with --depth 1 is the workload of AWS's trading-latency-benchmark: a limit order at a random
-side of a random instrument, its cancel when it is acknowledged, and so on.";
+limit-cancel with --depth 1 is the workload of AWS's trading-latency-benchmark: a limit order with a random
+side and instrument, cancelled as soon as it is acknowledged.";
 
 /// How many, how much, how long.
 #[derive(Args, Debug)]
@@ -68,53 +69,54 @@ pub(crate) struct LoadArgs {
     /// Address of a running venue. Default: the demo venue's port for the protocol.
     #[arg(long, value_name = "ADDRESS:PORT", conflicts_with = "start")]
     connect: Option<SocketAddr>,
-    /// Protocol.
+    /// Order entry protocol.
     #[arg(long, value_enum, default_value_t = Protocol::Fix)]
     protocol: Protocol,
-    /// Sessions that send orders.
+    /// Number of active sessions.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=4000))]
     sessions: u16,
-    /// Sessions that are logged on and idle.
+    /// Number of additional sessions that log on but stay idle.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u16).range(0..=4000))]
     idle: u16,
-    /// Prefix of the session names, followed by a number from 1. Password or key is the name in
-    /// lower case. Default: the demo venue's sessions.
+    /// Session name prefix; sessions are numbered from 1. The password or key is the name in lower
+    /// case. Default: the demo venue's sessions.
     #[arg(long, value_name = "NAME", conflicts_with = "start")]
     prefix: Option<String>,
     /// TargetCompID (56).
     #[arg(long, value_name = "NAME", default_value = "PORTCULLIS")]
     comp_id: String,
-    /// Kind of requests.
+    /// Request mix.
     #[arg(long, value_enum, default_value_t = Mix::OrderCancel)]
     mix: Mix,
-    /// Instruments, with empty books. Default: ACME; for limit-cancel all three of the demo venue.
+    /// Instruments to trade; their order books must be empty. Default: ACME, or all three demo
+    /// instruments for limit-cancel.
     #[arg(long, value_name = "SYMBOL,…", value_delimiter = ',')]
     symbols: Option<Vec<String>>,
-    /// Open loop: requests per second of all sessions together.
+    /// Open loop: total requests per second across all sessions.
     #[arg(long, value_name = "R", value_parser = clap::value_parser!(u64).range(1..=RATE_MAX), conflicts_with = "depth")]
     rate: Option<u64>,
-    /// Closed loop: outstanding requests of each session. Default, without a rate: 1.
+    /// Closed loop: requests in flight per session. Default without --rate: 1.
     #[arg(long, value_name = "D", value_parser = clap::value_parser!(u16).range(1..=1024))]
     depth: Option<u16>,
-    /// Measured seconds; in a search, for each tried rate.
+    /// Measurement duration in seconds; with --find-max, per rate tested.
     #[arg(long, value_name = "S", default_value_t = 5.0, value_parser = seconds)]
     seconds: f64,
-    /// Seconds before the measurement.
+    /// Warm-up duration in seconds.
     #[arg(long, value_name = "S", default_value_t = 1.0, value_parser = seconds)]
     warmup: f64,
-    /// Find the highest rate at which p99 stays below --p99-us and nothing is lost.
+    /// Find the highest rate with p99 below --p99-us and no lost requests.
     #[arg(long, conflicts_with = "depth")]
     find_max: bool,
-    /// Highest acceptable p99 for the search, in microseconds from due to answered.
+    /// The p99 limit for --find-max, in microseconds from scheduled send time to response.
     #[arg(long, value_name = "US", default_value_t = 1_000, requires = "find_max", value_parser = clap::value_parser!(u64).range(1..=60_000_000))]
     p99_us: u64,
-    /// Process ID of a running venue on this machine, to print its memory and processor time.
+    /// Process ID of a local venue, to report its memory and CPU time.
     #[arg(long, value_name = "PID", conflicts_with = "start")]
     pid: Option<u32>,
-    /// Poll without sleeping. Needs its own core.
+    /// Busy-poll for responses. Requires a dedicated core.
     #[arg(long)]
     spin: bool,
-    /// Write the latency percentiles to this file, in HdrHistogram's format.
+    /// Write latency percentiles to this file in HdrHistogram format.
     #[arg(long, value_name = "FILE")]
     hgrm: Option<PathBuf>,
     /// Print only JSON.

@@ -28,23 +28,23 @@ const LIVE_MIN: u64 = 20;
 const NOWHERE: u32 = u32::MAX;
 
 const HELP: &str = "\
-The flows that are spoken of elsewhere
+Standard workloads
   portcullis-perf flow s10k.flow --seed 1 --live 10000 --ops 2000000 --depth 20
   portcullis-perf flow s1m.flow --seed 2 --live 1000000 --ops 2000000 --depth 200
   portcullis-perf flow m100.flow --seed 3 --live 100000 --ops 2000000 --depth 20 --symbols 100
 
-An operation takes 24 bytes. The checksums printed are those that `match` finds.";
+The file holds 24 bytes per operation. `match` must reproduce the printed checksums.";
 
 /// The defaults draw a busy book of ten thousand orders (52 MB).
 #[derive(Args, Clone, Debug)]
 #[command(after_long_help = HELP)]
 pub(crate) struct FlowArgs {
-    /// File to write; an existing one is replaced.
+    /// Output file; overwritten if it exists.
     pub(crate) file: PathBuf,
-    /// Seed of the random numbers.
+    /// Random seed.
     #[arg(long, value_name = "N", default_value_t = 1)]
     pub(crate) seed: u64,
-    /// Open orders in all books together, at least 20 for each symbol.
+    /// Total open orders across all order books; at least 20 per symbol.
     #[arg(long, value_name = "N", default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(0..=50_000_000))]
     pub(crate) live: u32,
     /// Number of measured operations.
@@ -53,7 +53,7 @@ pub(crate) struct FlowArgs {
     /// Mean distance from the fair price, in ticks, of orders that are not at the best price.
     #[arg(long, value_name = "TICKS", default_value_t = 20, value_parser = clap::value_parser!(u32).range(0..=10_000_000))]
     pub(crate) depth: u32,
-    /// Number of symbols. The second gets half as many orders as the first, the third a third.
+    /// Number of symbols. The nth symbol receives 1/n as many orders as the first.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=SYMBOLS_MAX as i64))]
     pub(crate) symbols: u32,
 }
