@@ -292,6 +292,7 @@ pub struct LimitsTable {
     /// Assets in which accounts have balances.
     pub assets_max: u32,
     /// Slots of the event ring, a power of two.
+    /// The default (512 KiB) fits in the CPU cache; a ring that does not lowers throughput.
     pub event_slots: usize,
 }
 

@@ -59,6 +59,7 @@ pub(super) fn spawn_shadow_engine(
     stop: Arc<AtomicBool>,
 ) -> JoinHandle<()> {
     let work = move || {
+        // At normal priority, this thread raises the tail latency of orders on a shared core.
         give_way();
         let mut packets: VecDeque<Vec<u8>> = VecDeque::new();
         let (mut feed, mut next) = (None, Instant::now());

@@ -16,8 +16,8 @@ pub const DISK_BLOCK: usize = 4096;
 pub enum Access {
     /// Reading.
     Read,
-    /// Reading a file while it is being written, without read-ahead, because there is nothing to
-    /// read ahead.
+    /// Reading a file while it is being written, without read-ahead. Read-ahead would fill the page
+    /// cache with preallocated zeros, which can block the core for milliseconds.
     Follow,
     /// Reading past the kernel's cache if the file system supports it: whole blocks only.
     ReadDirect,

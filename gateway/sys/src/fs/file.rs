@@ -2,6 +2,9 @@
 //!
 //! Durable writes bypass the kernel's cache if the file system supports it (`O_DIRECT`, one
 //! `pwritev2` with `RWF_DSYNC`); otherwise they use `pwrite` and `fdatasync`. Contract: `disk.rs`.
+//!
+//! The direct route commits a batch in a single device write. Files are not memory-mapped: write
+//! faults cost more CPU time than `pwrite`, and a disk error would arrive as SIGBUS.
 
 use crate::fs::disk::{Access, Blocks, DISK_BLOCK, Disk, DiskFile};
 use crate::fs::reading::read_at;

@@ -25,6 +25,8 @@ use std::time::Duration;
 /// Handshakes, the fastest cipher first. Earlier programs, and other clients of the log stream, may
 /// know only the last one. AES-GCM becomes weaker the more one connection carries: after a year at
 /// 40 MB/s, an attack still succeeds with a probability of less than 2^-35.
+///
+/// Encryption is on the commit path of a cluster: a pure Rust cipher halves its throughput.
 const PATTERNS: [&str; 2] =
     ["Noise_NNpsk0_25519_AESGCM_SHA256", "Noise_NNpsk0_25519_ChaChaPoly_SHA256"];
 /// Longest sealed record, a limit of the Noise protocol.
