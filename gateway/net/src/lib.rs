@@ -16,7 +16,7 @@ use stream::{mio, uring};
 /// Implementation of the transport for client connections.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum TransportKind {
-    /// io_uring if the host allows it, otherwise mio.
+    /// io_uring if the host allows it, otherwise mio. io_uring needs fewer system calls under load.
     #[default]
     Auto,
     /// io_uring; an error if the host does not allow it.

@@ -19,7 +19,8 @@ pub struct Waiting {
 }
 
 impl Waiting {
-    /// Depends on the cores that this process may use.
+    /// Depends on the cores that this process may use. With one or two, spinning threads would
+    /// starve each other, and sleeping at once would add a CPU wake-up to every order.
     pub fn for_cores(cores: usize) -> Self {
         match cores {
             0..=2 => Self { spins: 0, yields: 60 },
