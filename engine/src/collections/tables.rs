@@ -4,7 +4,7 @@
 use std::ops::{Index, IndexMut};
 use zerocopy::FromZeros;
 
-/// Zeroed memory that the kernel allocates on first use.
+/// Zeroed memory that the kernel allocates on first use, so unused capacity is not resident.
 pub(crate) fn zeroed<T: FromZeros>(count: usize) -> Vec<T> {
     T::new_vec_zeroed(count).expect("there is memory for the tables")
 }
