@@ -36,8 +36,8 @@ use schema::Schema;
 /// test schemas need separate directories, because one is the next version of the other.
 const OUTPUTS: [(&str, &[&str]); 3] = [
     ("src/generated", &SCHEMAS),
-    ("tests/test_schema/v0", &["generator/tests/quotes-v0.xml"]),
-    ("tests/test_schema/v1", &["generator/tests/quotes-v1.xml"]),
+    ("tests/schemas/test_schema/v0", &["generator/tests/quotes-v0.xml"]),
+    ("tests/schemas/test_schema/v1", &["generator/tests/quotes-v1.xml"]),
 ];
 
 const SCHEMAS: [&str; 3] =

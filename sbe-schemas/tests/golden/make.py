@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes one byte image per message of the schemas, and what is in it, for tests/golden.rs.
+"""Writes one byte image per message of the schemas, and what is in it, for schemas/golden.rs.
 
 A second, independent reading of the XML: it shares nothing with the generator but the standard
 (SBE 1.0), so an offset that is wrong in one of the two does not match. Only for messages without

@@ -260,7 +260,7 @@ impl Both {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(1000))]
+    #![proptest_config(ProptestConfig::with_cases(testkit::tier::cases(1000) as u32))]
 
     #[test]
     fn every_history_is_what_a_list_of_orders_says(ops in prop::collection::vec(ops(), 1..150)) {

@@ -4,14 +4,11 @@
 //! engine never waits for the reader of the sink inside a call, buffers no events, and starts no
 //! other command before the current one is finished. The events are the same as with an unbounded
 //! sink.
-#![allow(clippy::unwrap_used, reason = "a test")]
 
-mod common;
-
-use common::commands::{conn, disconnected, head, logon, order, slot_of};
-use common::watch::follows_a_summary;
-use common::words::string;
-use common::{DAY_END_NS, MORNING, NS_PER_S, Narrow, Queue, reference_data, session};
+use crate::common::commands::{conn, disconnected, head, logon, order, slot_of};
+use crate::common::watch::follows_a_summary;
+use crate::common::words::string;
+use crate::common::{DAY_END_NS, MORNING, NS_PER_S, Narrow, Queue, reference_data, session};
 use engine::fake_log::{FakeLog, Faults};
 use engine::{Event, Limits, Partition, SINK_FREE_MIN};
 use sbe_schemas::journal as j;

@@ -4,30 +4,26 @@
 //!
 //! `AGREE_COMMANDS` sets the total number of commands, `AGREE_SEED` the first seed. A failure
 //! prints its seed, the last commands and the first difference.
-#![allow(clippy::unwrap_used, reason = "a test")]
 #![allow(clippy::disallowed_methods, reason = "how many commands is the caller's choice")]
 
-#[path = "common/ledger.rs"]
-mod ledger;
-mod oracle;
-
+use crate::common::ledger::Ledger;
+use crate::oracle::commands::Generator;
+use crate::oracle::setup::MORNING;
+use crate::oracle::shifted::{higher, lower, plain};
+use crate::oracle::state::{Book, Money, Resting, State};
+use crate::oracle::told::Text;
+use crate::oracle::{Command, Oracle, Told};
 use engine::book::Kind;
 use engine::orders::Slot;
 use engine::{Engine, Event, Limits, NoSink, SINK_FREE_MIN, Sink, Step};
-use ledger::Ledger;
-use oracle::commands::Generator;
-use oracle::setup::MORNING;
-use oracle::shifted::{higher, lower, plain};
-use oracle::state::{Book, Money, Resting, State};
-use oracle::told::Text;
-use oracle::{Command, Oracle, Told};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
     AdminResult, CancelCause, CxlRejReason, Decimal8, MassRejReason, OrdRejReason, OrdType,
     PartyRoles, Phase, PhaseReason, RestateCause, Side,
 };
 use std::collections::{BTreeMap, VecDeque};
-use testkit::allocations::{self, Counting};
+use testkit::allocations;
+use testkit::tier::cases;
 use zerocopy::IntoBytes;
 
 /// Commands played with one seed: few, so that the oracle's books stay small.
@@ -47,19 +43,19 @@ fn limits() -> Limits {
 
 #[test]
 fn random_commands_agree_with_the_oracle() {
-    let commands = number("AGREE_COMMANDS", 1_000_000);
+    let commands = number("AGREE_COMMANDS", cases(1_000_000));
     play(commands, number("AGREE_SEED", 1), true);
 }
 
 #[test]
 fn the_oracle_keeps_its_own_promises() {
-    play(number("AGREE_COMMANDS", 200_000).min(200_000), number("AGREE_SEED", 1), false);
+    play(number("AGREE_COMMANDS", cases(200_000)).min(200_000), number("AGREE_SEED", 1), false);
 }
 
 /// Neither the size of the event sink nor the seed of the hash tables may change events or state.
 #[test]
 fn a_narrow_sink_and_a_replay_say_and_know_the_same() {
-    for seed in 1..40 {
+    for seed in 1..=cases(40) {
         let other = Limits { hash_seed: !seed, ..limits() };
         let (mut wide, mut narrow) = (Engine::new(limits()), Engine::new(other));
         let (mut generator, definitions) = Generator::new(seed);
@@ -87,7 +83,7 @@ fn a_narrow_sink_and_a_replay_say_and_know_the_same() {
 /// The short way of plain orders changes no byte of any event, and nothing that is kept.
 #[test]
 fn the_short_way_says_and_knows_the_same_as_the_long_one() {
-    for seed in 1..100 {
+    for seed in 1..=cases(100) {
         let (mut short, mut long) =
             (Engine::new(limits()), Engine::new(limits()).without_short_ways());
         let (mut generator, definitions) = Generator::new(seed);
@@ -123,7 +119,7 @@ fn the_short_way_says_and_knows_the_same_as_the_long_one() {
 /// Prices of 0 and below are like others, where nothing depends on how high a price is.
 #[test]
 fn low_prices_are_like_high_ones() {
-    for seed in 1..60 {
+    for seed in 1..=cases(60) {
         let (mut high, mut low) = (Engine::new(limits()), Engine::new(limits()));
         let (mut generator, definitions) = Generator::new(seed);
         let mut oracle = Oracle::new(KEPT as usize);
@@ -149,13 +145,10 @@ fn low_prices_are_like_high_ones() {
     }
 }
 
-#[global_allocator]
-static COUNTING: Counting = Counting;
-
 /// Once the venue is defined, no command makes the engine allocate memory.
 #[test]
 fn no_command_of_any_kind_takes_memory() {
-    for seed in 1..40 {
+    for seed in 1..=cases(40) {
         let mut engine = Engine::new(limits());
         let (mut generator, definitions) = Generator::new(seed);
         let mut oracle = Oracle::new(KEPT as usize);

@@ -3,13 +3,10 @@
 //! `rules_1/` has a log of three batches and the snapshot after the second, both written by a program
 //! that knew only rules 1. Later rules answer some of its orders differently. [`SAID`] has the
 //! reports of that program, and the hashes are those that it printed.
-#![allow(clippy::unwrap_used, reason = "a test")]
 
-mod common;
-
-use common::commands::{cancel, conn, head, logon, order, slot_of};
-use common::words::words;
-use common::{MORNING, NS_PER_S, Queue, limits, newest_rules, reference_data, session};
+use crate::common::commands::{cancel, conn, head, logon, order, slot_of};
+use crate::common::words::words;
+use crate::common::{MORNING, NS_PER_S, Queue, limits, newest_rules, reference_data, session};
 use engine::fake_log::{FakeLog, Faults};
 use engine::log::{BatchRef, RULES_VERSION};
 use engine::snapshot::Header;
@@ -18,8 +15,8 @@ use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, CommandFlags, CommandHead, Side};
 
-static LOG: &[u8] = include_bytes!("rules_1/log");
-static SNAPSHOT: &[u8] = include_bytes!("rules_1/snapshot");
+static LOG: &[u8] = include_bytes!("../rules_1/log");
+static SNAPSHOT: &[u8] = include_bytes!("../rules_1/snapshot");
 
 /// Event hash and state hash after each batch.
 const HASHES: [(u64, u64); 3] = [

@@ -4,12 +4,9 @@
 //! `assert!`. The fields come from clients. Here every byte behind the header is random, except for
 //! the few that let a command pass the first check. Definitions come from the operator and stay
 //! valid. The readers of journal and ring bytes must accept or refuse any bytes without a panic.
-#![allow(clippy::unwrap_used, reason = "a test")]
 
-mod common;
-
-use common::commands::{conn, head, logon, slot_of};
-use common::{NS_PER_S, Rig, limits, session};
+use crate::common::commands::{conn, head, logon, slot_of};
+use crate::common::{NS_PER_S, Rig, limits, session};
 use engine::fake_log::Dice;
 use engine::log::{Tail, says_durable, scan};
 use engine::{BatchRef, CommandBuffer, Commands};
@@ -40,7 +37,11 @@ const EMPTY: [fn() -> Vec<u8>; 16] = [
 ];
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: testkit::tier::cases(300) as u32,
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn no_command_of_a_stranger_stops_the_engine(seed: u64, commands in 1usize..150) {

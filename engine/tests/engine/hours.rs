@@ -1,10 +1,7 @@
 //! Session hours in a partition: the leader writes the session windows to the log ahead of time,
 //! and a replay reads them from there without a calendar.
-#![allow(clippy::unwrap_used, missing_docs, reason = "a test")]
 
-mod common;
-
-use common::{MORNING, NS_PER_S, limits, reference_data};
+use crate::common::{MORNING, NS_PER_S, limits, reference_data};
 use engine::fake_log::{FakeLog, Faults};
 use engine::hours::{Calendar, Window};
 use engine::partition::reference_data::BY_CALENDAR;
@@ -56,13 +53,13 @@ impl Inputs for Client {
         if !std::mem::take(&mut self.logs_on) {
             return 0;
         }
-        let head = common::commands::head(1, common::commands::conn(1, 1), self.next);
-        usize::from(batch.push(&common::commands::logon(head, 30)))
+        let head = crate::common::commands::head(1, crate::common::commands::conn(1, 1), self.next);
+        usize::from(batch.push(&crate::common::commands::logon(head, 30)))
     }
 }
 
 fn partition(disk: Vec<u8>, calendar: &Arc<EveryMinute>) -> Partition<FakeLog> {
-    let mut session = common::session(1, false, 0);
+    let mut session = crate::common::session(1, false, 0);
     session.hours = 1.into();
     let calendar: Arc<dyn Calendar> = Arc::clone(calendar) as _;
     let reference_data = ReferenceData { calendar: Some(calendar), ..reference_data(&[session]) };
@@ -199,7 +196,7 @@ fn phases_follow_the_calendar_of_the_leader_and_a_replay_asks_nobody() {
         let data = ReferenceData {
             calendar: Some(calendar),
             schedule,
-            ..reference_data(&[common::session(1, false, 0)])
+            ..reference_data(&[crate::common::session(1, false, 0)])
         };
         let mut partition =
             Partition::new(limits(), FakeLog::new(disk, Faults::default(), 1), data);
@@ -251,16 +248,16 @@ struct Binary {
 impl Binary {
     fn negotiates(&mut self, now: u64) {
         self.version += 1;
-        let head = common::commands::head(1, common::commands::conn(1, 1), 0);
+        let head = crate::common::commands::head(1, crate::common::commands::conn(1, 1), 0);
         let (version_id, timestamp) = (self.version.into(), now.into());
         let negotiate = j::Negotiate { head, version_id, timestamp };
-        self.commands.push(common::commands::slot_of(&negotiate));
+        self.commands.push(crate::common::commands::slot_of(&negotiate));
     }
 
     fn establishes(&mut self, now: u64) {
-        let head = common::commands::head(1, common::commands::conn(1, 1), 0);
+        let head = crate::common::commands::head(1, crate::common::commands::conn(1, 1), 0);
         let (version_id, timestamp) = (self.version.into(), now.into());
-        self.commands.push(common::commands::slot_of(&j::Establish {
+        self.commands.push(crate::common::commands::slot_of(&j::Establish {
             head,
             version_id,
             timestamp,
@@ -286,7 +283,7 @@ fn refusals(events: &[Event], reason: EstablishRejectReason) -> usize {
 #[test]
 fn hours_end_a_binary_session_and_a_reset_ends_its_version() {
     let calendar = Arc::new(EveryMinute::default());
-    let mut session = common::session(1, false, 0);
+    let mut session = crate::common::session(1, false, 0);
     (session.hours, session.protocol) = (1.into(), Protocol::Sbe.into());
     let reference_data =
         ReferenceData { calendar: Some(calendar as _), ..reference_data(&[session]) };

@@ -16,13 +16,10 @@
 //! > b: refused AlreadyLoggedOn         sent to connection `b`; `nobody:` if there is none
 //! ```
 //! The events are written as in `common/words.rs`.
-#![allow(clippy::unwrap_used, reason = "a test")]
 
-mod common;
-
-use common::commands::{conn, disconnected, due, head, logon, order};
-use common::words::words;
-use common::{NS_PER_S, Rig, limits, session};
+use crate::common::commands::{conn, disconnected, due, head, logon, order};
+use crate::common::words::words;
+use crate::common::{NS_PER_S, Rig, limits, session};
 use engine::{Conn, Event};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
@@ -32,7 +29,7 @@ macro_rules! rules {
     ($($rule:ident)*) => { $(
         #[test]
         fn $rule() {
-            check(include_str!(concat!("session/", stringify!($rule), ".txt")));
+            check(include_str!(concat!("../session/", stringify!($rule), ".txt")));
         }
     )* };
 }
@@ -173,7 +170,7 @@ impl Play {
             }
             ("!", ["window", row, from_to, rest @ ..]) => {
                 let (from, to) = from_to.split_once("..").unwrap();
-                let time = |text: &str| common::MORNING + seconds(text) * NS_PER_S;
+                let time = |text: &str| crate::common::MORNING + seconds(text) * NS_PER_S;
                 let numbers = rest.iter().find_map(|word| word.strip_prefix("numbers="));
                 let window = j::SessionWindow {
                     hours: row.parse::<u32>().unwrap().into(),

@@ -1,12 +1,11 @@
 //! After a warm-up, a partition's turn allocates no memory, whatever the command.
 //!
 //! The log of this test is the smallest that works: one buffer, committed at once.
-#![allow(clippy::unwrap_used, reason = "a test")]
 
-mod common;
-
-use common::commands::{cancel, conn, disconnected, due, head, logon, order, replace, slot_of};
-use common::{MORNING, NS_PER_S, limits, reference_data, session};
+use crate::common::commands::{
+    cancel, conn, disconnected, due, head, logon, order, replace, slot_of,
+};
+use crate::common::{MORNING, NS_PER_S, limits, reference_data, session};
 use engine::log::{BATCH_ENCODED_MAX, Tail};
 use engine::{
     AppendError, BatchRef, CommandBuffer, Event, Inputs, Log, LogEvent, NoSink, Partition, Sink,
@@ -14,10 +13,7 @@ use engine::{
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, CommandHead, DueWhat, EventKind, Side, Verdict};
-use testkit::allocations::{self, Counting};
-
-#[global_allocator]
-static COUNTING: Counting = Counting;
+use testkit::allocations;
 
 #[test]
 fn a_warm_partition_takes_no_memory() {

@@ -4,16 +4,15 @@
 //! refuses batches, loses the lead and crashes. After every turn another engine replays the
 //! committed log, and the events of each process are compared with those of the log. Every second
 //! seed uses an event sink of 64 slots, so that batches are applied in steps. A failure prints its
-//! seed; `SEED=7 cargo test -p engine --test replay` plays only that one.
-#![allow(clippy::unwrap_used, reason = "a test")]
+//! seed; `SEED=7 cargo test -p engine --test engine replay::` plays only that one.
 
-mod common;
-
-use common::commands::{
+use crate::common::commands::{
     cancel, conn, disconnected, due, head, list_entry, logon, mass_quote, name, on_behalf_of,
     order, order_list, replace, slot_of,
 };
-use common::{MORNING, NS_PER_S, Narrow, Queue, instruments, limits, reference_data, session};
+use crate::common::{
+    MORNING, NS_PER_S, Narrow, Queue, instruments, limits, reference_data, session,
+};
 use engine::fake_log::{Dice, FakeLog, Faults};
 use engine::log::{BATCH_ENCODED_MAX, BatchRef, Tail};
 use engine::{AppendError, CommandBuffer, Engine, Event, Limits, Log, LogEvent, Partition, Step};
@@ -35,7 +34,7 @@ const BINARY_FROM: u32 = 4;
 #[test]
 fn a_crash_after_any_command_loses_nothing_and_changes_nothing() {
     let mut kinds = BTreeSet::new();
-    for seed in seeds(60) {
+    for seed in seeds(testkit::tier::cases(60)) {
         let mut play = Play::new(seed, Faults::default());
         for _ in 0..250 {
             play.step();
@@ -76,7 +75,7 @@ fn a_crash_after_any_command_loses_nothing_and_changes_nothing() {
 #[test]
 fn a_life_tells_what_was_committed_in_it_and_nothing_else() {
     let (mut leads_lost, mut commands_lost) = (0, 0);
-    for seed in seeds(60) {
+    for seed in seeds(testkit::tier::cases(60)) {
         let faults = Faults { delay_turns_max: 5, refuse: 100, depose: 15 };
         let mut play = Play::new(seed, faults);
         for turn in 0..600 {

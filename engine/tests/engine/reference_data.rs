@@ -1,6 +1,5 @@
 //! Reference data of the configuration against the engine's state: differences become commands, and
 //! changes that the engine cannot apply are refused.
-#![allow(clippy::unwrap_used, clippy::expect_used, missing_docs, reason = "a test")]
 
 use engine::fake_log::{FakeLog, Faults};
 use engine::partition::ReferenceDataError;

@@ -4,16 +4,11 @@
 //! The schema is `generator/tests/quotes-v1.xml`. It has constants, optional values, explicit
 //! offsets and block lengths, a group inside a group, and var-data inside and outside of groups.
 
-#![allow(clippy::unwrap_used, reason = "helpers of tests, outside of a #[test] function")]
-
-#[allow(dead_code, unreachable_pub, reason = "generated for every use, not for these tests")]
-mod test_schema;
-
 use std::fmt::Write;
 
+use crate::test_schema::{v0, v1};
 use proptest::prelude::*;
 use sbe_schemas::header::{DecodeError, Message};
-use test_schema::{v0, v1};
 use v1::quotes::{
     Basket, BasketEncoder, BasketParts, Ping, Quote, QuoteEncoder, QuoteLegs, QuoteLegsFills,
     QuoteLegsV1, QuoteV1, QuoteView,

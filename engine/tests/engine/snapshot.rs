@@ -10,21 +10,16 @@
 //! one in the header. Fields outside the state hash (`received`, an outcome's average price,
 //! pro-rata shares …) change a later event, which is why the restored engines go on. Each restored
 //! engine is also saved again, and the bytes must be equal, so nothing can be written and not read.
-#![allow(clippy::unwrap_used, reason = "a test")]
 
-mod common;
-#[allow(dead_code, reason = "the generator is all that is needed of it")]
-mod oracle;
-
-use common::commands::{
+use crate::common::commands::{
     cancel, conn, disconnected, due, head, logon, name, order, replace, slot_of,
 };
+use crate::oracle::Oracle;
+use crate::oracle::commands::Generator;
+use crate::oracle::random::Random;
+use crate::oracle::setup::MORNING;
 use engine::snapshot::{Header, SnapshotError, verify};
 use engine::{Engine, Event, Limits, NoSink, Step};
-use oracle::Oracle;
-use oracle::commands::Generator;
-use oracle::random::Random;
-use oracle::setup::MORNING;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
@@ -140,7 +135,7 @@ fn play(commands: &[(u64, Vec<u8>)], every: usize, what: &str) -> Engine {
 
 #[test]
 fn what_is_restored_goes_on_as_what_was_saved() {
-    for seed in 1..=16 {
+    for seed in 1..=testkit::tier::cases(16) {
         let commands = random_commands(seed, COMMANDS_PER_SEED);
         play(&commands, 700 + seed as usize, &format!("seed {seed}"));
     }
@@ -148,7 +143,7 @@ fn what_is_restored_goes_on_as_what_was_saved() {
 
 #[test]
 fn bytes_are_those_of_the_state_whoever_has_it() {
-    for seed in 101..105 {
+    for seed in 101..101 + testkit::tier::cases(4) {
         // These sizes come from the log, so they are the same for both, whatever memory was
         // allocated.
         let sizes = j::VenueDefine {
@@ -199,29 +194,29 @@ fn deposit() -> j::Transfer {
 fn session_commands() -> Vec<(u64, Vec<u8>)> {
     let mut slots: Vec<Vec<u8>> = Vec::new();
     slots.push(slot_of(&j::TermStarted { term: 7.into(), ..j::TermStarted::ZERO }));
-    slots.push(slot_of(&common::newest_rules()));
-    slots.push(slot_of(&common::venue()));
-    let mut instruments = common::instruments();
+    slots.push(slot_of(&crate::common::newest_rules()));
+    slots.push(slot_of(&crate::common::venue()));
+    let mut instruments = crate::common::instruments();
     (instruments[0].base, instruments[0].quote) = (*b"ACME\0\0\0\0", *b"EUR\0\0\0\0\0");
     slots.extend(instruments.iter().map(slot_of));
-    slots.extend((1..3).map(|n| slot_of(&common::session(n, n != 2, 1500 * n))));
+    slots.extend((1..3).map(|n| slot_of(&crate::common::session(n, n != 2, 1500 * n))));
     let sbe = Protocol::Sbe.into();
-    slots.push(slot_of(&j::SessionDefine { protocol: sbe, ..common::session(3, false, 0) }));
+    slots.push(slot_of(&j::SessionDefine { protocol: sbe, ..crate::common::session(3, false, 0) }));
     slots.push(slot_of(&deposit()));
     let permissions = j::PermissionsDefine {
-        comp_id: common::session(2, false, 0).comp_id,
+        comp_id: crate::common::session(2, false, 0).comp_id,
         instruments: InstrumentSet { word0: 1.into(), ..InstrumentSet::ZERO },
         forbidden: OrderTerms::MARKET,
         ..j::PermissionsDefine::ZERO
     };
     slots.push(slot_of(&permissions));
-    let hours = j::SessionDefine { hours: 1.into(), ..common::session(1, true, 1500) };
+    let hours = j::SessionDefine { hours: 1.into(), ..crate::common::session(1, true, 1500) };
     slots.push(slot_of(&hours));
     for (opens, closes) in [(0, 100_000), (100_000, 200_000)] {
         slots.push(slot_of(&j::SessionWindow {
             hours: 1.into(),
-            opens: (MORNING + opens * common::NS_PER_S).into(),
-            closes: (MORNING + closes * common::NS_PER_S).into(),
+            opens: (MORNING + opens * crate::common::NS_PER_S).into(),
+            closes: (MORNING + closes * crate::common::NS_PER_S).into(),
             numbers_from: MORNING.into(),
             ..j::SessionWindow::ZERO
         }));
@@ -299,7 +294,11 @@ fn session_commands() -> Vec<(u64, Vec<u8>)> {
     // waits for the missing messages.
     let mut time = MORNING;
     let timed = slots.into_iter().enumerate().map(|(at, slot)| {
-        time += if gap.contains(&at) { common::NS_PER_S / 10 } else { 20 * common::NS_PER_S };
+        time += if gap.contains(&at) {
+            crate::common::NS_PER_S / 10
+        } else {
+            20 * crate::common::NS_PER_S
+        };
         (time, slot)
     });
     timed.collect()
@@ -513,7 +512,7 @@ fn wrong_bytes_with_right_sums_never_panic() {
 
 // --- size and time --------------------------------------------------------------------------
 
-/// `cargo test --release -p engine --test snapshot -- --ignored --nocapture`
+/// `cargo test --release -p engine --test engine snapshot:: -- --ignored --nocapture`
 #[test]
 #[ignore = "takes a gigabyte and prints times: for --release"]
 #[allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "it measures")]
@@ -524,9 +523,9 @@ fn a_million_open_orders_are_saved_and_restored_in_well_under_a_second() {
         Limits { sessions_max: 64, orders_max: 1_100_000, pages_max: 20_000, ..Limits::default() };
     let mut engine = Engine::new(limits);
     let mut define = vec![slot_of(&j::TermStarted { term: 1.into(), ..j::TermStarted::ZERO })];
-    define.push(slot_of(&common::venue()));
-    define.extend(common::instruments().iter().map(slot_of));
-    define.extend((1..65).map(|n| slot_of(&common::session(n, false, 0))));
+    define.push(slot_of(&crate::common::venue()));
+    define.extend(crate::common::instruments().iter().map(slot_of));
+    define.extend((1..65).map(|n| slot_of(&crate::common::session(n, false, 0))));
     define.extend((1..65).map(|n| slot_of(&logon(head(n, conn(n as u16, 1), 1), 30))));
     define.iter().for_each(|slot| _ = apply(&mut engine, MORNING, slot));
 

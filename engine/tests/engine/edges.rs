@@ -1,12 +1,9 @@
 //! Edge cases of the engine: full event sinks, extreme numbers, definitions that change during an
 //! auction, and tables that are full.
-#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test")]
 
-mod common;
-
-use common::commands::{conn, head, logon, name, order, slot_of};
-use common::words::mantissa;
-use common::{MORNING, NS_PER_S, Narrow, limits, session, venue};
+use crate::common::commands::{conn, head, logon, name, order, slot_of};
+use crate::common::words::mantissa;
+use crate::common::{MORNING, NS_PER_S, Narrow, limits, session, venue};
 use engine::fake_log::{FakeLog, Faults};
 use engine::{CommandBuffer, Inputs, Partition, ReferenceData};
 use engine::{Engine, Event, Limits, Sink, Step};
@@ -26,7 +23,7 @@ impl Play {
     fn new(limits: Limits, instrument: j::InstrumentDefine, sessions: &[j::SessionDefine]) -> Self {
         let mut play = Self { engine: Engine::new(limits), now: MORNING, numbers: [1; 8] };
         play.send(&j::TermStarted { term: 1.into(), ..j::TermStarted::ZERO });
-        play.send(&common::newest_rules());
+        play.send(&crate::common::newest_rules());
         play.send(&venue());
         play.send(&instrument);
         for s in sessions {
@@ -64,7 +61,7 @@ impl Play {
 }
 
 fn acme(phase: Phase) -> j::InstrumentDefine {
-    j::InstrumentDefine { phase: phase.into(), ..common::instruments()[0] }
+    j::InstrumentDefine { phase: phase.into(), ..crate::common::instruments()[0] }
 }
 
 fn two() -> [j::SessionDefine; 2] {
@@ -248,7 +245,7 @@ fn more_accounts_than_fit_are_refused() {
     let reference_data = ReferenceData {
         firms: vec![j::FirmDefine { firm: 1.into(), ..Message::ZERO }],
         accounts: vec![account(b'a'), account(b'b')],
-        ..common::reference_data(&two())
+        ..crate::common::reference_data(&two())
     };
     let limits = Limits { accounts_max: 3, ..limits() };
     let partition = start(limits, Vec::new(), reference_data, 20);
@@ -285,7 +282,7 @@ fn a_deposit_is_made_though_the_first_start_was_cut() {
         firms: vec![j::FirmDefine { firm: 1.into(), ..Message::ZERO }],
         accounts: names.iter().map(account).collect(),
         deposits: names.iter().map(deposit).collect(),
-        ..common::reference_data(&[])
+        ..crate::common::reference_data(&[])
     };
     let limits = Limits { accounts_max: 1000, ..limits() };
     let mut turns = 1;

@@ -23,12 +23,8 @@
 //! ```
 //! Behind the arrow are all events that the command must cause, in the words of `common/words.rs`.
 //! Lines after `# wrong today:` have what the rulebook requires but the engine does not do yet.
-#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test")]
 
-mod common;
-mod play;
-
-use play::{Play, Setup};
+use crate::play::{Play, Setup};
 use sbe_schemas::types::{AdminResult, CancelCause, CxlRejReason, MassRejReason, OrdRejReason};
 use std::collections::BTreeSet;
 use std::fmt::Debug;
@@ -37,11 +33,11 @@ macro_rules! rules {
     ($($rule:ident)*) => {
         /// Name and text of every script.
         const SCRIPTS: &[(&str, &str)] =
-            &[$((stringify!($rule), include_str!(concat!("spec/", stringify!($rule), ".txt")))),*];
+            &[$((stringify!($rule), include_str!(concat!("../spec/", stringify!($rule), ".txt")))),*];
         $(
             #[test]
             fn $rule() {
-                check(include_str!(concat!("spec/", stringify!($rule), ".txt")));
+                check(include_str!(concat!("../spec/", stringify!($rule), ".txt")));
             }
         )*
     };
@@ -177,7 +173,8 @@ fn names<T: Debug>(kind: &str, values: &[T]) -> Vec<String> {
 
 /// The paragraphs of the rulebook that hold rules: its headings without the introduction.
 fn paragraphs() -> Vec<&'static str> {
-    let headings = include_str!("../../docs/rulebook.md").lines().filter(|l| l.starts_with("##"));
+    let headings =
+        include_str!("../../../docs/rulebook.md").lines().filter(|l| l.starts_with("##"));
     let number = |line: &'static str| line.split(' ').nth(1).unwrap().trim_end_matches('.');
     headings.map(number).collect()
 }

@@ -4,8 +4,6 @@
 //! with the generator. Images never change; a new message adds one, and one that grows another.
 //! Groups, var-data and later versions are in `tail.rs`.
 
-#![allow(clippy::unwrap_used, reason = "helpers of tests, outside of a #[test] function")]
-
 use std::fmt::Write;
 use std::fs;
 use std::path::Path;

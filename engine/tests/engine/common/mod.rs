@@ -7,6 +7,7 @@
 #![allow(dead_code, reason = "each test file takes the part it needs")]
 
 pub(crate) mod commands;
+pub(crate) mod ledger;
 pub(crate) mod watch;
 pub(crate) mod words;
 

@@ -1,0 +1,27 @@
+//! The engine's integration tests, in one binary.
+//!
+//! `common/` has the test rig, `play/` runs the scripts of `../spec`, and `oracle/` is a second,
+//! simple implementation of the rulebook. Random tests use a tenth of their seeds unless
+//! `PORTCULLIS_FULL=1` is set.
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test")]
+
+mod agree;
+mod bounded;
+mod common;
+mod earlier_names;
+mod edges;
+mod hostile;
+mod hours;
+mod no_alloc;
+mod oracle;
+mod play;
+mod reference_data;
+mod replay;
+mod rules;
+mod session;
+mod snapshot;
+mod spec;
+
+/// Counts per thread, so tests that run in parallel do not disturb each other.
+#[global_allocator]
+static COUNTING: testkit::allocations::Counting = testkit::allocations::Counting;
