@@ -1,8 +1,8 @@
-//! Orders: entry, validation, matching, lists, quotes, mass actions, execution reports; questions
-//! about accounts.
+//! Orders: entry, validation, matching, lists, quotes, mass actions, execution reports.
+//! `fast_path/` handles the most common orders.
 
-pub(crate) mod accounts;
 pub(crate) mod entry;
+mod fast_path;
 pub mod lists;
 pub(crate) mod mass_actions;
 pub(crate) mod matching;

@@ -1,6 +1,6 @@
 //! Who is told when a position or a balance changes (docs/rulebook.md §9).
 //!
-//! Subscriptions end with the connection. `rules/orders/accounts.rs` sends the reports.
+//! Subscriptions end with the connection. `rules/account_queries.rs` sends the reports.
 
 use crate::collections::hash::{mix, mix_bytes};
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};

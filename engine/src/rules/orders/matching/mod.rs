@@ -27,7 +27,6 @@ use sbe_schemas::types::{
 use std::ops::ControlFlow;
 
 mod enough;
-mod plain;
 mod stops;
 pub(crate) mod trailing;
 
@@ -84,7 +83,13 @@ impl Engine {
     }
 
     /// Trades with the orders within its limit price, if at least `needed` lots can trade.
-    fn trade_with_book(&mut self, slot: Slot, all: bool, needed: i64, sink: &mut dyn Sink) {
+    pub(super) fn trade_with_book(
+        &mut self,
+        slot: Slot,
+        all: bool,
+        needed: i64,
+        sink: &mut dyn Sink,
+    ) {
         let order = self.orders.get(slot);
         let taker = self.taker(order);
         if needed > 0 && !self.is_enough(order, &taker, needed) {
@@ -143,7 +148,7 @@ impl Engine {
     }
 
     /// The order has finished matching: it is filled, rests, or its rest is cancelled.
-    fn done_working(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    pub(super) fn done_working(&mut self, slot: Slot, sink: &mut dyn Sink) {
         let order = self.orders.get(slot);
         let instrument = order.instrument;
         if order.open_lots() == 0 {
@@ -433,7 +438,7 @@ impl Engine {
 
     /// The same for an order that is in no list and has no ExpireTime. `avg_px`: its AvgPx (6).
     #[inline(always)]
-    fn forget_plain(&mut self, slot: Slot, status: OrdStatus, avg_px: i64) {
+    pub(super) fn forget_plain(&mut self, slot: Slot, status: OrdStatus, avg_px: i64) {
         let order = self.orders.get(slot);
         let instrument = order.instrument;
         let owner = self.owners.get_mut(order.owner);

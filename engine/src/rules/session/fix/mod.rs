@@ -8,7 +8,6 @@
 //! orders.
 
 mod logon;
-mod saving;
 
 use crate::log::command::sent_for;
 use crate::log::event::Sink;

@@ -1,10 +1,10 @@
-//! The short way of plain orders: limit and market orders without special terms, of their session's
+//! The fast path of plain orders: limit and market orders without special terms, of their session's
 //! own account, in continuous trading. Nearly every order is one, and all of this code fits the
-//! processor's cache for instructions. With the general way beside it, it would not.
+//! processor's cache for instructions. With the slow path beside it, it would not.
 //!
 //! What the other files do in many general steps is here a single one for each command, with values
 //! that are looked up once. It accepts only what `validation.rs` accepts and refuses nothing: on
-//! `false` nothing has changed, and `entry.rs` decides. `tests/agree.rs` plays the same commands
+//! `false` nothing has changed, and `entry.rs` decides. The `agree` tests play the same commands
 //! with and without it and compares every byte. Called by `rules/session/fix/mod.rs`. `replace.rs`
 //! moves an order.
 

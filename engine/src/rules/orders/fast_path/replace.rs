@@ -1,4 +1,4 @@
-//! The short way of a replace that moves a plain order to another place in its book.
+//! The fast path of a replace that moves a plain order to another place in its book.
 
 use crate::log::command::TIME_IN_FORCE_OF_ORDER;
 use crate::log::event::Sink;
