@@ -4,7 +4,7 @@
 //! engine and returns the commands that are needed, or the reason why the engine cannot apply them.
 //! Called by `turn.rs` when a process begins to lead.
 
-use crate::log::RULES_VERSION;
+use crate::log::Rules;
 use crate::log::command::{slot_bytes, write_slot};
 use crate::rules::definitions::has_ratios;
 use crate::state::engine::Engine;
@@ -143,13 +143,13 @@ impl ReferenceData {
     /// # Errors
     /// See [`ReferenceDataError`]. Nothing has changed then.
     pub fn difference(&self, engine: &Engine) -> Result<Vec<u8>, ReferenceDataError> {
-        self.difference_under(RULES_VERSION, engine)
+        self.difference_under(Rules::NEWEST, engine)
     }
 
     /// The same, for a log with these rules from now on.
     pub(super) fn difference_under(
         &self,
-        rules: u16,
+        rules: Rules,
         engine: &Engine,
     ) -> Result<Vec<u8>, ReferenceDataError> {
         let mut slots = Vec::new();
@@ -167,16 +167,20 @@ impl ReferenceData {
             if !has_prices(wanted) {
                 return Err(ReferenceDataError::PricesOutOfRange { symbol: name() });
             }
-            if rules < 4 && wanted.base != [0; 8] && !is_payable(wanted) {
+            if !rules.rounds_settlement() && wanted.base != [0; 8] && !is_payable(wanted) {
                 return Err(ReferenceDataError::NotPayable { symbol: name() });
             }
-            if !has_ratios(wanted) || rules < 6 && wanted.ticks_below.get() != 0 {
+            if !has_ratios(wanted) || !rules.has_negative_prices() && wanted.ticks_below.get() != 0
+            {
                 return Err(ReferenceDataError::NegativePrices { symbol: name() });
             }
             let known = engine.instruments().iter().position(|i| i.symbol == wanted.symbol);
             match known {
                 Some(known) if same_instrument(engine, known, wanted) => {}
-                Some(known) if rules >= 6 && same_assets(engine, known, wanted) => {
+                Some(known)
+                    if rules.allows_tick_and_lot_changes()
+                        && same_assets(engine, known, wanted) =>
+                {
                     if !engine.can_restep(InstrumentIndex(known as u32), wanted) {
                         return Err(ReferenceDataError::PositionNotWhole { symbol: name() });
                     }
@@ -233,7 +237,7 @@ impl ReferenceData {
             restricted += usize::from(wanted.page.get() == 0 && !known);
             append_slot(wanted, &mut slots);
         }
-        if rules >= 5 {
+        if rules.has_quote_protection() {
             self.append_protections(engine, &mut slots);
         }
         self.fees.iter().for_each(|tier| append_slot(tier, &mut slots));
@@ -281,7 +285,7 @@ impl ReferenceData {
         &self,
         engine: &Engine,
     ) -> Result<Vec<j::InstrumentDefine>, ReferenceDataError> {
-        self.difference_under(engine.rules() as u16, engine)?;
+        self.difference_under(engine.active_rules(), engine)?;
         let is_known = |symbol| engine.instruments().iter().any(|i| i.symbol == symbol);
         let new = self.instruments.iter().filter(|wanted| !is_known(wanted.symbol));
         let new: Vec<_> = new.copied().collect();

@@ -63,17 +63,19 @@ impl Engine {
     fn asked_part(&self, asked: &j::AccountRequest) -> (Part, Subscribing) {
         match asked.part.known() {
             Some(AccountPart::Balances) => (Part::Balances, Subscribing::Once),
-            Some(AccountPart::Trades) if self.rules >= 5 => (Part::Trades, Subscribing::Once),
-            Some(AccountPart::PositionsSubscribe) if self.rules >= 6 => {
+            Some(AccountPart::Trades) if self.rules.has_trade_requests() => {
+                (Part::Trades, Subscribing::Once)
+            }
+            Some(AccountPart::PositionsSubscribe) if self.rules.has_account_subscriptions() => {
                 (Part::Positions, Subscribing::Subscribe)
             }
-            Some(AccountPart::BalancesSubscribe) if self.rules >= 6 => {
+            Some(AccountPart::BalancesSubscribe) if self.rules.has_account_subscriptions() => {
                 (Part::Balances, Subscribing::Subscribe)
             }
-            Some(AccountPart::PositionsUnsubscribe) if self.rules >= 6 => {
+            Some(AccountPart::PositionsUnsubscribe) if self.rules.has_account_subscriptions() => {
                 (Part::Positions, Subscribing::Unsubscribe)
             }
-            Some(AccountPart::BalancesUnsubscribe) if self.rules >= 6 => {
+            Some(AccountPart::BalancesUnsubscribe) if self.rules.has_account_subscriptions() => {
                 (Part::Balances, Subscribing::Unsubscribe)
             }
             _ => (Part::Positions, Subscribing::Once),

@@ -78,7 +78,7 @@ impl Engine {
         let event = sink.slot();
         self.begin_report(event, session, flags);
         event.set_message(report);
-        if self.rules < 4 {
+        if !self.rules.reports_terms_in_status() {
             event.shorten(offset_of!(oe::ExecutionReportStatus, stop_px) as u16, oe::VERSION);
         }
         self.end_event(event);
@@ -176,7 +176,10 @@ impl Engine {
     pub(crate) fn end_event(&mut self, event: &mut Event) {
         let number = event.head.number.get();
         // Rules 1 and 2 hash all bytes of every event.
-        if self.third_party != 0 || self.rules < 3 || number.is_multiple_of(WHOLE_EVERY) {
+        if self.third_party != 0
+            || !self.rules.samples_event_hash()
+            || number.is_multiple_of(WHOLE_EVERY)
+        {
             return self.end_special_event(event, number);
         }
         self.event_hash = mix_number(self.event_hash, event, number);
@@ -189,7 +192,8 @@ impl Engine {
             event.set_third_party(third_party);
             self.event_hash = mix(self.event_hash, third_party.into());
         }
-        self.event_hash = if self.rules < 3 || number.is_multiple_of(WHOLE_EVERY) {
+        self.event_hash = if !self.rules.samples_event_hash() || number.is_multiple_of(WHOLE_EVERY)
+        {
             mix_whole(self.event_hash, event)
         } else {
             mix_number(self.event_hash, event, number)

@@ -20,7 +20,7 @@ const SIGN_OF_LIFE_NS: u64 = 2 * NS_PER_S;
 impl Engine {
     /// The venue has sent a ResendRequest.
     pub(crate) fn await_resend(&mut self, session: SessionIndex, asked_again: bool) {
-        if self.rules >= 2 {
+        if self.rules.has_session_timeouts() {
             let due = self.now + RESEND_NS;
             let s = &mut self.sessions[session];
             s.awaited.resend = Some(AwaitedResend { due, next_in: s.next_in, asked_again });
@@ -34,7 +34,7 @@ impl Engine {
         let (now, is_binary) = (self.now, self.is_binary(session));
         let s = &mut self.sessions[session];
         let Some(bound) = &mut s.bound else { return };
-        if self.rules < 2 || s.awaited.sign_of_life.is_some() {
+        if !self.rules.has_session_timeouts() || s.awaited.sign_of_life.is_some() {
             return;
         }
         bound.test_request = Some(now);

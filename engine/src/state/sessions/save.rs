@@ -31,17 +31,17 @@ impl Engine {
             self.reorder_buffer.save_list(&session.parked, w);
         }
         self.permissions.save(w);
-        if self.rules >= 2 {
+        if self.rules.saves_extended_sessions() {
             for session in &self.sessions {
                 session.awaited.save(w);
                 session.earlier.save(w);
             }
             self.third_parties.save(w);
         }
-        if self.rules >= 5 {
+        if self.rules.has_quote_protection() {
             self.sessions.iter().for_each(|session| session.quote_protection.save(w));
         }
-        if self.rules >= 6 {
+        if self.rules.has_account_subscriptions() {
             self.subscriptions.save(w);
         }
     }
@@ -61,7 +61,7 @@ impl Engine {
         }
         self.find_drop_copies();
         self.load_permissions(r)?;
-        if self.rules >= 2 {
+        if self.rules.saves_extended_sessions() {
             for session in &mut self.sessions {
                 session.awaited = Awaited::load(r)?;
                 session.earlier = EarlierVersion::load(r)?;
@@ -71,12 +71,12 @@ impl Engine {
                 self.third_parties = ThirdParties::load(r, counts)?;
             }
         }
-        if self.rules >= 5 {
+        if self.rules.has_quote_protection() {
             for session in &mut self.sessions {
                 session.quote_protection = QuoteProtection::load(r)?;
             }
         }
-        if self.rules >= 6 {
+        if self.rules.has_account_subscriptions() {
             self.subscriptions = Subscriptions::load(r, counts)?;
             self.risk.set_watched(self.subscriptions.accounts());
         }

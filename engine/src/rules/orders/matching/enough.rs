@@ -41,7 +41,7 @@ impl Engine {
                 reachable(ticks, i64::MAX) - own_lots >= needed
             }
             // Earlier rules refused it, wherever the own order was.
-            Some(_) if self.rules < 4 => false,
+            Some(_) if !self.rules.counts_liquidity_before_own_order() => false,
             Some((_, ticks, kind)) => {
                 let better = match side {
                     Side::Buy => ticks - 1,

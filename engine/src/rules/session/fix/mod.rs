@@ -67,7 +67,10 @@ impl Engine {
                 return self.on_earlier(session, m, sink);
             }
             // Otherwise of a connection that lost, or died before this came out of the log.
-            if self.rules >= 2 && is_refused_logon(&m) && !self.is_binary(session) {
+            if self.rules.answers_invalid_logons()
+                && is_refused_logon(&m)
+                && !self.is_binary(session)
+            {
                 self.on_refused_logon(session, m, sink);
             }
             return;
@@ -283,10 +286,10 @@ impl Engine {
             j::OrderMassStatusRequest::TEMPLATE_ID => self.on_mass_status(session, m, sink),
             j::InstrumentListRequest::TEMPLATE_ID => self.on_instrument_list(session, m),
             // Hosts with earlier rules do not know the command.
-            j::AccountRequest::TEMPLATE_ID if self.rules >= 4 => {
+            j::AccountRequest::TEMPLATE_ID if self.rules.has_account_requests() => {
                 self.on_account_request(session, m, sink);
             }
-            j::NewOrderList::TEMPLATE_ID if self.rules >= 5 => {
+            j::NewOrderList::TEMPLATE_ID if self.rules.has_order_lists() => {
                 self.on_new_order_list(session, m, sink);
             }
             j::MassQuote::TEMPLATE_ID => self.on_mass_quote(session, m),
@@ -330,7 +333,8 @@ impl Engine {
             | j::NewOrderList::TEMPLATE_ID => self.sessions[session].blocked().is_none(),
             _ => false,
         };
-        (self.rules >= 4 && is_possible && !self.sessions[other].is_drop_copy).then_some(other)
+        (self.rules.has_delegated_requests() && is_possible && !self.sessions[other].is_drop_copy)
+            .then_some(other)
     }
 
     /// A request that a drop copy session may not send.

@@ -1,0 +1,121 @@
+//! Maps rules versions to named conditions. No other file compares a rules version with a number.
+//!
+//! A log replays under the rules it was written under, byte for byte. So every change to an event,
+//! a hash or a snapshot needs a condition here, under a new version: a version that has a fixture
+//! never changes. `engine/tests/fixtures/README.md` lists the steps.
+
+/// The newest rules that this program knows. An engine applies commands under the rules of its log,
+/// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
+pub const RULES_VERSION: u16 = 6;
+
+/// A rules version. Newer rules compare greater.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Rules(u32);
+
+impl Rules {
+    /// The rules of a log before its first `RulesBegin`.
+    pub const FIRST: Self = Self(1);
+    /// The rules of [`RULES_VERSION`].
+    pub const NEWEST: Self = Self(RULES_VERSION as u32);
+
+    /// The rules with this version number, which this program may not know.
+    pub fn new(version: impl Into<u32>) -> Self {
+        Self(version.into())
+    }
+
+    /// The version number.
+    pub const fn version(self) -> u32 {
+        self.0
+    }
+
+    /// Whether only a newer program can apply these rules.
+    pub const fn needs_newer_program(self) -> bool {
+        self.0 > Self::NEWEST.0
+    }
+}
+
+/// Defines a method for each `condition: first version in which it holds`.
+macro_rules! conditions {
+    ($($(#[$doc:meta])* $name:ident: $since:literal,)*) => {
+        impl Rules {$(
+            $(#[$doc])*
+            #[doc = concat!("\n\nSince rules ", $since, ".")]
+            #[inline(always)]
+            pub const fn $name(self) -> bool {
+                const { assert!($since <= RULES_VERSION) };
+                self.0 >= $since
+            }
+        )*}
+    };
+}
+
+conditions! {
+    /// The state hash includes the rules version.
+    hashes_rules_version: 2,
+    /// An order is also found by the ClOrdIDs it had before a replace.
+    finds_earlier_cl_ord_ids: 2,
+    /// A PossResend request is rejected if its ClOrdID may have been evicted.
+    rejects_unverifiable_resends: 2,
+    /// A ClOrdID can be used again on the next trading day.
+    frees_cl_ord_ids_daily: 2,
+    /// A status request by OrderID alone is answered with the order's ClOrdID.
+    reports_cl_ord_id_in_status: 2,
+    /// A client must fill a gap in time, and respond when a second connection logs on.
+    has_session_timeouts: 2,
+    /// An authenticated Logon with an invalid field is answered with a Logout.
+    answers_invalid_logons: 2,
+    /// An SBE client can read the reports of its previous session version.
+    keeps_previous_fixp_version: 2,
+    /// Snapshots include session timeouts, previous FIXP versions and third parties.
+    saves_extended_sessions: 2,
+
+    /// The event hash covers the content of every sixteenth event instead of all.
+    samples_event_hash: 3,
+
+    /// A drop copy session can send requests for other sessions.
+    has_delegated_requests: 4,
+    /// Clients can request positions and balances.
+    has_account_requests: 4,
+    /// ExecutionReportStatus has the fields from `stopPx` on.
+    reports_terms_in_status: 4,
+    /// A stop order that would trigger on arrival is rejected.
+    rejects_triggered_stops: 4,
+    /// Market-if-touched and limit-if-touched orders exist.
+    has_if_touched_orders: 4,
+    /// Amounts are rounded down to 10^-8, so tick × lot need not be a multiple of it.
+    rounds_settlement: 4,
+    /// Risk checks value a market buy at the worst price it can reach in the book.
+    checks_market_buys_against_book: 4,
+    /// Fill-or-kill and MinQty count the quantity ahead of the taker's own order.
+    counts_liquidity_before_own_order: 4,
+    /// Unblocking everyone also unblocks users, accounts and firms.
+    unblocks_all_scopes: 4,
+    /// A line of the timetable can name a single instant.
+    has_one_time_schedule: 4,
+    /// Orders expire before a phase change that is due at the same instant.
+    expires_before_phase_changes: 4,
+
+    /// Order lists exist. Snapshots include them and the trailing stops.
+    has_order_lists: 5,
+    /// Trailing stops and market orders by amount exist.
+    has_trailing_and_amount_orders: 5,
+    /// Quotes that trade too much within a time window are cancelled.
+    has_quote_protection: 5,
+    /// Clients can request the trades of the day.
+    has_trade_requests: 5,
+    /// The trading day can end by a local clock.
+    has_local_day_end: 5,
+    /// A market buy is covered even if an all-or-none order rests below the price band.
+    covers_all_or_none_below_band: 5,
+
+    /// The best opposite price can trigger a stop. Such stops have their own ladders.
+    has_stops_by_quote: 6,
+    /// A trade bust reduces the filled quantity of both orders.
+    busts_reduce_filled_qty: 6,
+    /// Clients can subscribe to positions and balances.
+    has_account_subscriptions: 6,
+    /// Tick size, lot size and price range of an instrument can change.
+    allows_tick_and_lot_changes: 6,
+    /// An instrument can have prices of zero and below.
+    has_negative_prices: 6,
+}
