@@ -118,4 +118,6 @@ conditions! {
     allows_tick_and_lot_changes: 6,
     /// An instrument can have prices of zero and below.
     has_negative_prices: 6,
+    /// InstrumentInfo has `priceMin`.
+    reports_price_min: 6,
 }

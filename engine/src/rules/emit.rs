@@ -85,6 +85,23 @@ impl Engine {
         sink.publish();
     }
 
+    /// Reports an instrument. Under earlier rules the message ends before `priceMin`.
+    pub(crate) fn report_instrument(
+        &mut self,
+        session: SessionIndex,
+        info: &oe::InstrumentInfo,
+        sink: &mut dyn Sink,
+    ) {
+        let event = sink.slot();
+        self.begin_report(event, session, EventFlags::EMPTY);
+        event.set_message(info);
+        if !self.rules.reports_price_min() {
+            event.shorten(offset_of!(oe::InstrumentInfo, price_min) as u16, oe::VERSION);
+        }
+        self.end_event(event);
+        sink.publish();
+    }
+
     /// Sends an event to the gateway of a connection.
     pub(crate) fn control<M: Message>(
         &mut self,
