@@ -22,6 +22,9 @@ use std::sync::Arc;
 /// `funded` of an account that stays as the log has it; a new one is funded.
 pub const AS_KNOWN: BooleanCode = BooleanCode(u8::MAX);
 
+/// `funded` of an account that stays as the log has it; a new one is not funded.
+pub const AS_KNOWN_OR_UNFUNDED: BooleanCode = BooleanCode(u8::MAX - 1);
+
 /// `time_ns` of a line of the timetable whose times the calendar knows.
 pub const BY_CALENDAR: u64 = u64::MAX;
 
@@ -204,8 +207,9 @@ impl ReferenceData {
             let known = engine.risk().find_account(wanted.firm.get(), &wanted.account);
             accounts += usize::from(known.is_none());
             let mut wanted = *wanted;
-            if wanted.funded == AS_KNOWN {
-                let funded = known.is_none_or(|at| engine.risk().accounts().get(at).funded);
+            if wanted.funded == AS_KNOWN || wanted.funded == AS_KNOWN_OR_UNFUNDED {
+                let if_new = wanted.funded == AS_KNOWN;
+                let funded = known.map_or(if_new, |at| engine.risk().accounts().get(at).funded);
                 wanted.funded = if funded { Boolean::True } else { Boolean::False }.into();
             }
             append_slot(&wanted, &mut slots);
