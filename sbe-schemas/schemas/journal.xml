@@ -329,6 +329,7 @@
     <field name="assetsMax" id="10" type="uint32"/>
     <field name="deadManMinMs" id="11" type="uint32" description="Shortest dead-man timer"/>
     <field name="deadManMaxMs" id="12" type="uint32" description="Longest; 0: there are none"/>
+    <field name="icebergSlicesMax" id="13" type="uint32" description="Most slices of an iceberg order; 0: 10000. Ignored before rules 7"/>
   </sbe:message>
   <sbe:message name="InstrumentDefine" id="3" description="A new instrument, or other rules for a known one">
     <field name="head" id="1" type="CommandHead"/>

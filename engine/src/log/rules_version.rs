@@ -6,7 +6,7 @@
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 6;
+pub const RULES_VERSION: u16 = 7;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -120,4 +120,7 @@ conditions! {
     has_negative_prices: 6,
     /// InstrumentInfo has `priceMin`.
     reports_price_min: 6,
+
+    /// The number of slices of an iceberg order is limited.
+    limits_iceberg_slices: 7,
 }

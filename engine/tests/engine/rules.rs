@@ -5,15 +5,17 @@
 //! reports of that program, and the hashes are those that it printed.
 
 use crate::common::commands::{cancel, conn, head, logon, order, slot_of};
-use crate::common::words::words;
-use crate::common::{MORNING, NS_PER_S, Queue, limits, newest_rules, reference_data, session};
+use crate::common::words::{mantissa, words};
+use crate::common::{
+    MORNING, NS_PER_S, Queue, limits, newest_rules, reference_data, session, venue,
+};
 use engine::fake_log::{FakeLog, Faults};
 use engine::log::{BatchRef, RULES_VERSION};
 use engine::snapshot::Header;
-use engine::{Engine, Event, Limits, Partition, Step};
+use engine::{AppendError, CommandBuffer, Engine, Event, Limits, Log, LogEvent, Partition, Step};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Boolean, CommandFlags, CommandHead, Side};
+use sbe_schemas::types::{Boolean, CommandFlags, CommandHead, Decimal8Null, Side};
 
 static LOG: &[u8] = include_bytes!("../rules_1/log");
 static SNAPSHOT: &[u8] = include_bytes!("../rules_1/snapshot");
@@ -244,4 +246,80 @@ fn the_first_start_over_an_old_log_begins_the_newer_rules_once() {
     assert_eq!(begins, 1);
     let at = templates.iter().position(|id| *id == j::RulesBegin::TEMPLATE_ID).unwrap();
     assert_eq!(templates[at - 1], j::TermStarted::TEMPLATE_ID);
+}
+
+#[test]
+fn an_iceberg_of_older_rules_is_cancelled_if_it_exceeds_the_configured_limit() {
+    let iceberg = |number, name, qty| j::NewOrder {
+        display_qty: Decimal8Null::new(Some(mantissa("1"))),
+        ..order(me(number), name, Side::Buy, qty, "50")
+    };
+    let define = j::VenueDefine { iceberg_slices_max: 20_000.into(), ..venue() };
+    let mut engine = old();
+    send(&mut engine, &j::RulesBegin { rules: 6.into(), ..j::RulesBegin::ZERO });
+    // A new leader sends the limit to hosts that do not know it: all must ignore it.
+    send(&mut engine, &define);
+    assert_eq!(send(&mut engine, &iceberg(1, "large", "20001")), ["ok large"]);
+    assert_eq!(send(&mut engine, &iceberg(2, "small", "20000")), ["ok small"]);
+    assert_eq!(send(&mut engine, &newest_rules()), [""; 0]);
+    assert_eq!(send(&mut engine, &define), ["cancelled large slices"]);
+    let mut engine = Engine::restore(old_limits(), &saved(&engine)).unwrap();
+    assert_eq!(send(&mut engine, &iceberg(3, "next", "20001")), ["rejected next TooManySlices"]);
+    assert_eq!(send(&mut engine, &iceberg(4, "last", "20000")), ["ok last"]);
+}
+
+/// The log of a cluster whose oldest program knows these rules.
+struct MixedCluster {
+    log: FakeLog,
+    rules: u16,
+}
+
+impl Log for MixedCluster {
+    fn append(&mut self, commands: &CommandBuffer, time: u64) -> Result<(), AppendError> {
+        self.log.append(commands, time)
+    }
+
+    fn poll(&mut self) -> LogEvent<'_> {
+        self.log.poll()
+    }
+
+    fn release(&mut self) {
+        self.log.release();
+    }
+
+    fn snapshot_taken(&mut self, seq: u64) {
+        self.log.snapshot_taken(seq);
+    }
+
+    fn turn(&mut self, now: u64) -> usize {
+        self.log.turn(now)
+    }
+
+    fn rules(&self) -> u16 {
+        self.rules
+    }
+}
+
+#[test]
+fn the_slice_limit_takes_effect_when_the_last_host_is_upgraded() {
+    let mut data = reference_data(&[session(1, false, 0)]);
+    data.venue.iceberg_slices_max = 5.into();
+    let log = MixedCluster { log: FakeLog::new(Vec::new(), Faults::default(), 1), rules: 6 };
+    let mut partition = Partition::new(limits(), log, data);
+    let mut run = |rules, commands: Vec<Vec<u8>>| {
+        partition.log_mut().rules = rules;
+        let (mut queue, mut events) = (Queue(commands.into()), Vec::<Event>::new());
+        for _ in 0..20 {
+            partition.turn(MORNING, &mut queue, &mut events);
+        }
+        words(&events).into_iter().map(|(said, _)| said).collect::<Vec<_>>()
+    };
+    let from = |number| head(1, conn(1, 1), number);
+    let iceberg = |number, name| {
+        let display_qty = Decimal8Null::new(Some(mantissa("1")));
+        slot_of(&j::NewOrder { display_qty, ..order(from(number), name, Side::Buy, "6", "50") })
+    };
+    run(6, vec![slot_of(&logon(from(1), 30))]);
+    assert_eq!(run(6, vec![iceberg(2, "a")]), ["ok a"]);
+    assert_eq!(run(7, vec![iceberg(3, "b")]), ["cancelled a slices", "rejected b TooManySlices"]);
 }

@@ -138,8 +138,7 @@ fn newest<D: Disk>(
 /// The limits that the first batch of a log defines.
 pub fn limits_of_log(first: &BatchRef<'_>, hash_seed: u64) -> Limits {
     let mut limits = Limits { hash_seed, ..Limits::default() };
-    let define =
-        first.commands().find_map(|c| VenueDefine::decode(c).ok().map(|(define, ..)| define));
+    let define = first.commands().find_map(|c| VenueDefine::read(c).ok());
     let Some(define) = define else { return limits };
     for (size, wanted) in [
         (&mut limits.sessions_max, define.sessions_max),

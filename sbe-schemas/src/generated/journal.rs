@@ -17,7 +17,7 @@ sbe_messages! {
     }
 
     /// What holds for the whole partition.
-    pub struct VenueDefine = 2, 88 bytes {
+    pub struct VenueDefine = 2, 92 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// Nanoseconds after midnight UTC at which DAY orders expire.
@@ -37,6 +37,8 @@ sbe_messages! {
         dead_man_min_ms: U32 => deadManMinMs,
         /// Longest; 0: there are none.
         dead_man_max_ms: U32 => deadManMaxMs,
+        /// Most slices of an iceberg order; 0: 10000. Ignored before rules 7.
+        iceberg_slices_max: U32 => icebergSlicesMax,
     }
 
     /// A new instrument, or other rules for a known one.

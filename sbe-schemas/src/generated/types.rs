@@ -118,6 +118,8 @@ sbe_enums! {
         NotCovered = 15,
         /// Its price or quantity does not exist any more: the instrument has another tick or lot.
         InstrumentChanged = 16,
+        /// The iceberg exceeds a slice limit that the venue has introduced or lowered.
+        TooManySlices = 17,
     }
 
     /// CancelOnDisconnect.
@@ -181,6 +183,8 @@ sbe_enums! {
         NotPermittedOrderType = 123,
         /// The last trade has reached the new StopPx.
         StopPxReached = 124,
+        /// The order, or the other order of its list, would exceed the venue's iceberg slice limit.
+        TooManySlices = 125,
     }
 
     /// CxlRejResponseTo (434).
@@ -400,6 +404,8 @@ sbe_enums! {
         OtherOrderRefused = 137,
         /// Quotes: too much was traded in too little time; a QuoteCancel permits them again.
         QuoteProtection = 138,
+        /// OrderQty divided by DisplayQty exceeds the venue's iceberg slice limit.
+        TooManySlices = 139,
     }
 
     /// OrdStatus (39).

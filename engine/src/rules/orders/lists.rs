@@ -278,16 +278,21 @@ impl Engine {
         (self.exposure_of(covering), Exposure { ticks, ..new })
     }
 
-    /// Returns the order that excludes the replaced one, if there is one. Until
-    /// [`Engine::replace_other`] neither reserves anything.
-    pub(crate) fn begin_to_replace_in_list(&mut self, slot: Slot) -> Option<Slot> {
-        let role = self.orders.get(slot).role;
-        if matches!(role, ListRole::Single | ListRole::Entry) {
+    /// The other order of a one-cancels-other pair. A replace gives it the same quantity.
+    #[inline]
+    pub(super) fn oco_sibling(&self, slot: Slot) -> Option<Slot> {
+        if matches!(self.orders.get(slot).role, ListRole::Single | ListRole::Entry) {
             return None;
         }
         let mut others = self.orders.others(slot).into_iter().flatten();
-        let other = others.find(|other| self.orders.get(*other).role != ListRole::Entry)?;
-        if role.has_other() {
+        others.find(|other| self.orders.get(*other).role != ListRole::Entry)
+    }
+
+    /// Returns the order that excludes the replaced one, if there is one. Until
+    /// [`Engine::replace_other`] neither reserves anything.
+    pub(crate) fn begin_to_replace_in_list(&mut self, slot: Slot) -> Option<Slot> {
+        let other = self.oco_sibling(slot)?;
+        if self.orders.get(slot).role.has_other() {
             self.set_role(slot, ListRole::Exit);
             self.set_role(other, ListRole::Exit);
         }

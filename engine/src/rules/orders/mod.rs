@@ -8,4 +8,5 @@ pub(crate) mod mass_actions;
 pub(crate) mod matching;
 pub mod quotes;
 pub(crate) mod reports;
+mod slice_limit;
 pub(crate) mod validation;

@@ -10,7 +10,7 @@ use super::mass::{Block, Whom};
 use super::random::Random;
 use super::setup::{
     ACCOUNTS, AROUND, ASSETS, GRID_MS, MORNING, SESSIONS, STEPS, amount_of_a_lot, boolean,
-    free_account, free_firm, head, line_of, setup, tier_of, transfer,
+    free_account, free_firm, head, line_of, setup, tier_of, transfer, venue,
 };
 use super::venue::MS;
 use sbe_schemas::header::{Message, fill_text};
@@ -224,6 +224,10 @@ impl Generator {
             78..81 => self.fees(),
             81 => self.protection(),
             91 => self.day_end(oracle),
+            92..95 => {
+                let iceberg_slices_max = self.random.pick(&[0, 0, 1, 2, 5]).into();
+                Command::Venue(j::VenueDefine { iceberg_slices_max, ..venue() })
+            }
             82..86 => self.line(),
             86..91 => {
                 self.restricted = true;

@@ -162,6 +162,9 @@ impl Oracle {
         } else {
             check_quantities(i, c)?
         };
+        if self.too_many_slices(lots, display) {
+            return Err(No::TooManySlices);
+        }
         if conflict(&words, display.is_some(), min.is_some()) {
             return Err(No::ConditionsConflict);
         }

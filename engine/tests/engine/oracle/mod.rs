@@ -91,6 +91,8 @@ pub(crate) struct Oracle {
     /// Time of the batch.
     pub(crate) now: u64,
     pub(crate) day_end_ns: u64,
+    /// Most slices of an iceberg.
+    slices_max: i64,
     /// When the day ends next.
     pub(crate) day_ends: Option<u64>,
     pub(crate) instruments: Vec<Instrument>,

@@ -188,6 +188,12 @@ impl Oracle {
             return Ok(Terms { limit, stop, lots, display, loses_place: true });
         }
         let display = check_display_qty(i, c, lots)?;
+        let other_display = order.depends.other.and_then(|id| self.order(id as u32).display);
+        if self.too_many_slices(lots - order.filled, display)
+            || self.too_many_slices(lots, other_display)
+        {
+            return Err(No::TooManySlices);
+        }
         let is_exit = order.depends.entry.is_some();
         if waits && !is_exit && self.is_reached(order.instrument, order.terms(), stop) {
             return Err(No::StopPxReached);

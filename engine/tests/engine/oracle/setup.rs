@@ -67,7 +67,7 @@ pub(crate) fn amount_of_a_lot(asset: &str) -> i64 {
 }
 
 /// The day ends at 17:00.
-fn venue() -> j::VenueDefine {
+pub(crate) fn venue() -> j::VenueDefine {
     j::VenueDefine {
         day_end_ns: (17 * 3600 * 1_000_000_000).into(),
         heartbeat_min_s: 1.into(),

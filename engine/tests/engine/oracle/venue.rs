@@ -6,8 +6,8 @@ use super::told::Told;
 use super::{Oracle, Session};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
-    AdminResult, Allocation, BandAction, Boolean, CancelOnDisconnect, Phase, SelfTrade,
-    SelfTradeScope, Side,
+    AdminResult, Allocation, BandAction, Boolean, CancelCause, CancelOnDisconnect, Phase,
+    SelfTrade, SelfTradeScope, Side,
 };
 use std::collections::VecDeque;
 
@@ -136,8 +136,25 @@ pub(crate) fn ceil(a: i64, b: i64) -> i64 {
 
 impl Oracle {
     pub(crate) fn define_venue(&mut self, d: &j::VenueDefine) {
-        self.day_end_ns = d.day_end_ns.get();
-        self.day_ends = Some(self.next_at(self.day_end_ns));
+        if self.day_ends.is_none() || self.day_end_ns != d.day_end_ns.get() {
+            self.day_end_ns = d.day_end_ns.get();
+            self.day_ends = Some(self.next_at(self.day_end_ns));
+        }
+        self.slices_max = match d.iceberg_slices_max.get() {
+            0 => 10_000,
+            max => max.into(),
+        };
+        for slot in self.orders.keys().copied().collect::<Vec<_>>() {
+            // It may have ended with another order of its list.
+            if self.orders.get(&slot).is_some_and(|o| self.too_many_slices(o.open(), o.display)) {
+                self.end(slot, CancelCause::TooManySlices);
+            }
+        }
+    }
+
+    /// The slice limit of §2.
+    pub(crate) fn too_many_slices(&self, open: i64, display: Option<i64>) -> bool {
+        display.is_some_and(|display| (open + display - 1) / display > self.slices_max)
     }
 
     /// Defines a new instrument or changes the rules of an existing one: its tick, lot, highest

@@ -10,6 +10,7 @@
 //! operator: account 7/MAIN orders=3 notional=1000 position=10 funded
 //! operator: fees tier=1 volume=1000 maker=-10 taker=20
 //! operator: protect 1 500 in 10s                          quotes of session 1
+//! operator: slices 5                                      the iceberg slice limit
 //! operator: permit session=1 | firm=7 [instruments=ACME,BTC | instruments=] [not=market,ioc,aon,iceberg]
 //! operator: deposit 100 USD to 7/MAIN | withdraw 100 USD from 7/MAIN
 //! operator: cancel | block | kill | unblock session=1 | user=9 | account=7/MAIN | firm=7 | everyone
@@ -67,6 +68,10 @@ impl Play {
     pub(crate) fn operate(&mut self, line: &str) -> Vec<Event> {
         let words: Vec<_> = line.split_whitespace().collect();
         match words[0] {
+            "slices" => self.rig.send(&j::VenueDefine {
+                iceberg_slices_max: number(words[1]).into(),
+                ..crate::common::venue()
+            }),
             "phase" => self.rig.send(&j::PhaseSet {
                 head: CommandHead::ZERO,
                 instrument: self.filter(words[1]).into(),

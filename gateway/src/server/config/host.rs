@@ -291,6 +291,8 @@ pub struct LimitsTable {
     pub accounts_max: u32,
     /// Assets in which accounts have balances.
     pub assets_max: u32,
+    /// Slices of one iceberg order.
+    pub iceberg_slices_max: u32,
     /// Slots of the event ring, a power of two.
     pub event_slots: usize,
 }
@@ -305,6 +307,7 @@ impl Default for LimitsTable {
             pages_max: limits.pages_max as u32,
             accounts_max: limits.accounts_max as u32,
             assets_max: limits.assets_max as u32,
+            iceberg_slices_max: engine::limits::ICEBERG_SLICES_DEFAULT,
             event_slots: 2048,
         }
     }

@@ -240,6 +240,7 @@ impl ApiError {
             Why::InvalidPriceIncrement | Why::PriceAboveMax => Self::filter("PRICE_FILTER"),
             Why::PriceOutsideBand | Why::PriceThroughCollar => Self::filter("PERCENT_PRICE"),
             Why::NotionalTooLarge => Self::filter("NOTIONAL"),
+            Why::TooManySlices => Self::filter("ICEBERG_PARTS"),
             reason => Self::refused(texts::rejected(reason)),
         }
     }

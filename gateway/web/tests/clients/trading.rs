@@ -115,6 +115,7 @@ fn wrong_orders_get_the_errors_that_clients_know() {
         ("type=LIMIT&quantity=1&price=1", -1102),
         ("type=LIMIT&timeInForce=GTC&quantity=1&price=1.001", -1013),
         ("type=LIMIT&timeInForce=GTC&quantity=0.000001&price=1", -1013),
+        ("type=LIMIT&timeInForce=GTC&quantity=1&price=1&icebergQty=0.00001", -1013),
         ("type=LIMIT&timeInForce=GTC&quantity=1&price=1.000000001", -1111),
         ("type=LIMIT&timeInForce=GTC&quantity=1&price=1e3", -1100),
         ("type=LIMIT&timeInForce=GTX&quantity=1&price=1", -1115),

@@ -200,6 +200,7 @@ impl Config {
             ("pages_max", limits.pages_max, 10_000_000),
             ("accounts_max", limits.accounts_max, 100_000),
             ("assets_max", limits.assets_max, 1000),
+            ("iceberg_slices_max", limits.iceberg_slices_max, 1_000_000_000),
         ];
         for (key, size, most) in sizes {
             if size == 0 || size > most {
