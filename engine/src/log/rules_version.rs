@@ -4,6 +4,10 @@
 //! a hash or a snapshot needs a condition here, under a new version: a version that has a fixture
 //! never changes. `engine/tests/fixtures/README.md` lists the steps.
 
+use crate::log::event::Event;
+use sbe_schemas::header::Message;
+use sbe_schemas::order_entry as oe;
+
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
 pub const RULES_VERSION: u16 = 7;
@@ -31,6 +35,20 @@ impl Rules {
     /// Whether only a newer program can apply these rules.
     pub const fn needs_newer_program(self) -> bool {
         self.0 > Self::NEWEST.0
+    }
+
+    /// Whether earlier programs disagree on the length of this event under these rules.
+    ///
+    /// Two messages grew without a new rules version. The log does not say which program applied a
+    /// command, so outboxes and the event hash of a snapshot may reflect either length.
+    pub fn has_two_lengths(self, event: &Event) -> bool {
+        match event.template() {
+            // Most programs of rules 6 added `priceMin`, even when they replayed older rules.
+            (oe::SCHEMA_ID, oe::InstrumentInfo::TEMPLATE_ID) => self.0 <= 6,
+            // The first programs of rules 4 did not report the order's terms yet.
+            (oe::SCHEMA_ID, oe::ExecutionReportStatus::TEMPLATE_ID) => self.0 == 4,
+            _ => false,
+        }
     }
 }
 

@@ -108,6 +108,8 @@ struct Waypoint {
     header: Header,
     /// Result of the comparison; `None`: not reached.
     found: Option<Result<(), String>>,
+    /// Only the event hash differed, for a known reason, and the replay continued with this one.
+    is_hash_adopted: bool,
 }
 
 /// All snapshots after the one from which the replay starts.
@@ -129,7 +131,13 @@ impl Waypoints {
                 Some(Err(why)) => note(&path, why.to_string()),
                 Some(Ok(whole)) if whole.seq() > begun_seq => {
                     let Whole { path, tail, header, .. } = whole;
-                    ahead.push_back(Waypoint { path, tail, header, found: None });
+                    ahead.push_back(Waypoint {
+                        path,
+                        tail,
+                        header,
+                        found: None,
+                        is_hash_adopted: false,
+                    });
                 }
                 Some(Ok(_)) => {}
             }
@@ -137,12 +145,23 @@ impl Waypoints {
         Ok(Self { passed: Vec::new(), ahead })
     }
 
-    /// Called after each batch, with the position of the log.
-    pub(in crate::cli::journal) fn at(&mut self, engine: &Engine, tail: Tail) {
-        let is_passed = |waypoint: &Waypoint| waypoint.header.seq.get() <= engine.seq();
+    /// Called after each batch, with the position of the log. If `is_hash_ambiguous`, the next
+    /// snapshot decides the event hash, as it does for a venue that starts from it.
+    pub(in crate::cli::journal) fn at(
+        &mut self,
+        engine: &mut Engine,
+        tail: Tail,
+        is_hash_ambiguous: &mut bool,
+    ) {
+        let seq = engine.seq();
+        let is_passed = |waypoint: &Waypoint| waypoint.header.seq.get() <= seq;
         while self.ahead.front().is_some_and(is_passed)
             && let Some(mut waypoint) = self.ahead.pop_front()
         {
+            waypoint.is_hash_adopted = std::mem::take(is_hash_ambiguous)
+                && waypoint.tail == tail
+                && waypoint.header.event_hash.get() != engine.event_hash()
+                && engine.adopt_event_hash(&waypoint.header);
             waypoint.found = Some(waypoint.compare(engine, tail));
             self.passed.push(waypoint);
         }
@@ -168,6 +187,13 @@ impl Waypoints {
             );
         }
         for waypoint in &self.passed {
+            if waypoint.is_hash_adopted {
+                text += &format!(
+                    "\n  note       {}: continued with its event hash. Earlier programs wrote some \
+                     reports before it in another schema version (docs/wire/journal.md)",
+                    waypoint.path.display()
+                );
+            }
             if let Some(Err(why)) = &waypoint.found {
                 text += &format!("\n  DIFFERENT  {}: {why}", waypoint.path.display());
             }
@@ -183,7 +209,10 @@ impl Waypoints {
                 Some(Err(why)) => (false.into(), why.clone().into()),
             };
             let (file, seq) = (waypoint.path.display().to_string(), waypoint.header.seq.get());
-            json!({ "file": file, "seq": seq, "same": same, "why": why })
+            json!({
+                "file": file, "seq": seq, "same": same, "why": why,
+                "eventHashAdopted": waypoint.is_hash_adopted,
+            })
         });
         all.collect()
     }
