@@ -12,6 +12,11 @@ use crate::state::tasks::Sweep;
 use sbe_schemas::types::{CancelCause, OrdStatus};
 
 impl Engine {
+    /// Most slices of an iceberg order; `None`: the log's rules have no limit.
+    pub fn iceberg_slices_max(&self) -> Option<u32> {
+        Some(self.venue.iceberg_slices_max).filter(|max| *max != 0)
+    }
+
     /// Whether an order with these quantities is an iceberg above the limit.
     #[inline]
     pub(super) fn has_too_many_slices(&self, open_lots: i64, display_lots: i64) -> bool {

@@ -63,6 +63,9 @@ fn symbol(exchange: &Exchange, at: usize) -> Option<Value> {
             "avgPriceMins": 0,
         }));
     }
+    if let Some(limit) = engine.iceberg_slices_max() {
+        filters.push(json!({"filterType": "ICEBERG_PARTS", "limit": limit}));
+    }
     let self_trade = private::orders::SELF_TRADE.map(|(mode, _)| mode);
     Some(json!({
         "symbol": exchange.markets()[at].name,
