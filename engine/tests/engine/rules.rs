@@ -12,7 +12,9 @@ use crate::common::{
 use engine::fake_log::{FakeLog, Faults};
 use engine::log::{BatchRef, RULES_VERSION};
 use engine::snapshot::Header;
-use engine::{AppendError, CommandBuffer, Engine, Event, Limits, Log, LogEvent, Partition, Step};
+use engine::{
+    AppendError, CommandBuffer, Engine, Event, Limits, Log, LogEvent, Partition, Rules, Step,
+};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, CommandFlags, CommandHead, Decimal8Null, Side};
@@ -322,4 +324,32 @@ fn the_slice_limit_takes_effect_when_the_last_host_is_upgraded() {
     run(6, vec![slot_of(&logon(from(1), 30))]);
     assert_eq!(run(6, vec![iceberg(2, "a")]), ["ok a"]);
     assert_eq!(run(7, vec![iceberg(3, "b")]), ["cancelled a slices", "rejected b TooManySlices"]);
+}
+
+#[test]
+fn instrument_info_has_price_min_from_rules_6_on() {
+    let info = |rules: u32, instrument: u32| {
+        let mut engine = old();
+        send(&mut engine, &j::RulesBegin { rules: rules.into(), ..j::RulesBegin::ZERO });
+        let request = j::InstrumentListRequest {
+            head: me(1),
+            request_id: 1.into(),
+            instrument: instrument.into(),
+        };
+        let mut events: Vec<Event> = Vec::new();
+        assert_eq!(engine.apply(engine.seq() + 1, &slot_of(&request), &mut events), Step::Done);
+        events[0]
+    };
+    let (short, long) = (info(5, 1), info(6, 1));
+    assert_eq!(short.message().len() + size_of::<i64>(), long.message().len());
+    assert!(short.equals_in_common_fields(&long) && long.equals_in_common_fields(&short));
+    assert!(!short.equals_in_common_fields(&info(6, 2)));
+    assert!(Rules::FIRST.has_two_lengths(&short) && !Rules::NEWEST.has_two_lengths(&long));
+}
+
+#[test]
+fn the_event_hash_of_a_snapshot_with_another_state_is_not_adopted() {
+    let mut engine = old();
+    assert!(!engine.adopt_event_hash(Header::read(SNAPSHOT).unwrap()));
+    assert_eq!(hashes(&engine), HASHES[2]);
 }
