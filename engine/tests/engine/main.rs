@@ -10,6 +10,7 @@ mod bounded;
 mod common;
 mod earlier_names;
 mod edges;
+mod fixtures;
 mod hostile;
 mod hours;
 mod no_alloc;
