@@ -47,6 +47,9 @@ fn a_crash_after_any_command_loses_nothing_and_changes_nothing() {
         play.check_told();
         kinds.extend(play.told.iter().map(Event::template));
     }
+    if !testkit::tier::is_full() {
+        return; // A tenth of the seeds misses the rarest events.
+    }
     // The clients must have caused every kind of event, except those that need other order types or
     // the operator: `agree.rs` covers them.
     let elsewhere = [
