@@ -82,7 +82,8 @@ pub fn add(to: &mut Changes, at: Moment, engine: &Engine, event: &Event) {
         );
     }
     // Under earlier rules a bust leaves the order as it was, and its report has an earlier state.
-    let is_old = !engine.active_rules().busts_reduce_filled_qty() && event.get::<oe::ExecutionReportTradeBust>().is_some();
+    let is_old = !engine.active_rules().busts_reduce_filled_qty()
+        && event.get::<oe::ExecutionReportTradeBust>().is_some();
     let Some(order) = reported(event).filter(|_| !is_old) else { return };
     let is_entered = order.what == "new";
     let account = number_of(engine, order.firm, order.account).map_or(Value::Null, Value::from);

@@ -11,9 +11,7 @@
 use crate::journal::segments::Layout;
 use crate::journal::walk::{Found, Walk};
 use crate::journal::{Durability, OpenError, Settings};
-use engine::log::{
-    BATCH_ALIGN, BATCH_ENCODED_MAX, BATCH_MAGIC, BatchError, BatchRef, RULES_VERSION, Tail,
-};
+use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, BATCH_MAGIC, BatchError, BatchRef, Rules, Tail};
 use sbe_schemas::types::BatchHeader;
 use std::collections::VecDeque;
 use std::io;
@@ -138,7 +136,7 @@ fn first_seq<D: Disk>(disk: &D, layout: &Layout, number: u64) -> io::Result<Opti
 fn check_rules<D: Disk>(walk: &Walk<D>, layout: &Layout) -> Result<(), OpenError> {
     let (batch, position) = (walk.batch(), walk.tail.position);
     let (seq, seen) = (batch.header.first_seq.get(), batch.header.rules_version.get());
-    if seen <= RULES_VERSION {
+    if !Rules::new(seen).needs_newer_program() {
         return Ok(());
     }
     let (path, at) = (layout.path(layout.number(position)), layout.offset(position));

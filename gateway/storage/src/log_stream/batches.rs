@@ -4,7 +4,7 @@ use crate::derived::snapshots;
 use crate::log_stream::messages::{Committed, Message, Refusal, StartAt};
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use engine::Engine;
-use engine::log::{BatchRef, RULES_VERSION, Tail};
+use engine::log::{BatchRef, RULES_VERSION, Rules, Tail};
 use std::hash::{BuildHasher, RandomState};
 use std::time::{Duration, Instant};
 
@@ -113,7 +113,7 @@ impl Batches {
         match subscription.next(wait)? {
             Some(Message::Batch(batch)) if tail.continues(&batch) => {
                 let rules = batch.header.rules_version.get();
-                if rules > RULES_VERSION {
+                if Rules::new(rules).needs_newer_program() {
                     return Err(StreamError::damaged(
                         &host,
                         &format!(

@@ -13,7 +13,7 @@ use crate::log_stream::messages::{File, Message, Refusal, StartAt};
 use crate::log_stream::subscription::{StreamError, Subscription};
 use crate::recovery::{limits_of_log, start};
 use anyhow::{Context, bail};
-use engine::log::{BATCH_ENCODED_MAX, BatchRef, RULES_VERSION, Tail};
+use engine::log::{BATCH_ENCODED_MAX, BatchRef, RULES_VERSION, Rules, Tail};
 use engine::{Limits, Log};
 use std::io;
 use std::path::{Component, Path, PathBuf};
@@ -160,7 +160,9 @@ impl LogCopy {
     pub fn turn(&mut self, subscription: &mut Subscription, wait: Duration) -> anyhow::Result<()> {
         let (mut is_idle, host) = (false, subscription.host().to_owned());
         match subscription.next(wait)? {
-            Some(Message::Batch(batch)) if batch.header.rules_version.get() > RULES_VERSION => {
+            Some(Message::Batch(batch))
+                if Rules::new(batch.header.rules_version.get()).needs_newer_program() =>
+            {
                 bail!(
                     "{host}: the venue writes rules {}, newer than rules {RULES_VERSION} of this \
                  program. Use the same release of portcullis on both hosts",
