@@ -13,6 +13,8 @@ mod fix_rules;
 mod kill;
 mod log_stream;
 mod namespaces;
+mod reconfiguration;
 mod sbe;
 mod tools;
+mod upgrades;
 mod wire;

@@ -1,6 +1,6 @@
 //! The disaster drill: everything is lost but the archive. Its Parquet files are read by pyarrow.
 
-use crate::recorder::{Members, Recorder, hashes, venue, venue_with};
+use crate::recorder::{Members, Recorder, from_fixture, hashes, venue, venue_with};
 use crate::servers::s3;
 use serde_json::Value;
 use std::path::Path;
@@ -108,5 +108,32 @@ fn a_log_without_its_beginning_comes_back_as_well() {
     std::thread::sleep(Duration::from_secs(1));
     recorder.stop();
     let place = recorder.directory.join("archive").display().to_string();
+    is_restored(&mut venue, &recorder, &place);
+}
+
+#[test]
+fn an_archive_of_e73eab6_is_restored_and_continued() {
+    let store = "archive = \"HERE/archive\"\nevery_s = 0";
+    let (mut venue, mut recorder) = from_fixture("records-e73eab6", "archive", store);
+    let place = recorder.directory.join("archive").display().to_string();
+
+    let data = recorder.directory.join("as recorded");
+    let done = recorder.command().args(["restore", &place, "--data"]).arg(&data).output().unwrap();
+    assert!(done.status.success(), "{done:?}");
+    let expected = std::fs::read(venue.directory().join("expected.json")).unwrap();
+    let expected: Value = serde_json::from_slice(&expected).unwrap();
+    assert_eq!(hashes(&data), ["stateHash", "eventHash"].map(|key| expected[key].clone()));
+
+    recorder.start();
+    let mut members = Members::with_reset(&venue);
+    members.bid("open", "1000");
+    members.trade("after");
+    let progress = recorder.directory.join("archive/progress.json");
+    wait_until("the archive has the whole log", || {
+        let progress: Value = serde_json::from_slice(&std::fs::read(&progress).unwrap()).unwrap();
+        progress["position"] == last_command(&venue.data())
+    });
+    venue.kill_9();
+    recorder.stop();
     is_restored(&mut venue, &recorder, &place);
 }

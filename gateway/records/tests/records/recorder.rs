@@ -3,7 +3,7 @@
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
-use testkit::{FixClient, Venue, scratch};
+use testkit::{FixClient, Venue, scratch, unpack_fixture};
 
 const KEY: &str = "text:the key of the tests";
 
@@ -18,6 +18,17 @@ pub fn venue_with(change: impl Fn(String) -> String) -> Venue {
     })
 }
 
+/// The running venue and the stopped recorder of a fixture, which has two trades. Of its stores
+/// `sqlite` and `archive`, the recorder gets the one with this `name`.
+pub fn from_fixture(fixture: &str, name: &str, store: &str) -> (Venue, Recorder) {
+    let mut venue = Venue::new("upgrade", &[], |demo| demo);
+    unpack_fixture(fixture, "venue", venue.directory());
+    venue.launch();
+    let recorder = Recorder::named(&venue, name, store);
+    unpack_fixture(fixture, "records", &recorder.directory);
+    (venue, recorder)
+}
+
 /// The recorder with one store; killed when dropped.
 pub struct Recorder {
     child: Option<Child>,
@@ -28,11 +39,15 @@ pub struct Recorder {
 impl Recorder {
     /// `store`: lines of its `[[store]]`.
     pub fn new(venue: &Venue, store: &str) -> Self {
+        Self::named(venue, "test", store)
+    }
+
+    fn named(venue: &Venue, name: &str, store: &str) -> Self {
         let directory = scratch("records");
         let (log, data) = (venue.log_stream(), directory.display());
         let config = format!(
             "data = \"{data}/data\"\n[venue]\nhosts = [\"{log}\"]\nkey = \"{KEY}\"\n\
-             [[store]]\nname = \"test\"\n{}\n",
+             [[store]]\nname = \"{name}\"\n{}\n",
             store.replace("HERE", &data.to_string())
         );
         std::fs::write(directory.join("records.toml"), config).unwrap();
@@ -81,6 +96,16 @@ pub struct Members(FixClient, FixClient);
 impl Members {
     pub fn of(venue: &Venue) -> Self {
         Self(venue.log_on("CLIENT1"), venue.log_on("CLIENT2"))
+    }
+
+    /// The same members, on a venue where they have been logged on before.
+    pub fn with_reset(venue: &Venue) -> Self {
+        let [buyer, seller] = ["CLIENT1", "CLIENT2"].map(|name| {
+            let mut client = venue.connect(name);
+            client.log_on_with("141=Y|");
+            client
+        });
+        Self(buyer, seller)
     }
 
     /// Buys and sells 0.1 BTC at 60000.33. The orders are called `NAME1` and `NAME2`.

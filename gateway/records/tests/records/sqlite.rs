@@ -1,6 +1,6 @@
 //! A file of SQLite.
 
-use crate::recorder::{Members, Recorder, balances, venue};
+use crate::recorder::{Members, Recorder, balances, from_fixture, venue};
 use rusqlite::Connection;
 use std::process::Command;
 use testkit::wait_until;
@@ -84,4 +84,20 @@ fn tables_of_a_newer_program_are_left_alone() {
     assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [1]);
     connection.execute("UPDATE progress SET version = 1", []).unwrap();
     wait_for(&recorder, "SELECT COUNT(*) FROM trades", 2);
+}
+
+#[test]
+fn a_database_of_e73eab6_is_continued() {
+    let (venue, mut recorder) =
+        from_fixture("records-e73eab6", "sqlite", "sqlite = \"HERE/records.db\"");
+    assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [2]);
+    recorder.start();
+    let mut seller = venue.log_on("CLIENT4");
+    seller.order("new", "2", "5", "1");
+    seller.expect_skipping("35=8 150=F");
+    Members::with_reset(&venue).trade("after");
+    wait_for(&recorder, "SELECT COUNT(*) FROM trades", 4);
+    wait_for(&recorder, "SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 8);
+    wait_for(&recorder, "SELECT COUNT(*) FROM orders", 8);
+    wait_for(&recorder, "SELECT COUNT(*) FROM set_aside", 0);
 }

@@ -11,6 +11,7 @@
 pub mod allocations;
 pub mod fix;
 mod fix_client;
+mod fixtures;
 mod listener;
 mod ports;
 mod python;
@@ -18,6 +19,7 @@ pub mod tier;
 mod venue;
 
 pub use fix_client::FixClient;
+pub use fixtures::unpack_fixture;
 pub use listener::{Listener, is_live, orders};
 pub use ports::{free_address, free_port};
 pub use python::python;

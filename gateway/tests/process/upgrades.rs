@@ -1,0 +1,135 @@
+//! Opens and continues data directories that earlier commits wrote: `../fixtures/README.md`.
+//!
+//! In each of them CLIENT3 has sent two messages, and has a bid for 5 ACME at 1 in the book.
+
+use engine::log::RULES_VERSION;
+use serde_json::Value;
+use std::net::TcpListener;
+use testkit::{FixClient, Venue, unpack_fixture, wait_until};
+
+#[test]
+fn a_directory_of_05ce2ad_replays_exactly_and_continues() {
+    let replayed = replay_and_continue("host-05ce2ad");
+    assert_eq!((adopted_hashes(&replayed), &replayed["outboxes"]["otherLength"]), (0, &0.into()));
+}
+
+#[test]
+fn a_directory_of_05ce2ad_that_e73eab6_continued_from_a_snapshot_continues() {
+    assert_eq!(adopted_hashes(&replay_and_continue("host-05ce2ad-e73eab6")), 1);
+}
+
+#[test]
+fn a_directory_of_05ce2ad_that_e73eab6_replayed_from_the_start_continues() {
+    assert_eq!(adopted_hashes(&replay_and_continue("host-late-snapshot-05ce2ad-e73eab6")), 1);
+}
+
+#[test]
+fn a_start_without_snapshots_restores_the_reports_that_e73eab6_had_lengthened() {
+    let mut venue = unpack("host-late-snapshot-05ce2ad-e73eab6", ".");
+    std::fs::remove_dir_all(venue.data().join("snapshots")).unwrap();
+    assert_ne!(replay(&venue, "none")["outboxes"]["otherLength"], 0);
+    continue_alone(&mut venue);
+    assert_eq!(replay(&venue, "none")["outboxes"]["otherLength"], 0);
+}
+
+#[test]
+fn a_cluster_of_e73eab6_elects_a_leader_and_moves_to_the_newest_rules() {
+    // The hosts' addresses are in the log. This port keeps concurrent test runs apart.
+    let mut lock = None;
+    wait_until("no other run uses the cluster's addresses", || {
+        lock = TcpListener::bind("127.77.0.1:19000").ok();
+        lock.is_some()
+    });
+    let mut hosts = ["a", "b", "c"].map(|name| unpack("cluster-e73eab6", name));
+    let addresses = [1, 2, 3].map(|host| format!("127.77.0.{host}:19001"));
+    for (host, address) in hosts.iter().zip(&addresses) {
+        assert_eq!(adopted_hashes(&replay_as_recorded(host)), 0);
+        host.reconfigure(|config| config.replacen("127.0.0.1:0", address, 1));
+    }
+    hosts.iter_mut().for_each(Venue::spawn);
+    let mut leader = None;
+    wait_until("a host accepts clients", || {
+        leader = addresses.iter().find(|address| std::net::TcpStream::connect(address).is_ok());
+        leader.is_some()
+    });
+    wait_until("every host has the newest rules", || hosts.iter().all(has_newest_rules));
+    trade_with_the_old_order(leader.unwrap());
+    hosts.iter_mut().for_each(Venue::kill_9);
+    hosts.iter().for_each(assert_replays_agree);
+}
+
+fn unpack(fixture: &str, folder: &str) -> Venue {
+    let venue = Venue::new("upgrade", &[], |demo| demo);
+    unpack_fixture(fixture, folder, venue.directory());
+    venue.reconfigure(|config| {
+        config.replace("snapshot_commands = 1000000", "snapshot_commands = 20")
+    });
+    venue
+}
+
+/// Returns the result of the replay from the start, before the directory was continued.
+fn replay_and_continue(fixture: &str) -> Value {
+    let mut venue = unpack(fixture, ".");
+    let replayed = replay_as_recorded(&venue);
+    continue_alone(&mut venue);
+    replayed
+}
+
+/// Replays from both snapshots and from the start. Returns the last result.
+fn replay_as_recorded(venue: &Venue) -> Value {
+    let expected = std::fs::read(venue.directory().join("expected.json")).unwrap();
+    let expected: Value = serde_json::from_slice(&expected).unwrap();
+    let [.., from_start] = ["newest", "oldest", "none"].map(|from| {
+        let replayed = replay(venue, from);
+        for (key, value) in expected.as_object().unwrap() {
+            assert_eq!(&replayed[key], value, "{key}, from snapshot {from}");
+        }
+        replayed
+    });
+    from_start
+}
+
+fn continue_alone(venue: &mut Venue) {
+    venue.launch();
+    trade_with_the_old_order(venue.address());
+    venue.signal("TERM");
+    assert_eq!(venue.wait_for_exit(), Some(0));
+    assert!(has_newest_rules(venue));
+    assert_replays_agree(venue);
+}
+
+/// The old session keeps its sequence numbers, its reports and its order.
+fn trade_with_the_old_order(address: &str) {
+    let mut owner = FixClient::connect(address, "CLIENT3");
+    owner.next_out = 3;
+    owner.log_on_after_gap();
+    owner.send("2", "7=2|16=2|");
+    owner.collect_until("35=8 43=Y 150=0 11=resting");
+    let mut seller = FixClient::connect(address, "CLIENT4");
+    seller.log_on();
+    seller.order("new", "2", "5", "1");
+    owner.expect_skipping("35=8 150=F 39=2 11=resting");
+    seller.send("D", "11=iceberg|55=ACME|54=1|60=NOW|38=10001|40=2|44=1|111=1|");
+    seller.expect_skipping("35=8 150=8 11=iceberg");
+}
+
+fn has_newest_rules(venue: &Venue) -> bool {
+    let dump = String::from_utf8(venue.journal("dump", &[]).stdout).unwrap();
+    dump.contains(&format!("rules={RULES_VERSION}"))
+}
+
+fn assert_replays_agree(venue: &Venue) {
+    assert_eq!(replay(venue, "none")["stateHash"], replay(venue, "newest")["stateHash"]);
+}
+
+fn replay(venue: &Venue, from: &str) -> Value {
+    let (code, mut lines) =
+        venue.journal_json("replay", &["--check-outboxes", "--from-snapshot", from]);
+    assert_eq!(code, 0, "from snapshot {from}: {lines:?}");
+    lines.pop().unwrap()
+}
+
+fn adopted_hashes(replayed: &Value) -> usize {
+    let snapshots = replayed["snapshots"].as_array().unwrap().iter();
+    snapshots.filter(|snapshot| snapshot["eventHashAdopted"] == true).count()
+}
