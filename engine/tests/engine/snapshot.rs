@@ -27,6 +27,7 @@ use sbe_schemas::types::{
     Boolean, CommandFlags, CommandHead, Decimal8, Decimal8Null, DueWhat, InstrumentSet, OrderTerms,
     PartyRoles, Protocol, Side,
 };
+use testkit::tier::{cases, is_full};
 use zerocopy::IntoBytes;
 
 /// Finished ClOrdIDs that a session keeps: few, so that ClOrdIDs are forgotten and used again.
@@ -135,7 +136,7 @@ fn play(commands: &[(u64, Vec<u8>)], every: usize, what: &str) -> Engine {
 
 #[test]
 fn what_is_restored_goes_on_as_what_was_saved() {
-    for seed in 1..=testkit::tier::cases(16) {
+    for seed in 1..=cases(16) {
         let commands = random_commands(seed, COMMANDS_PER_SEED);
         play(&commands, 700 + seed as usize, &format!("seed {seed}"));
     }
@@ -143,7 +144,7 @@ fn what_is_restored_goes_on_as_what_was_saved() {
 
 #[test]
 fn bytes_are_those_of_the_state_whoever_has_it() {
-    for seed in 101..101 + testkit::tier::cases(4) {
+    for seed in 101..101 + cases(4) {
         // These sizes come from the log, so they are the same for both, whatever memory was
         // allocated.
         let sizes = j::VenueDefine {
@@ -489,7 +490,8 @@ fn wrong_bytes_with_right_sums_never_panic() {
         assert_eq!(same, bytes, "sealing is what saving does");
         let contents = bytes.len() - 16 - 16 * 14;
         let mut random = Random(9);
-        for at in 8..contents {
+        // A step of 11 reaches every byte position of the 4- and 8-byte fields.
+        for at in (8..contents).step_by(if is_full() { 1 } else { 11 }) {
             let mut damaged = bytes.clone();
             match random.next() % 4 {
                 0 => damaged[at] ^= 1 << (random.next() % 8),
@@ -507,7 +509,7 @@ fn wrong_bytes_with_right_sums_never_panic() {
             }
         }
     }
-    assert!(answers.len() > 25, "{answers:#?}");
+    assert!(answers.len() > if is_full() { 25 } else { 10 }, "{answers:#?}");
 }
 
 // --- size and time --------------------------------------------------------------------------

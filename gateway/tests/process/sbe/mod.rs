@@ -116,11 +116,11 @@ fn play_as(xml: &str, scripts: &[(String, String)], transport: &str, placement: 
     }
 }
 
-/// A client of version 1 does not know accounts; everything else works.
+/// A client of version 1 knows neither accounts nor TooManySlices; everything else works.
 #[test]
 fn rules_hold_for_a_client_of_an_earlier_version() {
     let mut scripts = scripts();
-    scripts.retain(|(name, _)| name != "accounts");
+    scripts.retain(|(name, _)| name != "accounts" && name != "iceberg_slices");
     let scripts: Vec<_> = scripts
         .into_iter()
         .map(|(name, text)| (name, text.replace(" priceMin=0.01", "")))
@@ -132,7 +132,7 @@ fn rules_hold_for_a_client_of_an_earlier_version() {
 #[test]
 fn rules_hold_for_a_client_of_the_first_version() {
     let mut scripts = scripts();
-    scripts.retain(|(name, _)| name != "quotes" && name != "accounts");
+    scripts.retain(|(name, _)| name != "quotes" && name != "accounts" && name != "iceberg_slices");
     let scripts: Vec<_> = scripts.into_iter().map(|(name, text)| (name, without(&text))).collect();
     play_as(XML_0, &scripts, MATRIX[0].0, MATRIX[0].1, false);
 }
@@ -148,21 +148,21 @@ fn without(text: &str) -> String {
 /// shorter than it knows. A request with an unknown template is refused.
 #[test]
 fn rules_hold_for_a_client_of_a_later_version() {
-    let later = r#"<field name="later" id="90" type="uint64" sinceVersion="5"/>"#;
+    let later = r#"<field name="later" id="90" type="uint64" sinceVersion="6"/>"#;
     let grown = |xml: String, message: &str| {
         let (before, at) = xml.split_once(&format!("name=\"{message}\" id=")).expect("a message");
         let end = at.find("<group").unwrap_or(usize::MAX);
         let end = end.min(at.find("</sbe:message>").expect("its end"));
         format!("{before}name=\"{message}\" id={}{later}{}", &at[..end], &at[end..])
     };
-    let mut xml = XML.replacen("id=\"1\" version=\"4\"", "id=\"1\" version=\"5\"", 1);
+    let mut xml = XML.replacen("id=\"1\" version=\"5\"", "id=\"1\" version=\"6\"", 1);
     assert_ne!(xml, XML);
     for message in
         ["NewOrder", "Cancel", "CancelReplace", "MassQuote", "ExecutionReportNew", "InstrumentInfo"]
     {
         xml = grown(xml, message);
     }
-    let request = r#"<sbe:message name="Later" id="35" sinceVersion="5"><field name="head" id="1" type="RequestHead"/></sbe:message></sbe:messageSchema>"#;
+    let request = r#"<sbe:message name="Later" id="35" sinceVersion="6"><field name="head" id="1" type="RequestHead"/></sbe:message></sbe:messageSchema>"#;
     let xml = xml.replace("</sbe:messageSchema>", request);
     let mut scripts = scripts();
     let asks = "A logs on\nA> Later\nA< BusinessReject refSeqNum=1 refTemplate=35 reason=3\n";
