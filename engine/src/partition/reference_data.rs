@@ -4,7 +4,7 @@
 //! engine and returns the commands that are needed, or the reason why the engine cannot apply them.
 //! Called by `turn.rs` when a process begins to lead.
 
-use crate::log::RULES_VERSION;
+use crate::log::Rules;
 use crate::log::command::{slot_bytes, write_slot};
 use crate::rules::definitions::has_ratios;
 use crate::state::engine::Engine;
@@ -21,6 +21,9 @@ use std::sync::Arc;
 
 /// `funded` of an account that stays as the log has it; a new one is funded.
 pub const AS_KNOWN: BooleanCode = BooleanCode(u8::MAX);
+
+/// `funded` of an account that stays as the log has it; a new one is not funded.
+pub const AS_KNOWN_OR_UNFUNDED: BooleanCode = BooleanCode(u8::MAX - 1);
 
 /// `time_ns` of a line of the timetable whose times the calendar knows.
 pub const BY_CALENDAR: u64 = u64::MAX;
@@ -143,13 +146,13 @@ impl ReferenceData {
     /// # Errors
     /// See [`ReferenceDataError`]. Nothing has changed then.
     pub fn difference(&self, engine: &Engine) -> Result<Vec<u8>, ReferenceDataError> {
-        self.difference_under(RULES_VERSION, engine)
+        self.difference_under(Rules::NEWEST, engine)
     }
 
     /// The same, for a log with these rules from now on.
     pub(super) fn difference_under(
         &self,
-        rules: u16,
+        rules: Rules,
         engine: &Engine,
     ) -> Result<Vec<u8>, ReferenceDataError> {
         let mut slots = Vec::new();
@@ -167,16 +170,20 @@ impl ReferenceData {
             if !has_prices(wanted) {
                 return Err(ReferenceDataError::PricesOutOfRange { symbol: name() });
             }
-            if rules < 4 && wanted.base != [0; 8] && !is_payable(wanted) {
+            if !rules.rounds_settlement() && wanted.base != [0; 8] && !is_payable(wanted) {
                 return Err(ReferenceDataError::NotPayable { symbol: name() });
             }
-            if !has_ratios(wanted) || rules < 6 && wanted.ticks_below.get() != 0 {
+            if !has_ratios(wanted) || !rules.has_negative_prices() && wanted.ticks_below.get() != 0
+            {
                 return Err(ReferenceDataError::NegativePrices { symbol: name() });
             }
             let known = engine.instruments().iter().position(|i| i.symbol == wanted.symbol);
             match known {
                 Some(known) if same_instrument(engine, known, wanted) => {}
-                Some(known) if rules >= 6 && same_assets(engine, known, wanted) => {
+                Some(known)
+                    if rules.allows_tick_and_lot_changes()
+                        && same_assets(engine, known, wanted) =>
+                {
                     if !engine.can_restep(InstrumentIndex(known as u32), wanted) {
                         return Err(ReferenceDataError::PositionNotWhole { symbol: name() });
                     }
@@ -200,8 +207,9 @@ impl ReferenceData {
             let known = engine.risk().find_account(wanted.firm.get(), &wanted.account);
             accounts += usize::from(known.is_none());
             let mut wanted = *wanted;
-            if wanted.funded == AS_KNOWN {
-                let funded = known.is_none_or(|at| engine.risk().accounts().get(at).funded);
+            if wanted.funded == AS_KNOWN || wanted.funded == AS_KNOWN_OR_UNFUNDED {
+                let if_new = wanted.funded == AS_KNOWN;
+                let funded = known.map_or(if_new, |at| engine.risk().accounts().get(at).funded);
                 wanted.funded = if funded { Boolean::True } else { Boolean::False }.into();
             }
             append_slot(&wanted, &mut slots);
@@ -233,7 +241,7 @@ impl ReferenceData {
             restricted += usize::from(wanted.page.get() == 0 && !known);
             append_slot(wanted, &mut slots);
         }
-        if rules >= 5 {
+        if rules.has_quote_protection() {
             self.append_protections(engine, &mut slots);
         }
         self.fees.iter().for_each(|tier| append_slot(tier, &mut slots));
@@ -281,7 +289,7 @@ impl ReferenceData {
         &self,
         engine: &Engine,
     ) -> Result<Vec<j::InstrumentDefine>, ReferenceDataError> {
-        self.difference_under(engine.rules() as u16, engine)?;
+        self.difference_under(engine.active_rules(), engine)?;
         let is_known = |symbol| engine.instruments().iter().any(|i| i.symbol == symbol);
         let new = self.instruments.iter().filter(|wanted| !is_known(wanted.symbol));
         let new: Vec<_> = new.copied().collect();

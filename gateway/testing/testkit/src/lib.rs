@@ -12,6 +12,7 @@ pub mod allocations;
 pub mod fix;
 mod fix_client;
 mod install;
+mod fixtures;
 mod listener;
 mod ports;
 mod python;
@@ -20,6 +21,7 @@ mod venue;
 
 pub use fix_client::FixClient;
 pub use install::install;
+pub use fixtures::unpack_fixture;
 pub use listener::{Listener, is_live, orders};
 pub use ports::{free_address, free_port};
 pub use python::python;

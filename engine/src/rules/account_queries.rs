@@ -1,0 +1,287 @@
+//! Answers a client's questions about an account of its firm: positions, balances, trades of the day
+//! (docs/rulebook.md §9).
+//!
+//! One report for each instrument or asset, a few per step, because there can be thousands. Whoever
+//! subscribes is told again what a command has changed, once the command is done.
+
+use crate::limits::{EXPIRY_WALK_MAX, NS_PER_DAY};
+use crate::log::event::Sink;
+use crate::rules::session::inbound::Inbound;
+use crate::state::engine::Engine;
+use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::market::trades::{Kept, TRADES_KEPT};
+use crate::state::risk::balances::Balance;
+use crate::state::risk::changes::Before;
+use crate::state::sessions::subscriptions::{Part, Subscription};
+pub(crate) use crate::state::tasks::AccountAnswer;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::{AccountPart, AccountResult, Boolean, Decimal8, EventFlags, Side};
+
+/// SubscriptionRequestType (263): whether the client is also told of changes.
+enum Subscribing {
+    Once,
+    Subscribe,
+    Unsubscribe,
+}
+
+impl Engine {
+    pub(crate) fn on_account_request(
+        &mut self,
+        session: SessionIndex,
+        m: Inbound<'_>,
+        sink: &mut dyn Sink,
+    ) {
+        let asked = *m.get::<j::AccountRequest>();
+        let (part, subscribing) = self.asked_part(&asked);
+        let Some(account) = self.account_of(session, &asked.account) else {
+            return self.report_none(session, &asked, part, AccountResult::UnknownAccount, sink);
+        };
+        let request = asked.request_id;
+        match subscribing {
+            Subscribing::Once => {}
+            Subscribing::Subscribe => {
+                if !self.subscriptions.add(Subscription { session, account, part, request }) {
+                    let full = AccountResult::TooManySubscriptions;
+                    return self.report_none(session, &asked, part, full, sink);
+                }
+                self.risk.set_watched(self.subscriptions.accounts());
+            }
+            Subscribing::Unsubscribe => {
+                self.subscriptions.remove(session, account, part);
+                self.risk.set_watched(self.subscriptions.accounts());
+                let over = AccountResult::Unsubscribed;
+                return self.report_none(session, &asked, part, over, sink);
+            }
+        }
+        let answer = AccountAnswer { session, request, account, part, next: 0, held: None };
+        self.tasks_mut().account = Some(answer);
+    }
+
+    /// Hosts with earlier rules take what they do not know for a question about positions.
+    fn asked_part(&self, asked: &j::AccountRequest) -> (Part, Subscribing) {
+        match asked.part.known() {
+            Some(AccountPart::Balances) => (Part::Balances, Subscribing::Once),
+            Some(AccountPart::Trades) if self.rules.has_trade_requests() => {
+                (Part::Trades, Subscribing::Once)
+            }
+            Some(AccountPart::PositionsSubscribe) if self.rules.has_account_subscriptions() => {
+                (Part::Positions, Subscribing::Subscribe)
+            }
+            Some(AccountPart::BalancesSubscribe) if self.rules.has_account_subscriptions() => {
+                (Part::Balances, Subscribing::Subscribe)
+            }
+            Some(AccountPart::PositionsUnsubscribe) if self.rules.has_account_subscriptions() => {
+                (Part::Positions, Subscribing::Unsubscribe)
+            }
+            Some(AccountPart::BalancesUnsubscribe) if self.rules.has_account_subscriptions() => {
+                (Part::Balances, Subscribing::Unsubscribe)
+            }
+            _ => (Part::Positions, Subscribing::Once),
+        }
+    }
+
+    /// Tells the subscribers of the next position or balance that the command has changed.
+    pub(crate) fn report_change(&mut self, sink: &mut dyn Sink) {
+        let Some((account, before)) = self.risk.next_change() else { return };
+        let (part, at) = match before {
+            Before::Position(instrument, _) => (Part::Positions, instrument),
+            Before::Balance(asset, _) => (Part::Balances, asset),
+        };
+        for told in 0.. {
+            let to = self.subscriptions.of(account, part).nth(told).copied();
+            let Some(Subscription { session, request, .. }) = to else { return };
+            let answer = AccountAnswer { session, request, account, part, next: 0, held: None };
+            self.report_row(&answer, at, AccountResult::Changed, true, sink);
+        }
+    }
+
+    /// Reports the next position or balance of the answer.
+    pub(crate) fn report_some_of_account(
+        &mut self,
+        mut answer: AccountAnswer,
+        sink: &mut dyn Sink,
+    ) {
+        let all = match answer.part {
+            Part::Positions => self.instruments.len() as u32,
+            Part::Balances => self.risk.money().assets_len(),
+            // Both sides of each trade that is kept.
+            Part::Trades => self.trade_id.min(TRADES_KEPT as u64) as u32 * 2,
+        };
+        let end = all.min(answer.next + EXPIRY_WALK_MAX);
+        while answer.next < end {
+            let at = answer.next;
+            answer.next += 1;
+            if self.has_row(&answer, at)
+                && let Some(before) = answer.held.replace(at)
+            {
+                self.tasks_mut().account = Some(answer);
+                return self.report_row(&answer, before, AccountResult::Found, false, sink);
+            }
+        }
+        if end < all {
+            self.tasks_mut().account = Some(answer);
+            return;
+        }
+        self.tasks_mut().account = None;
+        match answer.held {
+            Some(last) => self.report_row(&answer, last, AccountResult::Found, true, sink),
+            None => {
+                let account = self.risk.accounts().get(answer.account).name;
+                let asked = j::AccountRequest {
+                    request_id: answer.request,
+                    account,
+                    ..j::AccountRequest::ZERO
+                };
+                let nothing = AccountResult::Nothing;
+                self.report_none(answer.session, &asked, answer.part, nothing, sink);
+            }
+        }
+    }
+
+    /// One side of one of the last trades, oldest first; the buyer is first.
+    fn side_of_trade(&self, at: u32) -> Option<(&Kept, usize)> {
+        let oldest = self.trade_id.saturating_sub(TRADES_KEPT as u64) + 1;
+        let kept = self.trades.get(oldest + u64::from(at / 2))?;
+        Some((kept, at as usize % 2))
+    }
+
+    /// Whether there is anything to report of an instrument, asset or side of a trade.
+    fn has_row(&self, answer: &AccountAnswer, at: u32) -> bool {
+        let (risk, account) = (&self.risk, answer.account);
+        match answer.part {
+            Part::Positions => {
+                risk.position(account, at) != 0
+                    || risk.open_lots(account, at, Side::Buy) != 0
+                    || risk.open_lots(account, at, Side::Sell) != 0
+            }
+            Part::Balances => risk.money().balance(account, at) != Balance::default(),
+            Part::Trades => self.side_of_trade(at).is_some_and(|(kept, side)| {
+                let day_began = self.day_ends.saturating_sub(NS_PER_DAY);
+                kept.time >= day_began && self.owners.get(kept.owners[side]).account == account
+            }),
+        }
+    }
+
+    fn report_row(
+        &mut self,
+        answer: &AccountAnswer,
+        at: u32,
+        result: AccountResult,
+        is_last: bool,
+        sink: &mut dyn Sink,
+    ) {
+        let AccountAnswer { session, request, account, part, .. } = *answer;
+        let known = self.risk.accounts().get(account);
+        let (name, rates) = (known.name, known.rates);
+        let is_last = if is_last { Boolean::True } else { Boolean::False };
+        match part {
+            Part::Positions => {
+                let i = &self.instruments[InstrumentIndex(at)];
+                let qty = |lots| Decimal8::new(i.total_qty(lots));
+                let last = if i.last != 0 { i.last } else { i.reference };
+                let report = oe::PositionReport {
+                    request_id: request,
+                    account: name,
+                    instrument: InstrumentIndex(at).number().into(),
+                    position: qty(self.risk.position(account, at)),
+                    open_buy_qty: qty(self.risk.open_lots(account, at, Side::Buy)),
+                    open_sell_qty: qty(self.risk.open_lots(account, at, Side::Sell)),
+                    last_px: Decimal8::new(if last == 0 { 0 } else { i.price(last) }),
+                    result: result.into(),
+                    is_last: is_last.into(),
+                };
+                self.reply(session, &report, EventFlags::EMPTY, sink);
+            }
+            Part::Balances => {
+                let Balance { total, reserved, endowed: _ } =
+                    self.risk.money().balance(account, at);
+                let report = oe::BalanceReport {
+                    request_id: request,
+                    account: name,
+                    asset: self.risk.money().asset_name(at),
+                    balance: Decimal8::new(clamped(total)),
+                    reserved: Decimal8::new(clamped(reserved)),
+                    maker_ppm: i64::from(rates.maker_ppm).into(),
+                    taker_ppm: i64::from(rates.taker_ppm).into(),
+                    result: result.into(),
+                    is_last: is_last.into(),
+                };
+                self.reply(session, &report, EventFlags::EMPTY, sink);
+            }
+            Part::Trades => {
+                let (kept, side) = self.side_of_trade(at).expect("it was found before");
+                let trade = &kept.reports[side];
+                let report = oe::TradeReport {
+                    request_id: request,
+                    account: name,
+                    instrument: trade.instrument,
+                    trade_id: trade.trade_id,
+                    order_id: trade.order_id,
+                    exec_id: trade.exec_id,
+                    cl_ord_id: trade.cl_ord_id,
+                    last_px: trade.last_px,
+                    last_qty: trade.last_qty,
+                    fee: trade.fee,
+                    time: kept.time.into(),
+                    side: trade.side,
+                    aggressor: trade.aggressor,
+                    result: result.into(),
+                    is_last: is_last.into(),
+                };
+                self.reply(session, &report, EventFlags::EMPTY, sink);
+            }
+        }
+    }
+
+    /// The only answer to a request that finds nothing.
+    fn report_none(
+        &mut self,
+        session: SessionIndex,
+        asked: &j::AccountRequest,
+        part: Part,
+        result: AccountResult,
+        sink: &mut dyn Sink,
+    ) {
+        let (request_id, account) = (asked.request_id, asked.account);
+        let (result, is_last) = (result.into(), Boolean::True.into());
+        match part {
+            Part::Positions => {
+                let none = oe::PositionReport {
+                    request_id,
+                    account,
+                    result,
+                    is_last,
+                    ..oe::PositionReport::ZERO
+                };
+                self.reply(session, &none, EventFlags::EMPTY, sink);
+            }
+            Part::Balances => {
+                let none = oe::BalanceReport {
+                    request_id,
+                    account,
+                    result,
+                    is_last,
+                    ..oe::BalanceReport::ZERO
+                };
+                self.reply(session, &none, EventFlags::EMPTY, sink);
+            }
+            Part::Trades => {
+                let none = oe::TradeReport {
+                    request_id,
+                    account,
+                    result,
+                    is_last,
+                    ..oe::TradeReport::ZERO
+                };
+                self.reply(session, &none, EventFlags::EMPTY, sink);
+            }
+        }
+    }
+}
+
+/// An amount as a wire decimal; one that does not fit becomes the largest of its sign.
+fn clamped(amount: i128) -> i64 {
+    i64::try_from(amount).unwrap_or(if amount < 0 { i64::MIN } else { i64::MAX })
+}
