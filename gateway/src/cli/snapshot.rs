@@ -6,14 +6,15 @@
 
 use crate::cli::journal::outboxes::missing_behind;
 use crate::cli::journal::reading::progress::Progress;
-use crate::cli::journal::{End, JournalFiles, end_text, ends_well, grouped, time_text};
+use crate::cli::journal::reading::snapshots::{Whole, hash_text, of_data};
+use crate::cli::journal::{End, JournalFiles, end_text, ends_well, finish, grouped, time_text};
 use engine::log::Tail;
 use engine::snapshot::Header;
 use serde_json::{Value, json};
-use std::io::{self, Write};
+use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use storage::derived::snapshots::{Snapshots, Unusable, restore};
+use storage::derived::snapshots::{Unusable, restore};
 use sys::fs::reading::Reading;
 use sys::{Disk, RealDisk};
 
@@ -57,46 +58,6 @@ struct ListArgs {
     json: bool,
 }
 
-/// A snapshot with correct CRCs.
-pub(super) struct Whole {
-    pub(super) path: PathBuf,
-    /// Position of the log.
-    pub(super) tail: Tail,
-    pub(super) header: Header,
-    /// Output of `Engine::save`.
-    pub(super) bytes: Vec<u8>,
-}
-
-impl Whole {
-    /// Reads a snapshot and checks its CRCs; `None`: the file no longer exists.
-    pub(super) fn read(path: &Path) -> Option<Result<Self, Unusable>> {
-        let whole = Snapshots::on(RealDisk, Path::new("")).read(path).and_then(|(tail, bytes)| {
-            let header = *Header::read(&bytes)?;
-            Ok(Self { path: path.to_owned(), tail, header, bytes })
-        });
-        match whole {
-            Err(Unusable::Io(error)) if error.kind() == io::ErrorKind::NotFound => None,
-            whole => Some(whole),
-        }
-    }
-
-    /// Last sequence included.
-    pub(super) fn seq(&self) -> u64 {
-        self.header.seq.get()
-    }
-}
-
-/// Snapshot files of a data directory, the newest first.
-pub(super) fn of_data(data: &Path) -> io::Result<Vec<PathBuf>> {
-    Snapshots::on(RealDisk, data).list()
-}
-
-/// Log position of the newest intact snapshot of this partition.
-pub(super) fn newest_whole(data: &Path, partition: u32) -> io::Result<Option<Tail>> {
-    let whole = of_data(data)?.into_iter().filter_map(|path| Whole::read(&path)?.ok());
-    Ok(whole.map(|whole| whole.tail).find(|tail| tail.partition == partition))
-}
-
 /// Result of checking one snapshot.
 struct Checked {
     path: PathBuf,
@@ -113,7 +74,17 @@ struct Place {
     data: Option<PathBuf>,
 }
 
-pub(super) fn run(args: &SnapshotArgs, out: &mut impl Write) -> anyhow::Result<ExitCode> {
+/// Runs a snapshot tool.
+///
+/// # Errors
+/// A file cannot be read.
+pub fn run(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
+    let mut out = BufWriter::with_capacity(1 << 16, io::stdout().lock());
+    let done = report(args, &mut out);
+    finish(done, &mut out)
+}
+
+fn report(args: &SnapshotArgs, out: &mut impl Write) -> anyhow::Result<ExitCode> {
     let (args, verify) = match &args.what {
         What::List(args) => (args, false),
         What::Verify(args) => (args, true),
@@ -289,9 +260,4 @@ fn print(
         _ => {}
     }
     Ok(())
-}
-
-/// Format of hashes, as in `journal replay`.
-pub(super) fn hash_text(hash: u64) -> String {
-    format!("{hash:#018x}")
 }

@@ -45,8 +45,14 @@ pub(crate) const NAMES: [(&str, &str); 3] = [
 impl Stages {
     /// Stages without times.
     pub(crate) fn new() -> Self {
-        let utc = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        let begun = (Instant::now(), u64::try_from(utc.as_nanos()).unwrap_or(u64::MAX));
+        // Preemption between the two reads would look like a clock offset: the fastest pair counts.
+        let pairs = (0..5).map(|_| {
+            let before = Instant::now();
+            let utc = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+            (before.elapsed(), before, utc)
+        });
+        let (_, at, utc) = pairs.min().expect("five pairs");
+        let begun = (at, u64::try_from(utc.as_nanos()).unwrap_or(u64::MAX));
         Self { begun, times: [(); 3].map(|()| Distribution::new()), clocks_differ: false }
     }
 

@@ -11,8 +11,8 @@
 pub mod allocations;
 pub mod fix;
 mod fix_client;
-mod install;
 mod fixtures;
+mod install;
 mod listener;
 mod ports;
 mod python;
@@ -20,12 +20,12 @@ pub mod tier;
 mod venue;
 
 pub use fix_client::FixClient;
-pub use install::install;
 pub use fixtures::unpack_fixture;
+pub use install::install;
 pub use listener::{Listener, is_live, orders};
 pub use ports::{free_address, free_port};
 pub use python::python;
-pub use venue::{MATRIX, Venue, built, placed, program, scratch};
+pub use venue::{MATRIX, Venue, built, matrix, placed, program, scratch};
 
 use std::time::{Duration, Instant};
 
@@ -40,4 +40,10 @@ pub fn wait_until(what: &str, mut is_so: impl FnMut() -> bool) {
         assert!(Instant::now() < deadline, "not within {PATIENCE:?}: {what}");
         std::thread::sleep(Duration::from_millis(2));
     }
+}
+
+/// These bytes of a test stream, in which any loss, repetition or swap shows.
+pub fn patterned(stream: u64, range: std::ops::Range<usize>) -> Vec<u8> {
+    let mixed = |at| (at as u64 ^ stream << 40).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+    range.map(|at| (mixed(at) >> 56) as u8).collect()
 }

@@ -8,7 +8,10 @@ pub fn python(packages: &[&str]) -> Option<PathBuf> {
     // One environment for each set: two clients may have modules of the same name.
     let installed = install(&[&["python"], packages].concat());
     if installed.is_err() {
-        eprintln!("SKIPPED: no python3 with venv, or pip cannot install {}", packages.join(", "));
+        crate::tier::skip(format!(
+            "no python3 with venv, or pip cannot install {}",
+            packages.join(", ")
+        ));
     }
     installed.ok().map(|environment| environment.join("bin/python"))
 }

@@ -16,6 +16,11 @@ use std::time::{Duration, Instant};
 pub const MATRIX: [(&str, &str); 4] =
     [("uring", "fused"), ("uring", "3 gateways"), ("mio", "fused"), ("mio", "split")];
 
+/// The part of [`MATRIX`] for this tier. The basic one has each transport, fused and split.
+pub fn matrix() -> impl Iterator<Item = (&'static str, &'static str)> {
+    MATRIX.into_iter().step_by(if crate::tier::is_full() { 1 } else { 3 })
+}
+
 /// What `portcullis serve --print-config` prints.
 const DEMO: &str = include_str!("../../../src/server/config/demo.toml");
 

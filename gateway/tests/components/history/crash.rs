@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use storage::derived::feed_history::{History, HistoryError, Limit};
 use sys::Disk;
 use sys::fs::sim_disk::{Fault, Lie, SimDisk};
+use testkit::tier::cases;
 
 const TOTAL: u64 = 1500;
 /// With seed 23 the name of a full file is lost if it is not synced before the next file begins.
@@ -144,7 +145,7 @@ fn stories(lie: Option<Lie>) -> Vec<String> {
         };
         (0..=operations).filter_map(bad)
     };
-    (0..SEEDS).flat_map(one).collect()
+    (0..cases(SEEDS)).flat_map(one).collect()
 }
 
 #[test]
@@ -165,7 +166,7 @@ fn a_disk_that_lies_about_syncs_is_found_out() {
 #[test]
 fn an_older_snapshot_may_be_tried_and_then_the_newer_again() {
     let (mut refused, mut taken) = (0, 0);
-    for n in 0..SEEDS * 100 {
+    for n in 0..cases(SEEDS * 100) {
         let (seed, mut random) = (n % SEEDS, Dice(n));
         let disk = SimDisk::new(n);
         let mut history = begun(&disk, settings(seed), 1).unwrap();
@@ -193,7 +194,7 @@ fn an_older_snapshot_may_be_tried_and_then_the_newer_again() {
         let kept: Vec<Message> = (1..next).map(|seq| message(seed, seq)).collect();
         assert!(seen == kept, "{n}");
     }
-    assert!(refused > 100 && taken > 100, "{refused} {taken}");
+    assert!(refused > cases(100) && taken > cases(100), "{refused} {taken}");
 }
 
 /// Deletes what is not needed from `needed` on and dies at operation `crash_at`. Messages below
@@ -235,9 +236,10 @@ fn forgetting(
 
 #[test]
 fn the_power_may_go_while_old_files_are_forgotten() {
+    let seeds = cases(SEEDS);
     let all = |synced, needed, lie| {
-        let one = move |n: u64| forgetting(n % SEEDS, n / SEEDS, synced, needed, lie).err();
-        (0..SEEDS * 40).filter_map(one).collect::<Vec<String>>()
+        let one = move |n: u64| forgetting(n % seeds, n / seeds, synced, needed, lie).err();
+        (0..seeds * 40).filter_map(one).collect::<Vec<String>>()
     };
     for (synced, needed) in [(1201, 1201), (1201, 900), (700, TOTAL + 1), (1, TOTAL + 1)] {
         let bad = all(synced, needed, None);

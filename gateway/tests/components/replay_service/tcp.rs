@@ -6,7 +6,7 @@ use crate::replay_service::world::{Got, MS, OPEN, World, request};
 #[test]
 fn the_whole_day_and_then_the_live_feed_come_without_a_hole() {
     let mut dropped = 0;
-    for seed in 0..40 {
+    for seed in 0..testkit::tier::cases(40) {
         // What the tap dropped or the window cannot hold comes from the history.
         let mut world = World::new(seed, 700, 3 + seed as usize % 40, 2 + seed as usize % 60);
         world.tell();

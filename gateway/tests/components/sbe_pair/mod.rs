@@ -19,6 +19,7 @@ use sbe_schemas::types::{
 };
 use std::collections::BTreeMap;
 use std::panic::catch_unwind;
+use testkit::tier::{cases, is_full};
 use venue::{CLIENT, Venue, frame};
 
 const NOW_NS: u64 = 1_767_346_200_000_000_000;
@@ -394,7 +395,7 @@ fn some_plays(count: usize) -> Vec<Vec<Op>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: testkit::tier::cases(10_000) as u32, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: if is_full() { 10_000 } else { 300 }, ..ProptestConfig::default() })]
 
     #[test]
     fn each_report_is_seen_once_and_in_order(ops in plays()) {
@@ -405,10 +406,10 @@ proptest! {
 #[test]
 fn enough_is_played() {
     let mut all = Played::default();
-    some_plays(1000).iter().for_each(|ops| all += play(ops, None));
+    some_plays(cases(1000) as usize).iter().for_each(|ops| all += play(ops, None));
     let Played { reports, retransmissions, repeated, versions, refused } = all;
     let least = [reports, retransmissions, repeated, versions, refused].into_iter().min();
-    assert!(least > Some(300), "{all:?}");
+    assert!(least > Some(cases(300) as _), "{all:?}");
 }
 
 #[test]

@@ -10,16 +10,6 @@ use testkit::PATIENCE;
 
 use crate::transport::rigs::{Rig, Seen};
 
-/// Byte `at` of stream `stream`: any loss, repetition or swap shows.
-fn pattern(stream: u64, at: usize) -> u8 {
-    let mixed = (at as u64 ^ stream << 40).wrapping_mul(0x9E37_79B9_7F4A_7C15);
-    (mixed >> 56) as u8
-}
-
-pub(crate) fn patterned(stream: u64, range: std::ops::Range<usize>) -> Vec<u8> {
-    range.map(|at| pattern(stream, at)).collect()
-}
-
 /// What the transport has told of one connection.
 #[derive(Default)]
 pub(crate) struct Told {

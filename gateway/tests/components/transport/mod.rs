@@ -12,9 +12,10 @@ mod tls;
 
 use std::time::{Duration, Instant};
 
-use bench::{Bench, patterned};
+use bench::Bench;
 use net::{Close, CloseReason, ConnId, TransportLimits, WhenFull};
 use rigs::{Rig, Seen};
+use testkit::patterned;
 
 /// Runs every case on every back end, as tests named `uring::case` and so on.
 macro_rules! conformance {
@@ -523,10 +524,12 @@ fn stalled_readers_do_not_starve_the_others<R: Rig>(open: impl FnOnce(TransportL
     let mut stalled: Vec<_> = (0..40).map(|_| bench.connect()).collect();
     let (mut lively, lively_conn) = bench.connect();
     let mut sent = vec![0; stalled.len()];
+    let mut streams = vec![Vec::new(); stalled.len()];
     bench.until("all of them to be stalled", |bench| {
         for (number, (client, _)) in stalled.iter_mut().enumerate() {
-            let bytes = patterned(number as u64, sent[number]..sent[number] + (512 << 10));
-            sent[number] += bench.rig.send(client, &bytes);
+            let stream = &mut streams[number];
+            stream.extend(patterned(number as u64, stream.len()..sent[number] + (512 << 10)));
+            sent[number] += bench.rig.send(client, &stream[sent[number]..]);
         }
         stalled.iter().all(|(_, conn)| bench.transport().received(*conn).len() >= 64 << 10)
     });
@@ -538,7 +541,7 @@ fn stalled_readers_do_not_starve_the_others<R: Rig>(open: impl FnOnce(TransportL
             came.extend(bench.server_takes(*conn));
             came.len() >= sent[number]
         });
-        assert!(came == patterned(number as u64, 0..sent[number]));
+        assert!(came == streams[number][..sent[number]]);
     }
 }
 

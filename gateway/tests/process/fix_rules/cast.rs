@@ -53,9 +53,6 @@ pub fn config<'a>(
     let mut text = head
         .replace("sending_time_tolerance_s = 3600", "sending_time_tolerance_s = 120")
         .replace("connections_max = 64", "connections_max = 256")
-        .replace("sessions_max = 64", "sessions_max = 2048")
-        .replace("instruments_max = 64", "instruments_max = 512")
-        .replace("accounts_max = 256", "accounts_max = 4096")
         // Unused features would only slow down every start.
         .replace("orders_max = 262144", "orders_max = 4096")
         .replace("pages_max = 16384", "pages_max = 2048")
@@ -118,6 +115,12 @@ pub fn config<'a>(
             };
             add_session(&mut text, &comp_id(n, who), firm(who), user, account, &more);
         }
+    }
+    // Memory grows with accounts times instruments, and each start pays for it.
+    for (table, of_demo) in [("session", 64), ("instrument", 64), ("account", 256)] {
+        let needed = text.matches(&format!("[[{table}]]")).count();
+        let setting = |count: usize| format!("{table}s_max = {count}");
+        text = text.replace(&setting(of_demo), &setting(of_demo + needed));
     }
     text
 }

@@ -26,7 +26,7 @@ use simulated::Simulated;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
-use testkit::{MATRIX, Venue};
+use testkit::{MATRIX, Venue, matrix, tier};
 
 fn fail_if_any(wrong: &[String], where_: &str) {
     assert!(wrong.is_empty(), "{where_}: {} went wrong\n{}", wrong.len(), wrong.join("\n\n"));
@@ -36,7 +36,7 @@ fn fail_if_any(wrong: &[String], where_: &str) {
 fn every_rule_holds_on_every_transport_and_placement() {
     let cases = ["session", "orders"].into_iter().flat_map(script::read);
     let (timed, cases): (Vec<Case>, Vec<Case>) = cases.partition(Case::is_timed);
-    for combination in MATRIX {
+    for combination in matrix() {
         let host = Binary::start(combination, &cases, 0, |config| config);
         let (wrong, _) = play_through(&host, &cases);
         fail_if_any(&wrong, &format!("{combination:?}"));
@@ -75,7 +75,7 @@ fn orders_mean_the_same_when_the_venue_dies_after_any_line() {
     // Each line is followed by a kill in one of the four runs; in the last two also preceded by
     // one.
     let dies: [fn(usize) -> bool; 4] = [|n| n % 2 == 0, |n| n % 2 == 1, |n| n % 3 == 0, |_| true];
-    for (combination, dies) in MATRIX.into_iter().zip(dies) {
+    for (combination, dies) in MATRIX.into_iter().zip(dies).take(tier::cases(4) as usize) {
         let mut host = Binary::start(combination, &cases, 0, |config| config);
         let wrong = play_with_deaths(&mut host, &cases, &stories, dies);
         fail_if_any(&wrong, &format!("{combination:?}"));
@@ -116,7 +116,7 @@ fn abuse_gets_the_documented_answer_and_disturbs_no_neighbour() {
     if cases.is_empty() {
         return; // Others are wished.
     }
-    for combination in MATRIX {
+    for combination in matrix() {
         let host = Binary::start(combination, &cases, 1, |config| config);
         let neighbour = Neighbour::start(host.venue.connect("N000"));
         let (wrong, _) = play_through(&host, &cases);
@@ -135,7 +135,7 @@ fn abuse_gets_the_documented_answer_and_disturbs_no_neighbour() {
 #[test]
 fn limits_are_kept() {
     let (strict, slow) = (script::read("strict"), script::read("slow"));
-    for combination in MATRIX {
+    for combination in matrix() {
         play_timed(combination, &strict, |config| {
             config
                 .replace("logon_ms = 10000", "logon_ms = 500")
@@ -178,7 +178,7 @@ fn the_log_says_why_a_logon_is_refused() {
 /// Each case has its own venue, which is stopped by SIGTERM.
 #[test]
 fn a_venue_that_stops_says_so() {
-    for combination in MATRIX {
+    for combination in matrix() {
         for case in script::read("stop") {
             let cases = [case];
             let mut host = Binary::start(combination, &cases, 0, |config| config);
@@ -198,6 +198,7 @@ fn a_venue_that_stops_says_so() {
 
 /// Plays each case in the simulator: once as written, and once with a crash after every line if the
 /// case allows that. After a crash at any point, all clients must find their sessions in order.
+/// The basic tier crashes a tenth of the cases.
 #[test]
 fn every_rule_holds_in_the_simulator() {
     let directories = ["session", "orders", "hours"];
@@ -224,6 +225,9 @@ fn simulate(n: usize, case: &Case) -> Result<(), String> {
     let host = Simulated::new(n, case);
     let mut play = Play::new(case, n, &host);
     play.run(&host)?;
+    if !tier::is_full() && !n.is_multiple_of(10) {
+        return Ok(());
+    }
     if case.survives() {
         for later_ms in [0, 2000] {
             play_with_crashes(n, case, &play.story(), later_ms)

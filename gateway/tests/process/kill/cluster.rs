@@ -19,7 +19,7 @@ const NAMES: [&str; HOSTS] = ["a", "b", "c"];
 
 #[test]
 fn nobody_outside_notices_more_than_a_lost_connection_when_a_leader_goes() {
-    let (first, runs) = (setting("KILL_SEED", 1), setting("KILL_RUNS", 4));
+    let (first, runs) = (setting("KILL_SEED", 1), setting("KILL_RUNS", testkit::tier::cases(4)));
     let mut all = Seen::default();
     for seed in first..first + runs {
         println!("KILL_SEED={seed} KILL_RUNS=1 … nobody_outside_notices");

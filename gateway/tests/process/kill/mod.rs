@@ -42,7 +42,10 @@ fn setting(name: &str, default: u64) -> u64 {
 
 #[test]
 fn whatever_is_killed_when_nobody_outside_notices() {
-    let (first, runs) = (setting("KILL_SEED", 1), setting("KILL_RUNS", 8));
+    let (first, runs) = (
+        setting("KILL_SEED", 1),
+        setting("KILL_RUNS", if testkit::tier::is_full() { 8 } else { 2 }),
+    );
     let kills = setting("KILL_KILLS", 3);
     let mut all = Seen::default();
     for seed in first..first + runs {

@@ -15,11 +15,11 @@ mod tls;
 mod traces;
 
 use std::os::unix::fs::PermissionsExt;
-use testkit::{FixClient, MATRIX, Venue, is_live, orders, wait_until};
+use testkit::{FixClient, MATRIX, Venue, is_live, matrix, orders, wait_until};
 
 #[test]
 fn two_clients_trade_and_both_get_reports() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let venue = Venue::start(transport, placement, |config| config);
         let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
         a.order("a1", "1", "100", "10.5");
@@ -65,7 +65,7 @@ fn a_venue_that_cannot_log_goes_on() {
 
 #[test]
 fn hostile_bytes_get_the_documented_answer_and_disturb_nobody() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let venue = Venue::start(transport, placement, |config| config);
         let mut honest = venue.log_on("CLIENT1");
         let mut bad = venue.log_on("CLIENT2");
@@ -152,7 +152,7 @@ fn hostile_bytes_get_the_documented_answer_and_disturb_nobody() {
 
 #[test]
 fn numbers_go_on_over_kill_9_and_missed_reports_come_again() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let mut venue = Venue::start(transport, placement, |config| config);
         let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
         for n in 0..50 {
@@ -184,7 +184,7 @@ fn numbers_go_on_over_kill_9_and_missed_reports_come_again() {
 
 #[test]
 fn whatever_is_asked_for_again_a_number_comes_once_without_poss_dup() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let venue = Venue::start(transport, placement, |config| config);
         let mut a = venue.log_on("CLIENT1");
         let mut bytes = Vec::new();
@@ -211,7 +211,7 @@ fn whatever_is_asked_for_again_a_number_comes_once_without_poss_dup() {
 
 #[test]
 fn a_client_that_closes_its_half_still_gets_every_answer() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let venue = Venue::start(transport, placement, |config| config);
         let mut a = venue.connect("CLIENT1");
         let mut bytes = a.message("A", "98=0|108=30|554=client1|");
@@ -245,7 +245,7 @@ fn a_client_that_closes_its_half_still_gets_every_answer() {
 
 #[test]
 fn a_slow_reader_loses_nothing_and_holds_nobody_up() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let venue = Venue::start(transport, placement, |config| config);
         let (mut slow, mut honest) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
         const ORDERS: usize = 4000;
@@ -361,7 +361,7 @@ fn a_hundred_thousand_orders_are_cancelled_at_once_through_64_slots() {
 
 #[test]
 fn sigterm_says_goodbye_and_exits_with_zero() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let mut venue = Venue::start(transport, placement, |config| config);
         let mut a = venue.log_on("CLIENT1");
         a.order("a1", "1", "100", "10.5");
@@ -382,7 +382,7 @@ fn sigterm_says_goodbye_and_exits_with_zero() {
 
 #[test]
 fn a_listener_that_joins_in_the_middle_has_the_book_order_by_order() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let venue = Venue::start(transport, placement, |config| {
             config.replace("snapshot_ms = 1000", "snapshot_ms = 200")
         });
@@ -513,7 +513,7 @@ fn a_flood_from_one_client_does_not_hold_up_another() {
 
 #[test]
 fn the_venue_stops_though_a_client_never_does() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let mut venue = Venue::start(transport, placement, |config| config);
         let mut stubborn = venue.log_on("CLIENT1");
         let bytes: Vec<u8> = (0..20_000).flat_map(|_| stubborn.message("0", "")).collect();

@@ -3,7 +3,7 @@
 
 use std::os::unix::process::ExitStatusExt;
 use std::process::{Command, Stdio};
-use testkit::{MATRIX, Venue, wait_until};
+use testkit::{MATRIX, Venue, matrix, wait_until};
 
 /// The answer, and whether the exit code says that it was done.
 pub fn operate(venue: &Venue, words: &str) -> (serde_json::Value, bool) {
@@ -21,7 +21,7 @@ fn done(venue: &Venue, words: &str, affected: u64) {
 
 #[test]
 fn operator_commands_take_effect_and_clients_get_reports() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         let mut venue = Venue::start(transport, placement, |config| config);
         let mut listener = venue.listen(&["--print"]);
         listener.wait_until_live("ACME");

@@ -14,7 +14,7 @@ use std::net::{Ipv4Addr, TcpStream, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
-use testkit::{FixClient, MATRIX, PATIENCE, Venue, wait_until};
+use testkit::{FixClient, PATIENCE, Venue, matrix, wait_until};
 
 type Told = BTreeMap<u64, Vec<u8>>;
 
@@ -242,7 +242,7 @@ fn trade(a: &mut FixClient, b: &mut FixClient, rounds: std::ops::Range<u32>) -> 
 
 #[test]
 fn lines_replay_and_a_second_life_say_the_same() {
-    for (transport, placement) in MATRIX {
+    for (transport, placement) in matrix() {
         // Requests one message at a time and in bursts; the answers are the same.
         let by = if placement == "split" { "burst" } else { "socket" };
         let mut venue = Venue::start(transport, placement, |config| {

@@ -55,7 +55,7 @@ fn clients_from_the_registries_need_only_another_address() {
 /// The same in JavaScript; `None`: this host has no npm, or it cannot install ccxt.
 fn node(scripts: &Path, address: &str) -> Option<Output> {
     let Ok(folder) = testkit::install(&["npm", scripts.to_str().unwrap()]) else {
-        eprintln!("SKIPPED: there is no npm, or it cannot install ccxt");
+        testkit::tier::skip("there is no npm, or it cannot install ccxt");
         return None;
     };
     // A script finds packages beside it.

@@ -2,4 +2,5 @@
 
 pub(super) mod files;
 pub(in crate::cli) mod progress;
+pub(in crate::cli) mod snapshots;
 pub(super) mod waypoints;

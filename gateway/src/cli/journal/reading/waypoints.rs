@@ -3,8 +3,8 @@
 //! A replay from the beginning, a replay from a snapshot and the live venue must agree. So at the
 //! sequence of each snapshot, the replayed state is compared with it.
 
+use crate::cli::journal::reading::snapshots::{Whole, hash_text, of_data};
 use crate::cli::journal::{JournalFiles, grouped};
-use crate::cli::snapshot::{Whole, hash_text, of_data};
 use anyhow::bail;
 use engine::Engine;
 use engine::log::Tail;
