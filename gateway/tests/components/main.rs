@@ -7,6 +7,7 @@
     reason = "a test"
 )]
 
+mod earlier_paths;
 mod fix_codec;
 mod fix_no_alloc;
 mod fuzz;

@@ -92,7 +92,8 @@ fn venue(kind: TransportKind, directory: PathBuf) -> (String, Arc<AtomicBool>, A
         let mut publisher = Publisher::new(feed, Packer::new(1, 1), Nowhere::open(), 1_000_000_000);
         let mut partition = Partition::new(limits, journal, config.reference_data().unwrap());
         give.send(address.to_string()).unwrap();
-        loop {
+        // Until the test drops its end.
+        while Arc::strong_count(&switch) > 1 {
             let before = allocations::count();
             let now = clock::utc_now_ns();
             gateway.turn(now);
@@ -101,7 +102,8 @@ fn venue(kind: TransportKind, directory: PathBuf) -> (String, Arc<AtomicBool>, A
             if switch.load(Ordering::Relaxed) {
                 result.fetch_add(allocations::count() - before, Ordering::Relaxed);
             }
-            std::thread::yield_now();
+            // On a busy machine, a yield would cost a whole time slice.
+            std::thread::sleep(std::time::Duration::from_micros(20));
         }
     });
     (take.recv().unwrap(), counting, counted)

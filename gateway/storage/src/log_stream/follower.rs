@@ -1,12 +1,12 @@
 //! A library for programs that need the exchange's state or events: an engine that follows the log.
 //!
 //! ```no_run
-//! # use gateway::storage::log_stream::{Follower, Source, StartAt, Update};
+//! # use storage::log_stream::{Follower, Source, StartAt, Update};
 //! # use std::time::Duration;
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! # let source = Source {
 //! #     hosts: vec!["10.0.0.5:9005".into()],
-//! #     key: gateway::io::tcp::encrypted::SharedKey::new(b"the key"),
+//! #     key: sys::tcp::encrypted::SharedKey::new(b"the key"),
 //! # };
 //! let mut follower = Follower::new(source, StartAt::Newest);
 //! loop {

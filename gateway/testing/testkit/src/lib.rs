@@ -2,10 +2,9 @@
 //!
 //! [`fix`] writes and reads FIX messages without I/O; [`FixClient`] drives it over a blocking
 //! socket; [`Venue`] is the `portcullis` binary as a child process with ports and data of its own,
-//! [`Listener`] a subscriber of its feed; [`allocations`] counts what a thread allocates, [`python`] installs programs of others. Nothing
-//! here depends on the venue's code, so an error in the venue's codec cannot hide behind the same
-//! error in its test client. Random numbers come from `engine::fake_log::Dice`, which the simulated
-//! log needs as well.
+//! [`Listener`] a subscriber of its feed. [`allocations`] counts what a thread allocates, [`python`]
+//! installs third-party programs, and [`tier`] selects seeds and reports skips. Nothing here depends
+//! on the venue's code, so an error in its codec cannot hide behind the same error in a test client.
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test fails where it stands")]
 
 pub mod allocations;

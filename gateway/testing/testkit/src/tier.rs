@@ -18,6 +18,12 @@ pub fn cases(full: u64) -> u64 {
     if is_full() { full } else { full.div_ceil(10) }
 }
 
+/// Fault positions of an exhaustive test: all in the full tier, otherwise every eleventh. That is
+/// prime, so it does not follow a period of the workload.
+pub fn sample<I: Iterator>(all: I) -> impl Iterator<Item = I::Item> {
+    all.step_by(if is_full() { 1 } else { 11 })
+}
+
 /// Whether a test that is in both tiers runs its step with the third-party `program`: only in the
 /// full tier, where a missing program is reported.
 pub fn runs_step_with(program: &str) -> bool {

@@ -278,6 +278,8 @@ fn a_client_that_stays_behind_too_long_is_cut_off_and_gets_all_of_it_later() {
             .replace("rate_hard = 100000", "rate_hard = 1000000")
     });
     let mut slow = venue.log_on("CLIENT1");
+    // Otherwise the kernel may grow the buffer to 32 MiB.
+    socket2::SockRef::from(&slow.socket()).set_recv_buffer_size(128 << 10).unwrap();
     const ORDERS: usize = 120_000; // More reports than all socket buffers hold.
     let mut bytes = Vec::new();
     for n in 0..ORDERS {

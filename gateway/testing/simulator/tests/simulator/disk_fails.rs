@@ -6,6 +6,7 @@ use simulator::venue::real::{Deaths, Real, Trouble};
 use simulator::venue::world::{Ended, Plan, World};
 use storage::journal::Durability;
 use sys::fs::sim_disk::{Fault, Lie};
+use testkit::tier::sample;
 
 /// About 200 commands and an occasional kill.
 const DAY: Plan = Plan {
@@ -82,7 +83,7 @@ fn a_fault_at_every_operation_and_more_in_recovery_lose_nothing() {
     let operations = play(seed, plan, Trouble::NONE).store.disk.operations();
     assert!(operations > 100, "{operations} operations");
     for fault in [Fault::Crash, Fault::Write, Fault::Sync] {
-        for at in 0..operations {
+        for at in sample(0..operations) {
             let first = Some((fault, at));
             play(seed, plan, Trouble { first, faults: 5, reach: 60, ..Trouble::NONE });
         }
@@ -95,7 +96,7 @@ fn a_kill_after_every_command_loses_nothing() {
     let plan = Plan { steps: 150, crash: 0, ..DAY };
     let all = play(seed, plan, Trouble::NONE).seq;
     assert!(all > 60, "the script has {all} commands");
-    for seq in 1..=all {
+    for seq in sample(1..=all) {
         play(seed, Plan { crash_after: Some(seq), ..plan }, Trouble::NONE);
     }
 }

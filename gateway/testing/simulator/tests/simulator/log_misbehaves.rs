@@ -6,6 +6,7 @@ use engine::fake_log::Faults;
 use simulator::venue::fake::Fake;
 use simulator::venue::history::{Got, History};
 use simulator::venue::world::{Ended, Plan, World};
+use testkit::tier::sample;
 
 fn play(seed: u64, plan: Plan, faults: Faults) -> Ended<Fake> {
     let ended = World::new(seed, plan, Fake::new(seed, faults)).run();
@@ -79,7 +80,7 @@ fn a_crash_after_every_command_loses_nothing_that_was_told() {
     let plan = Plan { steps: 250, ..Plan::default() };
     let all = play(seed, plan, Faults::default()).seq;
     assert!(all > 60, "the script has {all} commands");
-    for seq in 1..=all {
+    for seq in sample(1..=all) {
         play(seed, Plan { crash_after: Some(seq), ..plan }, Faults::default());
     }
 }
