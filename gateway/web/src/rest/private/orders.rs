@@ -418,6 +418,10 @@ pub(super) fn new_order(exchange: &Exchange, parameters: &mut Parameters) -> Res
         }
         if shown != 0 {
             check_quantity(instrument, shown)?;
+            let slices_max = engine.iceberg_slices_max();
+            if slices_max.is_some_and(|max| quantity > shown.saturating_mul(max.into())) {
+                return Err(ApiError::filter("ICEBERG_PARTS"));
+            }
             fields.push((tag::MAX_FLOOR, decimal(shown)));
         }
     }
