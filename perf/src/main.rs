@@ -37,7 +37,7 @@ use workload::flow::generate;
 /// End to end: run `portcullis serve`, then `portcullis-perf latency --with-floor`. Matching only:
 /// run `portcullis-perf flow busy.flow`, then `portcullis-perf match busy.flow`.
 #[derive(Parser)]
-#[command(name = "portcullis-perf", version = VERSION, propagate_version = true)]
+#[command(name = "portcullis-perf", version = VERSION, propagate_version = true, term_width = 120)]
 struct Arguments {
     #[command(subcommand)]
     command: Command,

@@ -11,6 +11,7 @@ use records::stores::archive;
 #[cfg(feature = "kafka")]
 use records::stores::kafka;
 use records::stores::status;
+use std::io::IsTerminal;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -91,7 +92,12 @@ fn main() -> ExitCode {
 fn run() -> anyhow::Result<()> {
     // Databases and buckets are reached with the same cryptography as venues.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
-    tracing_subscriber::fmt().with_writer(std::io::stderr).with_target(false).init();
+    let log = tracing_subscriber::fmt().with_writer(std::io::stderr).with_target(false);
+    if std::io::stderr().is_terminal() {
+        log.init()
+    } else {
+        log.with_ansi(false).init()
+    }
     match Arguments::parse().command {
         Command::Run(Run { print_config: true, .. }) => print!("{DEMO}"),
         Command::Run(Run { file, .. }) => {

@@ -33,6 +33,13 @@ fn an_account_stays_funded_without_its_deposit_line() {
     let mut client = restart(&mut venue, "# paid", "funded = false");
     client.send("D", &buy("c", "CASH"));
     client.expect("35=8 150=0");
+    assert!(!venue.stderr().contains("1/CASH"), "{}", venue.stderr());
+
+    // Neither can turn the check on again: the first is no instruction, and an order is open.
+    restart(&mut venue, "\nfunded = false", &format!("\n{deposit}"));
+    assert!(venue.stderr().contains("account 1/CASH has a deposit, but"), "{}", venue.stderr());
+    restart(&mut venue, deposit, "funded = true");
+    assert!(venue.stderr().contains("account 1/CASH keeps funded = false"), "{}", venue.stderr());
 }
 
 #[test]
@@ -47,6 +54,9 @@ fn the_iceberg_slice_limit_follows_the_configuration() {
     client.expect(&format!("35=8 150=8 103=99 {TEXT}"));
     client.send("D", &iceberg("b", "0.1"));
     client.expect("35=8 150=0");
+    testkit::wait_until("the operator sees the slice size", || {
+        crate::wire::operator::operate(&venue, "show orders").0["rows"][0]["displayQty"] == "0.1"
+    });
     client.send("G", &(iceberg("c", "0.09999") + "41=b|"));
     client.expect(&format!("35=9 102=99 {TEXT}"));
 

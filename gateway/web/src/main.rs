@@ -6,6 +6,7 @@ use app::VERSION;
 use app::keys::{key_at, log_stream_key};
 use app::manual;
 use clap::{CommandFactory, Parser};
+use std::io::IsTerminal;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -54,7 +55,12 @@ fn run() -> anyhow::Result<()> {
     if let Some(directory) = &options.manual {
         return manual::write(Options::command(), directory);
     }
-    tracing_subscriber::fmt().with_writer(std::io::stderr).with_target(false).init();
+    let log = tracing_subscriber::fmt().with_writer(std::io::stderr).with_target(false);
+    if std::io::stderr().is_terminal() {
+        log.init()
+    } else {
+        log.with_ansi(false).init()
+    }
     let key = log_stream_key(&options.key)
         .map_err(|[problem, fix]| anyhow!("--key: {problem}\n  fix: {fix}"))?;
     let keys = options.accounts.map(|file| Keys::read(&file)).transpose()?;

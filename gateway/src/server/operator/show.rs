@@ -265,6 +265,7 @@ fn orders(engine: &Engine, wanted: impl Fn(SessionIndex, u32) -> bool) -> Table 
         "stopPx",
         "quantity",
         "filled",
+        "displayQty",
     ];
     (columns, rows)
 }
@@ -286,6 +287,7 @@ fn open_order(engine: &Engine, comp_id: &[u8], order: &Order, cl_ord_id: &[u8]) 
         json!(price(order.stop_ticks)),
         json!(decimal(i.qty(order.lots).into())),
         json!(decimal(i.qty(order.filled_lots).into())),
+        json!((order.display_lots != 0).then(|| decimal(i.qty(order.display_lots).into()))),
     ]
 }
 

@@ -10,6 +10,8 @@ use sys::threads::idle::Waiting;
 
 /// Facts that are known only after the start.
 pub(super) struct Started<'a> {
+    /// Rules version of the log.
+    pub(super) rules: u32,
     pub(super) back_end: &'a str,
     pub(super) path_to_device: &'a str,
     pub(super) on_ring: bool,
@@ -80,6 +82,7 @@ pub(super) fn announce(
             s.torn_bytes
         )?;
     }
+    writeln!(out, "  rules       version {}", s.rules)?;
     writeln!(out, "  durability  {durability}")?;
     if config.host.durability == Durability::Disk {
         let thread = if s.on_ring { "the gateway's ring" } else { "its own thread" };

@@ -12,6 +12,7 @@
 mod banner;
 mod cluster;
 pub mod fix_market_data;
+mod funding;
 mod gateways;
 mod line_b;
 mod log_stream;
@@ -162,6 +163,7 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         }
     }
     let replay_ms = begun.elapsed().as_millis();
+    funding::warn_of_differences(config, engine.partition.engine());
 
     // 2. Clients: order entry, and the operator's socket.
     let addresses = listen(config, &mut host.transports)?;
@@ -227,6 +229,7 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     let leads_alone = placement != Placement::Split && config.cluster.is_some();
     let waiting = if leads_alone { waiting.of_leader(cores) } else { waiting };
     let started = Started {
+        rules: engine.partition.engine().active_rules().version(),
         back_end,
         path_to_device: engine.partition.log().journal().path_to_device().unwrap_or_default(),
         on_ring: writes_journal,

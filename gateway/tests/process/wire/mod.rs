@@ -6,7 +6,7 @@ mod clock;
 mod dbn;
 mod gateways;
 mod metrics;
-mod operator;
+pub mod operator;
 mod orders;
 mod replay;
 mod signed_logon;
