@@ -1,6 +1,5 @@
 //! Event ring and doorbell without the rest of the gateway, so that loom tries every interleaving of
 //! their threads after a short build: `RUSTFLAGS="--cfg loom" cargo test -p loom-tests`.
-#![expect(dead_code, reason = "the transports use the rest")]
 
 #[path = "../../sys/src/threads/doorbell.rs"]
 pub mod doorbell;

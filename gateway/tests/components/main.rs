@@ -11,13 +11,9 @@ mod earlier_paths;
 mod fix_codec;
 mod fix_no_alloc;
 mod fuzz;
-mod history;
-mod journal;
 mod layers;
 mod no_alloc;
 mod pages;
-mod replay_service;
-mod sbe_pair;
 mod transport;
 
 #[global_allocator]

@@ -280,7 +280,7 @@ fn a_client_that_stays_behind_too_long_is_cut_off_and_gets_all_of_it_later() {
     let mut slow = venue.log_on("CLIENT1");
     // Otherwise the kernel may grow the buffer to 32 MiB.
     socket2::SockRef::from(&slow.socket()).set_recv_buffer_size(128 << 10).unwrap();
-    const ORDERS: usize = 120_000; // More reports than all socket buffers hold.
+    const ORDERS: usize = 50_000; // More reports than all socket buffers hold.
     let mut bytes = Vec::new();
     for n in 0..ORDERS {
         let order = format!("11=s{n}|55=ACME|54=1|60=NOW|38=1|40=2|44=1|");
@@ -288,8 +288,12 @@ fn a_client_that_stays_behind_too_long_is_cut_off_and_gets_all_of_it_later() {
     }
     let writer = slow.write_in_background(bytes);
     let _ = writer.join().unwrap(); // Ends when the venue closes, or when all is written.
-    // It reads nothing until its session can log on again, which shows that the venue has closed
-    // the connection.
+    // It reads nothing until the venue has cut it off. An earlier Logon would end the connection too.
+    testkit::wait_until("the client is cut off", || {
+        std::thread::sleep(std::time::Duration::from_millis(100));
+        let session = &operator::operate(&venue, "show sessions").0["rows"][0];
+        session["connected"] == false && session["sent"] != 0
+    });
     let mut back = venue.reconnect(&slow);
     let read = slow.read_until_end();
     assert!(read < ORDERS, "{read}");

@@ -1,4 +1,4 @@
-//! Seeded runs of the simulators.
+//! Seeded runs of the simulators, and of single components on a simulated disk or network.
 //!
 //! A failure prints its seed. `SIM_SEED=n cargo test -p simulator` repeats it.
 //! `SIM_SEEDS=n` sets the number of seeds, `SIM_FIRST=n` the first one.
@@ -14,10 +14,18 @@ mod abuse;
 mod binary_session;
 mod cluster;
 mod disk_fails;
+mod history;
+mod journal;
 mod log_misbehaves;
 mod planted;
+mod replay_service;
+mod sbe_pair;
 
+use testkit::allocations::Counting;
 use testkit::tier;
+
+#[global_allocator]
+static COUNTING: Counting = Counting;
 
 fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().and_then(|text| text.parse().ok())

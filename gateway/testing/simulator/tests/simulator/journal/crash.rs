@@ -22,8 +22,7 @@ fn each_seed(count: u64, test: &str, mut play: impl FnMut(u64) -> Result<(), Str
     for seed in seeds(count) {
         if let Err(why) = play(seed) {
             panic!(
-                "seed {seed}: {why}\n  again: JOURNAL_SEED={seed} cargo test -p gateway --test \
-                 components {test}"
+                "seed {seed}: {why}\n  again: JOURNAL_SEED={seed} cargo test -p simulator {test}"
             );
         }
     }

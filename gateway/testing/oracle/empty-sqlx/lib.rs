@@ -1,0 +1,1 @@
+//! Replaces a dependency that fefix declares but does not use: see `[patch]` in the root manifest.
