@@ -1,6 +1,6 @@
 //! Counts the allocations of each thread. A test program that counts installs the allocator:
 //!
-//! ```ignore
+//! ```
 //! #[global_allocator]
 //! static COUNTING: testkit::allocations::Counting = testkit::allocations::Counting;
 //! ```
