@@ -16,9 +16,10 @@ use std::time::{Duration, Instant};
 pub const MATRIX: [(&str, &str); 4] =
     [("uring", "fused"), ("uring", "3 gateways"), ("mio", "fused"), ("mio", "split")];
 
-/// The part of [`MATRIX`] for this tier. The basic one has each transport, fused and split.
+/// The part of [`MATRIX`] for this tier. In the basic one, the name of the test picks one entry.
 pub fn matrix() -> impl Iterator<Item = (&'static str, &'static str)> {
-    MATRIX.into_iter().step_by(if crate::tier::is_full() { 1 } else { 3 })
+    let picked = std::thread::current().name().map_or(0, str::len) % MATRIX.len();
+    MATRIX.into_iter().filter(move |entry| crate::tier::is_full() || *entry == MATRIX[picked])
 }
 
 /// What `portcullis serve --print-config` prints.

@@ -19,6 +19,9 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 /// Default duration in the full tier.
 const SECONDS: u64 = 10;
+/// Enough cases for every kind of response to occur. The full tier runs at least so many.
+const FIX_CASES: u64 = 5000;
+const SBE_CASES: u64 = 25_000;
 
 #[test]
 fn whatever_a_client_sends_the_properties_hold() {
@@ -29,7 +32,7 @@ fn whatever_a_client_sends_the_properties_hold() {
     assert!(played >= 30, "a corpus of {played}");
     planted_faults_are_found();
     let mut all = Told::default();
-    let cases = for_a_while("", |seed| {
+    let cases = for_a_while("", FIX_CASES, |seed| {
         let (told, length) = catch_unwind(|| play(seed))
             .map_err(|_| Generator::new(seed).stream().bytes.escape_ascii().to_string())?;
         all.messages += told.messages;
@@ -39,7 +42,7 @@ fn whatever_a_client_sends_the_properties_hold() {
         Ok(length)
     });
     println!("{all:?}");
-    if cases >= 1000 {
+    if cases >= FIX_CASES {
         assert!(all.orders > 100 && all.trades > 10, "{all:?}");
         let reasons = [0, 1, 2, 4, 5, 6, 9, 11, 13, 14, 15, 16, 99];
         assert!(reasons.iter().all(|reason| all.reasons.contains(reason)), "{all:?}");
@@ -49,7 +52,7 @@ fn whatever_a_client_sends_the_properties_hold() {
 #[test]
 fn whatever_an_sbe_client_sends_the_properties_hold() {
     let mut all = properties::sbe::Told::default();
-    let cases = for_a_while("sbe", |seed| {
+    let cases = for_a_while("sbe", SBE_CASES, |seed| {
         let (told, length) = catch_unwind(|| play_sbe(seed))
             .map_err(|_| format!("{:02x?}", generate_sbe::Generator::new(seed).stream().bytes))?;
         all.frames += told.frames;
@@ -62,7 +65,7 @@ fn whatever_an_sbe_client_sends_the_properties_hold() {
         Ok(length)
     });
     println!("{all:?}");
-    if cases >= 1000 {
+    if cases >= SBE_CASES {
         let least = [all.orders, all.trades, all.repeated, all.gaps].into_iter().min();
         assert!(least > Some(100), "{all:?}");
         assert!([2, 3, 5, 6, 7, 8].iter().all(|field| all.fields.contains(field)), "{all:?}");
@@ -74,7 +77,7 @@ fn whatever_an_sbe_client_sends_the_properties_hold() {
 
 /// Runs one seed after another until the time is over. The error of a case has its input. Returns
 /// the number of cases.
-fn for_a_while(name: &str, mut case: impl FnMut(u64) -> Result<usize, String>) -> u64 {
+fn for_a_while(name: &str, enough: u64, mut case: impl FnMut(u64) -> Result<usize, String>) -> u64 {
     let first = number("FUZZ_SEED").unwrap_or_else(|| {
         SystemTime::now().duration_since(UNIX_EPOCH).map_or(1, |since| since.as_secs())
     });
@@ -85,7 +88,7 @@ fn for_a_while(name: &str, mut case: impl FnMut(u64) -> Result<usize, String>) -
     let begun = Instant::now();
     let (mut cases, mut bytes) = (0, 0);
     // A busy host takes longer in the full tier; it does not try less.
-    let cases_min = if testkit::tier::is_full() { 1000 } else { 1 };
+    let cases_min = if testkit::tier::is_full() { enough } else { 1 };
     while cases < cases_max && (cases < cases_min || begun.elapsed() < seconds) {
         let seed = first.wrapping_add(cases);
         bytes += case(seed).unwrap_or_else(|input| {

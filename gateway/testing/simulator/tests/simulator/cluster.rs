@@ -3,6 +3,7 @@
 
 use simulator::cluster::world::{Ended, Plan, Planted, World};
 use storage::journal::Durability;
+use testkit::tier::cases;
 
 fn setting(name: &str, default: u64) -> u64 {
     std::env::var(name).map_or(default, |text| text.parse().expect(name))
@@ -28,15 +29,21 @@ fn durability(seed: u64) -> Durability {
 
 #[test]
 fn a_quiet_cluster_elects_one_leader_and_commits() {
-    let all = run(|seed| Plan { durability: durability(seed), ..Plan::QUIET }, 10);
-    assert!(all.answered > 1000 && all.leaders <= 2 * setting("CLUSTER_RUNS", 10), "{all:?}");
+    let all = run(|seed| Plan { durability: durability(seed), ..Plan::QUIET }, cases(10));
+    assert!(
+        all.answered > cases(1000) && all.leaders <= 2 * setting("CLUSTER_RUNS", cases(10)),
+        "{all:?}"
+    );
 }
 
 #[test]
 fn hosts_that_join_and_are_silent_cost_nobody_the_lead() {
     let joins = |seed| Plan { durability: durability(seed), begun_by_one: true, ..Plan::QUIET };
-    let all = run(joins, 10);
-    assert!(all.answered > 1000 && all.leaders <= setting("CLUSTER_RUNS", 10), "{all:?}");
+    let all = run(joins, cases(10));
+    assert!(
+        all.answered > cases(1000) && all.leaders <= setting("CLUSTER_RUNS", cases(10)),
+        "{all:?}"
+    );
 }
 
 #[test]
@@ -56,13 +63,16 @@ fn hosts_that_start_from_a_snapshot_know_who_takes_part() {
 fn hosts_with_slow_disks_keep_their_leader() {
     // Writes of up to 300 ms. A leader that hears nothing for 100 ms steps down.
     let slow = |seed| Plan { durability: durability(seed), write_steps: 300, ..Plan::QUIET };
-    let all = run(slow, 10);
-    assert!(all.answered > 1000 && all.leaders <= setting("CLUSTER_RUNS", 10), "{all:?}");
+    let all = run(slow, cases(10));
+    assert!(
+        all.answered > cases(1000) && all.leaders <= setting("CLUSTER_RUNS", cases(10)),
+        "{all:?}"
+    );
 }
 
 #[test]
 fn nothing_that_was_answered_is_lost_whatever_network_and_hosts_do() {
-    let runs = testkit::tier::cases(200);
+    let runs = cases(200);
     let all = run(|seed| Plan::random(seed, durability(seed)), runs);
     let seen = all.leaders > 2 * runs
         && all.crashes > runs
@@ -72,6 +82,7 @@ fn nothing_that_was_answered_is_lost_whatever_network_and_hosts_do() {
 }
 
 #[test]
+#[ignore = "full tier: searches many seeds"]
 fn planted_faults_are_found() {
     let with = [
         (Planted::ForgetsVote, Durability::Disk),

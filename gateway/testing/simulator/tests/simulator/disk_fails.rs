@@ -122,6 +122,7 @@ fn is_found(trouble: Trouble) {
 }
 
 #[test]
+#[ignore = "full tier: searches many seeds"]
 fn a_disk_that_does_not_sync_is_found() {
     is_found(Trouble { lie: Some(Lie::Sync), ..BAD_DAY });
 }

@@ -33,11 +33,12 @@ fn number(name: &str) -> Option<u64> {
 
 /// The seeds of a test that has `full` of them in the full tier.
 fn seeds(full: u64) -> Vec<u64> {
+    let default = if tier::is_full() { full } else { tier::cases(full).min(40) };
     match number("SIM_SEED") {
         Some(seed) => vec![seed],
         None => {
             let first = number("SIM_FIRST").unwrap_or(1);
-            (first..first + number("SIM_SEEDS").unwrap_or(tier::cases(full))).collect()
+            (first..first + number("SIM_SEEDS").unwrap_or(default)).collect()
         }
     }
 }
