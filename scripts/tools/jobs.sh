@@ -67,7 +67,7 @@ summarise() {
     done <"$logs/failed"
 
     step "summary; logs are in $logs"
-    sed -nE 's/^test (\S+) \.\.\. ignored, full tier: (.*)/SKIPPED (full tier) \1: \2/p' "$logs"/*.log |
+    sed -nE 's/^test (\S+) \.\.\. ignored(, (full tier: )?(.*))?/SKIPPED (full tier) \1: \4/p' "$logs"/*.log |
         sort -u - "$PORTCULLIS_SKIPS"
     if [ "${CI:-}" = true ] && grep -q '^SKIPPED (missing)' "$PORTCULLIS_SKIPS"; then
         echo "FAILED: CI may skip only the tests of features that the kernel lacks"

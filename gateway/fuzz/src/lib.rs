@@ -1,9 +1,10 @@
 //! Properties that hold for any input of a client, as functions that panic if they do not.
 //!
-//! Two drivers call them: libFuzzer (`fuzz_targets`, nightly compiler), and `gateway/tests/components/fuzz`,
-//! which includes these files and generates its input from a seed. [`frame`] checks where messages
-//! begin and end, [`decode`] one message, [`connection`] (`venue.rs`) a logged-on client and the
-//! engine, [`sbe_connection`] (`sbe.rs`) the same for a binary client.
+//! Two drivers call them: libFuzzer (`fuzz_targets`, nightly compiler), and
+//! `gateway/tests/components/fuzz`, which includes these files and generates its input from a seed.
+//! [`frame`] checks where messages begin and end, [`decode`] one message, [`connection`]
+//! (`venue.rs`) a logged-on client and the engine, [`sbe_connection`] (`sbe.rs`) the same for a
+//! binary client.
 
 pub mod sbe;
 pub mod venue;

@@ -1,7 +1,7 @@
 //! `portcullis snapshot`: lists and checks the snapshots of a venue.
 //!
-//! The checks are those of a start (`storage/src/derived/snapshots.rs`): the file, every section, the
-//! restored state, the messages it needs in the outboxes, and the log after it. A running venue
+//! The checks are those of a start (`storage/src/derived/snapshots.rs`): the file, every section,
+//! the restored state, the messages it needs in the outboxes, and the log after it. A running venue
 //! takes and deletes snapshots meanwhile, so a snapshot that disappears is ignored.
 
 use crate::cli::journal::outboxes::missing_behind;

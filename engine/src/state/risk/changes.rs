@@ -1,7 +1,8 @@
 //! What the current command changes in accounts that somebody watches.
 //!
 //! Each position and balance is kept as it was before its first change. When the command is done,
-//! `rules/account_queries.rs` reports those that are different. Between two commands there are none.
+//! `rules/account_queries.rs` reports those that are different. Between two commands there are
+//! none.
 
 use crate::state::risk::balances::Balance;
 use crate::state::risk::exposure::Position;

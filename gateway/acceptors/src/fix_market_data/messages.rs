@@ -1,6 +1,6 @@
 //! Writes every message for market data clients, field by field, into a buffer of the caller
-//! (`codecs/src/fix/write.rs`). Knows no subscriptions and no books. Order of fields: FIX 4.4 vol. 3;
-//! header by tag as in order entry.
+//! (`codecs/src/fix/write.rs`). Knows no subscriptions and no books. Order of fields: FIX 4.4 vol.
+//! 3; header by tag as in order entry.
 
 use crate::fix_market_data::books::{Listed, Status};
 use codecs::fix::outbound::TAG_LOG_SEQ;

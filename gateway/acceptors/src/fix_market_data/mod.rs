@@ -1,7 +1,7 @@
 //! Market data over FIX 4.4: reads the feed's packets and serves FIX sessions of its own.
 //!
 //! ```text
-//! publisher ─feed/tap.rs─► books.rs ─streams.rs─► messages.rs ─► TCP
+//! publisher ─feed/src/tap.rs─► books.rs ─streams.rs─► messages.rs ─► TCP
 //! TCP ─► codecs/src/fix/frame.rs, fields.rs ─► session.rs ─► requests.rs
 //! ```
 //! This gateway is an ordinary subscriber of the feed, in the venue's process but on its own cold

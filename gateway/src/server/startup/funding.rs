@@ -1,7 +1,7 @@
 //! Warns at startup of accounts whose balance check is not what the configuration suggests.
 //!
-//! The venue starts anyway: only a running venue can cancel the orders that block a change, and in a
-//! cluster every node that takes over would stop.
+//! The venue starts anyway: only a running venue can cancel the orders that block a change, and in
+//! a cluster every node that takes over would stop.
 
 use crate::server::config::Config;
 use engine::Engine;

@@ -28,7 +28,7 @@ pub use reader::{JournalReader, JournalReaders};
 pub use recovery::Recovered;
 pub use segments::SegmentAllocator;
 
-// The journal tools (cli/journal/files.rs) use the same checks as a start.
+// The journal tools (cli/journal/reading/files.rs) use the same checks as a start.
 pub use recovery::{check_files, judge};
 pub use segments::Layout;
 pub use walk::{Found, Walk};

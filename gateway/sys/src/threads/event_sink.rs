@@ -1,5 +1,5 @@
-//! The event ring as the engine's `Sink`. The orphan rule puts this here; nothing else in this crate
-//! names the engine.
+//! The event ring as the engine's `Sink`. The orphan rule puts this here; nothing else in this
+//! crate names the engine.
 
 use super::event_ring::EventWriter;
 use engine::{Event, Sink};

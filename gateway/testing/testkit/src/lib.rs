@@ -2,9 +2,10 @@
 //!
 //! [`fix`] writes and reads FIX messages without I/O; [`FixClient`] drives it over a blocking
 //! socket; [`Venue`] is the `portcullis` binary as a child process with ports and data of its own,
-//! [`Listener`] a subscriber of its feed. [`allocations`] counts what a thread allocates, [`python`]
-//! installs third-party programs, and [`tier`] selects seeds and reports skips. Nothing here depends
-//! on the venue's code, so an error in its codec cannot hide behind the same error in a test client.
+//! [`Listener`] a subscriber of its feed. [`allocations`] counts what a thread allocates,
+//! [`python`] installs third-party programs, and [`tier`] selects seeds and reports skips. Nothing
+//! here depends on the venue's code, so an error in its codec cannot hide behind the same error in
+//! a test client.
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test fails where it stands")]
 
 pub mod allocations;

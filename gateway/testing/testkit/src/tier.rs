@@ -1,8 +1,9 @@
 //! The two test tiers, and tests that cannot run on this host.
 //!
 //! `scripts/test` runs the basic tier. `scripts/test --full` sets `PORTCULLIS_FULL=1` and also runs
-//! the tests marked `#[ignore = "full tier: …"]`. The test harness has no result "skipped" and hides
-//! the output of a test that returns early, so every such test calls [`skip`] or [`skip_for_kernel`].
+//! the tests marked `#[ignore = "full tier: …"]`. The test harness has no result "skipped" and
+//! hides the output of a test that returns early, so every such test calls [`skip`] or
+//! [`skip_for_kernel`].
 
 use std::fmt::Display;
 use std::fs::File;

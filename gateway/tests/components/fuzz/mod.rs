@@ -3,8 +3,7 @@
 //!
 //! `generate.rs` (FIX) and `generate_sbe.rs` (SBE) generate the input. A run takes [`SECONDS`], or
 //! `FUZZ_SECONDS` if set, and starts at `FUZZ_SEED`, which it prints. A failure prints the seed of
-//! its case. `FUZZ_SEED=n FUZZ_CASES=1 cargo test -p gateway fuzz::` repeats it; add `sbe` for
-//! binary input.
+//! its case. `FUZZ_SEED=n FUZZ_CASES=1 cargo test -p gateway fuzz::` repeats it.
 
 mod generate;
 mod generate_sbe;
@@ -32,7 +31,7 @@ fn whatever_a_client_sends_the_properties_hold() {
     assert!(played >= 30, "a corpus of {played}");
     planted_faults_are_found();
     let mut all = Told::default();
-    let cases = for_a_while("", FIX_CASES, |seed| {
+    let cases = for_a_while("whatever_a_client", FIX_CASES, |seed| {
         let (told, length) = catch_unwind(|| play(seed))
             .map_err(|_| Generator::new(seed).stream().bytes.escape_ascii().to_string())?;
         all.messages += told.messages;
@@ -52,7 +51,7 @@ fn whatever_a_client_sends_the_properties_hold() {
 #[test]
 fn whatever_an_sbe_client_sends_the_properties_hold() {
     let mut all = properties::sbe::Told::default();
-    let cases = for_a_while("sbe", SBE_CASES, |seed| {
+    let cases = for_a_while("whatever_an_sbe", SBE_CASES, |seed| {
         let (told, length) = catch_unwind(|| play_sbe(seed))
             .map_err(|_| format!("{:02x?}", generate_sbe::Generator::new(seed).stream().bytes))?;
         all.frames += told.frames;
@@ -93,7 +92,7 @@ fn for_a_while(name: &str, enough: u64, mut case: impl FnMut(u64) -> Result<usiz
         let seed = first.wrapping_add(cases);
         bytes += case(seed).unwrap_or_else(|input| {
             let again = format!("FUZZ_SEED={seed} FUZZ_CASES=1 cargo test -p gateway fuzz::");
-            panic!("failed: {again} {name}\n{input}")
+            panic!("failed: {again}{name}\n{input}")
         });
         cases += 1;
     }

@@ -1,8 +1,8 @@
 //! How the venue treats each FIX 4.4 field of a request about orders: it follows the field, ignores
 //! it because it changes nothing, or refuses the request. No instruction is ignored silently.
 //!
-//! docs/fix/other-fields.md lists the fields that are not followed; a test of `gateway/testing/oracle`
-//! writes that list from these tables.
+//! docs/fix/other-fields.md lists the fields that are not followed; a test of
+//! `gateway/testing/oracle` writes that list from these tables.
 
 use crate::fix::dictionary::{self, Kind, TagSet, set};
 use crate::fix::tables::{HEADER, TRAILER, tag as t};

@@ -1,9 +1,9 @@
 //! Reads the files of a journal without a lock, also while the venue is running.
 //!
-//! Uses the code of a start to read batches (`storage/src/journal/walk.rs`) and to judge the end of the
-//! log (`storage/src/journal/recovery.rs`). The venue may write at the same time, so an apparent end or
-//! damage is read again before it counts. A segment that the venue has reused is distinguished from
-//! one that is lost.
+//! Uses the code of a start to read batches (`storage/src/journal/walk.rs`) and to judge the end of
+//! the log (`storage/src/journal/recovery.rs`). The venue may write at the same time, so an
+//! apparent end or damage is read again before it counts. A segment that the venue has reused is
+//! distinguished from one that is lost.
 
 use engine::log::{BATCH_ALIGN, BatchError, BatchRef, Tail};
 use std::io;

@@ -2,7 +2,8 @@
 //!
 //! Only well-formed messages without groups, and without a length field that has no data: beyond
 //! those fefix 0.7 panics or misplaces fields (each case has its right answer in
-//! `gateway/tests/components/fix_codec/`). fefix borrows the bytes: its owning form reads freed memory.
+//! `gateway/tests/components/fix_codec/`). fefix borrows the bytes: its owning form reads freed
+//! memory.
 
 use codecs::fix::dictionary::{Kind, field};
 use codecs::fix::fields::Scanner;

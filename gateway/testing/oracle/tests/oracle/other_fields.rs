@@ -1,5 +1,5 @@
 //! `docs/fix/other-fields.md` says what becomes of the fields that the venue does not use, as
-//! `codecs/fix/dictionary/treatment.rs` has it. To write its table anew:
+//! `codecs/src/fix/dictionary/treatment.rs` has it. To write its table anew:
 //! `GOLDEN_WRITE=1 cargo test -p fix-oracle other_fields`.
 
 use codecs::fix::dictionary::tables::TAG_MAX;

@@ -309,7 +309,7 @@ impl Venue {
         }
     }
 
-    /// Like `gateways/order_entry/outward.rs`: sends a report at once, or keeps it until the client
+    /// Like `acceptors/src/order_entry/outward.rs`: sends a report at once, or keeps it until the client
     /// has received the earlier ones.
     fn on_report(&mut self, event: &Event) {
         let key = (event.head.generation.get(), event.head.number.get());
