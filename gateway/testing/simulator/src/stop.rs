@@ -33,5 +33,7 @@ pub(crate) fn caught(work: impl FnOnce() -> Result<(), String>) -> Result<(), St
     let outside = SAID.replace(Some(String::new()));
     let done = catch_unwind(AssertUnwindSafe(work));
     let said = SAID.replace(outside);
-    done.unwrap_or_else(|_| Err(said.unwrap_or_default()))
+    // A hook that another test has installed later may have kept the panic from ours.
+    let said = said.filter(|said| !said.is_empty());
+    done.unwrap_or_else(|panic| Err(said.or(panic.downcast_ref().cloned()).unwrap_or_default()))
 }
