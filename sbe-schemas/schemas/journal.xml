@@ -330,6 +330,10 @@
     <field name="deadManMinMs" id="11" type="uint32" description="Shortest dead-man timer"/>
     <field name="deadManMaxMs" id="12" type="uint32" description="Longest; 0: there are none"/>
     <field name="icebergSlicesMax" id="13" type="uint32" description="Most slices of an iceberg order; 0: 10000. Ignored before rules 7"/>
+    <field name="fillsMax" id="14" type="uint32" description="Since rules 8: most fills of an arriving order; 0: 10000"/>
+    <field name="trailingStopsMax" id="15" type="uint32" description="Since rules 8: open trailing stops; 0: 100000"/>
+    <field name="reservePercent" id="16" type="uint32" description="Since rules 8: share of orders, price pages and trailing stops that is kept for accounts that hold few"/>
+    <field name="sliceSteps" id="17" type="uint32" description="Since rules 8: steps of long work in one slice; 0: 512"/>
   </sbe:message>
   <sbe:message name="InstrumentDefine" id="3" description="A new instrument, or other rules for a known one">
     <field name="head" id="1" type="CommandHead"/>
@@ -355,6 +359,7 @@
     <field name="replaceLosesPlace" id="21" type="Boolean" description="Every replace goes to the back"/>
     <field name="phase" id="22" type="Phase" description="At definition"/>
     <field name="ticksBelow" id="23" type="uint32" description="Since rules 6: prices below one tick. 1: the lowest one is 0; more: some are negative"/>
+    <field name="notionalMin" id="24" type="Decimal8" description="Since rules 8: smallest price x quantity of an order; 0: no limit"/>
   </sbe:message>
   <sbe:message name="SessionDefine" id="4">
     <field name="head" id="1" type="CommandHead"/>
@@ -372,7 +377,7 @@
     <field name="keepOnLogout" id="13" type="Boolean" description="cancelOnDisconnect does not hold after a Logout of the client"/>
   </sbe:message>
 
-  <sbe:message name="Tick" id="5" description="Nothing arrived, but something is due: time passes">
+  <sbe:message name="Tick" id="5" description="Advances time. Since rules 8 it also runs one slice of unfinished work">
     <field name="head" id="1" type="CommandHead"/>
   </sbe:message>
   <sbe:message name="TermReady" id="6" description="The exchange is as wished: clients may come">
@@ -748,5 +753,14 @@
   <sbe:message name="AdminAnswer" id="87" description="To the operator: what became of a command">
     <field name="result" id="1" type="AdminResult"/>
     <field name="affected" id="2" type="uint32" description="Orders cancelled"/>
+  </sbe:message>
+  <sbe:message name="Postponed" id="89" description="For log consumers: a command is not finished, and will be Resumed under a later sequence">
+    <field name="seq" id="1" type="uint64" description="Of the command"/>
+  </sbe:message>
+  <sbe:message name="Resumed" id="90" description="For log consumers: the events up to the next Postponed or Completed belong to an earlier command">
+    <field name="seq" id="1" type="uint64" description="Of the command"/>
+  </sbe:message>
+  <sbe:message name="Completed" id="91" description="For log consumers: a Resumed command is finished">
+    <field name="seq" id="1" type="uint64" description="Of the command"/>
   </sbe:message>
 </sbe:messageSchema>

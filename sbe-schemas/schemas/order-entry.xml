@@ -6,7 +6,7 @@
      Version 1: quotes, busts, assets in InstrumentInfo. Version 2: accounts, all terms of an order in its status,
      if-touched orders. Version 3: order lists. Version 4: stops by quote, accounts told when they change, lowest
      prices. Version 5: the iceberg slice limit. Earlier versions are kept in published/. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="5"
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="6"
     semanticVersion="1.0" byteOrder="littleEndian" description="Order entry">
   <types>
     <composite name="messageHeader" description="In front of every message">
@@ -211,6 +211,8 @@
       <validValue name="OtherOrderRefused" description="Another order of the list was refused">137</validValue>
       <validValue name="QuoteProtection" description="Quotes: too much was traded in too little time; a QuoteCancel permits them again">138</validValue>
       <validValue name="TooManySlices" description="OrderQty divided by DisplayQty exceeds the venue's iceberg slice limit">139</validValue>
+      <validValue name="NotionalTooSmall" description="Price x quantity is below the instrument's minimum">140</validValue>
+      <validValue name="CapacityReserved" description="The venue is nearly full, and the rest is reserved for accounts that hold less">141</validValue>
     </enum>
     <enum name="CxlRejReason" encodingType="uint8" description="CxlRejReason (102)">
       <validValue name="TooLateToCancel">0</validValue>
@@ -242,6 +244,8 @@
       <validValue name="NotPermittedOrderType" description="Type, time in force or condition: not for this session or its firm">123</validValue>
       <validValue name="StopPxReached" description="The last trade has reached the new StopPx">124</validValue>
       <validValue name="TooManySlices" description="The order, or the other order of its list, would exceed the venue's iceberg slice limit">125</validValue>
+      <validValue name="NotionalTooSmall" description="Price x quantity is below the instrument's minimum">126</validValue>
+      <validValue name="CapacityReserved" description="The venue is nearly full, and the rest is reserved for accounts that hold less">127</validValue>
     </enum>
     <enum name="CxlRejResponseTo" encodingType="char" description="CxlRejResponseTo (434)">
       <validValue name="Cancel">1</validValue>
@@ -266,6 +270,7 @@
       <validValue name="NotCovered" description="When its turn came in a list, limits or balance did not permit it">15</validValue>
       <validValue name="InstrumentChanged" description="Its price or quantity does not exist any more: the instrument has another tick or lot">16</validValue>
       <validValue name="TooManySlices" description="The iceberg exceeds a slice limit that the venue has introduced or lowered">17</validValue>
+      <validValue name="TooManyFills" description="It has reached the venue's limit of fills on arrival, or needs more for its minimum quantity">18</validValue>
     </enum>
     <enum name="RestateCause" encodingType="uint8" description="Why the venue changed an order">
       <validValue name="Triggered" description="378=99: the stop price was reached">0</validValue>

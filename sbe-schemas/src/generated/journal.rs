@@ -17,7 +17,7 @@ sbe_messages! {
     }
 
     /// What holds for the whole partition.
-    pub struct VenueDefine = 2, 92 bytes {
+    pub struct VenueDefine = 2, 108 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// Nanoseconds after midnight UTC at which DAY orders expire.
@@ -39,10 +39,19 @@ sbe_messages! {
         dead_man_max_ms: U32 => deadManMaxMs,
         /// Most slices of an iceberg order; 0: 10000. Ignored before rules 7.
         iceberg_slices_max: U32 => icebergSlicesMax,
+        /// Since rules 8: most fills of an arriving order; 0: 10000.
+        fills_max: U32 => fillsMax,
+        /// Since rules 8: open trailing stops; 0: 100000.
+        trailing_stops_max: U32 => trailingStopsMax,
+        /// Since rules 8: share of orders, price pages and trailing stops that is kept for
+        /// accounts that hold few.
+        reserve_percent: U32 => reservePercent,
+        /// Since rules 8: steps of long work in one slice; 0: 512.
+        slice_steps: U32 => sliceSteps,
     }
 
     /// A new instrument, or other rules for a known one.
-    pub struct InstrumentDefine = 3, 158 bytes {
+    pub struct InstrumentDefine = 3, 166 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// Symbol (55), NUL padded.
@@ -88,6 +97,8 @@ sbe_messages! {
         phase: PhaseCode,
         /// Since rules 6: prices below one tick. 1: the lowest one is 0; more: some are negative.
         ticks_below: U32 => ticksBelow,
+        /// Since rules 8: smallest price x quantity of an order; 0: no limit.
+        notional_min: Decimal8 => notionalMin,
     }
 
     /// SessionDefine.
@@ -117,7 +128,7 @@ sbe_messages! {
         keep_on_logout: BooleanCode => keepOnLogout,
     }
 
-    /// Nothing arrived, but something is due: time passes.
+    /// Advances time. Since rules 8 it also runs one slice of unfinished work.
     pub struct Tick = 5, 40 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
@@ -735,6 +746,25 @@ sbe_messages! {
         result: AdminResultCode,
         /// Orders cancelled.
         affected: U32,
+    }
+
+    /// For log consumers: a command is not finished, and will be Resumed under a later sequence.
+    pub struct Postponed = 89, 8 bytes {
+        /// Of the command.
+        seq: U64,
+    }
+
+    /// For log consumers: the events up to the next Postponed or Completed belong to an earlier
+    /// command.
+    pub struct Resumed = 90, 8 bytes {
+        /// Of the command.
+        seq: U64,
+    }
+
+    /// For log consumers: a Resumed command is finished.
+    pub struct Completed = 91, 8 bytes {
+        /// Of the command.
+        seq: U64,
     }
 }
 

@@ -120,6 +120,9 @@ sbe_enums! {
         InstrumentChanged = 16,
         /// The iceberg exceeds a slice limit that the venue has introduced or lowered.
         TooManySlices = 17,
+        /// It has reached the venue's limit of fills on arrival, or needs more for its minimum
+        /// quantity.
+        TooManyFills = 18,
     }
 
     /// CancelOnDisconnect.
@@ -185,6 +188,10 @@ sbe_enums! {
         StopPxReached = 124,
         /// The order, or the other order of its list, would exceed the venue's iceberg slice limit.
         TooManySlices = 125,
+        /// Price x quantity is below the instrument's minimum.
+        NotionalTooSmall = 126,
+        /// The venue is nearly full, and the rest is reserved for accounts that hold less.
+        CapacityReserved = 127,
     }
 
     /// CxlRejResponseTo (434).
@@ -406,6 +413,10 @@ sbe_enums! {
         QuoteProtection = 138,
         /// OrderQty divided by DisplayQty exceeds the venue's iceberg slice limit.
         TooManySlices = 139,
+        /// Price x quantity is below the instrument's minimum.
+        NotionalTooSmall = 140,
+        /// The venue is nearly full, and the rest is reserved for accounts that hold less.
+        CapacityReserved = 141,
     }
 
     /// OrdStatus (39).

@@ -239,7 +239,7 @@ impl ApiError {
             Why::OrderExceedsLimit | Why::IncorrectQuantity => Self::filter("LOT_SIZE"),
             Why::InvalidPriceIncrement | Why::PriceAboveMax => Self::filter("PRICE_FILTER"),
             Why::PriceOutsideBand | Why::PriceThroughCollar => Self::filter("PERCENT_PRICE"),
-            Why::NotionalTooLarge => Self::filter("NOTIONAL"),
+            Why::NotionalTooLarge | Why::NotionalTooSmall => Self::filter("NOTIONAL"),
             Why::TooManySlices => Self::filter("ICEBERG_PARTS"),
             reason => Self::refused(texts::rejected(reason)),
         }

@@ -90,6 +90,8 @@ pub fn rejected(reason: OrdRejReason) -> &'static [u8] {
         R::StopPxNotAllowed => b"StopPx is not allowed for this OrdType",
         R::PriceAboveMax => b"a price is above the highest allowed",
         R::InvalidDisplayQty => b"MaxFloor is not a multiple of the lot from one lot to OrderQty",
+        R::NotionalTooSmall => b"price x quantity is below the smallest allowed",
+        R::CapacityReserved => b"the venue is nearly full: cancel other orders of this account",
         R::TooManySlices => b"too many iceberg slices: raise MaxFloor or lower OrderQty",
         R::InvalidMinQty => b"MinQty is not a multiple of the lot from one lot to OrderQty",
         R::ConditionsConflict => b"the order's terms contradict each other",
@@ -141,6 +143,8 @@ pub fn cancel_rejected(reason: CxlRejReason) -> &'static [u8] {
         R::BlockedFirm => b"the firm is blocked",
         R::PriceAboveMax => b"a price is above the highest allowed",
         R::InvalidDisplayQty => b"MaxFloor is not a multiple of the lot from one lot to OrderQty",
+        R::NotionalTooSmall => b"price x quantity is below the smallest allowed",
+        R::CapacityReserved => b"the venue is nearly full: cancel other orders of this account",
         R::TooManySlices => b"too many iceberg slices: raise MaxFloor or lower OrderQty",
         R::PriceOutsideBand => b"Price is outside the price band",
         R::PriceThroughCollar => b"Price is too far beyond the best opposite price",
@@ -210,6 +214,7 @@ pub fn canceled(cause: CancelCause) -> &'static [u8] {
         CancelCause::OtherOrder => b"another order of the list has traded or ended",
         CancelCause::NotCovered => b"limits or balance do not permit this order of the list now",
         CancelCause::CapacityReached => b"the venue's price level capacity is reached",
+        CancelCause::TooManyFills => b"too many fills for one order: send smaller orders",
         CancelCause::TooManySlices => b"the iceberg has more slices than the venue now allows",
         CancelCause::InstrumentChanged => {
             b"tick or lot have changed: Price or quantity does not exist any more"
