@@ -20,16 +20,20 @@
 //! # }
 //! ```
 //! Every event of the log is passed on once and in order, however often the connection is lost.
+//! A program that needs the engine's state along with the events uses a [`BatchCursor`].
 
 use crate::log_stream::batches::{Batches, Next};
 use crate::log_stream::messages::StartAt;
 use crate::log_stream::subscription::{Source, StreamError};
 use engine::log::BatchRef;
-use engine::{Engine, Event, Sink};
+use engine::{Commands, Engine, Event, LOOK_AHEAD, NoSink, SINK_FREE_MIN, Sink, Step};
 use std::time::Duration;
 use zerocopy::FromZeros;
 
 pub use crate::log_stream::batches::Update;
+
+/// Most events in one [`Progress::Events`].
+pub const CHUNK_EVENTS_MAX: usize = 4 * SINK_FREE_MIN;
 
 /// An engine that follows a venue; see the top of this file.
 pub struct Follower {
@@ -96,4 +100,93 @@ impl<F: FnMut(&Event)> Sink for EachEvent<F> {
     fn publish(&mut self) {
         (self.on_event)(&self.slot);
     }
+}
+
+/// Applies a batch step by step, in constant memory. The caller may read the engine between steps,
+/// and must continue to the end. `BatchEnd` is not passed on.
+pub struct BatchCursor<'a> {
+    commands: Commands<'a>,
+    /// Sequence of the next command to apply.
+    seq: u64,
+    count: u32,
+    stage: Stage<'a>,
+    chunk: Chunk,
+}
+
+/// One step of a [`BatchCursor`].
+pub enum Progress<'a> {
+    /// This command, with this sequence, is applied next.
+    Begin(u64, &'a [u8]),
+    /// Events of that command, which may be half applied. Before the first command: of timers.
+    Events(&'a [Event]),
+    /// The command has no more events.
+    End(u64, &'a [u8]),
+}
+
+/// `None` in place of a command stands for the timers at the start of the batch.
+#[derive(Clone, Copy)]
+enum Stage<'a> {
+    Announced(&'a [u8]),
+    Running(Option<&'a [u8]>),
+    Applied(&'a [u8]),
+    BetweenCommands,
+}
+
+impl<'a> BatchCursor<'a> {
+    /// Begins the batch.
+    pub fn begin(engine: &mut Engine, batch: &'a BatchRef<'_>) -> Self {
+        let (seq, count) = (batch.header.first_seq.get(), batch.header.count.get());
+        engine.begin_batch(seq, batch.header.time.get());
+        let (stage, chunk) = (Stage::Running(None), Chunk(Vec::new()));
+        Self { commands: batch.commands(), seq, count, stage, chunk }
+    }
+
+    /// Takes the next step; `None`: the batch is applied.
+    pub fn advance(&mut self, engine: &mut Engine) -> Option<Progress<'_>> {
+        self.chunk.0.clear();
+        let (command, step) = match self.stage {
+            Stage::BetweenCommands => return self.announce(engine),
+            Stage::Announced(command) => {
+                (Some(command), engine.apply(self.seq, command, &mut self.chunk))
+            }
+            Stage::Running(command) => (command, engine.step(&mut self.chunk)),
+            Stage::Applied(command) => {
+                self.stage = Stage::BetweenCommands;
+                self.seq += 1;
+                return Some(Progress::End(self.seq - 1, command));
+            }
+        };
+        self.stage = match step {
+            Step::More => Stage::Running(command),
+            Step::Done => command.map_or(Stage::BetweenCommands, Stage::Applied),
+        };
+        Some(Progress::Events(&self.chunk.0))
+    }
+
+    fn announce(&mut self, engine: &mut Engine) -> Option<Progress<'a>> {
+        if self.seq.is_multiple_of(LOOK_AHEAD as u64) {
+            engine.look_ahead(&mut self.commands.clone());
+        }
+        let Some(command) = self.commands.next() else {
+            engine.end_batch(self.count, &mut NoSink::default());
+            return None;
+        };
+        self.stage = Stage::Announced(command);
+        Some(Progress::Begin(self.seq, command))
+    }
+}
+
+/// A sink that makes the engine pause when it is nearly full.
+struct Chunk(Vec<Event>);
+
+impl Sink for Chunk {
+    fn free(&mut self) -> usize {
+        CHUNK_EVENTS_MAX.saturating_sub(self.0.len())
+    }
+
+    fn slot(&mut self) -> &mut Event {
+        self.0.slot()
+    }
+
+    fn publish(&mut self) {}
 }
