@@ -8,7 +8,7 @@ use crate::facts::tables::POSITIONS;
 use crate::facts::{Changes, orders};
 use anyhow::{Context, bail};
 use engine::log::Tail;
-use engine::{Engine, Event, Limits, NoSink, Sink, Step};
+use engine::{Engine, Event, Limits};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
@@ -17,12 +17,15 @@ use sbe_schemas::types::CommandHead;
 use std::path::{Path, PathBuf};
 use storage::derived::snapshots::{Snapshots, restore};
 use storage::journal::{JournalReader, JournalReaders};
+use storage::log_stream::follower::{BatchCursor, Progress};
 use storage::recovery::limits_of_log;
 use sys::RealDisk;
-use zerocopy::{FromZeros, IntoBytes};
+use zerocopy::IntoBytes;
 
-/// Between two snapshots of a store's engine there are at least so many commands, and so much time.
+/// A snapshot of a store's engine is due after this many commands or events, but not before this
+/// much time has passed: the snapshots that are kept must cover a day.
 const SNAPSHOT_COMMANDS: u64 = 1_000_000;
+const SNAPSHOT_EVENTS: u64 = 4_000_000;
 const SNAPSHOT_NS: u64 = 2 * 3_600_000_000_000;
 /// Snapshots that are kept: a store may come back from a backup that is a day old.
 const SNAPSHOTS: usize = 13;
@@ -37,7 +40,7 @@ pub struct Reading {
     kept_seq: u64,
     known: Known,
     ledger: Ledger,
-    events: Vec<Event>,
+    events_since_snapshot: u64,
     /// The store is empty and the log begins later: the state so far comes first.
     opens: bool,
     /// The snapshot that it has begun with, and its place in the log.
@@ -98,7 +101,7 @@ impl Reading {
             kept_seq: tail.next_seq - 1,
             known: Known::default(),
             ledger: Ledger::default(),
-            events: Vec::new(),
+            events_since_snapshot: 0,
             opens,
             begun_from: chosen.map(|(_, path)| (path.clone(), tail)),
             kept_time: tail.time,
@@ -129,41 +132,40 @@ impl Reading {
     /// # Errors
     /// The log cannot be read.
     pub fn next(&mut self, to: &mut Changes, position: u64) -> anyhow::Result<Option<u64>> {
+        self.next_in_chunks(to, position, |_, _| {})
+    }
+
+    /// The same, but `on_chunk` may remove rows after each chunk of events, to bound memory.
+    pub(crate) fn next_in_chunks(
+        &mut self,
+        to: &mut Changes,
+        position: u64,
+        mut on_chunk: impl FnMut(&mut Changes, &Engine),
+    ) -> anyhow::Result<Option<u64>> {
         if std::mem::take(&mut self.opens) {
             self.open(to);
         }
         let Some(batch) = self.reader.next_batch()? else { return Ok(None) };
         let limits = || limits_of_log(&batch, 0);
         let engine = self.engine.get_or_insert_with(|| Engine::new(limits()));
-        let (first, time) = (batch.header.first_seq.get(), batch.header.time.get());
-        let mut sink = Collect { slot: Event::new_zeroed(), events: &mut self.events };
-        engine.begin_batch(first, time);
-        assert_eq!(engine.step(&mut sink), Step::Done, "this sink is never full");
-        let mut rows = Rows { to, ledger: &mut self.ledger, position };
-        rows.take(engine, &mut self.events);
+        let mut rows = Rows { to, ledger: &mut self.ledger, position, transfer: None };
         let mut is_defined = false;
-        for (seq, command) in (first..).zip(batch.commands()) {
-            let transfer = j::Transfer::decode(command).ok().map(|(transfer, ..)| *transfer);
-            let before = transfer.map(|transfer| deposited(engine, &transfer.asset));
-            let mut sink = Collect { slot: Event::new_zeroed(), events: &mut self.events };
-            assert_eq!(engine.apply(seq, command, &mut sink), Step::Done, "the same");
-            rows.take(engine, &mut self.events);
-            let at = Moment { seq, time };
-            if seq <= position {
-                continue;
-            }
-            if let (Some(transfer), Some(before)) = (transfer, before)
-                && let Some(account) = number_of(engine, transfer.firm.get(), &transfer.account)
-            {
-                let amount = deposited(engine, &transfer.asset) - before;
-                rows.ledger.transfer(rows.to, at, (account, &transfer.asset), amount);
-            }
-            if is_of_operator(command) {
-                operator_action(rows.to, at, command);
-                is_defined |= is_definition(command);
+        let mut cursor = BatchCursor::begin(engine, &batch);
+        while let Some(progress) = cursor.advance(engine) {
+            match progress {
+                Progress::Begin(_, command) => rows.begin_command(engine, command),
+                Progress::Events(events) => {
+                    self.events_since_snapshot += events.len() as u64;
+                    rows.take(engine, events);
+                    on_chunk(rows.to, engine);
+                }
+                Progress::End(seq, _) if seq <= position => {}
+                Progress::End(seq, command) => {
+                    rows.end_command(engine, Moment { seq, time: engine.now() }, command);
+                    is_defined |= is_of_operator(command) && is_definition(command);
+                }
             }
         }
-        engine.end_batch(batch.header.count.get(), &mut NoSink::default());
         self.tail.advance(&batch);
         let last = self.tail.next_seq - 1;
         if to.wants.batches && last > position {
@@ -182,13 +184,14 @@ impl Reading {
     /// The snapshot cannot be written.
     pub fn keep(&mut self) -> anyhow::Result<()> {
         let Some(engine) = &self.engine else { return Ok(()) };
-        if engine.seq() < self.kept_seq + SNAPSHOT_COMMANDS
-            || self.tail.time < self.kept_time + SNAPSHOT_NS
-        {
+        let is_due = engine.seq() >= self.kept_seq + SNAPSHOT_COMMANDS
+            || self.events_since_snapshot >= SNAPSHOT_EVENTS;
+        if !is_due || self.tail.time < self.kept_time + SNAPSHOT_NS {
             return Ok(());
         }
         self.snapshots.write(self.tail, None, engine)?;
         (self.kept_seq, self.kept_time) = (engine.seq(), self.tail.time);
+        self.events_since_snapshot = 0;
         Ok(())
     }
 
@@ -264,19 +267,38 @@ struct Rows<'a> {
     to: &'a mut Changes,
     ledger: &'a mut Ledger,
     position: u64,
+    /// The transfer being applied, and the deposits of its asset before it.
+    transfer: Option<(j::Transfer, i128)>,
 }
 
 impl Rows<'_> {
-    fn take(&mut self, engine: &Engine, events: &mut Vec<Event>) {
-        for event in events.drain(..) {
+    fn begin_command(&mut self, engine: &Engine, command: &[u8]) {
+        let transfer = j::Transfer::decode(command).ok();
+        self.transfer = transfer.map(|(m, ..)| (*m, deposited(engine, &m.asset)));
+    }
+
+    fn end_command(&mut self, engine: &Engine, at: Moment, command: &[u8]) {
+        if let Some((transfer, before)) = self.transfer
+            && let Some(account) = number_of(engine, transfer.firm.get(), &transfer.account)
+        {
+            let amount = deposited(engine, &transfer.asset) - before;
+            self.ledger.transfer(self.to, at, (account, &transfer.asset), amount);
+        }
+        if is_of_operator(command) {
+            operator_action(self.to, at, command);
+        }
+    }
+
+    fn take(&mut self, engine: &Engine, events: &[Event]) {
+        for event in events {
             let at = Moment { seq: event.head.seq.get(), time: event.head.time.get() };
             if at.seq <= self.position {
                 continue;
             }
-            orders::add(self.to, at, engine, &event);
-            self.to.instruments.extend(published(&event));
-            if self.to.wants.events {
-                self.to.events.push(event);
+            orders::add(self.to, at, engine, event);
+            self.to.instruments.extend(published(event));
+            if self.to.wants.events && !is_span_marker(event) {
+                self.to.events.push(*event);
             }
             if let Some(m) = event.get::<oe::ExecutionReportTrade>() {
                 if m.copy_of.get() == 0 {
@@ -295,21 +317,9 @@ impl Rows<'_> {
     }
 }
 
-struct Collect<'a> {
-    slot: Event,
-    events: &'a mut Vec<Event>,
-}
-
-impl Sink for Collect<'_> {
-    fn free(&mut self) -> usize {
-        usize::MAX
-    }
-
-    fn slot(&mut self) -> &mut Event {
-        &mut self.slot
-    }
-
-    fn publish(&mut self) {
-        self.events.push(self.slot);
-    }
+/// These events have a meaning only in the order of the log, which a partitioned topic loses.
+fn is_span_marker(event: &Event) -> bool {
+    event.get::<j::Postponed>().is_some()
+        || event.get::<j::Resumed>().is_some()
+        || event.get::<j::Completed>().is_some()
 }

@@ -38,6 +38,8 @@ pub struct Kafka {
     name: String,
     producer: BaseProducer,
     position: u64,
+    /// A transaction with earlier parts is open.
+    has_parts: bool,
 }
 
 /// Connects, makes missing topics, and ends transactions of an earlier process. `settings` are those of
@@ -62,7 +64,7 @@ pub fn connect(
     let producer: BaseProducer = of_producer.create()?;
     producer.init_transactions(TIMEOUT)?;
     let position = last_position(&config, name)?;
-    Ok(Box::new(Kafka { name: name.to_owned(), producer, position }))
+    Ok(Box::new(Kafka { name: name.to_owned(), producer, position, has_parts: false }))
 }
 
 impl From<KafkaError> for Failure {
@@ -142,24 +144,56 @@ impl Kafka {
         }
     }
 
-    /// Sends everything that `fill` does, and the position, or nothing.
+    fn send_changes(&self, changes: &Changes) -> Result<(), Failure> {
+        for (table, rows) in changes.tables() {
+            let topic = TOPICS.iter().find(|(of, ..)| std::ptr::eq(*of, table));
+            let Some((_, topic, key)) = topic else { continue };
+            let at = table.columns.iter().position(|column| column.name == *key);
+            for row in rows {
+                let key = match at.and_then(|at| row.get(at)) {
+                    Some(Value::Int(number)) => number.to_string(),
+                    _ => String::new(),
+                };
+                let content = table.object(row).to_string();
+                self.send(topic, &key, content.as_bytes(), OwnedHeaders::new())?;
+            }
+        }
+        for event in &changes.events {
+            let (seq, session) = (event.head.seq.get(), event.head.session.get());
+            let instrument = published(event);
+            let key = instrument.map_or(format!("session {session}"), |at| at.to_string());
+            let headers = header(OwnedHeaders::new(), "seq", &seq.to_string());
+            let headers = header(headers, "time_ns", &event.head.time.get().to_string());
+            self.send(EVENTS, &key, event.message(), headers)?;
+        }
+        Ok(())
+    }
+
+    /// Adds what `fill` sends to the open transaction, or to a new one. With `to` it moves the
+    /// position and commits. A failure aborts.
     fn transact(
         &mut self,
         from: u64,
-        to: u64,
+        to: Option<u64>,
         fill: impl FnOnce(&Self) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
         if self.position != from {
             return Err(Failure::Away("another program writes to it".into()));
         }
-        self.producer.begin_transaction()?;
-        let done = fill(self)
-            .and_then(|()| {
-                self.send(POSITION, &self.name, to.to_string().as_bytes(), OwnedHeaders::new())
-            })
-            .and_then(|()| Ok(self.producer.commit_transaction(TIMEOUT)?));
+        if !self.has_parts {
+            self.producer.begin_transaction()?;
+        }
+        let done = fill(self).and_then(|()| match to {
+            // Otherwise the parts would pile up in the producer's queue.
+            None => self.producer.flush(TIMEOUT).map_err(Failure::from),
+            Some(to) => {
+                self.send(POSITION, &self.name, to.to_string().as_bytes(), OwnedHeaders::new())?;
+                self.producer.commit_transaction(TIMEOUT).map_err(Failure::from)
+            }
+        });
+        self.has_parts = done.is_ok() && to.is_none();
         match done {
-            Ok(()) => self.position = to,
+            Ok(()) => self.position = to.unwrap_or(from),
             Err(_) => self.producer.abort_transaction(TIMEOUT)?,
         }
         done
@@ -179,38 +213,19 @@ impl Store for Kafka {
         Ok(self.position)
     }
 
+    fn write_part(&mut self, part: &Changes, _: &Engine, from: u64) -> Result<bool, Failure> {
+        self.transact(from, None, |kafka| kafka.send_changes(part)).map(|()| true)
+    }
+
     fn write(&mut self, changes: &Changes, _: &Engine, from: u64, to: u64) -> Result<(), Failure> {
-        self.transact(from, to, |kafka| {
-            for (table, rows) in changes.tables() {
-                let topic = TOPICS.iter().find(|(of, ..)| std::ptr::eq(*of, table));
-                let Some((_, topic, key)) = topic else { continue };
-                let at = table.columns.iter().position(|column| column.name == *key);
-                for row in rows {
-                    let key = match at.and_then(|at| row.get(at)) {
-                        Some(Value::Int(number)) => number.to_string(),
-                        _ => String::new(),
-                    };
-                    let content = table.object(row).to_string();
-                    kafka.send(topic, &key, content.as_bytes(), OwnedHeaders::new())?;
-                }
-            }
-            for event in &changes.events {
-                let (seq, session) = (event.head.seq.get(), event.head.session.get());
-                let instrument = published(event);
-                let key = instrument.map_or(format!("session {session}"), |at| at.to_string());
-                let headers = header(OwnedHeaders::new(), "seq", &seq.to_string());
-                let headers = header(headers, "time_ns", &event.head.time.get().to_string());
-                kafka.send(EVENTS, &key, event.message(), headers)?;
-            }
-            Ok(())
-        })
+        self.transact(from, Some(to), |kafka| kafka.send_changes(changes))
     }
 
     fn set_aside(&mut self, rows: &str, why: &str, from: u64, to: u64) -> Result<(), Failure> {
         let kept = serde_json::json!({
             "after_seq": from, "to_seq": to, "reason": why, "rows": rows,
         });
-        self.transact(from, to, |kafka| {
+        self.transact(from, Some(to), |kafka| {
             kafka.send(SET_ASIDE, "", kept.to_string().as_bytes(), OwnedHeaders::new())
         })
     }

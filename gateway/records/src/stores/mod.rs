@@ -12,6 +12,7 @@ pub mod kafka;
 pub mod redis;
 pub mod sql;
 pub mod status;
+mod transaction;
 pub mod writer;
 
 use crate::facts::{Changes, Wants};
@@ -76,6 +77,16 @@ pub trait Store: Send {
     /// See [`Failure`].
     fn begin(&mut self, _: &Base<'_>) -> Result<(), Failure> {
         Ok(())
+    }
+
+    /// Takes rows and events ahead of the next [`Self::write`], which commits them. Any failure
+    /// discards all parts. `now` may be in the middle of a command. `false`: this store takes no
+    /// parts, and gets everything with that write.
+    ///
+    /// # Errors
+    /// See [`Failure`].
+    fn write_part(&mut self, _part: &Changes, _now: &Engine, _from: u64) -> Result<bool, Failure> {
+        Ok(false)
     }
 
     /// Adds what commands have done and moves the position from `from` to `to`, both or nothing. `now` is

@@ -66,6 +66,10 @@ fn decimal(mantissa: i64) -> String {
 
 /// The best public levels: price and quantity.
 fn levels(engine: &Engine, at: u32, i: &Instrument, side: Side) -> Vec<[String; 2]> {
+    // During a sliced mass cancel, orders remain in a book that has been published as empty.
+    if engine.book(at as usize).is_none_or(|book| book.orders == 0) {
+        return Vec::new();
+    }
     let mut levels: Vec<(u32, i64)> = Vec::new();
     for slot in engine.books().walk(at, Kind::Shown, side) {
         let (ticks, lots) = (engine.order(slot).ticks, engine.books().shown_lots(slot));
@@ -145,6 +149,10 @@ impl Store for Redis {
     fn position(&mut self) -> Result<u64, Failure> {
         let position: Option<u64> = redis::cmd("GET").arg(POSITION).query(&mut self.connection)?;
         Ok(position.unwrap_or(0))
+    }
+
+    fn write_part(&mut self, part: &Changes, now: &Engine, _: u64) -> Result<bool, Failure> {
+        self.trade(part, now).map(|()| true)
     }
 
     fn write(&mut self, changes: &Changes, now: &Engine, _: u64, to: u64) -> Result<(), Failure> {

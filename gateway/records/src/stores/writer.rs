@@ -3,6 +3,7 @@
 use crate::facts::Changes;
 use crate::log::copy::Shared;
 use crate::log::reading::Reading;
+use crate::stores::transaction::{Aborted, Transaction};
 use crate::stores::{Base, Connect, Failure, Progress, Store};
 use anyhow::Context;
 use std::path::PathBuf;
@@ -113,39 +114,36 @@ impl StoreWriter {
         let mut careful_to = 0;
         loop {
             let mut changes = Changes::new(store.wants());
-            let end = match self.collect(
-                &mut *store,
-                &mut reading,
-                &mut changes,
-                position,
-                careful_to,
-            )? {
-                Collected::UpTo(end) => end,
-                Collected::Stops => return Ok(()),
-                Collected::Lost(failure) => return self.lost(&failure),
-            };
+            let mut transaction = Transaction::new(&mut *store, position);
+            let end =
+                match self.collect(&mut transaction, &mut reading, &mut changes, careful_to)? {
+                    Collected::UpTo(end) => end,
+                    Collected::Stops => return Ok(()),
+                    Collected::Lost(failure) => return self.lost(&failure),
+                };
             let now = reading.engine().context("a batch has been applied")?;
-            match store.write(&changes, now, position, end) {
-                Ok(()) => {}
-                Err(Failure::Refused(why)) if position < careful_to => {
+            match transaction.commit(&changes, now, end) {
+                Ok(rows) => {
+                    self.progress.rows.fetch_add(rows as u64, Ordering::Relaxed);
+                }
+                Err(Aborted { failure: Failure::Refused(why), rows }) if position < careful_to => {
                     let (name, first) = (&self.name, position + 1);
                     tracing::error!("{name}: commands {first} to {end} are set aside: {why}");
-                    if let Err(failure) = store.set_aside(&as_text(&changes), &why, position, end) {
+                    if let Err(failure) = store.set_aside(&rows, &why, position, end) {
                         return self.lost(&failure);
                     }
                     self.progress.set_aside.fetch_add(end - position, Ordering::Relaxed);
                 }
-                Err(Failure::Refused(why)) => {
+                Err(Aborted { failure: Failure::Refused(why), .. }) => {
                     tracing::warn!("{}: {why}. Looking for the row", self.name);
                     careful_to = end;
                     reading = self.read_from(position)?;
                     continue;
                 }
-                Err(failure) => return self.lost(&failure),
+                Err(Aborted { failure, .. }) => return self.lost(&failure),
             }
             position = end;
             self.progress.position.store(position, Ordering::Relaxed);
-            self.progress.rows.fetch_add(changes.count as u64, Ordering::Relaxed);
             reading.keep()?;
             self.progress.needed_from.store(reading.needed_from(), Ordering::Relaxed);
             let committed_seq = self.shared.committed_seq.load(Ordering::Relaxed);
@@ -170,17 +168,16 @@ impl StoreWriter {
     /// Collects what the next commands have done.
     fn collect(
         &self,
-        store: &mut dyn Store,
+        transaction: &mut Transaction<'_>,
         reading: &mut Reading,
         changes: &mut Changes,
-        position: u64,
         careful_to: u64,
     ) -> anyhow::Result<Collected> {
-        let pace = store.pace();
+        let (pace, position) = (transaction.store.pace(), transaction.from);
         let mut looked = Instant::now();
         let (mut end, mut since) = (None, Instant::now());
-        while changes.count < pace.rows && changes.batches.len() < BATCH_BYTES_MAX {
-            match reading.next(changes, position)? {
+        while !transaction.is_full(changes) && changes.batches.len() < BATCH_BYTES_MAX {
+            match reading.next_in_chunks(changes, position, |to, now| transaction.spill(to, now))? {
                 Some(seq) if seq > position => {
                     if end.is_none() {
                         since = Instant::now();
@@ -198,7 +195,7 @@ impl StoreWriter {
                     }
                     if looked.elapsed() > LOOK_EVERY && end.is_none() {
                         looked = Instant::now();
-                        match store.position() {
+                        match transaction.store.position() {
                             Ok(same) if same == position => {}
                             Ok(other) => {
                                 let why = format!("it was at command {position} and is at {other}");
@@ -232,13 +229,4 @@ impl StoreWriter {
         std::thread::sleep(time);
         self.stop.load(Ordering::Relaxed)
     }
-}
-
-/// Rows as JSON, for people.
-fn as_text(changes: &Changes) -> String {
-    let tables = changes.tables().map(|(table, rows)| {
-        let rows: Vec<_> = rows.iter().map(|row| table.object(row)).collect();
-        (table.name.to_owned(), rows.into())
-    });
-    serde_json::Value::Object(tables.collect()).to_string()
 }

@@ -9,6 +9,8 @@
 mod archive;
 #[cfg(feature = "kafka")]
 mod kafka;
+mod large_batches;
+mod load;
 mod postgres;
 mod recorder;
 #[cfg(feature = "redis")]

@@ -1,5 +1,6 @@
 //! A server of PostgreSQL.
 
+use crate::large_batches::check_uncross;
 use crate::recorder::{Members, Recorder, venue};
 use crate::servers::postgres;
 use postgres::{Client, NoTls};
@@ -92,4 +93,12 @@ fn a_row_that_is_refused_is_set_aside_and_the_rest_goes_on() {
     wait_for(port, "SELECT COUNT(*) FROM orders WHERE cl_ord_id = 'better'", 1);
     wait_for(port, "SELECT COUNT(*) FROM set_aside WHERE table_rows LIKE '%\"bad\"%'", 1);
     wait_for(port, "SELECT COUNT(*) FROM set_aside", 1);
+}
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn a_large_uncross_is_written_once_in_bounded_memory() {
+    let Some(server) = postgres() else { return };
+    let store = format!("postgres = \"{}\"", url(server.port, "postgres"));
+    check_uncross(&store, |_, sql| ask(server.port, sql));
 }

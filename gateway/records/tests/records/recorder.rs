@@ -65,6 +65,10 @@ impl Recorder {
         self.child = Some(self.command().arg("run").arg(file).spawn().unwrap());
     }
 
+    pub fn pid(&self) -> u32 {
+        self.child.as_ref().unwrap().id()
+    }
+
     pub fn kill(&mut self) {
         if let Some(mut child) = self.child.take() {
             let _ = child.kill();

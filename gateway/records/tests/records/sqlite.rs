@@ -1,5 +1,7 @@
 //! A file of SQLite.
 
+use crate::large_batches::check_uncross;
+use crate::load::{crossed_auction, set_phase};
 use crate::recorder::{Members, Recorder, balances, from_fixture, venue};
 use rusqlite::Connection;
 use std::process::Command;
@@ -100,4 +102,29 @@ fn a_database_of_e73eab6_is_continued() {
     wait_for(&recorder, "SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 8);
     wait_for(&recorder, "SELECT COUNT(*) FROM orders", 8);
     wait_for(&recorder, "SELECT COUNT(*) FROM set_aside", 0);
+}
+
+#[test]
+#[ignore = "full tier: 60 000 orders"]
+fn a_large_uncross_is_written_once_in_bounded_memory() {
+    check_uncross("sqlite = \"HERE/records.db\"", |recorder, sql| ask(recorder, sql).ok()?.pop());
+}
+
+#[test]
+#[ignore = "full tier: 10 000 orders"]
+fn a_refused_part_sets_its_whole_batch_aside() {
+    let venue = venue();
+    let mut recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
+    recorder.start();
+    let _members = crossed_auction(&venue, 5000);
+    wait_for(&recorder, "SELECT COUNT(*) FROM orders", 10_000);
+    let refuse = "CREATE TRIGGER refuse BEFORE INSERT ON executions WHEN NEW.cl_ord_id = 'o2500' \
+                  BEGIN SELECT RAISE(ABORT, 'refused'); END";
+    ask(&recorder, refuse).unwrap();
+    set_phase(&venue, "continuous");
+    wait_for(&recorder, "SELECT COUNT(*) FROM set_aside WHERE table_rows LIKE '%o2500%'", 1);
+    let mut later = venue.log_on("CLIENT3");
+    later.order("later", "1", "5", "1");
+    wait_for(&recorder, "SELECT COUNT(*) FROM orders", 10_001);
+    assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM fills").unwrap(), [0]);
 }

@@ -6,9 +6,11 @@
 //! log/FIRST.batches                          batches of the log from this command on
 //! base.json, base/…                          files from before the first batch, if there are any
 //! fills/day=2026-12-21/FIRST.parquet         also executions and ledger
+//! fills/day=2026-12-21/FIRST-N.parquet       more rows, if a batch was written in parts
+//! uncommitted.json                           files of a write that is under way
 //! ```
 //! Files are written first and the progress last. A file that a lost process has written without it
-//! is replaced by one of the same name.
+//! is removed, or replaced by one of the same name.
 
 mod parquet;
 pub mod restore;
@@ -35,6 +37,7 @@ use tokio::runtime::Runtime;
 const ROWS: usize = 500_000;
 const DAY_NS: u64 = 86_400_000_000_000;
 const PROGRESS: &str = "progress.json";
+const UNCOMMITTED: &str = "uncommitted.json";
 const BASE: &str = "base.json";
 
 /// Files by their keys, in a folder or a bucket.
@@ -66,10 +69,18 @@ pub struct BaseFile {
     pub size: u64,
 }
 
+/// Parquet files that must be removed unless the position has moved beyond `from`.
+#[derive(Default, Serialize, Deserialize)]
+struct Uncommitted {
+    from: u64,
+    names: Vec<String>,
+}
+
 /// The store; see the top of this file.
 pub struct Archive {
     files: Files,
     reached: Reached,
+    uncommitted: Uncommitted,
     every: Duration,
     /// The copy of the log.
     data: PathBuf,
@@ -174,7 +185,12 @@ pub fn connect(place: &str, every: Duration, data: &Path) -> Result<Box<dyn Stor
     } else {
         remove_unfinished(&files, &reached)?;
     }
-    Ok(Box::new(Archive { files, reached, every, data: data.to_owned() }))
+    let left: Uncommitted = files.read_json(UNCOMMITTED)?;
+    if left.from == reached.position {
+        left.names.iter().try_for_each(|name| files.remove(name))?;
+    }
+    let uncommitted = Uncommitted::default();
+    Ok(Box::new(Archive { files, reached, uncommitted, every, data: data.to_owned() }))
 }
 
 /// A lost process may have written rows of further days, and the next one may stop earlier.
@@ -194,6 +210,24 @@ fn name_of(table: &str, day: u64, first: u64) -> String {
 }
 
 impl Archive {
+    /// Writes Parquet files. Those that `remove_unfinished` would not find are listed first.
+    fn put_rows(&mut self, changes: &Changes, from: u64, is_part: bool) -> Result<(), Failure> {
+        for (table, day, content) in parquet::files(changes).map_err(away)? {
+            let mut name = name_of(table.name, day, from + 1);
+            if is_part {
+                let number = self.uncommitted.names.len();
+                name = name.replace(".parquet", &format!("-{number:06}.parquet"));
+            }
+            if is_part || from == 0 {
+                self.uncommitted.from = from;
+                self.uncommitted.names.push(name.clone());
+                self.files.write_json(UNCOMMITTED, &self.uncommitted)?;
+            }
+            self.files.put(&name, content)?;
+        }
+        Ok(())
+    }
+
     fn keep_base(
         &self,
         base: &Base<'_>,
@@ -252,6 +286,10 @@ impl Store for Archive {
         self.files.write_json(BASE, &kept)
     }
 
+    fn write_part(&mut self, part: &Changes, _: &Engine, from: u64) -> Result<bool, Failure> {
+        self.put_rows(part, from, true).map(|()| true)
+    }
+
     fn write(
         &mut self,
         changes: &Changes,
@@ -261,14 +299,15 @@ impl Store for Archive {
     ) -> Result<(), Failure> {
         let first = from + 1;
         self.files.put(&format!("log/{first:020}.batches"), changes.batches.clone())?;
-        for (table, day, content) in parquet::files(changes).map_err(away)? {
-            self.files.put(&name_of(table.name, day, first), content)?;
-        }
+        self.put_rows(changes, from, false)?;
         let partition = engine::log::BatchRef::trusted(&changes.batches)
             .map_or(self.reached.partition, |batch| batch.header.partition.get());
         let reached = Reached { position: to, time_ns: now.now(), partition, ..self.reached };
         self.files.write_json(PROGRESS, &reached)?;
         self.reached = reached;
+        if !std::mem::take(&mut self.uncommitted.names).is_empty() {
+            self.files.remove(UNCOMMITTED)?;
+        }
         Ok(())
     }
 

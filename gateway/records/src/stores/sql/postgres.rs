@@ -7,7 +7,7 @@ use crate::history::open_postgres;
 use crate::stores::sql::{self, Dialect};
 use crate::stores::{Failure, Store};
 use engine::Engine;
-use postgres::{Client, Transaction};
+use postgres::{Client, GenericClient};
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::io::Write as _;
@@ -17,6 +17,8 @@ pub struct Postgres {
     client: Client,
     /// Days whose partitions exist, since 1970.
     days: BTreeSet<i64>,
+    /// A transaction with earlier parts is open.
+    has_parts: bool,
 }
 
 const DAY_NS: i64 = 86_400_000_000_000;
@@ -43,12 +45,12 @@ pub fn connect(url: &str) -> Result<Box<dyn Store>, Failure> {
             "CREATE TEMPORARY TABLE new_{name} (LIKE {name}) ON COMMIT DELETE ROWS"
         ))?;
     }
-    Ok(Box::new(Postgres { client, days: BTreeSet::new() }))
+    Ok(Box::new(Postgres { client, days: BTreeSet::new(), has_parts: false }))
 }
 
 /// Makes the partitions for the rows of these days.
 fn add_days(
-    to: &mut Transaction<'_>,
+    to: &mut Client,
     known: &BTreeSet<i64>,
     rows: &Changes,
 ) -> Result<BTreeSet<i64>, Failure> {
@@ -108,7 +110,7 @@ fn write_row(out: &mut String, row: &Row) {
     out.push('\n');
 }
 
-fn copy(to: &mut Transaction<'_>, table: &Table, rows: &[Row]) -> Result<(), Failure> {
+fn copy(to: &mut Client, table: &Table, rows: &[Row]) -> Result<(), Failure> {
     let (name, columns, is_log) = (table.name, sql::columns(table), table.is_log());
     let into = if is_log { name.to_owned() } else { format!("new_{name}") };
     let mut text = String::new();
@@ -125,11 +127,46 @@ fn copy(to: &mut Transaction<'_>, table: &Table, rows: &[Row]) -> Result<(), Fai
     Ok(())
 }
 
-fn advance(to: &mut Transaction<'_>, from: u64, end: u64) -> Result<(), Failure> {
+fn advance(to: &mut impl GenericClient, from: u64, end: u64) -> Result<(), Failure> {
     let sql = "UPDATE progress SET position = $1 WHERE position = $2";
     match to.execute(sql, &[&(end as i64), &(from as i64)])? {
         1 => Ok(()),
         _ => Err(Failure::Away("another program writes to it".into())),
+    }
+}
+
+impl Postgres {
+    /// Adds rows to the open transaction, or to a new one. With `to` it moves the position and
+    /// commits. A failure rolls back.
+    fn transact(&mut self, rows: &Changes, from: u64, to: Option<u64>) -> Result<(), Failure> {
+        let done = self.send(rows, from, to);
+        self.has_parts = done.is_ok() && to.is_none();
+        // After any other failure the connection is dropped.
+        if let Err(Failure::Refused(_)) = done {
+            self.days.clear(); // New partitions are rolled back too.
+            self.client.batch_execute("ROLLBACK")?;
+        }
+        done
+    }
+
+    fn send(&mut self, rows: &Changes, from: u64, to: Option<u64>) -> Result<(), Failure> {
+        let client = &mut self.client;
+        if !self.has_parts {
+            client.batch_execute("BEGIN")?;
+        }
+        advance(client, from, to.unwrap_or(from))?;
+        let days = add_days(client, &self.days, rows)?;
+        self.days.extend(days);
+        for (table, rows) in rows.tables() {
+            if self.has_parts && !table.is_log() {
+                client.batch_execute(&format!("TRUNCATE new_{}", table.name))?;
+            }
+            copy(client, table, rows)?;
+        }
+        if to.is_some() {
+            client.batch_execute("COMMIT")?;
+        }
+        Ok(())
     }
 }
 
@@ -139,16 +176,12 @@ impl Store for Postgres {
         Ok(row.get::<_, i64>(0) as u64)
     }
 
+    fn write_part(&mut self, rows: &Changes, _: &Engine, from: u64) -> Result<bool, Failure> {
+        self.transact(rows, from, None).map(|()| true)
+    }
+
     fn write(&mut self, rows: &Changes, _: &Engine, from: u64, to: u64) -> Result<(), Failure> {
-        let mut transaction = self.client.transaction()?;
-        advance(&mut transaction, from, to)?;
-        let days = add_days(&mut transaction, &self.days, rows)?;
-        for (table, rows) in rows.tables() {
-            copy(&mut transaction, table, rows)?;
-        }
-        transaction.commit()?;
-        self.days.extend(days);
-        Ok(())
+        self.transact(rows, from, Some(to))
     }
 
     fn set_aside(&mut self, rows: &str, why: &str, from: u64, to: u64) -> Result<(), Failure> {

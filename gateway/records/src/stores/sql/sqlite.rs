@@ -6,7 +6,7 @@ use crate::stores::sql::{self, Dialect};
 use crate::stores::{Failure, Store};
 use engine::Engine;
 use rusqlite::types::ToSqlOutput;
-use rusqlite::{Connection, ErrorCode, ToSql, Transaction, params, params_from_iter};
+use rusqlite::{Connection, ErrorCode, ToSql, params, params_from_iter};
 use std::path::Path;
 
 /// See the top of this file.
@@ -58,7 +58,7 @@ impl ToSql for Value {
     }
 }
 
-fn insert(to: &Transaction<'_>, table: &Table, rows: &[Vec<Value>]) -> rusqlite::Result<()> {
+fn insert(to: &Connection, table: &Table, rows: &[Vec<Value>]) -> rusqlite::Result<()> {
     let places = vec!["?"; table.columns.len()].join(", ");
     let (name, columns) = (table.name, sql::columns(table));
     let merge = sql::on_conflict(table, ("MIN", "MAX"));
@@ -70,11 +70,32 @@ fn insert(to: &Transaction<'_>, table: &Table, rows: &[Vec<Value>]) -> rusqlite:
     Ok(())
 }
 
-fn advance(to: &Transaction<'_>, from: u64, end: u64) -> Result<(), Failure> {
+fn advance(to: &Connection, from: u64, end: u64) -> Result<(), Failure> {
     let sql = "UPDATE progress SET position = ? WHERE position = ?";
     match to.execute(sql, params![end as i64, from as i64])? {
         1 => Ok(()),
         _ => Err(Failure::Away("another program writes to it".into())),
+    }
+}
+
+impl Sqlite {
+    /// Adds rows to the open transaction, or to a new one. With `to` it moves the position and
+    /// commits. A failure rolls back.
+    fn transact(&self, rows: &Changes, from: u64, to: Option<u64>) -> Result<(), Failure> {
+        if self.0.is_autocommit() {
+            self.0.execute_batch("BEGIN")?;
+        }
+        let done = advance(&self.0, from, to.unwrap_or(from)).and_then(|()| {
+            rows.tables().try_for_each(|(table, rows)| insert(&self.0, table, rows))?;
+            if to.is_some() {
+                self.0.execute_batch("COMMIT")?;
+            }
+            Ok(())
+        });
+        if done.is_err() && !self.0.is_autocommit() {
+            self.0.execute_batch("ROLLBACK")?;
+        }
+        done
     }
 }
 
@@ -85,13 +106,12 @@ impl Store for Sqlite {
         Ok(position as u64)
     }
 
+    fn write_part(&mut self, rows: &Changes, _: &Engine, from: u64) -> Result<bool, Failure> {
+        self.transact(rows, from, None).map(|()| true)
+    }
+
     fn write(&mut self, rows: &Changes, _: &Engine, from: u64, to: u64) -> Result<(), Failure> {
-        let transaction = self.0.transaction()?;
-        advance(&transaction, from, to)?;
-        for (table, rows) in rows.tables() {
-            insert(&transaction, table, rows)?;
-        }
-        Ok(transaction.commit()?)
+        self.transact(rows, from, Some(to))
     }
 
     fn set_aside(&mut self, rows: &str, why: &str, from: u64, to: u64) -> Result<(), Failure> {

@@ -1,0 +1,41 @@
+//! A batch with more rows than one write holds: bounded memory, and still all or nothing.
+
+use crate::load::{crossed_auction, peak_rss_mib, set_phase};
+use crate::recorder::{Recorder, venue};
+use std::time::Duration;
+use testkit::wait_until;
+
+const TRADES: i64 = 30_000;
+
+/// `ask` returns the number that a query selects.
+pub fn check_uncross(store: &str, ask: impl Fn(&Recorder, &str) -> Option<i64>) {
+    let venue = venue();
+    let mut recorder = Recorder::new(&venue, store);
+    recorder.start();
+    let _members = crossed_auction(&venue, TRADES as usize);
+    wait_until("the orders", || ask(&recorder, "SELECT COUNT(*) FROM orders") == Some(2 * TRADES));
+    let before = peak_rss_mib(recorder.pid());
+    set_phase(&venue, "continuous");
+    std::thread::sleep(Duration::from_millis(500)); // Some parts have been written.
+    let killed = peak_rss_mib(recorder.pid());
+    recorder.kill();
+    recorder.start();
+    wait_until("the fills", || {
+        std::thread::sleep(Duration::from_millis(50));
+        let fills = ask(&recorder, "SELECT COUNT(*) FROM fills").unwrap_or(0);
+        assert!([0, 2 * TRADES].contains(&fills), "half a command: {fills} fills");
+        fills > 0
+    });
+    let after = killed.max(peak_rss_mib(recorder.pid()));
+    println!("peak RSS: {before} MiB before the uncross, {after} MiB after");
+    assert!(after < before + 50, "{before} MiB, then {after} MiB");
+    for (sql, wanted) in [
+        ("SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 2 * TRADES),
+        ("SELECT COUNT(*) FROM ledger WHERE cause = 'trade'", 4 * TRADES),
+        ("SELECT trades FROM candles WHERE seconds = 60", TRADES),
+        ("SELECT CAST(MAX(quantity_e8) AS BIGINT) FROM positions", 100_000 * TRADES),
+        ("SELECT COUNT(*) FROM set_aside", 0),
+    ] {
+        assert_eq!(ask(&recorder, sql), Some(wanted), "{sql}");
+    }
+}
