@@ -150,7 +150,13 @@ fn follow(app: &App, source: Source) -> Result<(), StreamError> {
                 start_again();
             }
             let mut exchange = app.exchange.write().unwrap_or_else(PoisonError::into_inner);
-            news = Some(exchange.take(next));
+            exchange.collect_answers(app.trading.as_ref().is_some_and(|t| t.entry.has_in_flight()));
+            // The lock is held for the whole batch, so no request sees half a command.
+            news = Some(exchange.take_in_chunks(next, |exchange, news| {
+                if let Some(part) = news.take_part() {
+                    streams::publish(app, exchange, &part);
+                }
+            }));
         });
         match next {
             Err(StreamError::Refused { refusal: Refusal::Behind, .. })
@@ -167,9 +173,7 @@ fn follow(app: &App, source: Source) -> Result<(), StreamError> {
             if let Some(trading) = &app.trading {
                 trading.entry.on_logged(std::mem::take(&mut news.accounts.logged));
             }
-            let exchange = app.exchange();
-            streams::publish_accounts(app, &exchange, &news.accounts.reported);
-            streams::publish_news(app, &exchange, &news);
+            streams::publish(app, &app.exchange(), &news);
         }
     }
 }

@@ -4,7 +4,8 @@
 //! Its answers do not come back on that connection: a request has been executed when it is in the
 //! log, and the state that follows the log then has the result. When the connection is lost, nobody
 //! knows what has arrived. So the next connection begins with a TestRequest of its own, the *mark*:
-//! what is not in the log before it will never be, and is sent again.
+//! what is not in the log before it will never be, and is sent again. A request that the engine has
+//! postponed is in the log, and is never sent again, even if it completes after the mark.
 
 use super::keys::Venue;
 use super::orders::Order;
@@ -53,6 +54,7 @@ pub struct Request {
 }
 
 /// What a request has led to.
+#[derive(Default)]
 pub struct Answer {
     /// Reports to the client's session, and rejects of the request itself.
     pub reports: Vec<Event>,
@@ -75,6 +77,15 @@ pub enum Logged {
     Mark(String),
     /// The request with this MsgSeqNum.
     Request(u64, Answer),
+    /// The engine will finish this request later.
+    Postponed {
+        /// Its MsgSeqNum.
+        msg_seq_num: u64,
+        /// Its log sequence.
+        seq: u64,
+    },
+    /// The postponed request with this log sequence.
+    Completed(u64, Answer),
 }
 
 struct Sent {
@@ -86,6 +97,8 @@ struct Sent {
 struct State {
     /// By MsgSeqNum.
     sent: BTreeMap<u64, Sent>,
+    /// By log sequence, because each connection reuses MsgSeqNums.
+    postponed: BTreeMap<u64, Sent>,
     mark: String,
     is_marked: bool,
 }
@@ -114,6 +127,11 @@ impl Entry {
         self.state().is_marked
     }
 
+    /// Whether a request has been sent that the log has not shown yet.
+    pub(crate) fn has_in_flight(&self) -> bool {
+        !self.state().sent.is_empty()
+    }
+
     /// Sends a request and waits for its answer.
     ///
     /// # Errors
@@ -139,6 +157,16 @@ impl Entry {
                     self.marked.notify_one();
                 }
                 Logged::Mark(_) => {}
+                Logged::Postponed { msg_seq_num, seq } => {
+                    if let Some(sent) = state.sent.remove(&msg_seq_num) {
+                        state.postponed.insert(seq, sent);
+                    }
+                }
+                Logged::Completed(seq, answer) => {
+                    if let Some(sent) = state.postponed.remove(&seq) {
+                        let _ = sent.answer.send(answer); // The client may have gone.
+                    }
+                }
                 // Without reports it came from a connection that was over, and had no effect.
                 Logged::Request(_, answer) if answer.reports.is_empty() => {}
                 Logged::Request(number, answer) => {

@@ -1,21 +1,23 @@
 //! Accounts behind API keys: who may ask (`keys.rs`), how requests reach the venue (`entry.rs`),
-//! and what has become of them (`orders.rs`).
+//! which reports answer them (`requests.rs`), and what has become of them (`orders.rs`).
 
 pub mod entry;
 pub mod keys;
 pub mod orders;
+pub mod requests;
 
-use engine::command::{head, sent_for};
+use engine::command::head;
 use engine::log::BatchRef;
 use engine::state::indices::SessionIndex;
-use engine::state::orders::table::OrderId;
 use engine::{Engine, Event};
-use entry::{Answer, Logged};
+use entry::Logged;
 use keys::{CompId, Keys};
-use orders::{History, List, Order};
-use sbe_schemas::header::{Message, header, text};
+use orders::{History, Order};
+use requests::Requests;
+use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
-use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::EventKind;
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 /// A report to a session with a key, and its order right after it.
 pub type Reported = (SessionIndex, Event, Order);
@@ -25,11 +27,15 @@ pub type Reported = (SessionIndex, Event, Order);
 pub struct Accounts {
     /// CompID of the session through which this process sends.
     sends_as: CompId,
-    with_keys: Vec<CompId>,
+    with_keys: HashSet<CompId>,
+    sessions: HashMap<CompId, SessionIndex>,
     /// By the place of the session; `None`: there is no key for it.
     histories: Vec<Option<History>>,
     /// Number of the session through which this process sends; 0: the venue has none.
     sender: u32,
+    requests: Requests,
+    /// No client waits, so requests of that session are from an earlier process.
+    pub(crate) skips_answers: bool,
 }
 
 /// What a batch means for accounts.
@@ -39,6 +45,8 @@ pub struct AccountNews {
     pub reported: Vec<Reported>,
     /// Requests of this process.
     pub logged: Vec<Logged>,
+    /// The instruments of the reported orders, by session index.
+    pub changed: BTreeMap<u32, BTreeSet<usize>>,
 }
 
 impl Accounts {
@@ -50,15 +58,16 @@ impl Accounts {
     }
 
     /// What a session has done; `None`: the venue does not know it.
-    pub fn of(&self, session: &CompId, engine: &Engine) -> Option<(SessionIndex, &History)> {
-        let at = engine.sessions().iter().position(|known| known.comp_id == *session)?;
-        Some((SessionIndex(at as u32), self.histories.get(at)?.as_ref()?))
+    pub fn of(&self, session: &CompId, _: &Engine) -> Option<(SessionIndex, &History)> {
+        let index = *self.sessions.get(session)?;
+        Some((index, self.histories.get(index.place())?.as_ref()?))
     }
 
     /// Finds the sessions that the venue has defined since the last call.
     pub fn find_sessions(&mut self, engine: &Engine) {
         for at in self.histories.len()..engine.sessions().len() {
             let (index, session) = (SessionIndex(at as u32), &engine.sessions()[at]);
+            self.sessions.entry(session.comp_id).or_insert(index);
             // A drop copy session hears of orders that are not its own.
             let has_key = self.with_keys.contains(&session.comp_id) && !session.is_drop_copy;
             self.histories.push(has_key.then(|| History::restored(engine, index)));
@@ -71,87 +80,55 @@ impl Accounts {
     /// Takes in a batch and the reports that it has caused, in order.
     pub fn take(&mut self, batch: &BatchRef<'_>, reports: &[Event], time: i64) -> AccountNews {
         let mut news = AccountNews::default();
-        for report in reports {
-            let session = SessionIndex(report.head.session.get() - 1);
-            let history = self.histories.get_mut(session.0 as usize).and_then(Option::as_mut);
-            let Some(history) = history else { continue };
-            if let Some(id) = history.take(report, time)
-                && let Some(order) = history.with_id(id)
-            {
-                news.reported.push((session, *report, order.clone()));
+        let mut reports = reports.iter().peekable();
+        for (seq, command) in (batch.header.first_seq.get()..).zip(batch.commands()) {
+            self.begin_command(seq, command);
+            while let Some(report) = reports.next_if(|report| report.head.seq.get() <= seq) {
+                self.on_event(report, time, &mut news);
             }
-        }
-        self.find_lists(batch, reports, time, &mut news.reported);
-        if self.sender != 0 {
-            news.logged = self.requests(batch, reports, &news.reported);
+            self.end_command(&mut news);
         }
         news
     }
 
-    /// Order lists that a batch has entered. Their commands say which orders belong together.
-    fn find_lists(
-        &mut self,
-        batch: &BatchRef<'_>,
-        reports: &[Event],
-        time: i64,
-        reported: &mut [Reported],
-    ) {
-        for (seq, command) in (batch.header.first_seq.get()..).zip(batch.commands()) {
-            let Ok(list) = j::NewOrderList::view(command) else { continue };
-            let Some(head) = head(command) else { continue };
-            let client = if sent_for(head) != 0 { sent_for(head) } else { head.session.get() };
-            let its = reports.iter().filter(|report| {
-                report.head.seq.get() == seq && report.head.session.get() == client
-            });
-            let new = its.filter_map(|report| report.get::<oe::ExecutionReportNew>());
-            let orders: Vec<OrderId> = new
-                .filter(|new| new.copy_of.get() == 0)
-                .map(|new| OrderId(new.order_id.get()))
-                .collect();
-            let at = client.checked_sub(1).and_then(|at| self.histories.get_mut(at as usize));
-            let (Some(kind), Some(Some(history))) = (list.block.list_type.known(), at) else {
-                continue;
-            };
-            let Some(first) = orders.first().copied() else { continue };
-            let its = reported.iter_mut().filter(|(.., order)| orders.contains(&order.id));
-            its.for_each(|(.., order)| order.list = Some(first));
-            history.add_list(List { orders, kind, name: list.block.list_id, entered: time });
+    /// The events of this command follow.
+    pub(crate) fn begin_command(&mut self, seq: u64, command: &[u8]) {
+        let is_own =
+            self.sender != 0 && head(command).is_some_and(|head| head.session.get() == self.sender);
+        if is_own && let Ok((test, ..)) = j::TestRequest::decode(command) {
+            let id = String::from_utf8_lossy(text(&test.test_req_id)).into_owned();
+            self.requests.logged.push(Logged::Mark(id));
+        } else {
+            self.requests.begin(seq, command, is_own && !self.skips_answers);
         }
     }
 
-    /// Requests of this process in a batch, with what they have led to.
-    fn requests(
-        &self,
-        batch: &BatchRef<'_>,
-        reports: &[Event],
-        reported: &[Reported],
-    ) -> Vec<Logged> {
-        let mut logged = Vec::new();
-        for (seq, command) in (batch.header.first_seq.get()..).zip(batch.commands()) {
-            let Some(head) = head(command).filter(|head| head.session.get() == self.sender) else {
-                continue;
-            };
-            if let Ok((test, ..)) = j::TestRequest::decode(command) {
-                let id = String::from_utf8_lossy(text(&test.test_req_id)).into_owned();
-                logged.push(Logged::Mark(id));
-            } else if header(command).is_ok_and(|h| h.template_id.get() != j::Logon::TEMPLATE_ID) {
-                // Others hear of it too, and timers use the number of a batch's first command.
-                let client = sent_for(head);
-                let first = reports.partition_point(|report| report.head.seq.get() < seq);
-                let all = reports[first..].iter().take_while(|report| report.head.seq.get() == seq);
-                let its =
-                    all.filter(|report| [client, self.sender].contains(&report.head.session.get()));
-                let first = reported.partition_point(|(_, report, _)| report.head.seq.get() < seq);
-                let all = reported[first..].iter();
-                let all = all.take_while(|(_, report, _)| report.head.seq.get() == seq);
-                let orders = all.filter(|(session, ..)| session.number() == client);
-                let answer = Answer {
-                    reports: its.copied().collect(),
-                    orders: orders.map(|(.., order)| order.clone()).collect(),
-                };
-                logged.push(Logged::Request(head.msg_seq_num.get(), answer));
+    /// Takes in a report or a control event.
+    pub(crate) fn on_event(&mut self, event: &Event, time: i64, news: &mut AccountNews) {
+        if event.kind() != Some(EventKind::Report) {
+            return self.requests.on_control(event);
+        }
+        let session = SessionIndex(event.head.session.get() - 1);
+        let history = self.histories.get_mut(session.place()).and_then(Option::as_mut);
+        let mut order = history.and_then(|history| {
+            let id = history.take(event, time)?;
+            history.with_id_mut(id)
+        });
+        self.requests.on_report(event, order.as_deref_mut());
+        if let Some(order) = order {
+            news.changed.entry(session.0).or_default().insert(order.market);
+            news.reported.push((session, *event, order.clone()));
+        }
+    }
+
+    /// The command has no more events.
+    pub(crate) fn end_command(&mut self, news: &mut AccountNews) {
+        self.requests.end();
+        news.logged.append(&mut self.requests.logged);
+        for (client, list) in self.requests.lists.drain(..) {
+            if let Some(Some(history)) = self.histories.get_mut(client as usize - 1) {
+                history.add_list(list);
             }
         }
-        logged
     }
 }

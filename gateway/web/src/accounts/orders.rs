@@ -143,6 +143,11 @@ impl History {
         self.orders.get(self.by_id.get(&id.0)?)
     }
 
+    /// The same, to change it.
+    pub fn with_id_mut(&mut self, id: OrderId) -> Option<&mut Order> {
+        self.orders.get_mut(self.by_id.get(&id.0)?)
+    }
+
     /// Trades, oldest first.
     pub fn fills(&self) -> impl DoubleEndedIterator<Item = &Fill> {
         self.fills.iter()
@@ -155,12 +160,6 @@ impl History {
 
     /// Records that these orders are a list.
     pub(super) fn add_list(&mut self, list: List) {
-        for id in &list.orders {
-            let at = self.by_id.get(&id.0);
-            if let Some(order) = at.and_then(|at| self.orders.get_mut(at)) {
-                order.list = list.orders.first().copied();
-            }
-        }
         self.lists.push_back(list);
         if self.lists.len() > FINISHED_KEPT {
             self.lists.pop_front();

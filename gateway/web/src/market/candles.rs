@@ -284,7 +284,7 @@ mod tests {
     use super::*;
 
     fn trade(id: u64, time: i64, price: i64, qty: i64) -> Trade {
-        Trade { id, seq: id, time, price, qty, is_buyer_maker: id.is_multiple_of(2) }
+        Trade { id, seq: id, time, price, qty, is_buyer_maker: id.is_multiple_of(2), taker: None }
     }
 
     #[test]

@@ -3,13 +3,15 @@
 pub mod candles;
 pub mod levels;
 pub(crate) mod names;
+mod news;
 pub mod past;
 pub mod trades;
 
+use crate::accounts::Accounts;
 use crate::accounts::keys::CompId;
 use crate::accounts::orders::History;
-use crate::accounts::{AccountNews, Accounts};
 use candles::Candles;
+use engine::log::BatchRef;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
 use engine::{Engine, Event};
@@ -18,10 +20,14 @@ use marketdata::{Book, BookMessage};
 use names::Names;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::market_data as md;
+use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Decimal8, EventKind, Phase, Side};
+use std::collections::{BTreeSet, HashMap};
 use storage::log_stream::batches::Next;
-use storage::log_stream::follower::apply;
+use storage::log_stream::follower::{BatchCursor, Progress};
 use trades::{Trade, Trades};
+
+pub use news::News;
 
 /// One instrument.
 pub struct Market {
@@ -42,19 +48,8 @@ pub struct Exchange {
     accounts: Accounts,
     markets: Vec<Market>,
     names: Names,
-}
-
-/// What a batch has changed that subscribers hear of at once.
-#[derive(Default)]
-pub struct News {
-    /// Trades with their instruments.
-    pub trades: Vec<(usize, Trade)>,
-    /// Instruments whose books have changed.
-    pub books: Vec<usize>,
-    /// Instruments that have lost their name to a new one.
-    pub renamed: Vec<usize>,
-    /// What concerns clients with API keys.
-    pub accounts: AccountNews,
+    /// Instruments whose books the current batch has changed.
+    changed_books: BTreeSet<usize>,
 }
 
 impl Exchange {
@@ -63,35 +58,52 @@ impl Exchange {
         Self { accounts, ..Self::default() }
     }
 
-    /// Applies what has come from the venue.
+    /// Applies what has come from the venue, and returns all its news at once.
     pub fn take(&mut self, next: Next<'_>) -> News {
-        let mut news = News::default();
+        self.take_in_chunks(next, |_, _| {})
+    }
+
+    /// The same, but `on_chunk` may remove news after each chunk of events, to bound memory.
+    pub(crate) fn take_in_chunks(
+        &mut self,
+        next: Next<'_>,
+        on_chunk: impl FnMut(&Self, &mut News),
+    ) -> News {
         match next {
             Next::Begin(engine) => {
                 self.accounts.find_sessions(&engine);
                 self.engine = Some(*engine);
                 self.read_books();
+                News::default()
             }
-            Next::Batch(batch) => {
-                let Some(mut engine) = self.engine.take() else { return news };
-                let time = (batch.header.time.get() / 1_000_000) as i64;
-                let known = engine.instruments().len();
-                let (mut events, mut reports) = (Vec::new(), Vec::new());
-                apply(&mut engine, &batch, |event| match event.kind() {
-                    Some(EventKind::Market) => events.push(*event),
-                    Some(EventKind::Report) => reports.push(*event),
-                    _ => {}
-                });
-                self.accounts.find_sessions(&engine);
-                news.accounts = self.accounts.take(&batch, &reports, time);
-                let has_more = engine.instruments().len() > known;
-                self.engine = Some(engine);
-                if has_more {
-                    news.renamed = self.add_markets();
+            Next::Batch(batch) => self.apply(&batch, on_chunk),
+        }
+    }
+
+    /// Sets whether answers are collected for the requests of this process in the next batches.
+    pub(crate) fn collect_answers(&mut self, collects: bool) {
+        self.accounts.skips_answers = !collects;
+    }
+
+    fn apply(&mut self, batch: &BatchRef<'_>, mut on_chunk: impl FnMut(&Self, &mut News)) -> News {
+        let mut news = News::default();
+        let Some(engine) = &mut self.engine else { return news };
+        let mut cursor = BatchCursor::begin(engine, batch);
+        while let Some(engine) = &mut self.engine
+            && let Some(progress) = cursor.advance(engine)
+        {
+            match progress {
+                Progress::Begin(seq, command) => self.accounts.begin_command(seq, command),
+                Progress::Events(events) => {
+                    self.accounts.find_sessions(engine);
+                    news.renamed.extend(self.add_markets());
+                    self.on_events(events, &mut news);
+                    on_chunk(self, &mut news);
                 }
-                events.iter().for_each(|event| self.on_event(event, time, &mut news));
+                Progress::End(..) => self.accounts.end_command(&mut news.accounts),
             }
         }
+        news.books.extend(std::mem::take(&mut self.changed_books));
         news
     }
 
@@ -187,14 +199,27 @@ impl Exchange {
         name.to_owned()
     }
 
-    fn on_event(&mut self, event: &Event, time: i64, news: &mut News) {
+    fn on_events(&mut self, events: &[Event], news: &mut News) {
+        // The engine never pauses between the reports of a trade and its feed message.
+        let fills = events.iter().filter_map(Event::get::<oe::ExecutionReportTrade>);
+        let taking = fills.filter(|fill| fill.aggressor == 1 && fill.auction == 0);
+        let takers =
+            taking.map(|fill| (fill.trade_id.get(), OrderId(fill.order_id.get()))).collect();
+        for event in events {
+            match event.kind() {
+                Some(EventKind::Market) => self.on_feed(event, &takers, news),
+                _ => self.accounts.on_event(event, self.time(), &mut news.accounts),
+            }
+        }
+    }
+
+    /// `takers`: incoming orders by trade id.
+    fn on_feed(&mut self, event: &Event, takers: &HashMap<u64, OrderId>, news: &mut News) {
         let (bytes, seq) = (event.message(), event.head.seq.get());
         if let Some(message) = BookMessage::decode(bytes) {
             let at = message.instrument() as usize - 1;
             self.markets[at].levels.take(&message, seq);
-            if !news.books.contains(&at) {
-                news.books.push(at);
-            }
+            self.changed_books.insert(at);
         }
         if let Ok((bust, ..)) = md::TradeBust::decode(bytes) {
             let market = &mut self.markets[bust.instrument.get() as usize - 1];
@@ -202,11 +227,12 @@ impl Exchange {
                 market.candles.take_back(&trade);
             }
         }
-        if let Some((at, trade)) = trade_in(bytes, seq, time) {
+        if let Some((at, trade)) = trade_in(bytes, seq, self.time()) {
+            let trade = Trade { taker: takers.get(&trade.id).copied(), ..trade };
             let market = &mut self.markets[at];
             if market.trades.take(trade) {
                 market.candles.take(&trade);
-                news.trades.push((at, trade));
+                news.add_trade(at, trade);
             }
         }
     }
@@ -222,7 +248,7 @@ fn trade_in(bytes: &[u8], seq: u64, time: i64) -> Option<(usize, Trade)> {
             (m.instrument, m.trade_id, m.price, m.qty, m.aggressor == Side::Sell as u8)
         };
     let (price, qty) = (price.get(), qty.get());
-    let trade = Trade { id: id.get(), seq, time, price, qty, is_buyer_maker };
+    let trade = Trade { id: id.get(), seq, time, price, qty, is_buyer_maker, taker: None };
     Some((instrument.get() as usize - 1, trade))
 }
 

@@ -109,12 +109,14 @@ impl Past {
 
     /// Trades, by their ids.
     pub fn trades(&self, span: &Span) -> Vec<Trade> {
-        let rest = format!("WHERE side = 'Buy' AND {}", span.trades());
+        let rest = format!("WHERE {ONE_SIDE} AND {}", span.trades());
         let trade = |row: &Row| {
             let fill = fill(row)?;
             let (id, price, qty, time) = (fill.trade, fill.price, fill.quantity, fill.time);
             let seq = number(row, &FILLS, "seq")? as u64;
-            Some(Trade { id, seq, time, price, qty, is_buyer_maker: fill.is_maker })
+            let taker = (number(row, &FILLS, "is_auction")? == 0).then_some(fill.order);
+            let is_buyer_maker = fill.is_maker == (fill.side == Side::Buy);
+            Some(Trade { id, seq, time, price, qty, is_buyer_maker, taker })
         };
         self.rows(&FILLS, span, &rest).iter().filter_map(trade).collect()
     }
@@ -166,6 +168,8 @@ impl Past {
     }
 }
 
+/// One fill of each trade: the taker's, or in an auction the buyer's.
+const ONE_SIDE: &str = "(is_auction = 0 AND is_taker = 1 OR is_auction = 1 AND side = 'Buy')";
 const NOT_BUSTED: &str = "trade_id NOT IN (SELECT trade_id FROM busts)";
 
 fn cell<'a>(row: &'a Row, table: &Table, name: &str) -> Option<&'a Value> {

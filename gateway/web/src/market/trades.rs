@@ -1,5 +1,6 @@
 //! Trades of one instrument, and the same ones added up by incoming order and price.
 
+use engine::state::orders::table::OrderId;
 use std::collections::VecDeque;
 
 /// Trades that are kept of an instrument.
@@ -20,6 +21,8 @@ pub struct Trade {
     pub qty: i64,
     /// The resting order was the buyer's.
     pub is_buyer_maker: bool,
+    /// The incoming order, of which one command may execute several; `None` in an auction.
+    pub taker: Option<OrderId>,
 }
 
 /// Trades of one incoming order at one price.
@@ -31,6 +34,23 @@ pub struct Aggregate {
     pub last_id: u64,
     /// Sum of quantities.
     pub qty: i128,
+}
+
+impl Aggregate {
+    pub(super) fn of(first: Trade) -> Self {
+        Self { first, last_id: first.id, qty: first.qty.into() }
+    }
+
+    /// Adds the next trade. `false`: it does not belong to this aggregate.
+    pub(super) fn absorb(&mut self, trade: &Trade) -> bool {
+        let key = |trade: &Trade| (trade.seq, trade.taker, trade.price, trade.is_buyer_maker);
+        let belongs = key(&self.first) == key(trade);
+        if belongs {
+            self.qty += i128::from(trade.qty);
+            self.last_id = trade.id;
+        }
+        belongs
+    }
 }
 
 /// The newest trades, oldest first.
@@ -80,17 +100,9 @@ impl Trades {
     /// Adds up what belongs together.
     pub fn aggregated<'a>(trades: impl Iterator<Item = &'a Trade>) -> Vec<Aggregate> {
         let mut sums: Vec<Aggregate> = Vec::new();
-        let kind = |trade: &Trade| (trade.seq, trade.price, trade.is_buyer_maker);
         for trade in trades {
-            match sums.last_mut().filter(|sum| kind(&sum.first) == kind(trade)) {
-                Some(sum) => {
-                    sum.qty += i128::from(trade.qty);
-                    sum.last_id = trade.id;
-                }
-                None => {
-                    let (last_id, qty) = (trade.id, trade.qty.into());
-                    sums.push(Aggregate { first: *trade, last_id, qty });
-                }
+            if !sums.last_mut().is_some_and(|sum| sum.absorb(trade)) {
+                sums.push(Aggregate::of(*trade));
             }
         }
         sums

@@ -2,6 +2,7 @@
 
 use axum::http::StatusCode;
 use codecs::fix::outbound::texts;
+use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{CxlRejReason, OrdRejReason};
 use serde_json::{Value, json};
 
@@ -212,6 +213,17 @@ impl ApiError {
     /// The venue has refused a request before it looked at the order.
     pub fn refused(why: &[u8]) -> Self {
         Self::new(-2010, String::from_utf8_lossy(why))
+    }
+
+    /// The venue has refused a request as a whole. Throttled: it exceeded the rate limit, or too
+    /// many requests are queued in the engine.
+    pub fn business_rejected(reject: &oe::BusinessReject) -> Self {
+        let mut error =
+            Self::refused(texts::business_rejected(reject.reason, reject.throttled != 0));
+        if reject.throttled != 0 {
+            error.message += ". The request was not executed and can be sent again.";
+        }
+        error
     }
 
     /// The client order id is taken.

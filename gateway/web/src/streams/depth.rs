@@ -11,7 +11,7 @@ use crate::now_ms;
 use crate::rest::market_data::{LEVELS_MAX, levels_text};
 use sbe_schemas::types::Side;
 use serde_json::{Value, json};
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Mutex, PoisonError};
 
 /// What the clients of a stream have.
@@ -48,6 +48,7 @@ impl Depths {
         wanted: &[Stream],
     ) -> Vec<(Stream, Value)> {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let wanted: HashSet<Stream> = wanted.iter().copied().collect();
         all.retain(|(at, of), _| *of != speed || wanted.contains(&Stream::Depth(*at, *of)));
         let streams = all.iter_mut().filter(|((_, of), _)| *of == speed);
         let changed = streams.filter(|((at, _), sent)| {

@@ -13,7 +13,6 @@ pub mod requests;
 
 use crate::App;
 use crate::accounts::Reported;
-use crate::market::trades::Trades;
 use crate::market::{Exchange, News};
 use crate::rest::private;
 use axum::extract::ws::{Message, Utf8Bytes, WebSocket, WebSocketUpgrade};
@@ -133,6 +132,20 @@ async fn serve(
 }
 
 /// Sends what a batch has changed. Called by the thread that follows the log.
+pub(crate) fn publish(app: &App, exchange: &Exchange, news: &News) {
+    publish_accounts(app, exchange, &news.accounts.reported);
+    for (session, markets) in &news.accounts.changed {
+        let session = SessionIndex(*session);
+        if app.hub.has(Stream::User(session)) {
+            let markets: Vec<usize> = markets.iter().copied().collect();
+            let message = private::payloads::position(exchange, session, &markets);
+            app.hub.publish(Stream::User(session), &message.to_string());
+        }
+    }
+    publish_news(app, exchange, news);
+}
+
+/// Sends the market data among the news.
 pub fn publish_news(app: &App, exchange: &Exchange, news: &News) {
     // Subscribers would take its prices for those of the instrument that now has its name.
     for at in &news.renamed {
@@ -153,18 +166,17 @@ pub fn publish_news(app: &App, exchange: &Exchange, news: &News) {
                 app.hub.publish(Stream::Trade(*at), &message);
             }
         }
+    }
+    for (at, sum) in &news.aggregates {
         if app.hub.has(Stream::AggregateTrade(*at)) {
-            for sum in Trades::aggregated(of_market.iter().map(|(_, trade)| trade)) {
-                let message = payloads::of_aggregate(name, &sum).to_string();
-                app.hub.publish(Stream::AggregateTrade(*at), &message);
-            }
+            let message = payloads::of_aggregate(&exchange.markets()[*at].name, sum).to_string();
+            app.hub.publish(Stream::AggregateTrade(*at), &message);
         }
     }
 }
 
 /// Tells the owners of orders what a batch has done to them.
 pub fn publish_accounts(app: &App, exchange: &Exchange, reported: &[Reported]) {
-    let mut changed: Vec<(SessionIndex, Vec<usize>)> = Vec::new();
     for (session, report, order) in reported {
         if !app.hub.has(Stream::User(*session)) {
             continue;
@@ -172,15 +184,6 @@ pub fn publish_accounts(app: &App, exchange: &Exchange, reported: &[Reported]) {
         if let Some(message) = private::payloads::execution_report(exchange, report, order) {
             app.hub.publish(Stream::User(*session), &message.to_string());
         }
-        match changed.iter_mut().find(|(known, _)| known == session) {
-            Some((_, markets)) if markets.contains(&order.market) => {}
-            Some((_, markets)) => markets.push(order.market),
-            None => changed.push((*session, vec![order.market])),
-        }
-    }
-    for (session, markets) in changed {
-        let message = private::payloads::position(exchange, session, &markets);
-        app.hub.publish(Stream::User(session), &message.to_string());
     }
 }
 

@@ -4,8 +4,12 @@
 
 mod browser;
 mod cluster;
+#[path = "../../../records/tests/records/load.rs"]
+mod load;
+mod long_work;
 mod market;
 mod past;
+mod postponed;
 mod proxies;
 mod registries;
 mod symbols;

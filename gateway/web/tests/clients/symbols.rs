@@ -33,7 +33,7 @@ fn buy(web: &Web, name: &str, price: u32) {
 }
 
 /// Returns when the subscription is in effect.
-fn subscribe(web: &Web, stream: &str) -> WebSocket<TcpStream> {
+pub(crate) fn subscribe(web: &Web, stream: &str) -> WebSocket<TcpStream> {
     let connection = TcpStream::connect(&web.address).unwrap();
     let url = format!("ws://{}/ws/{stream}", web.address);
     let (mut socket, _) = tungstenite::client(url, connection).unwrap();
@@ -43,7 +43,7 @@ fn subscribe(web: &Web, stream: &str) -> WebSocket<TcpStream> {
 }
 
 /// The next message; `None`: the connection was closed.
-fn next(socket: &mut WebSocket<TcpStream>) -> Option<Value> {
+pub(crate) fn next(socket: &mut WebSocket<TcpStream>) -> Option<Value> {
     let deadline = Instant::now() + PATIENCE;
     loop {
         assert!(Instant::now() < deadline, "nothing but pings");

@@ -118,6 +118,10 @@ impl Web {
         wait_until("it is ready", || exchange(&self.address, ready).is_ok_and(|(s, _)| s == 200));
     }
 
+    pub(crate) fn pid(&self) -> u32 {
+        self.child.id()
+    }
+
     pub(crate) fn kill_9(&mut self) {
         self.child.kill().unwrap();
         self.child.wait().unwrap();

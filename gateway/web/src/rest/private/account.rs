@@ -11,6 +11,7 @@ use crate::market::{Exchange, assets_of};
 use engine::state::indices::SessionIndex;
 use sbe_schemas::types::Side;
 use serde_json::{Value, json};
+use std::collections::HashSet;
 
 /// Longest time between `startTime` and `endTime`.
 const DAY_MS: i64 = 86_400_000;
@@ -58,8 +59,8 @@ pub(crate) fn open_orders(
     parameters: &mut Parameters,
 ) -> Answer {
     let markets = match parameters.text("symbol") {
-        Some(_) => vec![parameters.symbol(exchange)?],
-        None => (0..exchange.markets().len()).collect(),
+        Some(_) => parameters.symbol(exchange).map(|at| at..at + 1)?,
+        None => 0..exchange.markets().len(),
     };
     let orders = history(exchange, caller)?.orders();
     let open = orders.filter(|order| order.is_open() && markets.contains(&order.market));
@@ -122,20 +123,31 @@ pub(crate) fn trades(exchange: &Exchange, caller: &Caller, parameters: &mut Para
 /// Balances of the account of a session: asset, free, locked. An instrument without assets stands
 /// for its position.
 pub fn balances(exchange: &Exchange, session: SessionIndex) -> Vec<(String, i128, i128)> {
+    balances_in(exchange, session, 0..exchange.markets().len())
+}
+
+/// The balances that these instruments can change.
+pub(super) fn balances_in(
+    exchange: &Exchange,
+    session: SessionIndex,
+    markets: impl Iterator<Item = usize>,
+) -> Vec<(String, i128, i128)> {
     let Some((engine, account)) = exchange.account(session) else { return Vec::new() };
     let mut all: Vec<(String, i128, i128)> = Vec::new();
-    for (at, instrument) in engine.instruments().iter().enumerate() {
+    let mut listed = HashSet::new();
+    for at in markets {
+        let instrument = &engine.instruments()[at];
         let money = engine.risk().instrument(at as u32);
         let (base, quote) = assets_of(engine, at);
         if quote.is_empty() {
             let lots = engine.risk().position(account, at as u32);
+            listed.insert(base.clone());
             all.push((base, i128::from(lots) * i128::from(instrument.lot_size), 0));
             continue;
         }
         for (name, asset) in [(base, money.base), (quote, money.quote)] {
             let balance = engine.risk().balance(account, &asset);
-            if let Some(balance) = balance.filter(|_| all.iter().all(|(known, ..)| *known != name))
-            {
+            if let Some(balance) = balance.filter(|_| listed.insert(name.clone())) {
                 all.push((name, balance.available(), balance.reserved));
             }
         }

@@ -19,6 +19,7 @@ use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{CancelCause, CxlRejReason, OrdRejReason};
 use serde_json::{Value, json};
+use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -215,8 +216,7 @@ pub(super) async fn send(
     })?;
     for report in &answer.reports {
         if let Some(reject) = report.get::<oe::BusinessReject>() {
-            let why = texts::business_rejected(reject.reason, reject.throttled != 0);
-            return Err(ApiError::refused(why));
+            return Err(ApiError::business_rejected(reject));
         }
         if let Some(reject) = report.get::<j::SessionRejectSent>() {
             return Err(ApiError::refused(texts::reject_text(reject.reason)));
@@ -268,10 +268,10 @@ fn ended_by(
 ) -> impl Iterator<Item = (&oe::ExecutionReportCanceled, &Order)> {
     let reports = answer.reports.iter();
     let ended = reports.filter_map(|report| report.get::<oe::ExecutionReportCanceled>());
-    ended.filter(move |report| report.cause.known() == Some(cause)).filter_map(|report| {
-        let order = answer.orders.iter().rev().find(|order| order.id.0 == report.order_id.get());
-        Some((report, order?))
-    })
+    let orders: HashMap<u64, &Order> =
+        answer.orders.iter().map(|order| (order.id.0, order)).collect();
+    let ended = ended.filter(move |report| report.cause.known() == Some(cause));
+    ended.filter_map(move |report| Some((report, *orders.get(&report.order_id.get())?)))
 }
 
 /// What is to be done for a cancel.

@@ -1,6 +1,6 @@
 //! Orders and trades of a client as the API writes them.
 
-use super::account::balances;
+use super::account::balances_in;
 use crate::accounts::keys::CompId;
 use crate::accounts::orders::{Fill, History, List, Order};
 use crate::decimal::{product, text as decimal};
@@ -294,11 +294,7 @@ pub fn execution_report(exchange: &Exchange, report: &Event, order: &Order) -> O
 
 /// `outboundAccountPosition`: the balances that an instrument can change.
 pub fn position(exchange: &Exchange, session: SessionIndex, markets: &[usize]) -> Value {
-    let engine = exchange.engine();
-    let assets = markets.iter().filter_map(|at| engine.map(|engine| assets_of(engine, *at)));
-    let assets: Vec<String> = assets.flat_map(|(base, quote)| [base, quote]).collect();
-    let changed =
-        balances(exchange, session).into_iter().filter(|(name, ..)| assets.contains(name));
+    let changed = balances_in(exchange, session, markets.iter().copied()).into_iter();
     let balances = changed
         .map(|(asset, free, locked)| json!({"a": asset, "f": decimal(free), "l": decimal(locked)}));
     json!({

@@ -1,0 +1,171 @@
+//! Attributes reports to the requests that caused them.
+//!
+//! A request normally ends with its command. Since rules 8 the engine may postpone it:
+//!
+//! ```text
+//! command S:        reports…  Postponed{S}
+//! later commands:   Resumed{S}  reports…  Postponed{S}
+//!                   Resumed{S}  reports…  Completed{S}
+//! ```
+//! Only reports that a response needs are kept. Next: `entry.rs`, where the clients wait.
+
+use super::entry::{Answer, Logged};
+use super::orders::{List, Order};
+use engine::Event;
+use engine::command::{head, sent_for};
+use engine::state::orders::table::OrderId;
+use sbe_schemas::header::{Message, header};
+use sbe_schemas::journal as j;
+use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::CancelCause;
+use std::collections::{BTreeMap, HashMap};
+
+/// Unfinished requests: those of this process, and everybody's order lists and mass cancels.
+#[derive(Default)]
+pub struct Requests {
+    /// By log sequence.
+    pending: HashMap<u64, Pending>,
+    /// The mass cancels among them, by client session and log sequence.
+    mass_cancels: BTreeMap<(u32, u64), j::MassAction>,
+    /// The command being applied, unless it has been postponed.
+    applying: Option<u64>,
+    /// The command whose span is open.
+    resumed: Option<u64>,
+    /// Output: progress of the requests of this process, in log order.
+    pub logged: Vec<Logged>,
+    /// Output: accepted order lists, with their session numbers.
+    pub lists: Vec<(u32, List)>,
+}
+
+struct Pending {
+    /// Number of the session that sent it.
+    sender: u32,
+    /// Number of the session for which it was sent.
+    client: u32,
+    /// Its MsgSeqNum, if this process waits for the answer.
+    awaited: Option<u64>,
+    is_postponed: bool,
+    list: Option<j::NewOrderList>,
+    /// The orders that it has entered, and when.
+    entered: (Vec<OrderId>, i64),
+    answer: Answer,
+}
+
+impl Requests {
+    /// A command begins. `is_awaited`: this process sent it and wants the answer.
+    pub fn begin(&mut self, seq: u64, command: &[u8], is_awaited: bool) {
+        self.applying = Some(seq);
+        let Some(head) = head(command) else { return };
+        let sender = head.session.get();
+        let client = if sent_for(head) != 0 { sent_for(head) } else { sender };
+        let is_logon = header(command).is_ok_and(|h| h.template_id.get() == j::Logon::TEMPLATE_ID);
+        let awaited = (is_awaited && !is_logon).then(|| head.msg_seq_num.get());
+        let list = j::NewOrderList::view(command).ok().map(|list| *list.block);
+        if let Ok((mass, ..)) = j::MassAction::decode(command) {
+            self.mass_cancels.insert((client, seq), *mass);
+        } else if awaited.is_none() && list.is_none() {
+            return;
+        }
+        let (entered, answer) = Default::default();
+        let request =
+            Pending { sender, client, awaited, is_postponed: false, list, entered, answer };
+        self.pending.insert(seq, request);
+    }
+
+    /// The command has ended, and so has its request unless it was postponed.
+    pub fn end(&mut self) {
+        if let Some(seq) = self.applying.take() {
+            self.finish(seq);
+        }
+    }
+
+    /// Opens or closes a span. A span may belong to a command that this process never saw.
+    pub fn on_control(&mut self, event: &Event) {
+        if let Some(resumed) = event.get::<j::Resumed>() {
+            self.resumed = Some(resumed.seq.get());
+        } else if let Some(completed) = event.get::<j::Completed>() {
+            self.resumed = None;
+            self.finish(completed.seq.get());
+        } else if let Some(postponed) = event.get::<j::Postponed>() {
+            let seq = postponed.seq.get();
+            self.resumed.take_if(|resumed| *resumed == seq);
+            self.applying.take_if(|applying| *applying == seq);
+            if let Some(request) = self.pending.get_mut(&seq)
+                && !std::mem::replace(&mut request.is_postponed, true)
+                && let Some(msg_seq_num) = request.awaited
+            {
+                self.logged.push(Logged::Postponed { msg_seq_num, seq });
+            }
+        }
+    }
+
+    /// Takes in a report and its order as it is right after it. Links a new order to its list.
+    pub fn on_report(&mut self, report: &Event, mut order: Option<&mut Order>) {
+        let request = self.cause_of(report).and_then(|seq| self.pending.get_mut(&seq));
+        let Some(request) = request else { return };
+        if ![request.client, request.sender].contains(&report.head.session.get()) {
+            return;
+        }
+        if let Some(order) = &mut order
+            && report.get::<oe::ExecutionReportNew>().is_some_and(|new| new.copy_of.get() == 0)
+        {
+            let (orders, time) = &mut request.entered;
+            orders.push(order.id);
+            *time = order.entered;
+            order.list = request.list.map(|_| orders[0]);
+        }
+        if request.awaited.is_some() && request.needs(report, order.as_deref()) {
+            request.answer.reports.push(*report);
+            request.answer.orders.extend(order.cloned());
+        }
+    }
+
+    /// Log sequence of the request to which a report belongs.
+    fn cause_of(&self, report: &Event) -> Option<u64> {
+        let current = self.resumed.or(self.applying);
+        let canceled = report.get::<oe::ExecutionReportCanceled>();
+        let Some(canceled) = canceled.filter(|m| m.cause.known() == Some(CancelCause::MassCancel))
+        else {
+            return current;
+        };
+        // An order hit by a postponed mass cancel may be cancelled during any other request.
+        let client = report.head.session.get();
+        let covers = |mass: &j::MassAction| {
+            [0, canceled.instrument.get()].contains(&mass.instrument.get())
+                && [0, canceled.side.0].contains(&mass.side)
+        };
+        let is_cause = |seq: &u64| self.mass_cancels.get(&(client, *seq)).is_some_and(covers);
+        current.filter(is_cause).or_else(|| {
+            let mut oldest_first = self.mass_cancels.range((client, 0)..=(client, u64::MAX));
+            oldest_first.find(|(_, mass)| covers(mass)).map(|((_, seq), _)| *seq)
+        })
+    }
+
+    fn finish(&mut self, seq: u64) {
+        let Some(request) = self.pending.remove(&seq) else { return };
+        self.mass_cancels.remove(&(request.client, seq));
+        let (orders, entered) = request.entered;
+        if let Some(list) = request.list.filter(|_| !orders.is_empty())
+            && let Some(kind) = list.list_type.known()
+        {
+            self.lists.push((request.client, List { orders, kind, name: list.list_id, entered }));
+        }
+        self.logged.extend(request.awaited.map(|msg_seq_num| match request.is_postponed {
+            true => Logged::Completed(seq, request.answer),
+            false => Logged::Request(msg_seq_num, request.answer),
+        }));
+    }
+}
+
+impl Pending {
+    /// Whether the response needs this report. Side effects on the client's other orders and on its
+    /// account are left out, since their number has no bound.
+    fn needs(&self, report: &Event, order: Option<&Order>) -> bool {
+        let Some(order) = order else {
+            return report.get::<oe::BalanceReport>().is_none()
+                && report.get::<oe::PositionReport>().is_none();
+        };
+        self.entered.0.contains(&order.id)
+            || matches!(order.cause, Some(CancelCause::Client | CancelCause::MassCancel))
+    }
+}

@@ -1,0 +1,79 @@
+//! Commands with very many events, and requests that the engine executes in slices.
+
+use crate::load::{crossed_auction, peak_rss_mib, rest_orders, set_phase};
+use crate::symbols::{next, subscribe};
+use crate::web::{Web, venue};
+use serde_json::json;
+use std::collections::HashSet;
+use testkit::wait_until;
+
+fn wait_for_order(web: &Web, member: &str, name: &str) {
+    let query = format!("symbol=BTCUSD&origClientOrderId={name}");
+    wait_until(name, || {
+        std::thread::sleep(std::time::Duration::from_millis(50)); // Below the rate limit.
+        web.ask("GET", member, "order", &query).0 == 200
+    });
+}
+
+#[test]
+fn cancelling_1500_orders_lists_them_all_while_an_order_list_is_entered() {
+    let venue = venue();
+    let web = Web::start(&venue);
+    let mut member = venue.log_on("CLIENT1");
+    rest_orders(&mut member, 1, 1500);
+    wait_for_order(&web, "CLIENT1", "o1500");
+    let oco = "symbol=BTCUSD&side=SELL&quantity=1&aboveType=LIMIT_MAKER&abovePrice=70000&belowType=STOP_LOSS&belowStopPrice=50000&listClientOrderId=exit";
+    let ((status, canceled), (_, list)) = std::thread::scope(|scope| {
+        let list = scope.spawn(|| web.ask("POST", "CLIENT1", "orderList/oco", oco));
+        (web.ask("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD"), list.join().unwrap())
+    });
+    assert_eq!(status, 200, "{canceled}");
+    let canceled = canceled.as_array().unwrap();
+    assert!(canceled.iter().all(|order| order["status"] == "CANCELED"));
+    let names: HashSet<_> =
+        canceled.iter().filter_map(|order| order["origClientOrderId"].as_str()).collect();
+    assert_eq!(names.len(), canceled.len());
+    assert!((1..=1500).all(|n| names.contains(format!("o{n}").as_str())));
+    assert_eq!(list["listClientOrderId"], "exit", "{list}");
+    assert_eq!(list["orderReports"][1]["orderListId"], list["orderListId"]);
+    // If the list came first, it was cancelled too.
+    let open = web.ask("GET", "CLIENT1", "openOrders", "").1;
+    assert_eq!(open.as_array().unwrap().len(), if names.len() == 1500 { 2 } else { 0 });
+}
+
+#[test]
+fn a_sweep_that_is_published_in_parts_is_one_aggregate_trade() {
+    let venue = venue();
+    let web = Web::start(&venue);
+    let mut seller = venue.log_on("CLIENT2");
+    rest_orders(&mut seller, 2, 1500);
+    let mut stream = subscribe(&web, "btcusd@aggTrade");
+    let buy = "symbol=BTCUSD&side=BUY&type=MARKET&quantity=1.5";
+    let (_, bought) = web.ask("POST", "CLIENT1", "order", buy);
+    assert_eq!(bought["fills"].as_array().unwrap().len(), 1500);
+    assert_eq!(next(&mut stream).unwrap()["q"], "1.50000000");
+    assert_eq!(web.get("aggTrades?symbol=BTCUSD")[0]["q"], "1.50000000");
+}
+
+#[test]
+#[ignore = "full tier: 60 000 orders"]
+fn a_large_uncross_is_applied_atomically_in_bounded_memory() {
+    let venue = venue();
+    let web = Web::start(&venue);
+    let _members = crossed_auction(&venue, 30_000);
+    wait_for_order(&web, "CLIENT2", "o30000");
+    let before = peak_rss_mib(web.pid());
+    std::thread::scope(|scope| {
+        scope.spawn(|| set_phase(&venue, "continuous"));
+        wait_until("the book is empty", || {
+            std::thread::sleep(std::time::Duration::from_millis(20));
+            let bids = web.get("depth?symbol=BTCUSD")["bids"].take();
+            assert!(bids == json!([]) || bids[0][1] == "30.00000000", "half a command: {bids}");
+            bids == json!([])
+        });
+    });
+    let after = peak_rss_mib(web.pid());
+    println!("peak RSS: {before} MiB before the uncross, {after} MiB after");
+    assert!(after < before + 30, "{before} MiB, then {after} MiB");
+    assert_eq!(web.get("ticker/24hr?symbol=BTCUSD")["count"], 30_000);
+}

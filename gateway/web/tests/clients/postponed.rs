@@ -1,0 +1,178 @@
+//! Requests that the engine postpones, from hand-made events.
+
+use engine::Event;
+use engine::state::orders::table::OrderId;
+use sbe_schemas::header::Message;
+use sbe_schemas::types::{CancelCause, CommandHead, ListType, OrdStatus, Side};
+use sbe_schemas::{journal as j, order_entry as oe};
+use std::io::{BufRead, BufReader, Write};
+use std::net::{TcpListener, TcpStream};
+use std::sync::Arc;
+use testkit::{PATIENCE, fix};
+use web::accounts::entry::{Answer, Entry, Logged, Request};
+use web::accounts::keys::Venue;
+use web::accounts::orders::History;
+use web::accounts::requests::Requests;
+use web::market::trades::{Trade, Trades};
+
+const CLIENT: u32 = 1;
+
+/// Command `seq`, which is also its MsgSeqNum. Mass cancels are for instrument 1.
+fn command(kind: &str, seq: u64) -> Vec<u8> {
+    let (session, reserved) = (9.into(), CLIENT.into());
+    let head = CommandHead { session, reserved, msg_seq_num: seq.into(), ..CommandHead::ZERO };
+    let list_type = ListType::OneCancelsOther.into();
+    let mut bytes = vec![0; 512];
+    let written = match kind {
+        "mass" => {
+            j::MassAction { head, instrument: 1.into(), ..j::MassAction::ZERO }.encode(&mut bytes)
+        }
+        "list" => j::NewOrderListEncoder::new(&mut bytes)
+            .block(&j::NewOrderList { head, list_type, ..j::NewOrderList::ZERO })
+            .orders(&[j::NewOrderListOrders::ZERO; 2], |out, order| out.block(order))
+            .finish(),
+        "order" => j::NewOrder { head, ..j::NewOrder::ZERO }.encode(&mut bytes),
+        _ => j::Tick::ZERO.encode(&mut bytes),
+    };
+    bytes.truncate(written.unwrap());
+    bytes
+}
+
+/// Orders from 100 on are in instrument 2.
+fn event(kind: &str, number: u64) -> Event {
+    let (seq, order_id, side) = (number.into(), number.into(), Side::Buy.into());
+    let instrument = (1 + number as u32 / 100).into();
+    let canceled = |cause: CancelCause| {
+        let (cause, ord_status) = (cause.into(), OrdStatus::Canceled.into());
+        let zero = oe::ExecutionReportCanceled::ZERO;
+        Event::of(&oe::ExecutionReportCanceled { order_id, instrument, cause, ord_status, ..zero })
+    };
+    let zero = oe::ExecutionReportNew::ZERO;
+    match kind {
+        "postponed" => Event::of(&j::Postponed { seq }),
+        "resumed" => Event::of(&j::Resumed { seq }),
+        "completed" => Event::of(&j::Completed { seq }),
+        "new" => Event::of(&oe::ExecutionReportNew { order_id, instrument, side, ..zero }),
+        "hit" => canceled(CancelCause::MassCancel),
+        "expired" => canceled(CancelCause::DayEnd),
+        _ => panic!("{kind}"),
+    }
+}
+
+/// Each line is a command, numbered from 1, with its events. Answers are shown as order ids.
+fn check(script: &[&str], expected: &[&str]) -> Requests {
+    let (mut requests, mut history) = (Requests::default(), History::default());
+    for (seq, line) in (1..).zip(script) {
+        let (kind, events) = line.split_once(": ").unwrap();
+        requests.begin(seq, &command(kind, seq), kind != "tick");
+        for (kind, number) in events.split(", ").map(|text| text.split_once(' ').unwrap()) {
+            let mut event = event(kind, number.parse().unwrap());
+            event.head.session = CLIENT.into();
+            match history.take(&event, 0) {
+                Some(id) => requests.on_report(&event, history.with_id_mut(id)),
+                None => requests.on_control(&event),
+            }
+        }
+        requests.end();
+    }
+    let ids = |answer: &Answer| answer.orders.iter().map(|order| order.id.0).collect::<Vec<_>>();
+    let logged = requests.logged.iter().map(|logged| match logged {
+        Logged::Request(number, answer) => format!("answered {number} {:?}", ids(answer)),
+        Logged::Postponed { seq, .. } => format!("postponed {seq}"),
+        Logged::Completed(seq, answer) => format!("completed {seq} {:?}", ids(answer)),
+        Logged::Mark(mark) => mark.clone(),
+    });
+    assert_eq!(logged.collect::<Vec<_>>(), expected);
+    requests
+}
+
+#[test]
+fn a_mass_cancel_gets_its_slices_and_early_cancels_and_nothing_else() {
+    check(
+        &[
+            "tick: new 1, new 2, new 3, new 4, new 5, new 6, new 100",
+            "mass: hit 1, postponed 2",
+            "mass: postponed 3",
+            "order: new 7, hit 2, expired 5, hit 100",
+            "tick: resumed 2, hit 3, postponed 2, expired 6",
+            "tick: resumed 2, hit 4, completed 2, resumed 3, hit 7, completed 3",
+        ],
+        &[
+            "postponed 2",
+            "postponed 3",
+            "answered 4 [7]",
+            "completed 2 [1, 2, 3, 4]",
+            "completed 3 [7]",
+        ],
+    );
+}
+
+#[test]
+fn the_span_of_an_unknown_command_belongs_to_no_request() {
+    check(&["order: resumed 99, new 1, postponed 99, new 2"], &["answered 1 [2]"]);
+}
+
+#[test]
+fn a_postponed_order_list_is_recognised() {
+    let requests = check(
+        &["list: postponed 1", "order: resumed 1, new 1, new 2, completed 1, new 3"],
+        &["postponed 1", "completed 1 [1, 2]", "answered 2 [3]"],
+    );
+    assert_eq!(requests.lists[0].1.orders, [OrderId(1), OrderId(2)]);
+}
+
+#[test]
+fn orders_resumed_under_one_tick_are_separate_aggregate_trades() {
+    let trades = [(1, 7), (2, 7), (3, 8)].map(|(id, taker)| {
+        let taker = Some(OrderId(taker));
+        Trade { id, seq: 5, time: 0, price: 1, qty: 1, is_buyer_maker: false, taker }
+    });
+    let sums = Trades::aggregated(trades.iter());
+    assert_eq!(sums.iter().map(|sum| sum.qty).collect::<Vec<_>>(), [2, 1]);
+}
+
+/// The next value of a FIX field, such as `11=`.
+fn read_field(from: &mut BufReader<TcpStream>, prefix: &str) -> String {
+    let mut fields = from.split(1).map(|field| String::from_utf8(field.unwrap()).unwrap());
+    fields.find_map(|field| field.strip_prefix(prefix).map(str::to_owned)).unwrap()
+}
+
+/// Plays the venue up to the mark.
+fn accept(listener: &TcpListener, entry: &Entry) -> BufReader<TcpStream> {
+    let (mut socket, _) = listener.accept().unwrap();
+    socket.set_read_timeout(Some(PATIENCE)).unwrap();
+    socket.write_all(&fix::Route::new("V", "WEB").message("A", 1, fix::now_ns(), "")).unwrap();
+    let mut connection = BufReader::new(socket);
+    entry.on_logged(vec![Logged::Mark(read_field(&mut connection, "112="))]);
+    connection
+}
+
+#[test]
+fn a_postponed_request_is_not_resent_and_is_answered_after_a_reconnect() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let hosts = vec![listener.local_addr().unwrap().to_string()];
+    let [comp_id, session, password] = ["V", "WEB", "web"].map(String::from);
+    let venue = Venue { hosts, comp_id, session, password, data: None };
+    let (entry, queue) = Entry::new();
+    let (entry, runtime) = (Arc::new(entry), tokio::runtime::Runtime::new().unwrap());
+    let running = Arc::clone(&entry);
+    runtime.spawn(async move { running.run(&venue, queue).await });
+    let ask = |name: &str| {
+        let (entry, until) = (Arc::clone(&entry), tokio::time::Instant::now() + PATIENCE);
+        let fields = vec![(11, name.to_owned())];
+        let request = Request { kind: b"D", session: "CLIENT1".into(), fields, until };
+        runtime.spawn(async move { entry.ask(request).await })
+    };
+    let mut connection = accept(&listener, &entry);
+    let postponed = ask("postponed");
+    read_field(&mut connection, "35=D");
+    let msg_seq_num = read_field(&mut connection, "34=").parse().unwrap();
+    entry.on_logged(vec![Logged::Postponed { msg_seq_num, seq: 50 }]);
+    let _lost = ask("lost");
+    read_field(&mut connection, "11=lost");
+    drop(connection);
+    let mut connection = accept(&listener, &entry);
+    assert_eq!(read_field(&mut connection, "11="), "lost");
+    entry.on_logged(vec![Logged::Completed(50, Answer::default())]);
+    assert!(runtime.block_on(postponed).unwrap().is_ok());
+}
