@@ -151,6 +151,8 @@ pub struct Connection {
     refusal: Option<Refusal>,
     /// FIX: messages have the venue's own tags.
     venue_tags: bool,
+    /// Whether the session is in [`Shared::acting`]; looked up once, at logon.
+    acts_for_others: bool,
     /// Why the first message was refused, for the log.
     refused: Option<RefusedLogon>,
     /// Garbled bytes in a row.
@@ -179,6 +181,7 @@ impl Connection {
             logon: None,
             refusal: None,
             venue_tags: false,
+            acts_for_others: false,
             refused: None,
             garbage_bytes: 0,
             soft: Bucket::new(now, limits.rate_soft),
@@ -316,7 +319,7 @@ impl Connection {
             sending_time_tolerance_ns: shared.limits.sending_time_tolerance_ns,
             throttled,
             refuses_orders: shared.refuses_orders,
-            acts_for_others: shared.acting.contains(&self.comp_id),
+            acts_for_others: self.acts_for_others,
         };
         let fields = scanner.scan(body);
         let kind = msg_type_of(body);
@@ -356,6 +359,7 @@ impl Connection {
     /// An unknown CompID is handled like a wrong secret, so that a client cannot tell them apart.
     fn take_name(&mut self, comp_id: [u8; 24], shared: &Shared<'_>) {
         (self.comp_id, self.comp_id_len) = (comp_id, sbe_schemas::header::text(&comp_id).len());
+        self.acts_for_others = shared.acting.contains(&comp_id);
         self.head.session.set(shared.directory.session(&comp_id).unwrap_or(0));
     }
 

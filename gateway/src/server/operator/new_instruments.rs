@@ -12,6 +12,7 @@ use sbe_schemas::header::text;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::CommandHead;
 use serde_json::{Value, json};
+use std::collections::HashSet;
 use std::time::Instant;
 
 /// The command.
@@ -32,7 +33,8 @@ impl Operator {
             self.shadow_engine.with(COMMAND_TIMEOUT, move |engine| wanted.new_instruments(engine));
         let new = new?.map_err(|refused| config.refused(&refused))?;
         // A start refuses a file whose instruments have another order than the log.
-        let is_new = |symbol: &str| new.iter().any(|i| text(&i.symbol) == symbol.as_bytes());
+        let new_symbols: HashSet<&[u8]> = new.iter().map(|i| text(&i.symbol)).collect();
+        let is_new = |symbol: &str| new_symbols.contains(symbol.as_bytes());
         let first = config.instrument.iter().position(|i| is_new(&i.symbol));
         let known_after = first
             .and_then(|first| config.instrument.iter().skip(first).find(|i| !is_new(&i.symbol)));
@@ -52,7 +54,8 @@ impl Operator {
         let since = Instant::now();
         while since.elapsed() < COMMAND_TIMEOUT {
             let names = self.shadow_engine.with(COMMAND_TIMEOUT, Names::of)?;
-            if symbols.iter().all(|symbol| names.symbols.contains(symbol)) {
+            let known: HashSet<&String> = names.symbols.iter().collect();
+            if symbols.iter().all(|symbol| known.contains(symbol)) {
                 self.names = names;
                 return Ok(symbols);
             }

@@ -49,8 +49,12 @@ impl Asker {
     /// Waits for what `show` with these words prints.
     pub(super) fn ask(&self, words: &str, patience: Duration) -> Value {
         let words = words.to_owned();
-        let shown = self.with(patience, move |engine| answer(&words, engine));
-        shown.unwrap_or_else(|error| json!({"ok": false, "error": error.to_string()}))
+        // The response is built on this thread, so that resends do not wait for it.
+        match self.with(patience, move |engine| (table(&words, engine), engine.seq())) {
+            Ok((Ok(table), seq)) => response(table, seq),
+            Ok((Err(error), _)) => json!({"ok": false, "error": error}),
+            Err(error) => json!({"ok": false, "error": error.to_string()}),
+        }
     }
 
     /// Waits for what `look` finds in the state of the engine.
@@ -74,9 +78,9 @@ impl Asker {
 /// Columns and rows.
 type Table = (&'static [&'static str], Vec<Vec<Value>>);
 
-fn answer(words: &str, engine: &Engine) -> Value {
+fn table(words: &str, engine: &Engine) -> Result<Table, String> {
     let words: Vec<&str> = words.split_whitespace().collect();
-    let table = match words[..] {
+    match words[..] {
         ["instruments"] => Ok(instruments(engine)),
         ["sessions"] => Ok(sessions(engine)),
         ["firms"] => Ok(firms(engine)),
@@ -91,18 +95,17 @@ fn answer(words: &str, engine: &Engine) -> Value {
         }
         ["orders", name] => session(engine, name).map(|at| orders(engine, |owner, _| owner == at)),
         _ => Err(format!("\"show {}\" is not a command: {FIX}", words.join(" "))),
-    };
-    let (columns, mut rows) = match table {
-        Ok(table) => table,
-        Err(error) => return json!({"ok": false, "error": error}),
-    };
+    }
+}
+
+fn response((columns, mut rows): Table, seq: u64) -> Value {
     let more = rows.len() > ROWS_MAX;
     rows.truncate(ROWS_MAX);
     let row = |row: Vec<Value>| -> Value {
         columns.iter().map(|column| (*column).to_owned()).zip(row).collect()
     };
     let rows: Vec<Value> = rows.into_iter().map(row).collect();
-    json!({"ok": true, "columns": columns, "rows": rows, "more": more, "sequence": engine.seq()})
+    json!({"ok": true, "columns": columns, "rows": rows, "more": more, "sequence": seq})
 }
 
 fn instruments(engine: &Engine) -> Table {
@@ -117,11 +120,11 @@ fn instruments(engine: &Engine) -> Table {
             json!(best(Side::Sell)),
             json!(price(i.last)),
             json!(price(i.reference)),
-            json!(engine.resting(at).count()),
+            json!(engine.book(at).map_or(0, |book| book.orders)),
         ]
     };
     let columns = &["symbol", "phase", "bid", "offer", "last", "reference", "shownOrders"];
-    (columns, (0..engine.instruments().len()).map(row).collect())
+    (columns, (0..engine.instruments().len()).take(ROWS_MAX + 1).map(row).collect())
 }
 
 fn sessions(engine: &Engine) -> Table {
@@ -150,7 +153,7 @@ fn sessions(engine: &Engine) -> Table {
         "openOrders",
         "blocked",
     ];
-    (columns, (0..).zip(engine.sessions()).map(row).collect())
+    (columns, (0..).zip(engine.sessions()).take(ROWS_MAX + 1).map(row).collect())
 }
 
 fn firms(engine: &Engine) -> Table {
@@ -188,7 +191,7 @@ fn accounts(engine: &Engine) -> Table {
         "makerPpm",
         "takerPpm",
     ];
-    (columns, (0..engine.risk().accounts().count()).map(row).collect())
+    (columns, (0..engine.risk().accounts().count()).take(ROWS_MAX + 1).map(row).collect())
 }
 
 /// What a firm or account has open, its limits, and whether it is blocked.
@@ -210,6 +213,9 @@ fn balances(engine: &Engine, only: Option<u32>) -> Table {
     let money = engine.risk().money();
     let mut rows = Vec::new();
     for at in chosen(engine, only) {
+        if rows.len() > ROWS_MAX {
+            break;
+        }
         for asset in 0..money.assets_len() {
             let balance = money.balance(at, asset);
             if balance.total != 0 || balance.reserved != 0 {
@@ -227,6 +233,9 @@ fn positions(engine: &Engine, only: Option<u32>) -> Table {
     let risk = engine.risk();
     let mut rows = Vec::new();
     for at in chosen(engine, only) {
+        if rows.len() > ROWS_MAX {
+            break;
+        }
         for (instrument, i) in (0..).zip(engine.instruments()) {
             let open = [Side::Buy, Side::Sell].map(|side| risk.open_lots(at, instrument, side));
             let net = risk.position(at, instrument);
