@@ -3,6 +3,7 @@
 use crate::Replica;
 use engine::{AppendError, CommandBuffer, Log, LogEvent};
 use std::io;
+use storage::applying;
 use storage::journal::Journal;
 
 /// The log; see the top of this file.
@@ -68,13 +69,18 @@ impl Log for VenueLog {
     }
 
     fn poll(&mut self) -> LogEvent<'_> {
-        match self {
+        let event = match self {
             Self::Alone(journal) => journal.poll(),
             Self::Replicated(replica) => replica.poll(),
+        };
+        if let LogEvent::Committed(batch) = &event {
+            applying::set_hot(Some(batch.header.first_seq.get()));
         }
+        event
     }
 
     fn release(&mut self) {
+        applying::set_hot(None);
         match self {
             Self::Alone(journal) => journal.release(),
             Self::Replicated(replica) => replica.release(),
@@ -86,6 +92,7 @@ impl Log for VenueLog {
     }
 
     fn turn(&mut self, now: u64) -> usize {
+        applying::set_hot(None); // The engine may have paused in a batch.
         match self {
             Self::Alone(journal) => journal.turn(now),
             Self::Replicated(replica) => replica.turn(now),

@@ -7,11 +7,15 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+use storage::feed_epoch::feed_epoch;
 use storage::journal::Durability;
 use storage::log_stream::copy::LogCopy;
 use storage::log_stream::subscription::Subscription;
 use storage::log_stream::{Source, StartAt, StreamError};
+use storage::truncation::ensure_finished;
+use sys::RealDisk;
 use sys::fs::file::DataDir;
+use sys::threads::clock::utc_now_ns;
 
 /// Longest wait for the next batch; bounds how late a signal is noticed.
 const WAIT: Duration = Duration::from_millis(100);
@@ -63,6 +67,7 @@ pub fn run(args: &FollowArgs) -> anyhow::Result<ExitCode> {
     let _lock = DataDir::lock(&args.data).with_context(|| {
         format!("{}: cannot use this directory; does a venue run on it?", args.data.display())
     })?;
+    ensure_finished(&RealDisk, &args.data)?;
     let mut copy = LogCopy::existing(&args.data, args.durability)
         .with_context(|| args.data.display().to_string())?;
     let mut is_first = true;
@@ -103,6 +108,8 @@ fn follow(
         *copy = Some(LogCopy::receive(&args.data, &mut subscription, args.durability)?);
     }
     let Some(copy) = copy else { bail!("there is a copy now") };
+    // A truncation after the end of this copy has raised the epoch. It must not fall at a failover.
+    feed_epoch(&RealDisk, &args.data, subscription.begin().feed_epoch, utc_now_ns())?;
     println!("{}: following from sequence {}", subscription.host(), copy.seq());
     let mut was_current = false;
     while !stop.load(Ordering::Relaxed) {

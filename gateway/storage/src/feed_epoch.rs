@@ -9,14 +9,27 @@ use sys::{Access, Disk, DiskFile};
 
 /// Epoch of a log without a file: it was begun before epochs were kept.
 const FIRST: u32 = 1;
+/// The file with the epoch, in the journal's directory.
+pub const EPOCH_FILE: &str = "feed.epoch";
+/// The file with the epoch before the last truncation, which must not be used again.
+pub const RETIRED_EPOCH_FILE: &str = "retired.epoch";
 
 /// The epoch of the log in `data`: `chosen`, or if that is 0 the kept one. A new log gets the time.
 ///
 /// # Errors
-/// An error of the file system, or the file is damaged.
+/// An error of the file system, the file is damaged, or a truncation has retired `chosen`.
 pub fn feed_epoch<D: Disk>(disk: &D, data: &Path, chosen: u32, now_ns: u64) -> io::Result<u32> {
     let directory = data.join("journal");
-    let kept = kept(disk, &directory)?;
+    if chosen != 0
+        && let Some(retired) = kept(disk, &directory, RETIRED_EPOCH_FILE)?
+        && chosen <= retired
+    {
+        return Err(io::Error::other(format!(
+            "the log was truncated, so subscribers need a new epoch\n  fix: raise feed.epoch above \
+             {retired} on every host, or remove the key"
+        )));
+    }
+    let kept = kept(disk, &directory, EPOCH_FILE)?;
     let epoch = if chosen != 0 {
         chosen
     } else if let Some(kept) = kept {
@@ -32,11 +45,19 @@ pub fn feed_epoch<D: Disk>(disk: &D, data: &Path, chosen: u32, now_ns: u64) -> i
     Ok(epoch)
 }
 
-fn kept<D: Disk>(disk: &D, directory: &Path) -> io::Result<Option<u32>> {
-    if disk.list(directory, "feed.epoch")?.is_empty() {
+/// The epoch of the existing log in `data`. Writes nothing.
+///
+/// # Errors
+/// An error of the file system, or the file is damaged.
+pub fn stored_epoch<D: Disk>(disk: &D, data: &Path) -> io::Result<u32> {
+    Ok(kept(disk, &data.join("journal"), EPOCH_FILE)?.unwrap_or(FIRST))
+}
+
+fn kept<D: Disk>(disk: &D, directory: &Path, name: &str) -> io::Result<Option<u32>> {
+    if disk.list(directory, name)?.is_empty() {
         return Ok(None);
     }
-    let file = directory.join("feed.epoch");
+    let file = directory.join(name);
     let mut text = [0; 16];
     let length = disk.open(&file, Access::Read)?.read_at(&mut text, 0)?;
     let text = String::from_utf8_lossy(&text[..length]);
@@ -54,7 +75,7 @@ fn keep<D: Disk>(disk: &D, directory: &Path, epoch: u32) -> io::Result<()> {
     let writer = disk.open(&begun, Access::Write)?;
     writer.write_at(format!("{epoch}\n").as_bytes(), 0)?;
     writer.sync()?;
-    disk.rename(&begun, &directory.join("feed.epoch"))?;
+    disk.rename(&begun, &directory.join(EPOCH_FILE))?;
     disk.sync_dir(directory)
 }
 

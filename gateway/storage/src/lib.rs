@@ -7,11 +7,14 @@
 //! | [`log_stream`] | the log for consumers and other hosts |
 //! | [`membership`] | the cluster's members and this host's vote; Raft itself is in `cluster` |
 //! | [`recovery`] | restores all of it at startup |
+//! | [`applying`], [`truncation`] | name and remove a batch that stops the engine |
 #![forbid(unsafe_code)]
 
+pub mod applying;
 pub mod derived;
 pub mod feed_epoch;
 pub mod journal;
 pub mod log_stream;
 pub mod membership;
 pub mod recovery;
+pub mod truncation;

@@ -1,5 +1,6 @@
 //! Tables of this host: threads, addresses, sizes. They are not in the log, so each host has its own.
 
+use crate::server::config::index::TableIndex;
 use crate::server::config::{Config, ConfigError, NS_PER_MS, is_name};
 use acceptors::fix_market_data::Settings;
 use acceptors::limits::ConnectionLimits;
@@ -11,6 +12,7 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::path::PathBuf;
+use storage::derived::snapshot_interval::SnapshotInterval;
 use storage::journal::Durability;
 
 /// `[host]`
@@ -35,6 +37,12 @@ pub struct Host {
     /// Commands between two snapshots of the state; 0: no snapshots.
     #[serde(default = "snapshot_commands")]
     pub snapshot_commands: u64,
+    /// Events after which a snapshot is due earlier; 0: no limit.
+    #[serde(default = "snapshot_events")]
+    pub snapshot_events: u64,
+    /// Growth of the log after which a snapshot is due earlier; 0: no limit.
+    #[serde(default = "snapshot_log_mib")]
+    pub snapshot_log_mib: u64,
     /// Below this much free disk space, new orders are refused and cancels are accepted.
     #[serde(default = "disk_reserve_mib")]
     pub disk_reserve_mib: u64,
@@ -83,6 +91,14 @@ fn gateways() -> u16 {
 
 fn snapshot_commands() -> u64 {
     1_000_000
+}
+
+fn snapshot_events() -> u64 {
+    SnapshotInterval::DEFAULT.events
+}
+
+fn snapshot_log_mib() -> u64 {
+    SnapshotInterval::DEFAULT.log_bytes >> 20
 }
 
 fn disk_reserve_mib() -> u64 {
@@ -437,8 +453,9 @@ impl Config {
                 return Err(self.error(key, format!("{value} is out of range"), &fix));
             }
         }
+        let index = TableIndex::of(self);
         for (symbol, address) in &table.elsewhere {
-            let is_here = self.instrument.iter().any(|here| here.symbol == *symbol);
+            let is_here = index.instruments.contains_key(symbol.as_str());
             let fits = is_name(symbol) && symbol.len() <= 16 && is_name(address);
             if is_here || !fits || !(3..=64).contains(&address.len()) || !address.contains(':') {
                 let problem = match is_here {

@@ -1,6 +1,7 @@
 //! What people and programs learn about a running venue: the log on standard error, metrics, traces,
 //! and whether it is ready.
 
+pub(crate) mod hang;
 pub mod log;
 pub(crate) mod metrics;
 pub mod monitor;

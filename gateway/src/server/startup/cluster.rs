@@ -26,6 +26,7 @@ use storage::log_stream::subscription::{Source, Subscription, status_of};
 use storage::membership::members::Hello;
 use storage::membership::vote_file::HostState;
 use storage::membership::{Member, Part, Shared, Status, StoredVote};
+use storage::truncation::retired_members;
 use sys::host::boot;
 use sys::tcp::encrypted::SharedKey;
 use sys::{Doorbell, RealDisk};
@@ -77,6 +78,7 @@ impl Host {
             durability: config.host.durability,
             vote: StoredVote::open(&RealDisk, data)?,
         };
+        host.refuse_if_retired(data)?;
         if host.vote.is_some() && !is_unfinished(data)? {
             return Ok(Some(host));
         }
@@ -137,13 +139,40 @@ impl Host {
         Ok(finish_receiving(data)?)
     }
 
+    /// Refuses to start if another host has replaced this host's whole cluster, as after `journal
+    /// truncate`. The old members could otherwise elect a leader and continue the old log.
+    fn refuse_if_retired(&self, data: &Path) -> anyhow::Result<()> {
+        let Some(StoredVote { state, .. }) = &self.vote else { return Ok(()) };
+        let is_known = |id: &u64| *id == state.id || state.members.iter().any(|m| m.id == *id);
+        for (name, status) in self.statuses() {
+            if status.removed.iter().any(is_known)
+                && !status.members.iter().any(|m| is_known(&m.id))
+            {
+                bail!(
+                    "{}: host {name} has truncated the log, or replaced all members that this host \
+                     knows\n  fix: move this data directory aside and start with an empty one",
+                    data.display()
+                );
+            }
+        }
+        Ok(())
+    }
+
     /// The other host that has committed most, as far as they can be reached.
     fn most_advanced(&self) -> Option<(String, Status)> {
+        let mut known = self.statuses();
+        let removed: Vec<u64> = known.iter().flat_map(|(_, s)| &s.removed).copied().collect();
+        known.retain(|(_, status)| !removed.contains(&status.id));
+        known.into_iter().max_by_key(|(_, status)| status.committed)
+    }
+
+    /// Name and status of the other hosts that can be reached.
+    fn statuses(&self) -> Vec<(String, Status)> {
         let others = self.table.hosts.iter().filter(|(name, _)| **name != self.table.name);
         let known = others.filter_map(|(name, address)| {
             Some((name.clone(), status_of(address, &self.key).ok()??))
         });
-        known.max_by_key(|(_, status)| status.committed)
+        known.collect()
     }
 
     /// Opens the replicated log. Also returns the number of the batch at which the shadow engine
@@ -172,7 +201,7 @@ impl Host {
                     mark: (1, journal.tail().next_seq),
                     members: vec![member],
                     members_at: 1,
-                    removed: Vec::new(),
+                    removed: retired_members(&RealDisk, data)?,
                     boot: String::new(),
                 };
                 StoredVote::create(&RealDisk, data, state).context("cannot begin a cluster")?

@@ -22,6 +22,7 @@ mod replay_service;
 mod shadow_thread;
 
 use crate::server::config::{Config, Placement};
+use crate::server::monitoring::hang;
 use crate::server::monitoring::metrics::{Known, Metrics};
 use crate::server::monitoring::monitor::{Counted, Monitor};
 use crate::server::monitoring::ready::answer_ready;
@@ -58,9 +59,11 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use storage::derived::feed_history as history;
 use storage::derived::shadow_engine::{DerivedStores, OutboxClient, ShadowEngine, outbox_way};
+use storage::derived::snapshot_interval::SnapshotInterval;
 use storage::feed_epoch::feed_epoch;
 use storage::journal::{self, JournalReader, JournalReaders, Recovered};
 use storage::recovery::{Start, start};
+use storage::truncation::ensure_finished;
 use sys::fs::file::DataDir;
 use sys::host::{keep_files_private, raise_open_files};
 use sys::threads::clock::{self, SteadyClock};
@@ -103,6 +106,7 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         );
     }
     let data = lock_data_directory(config)?;
+    ensure_finished(&RealDisk, data.path())?;
     let flags = stop_on_signals()?;
     let cluster = cluster::Host::prepare(config, data.path(), is_first, &flags.stop, out)?;
     let config = &with_feed_epoch(config, &data)?;
@@ -114,6 +118,8 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     if let Some(thread) = answer_ready(config, told, watched, stop, ends)? {
         cold.add("ready", thread);
     }
+    let stop = Arc::clone(&cold.stop);
+    let _ = spawn("hang detector", move || hang::watch(&stop));
 
     // 1. State: load the newest snapshot and replay the log after it until this process leads.
     let limits = config.engine_limits(hash_seed());
@@ -380,7 +386,12 @@ fn recover(
     let sleeper = Sleeper::new().context("cannot create a doorbell (eventfd)")?;
     to_shadow.iter_mut().for_each(|outbox| outbox.wakes(sleeper.doorbell()));
     let (checkpoints, of_hot_engine) = rtrb::RingBuffer::new(CHECKPOINTS);
-    let engine = ShadowEngine::new(shadow, source, outboxes, stores, servers, of_hot_engine);
+    let interval = SnapshotInterval {
+        events: config.host.snapshot_events,
+        log_bytes: config.host.snapshot_log_mib.saturating_mul(1 << 20),
+    };
+    let engine = ShadowEngine::new(shadow, source, outboxes, stores, servers, of_hot_engine)
+        .with_snapshot_interval(interval);
     Ok(Recovery {
         log,
         recovered,

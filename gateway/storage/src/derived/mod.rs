@@ -5,4 +5,5 @@ pub mod feed_history;
 pub mod outbox;
 pub mod report_counts;
 pub mod shadow_engine;
+pub mod snapshot_interval;
 pub mod snapshots;

@@ -5,9 +5,11 @@
 //! waits for it. Every 4096 batches its event hash must equal that of the hot engine. It also sends
 //! old messages to the gateways, in bounded pieces.
 
+use crate::applying::apply_batch;
 use crate::derived::feed_history::History;
 use crate::derived::outbox::{OutboxId, Outboxes};
 use crate::derived::report_counts::ReportCounts;
+use crate::derived::snapshot_interval::SnapshotInterval;
 use crate::derived::snapshots::Snapshots;
 use crate::journal::JournalReader;
 use crate::membership::VoteFile;
@@ -199,6 +201,7 @@ struct ToFiles<'a, D: Disk> {
     history: &'a mut History<D>,
     event_assembler: &'a mut EventAssembler,
     counts: &'a ReportCounts,
+    events: &'a mut u64,
     slot: Event,
 }
 
@@ -212,6 +215,7 @@ impl<D: Disk> Sink for ToFiles<'_, D> {
     }
 
     fn publish(&mut self) {
+        *self.events += 1;
         match self.slot.kind() {
             Some(EventKind::Report) => {
                 self.counts.add(&self.slot);
@@ -246,6 +250,10 @@ pub struct ShadowEngine<S, D: Disk = RealDisk> {
     kept_seq: u64,
     /// First feed message after that snapshot.
     kept_feed_seq: u64,
+    /// Position of the log at that snapshot, in blocks.
+    kept_position: u64,
+    events_since_kept: u64,
+    interval: SnapshotInterval,
 }
 
 impl<S: Source, D: Disk> ShadowEngine<S, D> {
@@ -264,6 +272,9 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         Self {
             kept_seq: engine.seq(),
             kept_feed_seq: engine.feed_seq(),
+            kept_position: source.tail().position,
+            events_since_kept: 0,
+            interval: SnapshotInterval::DEFAULT,
             engine,
             source,
             outboxes,
@@ -275,6 +286,12 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
             batches: 0,
             keeping,
         }
+    }
+
+    /// Replaces [`SnapshotInterval::DEFAULT`]. Has no effect if snapshots are disabled.
+    #[must_use]
+    pub fn with_snapshot_interval(self, interval: SnapshotInterval) -> Self {
+        Self { interval, ..self }
     }
 
     /// Its engine, between two batches.
@@ -322,9 +339,10 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
             history: &mut self.keeping.history,
             event_assembler: &mut self.event_assembler,
             counts: &self.counts,
+            events: &mut self.events_since_kept,
             slot: Event::new_zeroed(),
         };
-        self.engine.apply_batch(&batch, &mut sink);
+        apply_batch(&mut self.engine, &batch, &mut sink);
         self.batches += 1;
         if self.batches.is_multiple_of(CHECKPOINT_BATCHES) {
             self.own.push_back((self.batches, self.engine.event_hash()));
@@ -332,11 +350,18 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         Ok(commands)
     }
 
+    fn is_snapshot_due(&self) -> bool {
+        let (every, commands) = (self.keeping.every_commands, self.engine.seq() - self.kept_seq);
+        let blocks = self.source.tail().position.saturating_sub(self.kept_position);
+        let log_bytes = blocks * BATCH_ALIGN as u64;
+        every != 0
+            && (commands >= every || self.interval.is_reached(self.events_since_kept, log_bytes))
+    }
+
     /// Takes a snapshot if one is due. All messages before it must be in the outboxes and the feed
     /// history.
     fn keep(&mut self) -> io::Result<()> {
-        let every = self.keeping.every_commands;
-        if every == 0 || self.engine.seq() < self.kept_seq + every {
+        if !self.is_snapshot_due() {
             return Ok(());
         }
         let mut batch = None;
@@ -356,6 +381,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         // A start may still use the previous snapshot.
         self.keeping.history.forget_old(self.kept_feed_seq)?;
         (self.kept_seq, self.kept_feed_seq) = (self.engine.seq(), self.engine.feed_seq());
+        (self.kept_position, self.events_since_kept) = (self.source.tail().position, 0);
         self.keeping.released.store(released, Ordering::Release);
         self.counts.on_snapshot(&self.engine);
         tracing::debug!("snapshot: the state after {} commands is written", self.kept_seq);

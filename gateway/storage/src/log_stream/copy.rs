@@ -23,7 +23,7 @@ use std::time::Duration;
 use sys::threads::clock;
 use sys::{Access, Blocks, Disk, DiskFile, RealDisk};
 
-/// Commands between two snapshots.
+/// Commands between two snapshots. The default `SnapshotInterval` applies as well.
 const SNAPSHOT_COMMANDS: u64 = 1_000_000;
 /// Pause while the device writes.
 const WRITING: Duration = Duration::from_micros(100);

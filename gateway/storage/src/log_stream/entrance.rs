@@ -35,6 +35,13 @@ impl Entrance {
 
     /// Passes the connection of a host to the replica.
     pub fn enter(&self, hello: Hello, connection: Connection) {
+        if self.status().removed.contains(&hello.id) {
+            tracing::warn!(
+                "cluster: ignoring host {}: it was removed, or has the log from before a \
+                 truncation. Stop it; it can rejoin with an empty data directory",
+                hello.name
+            );
+        }
         self.shared.hello(hello.clone());
         // If too many wait, this one ends, and the host connects again.
         let _ = self.connections.try_send((hello, connection));

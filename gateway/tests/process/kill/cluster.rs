@@ -4,6 +4,7 @@
 use crate::kill::client::Client;
 use crate::kill::listener::Listener;
 use crate::kill::{CLIENTS, Seen, checks, history, setting, story};
+use crate::tools::truncate;
 use engine::fake_log::Dice;
 use history::History;
 use std::cell::RefCell;
@@ -99,6 +100,58 @@ fn a_hand_over_elects_the_named_host_in_one_election() {
         wait_until("all hosts are back", || cluster.is_whole(leader));
         assert_eq!(cluster.operate(leader, &["cluster"])["cluster"]["term"], term + 1);
     }
+}
+
+#[test]
+fn a_cluster_is_rebuilt_from_one_truncated_host() {
+    let mut cluster = Cluster::new(1);
+    for host in &cluster.hosts {
+        host.reconfigure(|config| config.replace("commands = 500", "commands = 20"));
+    }
+    cluster.start_all();
+    let leader = cluster.leader(None);
+    wait_until("all hosts are voters", || cluster.is_whole(leader));
+    let mut client = FixClient::connect(&cluster.addresses[leader], "CLIENT1");
+    client.log_on();
+    truncate::rest_orders(&mut client, "kept", 30);
+    let end = |host: &Venue| crate::log_stream::copy::end_of_log(&host.data());
+    wait_until("all logs are equal", || {
+        cluster.hosts.iter().all(|h| end(h) == end(&cluster.hosts[leader]))
+    });
+    [1, 2, 0].into_iter().for_each(|n| cluster.hosts[(leader + n) % HOSTS].kill_9());
+    let poison: Vec<u64> = cluster.hosts.iter().map(truncate::append_poison).collect();
+    for (host, seq) in cluster.hosts.iter().zip(&poison) {
+        truncate::assert_has(&host.start_another(), &format!("batch at sequence {seq}."));
+    }
+
+    let (_, checksum) = truncate::preview(&cluster.hosts[0].data(), poison[0]);
+    let done = truncate::run(&cluster.hosts[0].data(), poison[0], &["--confirm", &checksum]);
+    truncate::assert_has(&done.unwrap(), "--first-host");
+    cluster.hosts[0].launch();
+    cluster.runs = [true, false, false];
+    for host in &cluster.hosts[1..] {
+        truncate::assert_has(&host.start_another(), "host a has truncated the log");
+        std::fs::rename(host.data(), host.directory().join("old")).unwrap();
+    }
+    cluster.start_all();
+    wait_until("all hosts are voters again", || cluster.is_whole(0));
+    let epoch = |n: usize| truncate::epoch(&cluster.hosts[n]);
+    assert_eq!([epoch(1), epoch(2)], [epoch(0); 2]);
+
+    cluster.hosts[0].kill_9();
+    cluster.runs[0] = false;
+    let leader = cluster.leader(None);
+    let mut client = FixClient::connect(&cluster.addresses[leader], "CLIENT1");
+    client.log_on_with("141=Y|");
+    truncate::rest_orders(&mut client, "new", 1);
+    wait_until("the orders are listed", || {
+        cluster.operate(leader, &["show", "orders"])["rows"].as_array().map(Vec::len) == Some(31)
+    });
+    // The new members refuse the old directories, too.
+    let first = &cluster.hosts[0];
+    std::fs::remove_dir_all(first.data()).unwrap();
+    std::fs::rename(cluster.hosts[1].directory().join("old"), first.data()).unwrap();
+    truncate::assert_has(&first.start_another(), "has truncated the log");
 }
 
 struct Cluster {

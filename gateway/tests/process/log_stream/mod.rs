@@ -2,7 +2,7 @@
 //!
 //! `copy.rs` has the second program, `portcullis follow`.
 
-mod copy;
+pub mod copy;
 
 use copy::{Copy, KEY, end_of_log, hashes, same_batches, venue, venue_at};
 use marketdata::{Assembled, EventAssembler};

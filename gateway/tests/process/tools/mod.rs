@@ -5,6 +5,9 @@
 
 mod begins_later;
 mod small;
+mod snapshot_interval;
+pub mod truncate;
+mod truncate_crash;
 
 use crate::kill::venue;
 use engine::fake_log::Dice;

@@ -16,6 +16,7 @@ use messages::Place;
 use packed::{BLOCK_BYTES, BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
 use std::collections::{BTreeSet, HashMap};
 use std::io;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use sys::{Access, Disk, DiskFile, RealDisk};
 use zerocopy::{FromZeros, IntoBytes};
@@ -196,6 +197,25 @@ impl<D: Disk> Outboxes<D> {
         };
         let found = Messages::new(file, id, number).read(&mut Event::new_zeroed())?;
         Ok(found == Found::Message)
+    }
+
+    /// Where to cut the file so that message `last` ends it: the range must become zeros, and the
+    /// end of the file. `None`: the file has nothing after that message.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn cut_after(&self, id: OutboxId, last: u64) -> io::Result<Option<Range<u64>>> {
+        let file = self.disk.open(&self.path_of(id), Access::Read)?;
+        let length = file.bytes()?;
+        let mut messages = Messages::new(file, id, last);
+        messages.read(&mut Event::new_zeroed())?;
+        let (kept, zeros) = match messages.into_place() {
+            Some(Place::Packed(at, _)) => (at, END.len() as u64),
+            Some(Place::Slots) => ((last + 1) * EVENT_BYTES as u64, 0),
+            // The message was not written. Recovery writes it, and ends its block there.
+            None => ((last / BLOCK_MESSAGES + 1) * BLOCK_BYTES, 0),
+        };
+        Ok((length > kept + zeros).then_some(kept..kept + zeros))
     }
 
     /// Deletes the generation that is `GENERATIONS_KEPT` older than this one, if it exists.

@@ -1,0 +1,175 @@
+//! Decides which files a truncation changes. Writes nothing.
+//!
+//! Replays the retained commands as the next start will. That proves that the start is possible,
+//! and yields the end of each message store. Dropped commands are only counted, never applied.
+
+use super::preview::Dropped;
+use crate::cli::journal::outboxes::missing_behind;
+use crate::cli::journal::reading::snapshots::{Whole, of_data};
+use crate::cli::journal::replay::hash_seed;
+use crate::cli::journal::{JournalFiles, end_text, ends_well, newer_rules};
+use anyhow::{Context, bail, ensure};
+use engine::{Engine, NoSink};
+use std::cmp::Ordering;
+use std::path::{Path, PathBuf};
+use storage::applying::apply_batch;
+use storage::derived::outbox::{OutboxId, Outboxes};
+use storage::derived::snapshots::restore;
+use storage::feed_epoch::{EPOCH_FILE, RETIRED_EPOCH_FILE, stored_epoch};
+use storage::log_stream::copy::is_unfinished;
+use storage::membership::StoredVote;
+use storage::recovery::limits_of_log;
+use storage::truncation::{FileChange, RETIRED_MEMBERS, Truncation, TruncationId};
+use sys::threads::clock::utc_now_ns;
+use sys::{Disk, RealDisk};
+
+/// A truncation and its effects.
+pub(super) struct Plan {
+    pub(super) truncation: Truncation,
+    pub(super) dropped: Dropped,
+    /// The state at the end of the truncated log.
+    pub(super) engine: Engine,
+}
+
+type Changes = Vec<(PathBuf, FileChange)>;
+
+impl Plan {
+    /// Plans to drop the batch that contains sequence `from`, and all later ones.
+    pub(super) fn read(data: &Path, from: u64) -> anyhow::Result<Self> {
+        ensure!(!is_unfinished(data)?, "{}: an incomplete copy of another host", data.display());
+        let mut files = JournalFiles::open(data)?;
+        let mut engine = recover_before(data, from, &mut files)?;
+        let (mut end, mut cut, mut dropped) = (files.stands(), None, Dropped::default());
+        while let Some((place, batch)) = files.next_batch()? {
+            if batch.end_seq() > from {
+                cut.get_or_insert(place);
+                dropped.add(&batch);
+                continue;
+            }
+            if let Some(newer) = newer_rules(&batch) {
+                bail!("a retained batch {newer}");
+            }
+            let new = || Engine::new(limits_of_log(&batch, hash_seed()));
+            apply_batch(engine.get_or_insert_with(new), &batch, &mut NoSink::default());
+            end = files.stands();
+        }
+        ensure!(ends_well(&files), "{}", end_text(&files).unwrap_or_default());
+        let last = end.next_seq - 1;
+        let cut =
+            cut.with_context(|| format!("nothing to drop: the log ends at sequence {last}"))?;
+        let engine = engine.context("this drops the whole log; use an empty data directory")?;
+
+        let segments = &files.segments()[cut.segment..];
+        let mut changes = vec![(segments[0].clone(), FileChange::ZeroFrom(cut.at as u64))];
+        changes.extend(segments[1..].iter().cloned().map(remove));
+        let is_later = |path: &PathBuf| number_of::<u64>(path).is_some_and(|seq| seq > last);
+        changes.extend(of_data(data)?.into_iter().filter(is_later).map(remove));
+        shorten_message_stores(data, &engine, &mut changes)?;
+        let feed_epoch = begin_feed_epoch(data, &mut changes)?;
+        retire_cluster(data, &mut changes)?;
+        for (path, _) in &mut changes {
+            *path = path.strip_prefix(data)?.to_owned();
+        }
+        let id = TruncationId { from, checksum: files.stands().chain };
+        let truncation = Truncation { id, end: end.into(), feed_epoch, changes };
+        Ok(Self { truncation, dropped, engine })
+    }
+}
+
+/// Restores the newest usable snapshot before `from` and moves `files` there. `None`: the replay
+/// begins at sequence 1.
+fn recover_before(
+    data: &Path,
+    from: u64,
+    files: &mut JournalFiles,
+) -> anyhow::Result<Option<Engine>> {
+    let beginning = files.stands();
+    let snapshots = of_data(data)?.into_iter().filter_map(|path| Whole::read(&path)?.ok());
+    for snapshot in snapshots.filter(|snapshot| snapshot.seq() < from) {
+        files.begin_at(snapshot.tail);
+        if snapshot.tail.partition == files.partition()
+            && files.segments().contains(&files.path())
+            && let Ok(engine) = restore(snapshot.header.limits(hash_seed()), &snapshot.bytes)
+            && missing_behind(data, &engine)?.is_empty()
+        {
+            return Ok(Some(engine));
+        }
+    }
+    ensure!(
+        beginning.position == 0,
+        "the venue could not start: no usable snapshot precedes sequence {from}, and the log \
+         begins at sequence {}\n  fix: choose a sequence after a snapshot (`portcullis snapshot \
+         list`), or restore a backup",
+        files.first_seq()
+    );
+    files.begin_at(beginning);
+    Ok(None)
+}
+
+/// Removes the messages that the dropped commands caused.
+fn shorten_message_stores(
+    data: &Path,
+    engine: &Engine,
+    changes: &mut Changes,
+) -> anyhow::Result<()> {
+    let outboxes = Outboxes::new(data);
+    for directory in RealDisk.list(&data.join("sessions"), "")? {
+        let Some(session) = number_of::<u32>(&directory) else { continue };
+        let state = engine.sessions().get((session as usize).wrapping_sub(1));
+        let (current, last) = state.map_or((0, 0), |s| (s.generation, s.next_out - 1));
+        for path in RealDisk.list(&directory, ".out")? {
+            let Some(generation) = number_of::<u32>(&path) else { continue };
+            match generation.cmp(&current) {
+                Ordering::Less => {}
+                Ordering::Equal if last > 0 => {
+                    if let Some(end) = outboxes.cut_after(OutboxId { session, generation }, last)? {
+                        changes
+                            .push((path, FileChange::Shorten { kept: end.start, length: end.end }));
+                    }
+                }
+                _ => changes.push(remove(path)),
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Feed sequence numbers will be reused, so subscribers must discard their books. The history
+/// belongs to the old epoch. Returns the new one.
+fn begin_feed_epoch(data: &Path, changes: &mut Changes) -> anyhow::Result<u32> {
+    let old = stored_epoch(&RealDisk, data)?;
+    let new = old.checked_add(1).context("the feed epoch is at its maximum")?;
+    let new = new.max((utc_now_ns() / 1_000_000_000) as u32);
+    for (name, epoch) in [(EPOCH_FILE, new), (RETIRED_EPOCH_FILE, old)] {
+        changes.push(write(data.join("journal").join(name), format!("{epoch}\n")));
+    }
+    for ending in [".idx", ".hist"] {
+        changes.extend(RealDisk.list(&data.join("feed"), ending)?.into_iter().map(remove));
+    }
+    Ok(new)
+}
+
+/// Raft would restore the dropped batches, so this node leaves its cluster. The cluster that it
+/// bootstraps next excludes the old members (`server/startup/cluster.rs`).
+fn retire_cluster(data: &Path, changes: &mut Changes) -> anyhow::Result<()> {
+    let Some(vote) = StoredVote::open(&RealDisk, data)? else { return Ok(()) };
+    let mut retired = vote.state.removed;
+    retired.extend(vote.state.members.iter().map(|member| member.id));
+    changes.push(write(data.join(RETIRED_MEMBERS), serde_json::to_string(&retired)?));
+    changes.push(remove(data.join("cluster.vote")));
+    Ok(())
+}
+
+fn remove(path: PathBuf) -> (PathBuf, FileChange) {
+    (path, FileChange::Remove)
+}
+
+fn write(path: PathBuf, text: String) -> (PathBuf, FileChange) {
+    let change = if path.exists() { FileChange::Replace(text) } else { FileChange::Create(text) };
+    (path, change)
+}
+
+/// The number in a file's name.
+fn number_of<T: std::str::FromStr>(path: &Path) -> Option<T> {
+    path.file_stem()?.to_str()?.parse().ok()
+}

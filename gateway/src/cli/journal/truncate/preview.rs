@@ -1,0 +1,117 @@
+//! Describes a truncation to the operator: dropped commands, changed files and the next steps.
+
+use crate::cli::journal::{Schema, grouped, time_text};
+use engine::Engine;
+use engine::log::BatchRef;
+use engine::log::command::head;
+use sbe_schemas::header::{Message, header, text};
+use sbe_schemas::journal as j;
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+use storage::truncation::{FileChange, RETIRED_MEMBERS, Truncation};
+
+/// Commands without a session that the operator never needs to repeat.
+const ROUTINE: [u16; 5] = [
+    j::Tick::TEMPLATE_ID,
+    j::TermStarted::TEMPLATE_ID,
+    j::TermReady::TEMPLATE_ID,
+    j::LogoutAll::TEMPLATE_ID,
+    j::SessionWindow::TEMPLATE_ID,
+];
+
+/// A summary of the dropped batches.
+#[derive(Default)]
+pub(super) struct Dropped {
+    commands: u64,
+    first_time: Option<u64>,
+    last_time: u64,
+    by_template: BTreeMap<u16, u64>,
+    by_session: BTreeMap<u32, u64>,
+    /// Transfers, operator commands and definitions, in full.
+    administrative: Vec<String>,
+}
+
+impl Dropped {
+    pub(super) fn add(&mut self, batch: &BatchRef<'_>) {
+        self.last_time = batch.header.time.get();
+        self.first_time.get_or_insert(self.last_time);
+        for (seq, command) in (batch.header.first_seq.get()..).zip(batch.commands()) {
+            let template = header(command).map_or(0, |header| header.template_id.get());
+            let session = head(command).map_or(0, |head| head.session.get());
+            self.commands += 1;
+            *self.by_template.entry(template).or_default() += 1;
+            if session != 0 {
+                *self.by_session.entry(session).or_default() += 1;
+            } else if !ROUTINE.contains(&template) {
+                let mut line = format!("{seq} ");
+                let _ = j::describe(command, &mut line); // Writing to a string cannot fail.
+                self.administrative.push(line);
+            }
+        }
+    }
+}
+
+/// Prints the preview. `engine` has the state at the end of the truncated log.
+pub(super) fn print(
+    truncation: &Truncation,
+    dropped: &Dropped,
+    engine: &Engine,
+    out: &mut impl Write,
+) -> io::Result<()> {
+    let (first, count) = (truncation.last_seq() + 1, dropped.commands);
+    writeln!(out, "Drops {} commands, sequence {first} to {}", grouped(count), first + count - 1)?;
+    let [since, until] = [dropped.first_time.unwrap_or(0), dropped.last_time].map(time_text);
+    writeln!(out, "  committed from {since} to {until} UTC\n\nBy type:")?;
+    let schema = Schema::journal();
+    for (template, count) in &dropped.by_template {
+        writeln!(out, "  {:<24} {}", schema.name(*template).unwrap_or("unknown"), grouped(*count))?;
+    }
+    writeln!(out, "\nBy session, with the last retained sequence numbers:")?;
+    for (session, count) in &dropped.by_session {
+        let count = grouped(*count);
+        let Some(s) = engine.sessions().get(*session as usize - 1) else {
+            writeln!(out, "  session {session:<16} {count} (not defined in the retained log)")?;
+            continue;
+        };
+        let name = String::from_utf8_lossy(text(&s.comp_id));
+        writeln!(
+            out,
+            "  {name:<24} {count} (received {}, sent {})",
+            s.next_in - 1,
+            s.next_out - 1
+        )?;
+    }
+    let lines = &dropped.administrative;
+    writeln!(out, "\nDeposits, withdrawals, operator commands and definitions: {}", lines.len())?;
+    lines.iter().try_for_each(|line| writeln!(out, "  {line}"))?;
+    writeln!(out, "\nFiles:")?;
+    for (path, change) in &truncation.changes {
+        let action = match change {
+            FileChange::Remove => "remove",
+            FileChange::ZeroFrom(_) | FileChange::Shorten { .. } => "shorten",
+            FileChange::Replace(_) | FileChange::Create(_) => "write",
+        };
+        writeln!(out, "  {action:<8} {}", path.display())?;
+    }
+    print_next_steps(truncation, out)
+}
+
+/// Prints what the truncation leaves to the operator.
+pub(super) fn print_next_steps(truncation: &Truncation, out: &mut impl Write) -> io::Result<()> {
+    writeln!(
+        out,
+        "\nAfter the truncation (\"Poison commands\" in docs/operating.md):\n  \
+         - Keep clients out until they reset their sequence numbers. Otherwise they can resend\n    \
+         dropped requests or miss reports. They must reconcile their orders and trades.\n  \
+         - Repeat the dropped deposits, withdrawals and operator commands that still apply.\n  \
+         - Rebuild standbys, backups and portcullis-records stores that are past sequence {}.",
+        truncation.last_seq()
+    )?;
+    if truncation.changes.iter().any(|(path, _)| path.ends_with(RETIRED_MEMBERS)) {
+        writeln!(
+            out,
+            "  - Start this node with --first-host, and the others with empty directories."
+        )?;
+    }
+    Ok(())
+}
