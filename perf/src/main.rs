@@ -9,6 +9,7 @@
 //!
 //! - `measure/`: the measurements of a venue and of its parts
 //! - `matching/`: the engine, or its book alone, on a flow
+//! - `work_count/`: how the instructions of each command grow with the size of the venue
 //! - `workload/`: the flow, generated and replayed; the requests of a client
 //! - `client/`: FIX and SBE clients, the loop that times them, the venue that `--start` starts
 //! - `baseline/`: the floor
@@ -21,13 +22,14 @@ mod client;
 mod matching;
 mod measure;
 mod report;
+mod work_count;
 mod workload;
 
 use app::VERSION;
 use app::manual::{ManualArgs, write};
 use baseline::{answers, floor, skeleton};
 use clap::{CommandFactory, Parser, Subcommand};
-use measure::{codec, feed, latency, load};
+use measure::{codec, feed, latency, load, worst_case};
 use report::page;
 use std::process::ExitCode;
 use workload::flow::generate;
@@ -70,6 +72,10 @@ enum Command {
     Report(page::ReportArgs),
     /// Measure recovery time, from a snapshot and by full log replay.
     Recover(matching::recover::RecoverArgs),
+    /// Measure the hot thread's CPU time for the most expensive requests, on temporary venues.
+    WorstCase(worst_case::WorstCaseArgs),
+    /// Check that no command's instruction count grows faster than its output. Requires valgrind.
+    WorkCount(work_count::WorkCountArgs),
     Manual(ManualArgs),
 }
 
@@ -90,6 +96,8 @@ fn main() -> ExitCode {
         Command::Feed(args) => feed::run(&args),
         Command::Report(args) => page::run(&args),
         Command::Recover(args) => matching::recover::run(&args),
+        Command::WorstCase(args) => worst_case::run(&args),
+        Command::WorkCount(args) => work_count::run(&args),
         Command::Manual(args) => {
             write(Arguments::command(), &args.directory).map(|()| "written".into())
         }

@@ -119,6 +119,18 @@ impl Venue {
         Self::start_from(args, |demo, _| config(&replay(demo)?, protocol, sessions))
     }
 
+    /// The same for FIX, with a configuration that `edit` has changed.
+    ///
+    /// # Errors
+    /// The errors of [`Self::start`] and of `edit`.
+    pub(crate) fn start_edited(
+        args: &StartArgs,
+        sessions: usize,
+        edit: impl FnOnce(String) -> anyhow::Result<String>,
+    ) -> anyhow::Result<Self> {
+        Self::start_from(args, |demo, _| edit(config(demo, Protocol::Fix, sessions)?))
+    }
+
     fn start_from(
         args: &StartArgs,
         config: impl FnOnce(&str, &Path) -> anyhow::Result<String>,

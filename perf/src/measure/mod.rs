@@ -1,7 +1,7 @@
 //! The measurements, one file or folder each.
 //!
-//! `latency.rs`, `load/`, `tick.rs` and `abuse.rs` measure a running venue; `codec.rs` and `feed/`
-//! measure one part of it alone.
+//! `latency.rs`, `load/`, `tick.rs`, `abuse.rs` and `worst_case/` measure a running venue;
+//! `codec.rs` and `feed/` measure one part of it alone.
 
 pub(crate) mod abuse;
 pub(crate) mod codec;
@@ -10,3 +10,4 @@ pub(crate) mod latency;
 pub(crate) mod load;
 mod rounds;
 pub(crate) mod tick;
+pub(crate) mod worst_case;

@@ -14,3 +14,5 @@ mod latency;
 mod load;
 mod page;
 mod tick;
+mod work_count;
+mod worst_case;

@@ -1,0 +1,104 @@
+//! A temporary `portcullis serve` for one case, and the CPU time of its hot thread.
+//!
+//! With fused placement, the main thread is the hot thread. Linux updates the CPU time of a running
+//! thread only at scheduler ticks, so it is read while the process is stopped.
+
+use super::member::Member;
+use crate::client::venue::{StartArgs, Venue};
+use anyhow::{Context, ensure};
+use rustix::process::{Pid, Signal, WaitOptions, kill_process, waitpid};
+use std::process::Command;
+use std::time::Duration;
+
+/// A venue with the demo's instruments, the pro-rata instrument `RATA`, and `S0`, `S1` and so on.
+pub(super) struct Server {
+    venue: Venue,
+    pid: Pid,
+}
+
+impl Server {
+    /// Starts it with this many instruments `S…`, and logs on `N` members of different firms.
+    pub(super) fn start<const N: usize>(instruments: u32) -> anyhow::Result<(Self, [Member; N])> {
+        let args = StartArgs {
+            start: true,
+            durability: "process".into(),
+            placement: "fused".into(),
+            gateways: 1,
+            transport: "auto".into(),
+            data: None,
+            hosts: 1,
+        };
+        let venue = Venue::start_edited(&args, N, |config| configure(config, instruments))?;
+        let pid = Pid::from_raw(venue.pid().try_into()?).context("the venue has no process ID")?;
+        let members = (1..=N).map(|number| Member::log_on(venue.fix, number));
+        let members = members.collect::<anyhow::Result<Vec<_>>>()?;
+        Ok((Self { venue, pid }, members.try_into().ok().context("one member per session")?))
+    }
+
+    /// Changes the phase of an instrument, or of all with `*`.
+    pub(super) fn set_phase(&self, symbol: &str, phase: &str) -> anyhow::Result<()> {
+        let output = Command::new(std::env::current_exe()?.with_file_name("portcullis"))
+            .args(["operate", "phase", symbol, phase, "--data"])
+            .arg(self.venue.directory.join("data"))
+            .output()?;
+        let answer = [output.stdout, output.stderr].concat();
+        ensure!(output.status.success(), "operate phase: {}", String::from_utf8_lossy(&answer));
+        Ok(())
+    }
+
+    /// CPU time of the hot thread while `work` runs.
+    pub(super) fn time(
+        &self,
+        work: impl FnOnce() -> anyhow::Result<()>,
+    ) -> anyhow::Result<Duration> {
+        let before = self.pause()?;
+        self.resume()?;
+        work()?;
+        let after = self.pause()?;
+        self.resume()?;
+        Ok(after - before)
+    }
+
+    /// Stops the process, and returns the CPU time of the hot thread so far.
+    pub(super) fn pause(&self) -> anyhow::Result<Duration> {
+        kill_process(self.pid, Signal::STOP)?;
+        let status = waitpid(Some(self.pid), WaitOptions::UNTRACED)?;
+        ensure!(status.is_some_and(|(_, status)| status.stopped()), "the venue has exited");
+        // A thread reports that it has stopped just before it leaves its core.
+        std::thread::sleep(Duration::from_millis(1));
+        let path = format!("/proc/{0}/task/{0}/schedstat", self.venue.pid());
+        let fields =
+            std::fs::read_to_string(&path).with_context(|| format!("cannot read {path}"))?;
+        let ns = fields.split(' ').next().and_then(|ns| ns.parse().ok()).filter(|ns| *ns > 0);
+        ns.map(Duration::from_nanos).with_context(|| format!("{path} has no CPU time"))
+    }
+
+    /// Continues the process after [`Self::pause`].
+    pub(super) fn resume(&self) -> anyhow::Result<()> {
+        Ok(kill_process(self.pid, Signal::CONT)?)
+    }
+}
+
+fn configure(mut config: String, instruments: u32) -> anyhow::Result<String> {
+    for (key, value) in [
+        ("instruments_max", instruments + 8),
+        ("pages_max", 32_768),
+        // Positions take memory for each pair of an account and an instrument.
+        ("accounts_max", 32),
+        ("snapshot_ms", 600_000),
+    ] {
+        let setting = format!("\n{key} = ");
+        ensure!(config.contains(&setting), "the demo's configuration has no `{key}`");
+        config = config.replacen(&setting, &format!("{setting}{value} # demo: "), 1);
+    }
+    let instrument = |symbol: &str, allocation: &str| {
+        format!(
+            "\n[[instrument]]\nsymbol = \"{symbol}\"\ntick = \"0.01\"\nlot = \"1\"\n\
+             quantity_max = \"1000000\"\nprice_max = \"100\"\nindicative_ms = 1000\n\
+             allocation = \"{allocation}\"\n"
+        )
+    };
+    config += &instrument("RATA", "pro-rata");
+    config.extend((0..instruments).map(|n| instrument(&format!("S{n}"), "price-time")));
+    Ok(config)
+}
