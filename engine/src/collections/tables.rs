@@ -2,11 +2,25 @@
 //! over two kinds of indices. Neither is iterated in hash order.
 
 use std::ops::{Index, IndexMut};
-use zerocopy::FromZeros;
+use zerocopy::{FromZeros, Immutable, IntoBytes};
 
 /// Zeroed memory that the kernel allocates on first use, so unused capacity is not resident.
 pub(crate) fn zeroed<T: FromZeros>(count: usize) -> Vec<T> {
     T::new_vec_zeroed(count).expect("there is memory for the tables")
+}
+
+/// Grows a table to at least `count` entries, without making the new ones resident.
+pub(crate) fn grow_zeroed<T: FromZeros + IntoBytes + Immutable + Copy>(
+    table: &mut Vec<T>,
+    count: usize,
+) {
+    if count > table.len() {
+        let before = std::mem::replace(table, zeroed(count));
+        let is_used = |entry: &T| entry.as_bytes().iter().any(|byte| *byte != 0);
+        for (new, old) in table.iter_mut().zip(before).filter(|(_, old)| is_used(old)) {
+            *new = old;
+        }
+    }
 }
 
 /// Hash table with open addressing from a hash to an index. At least half of it is free, and

@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 7;
+pub const RULES_VERSION: u16 = 8;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -141,4 +141,11 @@ conditions! {
 
     /// The number of slices of an iceberg order is limited.
     limits_iceberg_slices: 7,
+
+    /// Long work runs in slices, fills are limited, and shared tables have a reserve.
+    bounds_work: 8,
+    /// Trailing stops follow the market as a group, and trigger after other stops of equal StopPx.
+    groups_trailing_stops: 8,
+    /// An instrument can have a minimum notional.
+    has_minimum_notional: 8,
 }

@@ -7,6 +7,7 @@
 use crate::log::Rules;
 use crate::log::command::{slot_bytes, write_slot};
 use crate::rules::definitions::has_ratios;
+use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::market::instrument::{Instrument, TICKS_MAX};
@@ -17,6 +18,7 @@ use crate::state::sessions::session::firm_of;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, BooleanCode, Decimal8, Phase, PhaseCode};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// `funded` of an account that stays as the log has it; a new one is funded.
@@ -162,9 +164,11 @@ impl ReferenceData {
             wanted => wanted as usize,
         };
         let mut instruments = engine.instruments().len();
+        let largest = largest_orders(engine);
         for wanted in &self.instruments {
             let name = || String::from_utf8_lossy(text(&wanted.symbol)).into_owned();
-            if !countable(wanted, orders_max) {
+            let known = engine.find_instrument(&wanted.symbol).map(InstrumentIndex::place);
+            if !countable(wanted, known.map_or(0, |at| largest[at]), orders_max) {
                 return Err(ReferenceDataError::QuantityTooLarge { symbol: name() });
             }
             if !has_prices(wanted) {
@@ -177,7 +181,7 @@ impl ReferenceData {
             {
                 return Err(ReferenceDataError::NegativePrices { symbol: name() });
             }
-            let known = engine.instruments().iter().position(|i| i.symbol == wanted.symbol);
+
             match known {
                 Some(known) if same_instrument(engine, known, wanted) => {}
                 Some(known)
@@ -214,21 +218,23 @@ impl ReferenceData {
             }
             append_slot(&wanted, &mut slots);
         }
-        let mut own: Vec<([u8; 16], u32)> = Vec::new();
+        let mut own = BTreeSet::new();
+        let listed: BTreeSet<_> = self.accounts.iter().map(|a| (a.account, a.firm.get())).collect();
+        let firms_with_accounts: BTreeSet<_> = listed.iter().map(|(_, firm)| *firm).collect();
         let mut sessions = engine.sessions().len();
         for wanted in &self.sessions {
-            let known = engine.sessions().iter().position(|s| s.comp_id == wanted.comp_id);
+            let known = engine.find_session(&wanted.comp_id).map(SessionIndex::place);
             let firm = firm_of(known.unwrap_or(sessions) as u32, wanted);
             sessions += usize::from(known.is_none());
             let account = (wanted.account, firm);
-            let named = self.accounts.iter().any(|a| (a.account, a.firm.get()) == account);
+            let named = listed.contains(&account);
             if is_new(&wanted.account, firm) && !named && !own.contains(&account) {
-                if wanted.account[0] != 0 && self.accounts.iter().any(|a| a.firm.get() == firm) {
+                if wanted.account[0] != 0 && firms_with_accounts.contains(&firm) {
                     let name = |padded| String::from_utf8_lossy(text(padded)).into_owned();
                     let (session, account) = (name(&wanted.comp_id), name(&wanted.account));
                     return Err(ReferenceDataError::UnknownAccount { session, account });
                 }
-                own.push(account);
+                own.insert(account);
             }
             append_slot(wanted, &mut slots);
         }
@@ -290,7 +296,7 @@ impl ReferenceData {
         engine: &Engine,
     ) -> Result<Vec<j::InstrumentDefine>, ReferenceDataError> {
         self.difference_under(engine.active_rules(), engine)?;
-        let is_known = |symbol| engine.instruments().iter().any(|i| i.symbol == symbol);
+        let is_known = |symbol| engine.find_instrument(&symbol).is_some();
         let new = self.instruments.iter().filter(|wanted| !is_known(wanted.symbol));
         let new: Vec<_> = new.copied().collect();
         // Its room changes with the next start only.
@@ -303,11 +309,13 @@ impl ReferenceData {
 
     /// Sets the limits of quotes that differ. A session without one has none.
     fn append_protections(&self, engine: &Engine, slots: &mut Vec<u8>) {
+        let by_session: BTreeMap<_, _> =
+            self.quote_protections.iter().map(|d| (d.comp_id, d)).collect();
         for session in &self.sessions {
             let comp_id = session.comp_id;
-            let wanted = self.quote_protections.iter().find(|d| d.comp_id == comp_id);
+            let wanted = by_session.get(&comp_id).copied();
             let none = j::QuoteProtectionDefine { comp_id, ..j::QuoteProtectionDefine::ZERO };
-            let known = engine.sessions().iter().find(|s| s.comp_id == comp_id);
+            let known = engine.find_session(&comp_id).map(|at| &engine.sessions[at]);
             let is_set = known.is_some_and(|s| s.quote_protection.notional_max != 0);
             if wanted.is_some() || is_set {
                 append_slot(wanted.unwrap_or(&none), slots);
@@ -318,9 +326,9 @@ impl ReferenceData {
     /// Closes instruments that the engine still has and the configuration does not. With a largest
     /// quantity of 0 nobody can trade them even if the timetable opens them.
     fn close_delisted(&self, engine: &Engine, slots: &mut Vec<u8>) {
-        let is_listed = |i: &Instrument| self.instruments.iter().any(|w| w.symbol == i.symbol);
+        let listed: BTreeSet<_> = self.instruments.iter().map(|wanted| wanted.symbol).collect();
         for (at, i) in (0..).zip(engine.instruments()) {
-            if self.instruments.is_empty() || is_listed(i) {
+            if self.instruments.is_empty() || listed.contains(&i.symbol) {
                 continue;
             }
             let (base, quote) = engine.risk().assets_of(at);
@@ -347,9 +355,20 @@ fn append_phase(at: u32, phase: PhaseCode, slots: &mut Vec<u8>) {
     append_slot(&j::PhaseSet { instrument, phase, ..j::PhaseSet::ZERO }, slots);
 }
 
+/// The largest quantity of an open order in each instrument. It may predate a lower limit.
+fn largest_orders(engine: &Engine) -> Vec<i64> {
+    let mut largest = vec![0; engine.instruments.len()];
+    for slot in (0..engine.books.used_slots()).map(Slot).filter(|slot| engine.books.lives(*slot)) {
+        let order = engine.order(slot);
+        let qty = &mut largest[order.instrument.place()];
+        *qty = engine.instruments[order.instrument].qty(order.lots).max(*qty);
+    }
+    largest
+}
+
 /// Whether the quantities of a full book of the largest orders add up in 64 bits.
-fn countable(wanted: &j::InstrumentDefine, orders_max: usize) -> bool {
-    let lots = wanted.quantity_max.get() / wanted.lot_size.get().max(1);
+fn countable(wanted: &j::InstrumentDefine, open_max: i64, orders_max: usize) -> bool {
+    let lots = wanted.quantity_max.get().max(open_max) / wanted.lot_size.get().max(1);
     i64::try_from(orders_max).is_ok_and(|orders| lots.checked_mul(orders).is_some())
 }
 
@@ -359,6 +378,10 @@ fn has_prices(wanted: &j::InstrumentDefine) -> bool {
         && lot > 0
         && (wanted.price_max.get() / tick).saturating_add(wanted.ticks_below.get().into())
             <= i64::from(TICKS_MAX)
+        && wanted.notional_max.get() >= 0
+        && tick
+            .checked_mul(Instrument::ticks_max_of(wanted).max(wanted.ticks_below.get()).into())
+            .is_some()
         && wanted.reference_price.get() / tick <= i64::from(Instrument::new(wanted).ticks_max)
 }
 
@@ -367,8 +390,7 @@ fn holder_of(engine: &Engine, d: &j::PermissionsDefine) -> Option<Holder> {
     if d.comp_id[0] == 0 {
         return Some(Holder::Firm(d.firm.get()));
     }
-    let at = engine.sessions().iter().position(|s| s.comp_id == d.comp_id)?;
-    Some(Holder::Session(SessionIndex(at as u32)))
+    engine.find_session(&d.comp_id).map(Holder::Session)
 }
 
 fn is_payable(wanted: &j::InstrumentDefine) -> bool {

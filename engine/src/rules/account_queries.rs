@@ -4,9 +4,10 @@
 //! One report for each instrument or asset, a few per step, because there can be thousands. Whoever
 //! subscribes is told again what a command has changed, once the command is done.
 
-use crate::limits::{EXPIRY_WALK_MAX, NS_PER_DAY};
+use crate::limits::{NS_PER_DAY, SCAN_MAX};
 use crate::log::event::Sink;
 use crate::rules::session::inbound::Inbound;
+use crate::state::backlog::Work;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::market::trades::{Kept, TRADES_KEPT};
@@ -41,22 +42,36 @@ impl Engine {
         let request = asked.request_id;
         match subscribing {
             Subscribing::Once => {}
+            // The connection has ended while the request was queued.
+            Subscribing::Subscribe if !self.is_bound_to(session, m.conn()) => {}
             Subscribing::Subscribe => {
                 if !self.subscriptions.add(Subscription { session, account, part, request }) {
                     let full = AccountResult::TooManySubscriptions;
                     return self.report_none(session, &asked, part, full, sink);
                 }
-                self.risk.set_watched(self.subscriptions.accounts());
+                self.risk.set_watched(account, true);
             }
             Subscribing::Unsubscribe => {
-                self.subscriptions.remove(session, account, part);
-                self.risk.set_watched(self.subscriptions.accounts());
+                self.unsubscribe(session, account, part);
                 let over = AccountResult::Unsubscribed;
                 return self.report_none(session, &asked, part, over, sink);
             }
         }
-        let answer = AccountAnswer { session, request, account, part, next: 0, held: None };
+        let answer = AccountAnswer {
+            session,
+            request,
+            account,
+            part,
+            next: 0,
+            held: None,
+            last_trade: self.trade_id,
+        };
         self.tasks_mut().account = Some(answer);
+    }
+
+    pub(crate) fn unsubscribe(&mut self, session: SessionIndex, account: u32, part: Part) {
+        self.subscriptions.remove(session, account, part);
+        self.risk.set_watched(account, self.subscriptions.watches(account));
     }
 
     /// Hosts with earlier rules take what they do not know for a question about positions.
@@ -89,60 +104,81 @@ impl Engine {
             Before::Position(instrument, _) => (Part::Positions, instrument),
             Before::Balance(asset, _) => (Part::Balances, asset),
         };
-        for told in 0.. {
-            let to = self.subscriptions.of(account, part).nth(told).copied();
-            let Some(Subscription { session, request, .. }) = to else { return };
-            let answer = AccountAnswer { session, request, account, part, next: 0, held: None };
+        let mut previous = 0;
+        while let Some((serial, subscription)) = self.subscriptions.after(account, part, previous) {
+            previous = serial;
+            let Subscription { session, request, .. } = subscription;
+            let answer = AccountAnswer {
+                session,
+                request,
+                account,
+                part,
+                next: 0,
+                held: None,
+                last_trade: self.trade_id,
+            };
             self.report_row(&answer, at, AccountResult::Changed, true, sink);
         }
     }
 
-    /// Reports the next position or balance of the answer.
+    /// Reports the next row of the answer.
     pub(crate) fn report_some_of_account(
         &mut self,
         mut answer: AccountAnswer,
         sink: &mut dyn Sink,
     ) {
+        if self.yields(|| Work::Account(answer), sink) {
+            return;
+        }
+        // Between two slices a trade can be busted, or leave the ring.
+        if answer.part == Part::Trades {
+            answer.held = answer.held.filter(|at| self.side_of_trade(&answer, *at).is_some());
+        }
         let all = match answer.part {
             Part::Positions => self.instruments.len() as u32,
             Part::Balances => self.risk.money().assets_len(),
             // Both sides of each trade that is kept.
-            Part::Trades => self.trade_id.min(TRADES_KEPT as u64) as u32 * 2,
+            Part::Trades => answer.last_trade.min(TRADES_KEPT as u64) as u32 * 2,
         };
-        let end = all.min(answer.next + EXPIRY_WALK_MAX);
-        while answer.next < end {
-            let at = answer.next;
-            answer.next += 1;
+        for _ in 0..SCAN_MAX {
+            let at = match answer.part {
+                Part::Positions => self.next_position(&answer).unwrap_or(all),
+                Part::Balances | Part::Trades => answer.next,
+            };
+            if at >= all {
+                return self.finish_account_answer(&answer, sink);
+            }
+            answer.next = at + 1;
             if self.has_row(&answer, at)
                 && let Some(before) = answer.held.replace(at)
             {
-                self.tasks_mut().account = Some(answer);
-                return self.report_row(&answer, before, AccountResult::Found, false, sink);
+                self.report_row(&answer, before, AccountResult::Found, false, sink);
+                break;
             }
         }
-        if end < all {
-            self.tasks_mut().account = Some(answer);
-            return;
-        }
+        self.tasks_mut().account = Some(answer);
+    }
+
+    /// The next instrument in which the account has a position or open orders.
+    fn next_position(&self, answer: &AccountAnswer) -> Option<u32> {
+        let from = |at| self.lookups.used_instruments.first_from(answer.account, at);
+        std::iter::successors(from(answer.next), |at| from(at + 1))
+            .find(|at| self.has_row(answer, *at))
+    }
+
+    fn finish_account_answer(&mut self, answer: &AccountAnswer, sink: &mut dyn Sink) {
         self.tasks_mut().account = None;
-        match answer.held {
-            Some(last) => self.report_row(&answer, last, AccountResult::Found, true, sink),
-            None => {
-                let account = self.risk.accounts().get(answer.account).name;
-                let asked = j::AccountRequest {
-                    request_id: answer.request,
-                    account,
-                    ..j::AccountRequest::ZERO
-                };
-                let nothing = AccountResult::Nothing;
-                self.report_none(answer.session, &asked, answer.part, nothing, sink);
-            }
+        if let Some(last) = answer.held {
+            return self.report_row(answer, last, AccountResult::Found, true, sink);
         }
+        let (request_id, account) = (answer.request, self.risk.accounts().get(answer.account).name);
+        let asked = j::AccountRequest { request_id, account, ..j::AccountRequest::ZERO };
+        self.report_none(answer.session, &asked, answer.part, AccountResult::Nothing, sink);
     }
 
     /// One side of one of the last trades, oldest first; the buyer is first.
-    fn side_of_trade(&self, at: u32) -> Option<(&Kept, usize)> {
-        let oldest = self.trade_id.saturating_sub(TRADES_KEPT as u64) + 1;
+    fn side_of_trade(&self, answer: &AccountAnswer, at: u32) -> Option<(&Kept, usize)> {
+        let oldest = answer.last_trade.saturating_sub(TRADES_KEPT as u64) + 1;
         let kept = self.trades.get(oldest + u64::from(at / 2))?;
         Some((kept, at as usize % 2))
     }
@@ -157,7 +193,7 @@ impl Engine {
                     || risk.open_lots(account, at, Side::Sell) != 0
             }
             Part::Balances => risk.money().balance(account, at) != Balance::default(),
-            Part::Trades => self.side_of_trade(at).is_some_and(|(kept, side)| {
+            Part::Trades => self.side_of_trade(answer, at).is_some_and(|(kept, side)| {
                 let day_began = self.day_ends.saturating_sub(NS_PER_DAY);
                 kept.time >= day_began && self.owners.get(kept.owners[side]).account == account
             }),
@@ -211,7 +247,7 @@ impl Engine {
                 self.reply(session, &report, EventFlags::EMPTY, sink);
             }
             Part::Trades => {
-                let (kept, side) = self.side_of_trade(at).expect("it was found before");
+                let (kept, side) = self.side_of_trade(answer, at).expect("it was found before");
                 let trade = &kept.reports[side];
                 let report = oe::TradeReport {
                     request_id: request,

@@ -380,13 +380,13 @@ fn apply_narrow(engine: &mut Engine, time: u64, command: &Command) {
 }
 
 /// Moves the operator's answer to the end: the rulebook does not fix its place among the reports.
-fn answers_last(mut told: Vec<Told>) -> Vec<Told> {
+pub(crate) fn answers_last(mut told: Vec<Told>) -> Vec<Told> {
     told.sort_by_key(|told| matches!(told, Told::AdminAnswer { .. }));
     told
 }
 
 /// The engine's state in the form of [`Oracle::state`], for the comparison.
-fn engine_state(engine: &Engine) -> State {
+pub(crate) fn engine_state(engine: &Engine) -> State {
     let live = (0..engine.books().used_slots()).map(Slot);
     let orders = live.filter(|slot| engine.books().lives(*slot)).map(|slot| engine.order(slot));
     State {
@@ -469,8 +469,13 @@ fn wanted() -> Vec<String> {
     all.push("VolatilityAuction PriceBand".into());
     all.push("Continuous AuctionEnd".into());
     // `bounded.rs` tests the size limits, and no definition here conflicts with open orders.
-    let not_here =
-        ["CapacityReached", "InUse", "Rejected QuoteProtection", "Canceled InstrumentChanged"];
+    let not_here = [
+        "CapacityReached",
+        "CancelReject CapacityReserved",
+        "InUse",
+        "Rejected QuoteProtection",
+        "Canceled InstrumentChanged",
+    ];
     all.retain(|mark| !not_here.iter().any(|word| mark.ends_with(word)));
     all
 }

@@ -1,8 +1,8 @@
 //! One command with a hundred thousand consequences, and an event sink of exactly 64 slots.
 //!
 //! Cancel on disconnect, the end of the day and a sweep through a deep book are done in steps. The
-//! engine never waits for the reader of the sink inside a call, buffers no events, and starts no
-//! other command before the current one is finished. The events are the same as with an unbounded
+//! engine never waits for the reader of the sink inside a call, and buffers no events. Another
+//! client's order waits only for one slice, or for the sweep of its book. The events are the same as with an unbounded
 //! sink.
 
 use crate::common::commands::{conn, disconnected, head, logon, order, slot_of};
@@ -24,9 +24,9 @@ fn a_client_that_loses_its_connection_has_all_its_orders_cancelled_in_order() {
     let mut play = Play::new();
     play.fill(ORDERS, Side::Buy);
     assert_eq!(play.partition.engine().open_orders() as u64, ORDERS);
-    // The next command is in the same batch. It must wait until all orders are cancelled.
+    // The next command is in the same batch.
     play.send(slot_of(&disconnected(head(1, conn(1, 1), 0))));
-    play.send(slot_of(&order(head(2, conn(2, 1), 2), "next", Side::Sell, "1", "1")));
+    play.send(slot_of(&order(head(2, conn(2, 1), 2), "next", Side::Sell, "1", "900")));
     play.reader.expect_ends(ORDERS, CancelCause::Disconnect);
     play.run(MORNING);
     play.reader.all_came();
@@ -37,9 +37,10 @@ fn a_client_that_loses_its_connection_has_all_its_orders_cancelled_in_order() {
 fn a_day_ends_for_all_orders_in_order() {
     let mut play = Play::new();
     play.fill(ORDERS, Side::Buy);
-    play.send(slot_of(&order(head(2, conn(2, 1), 2), "next", Side::Sell, "1", "1")));
+    play.send(slot_of(&order(head(2, conn(2, 1), 2), "next", Side::Sell, "1", "900")));
     play.reader.expect_ends(ORDERS, CancelCause::DayEnd);
     play.run(EVENING);
+    assert_eq!(play.partition.engine().open_orders(), 1, "the DAY order of the new day stays");
     play.reader.all_came();
     play.same_as_unbounded();
 }
@@ -107,7 +108,8 @@ impl Reader {
         } else if let Some(r) = event.get::<oe::ExecutionReportNew>()
             && string(&r.cl_ord_id) == "next"
         {
-            assert_eq!(self.ended + self.traded, self.wanted, "the next command waits");
+            assert!(self.ended <= 600, "it has waited for {} cancels", self.ended);
+            assert!(self.cause.is_some() || self.traded == self.wanted, "one order is atomic");
             self.next = true;
         }
     }
@@ -166,7 +168,7 @@ impl Play {
                 break;
             }
         }
-        assert!(self.queue.0.is_empty());
+        assert!(self.queue.0.is_empty() && !self.partition.engine().has_backlog());
     }
 
     /// Replays the same log with an unbounded sink: state and events must be the same.
@@ -185,5 +187,7 @@ impl Play {
 fn process(disk: Vec<u8>, faults: Faults) -> Partition<FakeLog> {
     let limits = Limits { orders_max: 110_000, ..Limits::default() };
     let sessions: [j::SessionDefine; 2] = [session(1, true, 0), session(2, false, 0)];
-    Partition::new(limits, FakeLog::new(disk, faults, 1), reference_data(&sessions))
+    let mut data = reference_data(&sessions);
+    data.venue.fills_max.set(MAKERS as u32);
+    Partition::new(limits, FakeLog::new(disk, faults, 1), data)
 }

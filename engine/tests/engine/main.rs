@@ -10,6 +10,7 @@ mod bounded;
 mod common;
 mod earlier_names;
 mod edges;
+mod extremes;
 mod fixtures;
 mod hostile;
 mod hours;
@@ -20,6 +21,7 @@ mod reference_data;
 mod replay;
 mod rules;
 mod session;
+mod slices;
 mod snapshot;
 mod spec;
 

@@ -336,6 +336,9 @@ fn limits_may_be_greater_and_never_smaller_than_the_sizes_of_the_log() {
     for (time, slot) in random_commands(7, 500) {
         apply(&mut engine, time, &slot);
     }
+    let (now, sizes) =
+        (engine.now(), j::VenueDefine { orders_max: 2000.into(), ..crate::common::venue() });
+    apply(&mut engine, now, &slot_of(&sizes));
     let bytes = saved(&engine);
     let again = Engine::restore(ample(), &bytes).unwrap();
     assert_eq!(again.limits().orders_max, 2000, "the log's sizes stay");

@@ -75,6 +75,10 @@ rules! {
     exits_wait_for_their_entry
     a_list_is_accepted_or_refused_as_a_whole
     an_iceberg_has_a_limited_number_of_slices
+    an_order_has_a_limited_number_of_fills
+    an_instrument_can_have_a_minimum_notional
+    one_account_cannot_take_the_reserve
+    a_mass_cancel_runs_in_slices
     an_iceberg_shows_a_part_at_a_time
     shown_orders_trade_before_hidden_ones
     an_all_or_none_order_trades_whole_or_not

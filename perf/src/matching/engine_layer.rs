@@ -430,6 +430,9 @@ fn venue() -> j::VenueDefine {
         day_end_ns: 0.into(),
         heartbeat_min_s: 1.into(),
         heartbeat_max_s: HEARTBEAT_S.into(),
+        // The reference matcher has no limits: its last orders sweep whole books.
+        fills_max: u32::MAX.into(),
+        slice_steps: u32::MAX.into(),
         ..j::VenueDefine::ZERO
     }
 }

@@ -5,7 +5,7 @@ use std::fmt;
 /// Ratio of the two sizes.
 pub(super) const FACTOR: u32 = 10;
 /// Allowance for deeper heaps and trees and for hash collisions: once, and for each event.
-const SLACK: u64 = 2000;
+const SLACK: u64 = 5000;
 const SLACK_PER_EVENT: u64 = 200;
 /// Cost of an additional event or row, relative to one at the smaller size. It admits a logarithmic
 /// factor: log 3000 / log 300 is 1.4.

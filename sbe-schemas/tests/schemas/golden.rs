@@ -148,10 +148,12 @@ fn a_golden_image_reads_as_described_and_writes_as_the_same_bytes() {
 /// `earlier/` has images of messages that have grown since.
 #[test]
 fn an_image_of_an_earlier_version_says_the_same() {
-    let images: [(&str, Describe); 3] = [
+    let images: [(&str, Describe); 5] = [
         ("earlier/order-entry-ExecutionReportStatus.hex", order_entry::describe),
         ("earlier/journal-InstrumentDefine.hex", journal::describe),
+        ("earlier/journal-InstrumentDefine-7.hex", journal::describe),
         ("earlier/journal-VenueDefine.hex", journal::describe),
+        ("earlier/journal-VenueDefine-7.hex", journal::describe),
     ];
     for (file, describe) in images {
         let (description, bytes) = golden(file);

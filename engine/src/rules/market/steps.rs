@@ -5,7 +5,7 @@
 //! ticks and lots is converted at once: orders with their places, positions, names of ended orders,
 //! last price. This happens at a start only, before clients come.
 
-use crate::limits::EXPIRY_WALK_MAX;
+use crate::limits::SCAN_MAX;
 use crate::log::event::Sink;
 use crate::rules::definitions::{money_of, shares_of};
 use crate::state::book::slot::Slot;
@@ -13,7 +13,8 @@ use crate::state::book::{Kind, Resting};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::steps::Steps;
-use crate::state::orders::trailing::Distance;
+use crate::state::orders::lists::ListRole;
+use crate::state::orders::table::Order;
 pub(crate) use crate::state::tasks::Restepping;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CancelCause, OrdStatus};
@@ -30,22 +31,28 @@ impl Engine {
         let (at, define) = (change.instrument, change.define);
         let steps = Steps::new(&self.instruments[at], &define).expect("it changes");
         let used = self.books.used_slots();
-        let end = used.min(change.next + EXPIRY_WALK_MAX);
+        let end = used.min(change.next + SCAN_MAX);
         let fits = |slot: &Slot| {
-            steps.order(self.orders.get(*slot)).is_some()
-                && (!self.books.rests(*slot) || steps.lots(self.books.shown_lots(*slot)).is_some())
+            let order = self.orders.get(*slot);
+            let converted = steps.order(&Order { stop_ticks: self.stop_ticks(order), ..*order });
+            converted.is_some_and(|new| {
+                steps.to.notional(new.ticks, new.open_lots()) <= self.risk.notional_ceiling
+            }) && (!self.books.rests(*slot) || steps.lots(self.books.shown_lots(*slot)).is_some())
         };
         let mut slots = (change.next..end).map(Slot).filter(|slot| self.is_of(*slot, at));
         if let Some(slot) = slots.find(|slot| !fits(slot)) {
-            // An exit may get a quantity that does not fit only now: all are checked again.
-            change.next = 0;
+            // Exits and stops by quote can change other orders: then all are checked again.
+            let order = self.orders.get(slot);
+            let has_exits = order.role == ListRole::Entry && order.filled_lots > 0;
+            change.next = if has_exits || self.books.has_quoted_stops(at.0) { 0 } else { slot.0 };
             self.tasks_mut().restepping = Some(change);
             let cause = CancelCause::InstrumentChanged;
             return self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         }
         change.next = end;
         self.tasks_mut().restepping = (end < used).then_some(change);
-        if end == used {
+        // The cancels may have released orders whose trades have changed the positions.
+        if end == used && self.can_restep(at, &define) {
             self.restep(at, &steps, &define);
             self.move_bands(at, sink);
             self.announce_instrument(at, sink);
@@ -65,16 +72,16 @@ impl Engine {
         self.instruments[at] = steps.to;
         let lots = |lots| steps.lots(lots);
         self.risk.restep(at.0, &money_of(define), steps.to.ticks_below, lots);
-        self.trailing.forget(at);
+        self.trailing.settled[at.place()] = None;
+        let trailing: Vec<Slot> = self.trailing_stops(at.0).collect();
+        trailing.iter().for_each(|slot| self.leave_trailing_group(*slot));
         for slot in all {
             let order = self.orders.get_mut(slot);
             *order = steps.order(order).expect("others have ended");
             let order = *order;
             self.risk.take(&self.exposure_of(&order));
-            if order.distance != Distance::NONE {
-                self.trailing.note(&order);
-            }
         }
+        trailing.iter().for_each(|slot| self.join_trailing_group(*slot));
         let queues = self.books.take_apart(at.0, steps.to.ticks_max);
         for was in queues {
             let order = self.orders.get(was.slot);

@@ -112,8 +112,12 @@ impl Engine {
         let account = checked[0].as_ref().map_or(0, |checked| checked.account);
         let full = |reject: RiskReject| of_all(reject.of_new());
         self.risk.check_count(account, orders.len() as u32).map_err(full)?;
-        let room = self.books.has_room_for(orders.len()) && self.ids.has_room(orders.len());
-        if room { Ok(checked) } else { Err(of_all(OrdRejReason::CapacityReached)) }
+        self.check_slots(account, orders.len()).map_err(|why| of_all(why.into()))?;
+        if self.ids.has_room(orders.len()) {
+            Ok(checked)
+        } else {
+            Err(of_all(OrdRejReason::CapacityReached))
+        }
     }
 
     fn accept_list(
@@ -189,11 +193,12 @@ impl Engine {
     /// Cancels an order because of another one of its list. A mass action that has it in view passes
     /// it and counts it.
     fn end_in_list(&mut self, slot: Slot, cause: CancelCause, sink: &mut dyn Sink) {
-        if let Some(mass) = &mut self.tasks.mass {
+        if let Some(mut mass) = self.tasks.mass {
             mass.affected += 1;
             if mass.next == Some(slot) {
-                mass.next = self.orders.own_after(slot);
+                mass.next = self.order_after(slot, mass.instrument);
             }
+            self.tasks.mass = Some(mass);
         }
         if self.tasks.arriving == Some(slot) {
             self.tasks.arriving = None;
@@ -227,7 +232,7 @@ impl Engine {
                         let order = self.orders.get_mut(exit);
                         order.lots = order.lots.min(filled_lots);
                         order.display_lots = order.display_lots.min(order.lots);
-                        self.tasks_mut().exits.push_back(id);
+                        self.tasks_mut().follow_ups.exits.push_back(id);
                     } else {
                         self.end_in_list(exit, CancelCause::OtherOrder, sink);
                     }
@@ -260,6 +265,7 @@ impl Engine {
             None => self.set_role(slot, ListRole::Single),
         }
         for slot in pair.into_iter().flatten() {
+            self.orders.get_mut(slot).enters_late = true;
             self.report_restated(slot, RestateCause::Entered, sink);
         }
         self.tasks_mut().arriving = other;
@@ -303,7 +309,8 @@ impl Engine {
     /// quantity changes.
     pub(crate) fn replace_other(&mut self, slot: Slot, other: Slot, sink: &mut dyn Sink) {
         let Order { lots, maker_ppm, taker_ppm, .. } = *self.orders.get(slot);
-        let kind = self.books.resting_as(other);
+        let trails = || self.trailing.waiting.get(self.orders.get(other)).map(|_| Kind::Stop);
+        let kind = self.books.resting_as(other).or_else(trails);
         let changes = self.orders.get(other).lots != lots;
         if changes {
             self.take_off(other, sink);
@@ -329,7 +336,7 @@ impl Engine {
 }
 
 /// One order of a list as if it had come alone.
-fn new_order(list: &j::NewOrderList, entry: &j::NewOrderListOrders) -> j::NewOrder {
+pub(crate) fn new_order(list: &j::NewOrderList, entry: &j::NewOrderListOrders) -> j::NewOrder {
     j::NewOrder {
         cl_ord_id: entry.cl_ord_id,
         instrument: list.instrument,

@@ -1,6 +1,7 @@
 //! Orders: entry, validation, matching, lists, quotes, mass actions, execution reports.
 //! `fast_path/` handles the most common orders.
 
+mod capacity;
 pub(crate) mod entry;
 mod fast_path;
 pub mod lists;

@@ -4,7 +4,7 @@
 //! `validation.rs` checks new orders, lists and replaces. Nothing else adds slices: they have a
 //! fixed size, a new lot size scales both quantities, and a bust leaves the open quantity alone.
 
-use crate::limits::{EXPIRY_WALK_MAX, ICEBERG_SLICES_DEFAULT};
+use crate::limits::{ICEBERG_SLICES_DEFAULT, SCAN_MAX};
 use crate::log::event::Sink;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
@@ -37,7 +37,7 @@ impl Engine {
     #[cold]
     pub(crate) fn cancel_next_oversized_iceberg(&mut self, from: u32, sink: &mut dyn Sink) {
         let used = self.books.used_slots();
-        let end = used.min(from + EXPIRY_WALK_MAX);
+        let end = used.min(from + SCAN_MAX);
         let oversized = (from..end).map(Slot).filter(|slot| self.books.lives(*slot)).find(|slot| {
             let order = self.orders.get(*slot);
             self.has_too_many_slices(order.open_lots(), order.display_lots)

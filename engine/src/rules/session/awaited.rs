@@ -24,7 +24,7 @@ impl Engine {
             let due = self.now + RESEND_NS;
             let s = &mut self.sessions[session];
             s.awaited.resend = Some(AwaitedResend { due, next_in: s.next_in, asked_again });
-            self.find_sessions_due();
+            self.schedule_session(session);
         }
     }
 
@@ -39,7 +39,7 @@ impl Engine {
         }
         bound.test_request = Some(now);
         s.awaited.sign_of_life = Some(now + SIGN_OF_LIFE_NS);
-        self.find_sessions_due();
+        self.schedule_session(session);
         self.ask_for_answer(session, is_binary, sink);
     }
 
@@ -95,7 +95,7 @@ impl Engine {
                 self.log_out(session, LogoutReason::MessagesMissing, first, last, sink);
             }
         }
-        self.find_sessions_due();
+        self.schedule_session(session);
     }
 
     /// The last number of the first gap.

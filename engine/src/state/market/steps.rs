@@ -61,7 +61,7 @@ impl Steps {
             return 0;
         }
         let below = i64::from(self.to.ticks_below);
-        let floor = self.from.price(ticks).div_euclid(self.to.tick_size) + below;
+        let floor = self.from.price(ticks).div_euclid(self.to.tick_size).saturating_add(below);
         floor.clamp(1, i64::from(self.to.ticks_max)) as u32
     }
 

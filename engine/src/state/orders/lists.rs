@@ -125,7 +125,8 @@ impl Orders {
         match self.others(slot) {
             [Some(a), None] => next_of(a) == slot && fits(a),
             [Some(a), Some(b)] => !role.has_other() && next_of(b) == slot && fits(a) && fits(b),
-            _ => false,
+            // Its entry has ended, and it enters in a later slice.
+            _ => role == ListRole::Exit,
         }
     }
 }

@@ -1,19 +1,20 @@
 //! Trailing stops: orders whose StopPx follows the market at a distance (docs/rulebook.md §3).
 //!
-//! Such an order rests at its current StopPx like any stop. Its *reference* is the best price for
-//! its owner since it was entered: the highest trade for a seller, the lowest for a buyer. When
-//! trades leave the references of an instrument behind, `rules/orders/matching/trailing.rs` walks
-//! all trailing stops. There are few, so one list has them all, oldest first.
+//! An order's *reference* is the best price for its owner since it was entered: the highest trade
+//! for a seller, the lowest for a buyer. This file counts the open ones, triggered or not. Those
+//! that wait are in `trailing_groups.rs`; under earlier rules they rest among the other stops.
 
 use crate::collections::hash::mix;
+use crate::collections::ordered_map::OrderedMap;
+use crate::collections::tables::grow_zeroed;
+use crate::limits::Limits;
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::book::Books;
 use crate::state::book::slot::{OrderId, Slot};
-use crate::state::indices::InstrumentIndex;
-use crate::state::orders::table::{Order, Orders};
-use sbe_schemas::types::Side;
+use crate::state::orders::table::{Orders, Owners};
+use crate::state::orders::trailing_groups::TrailingGroups;
 
-/// Trailing stops of a partition.
+/// Trailing stops of a partition before rules 8, which have a setting.
 pub const TRAILING_MAX: usize = 10_000;
 
 /// Distance between StopPx and reference.
@@ -45,86 +46,67 @@ impl Distance {
     }
 }
 
-/// The trailing stops, and per instrument the lowest reference of sellers and the highest one of
-/// buyers: trades between these move nothing.
+/// All open trailing stops.
+#[derive(Default)]
 pub(crate) struct Trailing {
-    pub(crate) orders: Vec<OrderId>,
-    edges: Vec<(u32, u32)>,
+    pub(crate) waiting: TrailingGroups,
+    by_age: OrderedMap<u64, OrderId>,
+    /// By slot: its key in `by_age`.
+    serials: Vec<u64>,
+    last_serial: u64,
+    count: usize,
+    by_account: Vec<u32>,
+    /// By instrument, for earlier rules: trades within this range move no order.
+    pub(crate) settled: Vec<Option<(u32, u32)>>,
 }
 
-/// No reference.
-const NOBODY: (u32, u32) = (u32::MAX, 0);
-
 impl Trailing {
-    /// Allocates room.
-    pub(crate) fn new(instruments_max: usize) -> Self {
-        Self {
-            orders: Vec::with_capacity(TRAILING_MAX),
-            edges: Vec::with_capacity(instruments_max),
-        }
+    pub(crate) fn resize(&mut self, limits: &Limits) {
+        self.waiting.resize(limits);
+        self.by_age.reserve(limits.orders_max);
+        grow_zeroed(&mut self.serials, limits.orders_max);
+        grow_zeroed(&mut self.by_account, limits.accounts_max);
+        self.settled.resize(limits.instruments_max.max(self.settled.len()), None);
     }
 
-    /// Changes the number of instruments.
-    pub(crate) fn resize(&mut self, instruments_max: usize) {
-        self.edges.reserve_exact(instruments_max.saturating_sub(self.edges.len()));
+    /// Numbers of all orders and of an account's.
+    pub(crate) fn counts(&self, account: u32) -> (usize, u32) {
+        (self.count, self.by_account[account as usize])
     }
 
-    pub(crate) fn has_room(&self) -> bool {
-        self.orders.len() < TRAILING_MAX
+    pub(crate) fn add(&mut self, id: OrderId, account: u32) {
+        self.last_serial += 1;
+        self.serials[id.0 as u32 as usize] = self.last_serial;
+        self.by_age.insert(self.last_serial, id);
+        self.count += 1;
+        self.by_account[account as usize] += 1;
     }
 
-    /// Adds an order.
-    pub(crate) fn add(&mut self, order: &Order) {
-        self.orders.push(order.id);
-        self.note(order);
+    pub(crate) fn remove(&mut self, slot: Slot, account: u32) {
+        self.by_age.remove(self.serials[slot.0 as usize]);
+        self.count -= 1;
+        self.by_account[account as usize] -= 1;
     }
 
-    /// Takes in the reference of an order.
-    pub(crate) fn note(&mut self, order: &Order) {
-        let at = order.instrument.place();
-        if self.edges.len() <= at {
-            self.edges.resize(at + 1, NOBODY);
-        }
-        let (sellers, buyers) = &mut self.edges[at];
-        match order.side {
-            Side::Sell => *sellers = order.reference.min(*sellers),
-            Side::Buy => *buyers = order.reference.max(*buyers),
-        }
+    /// The next younger order; after `None`, the oldest.
+    pub(crate) fn after(&self, slot: Option<Slot>) -> Option<Slot> {
+        let from = slot.map_or(0, |slot| self.serials[slot.0 as usize] + 1);
+        self.by_age.first_from(from).map(|(_, id)| Slot(id.0 as u32))
     }
 
-    /// Forgets the references of an instrument: the caller notes them anew.
-    pub(crate) fn forget(&mut self, at: InstrumentIndex) {
-        if let Some(edges) = self.edges.get_mut(at.place()) {
-            *edges = NOBODY;
-        }
-    }
-
-    /// Removes an order that has ended.
-    pub(crate) fn remove(&mut self, id: OrderId) {
-        let at = self.orders.iter().position(|known| *known == id).expect("a trailing stop");
-        self.orders.remove(at);
-    }
-
-    /// Whether trades between these prices may move a StopPx. Forgets the references: the caller notes
-    /// them anew.
-    pub(crate) fn begin_to_move(&mut self, at: InstrumentIndex, (low, high): (u32, u32)) -> bool {
-        let Some(edges) = self.edges.get_mut(at.place()) else { return false };
-        let moves = high > edges.0 || low < edges.1;
-        if moves {
-            *edges = NOBODY;
-        }
-        moves
+    fn ids(&self) -> impl Iterator<Item = OrderId> {
+        let next = |(serial, _): &(u64, OrderId)| self.by_age.first_from(serial + 1);
+        std::iter::successors(self.by_age.first_from(0), next).map(|(_, id)| id)
     }
 
     pub(crate) fn hash(&self, hash: u64) -> u64 {
-        self.orders.iter().fold(hash, |hash, id| mix(hash, id.0))
+        self.ids().fold(hash, |hash, id| mix(hash, id.0))
     }
 
     /// Saves the orders with their distances and references, oldest first.
     pub(crate) fn save(&self, orders: &Orders, w: &mut Writer<'_>) {
-        w.count(self.orders.len());
-        for id in &self.orders {
-            let slot = Slot(id.0 as u32);
+        w.count(self.count);
+        for slot in self.ids().map(|id| Slot(id.0 as u32)) {
             let order = orders.get(slot);
             w.u32(slot.0);
             w.u32(order.distance.0);
@@ -137,16 +119,16 @@ impl Trailing {
         &mut self,
         r: &mut Reader<'_>,
         orders: &mut Orders,
+        owners: &Owners,
         books: &Books,
     ) -> Result<(), SnapshotError> {
         for _ in 0..r.u32()? {
             let (slot, distance, reference) = (Slot(r.u32()?), Distance(r.u32()?), r.u32()?);
-            let lives = slot.0 < books.used_slots() && books.lives(slot);
-            let fine = lives && self.has_room() && distance != Distance::NONE && reference != 0;
+            let fine = books.lives(slot) && distance != Distance::NONE && reference != 0;
             r.check(fine && orders.get(slot).distance == Distance::NONE, "a wrong trailing stop")?;
             let order = orders.get_mut(slot);
             (order.distance, order.reference) = (distance, reference);
-            self.add(order);
+            self.add(order.id, owners.get(order.owner).account);
         }
         Ok(())
     }

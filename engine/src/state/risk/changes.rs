@@ -4,8 +4,10 @@
 //! `rules/account_queries.rs` reports those that are different. Between two commands there are
 //! none.
 
+use crate::collections::ordered_map::OrderedMap;
 use crate::state::risk::balances::Balance;
 use crate::state::risk::exposure::Position;
+use crate::state::sessions::subscriptions::ALL_MAX;
 use std::collections::VecDeque;
 
 /// A position or balance before the command.
@@ -17,37 +19,52 @@ pub(crate) enum Before {
     Balance(u32, Balance),
 }
 
-/// So many are reported before the command goes on. Each new one is compared with all of them.
+impl Before {
+    fn key(&self, account: u32) -> Key {
+        match *self {
+            Self::Position(instrument, _) => (account, false, instrument),
+            Self::Balance(asset, _) => (account, true, asset),
+        }
+    }
+}
+
+/// Account, whether it is a balance, and the instrument or asset.
+type Key = (u32, bool, u32);
+
+/// With this many changes, the oldest is reported before the next order is handled.
 pub(crate) const CHANGES_MAX: usize = 64;
 
-/// See the top of this file.
-pub(crate) struct Changes(VecDeque<(u32, Before)>);
+/// The changes, oldest first.
+pub(crate) struct Changes {
+    queue: VecDeque<(u32, Before)>,
+    known: OrderedMap<Key, ()>,
+}
 
 impl Changes {
-    /// Allocates room.
+    /// Allocates room for one order that trades with every watched account.
     pub(crate) fn new() -> Self {
-        Self(VecDeque::with_capacity(CHANGES_MAX * CHANGES_MAX))
+        let changes_max = CHANGES_MAX + 3 * ALL_MAX;
+        let mut known = OrderedMap::default();
+        known.reserve(changes_max);
+        Self { queue: VecDeque::with_capacity(changes_max), known }
     }
 
     pub(crate) fn len(&self) -> usize {
-        self.0.len()
+        self.queue.len()
     }
 
     /// Keeps what an account has, unless it is known already.
     pub(crate) fn note(&mut self, account: u32, before: Before) {
-        let subject = |before: &Before| match before {
-            Before::Position(at, _) => (*at, 0),
-            Before::Balance(at, _) => (*at, 1),
-        };
-        let known =
-            |(of, known): &(u32, Before)| *of == account && subject(known) == subject(&before);
-        if !self.0.iter().any(known) {
-            self.0.push_back((account, before));
+        if self.known.get(before.key(account)).is_none() {
+            self.known.insert(before.key(account), ());
+            self.queue.push_back((account, before));
         }
     }
 
     /// The account of the oldest change, and what it had.
     pub(crate) fn next(&mut self) -> Option<(u32, Before)> {
-        self.0.pop_front()
+        let (account, before) = self.queue.pop_front()?;
+        self.known.remove(before.key(account));
+        Some((account, before))
     }
 }

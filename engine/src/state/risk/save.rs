@@ -15,7 +15,8 @@ impl Risk {
             positions,
             firm_positions,
             changes,
-            watches: _,
+            watched: _,
+            notional_ceiling: _,
         } = self;
         assert_eq!(changes.len(), 0, "the batch is not finished");
         let count = accounts.count();
@@ -24,8 +25,10 @@ impl Risk {
         w.section(Section::Fees, |w| fees.save(count, w));
         w.section(Section::Positions, |w| {
             w.count(instruments.len());
-            for (at, Terms { rules, notional_max: _, pair: _, ticks_below: _ }) in
-                (0..).zip(instruments)
+            for (
+                at,
+                Terms { rules, notional_max: _, plain_notional_max: _, pair: _, ticks_below: _ },
+            ) in (0..).zip(instruments)
             {
                 rules.save(w);
                 (0..count).for_each(|account| positions[(account, at)].save(w));

@@ -59,7 +59,9 @@ impl Engine {
             session.parked = self.reorder_buffer.load_list(r, &mut seen)?;
             self.sessions.push(session);
         }
-        self.find_drop_copies();
+        let sessions = (0..self.sessions.len() as u32).map(SessionIndex);
+        sessions.clone().for_each(|at| self.index_session(at, true));
+        sessions.for_each(|at| self.find_drop_copy(at));
         self.load_permissions(r)?;
         if self.rules.saves_extended_sessions() {
             for session in &mut self.sessions {
@@ -78,7 +80,7 @@ impl Engine {
         }
         if self.rules.has_account_subscriptions() {
             self.subscriptions = Subscriptions::load(r, counts)?;
-            self.risk.set_watched(self.subscriptions.accounts());
+            self.subscriptions.all().iter().for_each(|s| self.risk.set_watched(s.account, true));
         }
         r.check(seen.is_full(), "a place that is neither free nor used")
     }

@@ -3,18 +3,19 @@
 //! Subscriptions end with the connection. `rules/account_queries.rs` sends the reports.
 
 use crate::collections::hash::{mix, mix_bytes};
+use crate::collections::ordered_map::OrderedMap;
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::ClOrdId;
 
 /// Subscriptions of a partition.
-const ALL_MAX: usize = 4096;
+pub(crate) const ALL_MAX: usize = 4096;
 
 /// Subscriptions to the positions, and to the balances, of one account: all are served in one step.
 const OF_ACCOUNT_MAX: usize = 32;
 
 /// What is asked about an account.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Part {
     Positions,
     Balances,
@@ -37,61 +38,91 @@ impl Subscription {
     }
 }
 
-/// All subscriptions, oldest first.
-pub(crate) struct Subscriptions(Vec<Subscription>);
+/// All subscriptions. A serial number orders them by age.
+#[derive(Default)]
+pub(crate) struct Subscriptions {
+    serials: OrderedMap<(SessionIndex, u32, Part), u64>,
+    by_account: OrderedMap<(u32, Part, u64), Subscription>,
+    last_serial: u64,
+    count: usize,
+}
 
 impl Subscriptions {
     /// Allocates room for all.
     pub(crate) fn new() -> Self {
-        Self(Vec::with_capacity(ALL_MAX))
+        let mut all = Self::default();
+        all.serials.reserve(ALL_MAX);
+        all.by_account.reserve(ALL_MAX);
+        all
     }
 
     /// Adds a subscription, or changes the name of a known one. `false`: there are too many.
     pub(crate) fn add(&mut self, new: Subscription) -> bool {
-        if let Some(known) = self.0.iter_mut().find(|known| known.subject() == new.subject()) {
-            known.request = new.request;
-            return true;
+        let known = self.serials.get(new.subject());
+        if known.is_none() {
+            let next = |serial| self.after(new.account, new.part, serial).map(|(serial, _)| serial);
+            let of_account = std::iter::successors(next(0), |serial| next(*serial)).count();
+            if self.count >= ALL_MAX || of_account >= OF_ACCOUNT_MAX {
+                return false;
+            }
+            (self.count, self.last_serial) = (self.count + 1, self.last_serial + 1);
+            self.serials.insert(new.subject(), self.last_serial);
         }
-        let has_room =
-            self.0.len() < ALL_MAX && self.of(new.account, new.part).count() < OF_ACCOUNT_MAX;
-        if has_room {
-            self.0.push(new);
-        }
-        has_room
+        self.by_account.insert((new.account, new.part, known.unwrap_or(self.last_serial)), new);
+        true
     }
 
     /// Ends one subscription.
     pub(crate) fn remove(&mut self, session: SessionIndex, account: u32, part: Part) {
-        self.0.retain(|known| known.subject() != (session, account, part));
+        if let Some(serial) = self.serials.get((session, account, part)) {
+            self.serials.remove((session, account, part));
+            self.by_account.remove((account, part, serial));
+            self.count -= 1;
+        }
     }
 
-    /// Ends all subscriptions of a session. `false`: it has none.
-    pub(crate) fn remove_all(&mut self, session: SessionIndex) -> bool {
-        let before = self.0.len();
-        self.0.retain(|known| known.session != session);
-        self.0.len() < before
+    /// Account and part of any subscription of a session.
+    pub(crate) fn any_of(&self, session: SessionIndex) -> Option<(u32, Part)> {
+        let ((found, account, part), _) = self.serials.first_from((session, 0, Part::Positions))?;
+        (found == session).then_some((account, part))
     }
 
-    /// Those to one part of an account.
-    pub(crate) fn of(&self, account: u32, part: Part) -> impl Iterator<Item = &Subscription> {
-        self.0.iter().filter(move |known| (known.account, known.part) == (account, part))
+    /// The next younger subscription to a part of an account, with its serial number.
+    pub(crate) fn after(
+        &self,
+        account: u32,
+        part: Part,
+        serial: u64,
+    ) -> Option<(u64, Subscription)> {
+        let ((.., serial), found) = self.by_account.first_from((account, part, serial + 1))?;
+        ((found.account, found.part) == (account, part)).then_some((serial, found))
     }
 
-    /// The accounts that somebody watches; some more than once.
-    pub(crate) fn accounts(&self) -> impl Iterator<Item = u32> {
-        self.0.iter().map(|known| known.account)
+    pub(crate) fn watches(&self, account: u32) -> bool {
+        [Part::Positions, Part::Balances].iter().any(|part| self.after(account, *part, 0).is_some())
+    }
+
+    /// All of them, oldest first.
+    pub(crate) fn all(&self) -> Vec<Subscription> {
+        let first = self.by_account.first_from((0, Part::Positions, 0));
+        let entries = std::iter::successors(first, |&((account, part, serial), _)| {
+            self.by_account.first_from((account, part, serial + 1))
+        });
+        let mut all: Vec<_> = entries.collect();
+        all.sort_unstable_by_key(|((.., serial), _)| *serial);
+        all.into_iter().map(|(_, subscription)| subscription).collect()
     }
 
     pub(crate) fn hash(&self, hash: u64) -> u64 {
-        self.0.iter().fold(hash, |hash, s| {
+        self.all().iter().fold(hash, |hash, s| {
             let who = u64::from(s.session.0) << 32 | u64::from(s.account);
             mix_bytes(mix(mix(hash, who), s.part as u64), &s.request)
         })
     }
 
     pub(crate) fn save(&self, w: &mut Writer<'_>) {
-        w.count(self.0.len());
-        for Subscription { session, account, part, request } in &self.0 {
+        w.count(self.count);
+        for Subscription { session, account, part, request } in &self.all() {
             w.u32(session.0);
             w.u32(*account);
             w.flag(*part == Part::Balances);

@@ -4,6 +4,7 @@
 //! report.
 
 use crate::collections::hash::{mix, mix_bytes};
+use crate::collections::ordered_map::OrderedMap;
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
 use crate::state::book::slot::Slot;
 use crate::state::indices::SessionIndex;
@@ -18,8 +19,8 @@ pub(crate) type CompId = [u8; 24];
 #[derive(Default)]
 pub(crate) struct ThirdParties {
     names: Vec<(SessionIndex, CompId)>,
-    /// Positions in `names`, sorted by what is there.
-    sorted: Vec<u32>,
+    numbers: OrderedMap<(SessionIndex, CompId), u32>,
+    counts: OrderedMap<SessionIndex, u32>,
     /// By order slot: the third party of the order; 0: none.
     of_order: Vec<u32>,
 }
@@ -27,24 +28,18 @@ pub(crate) struct ThirdParties {
 impl ThirdParties {
     /// Number of a third party, and whether it is new. `None`: the session has too many.
     pub(crate) fn number(&mut self, session: SessionIndex, comp_id: CompId) -> Option<(u32, bool)> {
-        let name = (session.0, comp_id);
-        let of = |at: &u32| {
-            let (session, comp_id) = self.names[*at as usize];
-            (session.0, comp_id)
-        };
-        match self.sorted.binary_search_by_key(&name, of) {
-            Ok(at) => Some((self.sorted[at] + 1, false)),
-            Err(place) => {
-                let first = self.sorted.partition_point(|at| of(at) < (session.0, [0; 24]));
-                let own = self.sorted[first..].iter().take_while(|at| of(at).0 == session.0);
-                if own.count() >= SESSION_MAX as usize {
-                    return None;
-                }
-                self.names.push((session, comp_id));
-                self.sorted.insert(place, self.names.len() as u32 - 1);
-                Some((self.names.len() as u32, true))
-            }
+        if let Some(number) = self.numbers.get((session, comp_id)) {
+            return Some((number, false));
         }
+        let count = self.counts.get(session).unwrap_or(0);
+        if count >= SESSION_MAX {
+            return None;
+        }
+        self.names.push((session, comp_id));
+        let number = self.names.len() as u32;
+        self.numbers.insert((session, comp_id), number);
+        self.counts.insert(session, count + 1);
+        Some((number, true))
     }
 
     /// All of them, in the order of their numbers (from 1).
@@ -86,7 +81,7 @@ impl ThirdParties {
     }
 
     pub(crate) fn save(&self, w: &mut Writer<'_>) {
-        let Self { names, sorted: _, of_order: _ } = self;
+        let Self { names, numbers: _, counts: _, of_order: _ } = self;
         w.count(names.len());
         for (session, comp_id) in names {
             w.u32(session.0);

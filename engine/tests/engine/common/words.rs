@@ -276,6 +276,7 @@ fn cancelled(r: &oe::ExecutionReportCanceled) -> String {
         CancelCause::OtherOrder => format!("cancelled {id} other"),
         CancelCause::NotCovered => format!("cancelled {id} uncovered"),
         CancelCause::InstrumentChanged => format!("cancelled {id} steps"),
+        CancelCause::TooManyFills => format!("cancelled {id} fills"),
         CancelCause::TooManySlices => format!("cancelled {id} slices"),
     }
 }

@@ -59,6 +59,15 @@ impl Oracle {
 
     /// §1.2.3: MinQty, FOK, all-or-none. `false`: the order has ended or rests.
     fn asks_for_enough(&mut self, slot: u32, anchor: Option<i64>) -> bool {
+        let order = self.order(slot);
+        let is_whole =
+            order.time_in_force == TimeInForce::FillOrKill || order.has(Conditions::ALL_OR_NONE);
+        let minimum = if is_whole { order.open() } else { order.min.unwrap_or(0) };
+        (self.fills, self.optional) = (0, order.open() - minimum);
+        if minimum > 0 && self.needs_too_many_fills(slot, minimum, anchor) {
+            self.end(slot, CancelCause::TooManyFills);
+            return false;
+        }
         if let Some(min) = self.order_mut(slot).min.take()
             && !self.is_enough(slot, min, anchor)
         {
@@ -173,7 +182,7 @@ impl Oracle {
         }
         let mode = self.self_trade_mode(self.order(slot));
         if mode != SelfTrade::Allow && self.is_own(self.order(slot), self.order(stood[0])) {
-            self.prevent(slot, stood[0], mode);
+            self.next_match(slot, stood[0], 0);
             return false;
         }
         let top = ceil(q.min(l) * top_percent, 100);
@@ -203,6 +212,10 @@ impl Oracle {
 
     /// The incoming order meets a resting one: self-trade prevention, or a trade of at most `lots`.
     fn next_match(&mut self, slot: u32, maker: u32, lots: i64) {
+        if self.fills >= self.limits.fills_max && self.order(slot).open() <= self.optional {
+            return self.end(slot, CancelCause::TooManyFills);
+        }
+        self.fills += 1;
         let mode = self.self_trade_mode(self.order(slot));
         if mode != SelfTrade::Allow && self.is_own(self.order(slot), self.order(maker)) {
             return self.prevent(slot, maker, mode);
@@ -269,7 +282,7 @@ impl Oracle {
     }
 
     /// §6: the order's own mode, or its session's.
-    fn self_trade_mode(&self, order: &Order) -> SelfTrade {
+    pub(super) fn self_trade_mode(&self, order: &Order) -> SelfTrade {
         self.mode(order.session, order.self_trade)
     }
 
@@ -284,7 +297,7 @@ impl Oracle {
 
     /// §6: both orders have the same account, user or firm, depending on the incoming order's
     /// session.
-    fn is_own(&self, arriving: &Order, resting: &Order) -> bool {
+    pub(super) fn is_own(&self, arriving: &Order, resting: &Order) -> bool {
         match self.sessions[arriving.session].scope {
             SelfTradeScope::Account => arriving.account == resting.account,
             SelfTradeScope::User => arriving.user == resting.user,

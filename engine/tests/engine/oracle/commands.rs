@@ -10,7 +10,7 @@ use super::mass::{Block, Whom};
 use super::random::Random;
 use super::setup::{
     ACCOUNTS, AROUND, ASSETS, GRID_MS, MORNING, SESSIONS, STEPS, amount_of_a_lot, boolean,
-    free_account, free_firm, head, line_of, setup, tier_of, transfer, venue,
+    free_account, free_firm, head, limited_venue, line_of, setup, tier_of, transfer,
 };
 use super::venue::MS;
 use sbe_schemas::header::{Message, fill_text};
@@ -224,10 +224,11 @@ impl Generator {
             78..81 => self.fees(),
             81 => self.protection(),
             91 => self.day_end(oracle),
-            92..95 => {
-                let iceberg_slices_max = self.random.pick(&[0, 0, 1, 2, 5]).into();
-                Command::Venue(j::VenueDefine { iceberg_slices_max, ..venue() })
-            }
+            92..96 => Command::Venue(j::VenueDefine {
+                iceberg_slices_max: self.random.pick(&[0, 0, 1, 2, 5]).into(),
+                orders_max: self.random.pick(&[1000, 1000, 1000, 30]).into(),
+                ..limited_venue(&mut self.random)
+            }),
             82..86 => self.line(),
             86..91 => {
                 self.restricted = true;

@@ -152,6 +152,9 @@ impl Oracle {
             true => check_trailing_stop(i, &words, c)?,
             false => (check_stop(i, &words, c)?, None),
         };
+        if trails {
+            self.check_trailing_room(account)?;
+        }
         let reference = distance.and(i.last_trade).unwrap_or(0);
         let by_amount = c.conditions.has(Conditions::BY_AMOUNT);
         let mut spent = None;
@@ -175,6 +178,20 @@ impl Oracle {
             _ => self.check_market(&words, price, stop)?,
         };
         let Words { side, ord_type, time_in_force, .. } = words;
+        let best = self.best(at, opposite(side)).filter(|_| i.phase == Phase::Continuous);
+        let value = if has_price(ord_type) {
+            Some(limit)
+        } else {
+            stop.or(best).or(i.last_trade).or(i.reference)
+        };
+        let is_too_small = if by_amount {
+            c.order_qty.get() < i.notional_min
+        } else {
+            value.is_some_and(|price| i.is_too_small(price, lots))
+        };
+        if is_too_small {
+            return Err(No::NotionalTooSmall);
+        }
         let spends_at_once = (ord_type, side) == (OrdType::Market, Side::Buy)
             && !is_call(i.phase)
             && time_in_force != TimeInForce::AtTheClose;
@@ -193,6 +210,7 @@ impl Oracle {
                 self.check_risk(Ask { limit: spent, open: 1, ..ask }).map_err(reason)?;
             }
         }
+        self.check_slots(account, 1)?;
         Ok(Order {
             limit,
             stop,
@@ -263,12 +281,16 @@ impl Oracle {
         // In ticks x lots.
         let all =
             i128::from(c.order_qty.get()) * 100_000_000 / i128::from(i.tick) / i128::from(i.lot);
-        let (mut left, mut lots) = (all, 0);
+        let (mut left, mut lots, mut prices) = (all, 0, std::collections::BTreeSet::new());
         for slot in self.trading_queue(w.at, opposite(w.side)) {
             let maker = self.order(slot);
             let price = maker.limit;
             let is_within = if w.side == Side::Buy { price <= limit } else { price >= limit };
-            if !is_within || !i.takes_trade(price, i.last_trade.or(i.reference)) {
+            prices.insert(price);
+            if !is_within
+                || prices.len() as i64 > self.limits.fills_max + 1
+                || !i.takes_trade(price, i.last_trade.or(i.reference))
+            {
                 break;
             }
             let here = i128::from(maker.open()).min(left / i128::from(price));

@@ -74,7 +74,10 @@ impl Oracle {
         match self.check_open_orders(account, accepted.len()) {
             Err(Risk::AccountOpenOrders) => Err((None, No::AccountOpenOrders)),
             Err(_) => Err((None, No::FirmOpenOrders)),
-            Ok(()) => Ok(accepted),
+            Ok(()) => self
+                .check_slots(account, accepted.len())
+                .map(|()| accepted)
+                .map_err(|no| (None, no)),
         }
     }
 

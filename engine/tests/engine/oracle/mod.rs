@@ -6,7 +6,8 @@
 //! rulebook: `entry.rs` (§1.1), `arrive.rs` (§1.2, pro-rata of §2, bands of §5, §6), `replace.rs`
 //! (§1.3 and cancels), `quotes.rs` (§1.4), `lists.rs` (§1.5), `book.rs` (queues of §2), `stops.rs`
 //! (§3), `phases.rs` and `uncross.rs` (§4), `risk.rs` and `permissions.rs` (§7),
-//! `mass.rs` and `time.rs` (§8).
+//! `mass.rs` and `time.rs` (§8), `limits.rs` (§11). It has no slices: `slices.rs` of the tests
+//! compares a sliced engine with it.
 //! `venue.rs` has the definitions and the price rules of §1 and §5, `order.rs` the order and its
 //! reports, `names.rs` the ClOrdIDs, `state.rs` the state that is compared after each command.
 //!
@@ -23,6 +24,7 @@ pub(crate) mod book;
 pub(crate) mod command;
 pub(crate) mod commands;
 pub(crate) mod entry;
+mod limits;
 pub(crate) mod lists;
 pub(crate) mod mass;
 pub(crate) mod names;
@@ -93,6 +95,13 @@ pub(crate) struct Oracle {
     pub(crate) day_end_ns: u64,
     /// Most slices of an iceberg.
     slices_max: i64,
+    /// The last definition of the venue.
+    pub(crate) venue: Option<sbe_schemas::journal::VenueDefine>,
+    limits: limits::Limits,
+    /// Fills of the arriving order or of the uncross so far.
+    fills: i64,
+    /// Open lots of the arriving order when it has traded its minimum.
+    optional: i64,
     /// When the day ends next.
     pub(crate) day_ends: Option<u64>,
     pub(crate) instruments: Vec<Instrument>,

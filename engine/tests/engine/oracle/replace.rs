@@ -220,6 +220,9 @@ impl Oracle {
         } else {
             limit
         };
+        if i.is_too_small(if price.is_some() { limit } else { stop.unwrap_or(0) }, lots) {
+            return Err(No::NotionalTooSmall);
+        }
         if is_exit {
             return Ok(Terms { limit, stop, lots, display, loses_place });
         }

@@ -41,7 +41,7 @@ pub(crate) fn setup(random: &mut Random) -> Vec<Command> {
             rules: u32::from(RULES_VERSION).into(),
             ..j::RulesBegin::ZERO
         }),
-        Command::Venue(venue()),
+        Command::Venue(limited_venue(random)),
     ];
     all.extend((0..STEPS.len()).map(|at| Command::Instrument(instrument(at, random))));
     all.extend([1, 2].map(|firm| Command::Firm(free_firm(firm))));
@@ -78,6 +78,16 @@ pub(crate) fn venue() -> j::VenueDefine {
     }
 }
 
+/// The same with limits of §11 that orders may reach.
+pub(crate) fn limited_venue(random: &mut Random) -> j::VenueDefine {
+    j::VenueDefine {
+        fills_max: random.pick(&[0, 0, 1, 2, 4]).into(),
+        trailing_stops_max: random.pick(&[0, 0, 0, 2]).into(),
+        reserve_percent: random.pick(&[0, 50]).into(),
+        ..venue()
+    }
+}
+
 /// The simplest instrument: price-time, no bands, no balances, in continuous trading.
 pub(crate) fn plain_instrument(at: usize) -> j::InstrumentDefine {
     let (tick, lot) = STEPS[at];
@@ -100,6 +110,7 @@ fn instrument(at: usize, random: &mut Random) -> j::InstrumentDefine {
     // Price × quantity as a mantissa of 10^-8.
     let notional = i128::from(AROUND * tick) * i128::from(LOTS_MAX * lot) / 4 / 100_000_000;
     d.notional_max = Decimal8::new(if random.chance(700) { notional as i64 } else { 0 });
+    d.notional_min = Decimal8::new(if random.chance(150) { notional as i64 / 25 } else { 0 });
     d.reference_price = Decimal8::new(random.pick(&[AROUND, AROUND, AROUND, 0]) * tick);
     d.collar_bps = one_of(random, &[0, 80, 150]);
     d.protection_bps = one_of(random, &[0, 30, 60]);

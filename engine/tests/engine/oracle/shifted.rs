@@ -22,6 +22,7 @@ pub(crate) fn plain(command: &Command) -> Command {
     match *command {
         Command::Instrument(d) => Command::Instrument(j::InstrumentDefine {
             notional_max: none,
+            notional_min: none,
             base: [0; 8],
             quote: [0; 8],
             static_band_bps: 0.into(),

@@ -63,10 +63,17 @@ impl Oracle {
             let due = self.orders.values().filter(waits).filter(|o| reached(o, high, low));
             let first = due.min_by_key(|o| {
                 let stop = o.stop.expect("a stop has a StopPx");
-                if rises(o.ord_type, o.side) { (0, stop, o.age) } else { (1, -stop, o.age) }
+                (
+                    if rises(o.ord_type, o.side) { (0, stop) } else { (1, -stop) },
+                    o.distance.is_some(),
+                    o.age,
+                )
             });
             match first.map(Order::slot) {
-                Some(slot) => self.trigger(slot),
+                Some(slot) => {
+                    self.set_trailing_limit(slot);
+                    self.trigger(slot);
+                }
                 None if self.move_trailing(at, high, low) => {
                     self.instruments[at].unseen = self.instruments[at].last_trade.map(|p| (p, p));
                 }
@@ -92,14 +99,22 @@ impl Oracle {
             };
             if reference != order.reference {
                 has_moved = true;
-                let before = order.stop;
+                let limit = order.limit;
                 self.trail_from(slot, reference);
-                if self.order(slot).stop != before {
-                    self.wait_for_trigger(slot);
-                }
+                self.order_mut(slot).limit = limit;
             }
         }
         has_moved
+    }
+
+    /// The limit of a trailing stop follows when it is triggered. A buyer's never rises.
+    fn set_trailing_limit(&mut self, slot: u32) {
+        let Order { limit, reference, side, .. } = *self.order(slot);
+        self.trail_from(slot, reference);
+        let order = self.order_mut(slot);
+        if side == Side::Buy {
+            order.limit = order.limit.min(limit);
+        }
     }
 
     /// Gives a trailing stop another price to follow from.

@@ -72,6 +72,7 @@ impl Oracle {
         let Indicative { price, lots, .. } = self.indicative(at);
         if let Some(price) = price {
             let mut left = lots;
+            self.fills = 0;
             while left > 0 {
                 left -= self.uncross_one(at, price, left);
             }
@@ -87,18 +88,29 @@ impl Oracle {
     fn uncross_one(&mut self, at: usize, price: i64, left: i64) -> i64 {
         let buyer = self.trading_queue(at, Side::Buy)[0];
         let seller = self.trading_queue(at, Side::Sell)[0];
-        let lots = left.min(self.order(buyer).part).min(self.order(seller).part);
+        let parts = [buyer, seller].map(|slot| self.order(slot).part);
+        let slice = left.min(parts[0]).min(parts[1]);
+        let whole = left.min(self.order(buyer).open()).min(self.order(seller).open());
+        let lots = if self.fills < self.limits.fills_max { slice } else { whole };
+        self.fills += 1;
         self.end_other(buyer);
         self.end_other(seller);
         let trade_id = self.next_trade_id();
         self.fill(buyer, price, lots);
         self.fill(seller, price, lots);
-        let shown = [buyer, seller].into_iter().filter(|slot| self.order(*slot).is_public());
+        let shown = [buyer, seller]
+            .into_iter()
+            .filter(|slot| lots == slice && self.order(*slot).is_public());
         let shown: Vec<u32> = shown.collect();
         if shown.is_empty() {
             self.tell_public_trade(at, 0, trade_id, price, lots);
         }
         shown.into_iter().for_each(|slot| self.tell_executed(slot, trade_id, price, lots));
+        for (slot, part) in [buyer, seller].into_iter().zip(parts).filter(|_| lots > slice) {
+            let order = self.order_mut(slot);
+            order.part = part.min(order.open());
+            if order.part == 0 { self.unrest(slot) } else { self.tell_reduced(slot, part) }
+        }
         self.settle(buyer, price, lots, trade_id, Role::Uncross);
         self.settle(seller, price, lots, trade_id, Role::Uncross);
         for slot in [buyer, seller] {

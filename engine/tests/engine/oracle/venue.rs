@@ -25,6 +25,7 @@ pub(crate) struct Instrument {
     pub(crate) quantity_max: i64,
     pub(crate) price_max: i64,
     pub(crate) notional_max: i64,
+    pub(crate) notional_min: i64,
     /// Base and quote asset; only instruments with both have balances and fees.
     pub(crate) assets: Option<(usize, usize)>,
     pub(crate) static_bps: i64,
@@ -66,6 +67,10 @@ impl Instrument {
     /// Notional on the wire, times 10^8: mantissa of price times mantissa of quantity.
     pub(crate) fn notional(&self, ticks: i64, lots: i64) -> i128 {
         i128::from(ticks * self.tick) * i128::from(lots * self.lot)
+    }
+
+    pub(crate) fn is_too_small(&self, ticks: i64, lots: i64) -> bool {
+        self.notional(ticks, lots) < i128::from(self.notional_min) * 100_000_000
     }
 
     /// The ± of §1: the last price that an order of `side` may reach from `price`.
@@ -140,6 +145,7 @@ impl Oracle {
             self.day_end_ns = d.day_end_ns.get();
             self.day_ends = Some(self.next_at(self.day_end_ns));
         }
+        self.define_limits(d);
         self.slices_max = match d.iceberg_slices_max.get() {
             0 => 10_000,
             max => max.into(),
@@ -170,6 +176,7 @@ impl Oracle {
         let i = &mut self.instruments[at];
         i.quantity_max = d.quantity_max.get();
         i.notional_max = d.notional_max.get();
+        i.notional_min = d.notional_min.get();
         i.static_bps = i64::from(d.static_band_bps.get());
         i.dynamic_bps = i64::from(d.dynamic_band_bps.get());
         i.collar_bps = i64::from(d.collar_bps.get());
@@ -269,6 +276,7 @@ fn new_instrument(
         quantity_max: 0,
         price_max: d.price_max.get() / tick,
         notional_max: 0,
+        notional_min: 0,
         assets,
         static_bps: 0,
         dynamic_bps: 0,

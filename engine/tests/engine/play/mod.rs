@@ -435,8 +435,15 @@ impl Play {
         let engine = &self.rig.engine;
         let places = kinds.flat_map(|kind| [(kind, Side::Buy), (kind, Side::Sell)]);
         let line = |(kind, side)| {
-            engine.books().walk(at as u32, kind, side).map(move |slot| {
-                let shown = engine.books().shown_lots(slot);
+            let trailing = engine
+                .trailing_stops(at as u32)
+                .filter(move |slot| kind == Kind::Stop && engine.order(*slot).side == side);
+            engine.books().walk(at as u32, kind, side).chain(trailing).map(move |slot| {
+                let shown = if kind == Kind::Stop {
+                    engine.order(slot).open_lots()
+                } else {
+                    engine.books().shown_lots(slot)
+                };
                 self.order_line(at, engine.order(slot), kind, shown, all)
             })
         };
@@ -452,7 +459,7 @@ impl Play {
             Kind::Shown => String::new(),
             Kind::Hidden => " hidden".into(),
             Kind::Whole => " aon".into(),
-            Kind::Stop => format!(" stop {}", price(order.stop_ticks)),
+            Kind::Stop => format!(" stop {}", price(self.rig.engine.stop_ticks(order))),
             Kind::QuotedStop => format!(" stop {} by quote", price(order.stop_ticks)),
             Kind::Waiting => " waiting".into(),
         };

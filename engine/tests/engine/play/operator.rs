@@ -11,6 +11,7 @@
 //! operator: fees tier=1 volume=1000 maker=-10 taker=20
 //! operator: protect 1 500 in 10s                          quotes of session 1
 //! operator: slices 5                                      the iceberg slice limit
+//! operator: limits fills=2 trailing=4 reserve=50 steps=1  the limits of §11
 //! operator: permit session=1 | firm=7 [instruments=ACME,BTC | instruments=] [not=market,ioc,aon,iceberg]
 //! operator: deposit 100 USD to 7/MAIN | withdraw 100 USD from 7/MAIN
 //! operator: cancel | block | kill | unblock session=1 | user=9 | account=7/MAIN | firm=7 | everyone
@@ -72,6 +73,7 @@ impl Play {
                 iceberg_slices_max: number(words[1]).into(),
                 ..crate::common::venue()
             }),
+            "limits" => self.rig.send(&work_limits(&words[1..])),
             "phase" => self.rig.send(&j::PhaseSet {
                 head: CommandHead::ZERO,
                 instrument: self.filter(words[1]).into(),
@@ -264,12 +266,30 @@ impl Play {
     }
 }
 
+fn work_limits(words: &[&str]) -> j::VenueDefine {
+    let mut define = crate::common::venue();
+    for (key, value) in words.iter().map(|word| word.split_once('=').unwrap()) {
+        let limit = match key {
+            "fills" => &mut define.fills_max,
+            "trailing" => &mut define.trailing_stops_max,
+            "reserve" => &mut define.reserve_percent,
+            "steps" => &mut define.slice_steps,
+            "orders" => &mut define.orders_max,
+            "pages" => &mut define.pages_max,
+            _ => panic!("{key}"),
+        };
+        limit.set(number(value));
+    }
+    define
+}
+
 fn set_rule(define: &mut j::InstrumentDefine, key: &str, value: &str) {
     let ms = || ((ns(value) / 1_000_000) as u32).into();
     let asset = || fill_text(value.as_bytes()).unwrap();
     match key {
         "qty" => define.quantity_max = decimal(value),
         "notional" => define.notional_max = decimal(value),
+        "notional-min" => define.notional_min = decimal(value),
         "base" => define.base = asset(),
         "quote" => define.quote = asset(),
         "static" => define.static_band_bps = number(value).into(),

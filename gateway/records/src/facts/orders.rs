@@ -150,7 +150,7 @@ pub fn open(to: &mut Changes, at: Moment, engine: &Engine) {
                     format!("{:?}", order.ord_type).into(),
                     format!("{:?}", order.time_in_force).into(),
                     price(order.ticks).filter(|_| !order.is_market()).into(),
-                    price(order.stop_ticks).into(),
+                    price(engine.stop_ticks(order)).into(),
                     i.qty(order.lots).into(),
                     i.qty(order.filled_lots).into(),
                     average.into(),

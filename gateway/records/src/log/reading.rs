@@ -14,6 +14,7 @@ use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::CommandHead;
+use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use storage::derived::snapshots::{Snapshots, restore};
 use storage::journal::{JournalReader, JournalReaders};
@@ -148,7 +149,13 @@ impl Reading {
         let Some(batch) = self.reader.next_batch()? else { return Ok(None) };
         let limits = || limits_of_log(&batch, 0);
         let engine = self.engine.get_or_insert_with(|| Engine::new(limits()));
-        let mut rows = Rows { to, ledger: &mut self.ledger, position, transfer: None };
+        let mut rows = Rows {
+            to,
+            ledger: &mut self.ledger,
+            position,
+            transfer: None,
+            auctions: HashSet::new(),
+        };
         let mut is_defined = false;
         let mut cursor = BatchCursor::begin(engine, &batch);
         while let Some(progress) = cursor.advance(engine) {
@@ -269,6 +276,8 @@ struct Rows<'a> {
     position: u64,
     /// The transfer being applied, and the deposits of its asset before it.
     transfer: Option<(j::Transfer, i128)>,
+    /// Sequence and instrument of the batch's auctions: the key of their table.
+    auctions: HashSet<(u64, u32)>,
 }
 
 impl Rows<'_> {
@@ -309,7 +318,10 @@ impl Rows<'_> {
                     self.ledger.bust(self.to, at, engine, m);
                 }
             } else if let Some(m) = event.get::<md::AuctionResult>() {
-                auction(self.to, at, m);
+                // Overdue phase changes can uncross a book twice in a row; the second finds nothing.
+                if self.auctions.insert((at.seq, m.instrument.get())) || m.qty.get() != 0 {
+                    auction(self.to, at, m);
+                }
             } else if let Some(m) = event.get::<md::TradingStatus>() {
                 instrument(self.to, engine, m.instrument.get());
             }

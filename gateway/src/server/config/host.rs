@@ -309,6 +309,14 @@ pub struct LimitsTable {
     pub assets_max: u32,
     /// Slices of one iceberg order.
     pub iceberg_slices_max: u32,
+    /// Fills of one order on arrival.
+    pub fills_max: u32,
+    /// Open trailing stops.
+    pub trailing_stops_max: u32,
+    /// Share of orders, price pages and trailing stops that is kept for accounts that hold few.
+    pub reserve_percent: u32,
+    /// Steps of long work before other requests get their turn.
+    pub slice_steps: u32,
     /// Slots of the event ring, a power of two.
     /// The default (512 KiB) fits in the CPU cache; a ring that does not lowers throughput.
     pub event_slots: usize,
@@ -325,6 +333,10 @@ impl Default for LimitsTable {
             accounts_max: limits.accounts_max as u32,
             assets_max: limits.assets_max as u32,
             iceberg_slices_max: engine::limits::ICEBERG_SLICES_DEFAULT,
+            fills_max: engine::limits::FILLS_DEFAULT,
+            trailing_stops_max: engine::limits::TRAILING_STOPS_DEFAULT,
+            reserve_percent: 10,
+            slice_steps: engine::limits::SLICE_STEPS_DEFAULT,
             event_slots: 2048,
         }
     }

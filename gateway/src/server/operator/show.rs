@@ -293,7 +293,7 @@ fn open_order(engine: &Engine, comp_id: &[u8], order: &Order, cl_ord_id: &[u8]) 
         json!(format!("{:?}", order.ord_type)),
         json!(format!("{:?}", order.time_in_force)),
         json!(price(order.ticks).filter(|_| !order.is_market())),
-        json!(price(order.stop_ticks)),
+        json!(price(engine.stop_ticks(order))),
         json!(decimal(i.qty(order.lots).into())),
         json!(decimal(i.qty(order.filled_lots).into())),
         json!((order.display_lots != 0).then(|| decimal(i.qty(order.display_lots).into()))),

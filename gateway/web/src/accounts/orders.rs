@@ -324,7 +324,7 @@ fn of_engine(engine: &Engine, order: &EngineOrder, name: &Name, time: i64) -> Or
         market: order.instrument.0 as usize,
         name: *name,
         price: if order.is_market() { 0 } else { price(order.ticks) },
-        stop: price(order.stop_ticks),
+        stop: price(engine.stop_ticks(order)),
         display: instrument.qty(order.display_lots),
         quantity: instrument.qty(order.lots),
         filled: instrument.qty(order.filled_lots),

@@ -53,12 +53,13 @@ fn symbol(exchange: &Exchange, at: usize) -> Option<Value> {
         json!({"filterType": "LOT_SIZE", "minQty": text(lot), "maxQty": most, "stepSize": text(lot)}),
     ];
     let notional_max = engine.risk().instrument(at as u32).notional_max;
-    if notional_max != 0 {
+    let notional_min = engine.instruments()[at].notional_min;
+    if notional_max != 0 || notional_min != 0 {
         filters.push(json!({
             "filterType": "NOTIONAL",
-            "minNotional": text(0),
-            "applyMinToMarket": false,
-            "maxNotional": text(notional_max),
+            "minNotional": text(notional_min),
+            "applyMinToMarket": notional_min != 0,
+            "maxNotional": text(if notional_max == 0 { i64::MAX } else { notional_max }),
             "applyMaxToMarket": true,
             "avgPriceMins": 0,
         }));

@@ -16,6 +16,7 @@ pub(super) fn requests(rig: &mut Rig, Roles { maker, taker, book, .. }: Roles) {
     rig.expect::<oe::BalanceReport>(2);
     rig.case("no trades").send(BROKER, request(AccountPart::Trades, BROKER));
     rig.expect::<oe::TradeReport>(1);
+    rig.linear_in(Orders, "the last 16 384 trades are read, in slices");
     rig.case("many trades").send(taker, request(AccountPart::Trades, taker));
     rig.event::<oe::TradeReport>();
 }

@@ -11,6 +11,7 @@ pub(super) fn instruments(rig: &mut Rig, Roles { maker, book, empty, .. }: Roles
     rig.case("new limit").operate(smaller).expect::<md::InstrumentDefinition>(1);
     rig.case("new tick, empty book").operate(coarser(empty)).expect::<md::InstrumentDefinition>(1);
     rig.linear_in(Accounts, "every position in the instrument is converted");
+    rig.linear_in(Orders, "any retained ClOrdID may be of the instrument");
     rig.case("new tick, resting orders").operate(coarser(book));
     rig.expect::<md::InstrumentDefinition>(1);
     rig.linear_in(Orders, "every order of the instrument is converted");

@@ -21,8 +21,10 @@ pub(super) fn empty_scopes(rig: &mut Rig, Roles { maker, taker, empty, .. }: Rol
     }
     let sells = j::MassAction { side: Side::Sell.code(), ..mass_cancel(Session, BACKGROUND) };
     rig.case("Session, empty side").send(taker, sells).expect::<oe::MassActionReport>(1);
-    rig.case("Everyone, empty instrument").operate(mass_cancel(Everyone, empty));
-    on_everyone(rig);
+    rig.linear_in(Orders, "both sides of the scope are in one list, read in slices");
+    rig.case("Everyone, empty instrument")
+        .operate(mass_cancel(Everyone, empty))
+        .expect::<sbe_schemas::journal::AdminAnswer>(1);
 }
 
 pub(super) fn full_scopes(rig: &mut Rig, Roles { maker, book, .. }: Roles) {

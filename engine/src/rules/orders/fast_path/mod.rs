@@ -66,6 +66,7 @@ impl Engine {
         let id = self.books.id(slot);
         let cl_ord_id = self.ids.insert(name, id);
         self.third_parties.set(slot, 0);
+        self.index_order(own, InstrumentIndex(instrument), slot);
         let owner = self.owners.get_mut(own);
         let order = Order {
             id,
@@ -273,9 +274,14 @@ impl Engine {
         if i.phase != Phase::Continuous || qty > i.quantity_max || i.bands.collar_bps != 0 {
             return None;
         }
-        let has_room = self.books.has_room()
+        if i.notional_min != 0
+            && (ord_type == OrdType::Market || i.is_too_small(ticks as u32, lots))
+        {
+            return None;
+        }
+        let has_room = self.books.has_unreserved_slot()
             && self.ids.has_room(1)
-            && self.books.has_price_room(instrument, Kind::Shown, side, ticks as u32);
+            && self.books.has_unreserved_price(instrument, Kind::Shown, side, ticks as u32);
         let exposure = self.risk.exposure(owner.account, instrument, side, ticks, lots);
         let ticks = ticks as u32;
         has_room.then_some(Plain { own, exposure, ticks, ord_type, time_in_force, self_trade })

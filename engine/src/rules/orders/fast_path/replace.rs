@@ -93,11 +93,11 @@ impl Engine {
         let loses_place = i.replace_loses_place || ticks != order.ticks || lots > order.lots;
         let is_outside =
             ticks != order.ticks && i.bands.static_bps != 0 && i.is_outside_band(ticks);
-        if !loses_place || lots <= order.filled_lots || is_outside {
+        if !loses_place || lots <= order.filled_lots || is_outside || i.is_too_small(ticks, lots) {
             return None;
         }
         let has_room =
-            self.books.has_price_room(order.instrument.0, Kind::Shown, order.side, ticks);
+            self.books.has_unreserved_price(order.instrument.0, Kind::Shown, order.side, ticks);
         has_room.then_some(Terms { ticks, lots })
     }
 }

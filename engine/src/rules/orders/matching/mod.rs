@@ -9,6 +9,7 @@
 use crate::log::event::{SINK_FREE_MIN, Sink};
 use crate::rules::orders::entry::exposure;
 use crate::rules::orders::reports::{Filled, avg_px, outcome_with};
+use crate::rules::slices::COMMAND_STEPS_MIN;
 use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, Left, Match, NextMatch, Taker};
 use crate::state::engine::Engine;
@@ -20,6 +21,7 @@ use crate::state::orders::table::Order;
 use crate::state::orders::trailing::Distance;
 use crate::state::risk::exposure::Role;
 pub(crate) use crate::state::tasks::{Summary, Working};
+use enough::Shortfall;
 use sbe_schemas::types::{
     BandAction, CancelCause, Conditions, FeedFlags, OrdStatus, Phase, PhaseReason, RestateCause,
     SelfTrade, Side, TimeInForce,
@@ -29,6 +31,7 @@ use std::ops::ControlFlow;
 mod enough;
 mod stops;
 pub(crate) mod trailing;
+mod trailing_ungrouped;
 
 /// Messages of the feed that one [`md::TradeSummary`](sbe_schemas::market_data::TradeSummary)
 /// covers, itself included. Further trades at the price get another summary. Bounds what the event
@@ -92,17 +95,21 @@ impl Engine {
     ) {
         let order = self.orders.get(slot);
         let taker = self.taker(order);
-        if needed > 0 && !self.is_enough(order, &taker, needed) {
+        if needed > 0
+            && let Err(shortfall) = self.check_enough(order, &taker, needed)
+        {
             let ends = order.time_in_force == TimeInForce::FillOrKill
                 || order.time_in_force == TimeInForce::ImmediateOrCancel;
             let cause = match (all, ends) {
+                _ if matches!(shortfall, Shortfall::TooManyFills) => CancelCause::TooManyFills,
                 (true, false) => return self.enter_book(slot, sink),
                 (true, true) => CancelCause::FillOrKill,
                 (false, _) => CancelCause::MinQty,
             };
             return self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         }
-        self.work_on(Working { slot, taker, summary: Summary::default() }, sink);
+        let (summary, optional_lots) = (Summary::default(), taker.lots - needed);
+        self.work_on(Working { slot, taker, summary, fills: 0, optional_lots }, sink);
     }
 
     fn taker(&self, order: &Order) -> Taker {
@@ -120,30 +127,38 @@ impl Engine {
 
     /// Trades with one maker after another, until the order is done or the sink is nearly full.
     pub(crate) fn work_on(&mut self, mut working: Working, sink: &mut dyn Sink) {
-        let Working { slot, taker, summary } = &mut working;
+        let Working { slot, taker, summary, fills, optional_lots } = &mut working;
         let slot = *slot;
         loop {
             if taker.lots == 0 {
-                return self.done_working(slot, sink);
+                break self.done_working(slot, sink);
             }
             if sink.free() < SINK_FREE_MIN {
                 self.tasks_mut().working = Some(working);
                 return;
             }
             match self.books.next_match(taker) {
+                NextMatch::Nobody => break self.done_working(slot, sink),
+                NextMatch::Band => break self.leave_band(slot, sink),
+                _ if *fills >= self.venue.work.fills_max && taker.lots <= *optional_lots => {
+                    break self.end_working(slot, CancelCause::TooManyFills, sink);
+                }
                 NextMatch::Trade(matched) => {
                     taker.lots -= matched.lots;
                     let flags = self.summed_up(summary, matched.ticks);
                     self.trade(slot, matched, flags, sink);
                 }
-                NextMatch::Nobody => return self.done_working(slot, sink),
                 NextMatch::Own(maker) => {
+                    self.charge(1);
                     if self.prevent_self_trade(slot, maker, taker, sink).is_break() {
-                        return;
+                        break;
                     }
                 }
-                NextMatch::Band => return self.leave_band(slot, sink),
             }
+            *fills += 1;
+        }
+        if *fills > COMMAND_STEPS_MIN {
+            self.pause_if_over_budget(InstrumentIndex(taker.book));
         }
     }
 
@@ -194,6 +209,7 @@ impl Engine {
 
     fn trade(&mut self, taker_slot: Slot, matched: Match, flags: FeedFlags, sink: &mut dyn Sink) {
         let Match { maker: maker_slot, ticks, lots, kind } = matched;
+        debug_assert!(!self.is_dead(maker_slot), "its path was cleared");
         self.end_others([maker_slot, taker_slot], sink);
         self.trade_id += 1;
         self.look_along(maker_slot);
@@ -373,10 +389,24 @@ impl Engine {
     /// `false`: there is no memory for its price.
     #[inline]
     fn put(&mut self, slot: Slot, kind: Kind, side: Side, ticks: u32) -> bool {
+        let enters_late = std::mem::take(&mut self.orders.get_mut(slot).enters_late);
         let order = self.orders.get(slot);
+        if kind == Kind::Stop && self.is_grouped(order) {
+            self.join_trailing_group(slot);
+            return true;
+        }
         let display = if kind == Kind::Shown { order.display() } else { None };
-        let (instrument, open) = (order.instrument, order.open_lots());
-        self.books.rest(slot, instrument.0, kind, side, ticks, open, display)
+        let (at, open) = (order.instrument, order.open_lots());
+        let is_refused = enters_late
+            && self
+                .check_page(self.owners.get(order.owner).account, at, kind, side, ticks)
+                .is_err();
+        if is_refused || !self.books.rest(slot, at.0, kind, side, ticks, open, display) {
+            return false;
+        }
+        self.books.book_mut(at.0).indicated_at = None;
+        self.index_auction_order(slot, true);
+        true
     }
 
     /// Puts an order where it waits for a trade or for the closing auction. Room was checked when it
@@ -396,9 +426,13 @@ impl Engine {
 
     /// Removes an order from its book and from the feed.
     pub(crate) fn take_off(&mut self, slot: Slot, sink: &mut dyn Sink) {
+        if self.is_grouped(self.orders.get(slot)) {
+            self.leave_trailing_group(slot);
+        }
         let Some(kind) = self.books.resting_as(slot) else { return };
         let shown = self.books.shown_lots(slot);
         self.books.unrest(slot);
+        self.books.book_mut(self.orders.get(slot).instrument.0).indicated_at = None;
         if kind == Kind::Shown {
             self.publish_delete(slot, shown, sink);
         }
@@ -425,8 +459,12 @@ impl Engine {
             self.leave_list(slot, sink);
         }
         if self.orders.get(slot).distance != Distance::NONE {
-            self.trailing.remove(self.books.id(slot));
+            self.trailing.remove(slot, self.owners.get(self.books.owner(slot)).account);
         }
+        if self.backlog.is_active {
+            self.move_jobs_past(slot, status);
+        }
+        self.index_auction_order(slot, false);
         if self.orders.get(slot).expire_time != 0 {
             self.expiry.remove(&mut self.orders, slot);
             self.find_next_due();
@@ -446,6 +484,7 @@ impl Engine {
         let row = &mut self.sessions[owner.session].finished;
         *self.ids.finish_order(order.cl_ord_id, row) = outcome_with(order, status, avg_px);
         self.orders.remove(slot, &mut owner.orders);
+        self.lookups.orders.remove(slot);
         self.books.give_back(slot);
         self.note_quotes(instrument);
     }

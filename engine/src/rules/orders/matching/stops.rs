@@ -6,6 +6,7 @@
 //! or leaves the book. Next: `mod.rs`, where a triggered order trades.
 
 use crate::log::event::Sink;
+use crate::state::backlog::Work;
 use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, opposite};
 use crate::state::engine::Engine;
@@ -22,17 +23,12 @@ impl Engine {
             self.tasks_mut().stops = None;
             return;
         }
-        let (low, high) = self.instruments[instrument].traded;
-        for side in [Side::Buy, Side::Sell] {
-            let reached =
-                self.books.best(instrument.0, Kind::Stop, side).is_some_and(|ticks| match side {
-                    Side::Buy => ticks <= high,
-                    Side::Sell => ticks >= low,
-                });
-            if reached && let Some(slot) = self.books.first(instrument.0, Kind::Stop, side) {
-                self.books.unrest(slot);
-                return self.trigger(slot, sink);
+        let reached = |side| self.reached_by_trade(instrument, side);
+        if let Some(slot) = reached(Side::Buy).or_else(|| reached(Side::Sell)) {
+            if !self.yields(|| Work::Cascade(instrument), sink) {
+                self.trigger_waiting(slot, sink);
             }
+            return;
         }
         if self.move_trailing(instrument) {
             // What they have followed to may already be over.
@@ -49,22 +45,52 @@ impl Engine {
     #[inline]
     pub(crate) fn note_quotes(&mut self, instrument: InstrumentIndex) {
         if self.books.has_quoted_stops(instrument.0) {
-            self.tasks_mut().quotes.note(instrument);
+            self.tasks_mut().follow_ups.quotes.note(instrument);
         }
     }
 
     /// Triggers the next order that the best prices have reached, or ends the search in this book.
     pub(crate) fn trigger_next_by_quote(&mut self, at: InstrumentIndex, sink: &mut dyn Sink) {
-        let is_open = self.instruments[at].phase == Phase::Continuous;
-        for side in [Side::Buy, Side::Sell].into_iter().filter(|_| is_open) {
-            let Some(slot) = self.books.first(at.0, Kind::QuotedStop, side) else { continue };
-            let order = self.orders.get(slot);
-            if self.is_reached(order, order.stop_ticks) {
-                self.books.unrest(slot);
-                return self.trigger(slot, sink);
-            }
+        match self.reached_by_quote(at) {
+            Some(slot) => self.trigger_waiting(slot, sink),
+            None => self.tasks_mut().follow_ups.quotes.remove(at),
         }
-        self.tasks_mut().quotes.remove(at);
+    }
+
+    pub(crate) fn reached_by_quote(&self, at: InstrumentIndex) -> Option<Slot> {
+        let is_open = self.instruments[at].phase == Phase::Continuous;
+        let sides = [Side::Buy, Side::Sell].into_iter().filter(|_| is_open);
+        sides.filter_map(|side| self.books.first(at.0, Kind::QuotedStop, side)).find(|slot| {
+            let order = self.orders.get(*slot);
+            self.is_reached(order, order.stop_ticks)
+        })
+    }
+
+    /// The next order of a side that the trades have reached.
+    fn reached_by_trade(&self, at: InstrumentIndex, side: Side) -> Option<Slot> {
+        let (low, high) = self.instruments[at].traded;
+        let overshoot = |stop: u32| match side {
+            Side::Buy => high.checked_sub(stop),
+            Side::Sell => stop.checked_sub(low),
+        };
+        let fixed = self.books.best(at.0, Kind::Stop, side).and_then(overshoot);
+        if self.trailing.waiting.nearest(at, side).and_then(overshoot) > fixed {
+            return self.trailing.waiting.first(at, side);
+        }
+        fixed.and_then(|_| self.books.first(at.0, Kind::Stop, side))
+    }
+
+    /// Triggers a stop, unless this step must remove a dead order first.
+    fn trigger_waiting(&mut self, slot: Slot, sink: &mut dyn Sink) {
+        if self.clears_path_of(slot, sink) {
+            return;
+        }
+        self.take_off(slot, sink);
+        let order = self.orders.get(slot);
+        if self.is_grouped(order) {
+            self.set_stop(slot, order.stop_ticks);
+        }
+        self.trigger(slot, sink);
     }
 
     /// Whether an order with this StopPx is triggered now.
@@ -82,7 +108,8 @@ impl Engine {
 
     pub(super) fn trigger(&mut self, slot: Slot, sink: &mut dyn Sink) {
         self.end_others([slot], sink);
-        self.orders.get_mut(slot).triggered = true;
+        let order = self.orders.get_mut(slot);
+        (order.triggered, order.enters_late) = (true, true);
         self.report_restated(slot, RestateCause::Triggered, sink);
         self.work(slot, 0, sink);
     }

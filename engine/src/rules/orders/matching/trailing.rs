@@ -1,75 +1,82 @@
 //! Moves trailing stops behind the market (docs/rulebook.md §3).
 //!
-//! Called by `stops.rs` when no stop is left to trigger. The state is in `state/orders/trailing.rs`.
+//! Called by `stops.rs` when no stop is left to trigger. Next: `state/orders/trailing_groups.rs`.
 
-use crate::state::book::Kind;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
-use crate::state::market::instrument::Instrument;
+use crate::state::market::instrument::{Instrument, NOT_TRADED};
 use crate::state::orders::lists::ListRole;
+use crate::state::orders::table::Order;
 use crate::state::orders::trailing::Distance;
 use sbe_schemas::types::Side;
 
 impl Engine {
-    /// Moves the trailing stops that the last trades have left behind. `false`: there are none.
-    pub(super) fn move_trailing(&mut self, at: InstrumentIndex) -> bool {
-        let traded = self.instruments[at].traded;
-        if !self.trailing.begin_to_move(at, traded) {
-            return false;
-        }
-        let mut has_moved = false;
-        for n in 0..self.trailing.orders.len() {
-            let slot = Slot(self.trailing.orders[n].0 as u32);
-            let order = self.orders.get(slot);
-            // An exit begins when it enters.
-            if order.instrument != at || order.triggered || order.role == ListRole::Exit {
-                continue;
-            }
-            let reference = match order.side {
-                Side::Sell => order.reference.max(traded.1),
-                Side::Buy => order.reference.min(traded.0),
-            };
-            if reference != order.reference {
-                has_moved |= self.follow(slot, reference);
-            }
-            self.trailing.note(self.orders.get(slot));
-        }
-        has_moved
+    /// The current StopPx of an open order in ticks; 0: it has none.
+    pub fn stop_ticks(&self, order: &Order) -> u32 {
+        let trails = order.distance != Distance::NONE;
+        let current = if trails { self.trailing.waiting.get(order) } else { None };
+        current.map_or(order.stop_ticks, |stop| stop.stop_ticks)
     }
 
-    /// Gives a resting trailing stop another reference, and with it another StopPx. `false`: there is no
-    /// memory for that price, and it stays where it is.
-    fn follow(&mut self, slot: Slot, reference: u32) -> bool {
-        let order = *self.orders.get(slot);
-        let (at, side) = (order.instrument, order.trigger_side());
-        let stop_ticks = stop_behind(&self.instruments[at], order.side, reference, order.distance);
-        let stop_ticks = stop_ticks.unwrap_or(order.stop_ticks);
-        if !self.books.has_price_room(at.0, Kind::Stop, side, stop_ticks) {
+    /// The trailing stops that wait in an instrument (number minus 1), each side oldest first.
+    /// Before rules 8 they are among the other stops of its book instead.
+    pub fn trailing_stops(&self, at: u32) -> impl Iterator<Item = Slot> {
+        self.trailing.waiting.all(InstrumentIndex(at)).map(|stop| stop.slot)
+    }
+
+    /// Lets trailing stops follow the last trades. `true`: the last trade may trigger one now.
+    pub(super) fn move_trailing(&mut self, at: InstrumentIndex) -> bool {
+        let Instrument { traded: (low, high), last, .. } = self.instruments[at];
+        if (low, high) == NOT_TRADED {
             return false;
         }
-        self.orders.get_mut(slot).reference = reference;
-        if stop_ticks == order.stop_ticks {
-            return true;
+        if !self.rules.groups_trailing_stops() {
+            return self.move_each_trailing_stop(at);
         }
-        self.books.unrest(slot);
-        self.set_stop(slot, stop_ticks);
-        let open = order.open_lots();
-        let rests = self.books.rest(slot, at.0, Kind::Stop, side, stop_ticks, open, None);
-        assert!(rests, "room has been checked");
-        true
+        let waiting = &mut self.trailing.waiting;
+        waiting.follow(at, Side::Buy, low);
+        waiting.follow(at, Side::Sell, high);
+        waiting.nearest(at, Side::Buy).is_some_and(|stop| stop <= last)
+            || waiting.nearest(at, Side::Sell).is_some_and(|stop| stop >= last)
+    }
+
+    /// Whether this stop waits in a group instead of a ladder.
+    #[inline]
+    pub(crate) fn is_grouped(&self, order: &Order) -> bool {
+        order.distance != Distance::NONE && self.rules.groups_trailing_stops()
+    }
+
+    pub(crate) fn join_trailing_group(&mut self, slot: Slot) {
+        let order = self.orders.get(slot);
+        self.trailing.waiting.insert(slot, order);
+        self.books.book_mut(order.instrument.0).has_trailing_stops = true;
+    }
+
+    /// Does nothing if the order is in no group.
+    #[cold]
+    pub(crate) fn leave_trailing_group(&mut self, slot: Slot) {
+        let (order, waiting) = (self.orders.get_mut(slot), &mut self.trailing.waiting);
+        waiting.remove(order);
+        let has = |side| waiting.nearest(order.instrument, side).is_some();
+        self.books.book_mut(order.instrument.0).has_trailing_stops =
+            has(Side::Buy) || has(Side::Sell);
     }
 
     /// Changes the StopPx of an order, and the limit price of a market order that follows from it.
-    fn set_stop(&mut self, slot: Slot, stop_ticks: u32) {
+    pub(super) fn set_stop(&mut self, slot: Slot, stop_ticks: u32) {
         let is_exit = self.orders.get(slot).role == ListRole::Exit;
         let other = self.begin_to_replace_in_list(slot);
         let before = *self.orders.get(slot);
         let order = self.orders.get_mut(slot);
         order.stop_ticks = stop_ticks;
         if before.is_market() {
-            order.ticks =
+            let limit =
                 self.instruments[before.instrument].protected(before.side, Some(stop_ticks));
+            // A buyer's balance covers only the limit that was checked. An exit's check follows.
+            let is_capped =
+                before.side == Side::Buy && !is_exit && self.rules.groups_trailing_stops();
+            order.ticks = if is_capped { limit.min(before.ticks) } else { limit };
         }
         let after = *order;
         if after.ticks != before.ticks {
@@ -90,7 +97,7 @@ impl Engine {
         let (last, stop) = (i.last, stop_behind(i, order.side, i.last, order.distance));
         self.orders.get_mut(slot).reference = last;
         self.set_stop(slot, stop.unwrap_or(order.stop_ticks));
-        self.trailing.note(self.orders.get(slot));
+        self.trailing.settled[order.instrument.place()] = None;
     }
 }
 

@@ -131,7 +131,7 @@ impl Engine {
         s.arm(dead_man_ms, now);
         (s.asked, s.awaited) = (Asked::default(), Awaited::default());
         (s.last_in, s.last_out) = (now, now);
-        self.find_sessions_due();
+        self.schedule_session(session);
     }
 
     pub(crate) fn new_generation(&mut self, session: SessionIndex) {
@@ -150,14 +150,14 @@ impl Engine {
         s.awaited = Awaited::default();
         (s.gap_top, s.dropped_top, s.fill_to) = (None, 0, 0);
         self.reorder_buffer.clear(&mut s.parked);
-        if self.subscriptions.remove_all(session) {
-            self.risk.set_watched(self.subscriptions.accounts());
+        while let Some((account, part)) = self.subscriptions.any_of(session) {
+            self.unsubscribe(session, account, part);
         }
         let s = &mut self.sessions[session];
         if let Some(grace_ns) = s.grace_after(&bound, ending) {
             s.grace_ends = Some(now + grace_ns);
         }
-        self.find_sessions_due();
+        self.schedule_session(session);
     }
 
     /// Sends a Logout and closes the connection.

@@ -10,7 +10,7 @@
 mod logon;
 
 use crate::log::command::sent_for;
-use crate::log::event::Sink;
+use crate::log::event::{Conn, Sink};
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -49,6 +49,9 @@ impl Engine {
         if self.is_next_request(session, &m) {
             return self.act_on_next(session, m, sink);
         }
+        if self.backlog.has_overdue_timers {
+            self.fire_overdue_timers_of(session, sink);
+        }
         let bound = self.sessions[session].bound.map(|bound| bound.conn);
         match m.template {
             j::Logon::TEMPLATE_ID if !self.is_binary(session) => {
@@ -80,7 +83,11 @@ impl Engine {
                 // The client may have closed only its sending half and still read the answers.
                 let close = j::ConnectionClose { why: CloseWhy::PeerGone.into() };
                 self.control(session, m.conn(), &close, sink);
-                self.unbind(session, Ending::Disconnected);
+                let has_logged_out = self.has_queued_logout(session, m.conn());
+                self.unbind(
+                    session,
+                    if has_logged_out { Ending::LoggedOut } else { Ending::Disconnected },
+                );
             }
             j::Due::TEMPLATE_ID => self.on_due(session, m.get::<j::Due>().what.known(), sink),
             _ if self.is_binary(session) => self.on_binary(session, m, sink),
@@ -94,6 +101,7 @@ impl Engine {
     fn is_next_request(&self, session: SessionIndex, m: &Inbound<'_>) -> bool {
         let s = &self.sessions[session];
         self.has_short_ways
+            && !self.backlog.is_active
             && m.head.flags == CommandFlags::EMPTY
             && m.verdict() == Verdict::Fine
             && matches!(
@@ -269,6 +277,13 @@ impl Engine {
                 None => return self.refuse_business(session, m, sink),
             }
         }
+        if !self.postpones(session, m, false, sink) {
+            self.execute(session, m, sink);
+        }
+    }
+
+    /// Executes a valid message for this session, on arrival or after it was queued.
+    pub(crate) fn execute(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
         match m.template {
             j::TestRequest::TEMPLATE_ID => {
                 let test_req_id = m.get::<j::TestRequest>().test_req_id;
@@ -293,7 +308,7 @@ impl Engine {
                 self.on_new_order_list(session, m, sink);
             }
             j::MassQuote::TEMPLATE_ID => self.on_mass_quote(session, m),
-            j::QuoteCancel::TEMPLATE_ID => self.on_quote_cancel(session, m),
+            j::QuoteCancel::TEMPLATE_ID => self.on_quote_cancel(session, m, sink),
             // A second Logon on a live connection, without 141=Y.
             j::Logon::TEMPLATE_ID => {
                 self.session_reject(session, m.head, *b"A\0\0\0\0\0\0\0", OTHER, None, sink)
@@ -347,6 +362,19 @@ impl Engine {
             throttled: 0,
             ref_template: self.wire_template_of(session, &m),
             ref_field: 0.into(),
+        };
+        self.reply(session, &reject, EventFlags::EMPTY, sink);
+    }
+
+    /// Rejects a request for which the backlog has no room.
+    pub(crate) fn throttle(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
+        let reject = oe::BusinessReject {
+            ref_seq_num: m.head.msg_seq_num,
+            ref_msg_type: m.msg_type(),
+            ref_id: m.cl_ord_id().unwrap_or([0; 36]),
+            throttled: 1,
+            ref_template: self.wire_template_of(session, &m),
+            ..oe::BusinessReject::ZERO
         };
         self.reply(session, &reject, EventFlags::EMPTY, sink);
     }
@@ -490,6 +518,10 @@ impl Engine {
             (s.gap_top, s.dropped_top, s.fill_to) = (None, 0, 0);
             self.reorder_buffer.clear(&mut s.parked);
         }
+    }
+
+    pub(crate) fn is_bound_to(&self, session: SessionIndex, conn: Conn) -> bool {
+        self.sessions[session].bound.is_some_and(|bound| bound.conn == conn)
     }
 
     fn session_numbered(&self, number: u32) -> Option<SessionIndex> {

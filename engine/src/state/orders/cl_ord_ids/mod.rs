@@ -198,6 +198,10 @@ impl Ids {
         self.day = day;
     }
 
+    pub(crate) fn day(&self) -> u32 {
+        self.day
+    }
+
     /// Whether a new request may have this known name.
     pub(crate) fn is_free_again(&self, id: Id) -> bool {
         let Entry { day, state, .. } = self.entries[id.0 as usize];

@@ -201,12 +201,19 @@ impl Config {
             ("accounts_max", limits.accounts_max, 100_000),
             ("assets_max", limits.assets_max, 1000),
             ("iceberg_slices_max", limits.iceberg_slices_max, 1_000_000_000),
+            ("fills_max", limits.fills_max, 10_000_000),
+            ("trailing_stops_max", limits.trailing_stops_max, 100_000_000),
+            ("slice_steps", limits.slice_steps, 1_000_000),
         ];
         for (key, size, most) in sizes {
             if size == 0 || size > most {
                 let (key, problem) = (format!("limits.{key}"), format!("{size} is out of range"));
                 return Err(self.error(key, problem, &format!("choose 1 to {most}")));
             }
+        }
+        if limits.reserve_percent > 50 {
+            let problem = format!("{} is out of range", limits.reserve_percent);
+            return Err(self.error("limits.reserve_percent", problem, "choose 0 to 50"));
         }
         let slots = self.limits.event_slots;
         if !slots.is_power_of_two() || slots < engine::SINK_FREE_MIN {

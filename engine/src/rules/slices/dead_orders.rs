@@ -1,0 +1,267 @@
+//! Orders that a suspended mass cancel or an overdue timer has hit, but not removed yet.
+//!
+//! A *dead* order never trades. It is not marked, since that would visit all of them at once: it is
+//! recognised by the job or timer. Before anything is matched, the dead orders in its *path* are
+//! removed out of turn, one per step. So matching itself never meets one.
+
+use crate::log::event::Sink;
+use crate::rules::orders::reports::outcome_of;
+use crate::state::backlog::{CancelFilter, Work};
+use crate::state::book::slot::{OrderId, Slot};
+use crate::state::book::{Identity, Kind, opposite};
+use crate::state::engine::Engine;
+use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::orders::lists::ListRole;
+use crate::state::orders::table::{Order, Owner};
+use crate::state::tasks::{Answer, Held, Scope};
+use sbe_schemas::types::{CancelCause, OrdStatus, SelfTrade, SelfTradeScope, Side, TimeInForce};
+
+/// Live orders that one step looks at.
+const LOOKS_PER_STEP: u64 = 16;
+
+#[derive(Clone, Copy)]
+pub(super) struct DeadOrder {
+    pub(super) slot: Slot,
+    killer: Killer,
+}
+
+#[derive(Clone, Copy)]
+enum Killer {
+    /// Its position among the jobs.
+    Job(usize),
+    Timer(OrdStatus, CancelCause),
+}
+
+/// The resting orders that an arriving one may meet.
+#[derive(Clone, Copy)]
+pub(super) struct Path {
+    pub(super) instrument: InstrumentIndex,
+    pub(super) side: Side,
+    /// `None`: any price.
+    pub(super) limit: Option<u32>,
+    /// `None`: everything within the limit.
+    pub(super) lots: Option<i64>,
+    /// Orders that it does not trade with.
+    pub(super) own: Option<(Identity, SelfTradeScope)>,
+}
+
+impl Path {
+    /// Everything that an order of this side could trade with.
+    pub(super) fn up_to(instrument: InstrumentIndex, side: Side, limit: Option<u32>) -> Self {
+        Self { instrument, side, limit, lots: None, own: None }
+    }
+
+    /// The best opposite price.
+    pub(super) fn top(instrument: InstrumentIndex, side: Side) -> Self {
+        Self { lots: Some(1), ..Self::up_to(instrument, side, None) }
+    }
+}
+
+impl Engine {
+    /// Removes one dead order before this stop is triggered: itself, or one in its path. `false`:
+    /// there is none.
+    #[inline]
+    pub(crate) fn clears_path_of(&mut self, slot: Slot, sink: &mut dyn Sink) -> bool {
+        if !self.backlog.is_active {
+            return false;
+        }
+        let order = *self.orders.get(slot);
+        // The limit of a trailing stop is still to be set.
+        let limit = (!order.is_market()).then_some(order.ticks);
+        let dead = self
+            .dead_order_at(slot)
+            .or_else(|| self.dead_order_for(&order, limit, order.open_lots()));
+        dead.map(|dead| self.remove_dead(dead, sink)).is_some()
+    }
+
+    /// The same for an exit and the one that enters with it.
+    pub(crate) fn clears_path_of_exit(&mut self, exit: OrderId, sink: &mut dyn Sink) -> bool {
+        let waits = |slot: &Slot| self.orders.get(*slot).role == ListRole::Exit;
+        let Some(slot) = self.books.find(exit).filter(waits) else { return false };
+        let [other, _] = self.orders.others(slot);
+        self.clears_path_of(slot, sink)
+            || other.is_some_and(|other| self.clears_path_of(other, sink))
+    }
+
+    /// The same for the crossed part of a book.
+    pub(crate) fn clears_uncross(&mut self, at: InstrumentIndex, sink: &mut dyn Sink) -> bool {
+        self.backlog.is_active
+            && [Side::Buy, Side::Sell].into_iter().any(|side| {
+                let best = self.books.best_of(at.0, side);
+                let dead =
+                    best.and_then(|best| self.dead_order_in(Path::up_to(at, side, Some(best))));
+                dead.map(|dead| self.remove_dead(dead, sink)).is_some()
+            })
+    }
+
+    /// Removes this order if it is dead.
+    pub(crate) fn removes_if_dead(&mut self, slot: Slot, sink: &mut dyn Sink) -> bool {
+        self.dead_order_at(slot).map(|dead| self.remove_dead(dead, sink)).is_some()
+    }
+
+    /// A dead order in the path of an open one with these terms.
+    pub(super) fn dead_order_for(
+        &mut self,
+        order: &Order,
+        limit: Option<u32>,
+        lots: i64,
+    ) -> Option<DeadOrder> {
+        let Owner { session, account, .. } = *self.owners.get(order.owner);
+        let own = self.own_orders(session, account, order.self_trade);
+        let Order { instrument, side, .. } = *order;
+        let by_quote = order.stop_kind() == Kind::QuotedStop;
+        let at_top = if by_quote { self.dead_order_in(Path::top(instrument, side)) } else { None };
+        at_top
+            .or_else(|| self.dead_order_in(Path { instrument, side, limit, lots: Some(lots), own }))
+    }
+
+    /// See [`Path::own`].
+    pub(super) fn own_orders(
+        &self,
+        session: SessionIndex,
+        account: u32,
+        mode: SelfTrade,
+    ) -> Option<(Identity, SelfTradeScope)> {
+        let (s, firm) = (&self.sessions[session], self.risk.accounts().get(account).firm);
+        (mode != SelfTrade::Allow)
+            .then_some((Identity { account, user: s.user, firm }, s.self_trade_scope))
+    }
+
+    pub(super) fn dead_order_in(&mut self, path: Path) -> Option<DeadOrder> {
+        let mut looks = 0;
+        let mut kinds = [Kind::Shown, Kind::Hidden, Kind::Whole].into_iter();
+        let dead = kinds.find_map(|kind| self.dead_order_of_kind(&path, kind, &mut looks));
+        self.charge(looks / LOOKS_PER_STEP);
+        dead
+    }
+
+    fn dead_order_of_kind(&self, path: &Path, kind: Kind, looks: &mut u64) -> Option<DeadOrder> {
+        let is_shared = kind == Kind::Shown && self.books.book(path.instrument.0).is_pro_rata();
+        let (mut lots, mut previous_ticks) = (0, 0);
+        for (count, slot) in
+            (0..).zip(self.books.walk(path.instrument.0, kind, opposite(path.side)))
+        {
+            let ticks = self.orders.get(slot).ticks;
+            let is_beyond =
+                |limit| if path.side == Side::Buy { ticks > limit } else { ticks < limit };
+            let has_enough = |wanted| lots >= wanted || count > self.venue.work.fills_max;
+            let shares_price = is_shared && ticks == previous_ticks;
+            if path.limit.is_some_and(is_beyond)
+                || path.lots.is_some_and(has_enough) && !shares_price
+            {
+                break;
+            }
+            if let Some(dead) = self.dead_order_at(slot) {
+                return Some(dead);
+            }
+            if !path.own.is_some_and(|(own, scope)| self.books.belongs_to(own, scope, slot)) {
+                lots += self.books.shown_lots(slot);
+            }
+            previous_ticks = ticks;
+            *looks += 1;
+        }
+        None
+    }
+
+    /// This order if it is dead, or a dead one of its list.
+    pub(super) fn dead_order_at(&self, slot: Slot) -> Option<DeadOrder> {
+        if !self.backlog.is_active {
+            return None;
+        }
+        let mut list = std::iter::once(slot).chain(self.orders.others(slot).into_iter().flatten());
+        list.find_map(|slot| Some(DeadOrder { slot, killer: self.killer(self.orders.get(slot))? }))
+    }
+
+    pub(crate) fn is_dead(&self, slot: Slot) -> bool {
+        self.backlog.is_active && self.killer(self.orders.get(slot)).is_some()
+    }
+
+    fn killer(&self, order: &Order) -> Option<Killer> {
+        let Owner { session, account, .. } = *self.owners.get(order.owner);
+        let hits = |filter: CancelFilter| {
+            self.is_in_scope(filter.scope, session, account)
+                && filter.instrument.is_none_or(|at| at == order.instrument)
+                && filter.side.is_none_or(|side| side == order.side)
+                && (order.is_quote || !filter.quotes_only)
+        };
+        if let Some(job) =
+            self.backlog.jobs.iter().position(|job| job.work.cancels().is_some_and(hits))
+        {
+            return Some(Killer::Job(job));
+        }
+        let (s, now) = (&self.sessions[session], self.now);
+        let is_over = |due: Option<u64>| due.is_some_and(|due| due <= now);
+        let (status, cause) = if !order.is_of_new_day && self.is_ahead_of_day_end(order) {
+            (OrdStatus::Expired, CancelCause::DayEnd)
+        } else if (1..=now).contains(&order.expire_time) {
+            (OrdStatus::Expired, CancelCause::ExpireTime)
+        } else if is_over(s.grace_ends) {
+            (OrdStatus::Canceled, CancelCause::Disconnect)
+        } else if is_over(s.dead_man.due) && s.last_in + s.dead_man.silence_ns <= now {
+            (OrdStatus::Canceled, CancelCause::DeadMan)
+        } else {
+            return None;
+        };
+        Some(Killer::Timer(status, cause))
+    }
+
+    /// Whether this is a DAY order in a slot that an unfinished end of day will still check.
+    pub(crate) fn is_ahead_of_day_end(&self, order: &Order) -> bool {
+        let is_ahead = || self.backlog.day_end_cursor().is_some_and(|from| from <= order.slot().0);
+        order.time_in_force == TimeInForce::Day && (self.day_ends <= self.now || is_ahead())
+    }
+
+    pub(super) fn is_in_scope(&self, scope: Scope, session: SessionIndex, account: u32) -> bool {
+        match scope {
+            Scope::Session(at) => at == session,
+            Scope::User(user) => user == self.sessions[session].user,
+            Scope::Account(at) => at == account,
+            Scope::Firm(firm) => firm == self.risk.accounts().get(account).firm,
+            Scope::Everyone => true,
+        }
+    }
+
+    /// Ends a dead order as its job or timer would have.
+    pub(super) fn remove_dead(
+        &mut self,
+        DeadOrder { slot, killer }: DeadOrder,
+        sink: &mut dyn Sink,
+    ) {
+        let job = match killer {
+            Killer::Timer(status, cause) => return self.end_order(slot, status, cause, None, sink),
+            Killer::Job(job) => job,
+        };
+        let before = self.books.live();
+        match self.backlog.jobs[job].work {
+            Work::Mass(mass) => self.end_order(slot, OrdStatus::Canceled, mass.cause, None, sink),
+            _ => self.withdraw(Some(slot), sink),
+        }
+        // Other orders of its list may have ended with it.
+        let ended = (before - self.books.live()) as u32;
+        match &mut self.backlog.jobs[job].work {
+            Work::Mass(mass) => mass.affected += ended,
+            Work::QuoteCancel(cancel) => cancel.withdrawn += ended,
+            _ => unreachable!("no other job cancels"),
+        }
+    }
+
+    /// An order is about to lose its slot: moves the suspended mass actions that point at it.
+    #[cold]
+    pub(crate) fn move_jobs_past(&mut self, slot: Slot, status: OrdStatus) {
+        let mut jobs = std::mem::take(&mut self.backlog.jobs);
+        for job in &mut jobs {
+            let Work::Mass(mass) = &mut job.work else { continue };
+            if mass.next == Some(slot) {
+                mass.next = self.order_after(slot, mass.instrument);
+            }
+            if let Answer::Status { held: Some(held), .. } = &mut mass.answer
+                && matches!(*held, Held::Open(open) if open == slot)
+            {
+                let order = self.orders.get(slot);
+                let outcome = outcome_of(&self.instruments[order.instrument], order, status);
+                *held = Held::Ended(self.status(self.ids.name(order.cl_ord_id), &outcome));
+            }
+        }
+        self.backlog.jobs = jobs;
+    }
+}

@@ -1,0 +1,330 @@
+//! Runs long work in slices, so that no request holds up the others (docs/rulebook.md §11).
+//!
+//! A batch has a budget of *steps*: one for each order, instrument or timer handled, and one for
+//! each trade. A long task that finds the budget spent becomes a job in `state/backlog/`. The leader
+//! then appends `Tick` commands. Each runs one slice: first the jobs in turn, then the queued
+//! requests. No clock is involved, so every replica suspends at the same step. For the same reason,
+//! a change to what counts as a step needs a new rules version.
+//!
+//! Next: `dead_orders.rs` (orders that a job has yet to cancel), `admission.rs` (which requests
+//! wait), `queued.rs` (executing them later).
+
+mod admission;
+mod dead_orders;
+mod queued;
+
+use crate::log::command::COMMAND_BYTES_MAX;
+use crate::log::event::{CONTROL, Conn, Sink};
+use crate::rules::session::inbound::Inbound;
+use crate::state::backlog::{Job, Origin, Slice, Work};
+use crate::state::engine::Engine;
+use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::tasks::{Quoting, Sweep};
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+
+/// Steps that a command may take even if its batch has none left.
+pub(crate) const COMMAND_STEPS_MIN: u64 = 32;
+
+/// Additional steps of a slice for each request that was queued since the last one.
+const STEPS_PER_ARRIVAL: u64 = 8;
+
+impl Engine {
+    // --- Budget ---------------------------------------------------------------------------------
+
+    #[inline]
+    pub(crate) fn charge(&mut self, steps: u64) {
+        self.backlog.progress.steps += steps;
+    }
+
+    /// Starts a new budget.
+    #[inline]
+    pub(crate) fn grant(&mut self, steps: u64) {
+        self.backlog.progress.deadline = self.spent().saturating_add(steps);
+    }
+
+    #[inline]
+    fn spent(&self) -> u64 {
+        self.backlog.progress.steps + self.trade_id
+    }
+
+    fn is_batch_over_budget(&self) -> bool {
+        self.spent() >= self.backlog.progress.deadline && self.backlog.progress.barrier.is_empty()
+    }
+
+    fn is_over_budget(&mut self) -> bool {
+        let minimum = self.spent() + COMMAND_STEPS_MIN.min(self.venue.work.slice_steps);
+        let progress = &mut self.backlog.progress;
+        if !std::mem::replace(&mut progress.has_minimum, true) {
+            progress.deadline = progress.deadline.max(minimum);
+        }
+        self.is_batch_over_budget()
+    }
+
+    pub(crate) fn end_command(&mut self) {
+        self.backlog.is_active = !self.backlog.is_empty();
+        self.backlog.progress.has_minimum = false;
+        self.busy = false;
+    }
+
+    // --- Suspending -----------------------------------------------------------------------------
+
+    /// Suspends the current task if the budget is spent.
+    #[inline]
+    pub(crate) fn yields(&mut self, work: impl FnOnce() -> Work, sink: &mut dyn Sink) -> bool {
+        let yields = self.is_over_budget();
+        if yields {
+            self.suspend(work(), None, sink);
+        }
+        yields
+    }
+
+    /// Suspends a new task if it must follow older work.
+    pub(crate) fn suspend_if_blocked(&mut self, work: Work, sink: &mut dyn Sink) {
+        if self.backlog.is_active {
+            let ticket = self.backlog.progress.resumed.map_or(u64::MAX, |origin| origin.ticket);
+            let awaits = self.last_queued_order_hit_by(&work, ticket);
+            if awaits.is_some() || self.follows_other_job(&work, ticket) {
+                self.suspend(work, awaits, sink);
+            }
+        }
+    }
+
+    /// After an order with many fills, lets other instruments go first.
+    #[cold]
+    pub(crate) fn pause_if_over_budget(&mut self, at: InstrumentIndex) {
+        if self.is_batch_over_budget() {
+            self.add_job(Work::Cascade(at), None);
+        }
+    }
+
+    #[cold]
+    fn suspend(&mut self, work: Work, awaits: Option<u64>, sink: &mut dyn Sink) {
+        let tasks = &mut self.tasks;
+        match work {
+            Work::Cascade(_) => tasks.stops = None,
+            Work::FollowUps => self.backlog.follow_ups.append(&mut tasks.follow_ups),
+            Work::Phases(_) => tasks.changes = None,
+            Work::Mass(_) => tasks.mass = None,
+            Work::QuoteCancel(_) => tasks.quoting = None,
+            Work::DayEnd(_) => tasks.sweep = None,
+            Work::Listing(_) => tasks.listing = None,
+            Work::Account(_) => tasks.account = None,
+            Work::Timers => self.backlog.has_overdue_timers = true,
+        }
+        let origin = self.add_job(work, awaits);
+        if work.has_response() {
+            self.backlog.progress.is_span_open = false;
+            self.emit(CONTROL, &j::Postponed { seq: origin.seq.into() }, sink);
+        }
+    }
+
+    fn add_job(&mut self, work: Work, awaits: Option<u64>) -> Origin {
+        let origin =
+            self.backlog.progress.resumed.unwrap_or_else(|| self.new_origin(work.has_response()));
+        let is_known = self.backlog.jobs.iter().any(|job| match (&job.work, &work) {
+            (Work::Cascade(a), Work::Cascade(b)) => a == b,
+            (Work::FollowUps, Work::FollowUps) => true,
+            _ => false,
+        });
+        if !is_known {
+            self.backlog.jobs.push_back(Job { work, origin, awaits });
+        }
+        origin
+    }
+
+    /// The current command, with the next ticket.
+    fn new_origin(&mut self, has_response: bool) -> Origin {
+        self.backlog.last_ticket += 1;
+        self.backlog.is_active = true;
+        // Otherwise these fields are left over from an earlier command, or from none after a restore.
+        let (to_client, to_operator) =
+            (has_response && self.requester != 0, has_response && self.requester == 0);
+        Origin {
+            ticket: self.backlog.last_ticket,
+            seq: self.seq,
+            received: self.received,
+            requester: self.requester,
+            asked_for: if to_client { self.asked_for } else { 0 },
+            asked_by: if to_operator {
+                self.asked_by
+            } else {
+                Conn { gateway: 0, slot: 0, generation: 0 }
+            },
+        }
+    }
+
+    /// Whether another job must finish first.
+    fn follows_other_job(&self, work: &Work, ticket: u64) -> bool {
+        let any = |up_to, test: fn(&Work) -> bool| {
+            self.backlog
+                .jobs
+                .iter()
+                .any(|job| job.origin.ticket <= up_to && job.awaits.is_none() && test(&job.work))
+        };
+        match work {
+            Work::Phases(_) => any(ticket, |other| matches!(other, Work::Phases(_))),
+            Work::Timers => {
+                any(u64::MAX, |other| matches!(other, Work::Phases(_) | Work::DayEnd(_)))
+            }
+            Work::FollowUps => any(ticket, |other| {
+                other.cancels().is_some()
+                    || matches!(other, Work::Cascade(_) | Work::Phases(_) | Work::DayEnd(_))
+            }),
+            _ => false,
+        }
+    }
+
+    // --- Timers ---------------------------------------------------------------------------------
+
+    pub(crate) fn fire_or_postpone_timer(&mut self, sink: &mut dyn Sink) {
+        self.requester = 0;
+        if self.is_over_budget() || self.follows_other_job(&Work::Timers, u64::MAX) {
+            return self.suspend(Work::Timers, None, sink);
+        }
+        self.fire_due(sink);
+        self.charge(1);
+    }
+
+    /// Fires a session's overdue cancel timers ahead of the others, before its next message can
+    /// reset them.
+    #[cold]
+    pub(crate) fn fire_overdue_timers_of(&mut self, session: SessionIndex, sink: &mut dyn Sink) {
+        loop {
+            let s = &self.sessions[session];
+            if s.grace_ends.is_some_and(|due| due <= self.now) {
+                self.fire_grace(session, sink);
+            } else if let Some(due) = s.dead_man.due.filter(|due| *due <= self.now) {
+                self.fire_dead_man(session, due, sink);
+            } else {
+                return;
+            }
+            let has_orders = self.orders_of(session).next().is_some();
+            if let Some(mass) = self.tasks.mass.take().filter(|_| has_orders) {
+                self.suspend(Work::Mass(mass), None, sink);
+            }
+        }
+    }
+
+    // --- Slices ---------------------------------------------------------------------------------
+
+    /// Whether this command changes what jobs and queued requests rely on. If so, it is applied
+    /// after all of them have finished, under the same sequence.
+    #[cold]
+    pub(crate) fn waits_for_backlog(&mut self, m: Inbound<'_>) -> bool {
+        let is_barrier = self.backlog.is_active
+            && match m.template {
+                j::TermStarted::TEMPLATE_ID
+                | j::RulesBegin::TEMPLATE_ID
+                | j::VenueDefine::TEMPLATE_ID
+                | j::LogoutAll::TEMPLATE_ID => true,
+                j::InstrumentDefine::TEMPLATE_ID => j::InstrumentDefine::read(m.bytes)
+                    .is_ok_and(|d| self.find_instrument(&d.symbol).is_some()),
+                j::SessionDefine::TEMPLATE_ID => {
+                    self.find_session(&m.get::<j::SessionDefine>().comp_id).is_some()
+                }
+                // These must not overtake an overdue timer of the same subject.
+                j::DayEndSet::TEMPLATE_ID => self.day_ends <= self.now,
+                j::SessionWindow::TEMPLATE_ID => self.hours_due <= self.now,
+                j::PhaseSet::TEMPLATE_ID | j::ScheduleDefine::TEMPLATE_ID => {
+                    self.timetable.iter().flatten().any(|line| line.due <= self.now)
+                }
+                _ => false,
+            };
+        if is_barrier {
+            self.backlog.progress.barrier.extend_from_slice(m.bytes);
+            self.begin_slice();
+        }
+        is_barrier
+    }
+
+    pub(crate) fn begin_slice(&mut self) {
+        if self.backlog.is_active {
+            self.grant(self.venue.work.slice_steps + STEPS_PER_ARRIVAL * self.backlog.arrivals);
+            self.backlog.progress.slice = Some(Slice::Jobs(self.backlog.jobs.len()));
+            self.has_tasks = true;
+        }
+    }
+
+    /// Resumes the next job or request, or ends the slice.
+    pub(crate) fn continue_slice(&mut self, sink: &mut dyn Sink) {
+        match self.backlog.progress.slice.take().expect("a slice is running") {
+            Slice::Jobs(left) if left > 0 && !self.is_batch_over_budget() => {
+                self.backlog.progress.slice = Some(Slice::Jobs(left - 1));
+                self.resume_next_job(sink);
+            }
+            Slice::Jobs(_) => {
+                let left = self.venue.work.slice_steps + std::mem::take(&mut self.backlog.arrivals);
+                self.grant(self.venue.work.slice_steps);
+                self.backlog.requests.pass += 1;
+                self.backlog.progress.slice = Some(Slice::Requests { next: 0, left });
+            }
+            Slice::Requests { next, left } => {
+                self.backlog.progress.slice = self.resume_next_request(next, left, sink);
+                if self.backlog.progress.slice.is_none() {
+                    self.end_slice(sink);
+                }
+            }
+        }
+    }
+
+    fn resume_next_job(&mut self, sink: &mut dyn Sink) {
+        let mut job = self.backlog.jobs.pop_front().expect("it was counted");
+        job.awaits = job.awaits.and_then(|ticket| self.last_queued_order_hit_by(&job.work, ticket));
+        if job.awaits.is_some() || self.follows_other_job(&job.work, job.origin.ticket) {
+            return self.backlog.jobs.push_back(job);
+        }
+        let tasks = &mut self.tasks;
+        match job.work {
+            Work::Cascade(at) => tasks.stops = Some(at),
+            Work::FollowUps => tasks.follow_ups.append(&mut self.backlog.follow_ups),
+            Work::Phases(changes) => tasks.changes = Some(changes),
+            Work::Mass(mass) => tasks.mass = Some(mass),
+            Work::QuoteCancel(cancel) => tasks.quoting = Some(Quoting::Ending(cancel)),
+            Work::DayEnd(from) => tasks.sweep = Some(Sweep::DayEnd(from)),
+            Work::Listing(listing) => tasks.listing = Some(listing),
+            Work::Account(answer) => tasks.account = Some(answer),
+            Work::Timers => self.backlog.has_overdue_timers = false,
+        }
+        self.resume(job.origin, job.work.has_response(), sink);
+    }
+
+    /// Makes an earlier command the current one.
+    fn resume(&mut self, origin: Origin, has_response: bool, sink: &mut dyn Sink) {
+        (self.received, self.requester) = (origin.received, origin.requester);
+        (self.asked_for, self.asked_by) = (origin.asked_for, origin.asked_by);
+        let progress = &mut self.backlog.progress;
+        (progress.resumed, progress.is_span_open) = (Some(origin), has_response);
+        progress.has_minimum = false;
+        if has_response {
+            self.emit(CONTROL, &j::Resumed { seq: origin.seq.into() }, sink);
+        }
+    }
+
+    /// A resumed command has no task left: it is finished, or suspended again.
+    pub(crate) fn complete(&mut self, origin: Origin, sink: &mut dyn Sink) {
+        if std::mem::take(&mut self.backlog.progress.is_span_open) {
+            self.emit(CONTROL, &j::Completed { seq: origin.seq.into() }, sink);
+        }
+        (self.received, self.requester) = (0, 0);
+    }
+
+    fn end_slice(&mut self, sink: &mut dyn Sink) {
+        self.backlog.requests.compact();
+        if self.backlog.progress.barrier.is_empty() {
+            return;
+        }
+        if !self.backlog.is_empty() {
+            return self.begin_slice();
+        }
+        self.backlog.is_active = false;
+        let (mut command, barrier) = ([0; COMMAND_BYTES_MAX], &mut self.backlog.progress.barrier);
+        let command = &mut command[..barrier.len()];
+        command.copy_from_slice(barrier);
+        barrier.clear();
+        let m = Inbound::of(command).expect("it was read before");
+        self.received = m.head.received.get();
+        self.on_venue_command(m, sink);
+        self.backlog.progress.has_minimum = false;
+    }
+}

@@ -1,0 +1,163 @@
+//! Sums over the prices of one side: how much an order can reach, and at what price.
+//!
+//! Whole pages are added up by their sums, and no queue is read. Next: `dry_run.rs`.
+
+use super::ladder::PAGE_PRICES;
+use super::{Books, Kind, ladder_id, opposite, place};
+use sbe_schemas::types::Side;
+
+/// What an amount of money buys.
+pub struct Bought {
+    /// Quantity.
+    pub lots: i64,
+    /// Sum of ticks × lots over its trades.
+    pub spent: i128,
+}
+
+/// Ranks of the resting side at which an order can trade: within its limit and the band.
+#[derive(Clone, Copy)]
+pub(super) struct Reach {
+    pub(super) book: u32,
+    pub(super) side: Side,
+    pub(super) best: u32,
+    /// Above 0.
+    pub(super) worst: u32,
+}
+
+impl Books {
+    /// Open lots of shown and hidden orders that an order of `side` with this limit can reach
+    /// within the band, counted until `enough`.
+    pub fn reachable(&self, at: u32, side: Side, ticks: u32, enough: i64) -> i64 {
+        let limit = self.rank(at, Kind::Shown, opposite(side), ticks);
+        let reach = self.reach(at, side, limit);
+        [Kind::Shown, Kind::Hidden].into_iter().fold(0, |lots, kind| {
+            let (ladder, best) = (
+                &self.ladders[ladder_id(at, kind, reach.side) as usize],
+                self.rank_below(reach, kind, reach.best + 1),
+            );
+            lots + ladder.lots_down_to(&self.pages, best, reach.worst, enough - lots)
+        })
+    }
+
+    /// The farthest price at which a market order of `side` can trade `lots` now, if it goes as far
+    /// as `ticks`; `None`: it cannot trade. `passes`: it passes an all-or-none order at a price
+    /// better than the band allows, because that one may be too large.
+    pub fn farthest(
+        &self,
+        at: u32,
+        side: Side,
+        ticks: u32,
+        lots: i64,
+        passes: bool,
+    ) -> Option<u32> {
+        const KINDS: [Kind; 3] = [Kind::Shown, Kind::Hidden, Kind::Whole];
+        let (book, other) = (&self.books[at as usize], opposite(side));
+        let reach = self.reach(at, side, self.rank(at, Kind::Shown, other, ticks));
+        if lots <= 0
+            || !passes && KINDS.iter().any(|kind| book.best[place(*kind, other)] > reach.best)
+        {
+            return None;
+        }
+        // Without enough quantity it reaches everything, all-or-none orders included.
+        let is_enough = self.reachable(at, side, ticks, lots) >= lots;
+        let rank = is_enough.then(|| self.rank_with(reach, lots)).flatten().or_else(|| {
+            let ladders =
+                KINDS.iter().map(|kind| &self.ladders[ladder_id(at, *kind, other) as usize]);
+            let worst = ladders.map(|ladder| ladder.next_above(&self.pages, reach.worst - 1));
+            worst.filter(|rank| (1..=reach.best).contains(rank)).min()
+        })?;
+        Some(book.ticks(Kind::Shown, other, rank))
+    }
+
+    /// What `payable` (ticks × lots) buys or must be sold for it now, within `limit` and the band.
+    /// `None`: not even one lot.
+    pub fn affordable(&self, at: u32, side: Side, limit: u32, payable: i128) -> Option<Bought> {
+        self.affordable_within(at, side, limit, payable, u64::MAX)
+    }
+
+    /// The same at no more than `prices_max` prices.
+    pub(crate) fn affordable_within(
+        &self,
+        at: u32,
+        side: Side,
+        limit: u32,
+        payable: i128,
+        prices_max: u64,
+    ) -> Option<Bought> {
+        let (book, other) = (&self.books[at as usize], opposite(side));
+        let (mut left, mut lots) = (payable, 0_i64);
+        let mut next = self.next_price(at, other, None);
+        for _ in 0..prices_max {
+            let Some((ticks, open)) = next else { break };
+            let is_within = match side {
+                Side::Buy => ticks <= limit,
+                Side::Sell => ticks >= limit,
+            };
+            if !is_within || !(book.low..=book.high).contains(&ticks) {
+                break;
+            }
+            let most = i64::try_from(left / i128::from(ticks)).unwrap_or(i64::MAX);
+            let here = open.min(most);
+            lots = lots.saturating_add(here);
+            left -= i128::from(here) * i128::from(ticks);
+            if here < open {
+                break;
+            }
+            next = self.next_price(at, other, Some(ticks));
+        }
+        (lots > 0).then_some(Bought { lots, spent: payable - left })
+    }
+
+    /// The reach of an order of `side` whose limit has this rank.
+    pub(super) fn reach(&self, at: u32, side: Side, limit: u32) -> Reach {
+        let book = &self.books[at as usize];
+        let (best, worst) = match side {
+            Side::Buy => (book.top - book.low, book.top - book.high),
+            Side::Sell => (book.high, book.low),
+        };
+        Reach { book: at, side: opposite(side), best, worst: worst.max(limit).max(1) }
+    }
+
+    /// The best rank in use below `rank`; 0: none.
+    pub(super) fn rank_below(&self, reach: Reach, kind: Kind, rank: u32) -> u32 {
+        let best = self.books[reach.book as usize].best[place(kind, reach.side)];
+        let ladder = &self.ladders[ladder_id(reach.book, kind, reach.side) as usize];
+        if best < rank { best } else { ladder.next_below(&self.pages, rank) }
+    }
+
+    /// The level of a rank. If its page is not in use, it is an empty level of page 0.
+    pub(super) fn level_in(&self, reach: Reach, kind: Kind, rank: u32) -> u32 {
+        self.ladders[ladder_id(reach.book, kind, reach.side) as usize].level_at(rank)
+    }
+
+    /// The best rank up to which shown and hidden orders have `enough` lots.
+    fn rank_with(&self, reach: Reach, enough: i64) -> Option<u32> {
+        let first = |kind| self.rank_below(reach, kind, reach.best + 1);
+        let (mut shown, mut hidden) = (first(Kind::Shown), first(Kind::Hidden));
+        // Ranks from `counted` up are done.
+        let (mut open, mut counted) = (0_i64, reach.best + 1);
+        while shown.max(hidden) >= reach.worst {
+            let rank = shown.max(hidden);
+            let a = self.level_in(reach, Kind::Shown, rank);
+            let b = if hidden == 0 { 0 } else { self.level_in(reach, Kind::Hidden, rank) };
+            let page = rank - rank % PAGE_PRICES;
+            let with_page = open.saturating_add(self.pages.page_lots(a) + self.pages.page_lots(b));
+            if page + PAGE_PRICES <= counted && page.max(1) >= reach.worst && with_page < enough {
+                (open, counted) = (with_page, page);
+            } else {
+                open = open.saturating_add(self.pages.level(a).lots + self.pages.level(b).lots);
+                counted = rank;
+            }
+            if open >= enough {
+                return Some(rank);
+            }
+            if shown >= counted {
+                shown = self.rank_below(reach, Kind::Shown, counted);
+            }
+            if hidden >= counted {
+                hidden = self.rank_below(reach, Kind::Hidden, counted);
+            }
+        }
+        None
+    }
+}

@@ -1,0 +1,84 @@
+//! Counts price pages by account, and tells when order slots and pages are down to their reserve.
+//!
+//! A page counts against the account that opened it, until it is empty. The rule that uses these
+//! counts is in `rules/orders/capacity.rs`.
+
+use super::ladder::PAGE_PRICES;
+use super::save::places;
+use super::{Books, Kind, ladder_id, place};
+use crate::log::Rules;
+use crate::snapshot::{Counts, Reader, SnapshotError};
+use crate::state::book::slot::Slot;
+use crate::state::work_limits::unreserved;
+use sbe_schemas::types::Side;
+
+impl Books {
+    pub(crate) fn set_reserve(&mut self, percent: u32) {
+        self.unreserved =
+            (unreserved(self.orders_max, percent), unreserved(self.pages.limit(), percent));
+    }
+
+    /// Whether any account may add an order.
+    #[inline]
+    pub(crate) fn has_unreserved_slot(&self) -> bool {
+        self.live < self.unreserved.0
+    }
+
+    /// Whether any account may use this price.
+    #[inline]
+    pub(crate) fn has_unreserved_price(&self, at: u32, kind: Kind, side: Side, ticks: u32) -> bool {
+        let ladder = &self.ladders[ladder_id(at, kind, side) as usize];
+        ladder.has_page(self.rank(at, kind, side, ticks)) || self.pages.used() < self.unreserved.1
+    }
+
+    pub(crate) fn pages_of(&self, account: u32) -> u32 {
+        self.pages.held.get(account as usize).copied().unwrap_or(0)
+    }
+
+    /// Takes the page of a rank for an order, and returns its level.
+    #[cold]
+    pub(super) fn open_page(&mut self, slot: Slot, ladder: u32, rank: u32) -> u32 {
+        let level = self.ladders[ladder as usize].level(&mut self.pages, ladder, rank);
+        if let Some(owner) = self.owners.get(self.owner(slot) as usize) {
+            self.pages.charge(level, owner.account);
+        }
+        level
+    }
+
+    /// Counts each page against its first order: earlier snapshots do not say who opened it.
+    pub(crate) fn charge_pages_to_first_orders(&mut self) {
+        for level in self.first_levels().collect::<Vec<_>>() {
+            let owner = self.owner(self.pages.level(level).oldest);
+            self.pages.charge(level, self.owners[owner as usize].account);
+        }
+    }
+
+    /// The account of each page, in the order of the queues in a snapshot.
+    pub(crate) fn page_accounts(&self) -> impl Iterator<Item = u32> {
+        self.first_levels().map(|level| self.pages.account(level))
+    }
+
+    pub(crate) fn load_page_accounts(
+        &mut self,
+        r: &mut Reader<'_>,
+        counts: &Counts,
+    ) -> Result<(), SnapshotError> {
+        for level in self.first_levels().collect::<Vec<_>>() {
+            self.pages.charge(level, r.index_below(counts.accounts)?);
+        }
+        Ok(())
+    }
+
+    /// The best level of each page in use.
+    fn first_levels(&self) -> impl Iterator<Item = u32> {
+        let books = (0..).zip(&self.books);
+        let ladders = books.flat_map(|book| places(Rules::NEWEST).map(move |place| (book, place)));
+        ladders.flat_map(move |((at, book), (kind, side))| {
+            let ladder = &self.ladders[ladder_id(at, kind, side) as usize];
+            let next =
+                move |rank: &u32| Some(ladder.next_below(&self.pages, rank - rank % PAGE_PRICES));
+            let ranks = std::iter::successors(Some(book.best[place(kind, side)]), next);
+            ranks.take_while(|rank| *rank != 0).map(|rank| ladder.level_at(rank))
+        })
+    }
+}

@@ -1,0 +1,166 @@
+//! Secondary indexes, so that no command scans a table for the rows it needs.
+//!
+//! They follow from the rest of the state. Snapshots and the state hash do not include them.
+
+use crate::collections::bit_grid::BitGrid;
+use crate::collections::ordered_map::{Groups, OrderedMap};
+use crate::limits::{Limits, owners_max};
+use crate::state::book::Kind;
+use crate::state::book::slot::Slot;
+use crate::state::engine::Engine;
+use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::orders::by_instrument::OrdersByInstrument;
+use crate::state::orders::table::Owner;
+use crate::state::tasks::Scope;
+use sbe_schemas::types::{OrdType, TimeInForce};
+
+/// Sessions by user number or firm number.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum SessionGroup {
+    User(u32),
+    Firm(u32),
+    DropCopies(u32),
+}
+
+/// The phase change that ends an order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum EndsWith {
+    AnyAuction,
+    Close,
+}
+
+pub(crate) struct Lookups {
+    pub(crate) symbols: OrderedMap<[u8; 16], InstrumentIndex>,
+    pub(crate) comp_ids: OrderedMap<[u8; 24], SessionIndex>,
+    pub(crate) sessions: Groups<SessionGroup>,
+    /// For every scope but `Everyone`.
+    pub(crate) owners: Groups<Scope>,
+    pub(crate) orders: OrdersByInstrument,
+    /// Slots of the orders that end with a phase.
+    pub(crate) auction_orders: Groups<(InstrumentIndex, EndsWith)>,
+    /// By account: instruments in which it may have a position or open orders.
+    pub(crate) used_instruments: BitGrid,
+    /// By session: bid and offer of each instrument, where it may have a quote.
+    pub(crate) quoted_sides: BitGrid,
+}
+
+impl Lookups {
+    pub(crate) fn new(seed: u64) -> Self {
+        Self {
+            symbols: OrderedMap::default(),
+            comp_ids: OrderedMap::default(),
+            sessions: Groups::default(),
+            owners: Groups::default(),
+            orders: OrdersByInstrument::new(seed),
+            auction_orders: Groups::default(),
+            used_instruments: BitGrid::default(),
+            quoted_sides: BitGrid::default(),
+        }
+    }
+
+    pub(crate) fn resize(&mut self, limits: &Limits) {
+        self.symbols.reserve(limits.instruments_max);
+        self.comp_ids.reserve(limits.sessions_max);
+        self.sessions.reserve(3 * limits.sessions_max);
+        self.owners.reserve(4 * owners_max(limits));
+        self.orders.resize(limits);
+        self.auction_orders.reserve(limits.orders_max);
+        self.used_instruments.grow(limits.accounts_max, limits.instruments_max);
+        self.quoted_sides.grow(limits.sessions_max, 2 * limits.instruments_max);
+    }
+}
+
+impl Engine {
+    /// The instrument with this symbol, NUL padded.
+    pub fn find_instrument(&self, symbol: &[u8; 16]) -> Option<InstrumentIndex> {
+        self.lookups.symbols.get(*symbol)
+    }
+
+    /// The session with this CompID, NUL padded.
+    pub fn find_session(&self, comp_id: &[u8; 24]) -> Option<SessionIndex> {
+        self.lookups.comp_ids.get(*comp_id)
+    }
+
+    /// Adds a session to its groups, or removes it before its definition changes.
+    pub(crate) fn index_session(&mut self, at: SessionIndex, is_member: bool) {
+        let (s, lookups) = (&self.sessions[at], &mut self.lookups);
+        lookups.comp_ids.insert(s.comp_id, at);
+        lookups.sessions.set(SessionGroup::User(s.user), at.0, is_member);
+        lookups.sessions.set(SessionGroup::Firm(s.firm), at.0, is_member);
+        if s.is_drop_copy {
+            lookups.sessions.set(SessionGroup::DropCopies(s.firm), at.0, is_member);
+        }
+        let mut from = 0;
+        while let Some(owner) = lookups.owners.member_from(Scope::Session(at), from) {
+            lookups.owners.set(Scope::User(s.user), owner, is_member);
+            from = owner + 1;
+        }
+    }
+
+    pub(crate) fn index_owner(&mut self, owner: u32) {
+        let Owner { session, account, .. } = *self.owners.get(owner);
+        let user = Scope::User(self.sessions[session].user);
+        let firm = Scope::Firm(self.risk.accounts().get(account).firm);
+        for scope in [Scope::Session(session), user, Scope::Account(account), firm] {
+            self.lookups.owners.set(scope, owner, true);
+        }
+    }
+
+    #[inline(always)]
+    pub(crate) fn index_order(&mut self, owner: u32, instrument: InstrumentIndex, slot: Slot) {
+        if !self.lookups.orders.push_to_current(owner, instrument, slot) {
+            self.index_order_of_other_instrument(owner, instrument, slot);
+        }
+    }
+
+    #[inline(never)]
+    fn index_order_of_other_instrument(&mut self, owner: u32, at: InstrumentIndex, slot: Slot) {
+        if self.lookups.orders.select(owner, at) {
+            self.lookups.used_instruments.set(self.owners.get(owner).account, at.0, true);
+        }
+        self.lookups.orders.push_to_current(owner, at, slot);
+    }
+
+    /// Adds an order that rests or waits, or removes one that ends, if it ends with a phase.
+    #[inline]
+    pub(crate) fn index_auction_order(&mut self, slot: Slot, is_member: bool) {
+        let order = self.orders.get(slot);
+        let is_market = order.ord_type == OrdType::Market;
+        let of = |end| (order.instrument, end);
+        if order.time_in_force == TimeInForce::AtTheClose {
+            self.lookups.auction_orders.set(of(EndsWith::Close), slot.0, is_member);
+        }
+        // A market order that waits for the close is not in the book yet.
+        let waits = || self.books.resting_as(slot) == Some(Kind::Waiting);
+        if order.time_in_force == TimeInForce::AtTheOpening || is_market && !waits() {
+            self.lookups.auction_orders.set(of(EndsWith::AnyAuction), slot.0, is_member);
+        }
+    }
+
+    /// Builds the indexes and the timer queue after a snapshot was read. Sessions are indexed
+    /// already.
+    pub(crate) fn rebuild_lookups(&mut self) {
+        for at in (0..self.instruments.len() as u32).map(InstrumentIndex) {
+            self.lookups.symbols.insert(self.instruments[at].symbol, at);
+            self.schedule_instrument(at);
+        }
+        for account in 0..self.risk.accounts().count() {
+            for at in (0..self.instruments.len() as u32)
+                .filter(|at| self.risk.position(account, *at) != 0)
+            {
+                self.lookups.used_instruments.set(account, at, true);
+            }
+        }
+        (0..self.sessions.len() as u32).for_each(|at| self.schedule_session(SessionIndex(at)));
+        for owner in 0..self.owners.all().len() as u32 {
+            self.index_owner(owner);
+            let mut next = self.owners.get(owner).orders.first();
+            while let Some(slot) = next {
+                self.index_order(owner, self.orders.get(slot).instrument, slot);
+                self.index_auction_order(slot, true);
+                next = self.orders.own_after(slot);
+            }
+        }
+        self.find_next_due();
+    }
+}

@@ -1,0 +1,179 @@
+//! The open orders of each owner in each instrument, oldest first.
+//!
+//! Lists are found through a hash table and exist only while they have orders, so memory does not
+//! grow with owners × instruments. An owner's *current* list, the one it used last, needs no lookup
+//! and is kept even if empty. Used by `rules/orders/mass_actions.rs`.
+
+use crate::collections::bit_grid::BitGrid;
+use crate::collections::hash::mix;
+use crate::collections::hash_index::HashIndex;
+use crate::collections::tables::grow_zeroed;
+use crate::limits::{Limits, owners_max};
+use crate::state::book::slot::Slot;
+use crate::state::indices::InstrumentIndex;
+use zerocopy::{FromZeros, Immutable, IntoBytes};
+
+/// Out of range in every table.
+const NONE: u32 = u32::MAX;
+
+#[derive(Clone, Copy, FromZeros, IntoBytes, Immutable)]
+#[repr(C)]
+struct Link {
+    before: u32,
+    after: u32,
+    list: u32,
+}
+
+#[derive(Clone, Copy)]
+struct List {
+    /// `NONE`: the list is free, and `first` is the next free one.
+    owner: u32,
+    instrument: InstrumentIndex,
+    first: u32,
+    last: u32,
+}
+
+pub(crate) struct OrdersByInstrument {
+    /// By order slot.
+    links: Vec<Link>,
+    lists: Vec<List>,
+    free: u32,
+    /// By owner.
+    current: Vec<u32>,
+    index: HashIndex,
+    /// By instrument: the owners that have a list.
+    owners: BitGrid,
+    seed: u64,
+}
+
+impl OrdersByInstrument {
+    pub(crate) fn new(seed: u64) -> Self {
+        let (links, lists, current, owners) = Default::default();
+        Self { links, lists, free: NONE, current, index: HashIndex::new(0), owners, seed }
+    }
+
+    pub(crate) fn resize(&mut self, limits: &Limits) {
+        grow_zeroed(&mut self.links, limits.orders_max);
+        self.current.resize(owners_max(limits).max(self.current.len()), NONE);
+        self.owners.grow(limits.instruments_max, self.current.len());
+        let lists_max = (self.links.len() + self.current.len())
+            .min(self.current.len() * limits.instruments_max);
+        self.lists.reserve_exact(lists_max.saturating_sub(self.lists.len()));
+        if self.index.is_too_small_for(lists_max) {
+            self.index = HashIndex::new(lists_max);
+            for (at, list) in (0..).zip(&self.lists).filter(|(_, list)| list.owner != NONE) {
+                self.index.insert(self.hash(list.owner, list.instrument), at);
+            }
+        }
+    }
+
+    /// Appends an order to its owner's current list. `false`: that is of another instrument.
+    #[inline(always)]
+    pub(crate) fn push_to_current(&mut self, owner: u32, at: InstrumentIndex, slot: Slot) -> bool {
+        let current = self.current[owner as usize];
+        let list = self.lists.get_mut(current as usize).filter(|list| list.instrument == at);
+        let Some(list) = list else { return false };
+        let before = std::mem::replace(&mut list.last, slot.0);
+        let links = self.links.as_mut_slice();
+        match links.get_mut(before as usize) {
+            Some(link) => link.after = slot.0,
+            None => list.first = slot.0,
+        }
+        links[slot.0 as usize] = Link { before, after: NONE, list: current };
+        true
+    }
+
+    /// Makes the list of another instrument the current one. `true`: it is new.
+    #[inline(always)]
+    pub(crate) fn select(&mut self, owner: u32, instrument: InstrumentIndex) -> bool {
+        let previous = self.current[owner as usize];
+        if self.lists.get(previous as usize).is_some_and(|list| list.first == NONE) {
+            self.release(previous);
+        }
+        let known = self.find(owner, instrument);
+        self.current[owner as usize] = known.unwrap_or_else(|| self.create(owner, instrument));
+        known.is_none()
+    }
+
+    #[inline(always)]
+    pub(crate) fn remove(&mut self, slot: Slot) {
+        let links = self.links.as_mut_slice();
+        let Link { before, after, list } = links[slot.0 as usize];
+        match links.get_mut(before as usize) {
+            Some(link) => link.after = after,
+            None => self.lists[list as usize].first = after,
+        }
+        if let Some(link) = links.get_mut(after as usize) {
+            link.before = before;
+            return;
+        }
+        let shortened = &mut self.lists[list as usize];
+        shortened.last = before;
+        if before == NONE && self.current[shortened.owner as usize] != list {
+            self.release(list);
+        }
+    }
+
+    pub(crate) fn first(&self, owner: u32, instrument: InstrumentIndex) -> Option<Slot> {
+        Slot(self.lists[self.find(owner, instrument)? as usize].first).some()
+    }
+
+    /// The first owner from this one on that has orders in an instrument.
+    pub(crate) fn owner_from(&mut self, instrument: InstrumentIndex, from: u32) -> Option<u32> {
+        let mut owner = from;
+        loop {
+            owner = self.owners.first_from(instrument.0, owner)?;
+            if self.first(owner, instrument).is_some() {
+                return Some(owner);
+            }
+            // Only a current list can be empty. Without it, the next search is shorter.
+            let empty = std::mem::replace(&mut self.current[owner as usize], NONE);
+            self.release(empty);
+        }
+    }
+
+    pub(crate) fn after(&self, slot: Slot) -> Option<Slot> {
+        Slot(self.links[slot.0 as usize].after).some()
+    }
+
+    #[inline]
+    pub(crate) fn prefetch(&self, slot: Slot) {
+        prefetch_index::prefetch_index(&self.links, slot.0 as usize);
+    }
+
+    #[inline(always)]
+    fn find(&self, owner: u32, instrument: InstrumentIndex) -> Option<u32> {
+        self.index.find(self.hash(owner, instrument), |at| {
+            let list = &self.lists[at as usize];
+            (list.owner, list.instrument) == (owner, instrument)
+        })
+    }
+
+    #[inline(never)]
+    fn create(&mut self, owner: u32, instrument: InstrumentIndex) -> u32 {
+        let list = List { owner, instrument, first: NONE, last: NONE };
+        let at = if let Some(free) = self.lists.get_mut(self.free as usize) {
+            std::mem::replace(&mut self.free, std::mem::replace(free, list).first)
+        } else {
+            self.lists.push(list);
+            self.lists.len() as u32 - 1
+        };
+        self.index.insert(self.hash(owner, instrument), at);
+        self.owners.set(instrument.0, owner, true);
+        at
+    }
+
+    #[inline(never)]
+    fn release(&mut self, at: u32) {
+        let list = self.lists[at as usize];
+        self.index.remove(self.hash(list.owner, list.instrument), at);
+        self.owners.set(list.instrument.0, list.owner, false);
+        let first = std::mem::replace(&mut self.free, at);
+        self.lists[at as usize] = List { owner: NONE, first, ..list };
+    }
+
+    #[inline]
+    fn hash(&self, owner: u32, instrument: InstrumentIndex) -> u32 {
+        mix(self.seed, u64::from(owner) << 32 | u64::from(instrument.0)) as u32
+    }
+}
