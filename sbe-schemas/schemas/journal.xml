@@ -30,6 +30,7 @@
     <type name="Asset" primitiveType="char" length="8" description="Currency or other asset, NUL padded; empty: none"/>
     <type name="TestReqId" primitiveType="char" length="64" description="TestReqID (112), NUL padded"/>
     <type name="MsgType" primitiveType="char" length="8" description="MsgType (35), NUL padded"/>
+    <type name="AdminText" primitiveType="char" length="64" description="A request id, author or ledger reference, NUL padded"/>
     <type name="HostName" primitiveType="char" length="24" description="Name of a host in the configuration, NUL padded"/>
     <type name="HostAddress" primitiveType="char" length="64" description="Host and port of its log stream, NUL padded"/>
     <type name="Time" primitiveType="uint64" description="Nanoseconds since 1970-01-01 UTC"/>
@@ -138,6 +139,7 @@
       <validValue name="DeadManOutOfRange" description="A dead-man timer that the venue does not take">13</validValue>
       <validValue name="InvalidLogon" description="The secret is right, a field is not: expected has the tag, received SessionRejectReason (373)">14</validValue>
       <validValue name="MessagesMissing" description="The client did not send them again: the first is in expected, the last in received">15</validValue>
+      <validValue name="Operator" description="The operator has disconnected the session">16</validValue>
     </enum>
     <enum name="CloseWhy" encodingType="uint8">
       <validValue name="LoggedOut">1</validValue>
@@ -231,6 +233,44 @@
       <validValue name="CapacityReached">7</validValue>
       <validValue name="InUse" description="Living state cannot take it">8</validValue>
       <validValue name="UnknownTrade" description="None, too long ago, or taken back before">9</validValue>
+      <validValue name="UnknownSession">10</validValue>
+      <validValue name="NotActive" description="The instrument, asset, account or firm is suspended or closed">11</validValue>
+      <validValue name="Invalid" description="Validation rejected the request">12</validValue>
+      <validValue name="NotFound">13</validValue>
+      <validValue name="AlreadyExists">14</validValue>
+      <validValue name="Skipped" description="Its request is a duplicate, or an earlier step failed">15</validValue>
+      <validValue name="RequestIdReused" description="The request id was used with other content">16</validValue>
+      <validValue name="InProgress" description="The first request with this id has not finished">17</validValue>
+      <validValue name="Interrupted" description="The leader failed before it had logged all steps">18</validValue>
+      <validValue name="AlreadyBooked" description="The same ledger entry was booked before">19</validValue>
+      <validValue name="ReferenceReused" description="The reference was booked with other content">20</validValue>
+      <validValue name="UnknownHold" description="The account has no such hold in this asset">21</validValue>
+      <validValue name="Forbidden" description="The role of the author does not permit it">22</validValue>
+    </enum>
+    <enum name="EntityKind" encodingType="uint8" description="What a StatusSet names">
+      <validValue name="Instrument">0</validValue>
+      <validValue name="Asset">1</validValue>
+      <validValue name="Firm">2</validValue>
+      <validValue name="Account">3</validValue>
+      <validValue name="Session">4</validValue>
+    </enum>
+    <enum name="EntityStatus" encodingType="uint8" description="Lifecycle state of reference data">
+      <validValue name="Active">0</validValue>
+      <validValue name="Suspended">1</validValue>
+      <validValue name="Closed">2</validValue>
+    </enum>
+    <enum name="LedgerKind" encodingType="uint8" description="Kind of a ledger entry">
+      <validValue name="Deposit">0</validValue>
+      <validValue name="Withdrawal">1</validValue>
+      <validValue name="Transfer">2</validValue>
+      <validValue name="Hold">3</validValue>
+      <validValue name="Release">4</validValue>
+      <validValue name="FeePayout">5</validValue>
+    </enum>
+    <enum name="SessionAction" encodingType="uint8" description="What a SessionControl does">
+      <validValue name="Disconnect">0</validValue>
+      <validValue name="Revoke" description="Also refuses logons that were received before">1</validValue>
+      <validValue name="SetSequence" description="Also sets sequence numbers">2</validValue>
     </enum>
     <set name="OrderTerms" encodingType="uint32" description="What an order may be, one bit for each type (40), time in force (59) and condition">
       <choice name="Market">0</choice>
@@ -532,6 +572,47 @@
     <field name="head" id="1" type="CommandHead"/>
     <field name="tradeId" id="2" type="uint64"/>
   </sbe:message>
+  <sbe:message name="AdminRequest" id="42" description="Begins an admin request. Its steps follow, with the same connGeneration">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="requestId" id="2" type="AdminText"/>
+    <field name="author" id="3" type="AdminText"/>
+    <field name="digest" id="4" type="uint64" description="Of the content of the request"/>
+    <field name="steps" id="5" type="uint32" description="Commands that follow, without AdminData"/>
+  </sbe:message>
+  <sbe:message name="AdminData" id="43" description="Catalog entries and audit notes for the next AdminCommit. The bytes follow the message in its slot">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="bytes" id="2" type="uint32"/>
+  </sbe:message>
+  <sbe:message name="AdminCommit" id="44" description="Stores the AdminData of its request. Outside a request it only responds, as a read barrier">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="result" id="2" type="AdminResult" description="Other than Done if the request was rejected"/>
+  </sbe:message>
+  <sbe:message name="StatusSet" id="45" description="Operator: activates, suspends or closes. Creates an unknown asset">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="name" id="2" type="CompId" description="Symbol, asset, account or CompID"/>
+    <field name="firm" id="3" type="uint32" description="Of a firm or account"/>
+    <field name="kind" id="4" type="EntityKind"/>
+    <field name="status" id="5" type="EntityStatus"/>
+  </sbe:message>
+  <sbe:message name="LedgerPost" id="46" description="Operator: books a ledger entry, once per reference">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="reference" id="2" type="AdminText"/>
+    <field name="hold" id="3" type="AdminText" description="Reference of the hold that is released or spent"/>
+    <field name="asset" id="4" type="Asset"/>
+    <field name="amount" id="5" type="Decimal8"/>
+    <field name="fromAccount" id="6" type="Account"/>
+    <field name="toAccount" id="7" type="Account"/>
+    <field name="fromFirm" id="8" type="uint32" description="0 without a debited account"/>
+    <field name="toFirm" id="9" type="uint32" description="0 without a credited account"/>
+    <field name="kind" id="10" type="LedgerKind"/>
+  </sbe:message>
+  <sbe:message name="SessionControl" id="47" description="Operator: disconnects a session">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="compId" id="2" type="CompId"/>
+    <field name="nextIn" id="3" type="uint64" description="Next number expected from the client, or 0 to keep it"/>
+    <field name="nextOut" id="4" type="uint64" description="Next number sent to the client, or 0 to keep it"/>
+    <field name="action" id="5" type="SessionAction"/>
+  </sbe:message>
   <sbe:message name="NewOrder" id="30">
     <field name="head" id="1" type="CommandHead"/>
     <field name="clOrdId" id="2" type="ClOrdId"/>
@@ -762,5 +843,11 @@
   </sbe:message>
   <sbe:message name="Completed" id="91" description="For log consumers: a Resumed command is finished">
     <field name="seq" id="1" type="uint64" description="Of the command"/>
+  </sbe:message>
+  <sbe:message name="AdminFinished" id="92" description="The result of an admin request">
+    <field name="seq" id="1" type="uint64" description="Of the first AdminRequest with its id"/>
+    <field name="affected" id="2" type="uint32" description="Orders cancelled"/>
+    <field name="result" id="3" type="AdminResult"/>
+    <field name="repeated" id="4" type="Boolean" description="The id was known, and nothing was executed"/>
   </sbe:message>
 </sbe:messageSchema>

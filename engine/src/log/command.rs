@@ -49,6 +49,13 @@ pub fn write_slot<M: Message>(message: &M, out: &mut [u8]) {
     seal_slot(out, written);
 }
 
+/// Appends a command to `slots`.
+pub(crate) fn append_slot<M: Message>(message: &M, slots: &mut Vec<u8>) {
+    let start = slots.len();
+    slots.resize(start + slot_bytes::<M>(), 0);
+    write_slot(message, &mut slots[start..]);
+}
+
 /// Turns `out`, a multiple of [`GRANULE_BYTES`] with a command of `written` bytes at its start,
 /// into a slot.
 #[inline]

@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 8;
+pub const RULES_VERSION: u16 = 9;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -148,4 +148,7 @@ conditions! {
     groups_trailing_stops: 8,
     /// An instrument can have a minimum notional.
     has_minimum_notional: 8,
+
+    /// Admin requests, the catalog, the ledger and lifecycle states exist.
+    has_admin_requests: 9,
 }

@@ -1,17 +1,14 @@
-//! Reference data: venue, instruments, sessions, firms, accounts, permissions, fees, timetable.
+//! Fixed reference data, for programs that embed a partition: tests, simulators and benchmarks.
 //!
-//! The configuration has the wanted state. [`ReferenceData::difference`] compares it with the
-//! engine and returns the commands that are needed, or the reason why the engine cannot apply them.
-//! Called by `turn.rs` when a process begins to lead.
+//! [`ReferenceData::difference`] returns the commands that define it, or the reason why the engine
+//! cannot apply them. The server does not use it: there, admin requests change reference data.
 
 use crate::log::Rules;
-use crate::log::command::{slot_bytes, write_slot};
-use crate::rules::definitions::has_ratios;
-use crate::state::book::slot::Slot;
+use crate::log::command::append_slot;
+pub use crate::rules::admin::validation::ReferenceDataError;
+use crate::rules::admin::validation::{check_instrument, largest_orders};
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
-use crate::state::market::instrument::{Instrument, TICKS_MAX};
-use crate::state::market::steps::Steps;
 use crate::state::sessions::hours::Calendar;
 use crate::state::sessions::permissions::{Holder, is_free};
 use crate::state::sessions::session::firm_of;
@@ -77,71 +74,6 @@ impl Default for ReferenceData {
     }
 }
 
-/// Reference data that does not fit the state.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ReferenceDataError {
-    /// The assets of a known instrument differ, or, under earlier rules, its tick, lot or range of
-    /// prices. Existing orders and balances are stored in these units.
-    InstrumentChanged {
-        /// Symbol.
-        symbol: String,
-    },
-    /// The open quantity of a full book would exceed 64 bits.
-    QuantityTooLarge {
-        /// Symbol.
-        symbol: String,
-    },
-    /// An account has a position that is not a multiple of the new lot.
-    PositionNotWhole {
-        /// Symbol.
-        symbol: String,
-    },
-    /// Prices of 0 or below, together with settlement in assets or a distance as a share of the price.
-    NegativePrices {
-        /// Symbol.
-        symbol: String,
-    },
-    /// The price of one lot at one tick is not a multiple of 10^-8, and the rules of the log, which
-    /// an earlier program of the cluster follows, settle no such trades.
-    NotPayable {
-        /// Symbol.
-        symbol: String,
-    },
-    /// Tick or lot is not positive, or the instrument would have too many prices.
-    PricesOutOfRange {
-        /// Symbol.
-        symbol: String,
-    },
-    /// More accounts than the partition has room for, including those of sessions.
-    TooManyAccounts {
-        /// The limit.
-        max: usize,
-    },
-    /// The firm of a session has accounts, and the session names another one. It would get an
-    /// account without the limits and balances of the others.
-    UnknownAccount {
-        /// CompID of the session.
-        session: String,
-        /// The account that it names.
-        account: String,
-    },
-    /// More instruments than the partition has room for.
-    TooManyInstruments {
-        /// The limit.
-        max: usize,
-    },
-    /// More sessions than the partition has room for.
-    TooManySessions {
-        /// The limit.
-        max: usize,
-    },
-    /// More sessions and firms with restricted permissions than the partition has room for.
-    TooManyPermissions {
-        /// The limit.
-        max: usize,
-    },
-}
-
 impl ReferenceData {
     /// The commands, as consecutive slots, that bring `engine` to this reference data.
     ///
@@ -166,35 +98,9 @@ impl ReferenceData {
         let mut instruments = engine.instruments().len();
         let largest = largest_orders(engine);
         for wanted in &self.instruments {
-            let name = || String::from_utf8_lossy(text(&wanted.symbol)).into_owned();
             let known = engine.find_instrument(&wanted.symbol).map(InstrumentIndex::place);
-            if !countable(wanted, known.map_or(0, |at| largest[at]), orders_max) {
-                return Err(ReferenceDataError::QuantityTooLarge { symbol: name() });
-            }
-            if !has_prices(wanted) {
-                return Err(ReferenceDataError::PricesOutOfRange { symbol: name() });
-            }
-            if !rules.rounds_settlement() && wanted.base != [0; 8] && !is_payable(wanted) {
-                return Err(ReferenceDataError::NotPayable { symbol: name() });
-            }
-            if !has_ratios(wanted) || !rules.has_negative_prices() && wanted.ticks_below.get() != 0
-            {
-                return Err(ReferenceDataError::NegativePrices { symbol: name() });
-            }
-
-            match known {
-                Some(known) if same_instrument(engine, known, wanted) => {}
-                Some(known)
-                    if rules.allows_tick_and_lot_changes()
-                        && same_assets(engine, known, wanted) =>
-                {
-                    if !engine.can_restep(InstrumentIndex(known as u32), wanted) {
-                        return Err(ReferenceDataError::PositionNotWhole { symbol: name() });
-                    }
-                }
-                Some(_) => return Err(ReferenceDataError::InstrumentChanged { symbol: name() }),
-                None => instruments += 1,
-            }
+            check_instrument(engine, rules, wanted, known.map_or(0, |at| largest[at]), orders_max)?;
+            instruments += usize::from(known.is_none());
             append_slot(wanted, &mut slots);
             // It was closed below, and is listed again.
             if let Some(at) = known.filter(|at| engine.instruments()[*at].quantity_max == 0) {
@@ -355,61 +261,10 @@ fn append_phase(at: u32, phase: PhaseCode, slots: &mut Vec<u8>) {
     append_slot(&j::PhaseSet { instrument, phase, ..j::PhaseSet::ZERO }, slots);
 }
 
-/// The largest quantity of an open order in each instrument. It may predate a lower limit.
-fn largest_orders(engine: &Engine) -> Vec<i64> {
-    let mut largest = vec![0; engine.instruments.len()];
-    for slot in (0..engine.books.used_slots()).map(Slot).filter(|slot| engine.books.lives(*slot)) {
-        let order = engine.order(slot);
-        let qty = &mut largest[order.instrument.place()];
-        *qty = engine.instruments[order.instrument].qty(order.lots).max(*qty);
-    }
-    largest
-}
-
-/// Whether the quantities of a full book of the largest orders add up in 64 bits.
-fn countable(wanted: &j::InstrumentDefine, open_max: i64, orders_max: usize) -> bool {
-    let lots = wanted.quantity_max.get().max(open_max) / wanted.lot_size.get().max(1);
-    i64::try_from(orders_max).is_ok_and(|orders| lots.checked_mul(orders).is_some())
-}
-
-fn has_prices(wanted: &j::InstrumentDefine) -> bool {
-    let (tick, lot) = (wanted.tick_size.get(), wanted.lot_size.get());
-    tick > 0
-        && lot > 0
-        && (wanted.price_max.get() / tick).saturating_add(wanted.ticks_below.get().into())
-            <= i64::from(TICKS_MAX)
-        && wanted.notional_max.get() >= 0
-        && tick
-            .checked_mul(Instrument::ticks_max_of(wanted).max(wanted.ticks_below.get()).into())
-            .is_some()
-        && wanted.reference_price.get() / tick <= i64::from(Instrument::new(wanted).ticks_max)
-}
-
 /// The session or firm of a definition, if the engine knows it.
 fn holder_of(engine: &Engine, d: &j::PermissionsDefine) -> Option<Holder> {
     if d.comp_id[0] == 0 {
         return Some(Holder::Firm(d.firm.get()));
     }
     engine.find_session(&d.comp_id).map(Holder::Session)
-}
-
-fn is_payable(wanted: &j::InstrumentDefine) -> bool {
-    let lot_price = i128::from(wanted.tick_size.get()) * i128::from(wanted.lot_size.get());
-    lot_price % 100_000_000 == 0
-}
-
-fn same_instrument(engine: &Engine, at: usize, wanted: &j::InstrumentDefine) -> bool {
-    Steps::new(&engine.instruments()[at], wanted).is_none() && same_assets(engine, at, wanted)
-}
-
-fn same_assets(engine: &Engine, at: usize, wanted: &j::InstrumentDefine) -> bool {
-    let money = engine.risk().instrument(at as u32);
-    (money.base, money.quote) == (wanted.base, wanted.quote)
-}
-
-/// Appends a command to `slots`.
-pub(super) fn append_slot<M: Message>(message: &M, slots: &mut Vec<u8>) {
-    let start = slots.len();
-    slots.resize(start + slot_bytes::<M>(), 0);
-    write_slot(message, &mut slots[start..]);
 }

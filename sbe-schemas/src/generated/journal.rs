@@ -418,6 +418,88 @@ sbe_messages! {
         trade_id: U64 => tradeId,
     }
 
+    /// Begins an admin request. Its steps follow, with the same connGeneration.
+    pub struct AdminRequest = 42, 180 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// A request id, author or ledger reference, NUL padded.
+        request_id: [u8; 64] as text => requestId,
+        /// A request id, author or ledger reference, NUL padded.
+        author: [u8; 64] as text,
+        /// Of the content of the request.
+        digest: U64,
+        /// Commands that follow, without AdminData.
+        steps: U32,
+    }
+
+    /// Catalog entries and audit notes for the next AdminCommit. The bytes follow the message in
+    /// its slot.
+    pub struct AdminData = 43, 44 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        bytes: U32,
+    }
+
+    /// Stores the AdminData of its request. Outside a request it only responds, as a read barrier.
+    pub struct AdminCommit = 44, 41 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Other than Done if the request was rejected.
+        result: AdminResultCode,
+    }
+
+    /// Operator: activates, suspends or closes. Creates an unknown asset.
+    pub struct StatusSet = 45, 70 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Symbol, asset, account or CompID.
+        name: [u8; 24] as text,
+        /// Of a firm or account.
+        firm: U32,
+        /// What a StatusSet names.
+        kind: EntityKindCode,
+        /// Lifecycle state of reference data.
+        status: EntityStatusCode,
+    }
+
+    /// Operator: books a ledger entry, once per reference.
+    pub struct LedgerPost = 46, 225 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// A request id, author or ledger reference, NUL padded.
+        reference: [u8; 64] as text,
+        /// Reference of the hold that is released or spent.
+        hold: [u8; 64] as text,
+        /// Currency or other asset, NUL padded; empty: none.
+        asset: [u8; 8] as text,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        amount: Decimal8,
+        /// Account (1), NUL padded; empty: the session's own.
+        from_account: [u8; 16] as text => fromAccount,
+        /// Account (1), NUL padded; empty: the session's own.
+        to_account: [u8; 16] as text => toAccount,
+        /// 0 without a debited account.
+        from_firm: U32 => fromFirm,
+        /// 0 without a credited account.
+        to_firm: U32 => toFirm,
+        /// Kind of a ledger entry.
+        kind: LedgerKindCode,
+    }
+
+    /// Operator: disconnects a session.
+    pub struct SessionControl = 47, 81 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// CompID of a client, NUL padded.
+        comp_id: [u8; 24] as text => compId,
+        /// Next number expected from the client, or 0 to keep it.
+        next_in: U64 => nextIn,
+        /// Next number sent to the client, or 0 to keep it.
+        next_out: U64 => nextOut,
+        /// What a SessionControl does.
+        action: SessionActionCode,
+    }
+
     /// NewOrder.
     pub struct NewOrder = 30, 176 bytes {
         /// The 40 bytes after the message header of every command.
@@ -765,6 +847,18 @@ sbe_messages! {
     pub struct Completed = 91, 8 bytes {
         /// Of the command.
         seq: U64,
+    }
+
+    /// The result of an admin request.
+    pub struct AdminFinished = 92, 14 bytes {
+        /// Of the first AdminRequest with its id.
+        seq: U64,
+        /// Orders cancelled.
+        affected: U32,
+        /// What became of an operator command.
+        result: AdminResultCode,
+        /// The id was known, and nothing was executed.
+        repeated: BooleanCode,
     }
 }
 

@@ -64,6 +64,29 @@ sbe_enums! {
         InUse = 8,
         /// None, too long ago, or taken back before.
         UnknownTrade = 9,
+        UnknownSession = 10,
+        /// The instrument, asset, account or firm is suspended or closed.
+        NotActive = 11,
+        /// Validation rejected the request.
+        Invalid = 12,
+        NotFound = 13,
+        AlreadyExists = 14,
+        /// Its request is a duplicate, or an earlier step failed.
+        Skipped = 15,
+        /// The request id was used with other content.
+        RequestIdReused = 16,
+        /// The first request with this id has not finished.
+        InProgress = 17,
+        /// The leader failed before it had logged all steps.
+        Interrupted = 18,
+        /// The same ledger entry was booked before.
+        AlreadyBooked = 19,
+        /// The reference was booked with other content.
+        ReferenceReused = 20,
+        /// The account has no such hold in this asset.
+        UnknownHold = 21,
+        /// The role of the author does not permit it.
+        Forbidden = 22,
     }
 
     /// How a price shares out what trades there.
@@ -220,6 +243,22 @@ sbe_enums! {
         Silence = 2,
     }
 
+    /// What a StatusSet names.
+    pub enum EntityKind: u8 as EntityKindCode {
+        Instrument = 0,
+        Asset = 1,
+        Firm = 2,
+        Account = 3,
+        Session = 4,
+    }
+
+    /// Lifecycle state of reference data.
+    pub enum EntityStatus: u8 as EntityStatusCode {
+        Active = 0,
+        Suspended = 1,
+        Closed = 2,
+    }
+
     /// EstablishRejectReason.
     pub enum EstablishRejectReason: u8 as EstablishRejectReasonCode {
         /// Unknown session or wrong signature.
@@ -261,6 +300,16 @@ sbe_enums! {
         Learner = 2,
     }
 
+    /// Kind of a ledger entry.
+    pub enum LedgerKind: u8 as LedgerKindCode {
+        Deposit = 0,
+        Withdrawal = 1,
+        Transfer = 2,
+        Hold = 3,
+        Release = 4,
+        FeePayout = 5,
+    }
+
     /// ContingencyType (1385) of an order list.
     pub enum ListType: u8 as ListTypeCode {
         /// Two orders.
@@ -298,6 +347,8 @@ sbe_enums! {
         InvalidLogon = 14,
         /// The client did not send them again: the first is in expected, the last in received.
         MessagesMissing = 15,
+        /// The operator has disconnected the session.
+        Operator = 16,
     }
 
     /// Whose orders.
@@ -521,6 +572,15 @@ sbe_enums! {
         Account = 0,
         User = 1,
         Firm = 2,
+    }
+
+    /// What a SessionControl does.
+    pub enum SessionAction: u8 as SessionActionCode {
+        Disconnect = 0,
+        /// Also refuses logons that were received before.
+        Revoke = 1,
+        /// Also sets sequence numbers.
+        SetSequence = 2,
     }
 
     /// Side (54).

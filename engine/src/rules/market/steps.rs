@@ -3,7 +3,7 @@
 //!
 //! Orders that do not fit the new steps end first, one per step. Then everything that is counted in
 //! ticks and lots is converted at once: orders with their places, positions, names of ended orders,
-//! last price. This happens at a start only, before clients come.
+//! last price. No other command runs in between.
 
 use crate::limits::SCAN_MAX;
 use crate::log::event::Sink;
@@ -17,7 +17,7 @@ use crate::state::orders::lists::ListRole;
 use crate::state::orders::table::Order;
 pub(crate) use crate::state::tasks::Restepping;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{CancelCause, OrdStatus};
+use sbe_schemas::types::{AdminResult, CancelCause, OrdStatus};
 
 impl Engine {
     /// Whether the positions in an instrument are whole lots of the new size.
@@ -32,20 +32,14 @@ impl Engine {
         let steps = Steps::new(&self.instruments[at], &define).expect("it changes");
         let used = self.books.used_slots();
         let end = used.min(change.next + SCAN_MAX);
-        let fits = |slot: &Slot| {
-            let order = self.orders.get(*slot);
-            let converted = steps.order(&Order { stop_ticks: self.stop_ticks(order), ..*order });
-            converted.is_some_and(|new| {
-                steps.to.notional(new.ticks, new.open_lots()) <= self.risk.notional_ceiling
-            }) && (!self.books.rests(*slot) || steps.lots(self.books.shown_lots(*slot)).is_some())
-        };
         let mut slots = (change.next..end).map(Slot).filter(|slot| self.is_of(*slot, at));
-        if let Some(slot) = slots.find(|slot| !fits(slot)) {
+        if let Some(slot) = slots.find(|slot| !self.fits_steps(*slot, &steps)) {
             // Exits and stops by quote can change other orders: then all are checked again.
             let order = self.orders.get(slot);
             let has_exits = order.role == ListRole::Entry && order.filled_lots > 0;
             change.next = if has_exits || self.books.has_quoted_stops(at.0) { 0 } else { slot.0 };
             self.tasks_mut().restepping = Some(change);
+            self.count_affected();
             let cause = CancelCause::InstrumentChanged;
             return self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         }
@@ -56,7 +50,19 @@ impl Engine {
             self.restep(at, &steps, &define);
             self.move_bands(at, sink);
             self.announce_instrument(at, sink);
+            self.finish_step(AdminResult::Done, 0, sink);
+        } else if end == used {
+            self.finish_step(AdminResult::InUse, 0, sink);
         }
+    }
+
+    /// Whether an order exists in the new steps.
+    pub(crate) fn fits_steps(&self, slot: Slot, steps: &Steps) -> bool {
+        let order = self.orders.get(slot);
+        let converted = steps.order(&Order { stop_ticks: self.stop_ticks(order), ..*order });
+        converted.is_some_and(|new| {
+            steps.to.notional(new.ticks, new.open_lots()) <= self.risk.notional_ceiling
+        }) && (!self.books.rests(slot) || steps.lots(self.books.shown_lots(slot)).is_some())
     }
 
     fn is_of(&self, slot: Slot, at: InstrumentIndex) -> bool {

@@ -53,6 +53,9 @@ impl Engine {
             self.fire_overdue_timers_of(session, sink);
         }
         let bound = self.sessions[session].bound.map(|bound| bound.conn);
+        if bound != Some(m.conn()) && self.refuses_logon(session, m, sink) {
+            return;
+        }
         match m.template {
             j::Logon::TEMPLATE_ID if !self.is_binary(session) => {
                 return self.on_logon(session, m, bound == Some(m.conn()), sink);

@@ -25,6 +25,7 @@ pub fn logout_text(reason: LogoutReason) -> &'static [u8] {
         // The text of a Reject follows, and the tag.
         LogoutReason::InvalidLogon => b"the Logon is not valid: ",
         // Two numbers follow, separated by ` to `.
+        LogoutReason::Operator => b"disconnected by the operator",
         LogoutReason::MessagesMissing => b"not sent again although requested: messages ",
         // No text. The first connection must not notice another logon attempt, and a slow reader
         // would not read a Logout.

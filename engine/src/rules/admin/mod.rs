@@ -1,0 +1,212 @@
+//! Applies admin requests: operator commands with an id, an author and a stored result.
+//!
+//! Each step of a request yields one `AdminAnswer`, and the last one an `AdminFinished`. The steps of
+//! a duplicate, and those after a failed one, are skipped. `log/admin_request.rs` has the encoding.
+//!
+//! Next: `validation.rs` (definitions), `ledger.rs`, `status.rs`, `sessions.rs`, `preview.rs`.
+
+mod ledger;
+mod preview;
+mod sessions;
+mod status;
+pub mod validation;
+
+use crate::log::admin_request::{DATA_AT, next_entry};
+use crate::log::event::{Addressed, CONTROL, Sink};
+use crate::rules::session::inbound::Inbound;
+use crate::state::admin::requests::{Observed, Open, Request};
+use crate::state::engine::Engine;
+use sbe_schemas::header::{Message, text};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{AdminResult, Boolean};
+use validation::Validator;
+
+impl Engine {
+    /// Applies the commands that exist only for admin requests, and vets the other steps. `false`:
+    /// the caller must apply the command.
+    pub(crate) fn on_admin_command(&mut self, m: Inbound<'_>, sink: &mut dyn Sink) -> bool {
+        self.asked_by = m.conn();
+        let so_far = self.open_request().map(|open| open.result);
+        let result = match (m.template, so_far) {
+            (j::AdminRequest::TEMPLATE_ID, _) => {
+                self.begin_request(m.get(), sink);
+                return true;
+            }
+            (j::AdminData::TEMPLATE_ID, _) => {
+                self.stage_data(m);
+                return true;
+            }
+            (j::AdminCommit::TEMPLATE_ID, None) => AdminResult::Done,
+            (_, None) => return false,
+            (_, Some(AdminResult::Done)) => match self.apply_step(m, sink) {
+                Some(result) => result,
+                None => return false,
+            },
+            (_, Some(_)) => AdminResult::Skipped,
+        };
+        self.answer(result, 0, sink);
+        true
+    }
+
+    fn apply_step(&mut self, m: Inbound<'_>, sink: &mut dyn Sink) -> Option<AdminResult> {
+        if let Err(error) = Validator::new(self).check(m.bytes) {
+            return Some(error.result());
+        }
+        let done = |result: Result<(), AdminResult>| result.err().unwrap_or(AdminResult::Done);
+        Some(match m.template {
+            j::AdminCommit::TEMPLATE_ID => self.commit_data(m.get()),
+            j::StatusSet::TEMPLATE_ID => done(self.on_status_set(m.get())),
+            j::LedgerPost::TEMPLATE_ID => done(self.on_ledger_post(m.get())),
+            j::Transfer::TEMPLATE_ID => self.on_transfer(m.get()),
+            j::SessionControl::TEMPLATE_ID => done(self.on_session_control(m.get(), sink)),
+            _ => return None,
+        })
+    }
+
+    fn open_request(&mut self) -> Option<&mut Open> {
+        self.admin.requests.open.get_mut(&self.asked_by.generation)
+    }
+
+    fn current_request(&mut self) -> Option<&mut Request> {
+        let seq = self.open_request()?.seq;
+        self.admin.requests.by_seq.get_mut(&seq)
+    }
+
+    fn begin_request(&mut self, begin: &j::AdminRequest, sink: &mut dyn Sink) {
+        let (ticket, steps_left) = (self.asked_by.generation, begin.steps.get());
+        assert!(ticket != 0 && steps_left != 0, "a request has a ticket and steps");
+        let (id, digest) = (text(&begin.request_id), begin.digest.get());
+        let requests = &mut self.admin.requests;
+        requests.evict_expired(self.now);
+        let first = requests
+            .find(id)
+            .filter(|first| first.digest != digest || first.result != AdminResult::Interrupted);
+        if let Some(first) = first {
+            let mut finished =
+                j::AdminFinished { repeated: Boolean::True.into(), ..finished(first) };
+            if first.digest != digest {
+                (finished.result, finished.affected) =
+                    (AdminResult::RequestIdReused.into(), 0.into());
+            }
+            requests.open.insert(
+                ticket,
+                Open { seq: 0, steps_left, result: AdminResult::Skipped, data: Vec::new() },
+            );
+            return self.respond(&finished, sink);
+        }
+        requests.open.insert(
+            ticket,
+            Open { seq: self.seq, steps_left, result: AdminResult::Done, data: Vec::new() },
+        );
+        requests.insert(Request {
+            seq: self.seq,
+            time: self.now,
+            id: id.into(),
+            author: text(&begin.author).into(),
+            digest,
+            result: AdminResult::InProgress,
+            affected: 0,
+            notes: Vec::new(),
+            observed: Vec::new(),
+        });
+    }
+
+    fn stage_data(&mut self, m: Inbound<'_>) {
+        let bytes = m.get::<j::AdminData>().bytes.get() as usize;
+        if let Some(open) = self.open_request().filter(|open| open.result == AdminResult::Done) {
+            open.data.extend(&m.bytes[DATA_AT..][..bytes]);
+        }
+    }
+
+    fn commit_data(&mut self, commit: &j::AdminCommit) -> AdminResult {
+        let data = std::mem::take(&mut self.open_request().expect("it is a step").data);
+        let mut rest = data.as_slice();
+        while let Some((key, value)) = next_entry(&mut rest) {
+            if !key.is_empty() {
+                self.admin.catalog.put(key, value);
+            } else if let Some(request) = self.current_request() {
+                request.notes.push(value.into());
+            }
+        }
+        commit.result.known().unwrap_or(AdminResult::OutOfRange)
+    }
+
+    /// Adds a changed value to the audit trail of the current request, if there is one.
+    pub(crate) fn observe(
+        &mut self,
+        subject: Observed,
+        before: impl Into<i128>,
+        after: impl Into<i128>,
+    ) {
+        if let Some(request) = self.current_request() {
+            request.observed.push((subject, [before.into(), after.into()]));
+        }
+    }
+
+    /// Counts an order that the current request cancels.
+    pub(crate) fn count_affected(&mut self) {
+        if let Some(request) = self.current_request() {
+            request.affected += 1;
+        }
+    }
+
+    /// Reports the result of a step. `false`: the current command belongs to no request.
+    pub(crate) fn finish_step(
+        &mut self,
+        result: AdminResult,
+        affected: u32,
+        sink: &mut dyn Sink,
+    ) -> bool {
+        let Some(open) = self.open_request() else { return false };
+        open.steps_left -= 1;
+        if open.result == AdminResult::Done {
+            open.result = result;
+        }
+        let outcome = (open.steps_left == 0).then_some(open.result);
+        self.emit(
+            CONTROL,
+            &j::AdminAnswer { result: result.into(), affected: affected.into() },
+            sink,
+        );
+        if let Some(request) = self.current_request() {
+            request.affected += affected;
+            if let Some(outcome) = outcome {
+                request.result = outcome;
+                let finished = finished(request);
+                self.respond(&finished, sink);
+            }
+        }
+        if outcome.is_some() {
+            self.admin.requests.open.remove(&self.asked_by.generation);
+        }
+        true
+    }
+
+    fn respond(&mut self, finished: &j::AdminFinished, sink: &mut dyn Sink) {
+        let mut head = CONTROL;
+        head.address(self.asked_by);
+        self.emit(head, finished, sink);
+    }
+
+    /// A new term begins. A leader logs one request after another and the backlog has been
+    /// finished, so at most one is still open.
+    pub(crate) fn interrupt_requests(&mut self, sink: &mut dyn Sink) {
+        self.admin.revoked.clear();
+        while let Some((_, open)) = self.admin.requests.open.pop_first() {
+            if let Some(request) = self.admin.requests.by_seq.get_mut(&open.seq) {
+                request.result = AdminResult::Interrupted;
+                let finished = finished(request);
+                self.emit(CONTROL, &finished, sink);
+            }
+        }
+    }
+}
+
+fn finished(request: &Request) -> j::AdminFinished {
+    j::AdminFinished {
+        seq: request.seq.into(),
+        affected: request.affected.into(),
+        result: request.result.into(),
+        repeated: Boolean::False.into(),
+    }
+}

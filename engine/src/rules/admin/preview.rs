@@ -1,0 +1,72 @@
+//! Counts the orders that operator commands would cancel, for previews. Never called by the engine.
+
+use crate::rules::session::inbound::Inbound;
+use crate::state::book::slot::Slot;
+use crate::state::engine::Engine;
+use crate::state::indices::InstrumentIndex;
+use crate::state::market::steps::Steps;
+use crate::state::tasks::Scope;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::MassActionType;
+
+impl Engine {
+    /// Open orders that this command would cancel now, without those that end as a consequence.
+    pub fn orders_cancelled_by(&self, command: &[u8]) -> usize {
+        let count = |m: Inbound<'_>| match m.template {
+            j::MassAction::TEMPLATE_ID => self.count_in_scope(m.get()),
+            j::InstrumentDefine::TEMPLATE_ID => self.count_misfits(m.get()),
+            j::VenueDefine::TEMPLATE_ID => Some(self.count_oversized_icebergs(m.get())),
+            _ => None,
+        };
+        Inbound::of(command).and_then(count).unwrap_or(0)
+    }
+
+    fn count_in_scope(&self, m: &j::MassAction) -> Option<usize> {
+        m.action
+            .known()
+            .filter(|action| matches!(action, MassActionType::Cancel | MassActionType::Kill))?;
+        let orders = self.slots_in(
+            self.operator_scope(m).ok()?,
+            InstrumentIndex::from_number(m.instrument.get()),
+        );
+        Some(
+            orders
+                .filter(|slot| m.side == 0 || m.side == self.orders.get(*slot).side.code())
+                .count(),
+        )
+    }
+
+    fn count_misfits(&self, define: &j::InstrumentDefine) -> Option<usize> {
+        let at = self.find_instrument(&define.symbol)?;
+        let steps = Steps::new(&self.instruments[at], define)?;
+        Some(
+            self.slots_in(Scope::Everyone, Some(at))
+                .filter(|slot| !self.fits_steps(*slot, &steps))
+                .count(),
+        )
+    }
+
+    fn count_oversized_icebergs(&self, define: &j::VenueDefine) -> usize {
+        let slices_max = i64::from(define.iceberg_slices_max.get());
+        let orders = self.slots_in(Scope::Everyone, None).map(|slot| self.orders.get(slot));
+        orders
+            .filter(|order| {
+                (1..order.open_lots()).contains(&order.display_lots.saturating_mul(slices_max))
+            })
+            .count()
+    }
+
+    fn slots_in(&self, scope: Scope, only: Option<InstrumentIndex>) -> impl Iterator<Item = Slot> {
+        let owners = std::iter::successors(self.owner_from(scope, 0), move |at| {
+            self.owner_from(scope, at + 1)
+        });
+        owners.flat_map(move |owner| {
+            let first = match only {
+                Some(instrument) => self.lookups.orders.first(owner, instrument),
+                None => self.owners.get(owner).orders.first(),
+            };
+            std::iter::successors(first, move |slot| self.order_after(*slot, only))
+        })
+    }
+}
