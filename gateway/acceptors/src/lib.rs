@@ -10,3 +10,4 @@ pub mod fix_market_data;
 pub mod limits;
 pub mod operator_answers;
 pub mod order_entry;
+pub mod reference;

@@ -17,4 +17,8 @@ pub struct Answer {
     pub result: AdminResult,
     /// Number of orders that were cancelled.
     pub affected: u32,
+    /// Sequence of the request, or else of the command.
+    pub seq: u64,
+    /// The request id was known.
+    pub repeated: bool,
 }

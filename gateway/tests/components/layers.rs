@@ -7,10 +7,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Sources of the `portcullis` program under `gateway/`. The first two may call the kernel.
-pub const GATEWAY_SOURCES: [&str; 9] = [
+pub const GATEWAY_SOURCES: [&str; 10] = [
     "gateway/sys/src",
     "gateway/net/src",
     "gateway/app/src",
+    "gateway/admin/src",
     "gateway/codecs/src",
     "gateway/storage/src",
     "gateway/cluster/src",

@@ -52,7 +52,7 @@ enum Question {
 }
 
 /// A session's secret, as configured.
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 pub enum Secret {
     /// Of a FIX session.
     Password {

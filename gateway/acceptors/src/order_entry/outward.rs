@@ -16,7 +16,7 @@ use net::{Close, ConnId};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{CommandHead, DisconnectReason, EventFlags, EventKind};
+use sbe_schemas::types::{Boolean, CommandHead, DisconnectReason, EventFlags, EventKind};
 use storage::derived::outbox::OutboxId;
 use storage::derived::shadow_engine::{Piece, PieceRequest};
 
@@ -112,8 +112,13 @@ impl Gateway {
         {
             return self.directory.learn(event);
         }
-        if let Some(answer) = event.get::<j::AdminAnswer>() {
-            return self.on_answer(event, answer);
+        if let Some(&j::AdminAnswer { result, affected }) = event.get() {
+            let seq = event.head.seq;
+            return self
+                .on_answer(event, &j::AdminFinished { seq, result, affected, ..Message::ZERO });
+        }
+        if let Some(finished) = event.get() {
+            return self.on_answer(event, finished);
         }
         if event.get::<j::Opened>().is_some() {
             self.open = true;
@@ -151,14 +156,16 @@ impl Gateway {
         }
     }
 
-    /// Passes an answer to the operator. It is dropped if too many unread ones wait.
-    fn on_answer(&mut self, event: &Event, answer: &j::AdminAnswer) {
+    /// Passes a result to the admin service, which never has more requests under way than fit.
+    fn on_answer(&mut self, event: &Event, finished: &j::AdminFinished) {
         let asked = event.conn().filter(|conn| conn.gateway == OPERATOR);
         if let (Some(asked), Some(result), Some(operator)) =
-            (asked, answer.result.known(), &mut self.operator)
+            (asked, finished.result.known(), &mut self.operator)
         {
-            let (ticket, affected) = (asked.generation, answer.affected.get());
-            let _ = operator.push(Answer { ticket, result, affected });
+            let (ticket, affected, seq) =
+                (asked.generation, finished.affected.get(), finished.seq.get());
+            let repeated = finished.repeated.known() == Some(Boolean::True);
+            let _ = operator.push(Answer { ticket, result, affected, seq, repeated });
         }
     }
 

@@ -1,12 +1,54 @@
-//! The reference data tables as they are in the TOML file. `reference_data.rs` checks them.
+//! Reference data and credentials: the tables of the TOML file, and the objects of the admin API.
+//!
+//! `gateway/src/server/config/reference_data.rs` checks them and turns them into commands.
 
-use crate::server::config::permissions::{Condition, OrderType, TimeInForce};
+mod keys;
+mod settings;
+mod terms;
+
+pub use keys::{AdminKey, ApiKey, Role};
+pub use settings::{Fees, Hours, LimitsTable, Reset, Schedule, Venue};
+pub use terms::{Condition, OrderType, TimeInForce};
+
 use sbe_schemas::types;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// Lifecycle state of reference data (docs/administration.md).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[expect(missing_docs, reason = "their effects depend on the kind")]
+pub enum Status {
+    #[default]
+    Active,
+    Suspended,
+    Closed,
+}
+
+impl Status {
+    /// The engine's value.
+    pub const fn known(self) -> types::EntityStatus {
+        match self {
+            Self::Active => types::EntityStatus::Active,
+            Self::Suspended => types::EntityStatus::Suspended,
+            Self::Closed => types::EntityStatus::Closed,
+        }
+    }
+}
+
+/// `[[asset]]`. The assets of an instrument are created with it.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Asset {
+    /// Name of at most 8 characters.
+    pub name: String,
+    /// Lifecycle state; absent: active.
+    pub status: Option<Status>,
+}
+
 /// `[[instrument]]`
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Instrument {
     /// Symbol (55).
@@ -64,16 +106,18 @@ pub struct Instrument {
     /// Every replace loses its place in the queue.
     #[serde(default)]
     pub replace_loses_place: bool,
-    /// Phase after the first definition.
+    /// Phase when it is created or activated.
     #[serde(default)]
     pub phase: Phase,
     /// Groups that permissions can refer to.
     #[serde(default)]
     pub groups: Vec<String>,
+    /// Lifecycle state; absent: active.
+    pub status: Option<Status>,
 }
 
 /// How orders at one price share a trade.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Allocation {
     /// Price-time: the oldest order first.
@@ -84,7 +128,7 @@ pub enum Allocation {
 }
 
 /// Action when a trade would be outside a price band.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum BandAction {
     /// Reject or cancel the order.
@@ -95,7 +139,7 @@ pub enum BandAction {
 }
 
 /// Phase of an instrument (docs/rulebook.md §4).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[expect(missing_docs, reason = "the names are those of the rulebook")]
 pub enum Phase {
@@ -125,7 +169,7 @@ impl Phase {
 }
 
 /// `[[session]]`
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Session {
     /// SenderCompID (49) of the client.
@@ -137,7 +181,7 @@ pub struct Session {
     pub protocol: SessionProtocol,
     /// FIX: Argon2 hash of the password (554), as printed by `portcullis hash-password`.
     pub password_hash: Option<String>,
-    /// SBE: place of the signature key: `env:NAME`, `file:PATH`, or, for tests, `text:KEY`.
+    /// SBE: the signature key. Files and the CLI name its place: `env:NAME`, `file:PATH` or `text:KEY`.
     pub hmac_key: Option<String>,
     /// SBE: Ed25519 public key, 64 hexadecimal digits, instead of `hmac_key`.
     pub ed25519_key: Option<String>,
@@ -193,6 +237,8 @@ pub struct Session {
     pub times_in_force: Option<Vec<TimeInForce>>,
     /// Permitted conditions; absent: all.
     pub conditions: Option<Vec<Condition>>,
+    /// Lifecycle state; absent: active.
+    pub status: Option<Status>,
 }
 
 const fn one_second_ms() -> u32 {
@@ -200,7 +246,7 @@ const fn one_second_ms() -> u32 {
 }
 
 /// Protocol of a session.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum SessionProtocol {
     /// FIX 4.4.
@@ -211,7 +257,7 @@ pub enum SessionProtocol {
 }
 
 /// Action when an order would trade with one of the same owner (docs/rulebook.md §6).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[expect(missing_docs, reason = "the names are those of the rulebook")]
 pub enum SelfTrade {
@@ -224,7 +270,7 @@ pub enum SelfTrade {
 }
 
 /// Scope of self-trade prevention.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[expect(missing_docs, reason = "the names are those of the rulebook")]
 pub enum SelfTradeScope {
@@ -235,7 +281,7 @@ pub enum SelfTradeScope {
 }
 
 /// `[[firm]]`
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Firm {
     /// Number that sessions and accounts refer to.
@@ -257,10 +303,12 @@ pub struct Firm {
     pub times_in_force: Option<Vec<TimeInForce>>,
     /// Permitted conditions; absent: all.
     pub conditions: Option<Vec<Condition>>,
+    /// Lifecycle state; absent: active.
+    pub status: Option<Status>,
 }
 
 /// `[[account]]`
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Account {
     /// Account (1).
@@ -280,10 +328,12 @@ pub struct Account {
     /// First deposits of a new account: decimals by asset.
     #[serde(default)]
     pub deposit: BTreeMap<String, String>,
+    /// Lifecycle state; absent: active.
+    pub status: Option<Status>,
 }
 
 /// `[[fee_tier]]`: the first tier applies to every account, the others need volume.
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FeeTier {
     /// Notional traded in 30 days, a decimal; absent in the first tier.
@@ -295,7 +345,7 @@ pub struct FeeTier {
 }
 
 /// `[[schedule]]`: a line of the timetable.
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ScheduleLine {
     /// Time of day, `HH:MM` in the time zone.
@@ -314,7 +364,7 @@ pub struct ScheduleLine {
 }
 
 /// A day of the week.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[expect(missing_docs, reason = "the names are those of the days")]
 pub enum Weekday {
@@ -329,7 +379,7 @@ pub enum Weekday {
 
 impl Weekday {
     /// For the calendar.
-    pub(super) const fn known(self) -> jiff::civil::Weekday {
+    pub const fn known(self) -> jiff::civil::Weekday {
         match self {
             Self::Monday => jiff::civil::Weekday::Monday,
             Self::Tuesday => jiff::civil::Weekday::Tuesday,

@@ -5,7 +5,6 @@ use crate::server::config::{Config, ConfigError, NS_PER_MS, is_name};
 use acceptors::fix_market_data::Settings;
 use acceptors::limits::ConnectionLimits;
 use app::post::HttpPost;
-use engine::Limits;
 use feed::channels::FeedTransport;
 use net::TransportKind;
 use serde::Deserialize;
@@ -289,57 +288,6 @@ pub struct Feed {
     /// Further addresses that may get them for a limited time, on request to `replay`.
     #[serde(default)]
     pub unicast_leases_max: u16,
-}
-
-/// `[limits]`
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct LimitsTable {
-    /// Client sessions.
-    pub sessions_max: u32,
-    /// Instruments.
-    pub instruments_max: u32,
-    /// Open orders.
-    pub orders_max: u32,
-    /// Pages of 64 neighbouring prices in all books.
-    pub pages_max: u32,
-    /// Accounts of all firms.
-    pub accounts_max: u32,
-    /// Assets in which accounts have balances.
-    pub assets_max: u32,
-    /// Slices of one iceberg order.
-    pub iceberg_slices_max: u32,
-    /// Fills of one order on arrival.
-    pub fills_max: u32,
-    /// Open trailing stops.
-    pub trailing_stops_max: u32,
-    /// Share of orders, price pages and trailing stops that is kept for accounts that hold few.
-    pub reserve_percent: u32,
-    /// Steps of long work before other requests get their turn.
-    pub slice_steps: u32,
-    /// Slots of the event ring, a power of two.
-    /// The default (512 KiB) fits in the CPU cache; a ring that does not lowers throughput.
-    pub event_slots: usize,
-}
-
-impl Default for LimitsTable {
-    fn default() -> Self {
-        let limits = Limits::default();
-        Self {
-            sessions_max: limits.sessions_max as u32,
-            instruments_max: limits.instruments_max as u32,
-            orders_max: limits.orders_max as u32,
-            pages_max: limits.pages_max as u32,
-            accounts_max: limits.accounts_max as u32,
-            assets_max: limits.assets_max as u32,
-            iceberg_slices_max: engine::limits::ICEBERG_SLICES_DEFAULT,
-            fills_max: engine::limits::FILLS_DEFAULT,
-            trailing_stops_max: engine::limits::TRAILING_STOPS_DEFAULT,
-            reserve_percent: 10,
-            slice_steps: engine::limits::SLICE_STEPS_DEFAULT,
-            event_slots: 2048,
-        }
-    }
 }
 
 /// `[fix_market_data]`

@@ -7,14 +7,13 @@
 //! the copy built into jiff, as of the time when the configuration was read. A local time that a
 //! clock change skips is read on the clock before the change; one that occurs twice is the first.
 
-use crate::server::config::tables::Weekday;
 use crate::server::config::{Config, ConfigError};
+use admin::tables::{Reset, Weekday};
 use codecs::trading_day::TradingDay;
 use engine::hours::{Calendar, HOURS_MAX, Window};
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp, ToSpan};
-use serde::Deserialize;
 use std::sync::Arc;
 
 mod timetable;
@@ -24,38 +23,6 @@ use timetable::LocalLine;
 
 /// Days around a point in time in which the windows that matter for it must lie.
 const DAYS_AROUND: i64 = 8;
-
-/// `[[hours]]`
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Hours {
-    /// Name that sessions refer to.
-    pub name: String,
-    /// Days of the week on which a window begins. The first is the start of the week.
-    pub days: Vec<Weekday>,
-    /// Start of the window, `HH:MM` or `HH:MM:SS`.
-    pub start: String,
-    /// End of the window. If it is not after `start`, the window ends on the next day.
-    pub end: String,
-    /// Name in the IANA time zone database.
-    pub time_zone: String,
-    /// When the sequence numbers of the sessions restart at 1.
-    #[serde(default)]
-    pub reset: Reset,
-}
-
-/// When sequence numbers restart at 1.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Reset {
-    /// Never; they continue.
-    #[default]
-    Never,
-    /// At the start of every window.
-    Daily,
-    /// At the start of the window on the first of `days`.
-    Weekly,
-}
 
 /// One table, parsed.
 #[derive(Clone, Debug)]

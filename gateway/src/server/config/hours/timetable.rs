@@ -4,8 +4,8 @@
 //! without these keys act every day at a time in UTC, and the engine repeats them on its own.
 
 use crate::server::config::hours::{date_of, plus, time_of_day, utc_ns};
-use crate::server::config::tables::{Phase, ScheduleLine};
 use crate::server::config::{Config, ConfigError};
+use admin::tables::{Phase, ScheduleLine};
 use jiff::Timestamp;
 use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;

@@ -1,0 +1,151 @@
+//! Sends an admin request to a venue: through a host's Unix socket, or its log stream port.
+//!
+//! Any host accepts a request and forwards it to the leader. The calls block.
+
+use crate::request::{Operation, Request};
+use crate::response::{Outcome, Response};
+use app::operator::SOCKET;
+use sbe_schemas::types::AdminResult;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use std::io;
+use std::path::Path;
+use std::time::Duration;
+use sys::local::LocalStream;
+use sys::tcp::encrypted::{MESSAGE_BYTES_MAX, SharedKey, connect};
+
+/// First byte of an admin message on the log stream port (docs/wire/log-stream.md).
+pub const MESSAGE_KIND: u8 = 10;
+
+/// Longest request, as JSON.
+pub const REQUEST_BYTES_MAX: usize = MESSAGE_BYTES_MAX - 1024;
+
+/// How long a client waits for a response.
+pub const TIMEOUT: Duration = Duration::from_secs(30);
+
+const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
+const LOCAL_RESPONSE_BYTES_MAX: u64 = 1 << 30;
+
+/// Why there is no response.
+#[derive(Debug)]
+pub enum Failure {
+    /// The request exceeds [`REQUEST_BYTES_MAX`].
+    TooLarge,
+    /// It was not sent.
+    Unreachable(String),
+    /// It may have arrived.
+    NoResponse(String),
+}
+
+impl Failure {
+    /// The response that stands for this failure. Only a command can be in doubt.
+    pub fn response(self, is_command: bool) -> Response {
+        match self {
+            Self::TooLarge => {
+                Response::rejected(AdminResult::Invalid, "the request exceeds 16 MiB; split it")
+            }
+            Self::NoResponse(cause) if is_command => Response::unknown(cause),
+            Self::NoResponse(cause) | Self::Unreachable(cause) => Response::unavailable(cause),
+        }
+    }
+}
+
+impl Request {
+    /// Whether it can change the exchange.
+    pub fn is_command(&self) -> bool {
+        !self.dry_run
+            && match &self.operation {
+                Operation::Command(_) => true,
+                Operation::Query(_) => false,
+                Operation::Words(line) => !crate::words::is_unlogged(line),
+            }
+    }
+
+    fn failed(&self, failure: Failure) -> Response {
+        Response {
+            request_id: self.is_command().then(|| self.id.clone()),
+            ..failure.response(self.is_command())
+        }
+    }
+}
+
+/// Sends a request to the host with this data directory. The result is a [`Response`], except that
+/// `show` and the commands for the host itself have objects of their own.
+pub fn local(data: &Path, request: &Request) -> Value {
+    let mut result = encode(request).and_then(|line| call_socket(data, &line));
+    // A venue of an earlier version takes only the words, and has rejected the line as a whole.
+    if let Ok(response) = &result
+        && response["ok"] == false
+        && response["outcome"].is_null()
+    {
+        result = match &request.operation {
+            Operation::Words(line) if !request.dry_run && !request.is_id_given => {
+                call_socket(data, line)
+            }
+            _ => Err(Failure::Unreachable(
+                "the venue runs an earlier version; upgrade it first".into(),
+            )),
+        };
+    }
+    result.unwrap_or_else(|failure| json!(request.failed(failure)))
+}
+
+fn call_socket(data: &Path, line: &str) -> Result<Value, Failure> {
+    let path = data.join(SOCKET);
+    let mut stream = LocalStream::connect(&path, TIMEOUT).map_err(|error| {
+        Failure::Unreachable(format!(
+            "{}: no venue listens on this socket ({error}). Check that it runs, and that --data is \
+             its data directory",
+            path.display()
+        ))
+    })?;
+    let text = stream.write_line(line).and_then(|()| stream.read_all(LOCAL_RESPONSE_BYTES_MAX));
+    let response = text.ok().and_then(|text| serde_json::from_str(&text).ok());
+    response.ok_or_else(|| Failure::NoResponse("no response from the venue".into()))
+}
+
+/// Sends a request to the first of these log stream addresses that responds.
+pub fn remote(hosts: &[String], key: &SharedKey, request: &Request) -> Response {
+    let mut last = Response::unavailable("no host is configured");
+    for host in hosts {
+        let result = call(host, key, &json!({"request": request}), TIMEOUT);
+        let tries_next = result.is_err();
+        let response = result.unwrap_or_else(|failure| request.failed(failure));
+        // Only a result resolves the doubt about an earlier attempt.
+        if last.outcome != Outcome::Unknown || response.sequence.is_some() {
+            last = response;
+        }
+        if !tries_next && last.outcome != Outcome::Unavailable {
+            break;
+        }
+    }
+    last
+}
+
+/// One round trip to a log stream port.
+///
+/// # Errors
+/// See [`Failure`].
+pub fn call<T: DeserializeOwned>(
+    host: &str,
+    key: &SharedKey,
+    message: &impl Serialize,
+    timeout: Duration,
+) -> Result<T, Failure> {
+    let message = encode(message)?;
+    let (mut sender, mut receiver) = connect(host, key, CONNECT_TIMEOUT)
+        .map_err(|error| Failure::Unreachable(format!("cannot reach {host}: {error}")))?;
+    let mut exchange = || -> io::Result<T> {
+        sender.put(&[&[MESSAGE_KIND], message.as_bytes()])?;
+        sender.flush()?;
+        Ok(serde_json::from_slice(receiver.receive(timeout)?.ok_or(io::ErrorKind::TimedOut)?)?)
+    };
+    exchange().map_err(|error| Failure::NoResponse(format!("no response from {host}: {error}")))
+}
+
+fn encode(message: &impl Serialize) -> Result<String, Failure> {
+    Some(json!(message).to_string())
+        .filter(|text| text.len() <= REQUEST_BYTES_MAX)
+        .ok_or(Failure::TooLarge)
+}

@@ -1,0 +1,28 @@
+//! The vocabulary of administration, shared by the venue, the CLI, the web gateway and the recorder.
+//!
+//! | module | contents |
+//! | --- | --- |
+//! | [`tables`] | reference data and credentials, as in files and the API |
+//! | [`entity`] | their kinds and ids, and their keys in the engine's catalog |
+//! | [`request`], [`response`] | commands and queries, and their results |
+//! | [`words`] | the syntax of `portcullis operate` |
+//! | [`audit`] | the audit trail |
+//! | [`secrets`] | hashing and encryption of credentials |
+//! | [`client`] | sends a request to a venue |
+//!
+//! Next: `gateway/src/server/administration/` executes requests. The manual is
+//! docs/administration.md.
+#![forbid(unsafe_code)]
+
+pub mod audit;
+pub mod client;
+pub mod entity;
+pub mod request;
+pub mod response;
+pub mod secrets;
+pub mod tables;
+pub mod words;
+
+pub use entity::{Fields, Key, Kind};
+pub use request::{Caller, Command, Operation, Query, Request};
+pub use response::{Outcome, Problem, Response};

@@ -1,0 +1,313 @@
+//! Admin requests: commands, which are logged, and queries. Next: `response.rs`.
+
+use crate::entity::{Fields, Key, Kind};
+use crate::tables::{Phase, Role};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Largest page of a list.
+pub const PAGE_MAX: usize = 1000;
+
+/// A request to a venue. It has no `Debug`, because it can contain secrets.
+#[derive(Clone, Deserialize, Serialize)]
+pub struct Request {
+    /// Makes retries of a command safe: 1 to 64 printable ASCII characters.
+    pub id: String,
+    /// The caller chose the id, so this may be a retry.
+    pub is_id_given: bool,
+    /// Who sends it.
+    pub caller: Caller,
+    /// Validate and preview the command, but log nothing.
+    pub dry_run: bool,
+    /// What to do.
+    pub operation: Operation,
+}
+
+impl Request {
+    /// A request with this id, or else with a random one.
+    pub fn new(id: Option<String>, caller: Caller, operation: Operation) -> Self {
+        Self {
+            is_id_given: id.is_some(),
+            id: id.unwrap_or_else(crate::secrets::random_id),
+            caller,
+            dry_run: false,
+            operation,
+        }
+    }
+}
+
+/// The sender of a request.
+#[derive(Clone, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Caller {
+    /// A user of a host's operator socket, by the name for the audit trail. May do everything.
+    Local(String),
+    /// The holder of an admin key's token.
+    Token(String),
+}
+
+/// The content of a request.
+#[derive(Clone, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Operation {
+    /// Changes the exchange.
+    Command(Command),
+    /// Reads it, and sees every command that was confirmed before.
+    Query(Query),
+    /// A line of text from a local caller: a [market command](crate::words::market_command),
+    /// `show`, or a command for the host itself.
+    Words(String),
+}
+
+/// A change of the exchange.
+#[derive(Clone, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Command {
+    /// Creates an entity. The fields include its id.
+    Create(Kind, Fields),
+    /// Changes the given fields, `status` included. A null restores the default.
+    Set(Key, Fields),
+    /// Creates or replaces every entity in these tables, which are laid out as in a TOML file.
+    Apply(Fields),
+    /// Books a ledger entry.
+    Ledger(LedgerEntry),
+    /// Credits an account, without a reference.
+    Deposit(Funds),
+    /// Debits an account, without a reference.
+    Withdraw(Funds),
+    /// Sets a trading phase.
+    Phase(SetPhase),
+    /// Sets a reference price.
+    Reference(SetReferencePrice),
+    /// Cancels orders, or sets or lifts a block.
+    MassAction(MassAction),
+    /// Busts a trade.
+    Bust(Bust),
+    /// Disconnects a session.
+    Disconnect(Disconnect),
+    /// Disconnects a session and sets its sequence numbers.
+    Sequence(SetSequence),
+}
+
+impl Command {
+    /// Whether a key with this role may send it.
+    pub fn is_permitted(&self, role: Role) -> bool {
+        let is_operational = |field: &String| {
+            ["open_orders_max", "open_notional_max", "position_max", "holidays"]
+                .contains(&field.as_str())
+        };
+        let needed = match self {
+            Self::Set(_, fields) if fields.keys().all(is_operational) => Role::MarketOperations,
+            Self::Create(kind, _) | Self::Set(Key { kind, .. }, _) => match kind {
+                Kind::Instrument | Kind::Hours | Kind::Schedule => Role::MarketOperations,
+                Kind::Asset => Role::Treasury,
+                _ => Role::Administrator,
+            },
+            Self::Apply(_) => Role::Administrator,
+            Self::Ledger(_) | Self::Deposit(_) | Self::Withdraw(_) => Role::Treasury,
+            Self::Phase(_)
+            | Self::Reference(_)
+            | Self::MassAction(_)
+            | Self::Bust(_)
+            | Self::Disconnect(_)
+            | Self::Sequence(_) => Role::MarketOperations,
+        };
+        role == needed || role == Role::Administrator
+    }
+}
+
+/// A read. Each variant names the type of the response's `data`.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Query {
+    /// The fields of an entity.
+    Get(Key),
+    /// A [`Page`](crate::response::Page) of entities, ordered by id.
+    List(Kind, Paging),
+    /// A page of [`AuditEntry`](crate::audit::AuditEntry), oldest first.
+    Audit(Paging),
+    /// The audit entry of the request with this id.
+    Request(String),
+    /// The [`Booking`](crate::response::Booking) with this reference.
+    Ledger(String),
+    /// A [`Table`](crate::response::Table) of the trading state, by the words after `show`.
+    Show(String, Paging),
+    /// All entities without their credentials, as tables for [`Command::Apply`].
+    Export,
+    /// The [`Drift`](crate::response::Drift) of the hosts' files.
+    Drift,
+}
+
+/// Selects a page.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Paging {
+    /// The `next` of the previous page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<String>,
+    /// Most items, 1 to 1000; absent: 100.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit: Option<usize>,
+}
+
+/// A ledger entry. Accounts are written `FIRM/NAME`.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct LedgerEntry {
+    /// The caller's reference, 1 to 64 printable ASCII characters. It is booked at most once.
+    pub reference: String,
+    /// Kind of the entry.
+    pub kind: LedgerKind,
+    /// The asset.
+    pub asset: String,
+    /// A positive decimal with at most 8 places.
+    pub amount: String,
+    /// The account that is debited, or whose funds are held or released.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// The account that is credited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// Reference of the hold that a release, withdrawal or transfer draws on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold: Option<String>,
+}
+
+/// Kind of a ledger entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum LedgerKind {
+    /// Credits `to`.
+    Deposit,
+    /// Debits `from`.
+    Withdrawal,
+    /// Debits `from` and credits `to`.
+    Transfer,
+    /// Reserves funds of `from`.
+    Hold,
+    /// Makes funds of a `hold` available to `from` again.
+    Release,
+    /// Pays collected fees to `to`, or out of the venue.
+    FeePayout,
+}
+
+/// An amount in an account.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Funds {
+    /// A positive decimal.
+    pub amount: String,
+    /// The asset.
+    pub asset: String,
+    /// `FIRM/NAME`
+    pub account: String,
+}
+
+/// Sets a trading phase.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetPhase {
+    /// Symbol, or `*` for all instruments.
+    pub instrument: String,
+    /// The new phase.
+    pub phase: Phase,
+}
+
+/// Sets the reference price of price bands and auctions.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetReferencePrice {
+    /// Symbol.
+    pub instrument: String,
+    /// A decimal.
+    pub price: String,
+}
+
+/// Cancels orders, or sets or lifts a block.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct MassAction {
+    /// What to do.
+    pub action: Action,
+    /// The kind of `target`.
+    pub scope: Scope,
+    /// CompID, user number, firm number or `FIRM/NAME`; absent for `everyone`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub target: Option<String>,
+    /// Cancel only in this instrument.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instrument: Option<String>,
+    /// Cancel only on this side.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub side: Option<Side>,
+}
+
+/// A mass action.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Action {
+    /// Cancels open orders.
+    Cancel,
+    /// Rejects new orders and replaces.
+    Block,
+    /// Blocks and cancels.
+    Kill,
+    /// Lifts blocks, including those that members have set.
+    Unblock,
+}
+
+/// Scope of a mass action.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Scope {
+    /// One session.
+    Session,
+    /// The sessions of a user.
+    User,
+    /// One account.
+    Account,
+    /// The accounts of a firm.
+    Firm,
+    /// The whole venue.
+    Everyone,
+}
+
+/// Side of an order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Side {
+    /// Bids.
+    Buy,
+    /// Offers.
+    Sell,
+}
+
+/// Busts a trade.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Bust {
+    /// Its id (FIX tag 527).
+    pub trade_id: u64,
+}
+
+/// Disconnects a session. It may log on again.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Disconnect {
+    /// CompID.
+    pub session: String,
+}
+
+/// Disconnects a FIX session and sets its sequence numbers.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetSequence {
+    /// CompID.
+    pub session: String,
+    /// Next MsgSeqNum expected from the client.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_in: Option<u64>,
+    /// MsgSeqNum of the next message to the client.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_out: Option<u64>,
+}

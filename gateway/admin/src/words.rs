@@ -1,0 +1,259 @@
+//! Parses the words of `portcullis operate` into commands and queries. Reads no file.
+
+use crate::entity::{Fields, Key, Kind};
+use crate::request::{
+    Action, Bust, Command, Disconnect, Funds, LedgerEntry, MassAction, Operation, Paging, Query,
+    Scope, SetPhase, SetReferencePrice, SetSequence,
+};
+use anyhow::{Context, anyhow, bail, ensure};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+/// Whether a line is a read, or a command for one host.
+pub fn is_unlogged(line: &str) -> bool {
+    matches!(
+        line.split_whitespace().next(),
+        Some("show" | "status" | "timings" | "cluster" | "log-level")
+    )
+}
+
+/// Parses a command line. What the venue parses itself is returned as [`Operation::Words`].
+///
+/// # Errors
+/// The word that is not valid, and the valid ones.
+pub fn operation(words: &[&str]) -> anyhow::Result<Operation> {
+    if let Some(query) = query(words)? {
+        return Ok(Operation::Query(query));
+    }
+    Ok(Operation::Command(match words {
+        ["create", rest @ ..] => {
+            let (key, rest) = key(rest)?;
+            let names = key.kind.id_fields();
+            let id = names
+                .iter()
+                .zip(key.id.splitn(names.len(), '/'))
+                .map(|(name, part)| format!("{name}={part}"));
+            let all: Vec<String> = id.chain(rest.iter().map(|word| (*word).into())).collect();
+            Command::Create(key.kind, fields(key.kind, &all)?)
+        }
+        ["set", rest @ ..] => {
+            let (key, rest) = key(rest)?;
+            ensure!(
+                !rest.is_empty(),
+                "add FIELD=VALUE; `fields {}` lists the fields",
+                key.kind.name()
+            );
+            let fields = fields(key.kind, rest)?;
+            Command::Set(key, fields)
+        }
+        ["activate", rest @ ..] => set_status(rest, "active")?,
+        ["suspend", rest @ ..] => set_status(rest, "suspended")?,
+        ["close", rest @ ..] => set_status(rest, "closed")?,
+        ["ledger", rest @ ..] => Command::Ledger(ledger(rest)?),
+        ["disconnect", session] => Command::Disconnect(Disconnect { session: (*session).into() }),
+        ["sequence", session, rest @ ..] => {
+            let [next_in, next_out] =
+                options(rest, ["next_in", "next_out"])?.map(|word| word.map(number).transpose());
+            Command::Sequence(SetSequence {
+                session: (*session).into(),
+                next_in: next_in?,
+                next_out: next_out?,
+            })
+        }
+        _ => return Ok(Operation::Words(words.join(" "))),
+    }))
+}
+
+fn query(words: &[&str]) -> anyhow::Result<Option<Query>> {
+    Ok(Some(match words {
+        ["get", "ledger", reference] => Query::Ledger((*reference).into()),
+        ["get", "request", id] => Query::Request((*id).into()),
+        ["get", rest @ ..] => Query::Get(only_key(rest)?),
+        ["list", name, rest @ ..] => Query::List(kind(name)?, paging(rest)?),
+        ["audit", rest @ ..] => Query::Audit(paging(rest)?),
+        ["export"] => Query::Export,
+        ["drift"] => Query::Drift,
+        _ => return Ok(None),
+    }))
+}
+
+/// Parses the commands that act on the market and need no secret.
+///
+/// # Errors
+/// See [`operation`].
+pub fn market_command(line: &str) -> anyhow::Result<Command> {
+    let words: Vec<&str> = line.split_whitespace().collect();
+    Ok(match words[..] {
+        ["phase", symbol, phase] => {
+            Command::Phase(SetPhase { instrument: symbol.into(), phase: choice(phase, "phase")? })
+        }
+        ["reference", symbol, price] => {
+            Command::Reference(SetReferencePrice { instrument: symbol.into(), price: price.into() })
+        }
+        ["bust", trade] => Command::Bust(Bust { trade_id: number(trade)? }),
+        [verb @ ("deposit" | "withdraw"), amount, asset, account] => {
+            let funds =
+                Funds { amount: amount.into(), asset: asset.into(), account: account.into() };
+            if verb == "deposit" { Command::Deposit(funds) } else { Command::Withdraw(funds) }
+        }
+        [verb @ ("cancel" | "block" | "kill" | "unblock"), ref rest @ ..] => {
+            Command::MassAction(mass_action(choice(verb, "command")?, rest)?)
+        }
+        _ => bail!("\"{line}\" is not a command; `portcullis operate --help` lists them"),
+    })
+}
+
+fn mass_action(action: Action, words: &[&str]) -> anyhow::Result<MassAction> {
+    let (scope, target, mut filter) = match words {
+        ["everyone", filter @ ..] => (Scope::Everyone, None, filter),
+        [scope @ ("session" | "user" | "firm" | "account"), target, filter @ ..] => {
+            (choice(scope, "scope")?, Some((*target).into()), filter)
+        }
+        _ => bail!(
+            "the target is missing: session COMPID, user NUMBER, firm NUMBER, account FIRM/NAME \
+             or everyone"
+        ),
+    };
+    let mut mass = MassAction { action, scope, target, instrument: None, side: None };
+    loop {
+        filter = match filter {
+            [] => return Ok(mass),
+            ["of", symbol, rest @ ..] => {
+                mass.instrument = Some((*symbol).into());
+                rest
+            }
+            [side @ ("buy" | "sell"), rest @ ..] => {
+                mass.side = Some(choice(side, "side")?);
+                rest
+            }
+            [other, ..] => bail!("{other} is not a filter; use of SYMBOL, buy or sell"),
+        };
+    }
+}
+
+fn ledger(words: &[&str]) -> anyhow::Result<LedgerEntry> {
+    const USAGE: &str = "write: ledger KIND AMOUNT ASSET reference=TEXT [from=FIRM/NAME] [to=FIRM/NAME] [hold=TEXT]";
+    let [kind, amount, asset, rest @ ..] = words else { bail!(USAGE) };
+    let [reference, from, to, hold] =
+        options(rest, ["reference", "from", "to", "hold"])?.map(|word| word.map(str::to_owned));
+    let (kind, reference) = (choice(kind, "kind of ledger entry")?, reference.context(USAGE)?);
+    Ok(LedgerEntry {
+        reference,
+        kind,
+        asset: (*asset).into(),
+        amount: (*amount).into(),
+        from,
+        to,
+        hold,
+    })
+}
+
+fn set_status(words: &[&str], status: &str) -> anyhow::Result<Command> {
+    let key = only_key(words)?;
+    ensure!(key.kind.has_status(), "{} has no status; change it with `set`", key.kind.name());
+    Ok(Command::Set(key, Fields::from_iter([("status".into(), status.into())])))
+}
+
+/// The kind with this name.
+///
+/// # Errors
+/// There is none.
+pub fn kind(name: &str) -> anyhow::Result<Kind> {
+    let all = || Kind::ALL.iter().map(|kind| kind.name()).collect::<Vec<_>>().join(", ");
+    Kind::named(name).with_context(|| format!("{name:?} is not a kind; use one of {}", all()))
+}
+
+/// `KIND ID`, and the words after them.
+fn key<'a, 'w>(words: &'a [&'w str]) -> anyhow::Result<(Key, &'a [&'w str])> {
+    let kind = kind(words.first().unwrap_or(&""))?;
+    let names = kind.id_fields();
+    let is_field = |word: &str| {
+        word.split_once('=').is_some_and(|(name, _)| kind.properties().contains_key(name))
+    };
+    match &words[1..] {
+        rest if kind.is_singleton() => Ok((Key::new(kind, ""), rest)),
+        [id, rest @ ..] if id.split('/').count() >= names.len() && !is_field(id) => {
+            Ok((Key::new(kind, id), rest))
+        }
+        _ => bail!("the id is missing; write `{} {}`", kind.name(), names.join("/").to_uppercase()),
+    }
+}
+
+fn only_key(words: &[&str]) -> anyhow::Result<Key> {
+    let (key, rest) = key(words)?;
+    ensure!(rest.is_empty(), "the command ends after `{key}`; send one for each entity");
+    Ok(key)
+}
+
+/// `FIELD=VALUE` words. An empty value restores the default.
+fn fields(kind: Kind, words: &[impl AsRef<str>]) -> anyhow::Result<Fields> {
+    let (properties, mut fields) = (kind.properties(), Fields::new());
+    for word in words {
+        let (name, text) = word
+            .as_ref()
+            .split_once('=')
+            .context("write each field as FIELD=VALUE, and quote values with spaces")?;
+        let name = name.replace('-', "_");
+        let schema = properties.get(&name).with_context(|| {
+            format!("{0} has no field {name}; `fields {0}` lists them", kind.name())
+        })?;
+        let value = value(schema, text)
+            .with_context(|| format!("{name}: {text} is not a TOML {}", type_of(schema)))?;
+        ensure!(fields.insert(name.clone(), value).is_none(), "{name} is given twice");
+    }
+    Ok(fields)
+}
+
+/// The JSON type of a field, by its schema. Enumerations are strings.
+pub fn type_of(schema: &Value) -> &str {
+    schema["type"].as_str().or(schema["type"][0].as_str()).unwrap_or("string")
+}
+
+fn value(schema: &Value, text: &str) -> Option<Value> {
+    match type_of(schema) {
+        _ if text.is_empty() => Some(Value::Null),
+        "string" => Some(text.into()),
+        "array" if !text.starts_with(['[', '{']) => Some(text.split(',').map(str::trim).collect()),
+        _ => serde_json::from_str(text)
+            .ok()
+            .or_else(|| Some(json!(text.parse::<toml::Value>().ok()?))),
+    }
+}
+
+/// The values of `NAME=VALUE` words, in the order of `names`.
+fn options<'w, const N: usize>(
+    words: &[&'w str],
+    names: [&str; N],
+) -> anyhow::Result<[Option<&'w str>; N]> {
+    let mut values = [None; N];
+    for word in words {
+        let find = |(name, value): (&str, _)| {
+            Some((names.iter().position(|known| *known == name.replace('-', "_"))?, value))
+        };
+        let (at, value) = word
+            .split_once('=')
+            .and_then(find)
+            .with_context(|| format!("{word} is not valid here; use {}=", names.join("=, ")))?;
+        ensure!(values[at].replace(value).is_none(), "{} is given twice", names[at]);
+    }
+    Ok(values)
+}
+
+fn paging(words: &[&str]) -> anyhow::Result<Paging> {
+    let [after, limit] = options(words, ["after", "limit"])?;
+    Ok(Paging { after: after.map(str::to_owned), limit: limit.map(number).transpose()? })
+}
+
+fn choice<T: DeserializeOwned>(word: &str, what: &str) -> anyhow::Result<T> {
+    serde_json::from_value(word.into()).map_err(|error| {
+        let error = error.to_string().replace('`', "");
+        anyhow!(
+            "{word} is not a {what}; use {}",
+            error.rsplit("expected ").next().unwrap_or_default()
+        )
+    })
+}
+
+fn number<T: std::str::FromStr>(word: &str) -> anyhow::Result<T> {
+    word.parse().ok().with_context(|| format!("{word} is not a number"))
+}
