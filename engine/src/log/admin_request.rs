@@ -34,10 +34,8 @@ impl Change {
         Self { rejection: Some(result), ..Self::default() }
     }
 
-    /// Adds a command.
-    pub fn push<M: Message>(&mut self, command: &M) {
-        append_slot(command, &mut self.commands);
-    }
+    /// Adds a command, and returns its slot.
+pub fn push<M: Message>(&mut self, command: &M) -> &[u8] { let start = self.commands.len(); append_slot(command, &mut self.commands); &self.commands[start..] }
 
     /// Adds a catalog entry.
     pub fn put(&mut self, key: &[u8], value: &[u8]) {

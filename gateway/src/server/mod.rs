@@ -1,6 +1,8 @@
 //! `portcullis serve`: configuration, startup, threads, the operator's commands, monitoring.
 
+pub mod administration;
 pub mod config;
+mod earlier_operator;
 pub mod monitoring;
 pub mod operator;
 pub mod startup;

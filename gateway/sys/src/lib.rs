@@ -9,12 +9,14 @@
 //! | [`tcp`] | listeners, and blocking connections in the clear or encrypted |
 //! | [`local`] | Unix sockets |
 //! | [`huge`] | an allocator that uses huge pages |
+//! | [`memory`] | how much more this process can allocate |
 //! | [`host`] | limits, memory and restart of this process |
 
 pub mod fs;
 pub mod host;
 pub mod huge;
 pub mod local;
+pub mod memory;
 pub mod tcp;
 pub mod threads;
 

@@ -2,37 +2,40 @@
 //!
 //! Built for each pass, because the tables are public and can change between passes.
 
-use crate::server::config::Config;
+use crate::server::config::{Config, Instrument};
 use std::collections::{HashMap, HashSet};
 
 /// The position of the first table with each key.
 #[derive(Default)]
-pub(super) struct TableIndex<'a> {
-    pub(super) instruments: HashMap<&'a str, usize>,
-    pub(super) firms: HashMap<u32, usize>,
-    pub(super) accounts: HashMap<(u32, &'a str), usize>,
-    pub(super) sessions: HashMap<&'a str, usize>,
-    /// Drop copy sessions, by firm.
-    pub(super) drop_copies: HashMap<u32, usize>,
+pub(crate) struct TableIndex<'a> {
+    pub(crate) instruments: HashMap<&'a str, usize>,
+    pub(crate) firms: HashMap<u32, usize>,
+    pub(crate) accounts: HashMap<(u32, &'a str), usize>,
+    pub(crate) sessions: HashMap<&'a str, usize>,
+    /// The first drop copy session of each firm.
+    pub(crate) drop_copies: HashMap<u32, &'a str>,
     /// All instruments of each group.
-    pub(super) groups: HashMap<&'a str, Vec<usize>>,
+    pub(crate) groups: HashMap<&'a str, Vec<usize>>,
     /// Base and quote assets.
-    pub(super) assets: HashSet<&'a str>,
+    pub(crate) assets: HashSet<&'a str>,
 }
 
 impl<'a> TableIndex<'a> {
-    pub(super) fn of(config: &'a Config) -> Self {
-        let mut index = Self::default();
-        for (n, instrument) in config.instrument.iter().enumerate() {
-            index.instruments.entry(&instrument.symbol).or_insert(n);
-            index
+    pub(crate) fn add_instrument(&mut self, n: usize, instrument: &'a Instrument) {            self.instruments.entry(&instrument.symbol).or_insert(n);
+            self
                 .assets
                 .extend(instrument.base.iter().chain(&instrument.quote).map(String::as_str));
             for group in &instrument.groups {
-                index.groups.entry(group).or_default().push(n);
+                self.groups.entry(group).or_default().push(n);
             }
+}
+
+pub(crate) fn of(config: &'a Config) -> Self {
+        let mut index = Self::default();
+        for (n, instrument) in config.instrument.iter().enumerate() {
+index.add_instrument(n, instrument);
         }
-        for (n, firm) in config.firm.iter().enumerate() {
+        index.assets.extend(config.asset.iter().map(|asset| asset.name.as_str())); for (n, firm) in config.firm.iter().enumerate() {
             index.firms.entry(firm.number).or_insert(n);
         }
         for (n, account) in config.account.iter().enumerate() {
@@ -41,7 +44,7 @@ impl<'a> TableIndex<'a> {
         for (n, session) in config.session.iter().enumerate() {
             index.sessions.entry(&session.comp_id).or_insert(n);
             if session.drop_copy {
-                index.drop_copies.entry(session.firm).or_insert(n);
+                index.drop_copies.entry(session.firm).or_insert(&session.comp_id);
             }
         }
         index

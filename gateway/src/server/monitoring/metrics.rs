@@ -9,7 +9,7 @@ use acceptors::order_entry::stage_times::StageReader;
 use engine::Engine;
 use sbe_schemas::types::OrdRejReasonCode;
 use std::fmt::{Display, Write};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use storage::derived::report_counts::ReportCounts;
@@ -26,7 +26,8 @@ const PATIENCE: Duration = Duration::from_millis(500);
 pub(crate) struct Known {
     pub(crate) cluster: OnceLock<Arc<Shared>>,
     pub(crate) followers: OnceLock<Arc<Followers>>,
-    /// Clients may log on.
+    pub(crate) has_drift: OnceLock<Arc<AtomicBool>>,
+/// Clients may log on.
     pub(crate) venue: OnceLock<Metrics>,
 }
 
@@ -70,7 +71,7 @@ pub(crate) fn text(known: &Known, is_open: bool) -> String {
     let mut text = Text::default();
     text.gauge("ready", "Whether clients may log on here", u8::from(is_open));
     text.gauge("resident_memory_bytes", "Memory of the process", resident_bytes());
-    if let Some(cluster) = known.cluster.get() {
+    if let Some(has_drift) = known.has_drift.get() { let help = "Whether this host's file has unapplied edits, or lacks a key"; text.gauge("configuration_drift", help, u8::from(has_drift.load(Ordering::Relaxed))); } if let Some(cluster) = known.cluster.get() {
         write_cluster(&mut text, cluster);
     }
     if let Some(followers) = known.followers.get() {

@@ -29,8 +29,8 @@ pub(crate) struct TraceSender {
     pub(crate) collector: HttpPost,
     /// The log that the orders belong to: epoch of its feed, and partition.
     pub(crate) log: (u32, u32),
-    /// CompIDs by the number of the session, from 1 on.
-    pub(crate) sessions: Vec<String>,
+    /// The CompID of a session, by its number.
+pub(crate) comp_id: Box<dyn Fn(u32) -> Option<String> + Send>,
 }
 
 impl TraceSender {
@@ -86,10 +86,10 @@ impl TraceSender {
         let times = report.times;
         let mut whole =
             span(0, oe::name(report.template).unwrap_or("report"), SERVER, [times[0], times[3]]);
-        let session = self.sessions.get((report.session as usize).wrapping_sub(1));
+        let session = (self.comp_id)(report.session);
         whole["attributes"] = json!([
             text("order.id", &report.order_id.to_string()),
-            text("session", session.map_or("", String::as_str)),
+            text("session", &session.unwrap_or_default()),
             text("message.number", &report.number.to_string()),
         ]);
         let stages = (1..).zip(STAGES).zip(times.windows(2)).map(|((place, name), times)| {

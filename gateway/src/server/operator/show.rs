@@ -1,7 +1,7 @@
 //! `portcullis operate show`: what the venue has of members, orders and instruments.
 //!
-//! The shadow engine answers between two batches. It is a few milliseconds behind the log, and no
-//! client waits for it. Decimals are text, as exact as the venue has them.
+//! The shadow engine answers between two batches. No client
+//! waits for it. Decimals are text, as exact as the venue has them.
 
 use anyhow::Context;
 use engine::book::Kind;
@@ -14,15 +14,12 @@ use sbe_schemas::show::Decimal;
 use sbe_schemas::types::{Protocol, Side};
 use serde_json::{Value, json};
 use std::sync::mpsc::{Receiver, Sender, channel, sync_channel};
-use std::time::Duration;
-
-/// First word of these commands.
-pub(crate) const SHOW: &str = "show";
+use std::ops::Range; use sys::Doorbell; use std::time::Duration;
 
 /// Rows of one answer.
-const ROWS_MAX: usize = 10_000;
+pub(crate) const ROWS_MAX: usize = 10_000;
 
-const FIX: &str = "use show instruments, sessions, firms, accounts, balances, positions or orders; the last three \
+const FIX: &str = "use show instruments, sessions, firms, accounts, fees, balances, positions or orders; the last three \
                    take FIRM/ACCOUNT, and orders also a COMPID";
 
 /// A question to the thread of the shadow engine.
@@ -37,25 +34,19 @@ impl Question {
 
 /// The asking end.
 #[derive(Clone)]
-pub struct Asker(Sender<Question>);
+pub struct Asker(Sender<Question>, Option<Doorbell>);
 
 /// Both ends of the way to the shadow engine.
 pub fn questions() -> (Asker, Receiver<Question>) {
     let (sender, receiver) = channel();
-    (Asker(sender), receiver)
+    (Asker(sender, None), receiver)
 }
 
 impl Asker {
-    /// Waits for what `show` with these words prints.
-    pub(super) fn ask(&self, words: &str, patience: Duration) -> Value {
-        let words = words.to_owned();
-        // The response is built on this thread, so that resends do not wait for it.
-        match self.with(patience, move |engine| (table(&words, engine), engine.seq())) {
-            Ok((Ok(table), seq)) => response(table, seq),
-            Ok((Err(error), _)) => json!({"ok": false, "error": error}),
-            Err(error) => json!({"ok": false, "error": error.to_string()}),
-        }
-    }
+/// Rings this doorbell after each question.
+pub(crate) fn waking(self, bell: Doorbell) -> Self { Self(self.0, Some(bell)) }
+
+
 
     /// Waits for what `look` finds in the state of the engine.
     ///
@@ -71,44 +62,50 @@ impl Asker {
             let _ = found.send(look(engine)); // Nobody may wait any more.
         };
         let _ = self.0.send(Question(Box::new(question)));
-        answered.recv_timeout(patience).context("the venue is busy; try again")
+        self.1.iter().for_each(Doorbell::ring); answered.recv_timeout(patience).context("the venue is busy; try again")
     }
 }
 
 /// Columns and rows.
-type Table = (&'static [&'static str], Vec<Vec<Value>>);
+pub(crate) type Table = (&'static [&'static str], Vec<Vec<Value>>);
 
-fn table(words: &str, engine: &Engine) -> Result<Table, String> {
+/// The first `rows_max` rows of a table, and at least one more if there are more.
+pub(crate) fn table(words: &str, engine: &Engine, rows_max: usize) -> Result<Table, String> {
     let words: Vec<&str> = words.split_whitespace().collect();
     match words[..] {
-        ["instruments"] => Ok(instruments(engine)),
-        ["sessions"] => Ok(sessions(engine)),
-        ["firms"] => Ok(firms(engine)),
-        ["accounts"] => Ok(accounts(engine)),
-        ["balances"] => Ok(balances(engine, None)),
-        ["positions"] => Ok(positions(engine, None)),
-        ["orders"] => Ok(orders(engine, |_, _| true)),
-        ["balances", whose] => account(engine, whose).map(|at| balances(engine, Some(at))),
-        ["positions", whose] => account(engine, whose).map(|at| positions(engine, Some(at))),
+        ["instruments"] => Ok(instruments(engine, rows_max)),
+        ["sessions"] => Ok(sessions(engine, rows_max)),
+        ["fees"] => Ok(fees(engine)), ["firms"] => Ok(firms(engine)),
+        ["accounts"] => Ok(accounts(engine, rows_max)),
+        ["balances"] => Ok(balances(engine, rows_max, None)),
+        ["positions"] => Ok(positions(engine, rows_max, None)),
+        ["orders"] => Ok(orders(engine, rows_max, |_, _| true)),
+        ["balances", whose] => account(engine, whose).map(|at| balances(engine, rows_max, Some(at))),
+        ["positions", whose] => account(engine, whose).map(|at| positions(engine, rows_max, Some(at))),
         ["orders", whose] if whose.contains('/') => {
-            account(engine, whose).map(|at| orders(engine, |_, account| account == at))
+            account(engine, whose).map(|at| orders(engine, rows_max, |_, account| account == at))
         }
-        ["orders", name] => session(engine, name).map(|at| orders(engine, |owner, _| owner == at)),
+        ["orders", name] => session(engine, name).map(|at| orders(engine, rows_max, |owner, _| owner == at)),
         _ => Err(format!("\"show {}\" is not a command: {FIX}", words.join(" "))),
     }
 }
 
-fn response((columns, mut rows): Table, seq: u64) -> Value {
-    let more = rows.len() > ROWS_MAX;
-    rows.truncate(ROWS_MAX);
-    let row = |row: Vec<Value>| -> Value {
-        columns.iter().map(|column| (*column).to_owned()).zip(row).collect()
-    };
-    let rows: Vec<Value> = rows.into_iter().map(row).collect();
-    json!({"ok": true, "columns": columns, "rows": rows, "more": more, "sequence": seq})
+/// These rows of a table, as an `admin::response::Table`.
+pub(crate) fn response((columns, rows): Table, wanted: Range<usize>, sequence: u64) -> Value {
+    let more = rows.len() > wanted.end;
+    let columns: Vec<String> = columns.iter().map(|column| (*column).to_owned()).collect();
+    let rows = rows.into_iter().take(wanted.end).skip(wanted.start).map(|row| columns.iter().cloned().zip(row).collect()).collect();
+    json!(admin::response::Table { columns, rows, more, next: more.then(|| wanted.end.to_string()), sequence })
 }
 
-fn instruments(engine: &Engine) -> Table {
+/// Fees that can be paid out, and deposits minus withdrawals.
+fn fees(engine: &Engine) -> Table {
+    let money = engine.risk().money();
+    let row = |at| vec![name(&money.asset_name(at)), json!(decimal(money.fees(at))), json!(decimal(money.deposited(at)))];
+    (&["asset", "fees", "netDeposits"], (0..money.assets_len()).map(row).collect())
+}
+
+fn instruments(engine: &Engine, rows_max: usize) -> Table {
     let row = |at: usize| {
         let i = &engine.instruments()[at];
         let price = |ticks: u32| (ticks != 0).then(|| decimal(i.price(ticks).into()));
@@ -124,10 +121,10 @@ fn instruments(engine: &Engine) -> Table {
         ]
     };
     let columns = &["symbol", "phase", "bid", "offer", "last", "reference", "shownOrders"];
-    (columns, (0..engine.instruments().len()).take(ROWS_MAX + 1).map(row).collect())
+    (columns, (0..engine.instruments().len()).take(rows_max + 1).map(row).collect())
 }
 
-fn sessions(engine: &Engine) -> Table {
+fn sessions(engine: &Engine, rows_max: usize) -> Table {
     let row = |(at, s): (u32, &engine::state::sessions::session::Session)| {
         let silent = engine.now().saturating_sub(s.last_heard()) / 1_000_000_000;
         vec![
@@ -153,7 +150,7 @@ fn sessions(engine: &Engine) -> Table {
         "openOrders",
         "blocked",
     ];
-    (columns, (0..).zip(engine.sessions()).take(ROWS_MAX + 1).map(row).collect())
+    (columns, (0..).zip(engine.sessions()).take(rows_max + 1).map(row).collect())
 }
 
 fn firms(engine: &Engine) -> Table {
@@ -169,7 +166,7 @@ fn firms(engine: &Engine) -> Table {
     )
 }
 
-fn accounts(engine: &Engine) -> Table {
+fn accounts(engine: &Engine, rows_max: usize) -> Table {
     let row = |at: u32| {
         let account = engine.risk().accounts().get(at);
         let mut row = owner(engine, account);
@@ -191,7 +188,7 @@ fn accounts(engine: &Engine) -> Table {
         "makerPpm",
         "takerPpm",
     ];
-    (columns, (0..engine.risk().accounts().count()).take(ROWS_MAX + 1).map(row).collect())
+    (columns, (0..engine.risk().accounts().count()).take(rows_max + 1).map(row).collect())
 }
 
 /// What a firm or account has open, its limits, and whether it is blocked.
@@ -209,11 +206,11 @@ fn used(party: &engine::state::risk::accounts::Party) -> [Value; 6] {
     ]
 }
 
-fn balances(engine: &Engine, only: Option<u32>) -> Table {
+fn balances(engine: &Engine, rows_max: usize, only: Option<u32>) -> Table {
     let money = engine.risk().money();
     let mut rows = Vec::new();
     for at in chosen(engine, only) {
-        if rows.len() > ROWS_MAX {
+        if rows.len() > rows_max {
             break;
         }
         for asset in 0..money.assets_len() {
@@ -229,11 +226,11 @@ fn balances(engine: &Engine, only: Option<u32>) -> Table {
     (&["firm", "account", "asset", "balance", "reserved"], rows)
 }
 
-fn positions(engine: &Engine, only: Option<u32>) -> Table {
+fn positions(engine: &Engine, rows_max: usize, only: Option<u32>) -> Table {
     let risk = engine.risk();
     let mut rows = Vec::new();
     for at in chosen(engine, only) {
-        if rows.len() > ROWS_MAX {
+        if rows.len() > rows_max {
             break;
         }
         for (instrument, i) in (0..).zip(engine.instruments()) {
@@ -252,12 +249,12 @@ fn positions(engine: &Engine, only: Option<u32>) -> Table {
 }
 
 /// Open orders of the owners (session and account) that are `wanted`.
-fn orders(engine: &Engine, wanted: impl Fn(SessionIndex, u32) -> bool) -> Table {
+fn orders(engine: &Engine, rows_max: usize, wanted: impl Fn(SessionIndex, u32) -> bool) -> Table {
     let mut rows = Vec::new();
     for (at, s) in (0..).map(SessionIndex).zip(engine.sessions()) {
         let its =
             engine.orders_of(at).filter(|(order, _)| wanted(at, engine.account_of_order(order)));
-        for (order, cl_ord_id) in its.take(ROWS_MAX + 1 - rows.len()) {
+        for (order, cl_ord_id) in its.take(rows_max + 1 - rows.len()) {
             rows.push(open_order(engine, &s.comp_id, order, cl_ord_id));
         }
     }
@@ -335,7 +332,7 @@ fn firm(number: u32) -> Value {
     if number & OWN_FIRM == 0 { json!(number) } else { Value::Null }
 }
 
-fn name(padded: &[u8]) -> Value {
+pub(crate) fn name(padded: &[u8]) -> Value {
     json!(String::from_utf8_lossy(text(padded)))
 }
 

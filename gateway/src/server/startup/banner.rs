@@ -11,7 +11,7 @@ use sys::threads::idle::Waiting;
 /// Facts that are known only after the start.
 pub(super) struct Started<'a> {
     /// Rules version of the log.
-    pub(super) rules: u32,
+    pub(super) symbols: Vec<String>, pub(super) rules: u32,
     pub(super) back_end: &'a str,
     pub(super) path_to_device: &'a str,
     pub(super) on_ring: bool,
@@ -138,7 +138,7 @@ pub(super) fn announce(
     writeln!(
         out,
         "  instruments {}",
-        config.instrument.iter().map(|i| i.symbol.as_str()).collect::<Vec<_>>().join(" ")
+        s.symbols.join(" ")
     )?;
     writeln!(out, "ready")?;
     out.flush()

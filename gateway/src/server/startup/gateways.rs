@@ -4,7 +4,7 @@
 use super::{ColdThreads, pin};
 use crate::server::config::Config;
 use crate::server::monitoring::traces::TraceSender;
-use crate::server::operator::Names;
+use crate::server::administration::Service;
 use crate::server::threads::{Flags, run_gateway};
 use acceptors::admission::Admission;
 use acceptors::auth::AuthClient;
@@ -108,9 +108,8 @@ fn settings(config: &Config, number: u16) -> Settings {
         slow_ns: config.fix.slow_ms * 1_000_000,
         per_address_max: config.fix.connections_per_address_max.unwrap_or(u16::MAX),
         listeners: config.listeners().into_iter().map(|(_, _, speaks)| speaks).collect(),
-        venue_tags_for: config.comp_ids(|session| session.venue_tags),
-        acting: config.comp_ids(|session| session.acts_for_others),
-        currencies: config.currencies(),
+        // These follow the log: `Gateway::follow_reference`.
+venue_tags_for: Vec::new(), acting: Vec::new(), currencies: Default::default(),
         trading_day: config.trading_day().expect("the file was checked"),
     }
 }
@@ -119,7 +118,7 @@ fn settings(config: &Config, number: u16) -> Settings {
 pub(super) fn time_stages(
     config: &Config,
     gateways: &mut [Gateway],
-    names: &Names,
+    admin: &Arc<Service>,
     cold: &mut ColdThreads,
 ) -> StageReader {
     let mut all = StageReader::default();
@@ -131,7 +130,7 @@ pub(super) fn time_stages(
             let (tracer, reports) = Tracer::new(config.host.traces_one_in);
             clock.tracer = Some(tracer);
             let log = (config.feed.epoch, config.venue.partition);
-            let sender = TraceSender { reports, collector, log, sessions: names.sessions() };
+            let admin = Arc::clone(admin); let comp_id = Box::new(move |session| admin.comp_id(session)); let sender = TraceSender { reports, collector, log, comp_id };
             let stop = Arc::clone(&cold.stop);
             cold.add("traces", spawn("traces", move || sender.run(&stop)));
         }

@@ -12,7 +12,7 @@
 mod banner;
 mod cluster;
 pub mod fix_market_data;
-mod funding;
+
 mod gateways;
 mod line_b;
 mod log_stream;
@@ -26,14 +26,14 @@ use crate::server::monitoring::hang;
 use crate::server::monitoring::metrics::{Known, Metrics};
 use crate::server::monitoring::monitor::{Counted, Monitor};
 use crate::server::monitoring::ready::answer_ready;
-use crate::server::operator::{ANSWERS_MAX, Names, Operator, questions};
-use crate::server::startup::fix_market_data::{Opened, open as open_market_data};
+use crate::server::operator::questions; use crate::server::administration::{self, AdminInputs, Link, Loaded, socket};
+use crate::server::startup::fix_market_data::{Opened, open_following as open_market_data};
 use crate::server::startup::open_feed::{OpenFeed, open_feed};
 use crate::server::threads::{
     EdgePart, EnginePart, Flags, Released, run_engine, run_fused, run_split,
 };
 use ::cluster::venue_log::VenueLog;
-use acceptors::auth::auth_ways;
+use acceptors::auth::auth_ways_of; use acceptors::reference::Reference;
 use acceptors::back_pressure::{Health, StallWatch};
 use acceptors::command_ring::{CommandReceivers, CommandSender, EventSender};
 use acceptors::order_entry::Gateway;
@@ -108,8 +108,11 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     let data = lock_data_directory(config)?;
     ensure_finished(&RealDisk, data.path())?;
     let flags = stop_on_signals()?;
+// What leading needs is checked now, and not in the middle of a failover.
+let loaded = Loaded::from(config)?; config.certificates()?;
+if config.cluster.is_some() { config.unusable_addresses().iter().for_each(|problem| tracing::warn!("{problem}")); }
     let cluster = cluster::Host::prepare(config, data.path(), is_first, &flags.stop, out)?;
-    let config = &with_feed_epoch(config, &data)?;
+    let config = &with_feed_epoch(&loaded.host, &data)?;
     let health = Arc::new(Health::default());
     let mut cold = ColdThreads::default();
     let known = Arc::<Known>::default();
@@ -132,18 +135,22 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     if let Some(links) = &cluster {
         let _ = known.cluster.set(Arc::clone(&links.shared));
     }
-    let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
+    let cluster = cluster.map(|links| links.shared);
+let (asker, questions) = questions();
+let (link, admin_inputs, answers) = Link::new(host.engine_doorbell());
+let to_shadow = asker.clone().waking(shadow.sleeper.doorbell());
+let admin = administration::Service::new(loaded, link, to_shadow, readers.clone(), cluster.clone());
+let _ = known.has_drift.set(Arc::clone(&admin.has_drift));
+let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
     let log_stream_address = log_stream.as_ref().map(|(_, address)| *address);
-    if let Some((server, _)) = log_stream {
-        let stop = Arc::clone(&cold.stop);
+    if let Some((mut server, _)) = log_stream { let (stop, admin) = (Arc::clone(&cold.stop), Arc::clone(&admin)); server.serve_admin(move |message| admin.on_message(message));
         let _ = known.followers.set(server.followers());
         cold.add("log stream", spawn("log stream", move || server.run(&stop)));
     }
-    let (mut engine, ends) = connect_engine(config, limits, (log, links), &host, &health, &flags)?;
+    let (mut engine, ends) = connect_engine(config, limits, (log, links, admin_inputs), &host, &health, &flags)?;
     let writes_journal = host.writes_journal();
     // Until this host leads, the shadow engine has no feed to send snapshots on.
     let (feed_of_shadow, to_come) = sync_channel(1);
-    let (asker, questions) = questions();
     let reports = shadow.engine.counts();
     let bells = host.gateway_doorbells();
     let shadow_thread = spawn_shadow_engine(
@@ -156,12 +163,9 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     );
     cold.add("shadow engine", shadow_thread);
     let ring = writes_journal.then_some(&mut *host.transports[0]);
-    let cluster = cluster.map(|links| links.shared);
-    match &cluster {
-        None => replay(&mut engine, ring, config)?,
-        Some(shared) => {
+    match &cluster { None => replay(&mut engine, ring, &admin)?, Some(shared) => { serve_operators(&admin, &data, &mut cold)?; if config.host.lock_memory { lock_memory(config)?; }
             let (data, stop) = (data.path(), &flags.stop);
-            let follower = Follower { data, shared, stop, waiting };
+            let follower = Follower { data, shared, stop, waiting, admin: &admin };
             if !follower.follow(&mut engine, ring, &host.engine_sleeper, config, out)? {
                 return end(engine, cold, out);
             }
@@ -169,22 +173,21 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         }
     }
     let replay_ms = begun.elapsed().as_millis();
-    funding::warn_of_differences(config, engine.partition.engine());
+    
 
-    // 2. Clients: order entry, and the operator's socket.
+    // 2. Clients: order entry.
     let addresses = listen(config, &mut host.transports)?;
     let Host { cores, placement, transports, fallback, engine_sleeper } = host;
     let back_end = transports[0].name();
-    let (auth, checker) = auth_ways(config.secrets()?, transports.len());
-    let mut secrets = vec![auth[0].secrets_sender()];
+    let (auth, checker) = auth_ways_of(Arc::clone(&admin.reference), transports.len());
     let rings = ends.gateways.into_iter().zip(outboxes).zip(auth);
     let ends_of_gateways =
         rings.map(|(((commands, events), outbox), auth)| Ends { commands, events, outbox, auth });
     let mut gateways = open_gateways(config, transports, ends_of_gateways.collect(), &health);
-    let (answers, answered) = rtrb::RingBuffer::new(ANSWERS_MAX);
+    gateways.iter_mut().for_each(|gateway| gateway.follow_reference(Arc::clone(&admin.reference)));
     gateways[0].answers(answers);
-    let names = Names::of(engine.partition.engine());
-    let stages = time_stages(config, &mut gateways, &names, &mut cold);
+    
+    let stages = time_stages(config, &mut gateways, &admin, &mut cold);
     let mut to_tell = Metrics {
         stages: stages.clone(),
         health: Arc::clone(&health),
@@ -192,32 +195,21 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         log: readers,
         unsent: Vec::new(),
         evicted: Vec::new(),
-        shadow_engine: asker.clone(),
+        shadow_engine: asker,
     };
-    let mut operator = Operator::open(
-        (data.path(), config),
-        names,
-        ends.operator_commands,
-        answered,
-        stages,
-        asker,
-    )?;
-    operator.health = Arc::clone(&health);
-    operator.cluster = cluster;
+    
 
     // 3. Market data: multicast, replay service, and FIX.
     let evicted = gateways.iter().map(Gateway::evicted).collect();
-    let mut feed = Feed::open(config, ends.feed_events, evicted)?;
+    let mut feed = Feed::open(config, &admin.reference, ends.feed_events, evicted)?;
     feed.publisher.lines().only_a = flags.cluster.get().map(|shared| shared.line_b_elsewhere());
     feed.publisher.send_again(engine.partition.recent_events().events(), PACKETS_SENT_AGAIN);
-    secrets.extend(feed.over_fix.as_ref().map(|over_fix| over_fix.secrets.clone()));
-    operator.secrets = secrets;
+    
     let replay_address = feed.replay.as_ref().map(|(address, _)| *address);
 
     // 4. Cold threads. The venue is ready when they run.
-    let stop = Arc::clone(&cold.stop);
     let _ = spawn("secrets", move || checker.run(&bells));
-    cold.add("operator", spawn("operator", move || operator.run(&stop)));
+    let _ = admin.leader.set((Arc::clone(&health), stages)); if cluster.is_none() { serve_operators(&admin, &data, &mut cold)?; }
     (to_tell.unsent, to_tell.evicted) = (feed.unsent.counts(), feed.evicted.counts());
     let mut monitor =
         Monitor::new(config, health, feed.unsent, feed.evicted, flags.cluster.get().cloned());
@@ -234,7 +226,7 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     }
     let leads_alone = placement != Placement::Split && config.cluster.is_some();
     let waiting = if leads_alone { waiting.of_leader(cores) } else { waiting };
-    let started = Started {
+    let started = Started { symbols: admin.symbols(),
         rules: engine.partition.engine().active_rules().version(),
         back_end,
         path_to_device: engine.partition.log().journal().path_to_device().unwrap_or_default(),
@@ -272,6 +264,17 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         Placement::Fused | Placement::Auto => run_fused(edge, engine, waiting, &flags),
     };
     end(engine, cold, out)
+}
+
+/// Starts the threads of the admin service.
+fn serve_operators(admin: &Arc<administration::Service>, data: &DataDir, cold: &mut ColdThreads) -> anyhow::Result<()> {
+let listener = socket::listen(data.path())?;
+let (stop, service) = (Arc::clone(&cold.stop), Arc::clone(admin));
+cold.add("operator", spawn("operator", move || socket::serve(&listener, &stop, move |line| service.on_line(line))));
+// Not joined: it may be waiting for a peer, and it writes nothing.
+let (stop, service) = (Arc::clone(&cold.stop), Arc::clone(admin));
+let _ = spawn("reconciler", move || service.reconcile(&stop));
+Ok(())
 }
 
 /// Writes everything and stops the other threads.
@@ -449,7 +452,7 @@ impl Host {
 /// The outer ends of the engine's rings.
 struct RingEnds {
     gateways: Vec<(CommandSender, EventReader<Event>)>,
-    operator_commands: CommandSender,
+    
     feed_events: EventReader<Event>,
 }
 
@@ -457,7 +460,7 @@ struct RingEnds {
 fn connect_engine(
     config: &Config,
     limits: Limits,
-    (log, links): (VenueLog, ShadowLinks),
+    (log, links, admin): (VenueLog, ShadowLinks, AdminInputs),
     host: &Host,
     health: &Arc<Health>,
     flags: &Arc<Flags>,
@@ -475,11 +478,10 @@ fn connect_engine(
         (commands, events)
     };
     let gateways = readers.into_iter().map(connect).collect();
-    let mut operator_commands = rings.add();
-    operator_commands.wakes(host.engine_doorbell());
+    
     let sleeping = if is_split { host.gateway_doorbells() } else { Vec::new() };
     let engine = EnginePart {
-        partition: Partition::new(limits, log, config.reference_data()?),
+        partition: Partition::administered(limits, log), admin,
         rings,
         events: EventSender::new(events, sleeping),
         checkpoints: links.checkpoints,
@@ -489,7 +491,7 @@ fn connect_engine(
         flags: Arc::clone(flags),
         clock: SteadyClock::default(),
     };
-    Ok((engine, RingEnds { gateways, operator_commands, feed_events }))
+    Ok((engine, RingEnds { gateways, feed_events }))
 }
 
 /// Everything that sends market data, with its counters.
@@ -508,15 +510,14 @@ struct Feed {
 
 impl Feed {
     fn open(
-        config: &Config,
-        events: EventReader<Event>,
+        config: &Config, reference: &Arc<Reference>, events: EventReader<Event>,
         evicted: Vec<Arc<AtomicU64>>,
     ) -> anyhow::Result<Self> {
         let OpenFeed { mut lines, mut snapshots, fallback } = open_feed(config)?;
         let sent_by = lines.describe();
         let unsent = Counted::new(vec![lines.unsent(), snapshots.unsent()]);
         let mut evicted = Counted::new(evicted);
-        let over_fix = open_market_data(config)?.map(|(opened, [incremental, snapshot])| {
+        let over_fix = open_market_data(config, reference)?.map(|(opened, [incremental, snapshot])| {
             lines.taps.push(incremental);
             snapshots.taps.push(snapshot);
             evicted.add(opened.evicted());

@@ -1,20 +1,20 @@
-//! Replays the log until this process leads, before any client can connect, and compares the
-//! configuration with the log. In a cluster that can take days: the host follows another one.
+//! Replays the log until this process leads, before any client can connect. In a cluster that
+//! can take days: the host follows another one.
 
-use crate::server::config::{Config, Instrument, ScheduleLine};
-use crate::server::operator::FollowerDesk;
+use crate::server::config::Config;
+use crate::server::administration::Service;
 use crate::server::startup::line_b::LineB;
 use crate::server::threads::{EnginePart, carry_writes};
-use anyhow::bail;
+
 use net::StreamTransport;
-use sbe_schemas::header::text;
+
 use std::io::Write;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use storage::log_stream::copy::begin_receiving;
-use storage::membership::Shared;
+use storage::membership::{Part, Shared};
 use sys::Sleeper;
 use sys::host::start_again;
 use sys::threads::idle::{Idle, Waiting};
@@ -28,18 +28,12 @@ const FOLLOWER_SLEEP: Duration = Duration::from_millis(5);
 /// The configuration cannot be applied to the state of the log.
 pub(super) fn replay(
     engine: &mut EnginePart,
-    mut ring: Ring<'_>,
-    config: &Config,
-) -> anyhow::Result<()> {
-    while !engine.partition.is_live() {
-        turn(engine, &mut ring, config)?;
-    }
-    check_numbers(engine, config)
+    mut ring: Ring<'_>, admin: &Service) -> anyhow::Result<()> { while !engine.partition.is_live() { turn(engine, &mut ring, admin)?; } Ok(())
 }
 
 type Ring<'a> = Option<&'a mut (dyn StreamTransport + Send + 'static)>;
 
-fn turn(engine: &mut EnginePart, ring: &mut Ring<'_>, config: &Config) -> anyhow::Result<usize> {
+fn turn(engine: &mut EnginePart, ring: &mut Ring<'_>, admin: &Service) -> anyhow::Result<usize> {
     // The log may come from a host whose clock was ahead of this one.
     engine.clock.not_before(engine.partition.engine().now());
     let now = engine.clock.now_ns();
@@ -48,9 +42,10 @@ fn turn(engine: &mut EnginePart, ring: &mut Ring<'_>, config: &Config) -> anyhow
         done += carry_writes(engine, *ring);
         ring.flush();
     }
-    if let Some(refused) = engine.partition.refused() {
-        bail!("{}", config.refused(refused));
-    }
+    if let Some(rules) = engine.partition.elected() {
+let members = engine.partition.log().replica().map_or(&[][..], |replica| replica.members());
+let is_alone = members.iter().filter(|member| member.part == Part::Voter).count() <= 1;
+admin.begin_term(&mut engine.partition, rules, is_alone, now)?; done += 1; }
     Ok(done)
 }
 
@@ -59,7 +54,7 @@ pub(super) struct Follower<'a> {
     pub(super) data: &'a Path,
     pub(super) shared: &'a Arc<Shared>,
     pub(super) stop: &'a AtomicBool,
-    pub(super) waiting: Waiting,
+    pub(super) waiting: Waiting, pub(super) admin: &'a Service,
 }
 
 impl Follower<'_> {
@@ -75,7 +70,7 @@ impl Follower<'_> {
         config: &Config,
         out: &mut impl Write,
     ) -> anyhow::Result<bool> {
-        let desk = FollowerDesk::open(self.data, Arc::clone(self.shared))?;
+        
         let mut line_b = LineB::open(config, self.shared)?;
         let mut known_leader = 0;
         // It stays awake a little: the sender of a message would pay for waking this processor.
@@ -84,7 +79,7 @@ impl Follower<'_> {
             if self.stop.load(Ordering::Relaxed) {
                 return Ok(false);
             }
-            let (done, now) = (turn(engine, &mut ring, config)?, engine.clock.now_ns());
+            let (done, now) = (turn(engine, &mut ring, self.admin)?, engine.clock.now_ns());
             line_b.turn(&mut engine.partition, now);
             let Some(replica) = engine.partition.log().replica() else { continue };
             if replica.needs_snapshot() {
@@ -115,30 +110,9 @@ impl Follower<'_> {
                 None => {}
             }
         }
-        drop(desk);
-        check_numbers(engine, config)?;
+        
         Ok(true)
     }
 }
 
-/// Timetable and permissions name an instrument by its number, so the file must list instruments in
-/// the order of the log.
-fn check_numbers(engine: &EnginePart, config: &Config) -> anyhow::Result<()> {
-    let known = engine.partition.engine().instruments();
-    let names = |line: &ScheduleLine| line.instrument.is_some();
-    let same = |(i, known): (&Instrument, &engine::instrument::Instrument)| {
-        text(&known.symbol) == i.symbol.as_bytes()
-    };
-    let numbers_count = config.schedule.iter().any(names) || config.names_instruments();
-    if numbers_count && !config.instrument.iter().zip(known).all(same) {
-        let symbols: Vec<_> =
-            known.iter().map(|i| String::from_utf8_lossy(text(&i.symbol))).collect();
-        bail!(
-            "{}: [[schedule]], or the instruments of a [[session]] or [[firm]], do not match the \
-             log in this data directory\n  fix: list [[instrument]] in the order of the log: {}",
-            config.file,
-            symbols.join(", ")
-        );
-    }
-    Ok(())
-}
+

@@ -92,8 +92,10 @@ pub struct LogStreamServer {
     key: SharedKey,
     stored: Stored,
     followers: Arc<Followers>,
-    followers_max: usize,
-}
+    followers_max: usize, admin: Option<Arc<AdminHandler>>, }
+
+/// Returns the response to an admin message.
+type AdminHandler = dyn Fn(&[u8]) -> Vec<u8> + Send + Sync;
 
 impl LogStreamServer {
     /// Listens on `address`. Also returns the address to which it is bound.
@@ -108,10 +110,13 @@ impl LogStreamServer {
     ) -> io::Result<(Self, SocketAddr)> {
         let (listener, bound) = EncryptedListener::open(address)?;
         let followers = Arc::default();
-        Ok((Self { listener, key, stored, followers, followers_max }, bound))
+        Ok((Self { listener, key, stored, followers, followers_max, admin: None }, bound))
     }
 
-    /// Those who follow, as they come and go.
+    /// Has `respond` answer admin messages, each on the thread of its connection.
+pub fn serve_admin(&mut self, respond: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) { self.admin = Some(Arc::new(respond)); }
+
+/// Those who follow, as they come and go.
     pub fn followers(&self) -> Arc<Followers> {
         Arc::clone(&self.followers)
     }
@@ -122,8 +127,8 @@ impl LogStreamServer {
             let Some((peer, address)) = self.listener.accept(LOOK_FOR_STOP) else { continue };
             let (key, stored, stop) = (self.key.clone(), self.stored.clone(), Arc::clone(stop));
             let (followers, most) = (Arc::clone(&self.followers), self.followers_max);
-            thread::spawn("follower", move || {
-                match serve((peer, address), &key, &stored, (&followers, most), &stop) {
+            let admin = self.admin.clone(); thread::spawn("follower", move || {
+                match serve((peer, address), &key, &stored, (&followers, most), admin.as_deref(), &stop) {
                     Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
                         tracing::warn!("log stream: {address}: {error}");
                     }
@@ -144,7 +149,7 @@ fn serve(
     (peer, address): (Unproven, SocketAddr),
     key: &SharedKey,
     stored: &Stored,
-    (followers, most): (&Followers, usize),
+    (followers, most): (&Followers, usize), admin: Option<&AdminHandler>,
     stop: &AtomicBool,
 ) -> io::Result<()> {
     let (sender, mut receiver) = peer.prove(key)?;
@@ -167,7 +172,7 @@ fn serve(
             }
             None => Ok(()),
         },
-        Some(First::Status) => {
+        Some(First::Admin(message)) => { let respond = admin.ok_or(io::ErrorKind::Unsupported)?; to_peer.sender.put(&[&respond(&message)])?; to_peer.sender.flush() } Some(First::Status) => {
             let status = stored.cluster.as_ref().map(Entrance::status);
             to_peer.put_json(Kind::Status, &status)?;
             to_peer.sender.flush()
@@ -179,8 +184,7 @@ fn serve(
 /// The first message of a connection.
 enum First {
     Request(Request),
-    Hello(Hello),
-    Status,
+    Hello(Hello), Status, Admin(Vec<u8>),
 }
 
 impl First {
@@ -189,7 +193,7 @@ impl First {
         match *kind {
             k if k == Kind::Request as u8 => serde_json::from_slice(json).ok().map(Self::Request),
             k if k == Kind::Hello as u8 => serde_json::from_slice(json).ok().map(Self::Hello),
-            k if k == Kind::Status as u8 => Some(Self::Status),
+            k if k == Kind::Status as u8 => Some(Self::Status), k if k == Kind::Admin as u8 => Some(Self::Admin(json.to_vec())),
             _ => None,
         }
     }

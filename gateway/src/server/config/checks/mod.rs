@@ -47,7 +47,7 @@ impl std::error::Error for ConfigError {}
 
 impl Config {
     /// The errors of all parts and tables, at most one of each.
-    pub(super) fn mistakes(&self) -> Vec<ConfigError> {
+    pub(crate) fn mistakes(&self) -> Vec<ConfigError> {
         let parts = [
             Self::check_venue,
             Self::check_threads,
@@ -65,7 +65,7 @@ impl Config {
         all
     }
 
-    fn check_venue(&self) -> Result<(), ConfigError> {
+    pub(crate) fn check_venue(&self) -> Result<(), ConfigError> {
         self.trading_day()?;
         if fill_text::<24>(self.venue.comp_id.as_bytes()).is_none() || self.venue.comp_id.is_empty()
         {
@@ -188,7 +188,7 @@ impl Config {
         Ok(())
     }
 
-    fn check_limits(&self) -> Result<(), ConfigError> {
+    pub(crate) fn check_limits(&self) -> Result<(), ConfigError> {
         if self.log_stream.as_ref().is_some_and(|table| !(1..=256).contains(&table.followers_max)) {
             return Err(self.error("log_stream.followers_max", "out of range", "choose 1 to 256"));
         }
@@ -255,7 +255,7 @@ pub(super) fn first(mistakes: Vec<ConfigError>) -> ConfigError {
 }
 
 /// Path and text of a file.
-pub(super) fn text_of(path: &Path) -> Result<(String, String), ConfigError> {
+pub(crate) fn text_of(path: &Path) -> Result<(String, String), ConfigError> {
     let file = path.display().to_string();
     let text = sys::fs::file::read(path)
         .and_then(|bytes| String::from_utf8(bytes).map_err(std::io::Error::other));
@@ -275,7 +275,7 @@ pub(super) fn text_of(path: &Path) -> Result<(String, String), ConfigError> {
 
 impl ConfigError {
     /// Adds the line of the key, or of its table.
-    pub(super) fn found_in(self, text: &str) -> Self {
+    pub(crate) fn found_in(self, text: &str) -> Self {
         Self { line: line_of(&self.key, text), ..self }
     }
 }

@@ -1,13 +1,13 @@
 //! Secrets of sessions: the hash of a password in the file, or a key that is stored elsewhere.
 
-use crate::server::config::{Config, ConfigError, LogStream, SessionProtocol};
+use crate::server::config::{Config, ConfigError, Label, Session, LogStream, SessionProtocol};
 use acceptors::auth::Secret;
 use app::keys::{key_at, log_stream_key, public_key};
 use argon2::password_hash::phc::PasswordHash;
 use sys::tcp::encrypted::SharedKey;
 
 /// Shorter keys can be guessed.
-const KEY_BYTES_MIN: usize = 7;
+pub(crate) const KEY_BYTES_MIN: usize = 7;
 
 impl Config {
     /// The key of `[log_stream]`.
@@ -19,9 +19,8 @@ impl Config {
             .map_err(|[problem, fix]| self.error("log_stream.key", problem, &fix))
     }
 
-    /// Checks that the session in the `n`th table has the secret of its protocol, and no other.
-    pub(in crate::server::config) fn check_secret(&self, n: usize) -> Result<(), ConfigError> {
-        let s = &self.session[n];
+    /// Checks that a session has the secret of its protocol, and no other.
+    pub(crate) fn check_secret(&self, n: impl Label, s: &Session) -> Result<(), ConfigError> {
         let wrong = |name: &str, problem: &str, fix: &str| {
             Err(self.error(format!("session[{n}].{name}"), problem, fix))
         };
@@ -67,9 +66,8 @@ impl Config {
     }
 
     /// The secret of the session in the `n`th table, read from its configured place.
-    pub(in crate::server::config) fn secret_of(&self, n: usize) -> Result<Secret, ConfigError> {
-        self.check_secret(n)?;
-        let s = &self.session[n];
+    pub(crate) fn secret_of(&self, n: usize) -> Result<Secret, ConfigError> {
+        let s = &self.session[n]; self.check_secret(n, s)?;
         if let Some(hash) = &s.password_hash {
             let found = match is_place(hash) {
                 true => key_at(hash, 1).and_then(|hash| String::from_utf8(hash).ok()),
@@ -101,14 +99,14 @@ impl Config {
 }
 
 /// Whether the text says where a secret is, instead of being one.
-fn is_place(text: &str) -> bool {
+pub(crate) fn is_place(text: &str) -> bool {
     let place = text.split_once(':');
     place.is_some_and(|(kind, rest)| {
         ["env", "file", "credential"].contains(&kind) && !rest.is_empty()
     })
 }
 
-fn is_usable(hash: &str) -> bool {
+pub(crate) fn is_usable(hash: &str) -> bool {
     PasswordHash::new(hash).is_ok_and(|hash| {
         let algorithm = hash.algorithm.as_str();
         ["argon2id", "argon2i", "argon2d"].contains(&algorithm)

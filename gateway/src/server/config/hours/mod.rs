@@ -7,7 +7,7 @@
 //! the copy built into jiff, as of the time when the configuration was read. A local time that a
 //! clock change skips is read on the clock before the change; one that occurs twice is the first.
 
-use crate::server::config::{Config, ConfigError};
+use crate::server::config::{Config, ConfigError, Label, Session};
 use admin::tables::{Reset, Weekday};
 use codecs::trading_day::TradingDay;
 use engine::hours::{Calendar, HOURS_MAX, Window};
@@ -113,7 +113,7 @@ fn plus(date: Date, days: i64) -> Option<Date> {
 
 impl Config {
     /// Source of the windows and of local trading phases; `None` if there are none.
-    pub(super) fn calendar(&self) -> Result<Option<Arc<dyn Calendar>>, ConfigError> {
+    pub(crate) fn calendar(&self) -> Result<Option<Arc<dyn Calendar>>, ConfigError> {
         if self.hours.len() > HOURS_MAX {
             let problem = format!("{} tables", self.hours.len());
             let fix = format!("use at most {HOURS_MAX}");
@@ -130,9 +130,9 @@ impl Config {
         Ok(if is_needed { Some(Arc::new(Timetables { hours, lines, day })) } else { None })
     }
 
-    /// Row of the engine's hours for the session in the `n`th table; 0: always open.
-    pub(super) fn hours_row(&self, n: usize) -> Result<u32, ConfigError> {
-        let (key, name) = match (&self.session[n].hours, &self.venue.hours) {
+    /// Row of the engine's hours for the session; 0: always open.
+    pub(super) fn hours_row(&self, n: impl Label, session: &Session) -> Result<u32, ConfigError> {
+        let (key, name) = match (&session.hours, &self.venue.hours) {
             (None, None) => return Ok(0),
             (Some(name), _) if name == "always" => return Ok(0),
             (Some(name), _) => (format!("session[{n}].hours"), name),

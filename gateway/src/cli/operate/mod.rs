@@ -1,0 +1,87 @@
+//! `portcullis operate`: sends an admin request to any host of a venue and prints the response.
+
+mod input;
+mod print;
+
+use crate::cli::end_with_reader;
+use admin::{Caller, Request, Response};
+use sbe_schemas::types::AdminResult;
+use serde_json::{Value, json};
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+#[doc(hidden)] // Earlier paths.
+pub use {crate::cli::top, app::operator::request as ask};
+
+/// The command may have been executed.
+const EXIT_UNKNOWN: u8 = 3;
+
+/// Administer a running venue: reference data, funds, trading phases, status, cluster.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = include_str!("help.txt"))]
+pub struct OperateArgs {
+    /// Data directory of any running host of the venue.
+    #[arg(long, value_name = "DIR", default_value = "portcullis-data")]
+    pub(crate) data: PathBuf,
+    /// Print the response as JSON.
+    #[arg(long)]
+    pub(crate) json: bool,
+    /// Validate the command and show its effects, but change nothing.
+    #[arg(long)]
+    pub(crate) dry_run: bool,
+    /// Execute the command at most once within 30 days under this ID [default: a random one].
+    #[arg(long, value_name = "ID")]
+    pub(crate) request_id: Option<String>,
+    /// Operator command and its arguments; see below.
+    #[arg(required = true, value_name = "COMMAND", allow_negative_numbers = true)]
+    pub(crate) words: Vec<String>,
+}
+
+/// Sends the command and prints the result.
+///
+/// # Errors
+/// The response cannot be printed.
+pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
+    let words: Vec<&str> = match &args.words[..] {
+        [line] => line.split_whitespace().collect(),
+        words => words.iter().map(String::as_str).collect(),
+    };
+    if let ["fields", kind] = words[..] {
+        let kind = admin::words::kind(kind)?;
+        end_with_reader();
+        if args.json { println!("{}", json!(Response::data(kind.properties()))) } else { print::fields(kind) }
+        return Ok(ExitCode::SUCCESS);
+    }
+    let operation = match input::operation(&words) {
+        Ok(operation) => operation,
+        Err(error) => return Ok(fail(args, &json!(Response::rejected(AdminResult::Invalid, format!("{error:#}"))))),
+    };
+    let user = ["SUDO_USER", "USER", "LOGNAME"].iter().find_map(|name| std::env::var(name).ok());
+    let caller = Caller::Local(format!("user:{}", user.as_deref().unwrap_or("unknown")));
+    let request = Request { dry_run: args.dry_run, ..Request::new(args.request_id.clone(), caller, operation) };
+    let response = admin::client::local(&args.data, &request);
+    end_with_reader();
+    if response["ok"] != true { return Ok(fail(args, &response)); }
+    if args.json { println!("{response}") } else { print::response(&request.operation, &response)? }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn fail(args: &OperateArgs, response: &Value) -> ExitCode {
+    let text = |name: &str| response[name].as_str();
+    let is_of_engine = text("error").is_none() || response["sequence"].is_u64() && response["problems"].is_null();
+    // A retry that does not get through says nothing about the first attempt.
+    let is_failed_retry = text("outcome") == Some("unavailable") && args.request_id.is_some();
+    let is_unknown = is_failed_retry || text("outcome") == Some("unknown");
+    if args.json {
+        println!("{response}");
+    } else if is_of_engine && !is_unknown {
+        println!("refused: {}", text("result").unwrap_or_default());
+    }
+    if let Some(error) = text("error").filter(|_| !args.json || text("outcome") != Some("rejected")) {
+        eprintln!("portcullis: {error}");
+    }
+    if let Some(id) = text("request_id").filter(|_| is_unknown) {
+        eprintln!("To retry safely, run the same command on any host with: --request-id {id}");
+    }
+    if is_unknown { ExitCode::from(EXIT_UNKNOWN) } else { ExitCode::FAILURE }
+}

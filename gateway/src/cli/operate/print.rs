@@ -1,0 +1,179 @@
+//! Prints the responses of `portcullis operate` for people.
+
+use acceptors::order_entry::stage_times::STAGES;
+use admin::audit::AuditEntry;
+use admin::response::{Change, Drift, Page};
+use admin::words::type_of;
+use admin::{Fields, Kind, Operation, Query};
+use serde::Deserialize;
+use serde_json::Value;
+
+/// Prints a successful response.
+pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Result<()> {
+    if let Operation::Query(query) = operation {
+        print_data(query, &response["data"])?;
+    } else if let Some(stages) = response["timings"].as_object() {
+        print_timings(stages);
+    } else if let Some(cluster) = response["cluster"].as_object() {
+        print_cluster(cluster);
+    } else if let Some(columns) = response["columns"].as_array() {
+        print_table(columns, response);
+    } else if let Some(added) = response["added"].as_array().filter(|_| response["dry_run"] != true) {
+        match &added.iter().filter_map(Value::as_str).collect::<Vec<_>>()[..] {
+            [] => println!("the configuration file has no new instrument"),
+            symbols => println!("listed: {}", symbols.join(", ")),
+        }
+    } else {
+        print_result(operation, response)?;
+    }
+    Ok(())
+}
+
+fn print_result(operation: &Operation, response: &Value) -> anyhow::Result<()> {
+    use admin::Command::{Apply, Set};
+    let changes = Option::<Vec<Change>>::deserialize(&response["changes"])?.unwrap_or_default();
+    if matches!(operation, Operation::Command(Apply(_) | Set(..))) && changes.is_empty() { println!("no changes"); }
+    // Scripts compare the output of the commands that earlier versions had.
+    if !matches!(operation, Operation::Words(_)) || response["dry_run"] == true { print_changes(&changes, ""); }
+    if let Some(more) = response["changes_omitted"].as_u64() { println!("… and {more} more changes"); }
+    let repeated = if response["repeated"] == true { " (earlier; not executed again)" } else { "" };
+    match (response["dry_run"] == true, response["affected"].as_u64().unwrap_or(0)) {
+        (true, 0) if !repeated.is_empty() => println!("dry run: it is booked already"),
+        (true, 0) => println!("dry run: valid; nothing was changed"),
+        (true, count) => println!("dry run: would cancel {count} orders; nothing was changed"),
+        (false, 0) => println!("done{repeated}"),
+        (false, count) => println!("done{repeated}: {count} orders cancelled"),
+    }
+    Ok(())
+}
+
+fn print_changes(changes: &[Change], indent: &str) {
+    for Change { key, before, after, effects } in changes {
+        match before {
+            None => println!("{indent}+ {key}: {}", assignments(&key.kind.without_defaults(after))),
+            Some(before) => {
+                println!("{indent}~ {key}");
+                for (name, value) in after {
+                    let absent = if name == "status" { "\"active\"" } else { "(none)" };
+                    let text = |value: &Value| if value.is_null() { absent.into() } else { value.to_string() };
+                    println!("{indent}    {name}: {} -> {}", text(&before[name]), text(value));
+                }
+            }
+        }
+        effects.iter().for_each(|effect| println!("{indent}    ! {effect}"));
+    }
+}
+
+fn assignments(fields: &Fields) -> String {
+    fields.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(" ")
+}
+
+fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
+    match query {
+        Query::Get(_) | Query::Ledger(_) | Query::Export | Query::Show(..) => print!("{}", toml::to_string(data)?),
+        Query::List(kind, _) => {
+            for fields in Page::<Fields>::deserialize(data)?.items {
+                println!("{}: {}", admin::Key::of(*kind, &fields), assignments(&kind.without_defaults(&fields)));
+            }
+        }
+        Query::Audit(_) => Page::<AuditEntry>::deserialize(data)?.items.iter().for_each(print_audit),
+        Query::Request(_) => print_audit(&AuditEntry::deserialize(data)?),
+        Query::Drift => print_drift(&Drift::deserialize(data)?),
+    }
+    if let Some(next) = data["next"].as_str() { println!("… and more: add after={next}"); }
+    Ok(())
+}
+
+fn print_audit(entry: &AuditEntry) {
+    let AuditEntry { sequence, time, author, request_id, command, arguments, result, .. } = entry;
+    println!("{sequence}  {time}  {author}  {request_id}  {result}\n    {command} {}", assignments(arguments));
+    print_changes(&entry.changes, "    ");
+    entry.values.iter().for_each(|value| println!("    {}: {} -> {}", value.name, value.before, value.after));
+    // A rejected request can contain any text.
+    entry.problems.iter().for_each(|p| println!("    {}", format!("{}: {}", p.key, p.problem).replace(char::is_control, "?")));
+}
+
+fn print_drift(drift: &Drift) {
+    for host in &drift.hosts {
+        let is_current = host.pending.is_empty() && host.problems.is_empty();
+        println!("{}: file {}{}", host.host, host.file.as_deref().unwrap_or("unknown"), if is_current { ", applied" } else { "" });
+        if !host.pending.is_empty() { println!("  not applied:"); }
+        print_changes(&host.pending, "    ");
+        host.problems.iter().for_each(|problem| println!("  problem: {}", problem.replace('\n', "\n  ")));
+    }
+    if let Some(host) = drift.hosts.iter().find(|host| !host.overridden.is_empty()) {
+        println!("changed by admin commands (file -> venue):");
+        print_changes(&host.overridden, "    ");
+    }
+}
+
+/// The fields of a kind, with their types and meanings.
+pub(super) fn fields(kind: Kind) {
+    fn choices(schema: &Value) -> Vec<&str> {
+        let list = |name: &str| schema[name].as_array().into_iter().flatten();
+        let nested = list("oneOf").chain(list("anyOf")).chain(schema.get("items")).flat_map(choices);
+        list("enum").chain(schema.get("const")).filter_map(Value::as_str).chain(nested).collect()
+    }
+    for (name, schema) in kind.properties() {
+        let description = schema["description"].as_str().unwrap_or_default().replace('\n', " ");
+        let keys = schema["items"]["properties"].as_object().into_iter().flat_map(Fields::keys).map(String::as_str);
+        let values = choices(&schema).into_iter().chain(keys).collect::<Vec<_>>().join(", ");
+        let values = if values.is_empty() { values } else { format!(" [{values}]") };
+        println!("{name:<27}{:<9}{description}{values}", type_of(&schema));
+    }
+}
+
+/// A row for each stage, in the order in which a request passes them.
+fn print_timings(stages: &Fields) {
+    println!("{:<18}{:>12}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs", "max µs");
+    for name in STAGES {
+        let stage = &stages[name];
+        let us = |key: &str| stage[key].as_f64().unwrap_or_default() / 1000.0;
+        let (p50, p99, longest) = (us("p50_ns"), us("p99_ns"), us("max_ns"));
+        let name = name.replace('_', " ");
+        println!("{name:<18}{:>12}{p50:>10.1}{p99:>10.1}{longest:>10.1}", stage["count"]);
+    }
+}
+
+/// The rows of `show`, in columns as wide as their content.
+fn print_table(columns: &[Value], answer: &Value) {
+    let names: Vec<&str> = columns.iter().filter_map(|column| column.as_str()).collect();
+    let shown = |value: &Value| match value {
+        Value::Null => "-".to_owned(),
+        Value::Bool(yes) => if *yes { "yes" } else { "no" }.to_owned(),
+        Value::String(text) => text.clone(),
+        other => other.to_string(),
+    };
+    let rows = answer["rows"].as_array().map_or(&[][..], Vec::as_slice);
+    let rows: Vec<Vec<String>> =
+        rows.iter().map(|row| names.iter().map(|name| shown(&row[*name])).collect()).collect();
+    let width = |at: usize| {
+        let cells = rows.iter().map(|row| row[at].chars().count());
+        cells.chain([names[at].len()]).max().unwrap_or(0)
+    };
+    let widths: Vec<usize> = (0..names.len()).map(width).collect();
+    let print = |row: &mut dyn Iterator<Item = &str>| {
+        let cells: Vec<String> =
+            row.zip(&widths).map(|(cell, width)| format!("{cell:<width$}")).collect();
+        println!("{}", cells.join("  ").trim_end());
+    };
+    print(&mut names.iter().copied());
+    rows.iter().for_each(|row| print(&mut row.iter().map(String::as_str)));
+    if answer["more"] == true {
+        println!("… and more: name a session or an account");
+    }
+}
+
+fn print_cluster(cluster: &Fields) {
+    let leader = cluster["leader"].as_str().unwrap_or("nobody");
+    println!("{leader} leads in term {}; {} batches", cluster["term"], cluster["committedBatches"]);
+    for host in cluster["hosts"].as_array().into_iter().flatten() {
+        let text = |key: &str| host[key].as_str().unwrap_or_default().to_owned();
+        let behind = match host["batchesBehind"].as_u64() {
+            Some(0) => "current".into(),
+            Some(batches) => format!("{batches} batches behind"),
+            None => String::new(),
+        };
+        println!("  {:<12}{:<9}{:<24}{behind}", text("name"), text("part"), text("address"));
+    }
+}

@@ -1,0 +1,165 @@
+//! Turns `create`, `set` and `apply` into a draft: the entities as they should be afterwards.
+//!
+//! Checks names and types of fields. Next: `plan/` checks their meaning.
+
+use super::store::{Document, Store};
+use admin::entity::{CREDENTIALS, REDACTED, status_of};
+use admin::tables::Status;
+use admin::{Fields, Key, Kind, Problem};
+use sbe_schemas::types::AdminResult;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The wanted state of an entity.
+pub(super) struct Edit {
+    pub(super) key: Key,
+    pub(super) before: Option<Fields>,
+    pub(super) after: Fields,
+    /// It is closed because a host file no longer has it, which leaves its orders open.
+    pub(super) keeps_orders: bool,
+}
+
+impl Edit {
+    /// Whether it is new, or one of these fields changes.
+    pub(super) fn changes(&self, names: &[&str]) -> bool {
+        self.before.as_ref().is_none_or(|before| names.iter().any(|name| before.get(*name) != self.after.get(*name)))
+    }
+
+    /// The same for all other fields.
+    pub(super) fn changes_besides(&self, names: &[&str]) -> bool {
+        let all = self.after.keys().chain(self.before.iter().flat_map(Fields::keys));
+        self.changes(&all.map(String::as_str).filter(|name| !names.contains(name)).collect::<Vec<_>>())
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Draft {
+    pub(super) edits: Vec<Edit>,
+    pub(super) problems: Vec<Problem>,
+    /// A more specific result than `Invalid`.
+    pub(super) rejection: Option<AdminResult>,
+    /// It comes from a host's file.
+    pub(super) is_of_file: bool,
+    /// The new baseline of these entities.
+    pub(super) baseline: Vec<(Key, Document)>,
+    /// Set if it applies a whole host file.
+    pub(super) file_digest: Option<String>,
+    /// Edits of that file which cannot be applied now.
+    pub(super) warnings: Vec<String>,
+    /// The fields of each kind.
+    properties: BTreeMap<Kind, Fields>,
+}
+
+impl Draft {
+    pub(super) fn create(&mut self, store: &Store, kind: Kind, fields: &Fields) {
+        let key = Key::of(kind, fields);
+        if store.has(&key) {
+            let fix = "change it with `set`, or reopen it with `activate`";
+            return self.reject(AdminResult::AlreadyExists, Problem::new(key, "exists already", fix));
+        }
+        let mut defaults = Fields::new();
+        if kind == Kind::Account { defaults.insert("funded".into(), true.into()); }
+        self.patch(store, key, defaults, fields);
+    }
+
+    pub(super) fn set(&mut self, store: &Store, key: &Key, fields: &Fields) {
+        match store.get(key) {
+            Some(current) => self.patch(store, key.clone(), current, fields),
+            None => self.reject(AdminResult::NotFound, not_found(key)),
+        }
+    }
+
+    /// Replaces whole entities. They keep status, credential and `funded` unless the tables set them.
+    pub(super) fn apply(&mut self, store: &Store, tables: &Fields) {
+        let mut seen = BTreeSet::new();
+        for (kind, fields) in self.entities_in(tables) {
+            let key = Key::of(kind, &fields);
+            if !seen.insert(key.clone()) {
+                self.problems.push(Problem::new(key, "is defined twice", "remove one of them"));
+                continue;
+            }
+            let mut kept = store.get(&key).unwrap_or_default();
+            kept.retain(|name, _| ["status", "funded"].iter().chain(&CREDENTIALS).any(|kept| kept == name));
+            self.patch(store, key, kept, &fields);
+        }
+    }
+
+    fn entities_in(&mut self, tables: &Fields) -> Vec<(Kind, Fields)> {
+        let mut all = Vec::new();
+        for (name, value) in tables {
+            let Some(&kind) = Kind::ALL.iter().find(|kind| kind.table() == name) else {
+                let known: Vec<_> = Kind::ALL.iter().map(|kind| kind.table()).collect();
+                self.problems.push(Problem::new(name, "is not a table of reference data", format!("use {}", known.join(", "))));
+                continue;
+            };
+            match (value, kind.list_field()) {
+                (_, Some(field)) => all.push((kind, Fields::from_iter([(field.into(), value.clone())]))),
+                (Value::Object(fields), _) => all.push((kind, fields.clone())),
+                (Value::Array(items), _) if items.iter().all(Value::is_object) => {
+                    all.extend(items.iter().filter_map(|item| Some((kind, item.as_object()?.clone()))));
+                }
+                _ => self.problems.push(Problem::new(name, "is not a table", "write it as `export` does")),
+            }
+        }
+        all
+    }
+
+    /// Adds the edit that sets `patch` on top of `base`, if that changes the entity.
+    pub(super) fn patch(&mut self, store: &Store, key: Key, base: Fields, patch: &Fields) {
+        let fix = format!("see `portcullis operate fields {}`", key.kind.name());
+        let known = self.properties.entry(key.kind).or_insert_with(|| key.kind.properties());
+        let unknown = patch.keys().filter(|name| !known.contains_key(*name));
+        self.problems.extend(unknown.map(|name| Problem::new(&key, format!("unknown field {name}"), &fix)));
+        let mut fields = patched(base, patch);
+        fields.retain(|name, _| known.contains_key(name));
+        if matches!(key.kind, Kind::ApiKey | Kind::AdminKey) && status_of(&fields) == Status::Closed {
+            fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str()));
+        }
+        let after = match key.kind.normalize(&fields) {
+            Ok(after) if Key::of(key.kind, &after) == key => after,
+            Ok(_) => return self.problems.push(Problem::new(key, "an id cannot change", "create a new one, and close this one")),
+            Err(error) => {
+                let field = culprit(key.kind, &fields).map_or(String::new(), |name| format!(" {name}"));
+                return self.problems.push(Problem::new(format!("{key}{field}"), error, fix));
+            }
+        };
+        let before = store.get(&key);
+        if before.as_ref() != Some(&after) {
+            self.edits.push(Edit { key, before, after, keeps_orders: false });
+        }
+    }
+
+    fn reject(&mut self, result: AdminResult, problem: Problem) {
+        self.rejection = Some(result);
+        self.problems.push(problem);
+    }
+}
+
+/// A null removes a field, and a new credential replaces that of any other type.
+fn patched(mut fields: Fields, patch: &Fields) -> Fields {
+    let is_credential = |name: &String| CREDENTIALS.contains(&name.as_str());
+    // What `get` returned can be sent back.
+    let patch = patch.iter().filter(|(name, value)| !is_credential(name) || *value != REDACTED);
+    if patch.clone().any(|(name, value)| is_credential(name) && !value.is_null()) {
+        fields.retain(|name, _| !is_credential(name));
+    }
+    fields.extend(patch.map(|(name, value)| (name.clone(), value.clone())));
+    fields.retain(|name, value| !(value.is_null() || name == "status" && value == "active"));
+    fields
+}
+
+/// The first field with an invalid value. serde's errors do not name it.
+fn culprit(kind: Kind, fields: &Fields) -> Option<&String> {
+    fields.keys().find(|name| {
+        let alone = Fields::from_iter([((*name).clone(), fields[*name].clone())]);
+        kind.normalize(&alone).is_err_and(|error| !error.to_string().starts_with("missing field"))
+    })
+}
+
+pub(super) fn not_found(key: &Key) -> Problem {
+    let mut fix = format!("`list {}` shows what exists; `create` adds it", key.kind.name());
+    if key.kind == Kind::ApiKey {
+        fix += &format!(". To revoke a key of an --accounts file: `create {key} status=closed`");
+    }
+    Problem::new(key, "does not exist", fix)
+}

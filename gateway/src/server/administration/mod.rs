@@ -1,0 +1,171 @@
+//! The admin service: executes the requests of the `admin` crate. It runs on every host, on cold
+//! threads, and no other thread waits for it.
+//!
+//! ```text
+//! socket ─┐            ┌─► queries
+//!         ├─► routing ─┼─► commands ─┬─► actions ───────┬─► link ─► log ─► store ─► publish
+//! peers ──┘            │             └─► draft ─► plan ─┘
+//!                      └─► peers           ▲
+//!                        (a follower)      └─ file ◄─ reconcile
+//! ```
+//! Only the leader's service changes reference data, one request at a time. So a plan that it has
+//! made from the shadow engine still holds when the engine applies it, except where trading
+//! interferes; the engine validates each step again.
+
+pub(crate) mod actions;
+mod check;
+mod commands;
+pub(crate) mod credentials;
+mod draft;
+mod file;
+mod link;
+mod memory;
+mod peers;
+mod plan;
+mod publish;
+mod queries;
+mod reconcile;
+mod routing;
+pub(crate) mod socket;
+mod store;
+
+pub use link::AdminInputs;
+pub(crate) use link::Link;
+pub use store::Names;
+
+use crate::server::config::{Config, ConfigError};
+use crate::server::operator::show::Asker;
+use acceptors::back_pressure::Health;
+use acceptors::order_entry::stage_times::StageReader;
+use acceptors::reference::Reference;
+use admin::Response;
+use admin::secrets::SecretsKey;
+use app::operator::COMMAND_TIMEOUT;
+use engine::Engine;
+use engine::log::admin_request::Change;
+use file::{FileKeys, HostFile};
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock, RwLockReadGuard};
+use std::time::{Duration, Instant};
+use storage::journal::JournalReaders;
+use storage::membership::Shared;
+use store::Store;
+use sys::tcp::encrypted::SharedKey;
+
+/// Time for the shadow engine to plan or read, once it has caught up.
+const ENGINE_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// The error is the response.
+type Handled<T> = Result<T, Box<Response>>;
+
+/// What a host needs from its files in order to lead. Loaded before it joins its cluster.
+pub(crate) struct Loaded {
+    file: HostFile,
+    file_keys: FileKeys,
+    secrets_key: Option<SecretsKey>,
+    log_key: Option<SharedKey>,
+    /// The configuration without its reference data.
+    pub(crate) host: Config,
+}
+
+impl Loaded {
+    pub(crate) fn from(config: &Config) -> Result<Self, ConfigError> {
+        let (file, file_keys) = HostFile::load(config)?;
+        let secrets_key = config.host.secrets_key.as_deref().map(SecretsKey::read).transpose().map_err(|error| {
+            config.error("host.secrets_key", error.to_string(), "write env:NAME or file:PATH with the output of `openssl rand -hex 32`")
+        })?;
+        let log_key = config.log_stream.as_ref().map(|table| config.log_stream_key(table)).transpose()?;
+        Ok(Self { file, file_keys, secrets_key, log_key, host: file::host_part(config) })
+    }
+}
+
+/// The service of one host.
+pub(crate) struct Service {
+    host: Config,
+    /// As loaded at startup, plus what `reload-secrets` and `add-instruments` have read since.
+    file: Mutex<Arc<HostFile>>,
+    file_keys: Mutex<FileKeys>,
+    secrets_key: Option<SecretsKey>,
+    store: RwLock<Store>,
+    pub(crate) reference: Arc<Reference>,
+    /// Sessions whose HMAC key this host does not have.
+    without_key: Mutex<BTreeSet<String>>,
+    /// Held while reference data changes.
+    changing: Mutex<commands::Withheld>,
+    link: Link,
+    shadow: Asker,
+    journal: JournalReaders,
+    cluster: Option<(Arc<Shared>, SharedKey)>,
+    listed: OnceLock<Vec<String>>,
+/// Set once this host leads.
+    pub(crate) leader: OnceLock<(Arc<Health>, StageReader)>,
+    /// False while a host of the cluster has a version without admin requests.
+    has_requests: AtomicBool,
+    /// Reads must see at least this sequence.
+    confirmed: AtomicU64,
+    /// Requests that are being executed.
+    active: AtomicUsize,
+    /// This host's file has edits that are not in the log, or lacks a key.
+    pub(crate) has_drift: Arc<AtomicBool>,
+}
+
+impl Service {
+    pub(crate) fn new(loaded: Loaded, link: Link, shadow: Asker, journal: JournalReaders, cluster: Option<Arc<Shared>>) -> Arc<Self> {
+        let Loaded { file, file_keys, secrets_key, log_key, host } = loaded;
+        Arc::new(Self {
+            host, file: Mutex::new(Arc::new(file)), file_keys: Mutex::new(file_keys), secrets_key,
+            store: RwLock::default(), reference: Arc::default(), without_key: Mutex::default(), changing: Mutex::default(),
+            link, shadow, journal, cluster: cluster.zip(log_key), listed: OnceLock::new(), leader: OnceLock::new(),
+            has_requests: AtomicBool::new(false), confirmed: AtomicU64::new(0), active: AtomicUsize::new(0), has_drift: Arc::default(),
+        })
+    }
+
+    /// The instruments that were listed when this host began to lead.
+pub(crate) fn symbols(&self) -> Vec<String> { self.listed.get().cloned().unwrap_or_default() }
+
+/// The CompID of the session with this number.
+    pub(crate) fn comp_id(&self, session: u32) -> Option<String> {
+        self.store().names.comp_ids.get((session as usize).checked_sub(1)?).cloned()
+    }
+
+    fn name(&self) -> &str { self.host.cluster.as_ref().map_or("local", |cluster| &cluster.name) }
+
+    fn store(&self) -> RwLockReadGuard<'_, Store> { self.store.read().unwrap_or_else(PoisonError::into_inner) }
+
+    fn file(&self) -> Arc<HostFile> { Arc::clone(&lock(&self.file)) }
+
+    fn has_requests(&self) -> bool { self.has_requests.load(Ordering::Acquire) }
+
+    /// Logs an empty command. Its commit proves that this host still leads, and that every earlier
+    /// request has been applied.
+    fn barrier(&self) -> Handled<()> {
+        let mut step = Change::default();
+        step.push(&j::AdminCommit::ZERO);
+        let answer = self.link.execute(None, &[step]);
+        let answer = answer.map_err(|_| Response::unavailable("the log does not commit; check the disk and the quorum"))?;
+        self.confirmed.fetch_max(answer.seq, Ordering::AcqRel);
+        Ok(())
+    }
+
+    /// Runs `read` on the shadow engine's thread, once it has everything that is committed now.
+    fn on_engine<T: Send + 'static>(self: &Arc<Self>, read: impl FnOnce(&Self, &Engine) -> T + Send + 'static) -> Handled<T> {
+        let needed = self.confirmed.load(Ordering::Acquire).max(self.journal.committed_seq().saturating_sub(1));
+        let (service, deadline) = (Arc::clone(self), Instant::now() + 2 * COMMAND_TIMEOUT);
+        while self.shadow.with(ENGINE_TIMEOUT, Engine::seq).map_err(Response::unavailable)? < needed {
+            if Instant::now() > deadline {
+                return Err(Response::unavailable("the venue is still catching up with its log; try again").into());
+            }
+            std::thread::sleep(Duration::from_micros(200));
+        }
+        let result = self.shadow.with(ENGINE_TIMEOUT, move |engine| {
+            service.follow(engine);
+            read(&service, engine)
+        });
+        Ok(result.map_err(Response::unavailable)?)
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> { mutex.lock().unwrap_or_else(PoisonError::into_inner) }

@@ -1,0 +1,208 @@
+//! This host's copy of the catalog, with the indexes that planning needs.
+//!
+//! It follows an engine by version, so an update costs as much as what changed.
+
+use crate::server::config::{Config, Instrument, LimitsTable, Venue};
+use admin::entity::status_of;
+use admin::tables::{Fees, Schedule, Status};
+use admin::{Fields, Key, Kind};
+use engine::Engine;
+use engine::state::admin::catalog::Entry;
+use sbe_schemas::header::text;
+use serde::de::DeserializeOwned;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+
+/// Prefix of the catalog keys that hold the entities of the last applied host file.
+pub(super) const BASELINE: &str = "baseline:";
+
+/// Catalog key of that file's digest.
+pub(super) const FILE_DIGEST: &str = "file";
+
+/// An entity as JSON.
+pub(super) type Document = Arc<[u8]>;
+
+pub(super) fn document(value: &impl serde::Serialize) -> Document {
+    serde_json::to_vec(value).expect("keys are strings").into()
+}
+
+pub(super) fn fields(document: &Document) -> Fields {
+    serde_json::from_slice(document).expect("a leader wrote it")
+}
+
+/// Normalized fields as their table type.
+pub(super) fn typed<T: DeserializeOwned>(kind: Kind, fields: &Fields) -> T {
+    kind.parse(fields).expect("a new field needs new rules")
+}
+
+pub(super) fn name_of(padded: &[u8]) -> String { String::from_utf8_lossy(text(padded)).into_owned() }
+
+/// Numbers of instruments and sessions by name.
+#[derive(Clone, Default)]
+pub struct Names {
+    pub(super) instruments: HashMap<String, u32>,
+    pub(super) sessions: HashMap<String, u32>,
+    /// CompIDs by number, from session 1 on.
+    pub(super) comp_ids: Vec<String>,
+}
+
+impl Names {
+    /// Names of everything that the engine has defined.
+    pub fn of(engine: &Engine) -> Self {
+        let mut names = Self::default();
+        names.update(engine);
+        names
+    }
+
+    fn update(&mut self, engine: &Engine) {
+        for instrument in engine.instruments().iter().skip(self.instruments.len()) {
+            self.instruments.insert(name_of(&instrument.symbol), self.instruments.len() as u32 + 1);
+        }
+        for session in engine.sessions().iter().skip(self.comp_ids.len()) {
+            self.comp_ids.push(name_of(&session.comp_id));
+            self.sessions.insert(name_of(&session.comp_id), self.comp_ids.len() as u32);
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Store {
+    version: u64,
+    /// Each entity with the version of its creation.
+    entities: BTreeMap<Key, (u64, Document)>,
+    pub(super) baseline: BTreeMap<Key, Document>,
+    /// `None`: no file has been applied yet, as in a log of an earlier version.
+    pub(super) file_digest: Option<String>,
+    pub(super) names: Names,
+    pub(super) instruments: BTreeMap<String, Instrument>,
+    /// Firm and CompID of each session.
+    members: BTreeSet<(u32, String)>,
+    /// The same for drop copy sessions that are not closed.
+    pub(super) drop_copies: BTreeSet<(u32, String)>,
+    /// Firms and sessions whose permissions name groups of instruments.
+    pub(super) group_holders: BTreeSet<Key>,
+}
+
+impl Store {
+    pub(super) fn is_current(&self, engine: &Engine) -> bool {
+self.version >= engine.admin().catalog.version() && self.names.instruments.len() >= engine.instruments().len() && self.names.sessions.len() >= engine.sessions().len()
+}
+
+/// Takes what is new in `engine`, and returns the entities that changed.
+    pub(super) fn update(&mut self, engine: &Engine) -> Vec<Key> {
+        self.names.update(engine);
+        let mut changed = Vec::new();
+        for Entry { key, value, created, version } in engine.admin().catalog.changes_since(self.version) {
+            self.version = *version;
+            if let Some(key) = Key::from_catalog(key) {
+                self.insert(key.clone(), *created, Arc::clone(value));
+                changed.push(key);
+            } else if let Some(key) = key.strip_prefix(BASELINE.as_bytes()).and_then(Key::from_catalog) {
+                self.baseline.insert(key, Arc::clone(value));
+            } else if **key == *FILE_DIGEST.as_bytes() {
+                self.file_digest = Some(name_of(value));
+            }
+        }
+        changed
+    }
+
+    /// A copy as it will be after these entities have been written.
+    pub(super) fn with<'a>(&self, entities: impl Iterator<Item = (&'a Key, &'a Fields)>) -> Self {
+        let mut copy = self.clone();
+        for (version, (key, fields)) in (self.version + 1..).zip(entities) {
+            let created = self.entities.get(key).map_or(version, |(created, _)| *created);
+            copy.insert(key.clone(), created, document(fields));
+if key.kind == Kind::Instrument { let next = copy.names.instruments.len() as u32 + 1; copy.names.instruments.entry(key.id.clone()).or_insert(next); }
+        }
+        copy
+    }
+
+    fn insert(&mut self, key: Key, created: u64, document: Document) {
+        let new = fields(&document);
+        let old = self.entities.insert(key.clone(), (created, document));
+        if key.kind == Kind::Instrument {
+            self.instruments.insert(key.id.clone(), typed(key.kind, &new));
+        } else if key.kind == Kind::Session {
+            let member = |fields: &Fields| (firm_of(fields), key.id.clone());
+            if let Some(old) = old.map(|(_, old)| member(&fields(&old))) {
+                self.members.remove(&old);
+                self.drop_copies.remove(&old);
+            }
+            self.members.insert(member(&new));
+            if is_drop_copy(&new) { self.drop_copies.insert(member(&new)); }
+        }
+        if new.contains_key("instrument_groups") { self.group_holders.insert(key); } else { self.group_holders.remove(&key); }
+    }
+
+    pub(super) fn has(&self, key: &Key) -> bool { self.entities.contains_key(key) }
+
+    pub(super) fn get(&self, key: &Key) -> Option<Fields> {
+        self.entities.get(key).map(|(_, document)| fields(document))
+    }
+
+    pub(super) fn keys(&self) -> Vec<Key> { self.entities.keys().cloned().collect() }
+
+    /// The entities of a kind from this id on, ordered by id.
+    pub(super) fn range(&self, kind: Kind, from: &str) -> impl Iterator<Item = (&Key, &Document)> + use<'_> {
+        let entities = self.entities.range(Key::new(kind, from)..).take_while(move |(key, _)| key.kind == kind);
+        entities.map(|(key, (_, document))| (key, document))
+    }
+
+    /// The entities of a kind, oldest first.
+    pub(super) fn in_order(&self, kind: Kind) -> Vec<(&Key, Fields)> {
+        let mut all: Vec<_> = self.range(kind, "").map(|(key, document)| (key, fields(document))).collect();
+        all.sort_by_cached_key(|(key, _)| self.entities[key].0);
+        all
+    }
+
+    /// The instruments that are not closed, by number.
+pub(super) fn listed_symbols(&self) -> Vec<String> {
+let listed = self.instruments.values().filter(|i| i.status != Some(Status::Closed));
+let mut symbols: Vec<String> = listed.map(|i| i.symbol.clone()).collect();
+symbols.sort_by_cached_key(|symbol| self.names.instruments.get(symbol));
+symbols
+}
+
+/// The CompIDs of a firm.
+    pub(super) fn sessions_of(&self, firm: u32) -> impl Iterator<Item = &String> {
+        let members = self.members.range((firm, String::new())..);
+        members.take_while(move |(of, _)| *of == firm).map(|(_, comp_id)| comp_id)
+    }
+
+    /// The host's configuration with the venue-wide settings of the log.
+    pub(super) fn settings(&self, host: &Config) -> Config {
+        let mut settings = host.clone();
+        for kind in [Kind::Venue, Kind::Limits, Kind::Hours, Kind::Fees, Kind::Schedule] {
+            self.in_order(kind).iter().for_each(|(key, fields)| set_setting(&mut settings, key, fields));
+        }
+        settings
+    }
+}
+
+/// Replaces one venue-wide setting. Hours keep their position, which is their row in the engine.
+pub(super) fn set_setting(settings: &mut Config, key: &Key, fields: &Fields) {
+    match key.kind {
+        Kind::Venue => {
+            let (comp_id, partition) = (settings.venue.comp_id.clone(), settings.venue.partition);
+            settings.venue = Venue { comp_id, partition, ..typed(key.kind, fields) };
+        }
+        Kind::Limits => settings.limits = typed::<LimitsTable>(key.kind, fields),
+        Kind::Hours => match settings.hours.iter_mut().find(|hours| hours.name == key.id) {
+            Some(hours) => *hours = typed(key.kind, fields),
+            None => settings.hours.push(typed(key.kind, fields)),
+        },
+        Kind::Fees => settings.fee_tier = typed::<Fees>(key.kind, fields).tiers,
+        Kind::Schedule => settings.schedule = typed::<Schedule>(key.kind, fields).lines,
+        _ => {}
+    }
+}
+
+/// The firm of an account or session; 0: none.
+pub(super) fn firm_of(fields: &Fields) -> u32 {
+    fields.get("firm").and_then(|firm| firm.as_u64()).unwrap_or(0) as u32
+}
+
+/// Whether this is a drop copy session that is not closed.
+pub(super) fn is_drop_copy(fields: &Fields) -> bool {
+    fields.get("drop_copy").is_some_and(|is| is == true) && status_of(fields) != Status::Closed
+}

@@ -1,0 +1,148 @@
+//! Public items of earlier versions, for programs that assemble a venue around
+//! [`engine::Partition::new`]. The server does not use them.
+
+pub use super::administration::Names;
+use super::administration::{actions, socket};
+use super::config::Config;
+use super::operator::{Answer, Asker, OPERATOR, cluster, host, show};
+use acceptors::auth::SecretsSender;
+use acceptors::back_pressure::Health;
+use acceptors::command_ring::{CommandSender, Ring};
+use acceptors::order_entry::stage_times::StageReader;
+use admin::Response;
+use anyhow::ensure;
+use app::operator::{COMMAND_TIMEOUT, POLL_INTERVAL};
+use codecs::command_slot::Slot;
+use engine::log::admin_request::encode;
+use sbe_schemas::types::{AdminResult, CommandHead};
+use serde_json::{Value, json};
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread::JoinHandle;
+use std::time::Instant;
+use storage::membership::Shared;
+use sys::local::LocalListener;
+
+/// Serves plain operator commands through a command ring.
+pub struct Operator {
+    listener: LocalListener,
+    config: Config,
+    names: Names,
+    commands: CommandSender,
+    answers: rtrb::Consumer<Answer>,
+    stages: StageReader,
+    /// Health of the host.
+    pub health: Arc<Health>,
+    /// The threads that check secrets.
+    pub secrets: Vec<SecretsSender>,
+    /// The cluster of this host.
+    pub cluster: Option<Arc<Shared>>,
+    asker: Asker,
+    ticket: u32,
+}
+
+impl Operator {
+    /// Listens on the socket in the data directory.
+    ///
+    /// # Errors
+    /// The socket cannot be created there.
+    pub fn open((data, config): (&Path, &Config), names: Names, commands: CommandSender, answers: rtrb::Consumer<Answer>, stages: StageReader, asker: Asker) -> anyhow::Result<Self> {
+        let (listener, config) = (socket::listen(data)?, config.clone());
+        let (health, secrets, cluster, ticket) = Default::default();
+        Ok(Self { listener, config, names, commands, answers, stages, health, secrets, cluster, asker, ticket })
+    }
+
+    /// Serves until `stop` is set.
+    pub fn run(mut self, stop: &AtomicBool) {
+        while !stop.load(Ordering::Acquire) {
+            self.listener.wait(POLL_INTERVAL);
+            let Some(mut stream) = self.listener.accept(COMMAND_TIMEOUT) else { continue };
+            let result = stream.read_line().map_err(Into::into).and_then(|line| self.execute(line.trim()));
+            let response = result.unwrap_or_else(|error| json!({"ok": false, "error": error.to_string()}));
+            let _ = stream.write_line(&response.to_string());
+        }
+    }
+
+    fn execute(&mut self, line: &str) -> anyhow::Result<Value> {
+        Ok(match line.split_once(' ').unwrap_or((line, "")) {
+            ("cluster", words) => cluster::execute(words, self.cluster.as_deref()),
+            ("status", "") => host::status(&self.health),
+            ("timings", "") => host::timings(&self.stages),
+            ("log-level", level) => host::log_level(level),
+            ("show", words) => {
+                let words = words.to_owned();
+                let (table, seq) = self.asker.with(COMMAND_TIMEOUT, move |e| (show::table(&words, e, show::ROWS_MAX), e.seq()))?;
+                let mut table = show::response(table.map_err(anyhow::Error::msg)?, 0..show::ROWS_MAX, seq);
+                table["ok"] = true.into();
+                table
+            }
+            ("reload-secrets", "") => {
+                let secrets = self.config.read_again()?.secrets()?;
+                ensure!(self.secrets.iter().all(|thread| thread.replace(secrets.clone())), "the venue is busy");
+                json!(Response::of(AdminResult::Done))
+            }
+            ("add-instruments", "") => self.add_instruments()?,
+            _ => json!(self.act(line)?),
+        })
+    }
+
+    fn add_instruments(&mut self) -> anyhow::Result<Value> {
+        let wanted = self.config.read_again()?.reference_data()?;
+        let new = self.asker.with(COMMAND_TIMEOUT, move |engine| wanted.new_instruments(engine))?;
+        let new = new.map_err(|refused| self.config.refused(&refused))?;
+        new.iter().try_for_each(|define| self.offer(Slot::of(define).bytes()))?;
+        let (since, last) = (Instant::now(), new.last().map(|define| define.symbol));
+        while self.asker.with(COMMAND_TIMEOUT, move |e| last.is_some_and(|last| e.find_instrument(&last).is_none()))? {
+            ensure!(since.elapsed() < COMMAND_TIMEOUT, "no response from the engine");
+        }
+        self.names = self.asker.with(COMMAND_TIMEOUT, Names::of)?;
+        Ok(json!({"ok": true, "added": new.iter().map(|define| show::name(&define.symbol)).collect::<Value>()}))
+    }
+
+    fn act(&mut self, line: &str) -> anyhow::Result<Response> {
+        let step = actions::encode(&admin::words::market_command(line)?, &self.names)?;
+        self.ticket += 1;
+        let head = CommandHead { gateway: OPERATOR.into(), conn_generation: self.ticket.into(), ..CommandHead::ZERO };
+        self.offer(&encode(head, None, &[step]).concat())?;
+        let since = Instant::now();
+        while since.elapsed() < COMMAND_TIMEOUT {
+            match self.answers.pop() {
+                Ok(answer) if answer.ticket == self.ticket => return Ok(Response { affected: answer.affected, ..Response::of(answer.result) }),
+                _ => std::thread::sleep(POLL_INTERVAL / 100),
+            }
+        }
+        Ok(Response::unknown("no response from the engine"))
+    }
+
+    fn offer(&mut self, slot: &[u8]) -> anyhow::Result<()> {
+        ensure!(self.commands.offer(slot), "the engine accepts no commands now; try again");
+        self.commands.ring_bell();
+        Ok(())
+    }
+}
+
+/// Serves the `cluster` commands on a follower, until it is dropped.
+pub struct FollowerDesk(Arc<AtomicBool>, Option<JoinHandle<()>>);
+
+impl FollowerDesk {
+    /// Listens on the socket in the data directory.
+    ///
+    /// # Errors
+    /// The socket cannot be created there.
+    pub fn open(data: &Path, shared: Arc<Shared>) -> anyhow::Result<Self> {
+        let (listener, stop) = (socket::listen(data)?, Arc::<AtomicBool>::default());
+        let respond = move |line: &str| match line.trim().strip_prefix("cluster") {
+            Some(words) => cluster::execute(words, Some(&shared)),
+            None => json!({"ok": false, "error": "this host does not lead"}),
+        };
+        Ok(Self(Arc::clone(&stop), Some(sys::threads::thread::spawn("operator", move || socket::serve(&listener, &stop, respond)))))
+    }
+}
+
+impl Drop for FollowerDesk {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Release);
+        let _ = self.1.take().map(JoinHandle::join);
+    }
+}

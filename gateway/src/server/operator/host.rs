@@ -1,0 +1,23 @@
+//! Operator commands that concern one host and are not logged.
+
+use crate::server::monitoring::log::set_level;
+use acceptors::back_pressure::Health;
+use acceptors::order_entry::stage_times::StageReader;
+use serde_json::{Value, json};
+
+/// The health of the host, as a table with one row.
+pub(crate) fn status(health: &Health) -> Value {
+    let row = json!({
+        "diskIsLow": health.disk_is_low(),
+        "journalIsStalled": health.is_stalled(),
+        "logAheadOfClockSeconds": health.log_ahead_ns() / 1_000_000_000,
+    });
+    let columns = ["diskIsLow", "journalIsStalled", "logAheadOfClockSeconds"];
+    json!({"ok": true, "columns": columns, "rows": [row], "more": false})
+}
+
+pub(crate) fn timings(stages: &StageReader) -> Value { json!({"ok": true, "timings": stages.json()}) }
+
+pub(crate) fn log_level(level: &str) -> Value {
+    match set_level(level) { Ok(()) => json!({"ok": true, "result": "Done"}), Err(error) => json!({"ok": false, "error": error.to_string()}) }
+}
