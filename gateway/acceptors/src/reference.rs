@@ -1,11 +1,14 @@
 //! Reference data that gateways need and that admin requests change while they run.
 //!
 //! The admin service writes it, also while its host follows, so a failover has nothing to load.
+//! Gateways poll atomics and take a lock only after a change. The access of sessions is read by the
+//! thread that checks secrets (`auth/mod.rs`), which passes a `Grant` to the gateway.
 
 use crate::auth::Secret;
 use codecs::directory::CompId;
 use codecs::trading_day::TradingDay;
 use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
 /// How a session logs on, and what its connections may do.
@@ -37,22 +40,150 @@ pub struct Market {
 /// Shared by the admin service and all gateways of a host.
 #[derive(Default)]
 pub struct Reference {
-    sessions: RwLock<HashMap<CompId, Access>>,
-    market: RwLock<Arc<Market>>,
+    sessions: RwLock<Sessions>,
+    market: RwLock<MarketUpdate>,
+    /// Number of calls of [`Self::set_market`].
+    market_version: AtomicU64,
+}
+
+#[derive(Default)]
+struct Sessions {
+    entries: HashMap<CompId, Arc<Entry>>,
+    /// The password hash that was set last.
+    decoy: String,
+}
+
+/// One version of a session's access.
+struct Entry {
+    access: Access,
+    is_revoked: AtomicBool,
+    disconnects: AtomicU64,
 }
 
 impl Reference {
-    /// Sets the access of a session; `None`: it cannot log on.
+    /// Sets the access of a session; `None`: it cannot log on. A change ends its market data
+    /// connections and its logons in progress.
     pub fn set_access(&self, comp_id: CompId, access: Option<Access>) {
-        let mut sessions = self.sessions.write().unwrap_or_else(PoisonError::into_inner);
-        match access {
-            Some(access) => sessions.insert(comp_id, access),
-            None => sessions.remove(&comp_id),
-        };
+        self.sessions.write().unwrap_or_else(PoisonError::into_inner).set(comp_id, access);
+    }
+
+    /// Logs out the market data connections of a session. It may log on again.
+    pub fn disconnect(&self, comp_id: CompId) {
+        if let Some(grant) = self.grant(&comp_id) {
+            grant.entry.disconnects.fetch_add(1, Ordering::Release);
+        }
     }
 
     /// Replaces the settings of the market.
     pub fn set_market(&self, market: Market) {
-        *self.market.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(market);
+        let Market { currencies, trading_day, heartbeat_s, instruments_max, orders_max } = market;
+        let currencies = Arc::new(currencies);
+        let mut update =
+            MarketUpdate { currencies, trading_day, heartbeat_s, instruments_max, orders_max };
+        // Swapped, so that the old settings are freed outside the lock.
+        std::mem::swap(
+            &mut *self.market.write().unwrap_or_else(PoisonError::into_inner),
+            &mut update,
+        );
+        self.market_version.fetch_add(1, Ordering::Release);
+    }
+
+    /// Replaces all secrets. Sessions that stay keep the rest of their access.
+    pub(crate) fn replace_secrets(&self, secrets: HashMap<CompId, Secret>) {
+        let mut sessions = self.sessions.write().unwrap_or_else(PoisonError::into_inner);
+        let removed = sessions.entries.keys().filter(|comp_id| !secrets.contains_key(*comp_id));
+        for comp_id in removed.copied().collect::<Vec<_>>() {
+            sessions.set(comp_id, None);
+        }
+        for (comp_id, secret) in secrets {
+            let access = match sessions.entries.get(&comp_id) {
+                Some(entry) => Access { secret, ..entry.access },
+                None => Access { secret, venue_tags: false, acts_for_others: false },
+            };
+            sessions.set(comp_id, Some(access));
+        }
+    }
+
+    /// The current access of a session.
+    pub(crate) fn grant(&self, comp_id: &CompId) -> Option<Grant> {
+        let sessions = self.sessions.read().unwrap_or_else(PoisonError::into_inner);
+        let entry = Arc::clone(sessions.entries.get(comp_id)?);
+        Some(Grant { disconnects: entry.disconnects.load(Ordering::Acquire), entry })
+    }
+
+    /// Hash that is checked for an unknown CompID, so that the check takes as long.
+    pub(crate) fn decoy(&self) -> String {
+        self.sessions.read().unwrap_or_else(PoisonError::into_inner).decoy.clone()
+    }
+}
+
+impl Sessions {
+    fn set(&mut self, comp_id: CompId, access: Option<Access>) {
+        if self.entries.get(&comp_id).map(|entry| &entry.access) == access.as_ref() {
+            return;
+        }
+        if let Some(old) = self.entries.remove(&comp_id) {
+            old.is_revoked.store(true, Ordering::Release);
+        }
+        let Some(access) = access else { return };
+        if let Secret::Password { password_hash, .. } = &access.secret {
+            self.decoy.clone_from(password_hash);
+        }
+        let entry = Entry { access, is_revoked: false.into(), disconnects: 0.into() };
+        self.entries.insert(comp_id, Arc::new(entry));
+    }
+}
+
+/// The access against which a connection was checked.
+pub(crate) struct Grant {
+    entry: Arc<Entry>,
+    /// Disconnects before the check.
+    disconnects: u64,
+}
+
+impl Grant {
+    pub(crate) fn access(&self) -> &Access {
+        &self.entry.access
+    }
+
+    /// Whether the access was changed or removed since the check began.
+    pub(crate) fn is_revoked(&self) -> bool {
+        self.entry.is_revoked.load(Ordering::Acquire)
+    }
+
+    /// Whether [`Reference::disconnect`] was called since the check began.
+    pub(crate) fn is_disconnected(&self) -> bool {
+        self.entry.disconnects.load(Ordering::Acquire) != self.disconnects
+    }
+}
+
+/// A [`Market`] that is cloned without an allocation.
+#[derive(Clone, Default)]
+pub(crate) struct MarketUpdate {
+    pub(crate) currencies: Arc<HashMap<Vec<u8>, String>>,
+    pub(crate) trading_day: TradingDay,
+    pub(crate) heartbeat_s: (u32, u32),
+    pub(crate) instruments_max: usize,
+    pub(crate) orders_max: usize,
+}
+
+/// A gateway's subscription to the settings of the market. The default never has an update.
+#[derive(Default)]
+pub(crate) struct MarketWatch {
+    reference: Arc<Reference>,
+    version: u64,
+}
+
+impl MarketWatch {
+    pub(crate) fn new(reference: Arc<Reference>) -> Self {
+        Self { reference, version: 0 }
+    }
+
+    /// The settings, if they were set since the last call. Otherwise it costs one atomic load.
+    #[inline]
+    pub(crate) fn update(&mut self) -> Option<MarketUpdate> {
+        let version = self.reference.market_version.load(Ordering::Acquire);
+        (std::mem::replace(&mut self.version, version) != version)
+            .then(|| self.reference.market.read().unwrap_or_else(PoisonError::into_inner).clone())
     }
 }

@@ -6,6 +6,7 @@ use engine::Event;
 use sbe_schemas::journal::{SessionDefined, ThirdPartyDefined};
 use sbe_schemas::market_data::InstrumentDefinition;
 use std::collections::HashMap;
+use std::sync::Arc;
 
 /// Symbol (55), NUL padded.
 pub type Symbol = [u8; 16];
@@ -21,14 +22,23 @@ pub struct Directory {
     comp_ids: Vec<CompId>,
     sessions: HashMap<CompId, u32>,
     third_parties: Vec<CompId>,
-    currencies: HashMap<Vec<u8>, String>,
+    currencies: Arc<HashMap<Vec<u8>, String>>,
     trading_day: TradingDay,
 }
 
 impl Directory {
     /// An empty directory, with the quote currencies of instruments by symbol.
     pub fn new(currencies: HashMap<Vec<u8>, String>, trading_day: TradingDay) -> Self {
-        Self { currencies, trading_day, ..Self::default() }
+        Self { currencies: Arc::new(currencies), trading_day, ..Self::default() }
+    }
+
+    /// Replaces the quote currencies and the trading day.
+    pub fn set_market(
+        &mut self,
+        currencies: Arc<HashMap<Vec<u8>, String>>,
+        trading_day: TradingDay,
+    ) {
+        (self.currencies, self.trading_day) = (currencies, trading_day);
     }
 
     /// When trading days end.

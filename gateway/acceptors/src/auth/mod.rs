@@ -10,6 +10,7 @@ pub mod logon;
 mod waiting;
 
 use crate::limits::Bucket;
+use crate::reference::{Grant, Reference};
 use argon2::password_hash::phc::PasswordHash;
 use argon2::{Argon2, PasswordVerifier};
 use hmac::{Hmac, KeyInit, Mac};
@@ -48,7 +49,6 @@ pub struct RefusedLogon {
 enum Question {
     Check(Check),
     Log(IpAddr, RefusedLogon),
-    Replace(HashMap<[u8; 24], Secret>),
 }
 
 /// A session's secret, as configured.
@@ -100,7 +100,8 @@ pub struct AuthClient {
     /// Its place among the gateways, from 0.
     gateway: usize,
     questions: SyncSender<Question>,
-    answers: Receiver<Answer>,
+    answers: Receiver<(Answer, Option<Grant>)>,
+    reference: Arc<Reference>,
     /// Addresses with checks that are not answered yet, and how many. Never grows.
     asked: Vec<(IpAddr, usize)>,
     /// Refused Logons that wait to be logged.
@@ -127,7 +128,7 @@ impl AuthClient {
 
     /// For another thread.
     pub fn secrets_sender(&self) -> SecretsSender {
-        SecretsSender(self.questions.clone())
+        SecretsSender(Arc::clone(&self.reference))
     }
 
     /// Has a refused Logon logged, unless too much waits.
@@ -140,7 +141,12 @@ impl AuthClient {
 
     /// The next result, if there is one.
     pub fn answer(&mut self) -> Option<Answer> {
-        let answer = self.answers.try_recv().ok()?;
+        self.answer_with_grant().map(|(answer, _)| answer)
+    }
+
+    /// The same, with the session's access if the secret is right.
+    pub(crate) fn answer_with_grant(&mut self) -> Option<(Answer, Option<Grant>)> {
+        let (answer, grant) = self.answers.try_recv().ok()?;
         let network = network(answer.address);
         if let Some(at) = self.asked.iter().position(|(other, _)| *other == network)
             && let Some((_, count)) = self.asked.get_mut(at)
@@ -150,29 +156,28 @@ impl AuthClient {
                 self.asked.swap_remove(at);
             }
         }
-        Some(answer)
+        Some((answer, grant))
     }
 }
 
 /// Replaces the secrets of a running venue.
 #[derive(Clone)]
-pub struct SecretsSender(SyncSender<Question>);
+pub struct SecretsSender(Arc<Reference>);
 
 impl SecretsSender {
-    /// Logons that are checked from now on need these secrets. `false`: the thread is too busy.
+    /// Logons that are checked from now on need these secrets. Always returns `true`.
     pub fn replace(&self, secrets: HashMap<[u8; 24], Secret>) -> bool {
-        self.0.try_send(Question::Replace(secrets)).is_ok()
+        self.0.replace_secrets(secrets);
+        true
     }
 }
 
 /// The checking thread's end of the queue.
 pub struct Checker {
-    secrets: HashMap<[u8; 24], Secret>,
-    /// Hash that is checked for an unknown CompID, so that the check takes as long.
-    decoy: String,
+    reference: Arc<Reference>,
     questions: Receiver<Question>,
     /// One for each gateway.
-    answers: Vec<SyncSender<Answer>>,
+    answers: Vec<SyncSender<(Answer, Option<Grant>)>>,
     waiting: Waiting,
     log: RefusalLog,
     refused: Arc<AtomicUsize>,
@@ -189,6 +194,13 @@ pub fn auth_ways(
     secrets: HashMap<[u8; 24], Secret>,
     gateways: usize,
 ) -> (Vec<AuthClient>, Checker) {
+    let reference = Arc::<Reference>::default();
+    reference.replace_secrets(secrets);
+    auth_ways_of(reference, gateways)
+}
+
+/// The same with secrets that change: each check reads the current access from `reference`.
+pub fn auth_ways_of(reference: Arc<Reference>, gateways: usize) -> (Vec<AuthClient>, Checker) {
     let (ask, questions) = sync_channel(gateways * (QUEUE_MAX + REFUSED_MAX) + 1);
     let refused = Arc::<AtomicUsize>::default();
     let (clients, answers) = (0..gateways)
@@ -198,24 +210,16 @@ pub fn auth_ways(
                 gateway,
                 questions: ask.clone(),
                 answers: answered,
+                reference: Arc::clone(&reference),
                 asked: Vec::with_capacity(QUEUE_MAX),
                 refused: Arc::clone(&refused),
             };
             (client, answers)
         })
         .unzip();
-    let decoy = decoy(&secrets);
     let log = RefusalLog { budget: Bucket::new(monotonic_ns(), LOGGED_PER_S), dropped: 0 };
     let waiting = Waiting::default();
-    (clients, Checker { secrets, decoy, questions, answers, waiting, log, refused })
-}
-
-fn decoy(secrets: &HashMap<[u8; 24], Secret>) -> String {
-    let hash = |secret: &Secret| match secret {
-        Secret::Password { password_hash, .. } => Some(password_hash.clone()),
-        Secret::Hmac(_) | Secret::Ed25519(_) => None,
-    };
-    secrets.values().find_map(hash).unwrap_or_default()
+    (clients, Checker { reference, questions, answers, waiting, log, refused })
 }
 
 impl Checker {
@@ -236,7 +240,8 @@ impl Checker {
         }
         let Some(check) = self.waiting.next() else { return false };
         let Check { gateway, conn, address, credentials } = check;
-        let is_right = self.check(&credentials);
+        let grant = self.check(&credentials);
+        let is_right = grant.is_some();
         self.waiting.on_checked(address, is_right, monotonic_ns());
         if is_right {
             let comp_id = String::from_utf8_lossy(text(&credentials.comp_id));
@@ -246,16 +251,12 @@ impl Checker {
             self.log.write(address, &RefusedLogon { comp_id, reason, tag: None });
         }
         let answer = Answer { conn, address, is_right };
-        self.answers.get(gateway).is_some_and(|gateway| gateway.send(answer).is_ok())
+        self.answers.get(gateway).is_some_and(|gateway| gateway.send((answer, grant)).is_ok())
     }
 
     fn take(&mut self, question: Question) {
         match question {
             Question::Check(check) => self.waiting.push(check),
-            Question::Replace(secrets) => {
-                self.decoy = decoy(&secrets);
-                self.secrets = secrets;
-            }
             Question::Log(address, refused) => {
                 self.refused.fetch_sub(1, Ordering::Relaxed);
                 self.log.write(address, &refused);
@@ -263,22 +264,32 @@ impl Checker {
         }
     }
 
-    fn check(&self, credentials: &Credentials) -> bool {
-        let secret = self.secrets.get(&credentials.comp_id);
-        match &credentials.proof {
+    /// `None`: the CompID is unknown or the secret is wrong.
+    fn check(&self, credentials: &Credentials) -> Option<Grant> {
+        let grant = self.reference.grant(&credentials.comp_id);
+        let secret = grant.as_ref().map(|grant| &grant.access().secret);
+        let is_right = match &credentials.proof {
             Proof::Password { username, password } => {
-                self.check_password(&credentials.comp_id, text(username), text(password))
+                self.check_password(secret, &credentials.comp_id, text(username), text(password))
             }
             Proof::Signature { signed: (bytes, count), signature } => {
                 check_signature(secret, bytes.get(..*count).unwrap_or(&[]), signature)
             }
-        }
+        };
+        grant.filter(|_| is_right)
     }
 
-    fn check_password(&self, comp_id: &[u8; 24], username: &[u8], password: &[u8]) -> bool {
-        let (wanted, hash) = match self.secrets.get(comp_id) {
+    fn check_password(
+        &self,
+        secret: Option<&Secret>,
+        comp_id: &[u8; 24],
+        username: &[u8],
+        password: &[u8],
+    ) -> bool {
+        let decoy = self.reference.decoy();
+        let (wanted, hash) = match secret {
             Some(Secret::Password { username, password_hash }) => (Some(username), password_hash),
-            _ => (None, &self.decoy),
+            _ => (None, &decoy),
         };
         let Ok(hash) = PasswordHash::new(hash) else { return false };
         let right = Argon2::default().verify_password(password, &hash).is_ok();

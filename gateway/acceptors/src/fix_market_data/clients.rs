@@ -9,6 +9,7 @@ use crate::fix_market_data::messages::{
 use crate::fix_market_data::requests::{Answers, Desk, ELSEWHERE};
 use crate::fix_market_data::session::{Rules, Session};
 use crate::fix_market_data::streams::{Due, MESSAGE_ENTRIES_MAX};
+use crate::reference::Grant;
 use net::{ConnId, StreamTransport};
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -26,6 +27,8 @@ pub(super) struct Client {
     pub(super) desk: Desk,
     /// The secret was correct.
     pub(super) may_enter: bool,
+    /// The access against which its secret was checked.
+    grant: Option<Grant>,
     /// The connection has unread bytes.
     pub(super) readable: bool,
     /// The client has closed its side of the connection.
@@ -73,6 +76,7 @@ impl Client {
             session,
             desk: Desk::default(),
             may_enter: false,
+            grant: None,
             readable: false,
             gone: false,
             garbage_bytes: 0,
@@ -82,6 +86,19 @@ impl Client {
             again_at: u64::MAX,
             turn: 0,
         }
+    }
+
+    /// Its secret is right.
+    pub(super) fn on_granted(&mut self, grant: Grant) {
+        if grant.access().venue_tags {
+            self.session.enable_venue_tags();
+        }
+        (self.may_enter, self.grant) = (true, Some(grant));
+    }
+
+    /// Whether the operator has disconnected the session, or changed or removed its access.
+    pub(super) fn is_ended_by_operator(&self) -> bool {
+        self.grant.as_ref().is_some_and(|grant| grant.is_revoked() || grant.is_disconnected())
     }
 
     /// A client with a correct secret no longer counts as pending: it waits for the venue.

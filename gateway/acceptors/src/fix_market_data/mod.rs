@@ -24,6 +24,7 @@ pub mod streams;
 use crate::admission::{self, Admission};
 use crate::auth::AuthClient;
 use crate::limits::ConnectionLimits;
+use crate::reference::{MarketWatch, Reference};
 use books::Books;
 use clients::Client;
 use codecs::fix::fields::Scanner;
@@ -116,6 +117,7 @@ pub struct FixFeed {
     settings: Settings,
     transport: Box<dyn StreamTransport + Send>,
     auth: AuthClient,
+    market: MarketWatch,
     packets: Packets,
     books: Books,
     feed: Feed,
@@ -145,6 +147,7 @@ impl FixFeed {
             settings,
             transport,
             auth,
+            market: MarketWatch::default(),
             packets,
             books,
             feed: Feed::Closed,
@@ -158,6 +161,11 @@ impl FixFeed {
             ahead_ns: 0,
             stopping: false,
         }
+    }
+
+    /// Takes currencies, heartbeat bounds and limits from `reference`, once it has a market.
+    pub fn follow_reference(&mut self, reference: Arc<Reference>) {
+        self.market = MarketWatch::new(reference);
     }
 
     /// Serves until `stop` is set and every client has got its Logout. `clock` returns the time and
@@ -185,6 +193,7 @@ impl FixFeed {
     pub fn turn(&mut self, now: u64) -> usize {
         let mut done = self.take_packets(now);
         done += self.take_net_events(now);
+        self.follow_market();
         self.take_answers();
         let is_tick = now >= self.next_tick;
         if is_tick {
@@ -226,6 +235,14 @@ impl FixFeed {
     /// Whether all clients are disconnected.
     pub fn has_stopped(&self) -> bool {
         self.stopping && self.clients.iter().all(Option::is_none)
+    }
+
+    fn follow_market(&mut self) {
+        let Some(market) = self.market.update() else { return };
+        self.settings.currencies = Arc::unwrap_or_clone(market.currencies);
+        self.settings.heartbeat_s = market.heartbeat_s;
+        self.settings.instruments_max = market.instruments_max;
+        self.settings.orders_max = market.orders_max;
     }
 
     fn take_packets(&mut self, now: u64) -> usize {
@@ -325,11 +342,11 @@ impl FixFeed {
     }
 
     fn take_answers(&mut self) {
-        while let Some(answer) = self.auth.answer() {
+        while let Some((answer, grant)) = self.auth.answer_with_grant() {
             if answer.is_right && self.is_full() {
                 self.end(answer.conn, Close::Now);
-            } else if answer.is_right {
-                self.with(answer.conn, |client| client.may_enter = true);
+            } else if let Some(grant) = grant {
+                self.with(answer.conn, |client| client.on_granted(grant));
             } else {
                 // Closed without a Logout, as in order entry.
                 self.end(answer.conn, Close::Flushed);
@@ -352,6 +369,13 @@ impl FixFeed {
         let rules = rules(&self.settings, self.ahead_ns);
         let mut action = SessionAction::Nothing;
         let mut done = 0;
+        if (is_tick || client.may_enter) && client.is_ended_by_operator() {
+            self.replies.clear();
+            client.session.end_by_operator(now, &rules, &mut self.replies);
+            clients::send(&mut *self.transport, id, self.replies.bytes());
+            self.end(id, Close::Flushed);
+            return 1;
+        }
         if client.may_enter && self.books.is_complete() {
             client.may_enter = false;
             self.replies.clear();

@@ -456,6 +456,18 @@ impl Session {
         SessionAction::Nothing
     }
 
+    /// Adds the venue's own tags to all messages.
+    pub(super) fn enable_venue_tags(&mut self) {
+        self.venue_tags = true;
+    }
+
+    /// Writes the Logout for a disconnect by the operator, if the client is logged on.
+    pub(super) fn end_by_operator(&mut self, now: u64, rules: &Rules<'_>, out: &mut Replies) {
+        if self.state == State::Live {
+            self.send_away(now, logout_text(LogoutReason::Operator), rules, out);
+        }
+    }
+
     /// Starts the planned stop: News, then a Logout, with `grace_ns` for the answer.
     pub fn begin_stop(&mut self, now: u64, grace_ns: u64, rules: &Rules<'_>, out: &mut Replies) {
         if self.state == State::Live {

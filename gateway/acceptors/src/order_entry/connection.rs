@@ -18,6 +18,7 @@ pub use crate::auth::{Credentials, Proof, RefusedLogon, SIGNED_BYTES_MAX};
 pub use crate::command_ring::Ring;
 pub use crate::limits::ConnectionLimits;
 pub(crate) use crate::limits::{Bucket, NS_PER_S, silence_ns};
+use crate::reference::Access;
 use codecs::command_slot::Slot;
 use codecs::directory::Directory;
 use codecs::fix::fields::Scanner;
@@ -151,7 +152,7 @@ pub struct Connection {
     refusal: Option<Refusal>,
     /// FIX: messages have the venue's own tags.
     venue_tags: bool,
-    /// Whether the session is in [`Shared::acting`]; looked up once, at logon.
+    /// Whether the session sends requests for others; looked up once, at logon.
     acts_for_others: bool,
     /// Why the first message was refused, for the log.
     refused: Option<RefusedLogon>,
@@ -421,6 +422,12 @@ impl Connection {
     /// The secret to check. Can be taken once.
     pub fn take_credentials(&mut self) -> Option<Credentials> {
         self.credentials.take()
+    }
+
+    /// The secret is right: applies the session's options.
+    pub(crate) fn on_granted(&mut self, access: &Access) {
+        self.venue_tags |= access.venue_tags;
+        self.acts_for_others |= access.acts_for_others;
     }
 
     /// Answer to a wrong secret; `None`: there is none.

@@ -28,6 +28,7 @@ use crate::order_entry::connection::{Connection, Outcome, Refusal, Shared, Tick,
 use crate::order_entry::resend_cursor::ResendCursor;
 use crate::order_entry::stage_times::StageClock;
 use crate::order_entry::stopping::Stopping;
+use crate::reference::{Grant, MarketWatch, Reference};
 use codecs::command_slot::Slot;
 use codecs::directory::Directory;
 use codecs::fix::fields::Scanner;
@@ -86,6 +87,8 @@ struct Client {
     id: ConnId,
     address: IpAddr,
     connection: Connection,
+    /// The access against which its secret was checked.
+    grant: Option<Grant>,
     flow: ResendCursor,
     /// Whether it is in the queue of connections with unread bytes.
     queued: bool,
@@ -111,6 +114,10 @@ struct Client {
 }
 
 impl Client {
+    fn is_revoked(&self) -> bool {
+        self.grant.as_ref().is_some_and(Grant::is_revoked)
+    }
+
     fn as_pending_logon(&self) -> Option<PendingLogon> {
         let (deadline, shown) =
             self.connection.as_pending_logon().filter(|_| self.entering.is_none())?;
@@ -137,6 +144,7 @@ pub struct Gateway {
     outbox: OutboxClient,
     auth: AuthClient,
     directory: Directory,
+    market: MarketWatch,
     scanner: Scanner,
     slot: Slot,
     tickets: u64,
@@ -189,6 +197,7 @@ impl Gateway {
             outbox,
             auth,
             directory,
+            market: MarketWatch::default(),
             scanner: Scanner::new(),
             slot: Slot::EMPTY,
             tickets: 0,
@@ -204,6 +213,11 @@ impl Gateway {
             operator: None,
             stages: None,
         }
+    }
+
+    /// Takes currencies and the trading day from `reference`, once it has a market.
+    pub fn follow_reference(&mut self, reference: Arc<Reference>) {
+        self.market = MarketWatch::new(reference);
     }
 
     /// Sets the host's health, on which the gateway acts from now on.
@@ -254,6 +268,10 @@ impl Gateway {
         self.last_turn = now;
         // Silence is judged only after all waiting bytes are read.
         let mut done = self.take_net_events(now);
+        // After the poll, so that no message is read with settings from before it was sent.
+        if let Some(market) = self.market.update() {
+            self.directory.set_market(market.currencies, market.trading_day);
+        }
         done += self.take_answers();
         // First, because unread messages can wait in a socket but obligations cannot.
         done += self.offer_obligations();
@@ -343,6 +361,7 @@ impl Gateway {
             id: conn,
             address,
             connection: Connection::new(now, protocol, head, &self.settings.limits),
+            grant: None,
             flow,
             queued: false,
             gone: None,
@@ -530,15 +549,17 @@ impl Gateway {
 
     fn take_answers(&mut self) -> usize {
         let mut done = 0;
-        while let Some(answer) = self.auth.answer() {
+        while let Some((answer, grant)) = self.auth.answer_with_grant() {
             done += 1;
             let known = self.client(answer.conn).is_some_and(|c| c.connection.session() != 0);
-            if answer.is_right && known && self.is_full() {
+            let grant = grant.filter(|grant| known && !grant.is_revoked());
+            if grant.is_some() && self.is_full() {
                 self.remove(answer.conn, Close::Now);
-            } else if answer.is_right && known {
+            } else if let Some(grant) = grant {
                 let turns = self.connected.turns_of_others();
                 if let Some(client) = self.client(answer.conn) {
-                    client.entering = Some(turns);
+                    client.connection.on_granted(grant.access());
+                    (client.grant, client.entering) = (Some(grant), Some(turns));
                     self.obliged = true;
                 }
             } else {

@@ -71,7 +71,7 @@ impl Gateway {
                 generation: event.head.generation.get(),
             };
             client.flow.begin(outbox, event.head.number.get());
-            self.enqueue(id); // Messages after the Logon may be read now.
+            self.begin_reading(id);
         } else if client.flow.tail == 0 {
             // Refused at logon with a sequence number: the only message of this connection.
             client.flow.begin(OutboxId { session: 0, generation: 0 }, event.head.number.get());
@@ -88,6 +88,16 @@ impl Gateway {
             }
         } else if let Some(client) = self.client(id) {
             client.flow.keep(event, now);
+        }
+    }
+
+    /// Reads the messages after an accepted logon, unless the access was revoked meanwhile: the
+    /// engine may have applied the revocation before the logon.
+    fn begin_reading(&mut self, conn: ConnId) {
+        if self.client(conn).is_some_and(|client| client.is_revoked()) {
+            self.hang_up(conn, DisconnectReason::Closed);
+        } else {
+            self.enqueue(conn);
         }
     }
 
@@ -195,7 +205,7 @@ impl Gateway {
                 client.flow.begin(outbox, ack.next_seq_no.get());
                 client.flow.interleaves = true;
                 self.send_control(now, conn, event);
-                self.enqueue(conn); // Messages after the Establish may be read now.
+                self.begin_reading(conn);
             }
             // Omitted for a client that is behind: the number in it would be ahead of the messages
             // still to come.
