@@ -35,7 +35,11 @@ impl Change {
     }
 
     /// Adds a command, and returns its slot.
-pub fn push<M: Message>(&mut self, command: &M) -> &[u8] { let start = self.commands.len(); append_slot(command, &mut self.commands); &self.commands[start..] }
+    pub fn push<M: Message>(&mut self, command: &M) -> &[u8] {
+        let start = self.commands.len();
+        append_slot(command, &mut self.commands);
+        &self.commands[start..]
+    }
 
     /// Adds a catalog entry.
     pub fn put(&mut self, key: &[u8], value: &[u8]) {

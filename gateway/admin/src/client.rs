@@ -81,8 +81,10 @@ pub fn local(data: &Path, request: &Request) -> Value {
     {
         result = match &request.operation {
             Operation::Words(line) if !request.dry_run && !request.is_id_given => {
-// No id is returned, because a retry would not be safe.
-return call_socket(data, line).unwrap_or_else(|failure| json!(failure.response(request.is_command()))); }
+                // No id is returned, because a retry would not be safe.
+                return call_socket(data, line)
+                    .unwrap_or_else(|failure| json!(failure.response(request.is_command())));
+            }
             _ => Err(Failure::Unreachable(
                 "the venue runs an earlier version; upgrade it first".into(),
             )),

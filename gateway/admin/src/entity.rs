@@ -8,7 +8,8 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use std::fmt; use std::sync::LazyLock;
+use std::fmt;
+use std::sync::LazyLock;
 
 /// The fields of an entity.
 pub type Fields = Map<String, Value>;
@@ -129,15 +130,19 @@ impl Kind {
     }
 
     /// The fields without the id, and without those that have their default value.
-pub fn without_defaults(self, fields: &Fields) -> Fields {
-static PROPERTIES: LazyLock<Vec<Fields>> = LazyLock::new(|| Kind::ALL.iter().map(|kind| kind.properties()).collect());
-let default = |name: &str| PROPERTIES[self as usize].get(name).map(|schema| &schema["default"]);
-let mut fields = fields.clone();
-fields.retain(|name, value| default(name) != Some(value) && !self.id_fields().contains(&name.as_str()));
-fields
-}
+    pub fn without_defaults(self, fields: &Fields) -> Fields {
+        static PROPERTIES: LazyLock<Vec<Fields>> =
+            LazyLock::new(|| Kind::ALL.iter().map(|kind| kind.properties()).collect());
+        let default =
+            |name: &str| PROPERTIES[self as usize].get(name).map(|schema| &schema["default"]);
+        let mut fields = fields.clone();
+        fields.retain(|name, value| {
+            default(name) != Some(value) && !self.id_fields().contains(&name.as_str())
+        });
+        fields
+    }
 
-/// The fields as the table type of this kind.
+    /// The fields as the table type of this kind.
     ///
     /// # Errors
     /// See [`Self::normalize`].

@@ -47,10 +47,29 @@ impl Operator {
     ///
     /// # Errors
     /// The socket cannot be created there.
-    pub fn open((data, config): (&Path, &Config), names: Names, commands: CommandSender, answers: rtrb::Consumer<Answer>, stages: StageReader, asker: Asker) -> anyhow::Result<Self> {
+    pub fn open(
+        (data, config): (&Path, &Config),
+        names: Names,
+        commands: CommandSender,
+        answers: rtrb::Consumer<Answer>,
+        stages: StageReader,
+        asker: Asker,
+    ) -> anyhow::Result<Self> {
         let (listener, config) = (socket::listen(data)?, config.clone());
         let (health, secrets, cluster, ticket) = Default::default();
-        Ok(Self { listener, config, names, commands, answers, stages, health, secrets, cluster, asker, ticket })
+        Ok(Self {
+            listener,
+            config,
+            names,
+            commands,
+            answers,
+            stages,
+            health,
+            secrets,
+            cluster,
+            asker,
+            ticket,
+        })
     }
 
     /// Serves until `stop` is set.
@@ -58,8 +77,10 @@ impl Operator {
         while !stop.load(Ordering::Acquire) {
             self.listener.wait(POLL_INTERVAL);
             let Some(mut stream) = self.listener.accept(COMMAND_TIMEOUT) else { continue };
-            let result = stream.read_line().map_err(Into::into).and_then(|line| self.execute(line.trim()));
-            let response = result.unwrap_or_else(|error| json!({"ok": false, "error": error.to_string()}));
+            let result =
+                stream.read_line().map_err(Into::into).and_then(|line| self.execute(line.trim()));
+            let response =
+                result.unwrap_or_else(|error| json!({"ok": false, "error": error.to_string()}));
             let _ = stream.write_line(&response.to_string());
         }
     }
@@ -72,14 +93,20 @@ impl Operator {
             ("log-level", level) => host::log_level(level),
             ("show", words) => {
                 let words = words.to_owned();
-                let (table, seq) = self.asker.with(COMMAND_TIMEOUT, move |e| (show::table(&words, e, show::ROWS_MAX), e.seq()))?;
-                let mut table = show::response(table.map_err(anyhow::Error::msg)?, 0..show::ROWS_MAX, seq);
+                let (table, seq) = self.asker.with(COMMAND_TIMEOUT, move |e| {
+                    (show::table(&words, e, show::ROWS_MAX), e.seq())
+                })?;
+                let mut table =
+                    show::response(table.map_err(anyhow::Error::msg)?, 0..show::ROWS_MAX, seq);
                 table["ok"] = true.into();
                 table
             }
             ("reload-secrets", "") => {
                 let secrets = self.config.read_again()?.secrets()?;
-                ensure!(self.secrets.iter().all(|thread| thread.replace(secrets.clone())), "the venue is busy");
+                ensure!(
+                    self.secrets.iter().all(|thread| thread.replace(secrets.clone())),
+                    "the venue is busy"
+                );
                 json!(Response::of(AdminResult::Done))
             }
             ("add-instruments", "") => self.add_instruments()?,
@@ -93,22 +120,35 @@ impl Operator {
         let new = new.map_err(|refused| self.config.refused(&refused))?;
         new.iter().try_for_each(|define| self.offer(Slot::of(define).bytes()))?;
         let (since, last) = (Instant::now(), new.last().map(|define| define.symbol));
-        while self.asker.with(COMMAND_TIMEOUT, move |e| last.is_some_and(|last| e.find_instrument(&last).is_none()))? {
+        while self.asker.with(COMMAND_TIMEOUT, move |e| {
+            last.is_some_and(|last| e.find_instrument(&last).is_none())
+        })? {
             ensure!(since.elapsed() < COMMAND_TIMEOUT, "no response from the engine");
         }
         self.names = self.asker.with(COMMAND_TIMEOUT, Names::of)?;
-        Ok(json!({"ok": true, "added": new.iter().map(|define| show::name(&define.symbol)).collect::<Value>()}))
+        Ok(
+            json!({"ok": true, "added": new.iter().map(|define| show::name(&define.symbol)).collect::<Value>()}),
+        )
     }
 
     fn act(&mut self, line: &str) -> anyhow::Result<Response> {
         let step = actions::encode(&admin::words::market_command(line)?, &self.names)?;
         self.ticket += 1;
-        let head = CommandHead { gateway: OPERATOR.into(), conn_generation: self.ticket.into(), ..CommandHead::ZERO };
+        let head = CommandHead {
+            gateway: OPERATOR.into(),
+            conn_generation: self.ticket.into(),
+            ..CommandHead::ZERO
+        };
         self.offer(&encode(head, None, &[step]).concat())?;
         let since = Instant::now();
         while since.elapsed() < COMMAND_TIMEOUT {
             match self.answers.pop() {
-                Ok(answer) if answer.ticket == self.ticket => return Ok(Response { affected: answer.affected, ..Response::of(answer.result) }),
+                Ok(answer) if answer.ticket == self.ticket => {
+                    return Ok(Response {
+                        affected: answer.affected,
+                        ..Response::of(answer.result)
+                    });
+                }
                 _ => std::thread::sleep(POLL_INTERVAL / 100),
             }
         }
@@ -136,7 +176,12 @@ impl FollowerDesk {
             Some(words) => cluster::execute(words, Some(&shared)),
             None => json!({"ok": false, "error": "this host does not lead"}),
         };
-        Ok(Self(Arc::clone(&stop), Some(sys::threads::thread::spawn("operator", move || socket::serve(&listener, &stop, respond)))))
+        Ok(Self(
+            Arc::clone(&stop),
+            Some(sys::threads::thread::spawn("operator", move || {
+                socket::serve(&listener, &stop, respond)
+            })),
+        ))
     }
 }
 

@@ -1,7 +1,8 @@
 //! Unix sockets for the operator of this host. File permissions decide who may connect.
 
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use std::fs::{self, File, Permissions};
-use rustix::event::{PollFd, PollFlags, Timespec, poll}; use std::io::{self, BufRead, BufReader, Read, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::{UnixListener, UnixStream};
@@ -33,9 +34,14 @@ impl LocalListener {
     }
 
     /// Waits until a connection arrives, at most for `timeout`.
-pub fn wait(&self, timeout: Duration) { let _ = poll(&mut [PollFd::new(&self.0, PollFlags::IN)], Timespec::try_from(timeout).ok().as_ref()); }
+    pub fn wait(&self, timeout: Duration) {
+        let _ = poll(
+            &mut [PollFd::new(&self.0, PollFlags::IN)],
+            Timespec::try_from(timeout).ok().as_ref(),
+        );
+    }
 
-/// The next connection, with `timeout` for each line. `None`: none has arrived, or it was closed.
+    /// The next connection, with `timeout` for each line. `None`: none has arrived, or it was closed.
     pub fn accept(&self, timeout: Duration) -> Option<LocalStream> {
         let (stream, _) = self.0.accept().ok()?;
         stream.set_nonblocking(false).ok()?;
@@ -106,18 +112,20 @@ impl LocalStream {
     }
 
     /// Reads the only line that the peer sends, without its end.
-///
-/// # Errors
-/// An error of the kernel; `InvalidData`: it exceeds `bytes_max` or is not text.
-pub fn read_request(&mut self, bytes_max: usize) -> io::Result<String> {
-let mut line = String::new();
-BufReader::new(&self.0).take(bytes_max as u64 + 1).read_line(&mut line)?;
-line.truncate(line.trim_end_matches('\n').len());
-if line.len() > bytes_max { return Err(io::Error::new(io::ErrorKind::InvalidData, "the line is too long")); }
-Ok(line)
-}
+    ///
+    /// # Errors
+    /// An error of the kernel; `InvalidData`: it exceeds `bytes_max` or is not text.
+    pub fn read_request(&mut self, bytes_max: usize) -> io::Result<String> {
+        let mut line = String::new();
+        BufReader::new(&self.0).take(bytes_max as u64 + 1).read_line(&mut line)?;
+        line.truncate(line.trim_end_matches('\n').len());
+        if line.len() > bytes_max {
+            return Err(io::Error::new(io::ErrorKind::InvalidData, "the line is too long"));
+        }
+        Ok(line)
+    }
 
-/// Sends a line.
+    /// Sends a line.
     ///
     /// # Errors
     /// An error of the kernel.

@@ -10,7 +10,10 @@ pub fn available_bytes() -> u64 {
     let own = cgroups.lines().find_map(|line| line.strip_prefix("0::/")).unwrap_or_default();
     let left_in = |group: &Path| {
         let group = Path::new("/sys/fs/cgroup").join(group);
-        Some(number(group.join("memory.max"), "")?.saturating_sub(number(group.join("memory.stat"), "anon ")?))
+        Some(
+            number(group.join("memory.max"), "")?
+                .saturating_sub(number(group.join("memory.stat"), "anon ")?),
+        )
     };
     let of_host = number("/proc/meminfo", "MemAvailable:").map_or(u64::MAX, |kib| kib << 10);
     Path::new(own).ancestors().filter_map(left_in).fold(of_host, u64::min)
@@ -18,8 +21,13 @@ pub fn available_bytes() -> u64 {
 
 /// Bytes that can still be mapped under `ulimit -v` and `ulimit -d`.
 pub fn address_space_left() -> u64 {
-    let left = |resource, used| Some(getrlimit(resource).current?.saturating_sub(number("/proc/self/status", used)? << 10));
-    [left(Resource::As, "VmSize:"), left(Resource::Data, "VmData:")].into_iter().flatten().fold(u64::MAX, u64::min)
+    let left = |resource, used| {
+        Some(getrlimit(resource).current?.saturating_sub(number("/proc/self/status", used)? << 10))
+    };
+    [left(Resource::As, "VmSize:"), left(Resource::Data, "VmData:")]
+        .into_iter()
+        .flatten()
+        .fold(u64::MAX, u64::min)
 }
 
 /// The number after `label` at the start of a line.

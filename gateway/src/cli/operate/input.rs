@@ -10,29 +10,42 @@ use serde_json::Value;
 use std::path::Path;
 
 /// Tables and keys of a host's file that are not reference data.
-const HOST_TABLES: [&str; 8] = ["host", "fix", "sbe", "tls", "fix_market_data", "feed", "log_stream", "cluster"];
-const HOST_KEYS: [(Kind, &str); 3] = [(Kind::Venue, "comp_id"), (Kind::Venue, "partition"), (Kind::Limits, "event_slots")];
+const HOST_TABLES: [&str; 8] =
+    ["host", "fix", "sbe", "tls", "fix_market_data", "feed", "log_stream", "cluster"];
+const HOST_KEYS: [(Kind, &str); 3] =
+    [(Kind::Venue, "comp_id"), (Kind::Venue, "partition"), (Kind::Limits, "event_slots")];
 
 pub(super) fn operation(words: &[&str]) -> anyhow::Result<Operation> {
     if let ["apply", file] = words {
-        return Ok(Operation::Command(Command::Apply(tables(Path::new(file)).with_context(|| (*file).to_owned())?)));
+        return Ok(Operation::Command(Command::Apply(
+            tables(Path::new(file)).with_context(|| (*file).to_owned())?,
+        )));
     }
     let mut operation = admin::words::operation(words)?;
-    if let Operation::Command(Command::Create(_, fields) | Command::Set(_, fields)) = &mut operation {
+    if let Operation::Command(Command::Create(_, fields) | Command::Set(_, fields)) = &mut operation
+    {
         read_secrets(fields)?;
     }
     Ok(operation)
 }
 
 fn tables(file: &Path) -> anyhow::Result<Fields> {
-    let text = String::from_utf8(sys::fs::file::read(file)?).ok().filter(|text| !text.contains('\0'));
-    let mut tables: Fields = toml::from_str(&text.context("the file is not UTF-8; save it with that encoding")?)?;
-    let mut skipped: Vec<&str> = HOST_TABLES.into_iter().filter(|name| tables.remove(*name).is_some()).collect();
+    let text =
+        String::from_utf8(sys::fs::file::read(file)?).ok().filter(|text| !text.contains('\0'));
+    let mut tables: Fields =
+        toml::from_str(&text.context("the file is not UTF-8; save it with that encoding")?)?;
+    let mut skipped: Vec<&str> =
+        HOST_TABLES.into_iter().filter(|name| tables.remove(*name).is_some()).collect();
     for (kind, name) in HOST_KEYS {
-        skipped.extend(entities_mut(&mut tables, kind).filter_map(|fields| fields.remove(name).map(|_| name)));
+        skipped.extend(
+            entities_mut(&mut tables, kind).filter_map(|fields| fields.remove(name).map(|_| name)),
+        );
     }
     if !skipped.is_empty() {
-        eprintln!("portcullis: host settings apply only at a restart, and are skipped: {}", skipped.join(", "));
+        eprintln!(
+            "portcullis: host settings apply only at a restart, and are skipped: {}",
+            skipped.join(", ")
+        );
     }
     for kind in [Kind::Session, Kind::ApiKey, Kind::AdminKey] {
         entities_mut(&mut tables, kind).try_for_each(read_secrets)?;
@@ -43,12 +56,18 @@ fn tables(file: &Path) -> anyhow::Result<Fields> {
 fn read_secrets(fields: &mut Fields) -> anyhow::Result<()> {
     for name in ["password", "password_hash", "hmac_key", "secret", "token"] {
         let Some(Value::String(place)) = fields.get_mut(name) else { continue };
-        if place == REDACTED || name == "password_hash" && !is_place(place) { continue; }
+        if place == REDACTED || name == "password_hash" && !is_place(place) {
+            continue;
+        }
         let secret = key_at(place, 1).ok_or_else(|| match is_place(place) {
             true => anyhow!("{name}: there is nothing at {place}"),
-            false => anyhow!("{name}: give the place of the secret: env:NAME, file:PATH or text:VALUE"),
+            false => {
+                anyhow!("{name}: give the place of the secret: env:NAME, file:PATH or text:VALUE")
+            }
         })?;
-        *place = String::from_utf8(secret).ok().with_context(|| format!("{name}: commands take only secrets that are text"))?;
+        *place = String::from_utf8(secret)
+            .ok()
+            .with_context(|| format!("{name}: commands take only secrets that are text"))?;
     }
     Ok(())
 }

@@ -49,26 +49,45 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
     if let ["fields", kind] = words[..] {
         let kind = admin::words::kind(kind)?;
         end_with_reader();
-        if args.json { println!("{}", json!(Response::data(kind.properties()))) } else { print::fields(kind) }
+        if args.json {
+            println!("{}", json!(Response::data(kind.properties())))
+        } else {
+            print::fields(kind)
+        }
         return Ok(ExitCode::SUCCESS);
     }
     let operation = match input::operation(&words) {
         Ok(operation) => operation,
-        Err(error) => return Ok(fail(args, &json!(Response::rejected(AdminResult::Invalid, format!("{error:#}"))))),
+        Err(error) => {
+            return Ok(fail(
+                args,
+                &json!(Response::rejected(AdminResult::Invalid, format!("{error:#}"))),
+            ));
+        }
     };
     let user = ["SUDO_USER", "USER", "LOGNAME"].iter().find_map(|name| std::env::var(name).ok());
     let caller = Caller::Local(format!("user:{}", user.as_deref().unwrap_or("unknown")));
-    let request = Request { dry_run: args.dry_run, ..Request::new(args.request_id.clone(), caller, operation) };
+    let request = Request {
+        dry_run: args.dry_run,
+        ..Request::new(args.request_id.clone(), caller, operation)
+    };
     let response = admin::client::local(&args.data, &request);
     end_with_reader();
-    if response["ok"] != true { return Ok(fail(args, &response)); }
-    if args.json { println!("{response}") } else { print::response(&request.operation, &response)? }
+    if response["ok"] != true {
+        return Ok(fail(args, &response));
+    }
+    if args.json {
+        println!("{response}")
+    } else {
+        print::response(&request.operation, &response)?
+    }
     Ok(ExitCode::SUCCESS)
 }
 
 fn fail(args: &OperateArgs, response: &Value) -> ExitCode {
     let text = |name: &str| response[name].as_str();
-    let is_of_engine = text("error").is_none() || response["sequence"].is_u64() && response["problems"].is_null();
+    let is_of_engine =
+        text("error").is_none() || response["sequence"].is_u64() && response["problems"].is_null();
     // A retry that does not get through says nothing about the first attempt.
     let is_failed_retry = text("outcome") == Some("unavailable") && args.request_id.is_some();
     let is_unknown = is_failed_retry || text("outcome") == Some("unknown");
@@ -77,7 +96,8 @@ fn fail(args: &OperateArgs, response: &Value) -> ExitCode {
     } else if is_of_engine && !is_unknown {
         println!("refused: {}", text("result").unwrap_or_default());
     }
-    if let Some(error) = text("error").filter(|_| !args.json || text("outcome") != Some("rejected")) {
+    if let Some(error) = text("error").filter(|_| !args.json || text("outcome") != Some("rejected"))
+    {
         eprintln!("portcullis: {error}");
     }
     if let Some(id) = text("request_id").filter(|_| is_unknown) {

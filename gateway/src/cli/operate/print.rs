@@ -18,7 +18,8 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
         print_cluster(cluster);
     } else if let Some(columns) = response["columns"].as_array() {
         print_table(columns, response);
-    } else if let Some(added) = response["added"].as_array().filter(|_| response["dry_run"] != true) {
+    } else if let Some(added) = response["added"].as_array().filter(|_| response["dry_run"] != true)
+    {
         match &added.iter().filter_map(Value::as_str).collect::<Vec<_>>()[..] {
             [] => println!("the configuration file has no new instrument"),
             symbols => println!("listed: {}", symbols.join(", ")),
@@ -32,10 +33,16 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
 fn print_result(operation: &Operation, response: &Value) -> anyhow::Result<()> {
     use admin::Command::{Apply, Set};
     let changes = Option::<Vec<Change>>::deserialize(&response["changes"])?.unwrap_or_default();
-    if matches!(operation, Operation::Command(Apply(_) | Set(..))) && changes.is_empty() { println!("no changes"); }
+    if matches!(operation, Operation::Command(Apply(_) | Set(..))) && changes.is_empty() {
+        println!("no changes");
+    }
     // Scripts compare the output of the commands that earlier versions had.
-    if !matches!(operation, Operation::Words(_)) || response["dry_run"] == true { print_changes(&changes, ""); }
-    if let Some(more) = response["changes_omitted"].as_u64() { println!("… and {more} more changes"); }
+    if !matches!(operation, Operation::Words(_)) || response["dry_run"] == true {
+        print_changes(&changes, "");
+    }
+    if let Some(more) = response["changes_omitted"].as_u64() {
+        println!("… and {more} more changes");
+    }
     let repeated = if response["repeated"] == true { " (earlier; not executed again)" } else { "" };
     match (response["dry_run"] == true, response["affected"].as_u64().unwrap_or(0)) {
         (true, 0) if !repeated.is_empty() => println!("dry run: it is booked already"),
@@ -55,7 +62,9 @@ fn print_changes(changes: &[Change], indent: &str) {
                 println!("{indent}~ {key}");
                 for (name, value) in after {
                     let absent = if name == "status" { "\"active\"" } else { "(none)" };
-                    let text = |value: &Value| if value.is_null() { absent.into() } else { value.to_string() };
+                    let text = |value: &Value| {
+                        if value.is_null() { absent.into() } else { value.to_string() }
+                    };
                     println!("{indent}    {name}: {} -> {}", text(&before[name]), text(value));
                 }
             }
@@ -70,36 +79,63 @@ fn assignments(fields: &Fields) -> String {
 
 fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
     match query {
-        Query::Get(_) | Query::Ledger(_) | Query::Export | Query::Show(..) => print!("{}", toml::to_string(data)?),
+        Query::Get(_) | Query::Ledger(_) | Query::Export | Query::Show(..) => {
+            print!("{}", toml::to_string(data)?)
+        }
         Query::List(kind, _) => {
             for fields in Page::<Fields>::deserialize(data)?.items {
-                println!("{}: {}", admin::Key::of(*kind, &fields), assignments(&kind.without_defaults(&fields)));
+                println!(
+                    "{}: {}",
+                    admin::Key::of(*kind, &fields),
+                    assignments(&kind.without_defaults(&fields))
+                );
             }
         }
-        Query::Audit(_) => Page::<AuditEntry>::deserialize(data)?.items.iter().for_each(print_audit),
+        Query::Audit(_) => {
+            Page::<AuditEntry>::deserialize(data)?.items.iter().for_each(print_audit)
+        }
         Query::Request(_) => print_audit(&AuditEntry::deserialize(data)?),
         Query::Drift => print_drift(&Drift::deserialize(data)?),
     }
-    if let Some(next) = data["next"].as_str() { println!("… and more: add after={next}"); }
+    if let Some(next) = data["next"].as_str() {
+        println!("… and more: add after={next}");
+    }
     Ok(())
 }
 
 fn print_audit(entry: &AuditEntry) {
     let AuditEntry { sequence, time, author, request_id, command, arguments, result, .. } = entry;
-    println!("{sequence}  {time}  {author}  {request_id}  {result}\n    {command} {}", assignments(arguments));
+    println!(
+        "{sequence}  {time}  {author}  {request_id}  {result}\n    {command} {}",
+        assignments(arguments)
+    );
     print_changes(&entry.changes, "    ");
-    entry.values.iter().for_each(|value| println!("    {}: {} -> {}", value.name, value.before, value.after));
+    entry
+        .values
+        .iter()
+        .for_each(|value| println!("    {}: {} -> {}", value.name, value.before, value.after));
     // A rejected request can contain any text.
-    entry.problems.iter().for_each(|p| println!("    {}", format!("{}: {}", p.key, p.problem).replace(char::is_control, "?")));
+    entry.problems.iter().for_each(|p| {
+        println!("    {}", format!("{}: {}", p.key, p.problem).replace(char::is_control, "?"))
+    });
 }
 
 fn print_drift(drift: &Drift) {
     for host in &drift.hosts {
         let is_current = host.pending.is_empty() && host.problems.is_empty();
-        println!("{}: file {}{}", host.host, host.file.as_deref().unwrap_or("unknown"), if is_current { ", applied" } else { "" });
-        if !host.pending.is_empty() { println!("  not applied:"); }
+        println!(
+            "{}: file {}{}",
+            host.host,
+            host.file.as_deref().unwrap_or("unknown"),
+            if is_current { ", applied" } else { "" }
+        );
+        if !host.pending.is_empty() {
+            println!("  not applied:");
+        }
         print_changes(&host.pending, "    ");
-        host.problems.iter().for_each(|problem| println!("  problem: {}", problem.replace('\n', "\n  ")));
+        host.problems
+            .iter()
+            .for_each(|problem| println!("  problem: {}", problem.replace('\n', "\n  ")));
     }
     if let Some(host) = drift.hosts.iter().find(|host| !host.overridden.is_empty()) {
         println!("changed by admin commands (file -> venue):");
@@ -111,12 +147,17 @@ fn print_drift(drift: &Drift) {
 pub(super) fn fields(kind: Kind) {
     fn choices(schema: &Value) -> Vec<&str> {
         let list = |name: &str| schema[name].as_array().into_iter().flatten();
-        let nested = list("oneOf").chain(list("anyOf")).chain(schema.get("items")).flat_map(choices);
+        let nested =
+            list("oneOf").chain(list("anyOf")).chain(schema.get("items")).flat_map(choices);
         list("enum").chain(schema.get("const")).filter_map(Value::as_str).chain(nested).collect()
     }
     for (name, schema) in kind.properties() {
         let description = schema["description"].as_str().unwrap_or_default().replace('\n', " ");
-        let keys = schema["items"]["properties"].as_object().into_iter().flat_map(Fields::keys).map(String::as_str);
+        let keys = schema["items"]["properties"]
+            .as_object()
+            .into_iter()
+            .flat_map(Fields::keys)
+            .map(String::as_str);
         let values = choices(&schema).into_iter().chain(keys).collect::<Vec<_>>().join(", ");
         let values = if values.is_empty() { values } else { format!(" [{values}]") };
         println!("{name:<27}{:<9}{description}{values}", type_of(&schema));

@@ -3,7 +3,9 @@
 
 use super::store::Names;
 use admin::Command;
-use admin::request::{Action, Funds, LedgerEntry, LedgerKind, MassAction, Scope, SetSequence, Side};
+use admin::request::{
+    Action, Funds, LedgerEntry, LedgerKind, MassAction, Scope, SetSequence, Side,
+};
 use anyhow::{Context, bail, ensure};
 use codecs::fix::decimal;
 use engine::log::admin_request::Change;
@@ -31,23 +33,43 @@ pub(crate) fn encode(command: &Command, names: &Names) -> anyhow::Result<Change>
         Command::Deposit(funds) => step.push(&transfer(funds, 1)?),
         Command::Withdraw(funds) => step.push(&transfer(funds, -1)?),
         Command::Phase(set) => {
-            let instrument = if set.instrument == "*" { 0.into() } else { names.instrument(&set.instrument)? };
+            let instrument =
+                if set.instrument == "*" { 0.into() } else { names.instrument(&set.instrument)? };
             step.push(&j::PhaseSet { instrument, phase: set.phase.known().into(), ..Message::ZERO })
         }
         Command::Reference(set) => {
-            let price = decimal::parse(set.price.as_bytes()).ok().with_context(|| format!("{} is not a price", set.price))?;
-            step.push(&j::ReferencePriceSet { instrument: names.instrument(&set.instrument)?, price: Decimal8::new(price), ..Message::ZERO })
+            let price = decimal::parse(set.price.as_bytes())
+                .ok()
+                .with_context(|| format!("{} is not a price", set.price))?;
+            step.push(&j::ReferencePriceSet {
+                instrument: names.instrument(&set.instrument)?,
+                price: Decimal8::new(price),
+                ..Message::ZERO
+            })
         }
         Command::MassAction(mass) => step.push(&mass_action(mass, names)?),
-        Command::Bust(bust) => step.push(&j::TradeBust { trade_id: bust.trade_id.into(), ..Message::ZERO }),
-        Command::Disconnect(of) => step.push(&session_control(&of.session, SessionAction::Disconnect, names)?),
+        Command::Bust(bust) => {
+            step.push(&j::TradeBust { trade_id: bust.trade_id.into(), ..Message::ZERO })
+        }
+        Command::Disconnect(of) => {
+            step.push(&session_control(&of.session, SessionAction::Disconnect, names)?)
+        }
         Command::Sequence(SetSequence { session, next_in, next_out }) => {
             let numbers = [*next_in, *next_out];
-            ensure!(numbers != [None; 2] && !numbers.contains(&Some(0)), "set next_in, next_out or both, to 1 or more");
+            ensure!(
+                numbers != [None; 2] && !numbers.contains(&Some(0)),
+                "set next_in, next_out or both, to 1 or more"
+            );
             let [next_in, next_out] = numbers.map(|number| number.unwrap_or(0).into());
-            step.push(&j::SessionControl { next_in, next_out, ..session_control(session, SessionAction::SetSequence, names)? })
+            step.push(&j::SessionControl {
+                next_in,
+                next_out,
+                ..session_control(session, SessionAction::SetSequence, names)?
+            })
         }
-        Command::Create(..) | Command::Set(..) | Command::Apply(_) => unreachable!("they are planned"),
+        Command::Create(..) | Command::Set(..) | Command::Apply(_) => {
+            unreachable!("they are planned")
+        }
     };
     Ok(step)
 }
@@ -57,34 +79,51 @@ pub(super) fn ledger_post(entry: &LedgerEntry) -> anyhow::Result<j::LedgerPost> 
     let (is_complete, rule) = match entry.kind {
         LedgerKind::Deposit => (!from && to && !hold, "a deposit takes `to` only"),
         LedgerKind::Withdrawal => (from && !to, "a withdrawal takes `from`, and optionally `hold`"),
-        LedgerKind::Transfer => (from && to && entry.from != entry.to, "a transfer takes different `from` and `to`"),
+        LedgerKind::Transfer => {
+            (from && to && entry.from != entry.to, "a transfer takes different `from` and `to`")
+        }
         LedgerKind::Hold => (from && !to && !hold, "a hold takes `from` only"),
         LedgerKind::Release => (from && !to && hold, "a release takes `from` and `hold`"),
         LedgerKind::FeePayout => (!from && !hold, "a fee payout takes at most `to`"),
     };
     ensure!(is_complete, rule);
     let optional = |name: &Option<String>| name.as_deref().map_or(Ok(Default::default()), account);
-    let ((from_firm, from_account), (to_firm, to_account)) = (optional(&entry.from)?, optional(&entry.to)?);
-    let (_, kind) = LEDGER_KINDS.into_iter().find(|(kind, _)| *kind == entry.kind).expect("all are listed");
+    let ((from_firm, from_account), (to_firm, to_account)) =
+        (optional(&entry.from)?, optional(&entry.to)?);
+    let (_, kind) =
+        LEDGER_KINDS.into_iter().find(|(kind, _)| *kind == entry.kind).expect("all are listed");
     Ok(j::LedgerPost {
         reference: padded(&entry.reference, "a reference")?,
         hold: entry.hold.as_deref().map_or(Ok([0; 64]), |hold| padded(hold, "a reference"))?,
         asset: padded(&entry.asset, "an asset")?,
         amount: Decimal8::new(amount(&entry.amount)?),
-        from_account, to_account, from_firm, to_firm, kind: kind.into(), ..Message::ZERO
+        from_account,
+        to_account,
+        from_firm,
+        to_firm,
+        kind: kind.into(),
+        ..Message::ZERO
     })
 }
 
 fn transfer(funds: &Funds, sign: i64) -> anyhow::Result<j::Transfer> {
     let amount = Decimal8::new(sign * amount(&funds.amount)?);
     let (firm, account) = account(&funds.account)?;
-    Ok(j::Transfer { account, firm, asset: padded(&funds.asset, "an asset")?, amount, ..Message::ZERO })
+    Ok(j::Transfer {
+        account,
+        firm,
+        asset: padded(&funds.asset, "an asset")?,
+        amount,
+        ..Message::ZERO
+    })
 }
 
 fn mass_action(mass: &MassAction, names: &Names) -> anyhow::Result<j::MassAction> {
     let action = match mass.action {
-        Action::Cancel => MassActionType::Cancel, Action::Block => MassActionType::Block,
-        Action::Kill => MassActionType::Kill, Action::Unblock => MassActionType::Unblock,
+        Action::Cancel => MassActionType::Cancel,
+        Action::Block => MassActionType::Block,
+        Action::Kill => MassActionType::Kill,
+        Action::Unblock => MassActionType::Unblock,
     };
     let mut m = j::MassAction { action: action.into(), ..Message::ZERO };
     (m.scope, m.target) = match (mass.scope, mass.target.as_deref()) {
@@ -101,30 +140,51 @@ fn mass_action(mass: &MassAction, names: &Names) -> anyhow::Result<j::MassAction
     if (mass.instrument.is_some() || mass.side.is_some()) && mass.action != Action::Cancel {
         bail!("only `cancel` takes a filter; a block covers all instruments and both sides");
     }
-    m.instrument = mass.instrument.as_deref().map_or(Ok(0.into()), |symbol| names.instrument(symbol))?;
-    m.side = match mass.side { None => 0, Some(Side::Buy) => 1, Some(Side::Sell) => 2 };
+    m.instrument =
+        mass.instrument.as_deref().map_or(Ok(0.into()), |symbol| names.instrument(symbol))?;
+    m.side = match mass.side {
+        None => 0,
+        Some(Side::Buy) => 1,
+        Some(Side::Sell) => 2,
+    };
     Ok(m)
 }
 
-fn session_control(name: &str, action: SessionAction, names: &Names) -> anyhow::Result<j::SessionControl> {
+fn session_control(
+    name: &str,
+    action: SessionAction,
+    names: &Names,
+) -> anyhow::Result<j::SessionControl> {
     names.session(name)?;
-    Ok(j::SessionControl { comp_id: padded(name, "a CompID")?, action: action.into(), ..Message::ZERO })
+    Ok(j::SessionControl {
+        comp_id: padded(name, "a CompID")?,
+        action: action.into(),
+        ..Message::ZERO
+    })
 }
 
 impl Names {
     fn instrument(&self, symbol: &str) -> anyhow::Result<U32> {
-        self.instruments.get(symbol).map(|number| U32::new(*number)).with_context(|| format!("there is no instrument {symbol}"))
+        self.instruments
+            .get(symbol)
+            .map(|number| U32::new(*number))
+            .with_context(|| format!("there is no instrument {symbol}"))
     }
 
     fn session(&self, name: &str) -> anyhow::Result<U32> {
-        self.sessions.get(name).map(|number| U32::new(*number)).with_context(|| format!("there is no session {name}"))
+        self.sessions
+            .get(name)
+            .map(|number| U32::new(*number))
+            .with_context(|| format!("there is no session {name}"))
     }
 }
 
 pub(super) fn padded<const N: usize>(text: &str, what: &str) -> anyhow::Result<[u8; N]> {
     let is_printable = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic());
     let padded = fill_text(text.as_bytes()).filter(|_| is_printable);
-    padded.with_context(|| format!("{what} has at most {N} characters: printable ASCII without spaces"))
+    padded.with_context(|| {
+        format!("{what} has at most {N} characters: printable ASCII without spaces")
+    })
 }
 
 fn number(word: &str) -> anyhow::Result<U32> {

@@ -22,7 +22,11 @@ impl Config {
         let known: HashSet<String> = errors.iter().map(|error| error.problem.clone()).collect();
         errors.extend(config.first_start_errors().filter(|error| !known.contains(&error.problem)));
         errors.extend(config.certificates().err());
-        if errors.is_empty() { Ok(config) } else { Err(errors.into_iter().map(|error| error.found_in(&text)).collect()) }
+        if errors.is_empty() {
+            Ok(config)
+        } else {
+            Err(errors.into_iter().map(|error| error.found_in(&text)).collect())
+        }
     }
 
     /// Checks what a start with an empty data directory would reject.
@@ -40,7 +44,14 @@ impl Config {
             (s.password_hash, s.hmac_key, s.ed25519_key) = (None, None, None);
         }
         let (engine, store) = (Engine::new(Limits::default()), Store::default());
-        let plan = Plan::new(HostFile::of(&config).merge(&store, &engine), &store, &engine, &host_part(self));
-        plan.problems.into_iter().map(|Problem { key, problem, fix }| self.error(key, problem, &fix))
+        let plan = Plan::new(
+            HostFile::of(&config).merge(&store, &engine),
+            &store,
+            &engine,
+            &host_part(self),
+        );
+        plan.problems
+            .into_iter()
+            .map(|Problem { key, problem, fix }| self.error(key, problem, &fix))
     }
 }

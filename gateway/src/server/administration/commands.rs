@@ -25,7 +25,8 @@ use std::sync::atomic::Ordering;
 /// Validation errors of one request that are logged and returned.
 const PROBLEMS_MAX: usize = 1000;
 
-pub(super) const UPGRADE_FIRST: &str = "a host of the cluster runs an earlier version; upgrade all hosts first";
+pub(super) const UPGRADE_FIRST: &str =
+    "a host of the cluster runs an earlier version; upgrade all hosts first";
 
 /// Id, author and description of a request.
 pub(super) struct Header {
@@ -36,7 +37,12 @@ pub(super) struct Header {
 
 impl Header {
     /// `content` tells a retry from another command with the same id.
-    pub(super) fn new(id: &str, author: &str, (name, arguments): (String, Fields), content: &impl Serialize) -> Handled<Self> {
+    pub(super) fn new(
+        id: &str,
+        author: &str,
+        (name, arguments): (String, Fields),
+        content: &impl Serialize,
+    ) -> Handled<Self> {
         let invalid = |error| Response::rejected(AdminResult::Invalid, error);
         let digest = sha256(&document(&(&name, content)));
         let request = j::AdminRequest {
@@ -61,11 +67,19 @@ pub(super) struct Withheld {
 }
 
 impl Service {
-    pub(super) fn command(self: &Arc<Self>, request: &Request, author: &str, role: Role, mut command: Command) -> Handled<Response> {
+    pub(super) fn command(
+        self: &Arc<Self>,
+        request: &Request,
+        author: &str,
+        role: Role,
+        mut command: Command,
+    ) -> Handled<Response> {
         if !command.is_permitted(role) {
             // Logged under an id of its own, so that it does not use up another caller's.
             let header = Header::new(&random_id(), author, describe(&command), &())?;
-            if !request.dry_run { self.log(header, vec![Change::rejection(AdminResult::Forbidden)])?; }
+            if !request.dry_run {
+                self.log(header, vec![Change::rejection(AdminResult::Forbidden)])?;
+            }
             return Ok(Response::of(AdminResult::Forbidden));
         }
         let problems = Protector::protect(&mut command, self.secrets_key.as_ref(), &request.id);
@@ -90,7 +104,8 @@ impl Service {
     /// Setting the HMAC key that a session has from the hosts' files is no change.
     fn keep_file_keys(&self, draft: &mut Draft) {
         draft.edits.retain_mut(|edit| {
-            let key = |fields: &Fields| self.hmac_key(&edit.key.id, fields.get("hmac_key")?.as_str()?);
+            let key =
+                |fields: &Fields| self.hmac_key(&edit.key.id, fields.get("hmac_key")?.as_str()?);
             if let Some(before) = &edit.before
                 && key(before).is_some_and(|old| Some(old) == key(&edit.after))
                 && before["hmac_key"].as_str().is_some_and(|stored| stored.starts_with(FINGERPRINT))
@@ -102,7 +117,12 @@ impl Service {
     }
 
     /// Executes a command that changes no reference data.
-    fn act(self: &Arc<Self>, request: &Request, header: Header, command: Command) -> Handled<Response> {
+    fn act(
+        self: &Arc<Self>,
+        request: &Request,
+        header: Header,
+        command: Command,
+    ) -> Handled<Response> {
         let encode = || actions::encode(&command, &self.store().names);
         let mut step = encode();
         if step.is_err() {
@@ -112,40 +132,84 @@ impl Service {
         }
         if request.dry_run || !self.has_requests() {
             let step = step.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
-            return if request.dry_run { self.preview_action(command, step) } else { self.act_without_id(request, &command, step) };
+            return if request.dry_run {
+                self.preview_action(command, step)
+            } else {
+                self.act_without_id(request, &command, step)
+            };
         }
-        let step = step.unwrap_or_else(|error| rejection(AdminResult::Invalid, vec![Problem::new(describe(&command).0, error, "correct it, and send it as a new request")]));
+        let step = step.unwrap_or_else(|error| {
+            rejection(
+                AdminResult::Invalid,
+                vec![Problem::new(
+                    describe(&command).0,
+                    error,
+                    "correct it, and send it as a new request",
+                )],
+            )
+        });
         let response = self.log(header, vec![step])?;
-        if let Command::Disconnect(of) = &command && response.ok && !response.repeated && let Ok(comp_id) = padded(&of.session, "a CompID") {
+        if let Command::Disconnect(of) = &command
+            && response.ok
+            && !response.repeated
+            && let Ok(comp_id) = padded(&of.session, "a CompID")
+        {
             self.reference.disconnect(comp_id);
         }
         if response.result == "Invalid" { self.with_details(response) } else { Ok(response) }
     }
 
     /// During a rolling upgrade, the commands of earlier versions work as they did there.
-    fn act_without_id(&self, request: &Request, command: &Command, step: Change) -> Handled<Response> {
-        let is_unsafe_retry = request.is_id_given && matches!(command, Command::Deposit(_) | Command::Withdraw(_));
-        if is_unsafe_retry || matches!(command, Command::Ledger(_) | Command::Disconnect(_) | Command::Sequence(_)) {
+    fn act_without_id(
+        &self,
+        request: &Request,
+        command: &Command,
+        step: Change,
+    ) -> Handled<Response> {
+        let is_unsafe_retry =
+            request.is_id_given && matches!(command, Command::Deposit(_) | Command::Withdraw(_));
+        if is_unsafe_retry
+            || matches!(command, Command::Ledger(_) | Command::Disconnect(_) | Command::Sequence(_))
+        {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
         }
         let answer = self.link.execute(None, &[step])?;
-        Ok(Response { affected: answer.affected, sequence: Some(answer.seq), ..Response::of(answer.result) })
+        Ok(Response {
+            affected: answer.affected,
+            sequence: Some(answer.seq),
+            ..Response::of(answer.result)
+        })
     }
 
     fn preview_action(self: &Arc<Self>, command: Command, step: Change) -> Handled<Response> {
         self.on_engine(move |_, engine| {
             let slot = step.commands().next().expect("an action is one command");
             match (command, j::LedgerPost::read(slot)) {
-                (_, Ok(post)) => Response::of(engine.check_ledger_post(&post).err().unwrap_or(AdminResult::Done)),
-                (Command::MassAction(_), _) => Response { affected: engine.orders_cancelled_by(slot) as u32, ..Response::of(AdminResult::Done) },
-                _ => Response::rejected(AdminResult::Invalid, "only reference data, ledger entries and mass actions have a dry run"),
+                (_, Ok(post)) => {
+                    Response::of(engine.check_ledger_post(&post).err().unwrap_or(AdminResult::Done))
+                }
+                (Command::MassAction(_), _) => Response {
+                    affected: engine.orders_cancelled_by(slot) as u32,
+                    ..Response::of(AdminResult::Done)
+                },
+                _ => Response::rejected(
+                    AdminResult::Invalid,
+                    "only reference data, ledger entries and mass actions have a dry run",
+                ),
             }
         })
     }
 
     /// Plans, logs and publishes a change of reference data.
-    pub(super) fn change(self: &Arc<Self>, header: Header, dry_run: bool, draft: impl FnOnce(&Self, &Store, &Engine) -> Draft + Send + 'static) -> Handled<Response> {
-        if !self.has_requests() { return Err(Response::unavailable(UPGRADE_FIRST).into()); }
+    pub(super) fn change(
+        self: &Arc<Self>,
+        header: Header,
+        dry_run: bool,
+        draft: impl FnOnce(&Self, &Store, &Engine) -> Draft + Send + 'static,
+    ) -> Handled<Response> {
+        if !self.has_requests() {
+            return Err(Response::unavailable(UPGRADE_FIRST).into());
+        }
         let mut withheld = lock(&self.changing);
         self.barrier()?;
         let id = header.request.request_id;
@@ -153,16 +217,23 @@ impl Service {
             let (store, first) = (service.store(), engine.admin().requests.find(text(&id)));
             if !dry_run && first.is_some_and(|first| first.result != AdminResult::Interrupted) {
                 // The engine repeats the first result, unless that expires just now.
-                return Ok(Plan { steps: vec![Change::rejection(AdminResult::Interrupted)], ..Plan::default() });
+                return Ok(Plan {
+                    steps: vec![Change::rejection(AdminResult::Interrupted)],
+                    ..Plan::default()
+                });
             }
             let draft = draft(service, &store, engine);
             if store.file_digest.is_none() && draft.file_digest.is_none() {
-                return Err(Box::new(Response::unavailable("the leader's file is not in the log yet; `drift` shows why")));
+                return Err(Box::new(Response::unavailable(
+                    "the leader's file is not in the log yet; `drift` shows why",
+                )));
             }
             Ok(Plan::new(draft, &store, engine, &service.host))
         })??;
         self.check_hosts(&mut plan);
-        if dry_run { return Ok(preview(plan)); }
+        if dry_run {
+            return Ok(preview(plan));
+        }
         if !plan.problems.is_empty() {
             let step = rejection(plan.rejection.unwrap_or(AdminResult::Invalid), plan.problems);
             return self.with_details(self.log(header, vec![step])?);
@@ -204,7 +275,12 @@ impl Service {
         let answer = self.link.execute(Some(&header.request), &steps)?;
         self.confirmed.fetch_max(answer.seq, Ordering::AcqRel);
         let response = Response::of(answer.result);
-        Ok(Response { affected: answer.affected, sequence: Some(answer.seq), repeated: answer.repeated || response.repeated, ..response })
+        Ok(Response {
+            affected: answer.affected,
+            sequence: Some(answer.seq),
+            repeated: answer.repeated || response.repeated,
+            ..response
+        })
     }
 
     /// Adds the changes and problems from the log, so that a retry gets the same response. Returns
@@ -212,19 +288,27 @@ impl Service {
     fn with_details(self: &Arc<Self>, response: Response) -> Handled<Response> {
         let seq = response.sequence.filter(|_| response.result != "RequestIdReused");
         let stored = self.on_engine(move |_, engine| engine.admin().requests.at(seq?).cloned());
-        let stored = stored.map_err(|_| Response::unknown("the venue is still catching up with its log"))?;
+        let stored =
+            stored.map_err(|_| Response::unknown("the venue is still catching up with its log"))?;
         let Some(entry) = stored.as_ref().map(audit_entry) else { return Ok(response) };
-        Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }.with_problems(entry.problems))
+        Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
+            .with_problems(entry.problems))
     }
 }
 
 fn preview(mut plan: Plan) -> Response {
     if !plan.problems.is_empty() {
-        return Response::of(plan.rejection.unwrap_or(AdminResult::Invalid)).with_problems(limited(plan.problems));
+        return Response::of(plan.rejection.unwrap_or(AdminResult::Invalid))
+            .with_problems(limited(plan.problems));
     }
     let changes_omitted = plan.changes.len().saturating_sub(CHANGES_MAX);
     plan.changes.truncate(CHANGES_MAX);
-    Response { affected: plan.affected as u32, changes: plan.changes, changes_omitted, ..Response::of(AdminResult::Done) }
+    Response {
+        affected: plan.affected as u32,
+        changes: plan.changes,
+        changes_omitted,
+        ..Response::of(AdminResult::Done)
+    }
 }
 
 fn rejection(result: AdminResult, problems: Vec<Problem>) -> Change {
@@ -236,7 +320,11 @@ fn rejection(result: AdminResult, problems: Vec<Problem>) -> Change {
 fn limited(mut problems: Vec<Problem>) -> Vec<Problem> {
     if problems.len() > PROBLEMS_MAX {
         let more = problems.drain(PROBLEMS_MAX..).count();
-        problems.push(Problem::new("request", format!("{more} more errors"), "correct those above first"));
+        problems.push(Problem::new(
+            "request",
+            format!("{more} more errors"),
+            "correct those above first",
+        ));
     }
     problems
 }
@@ -254,7 +342,8 @@ fn describe(command: &Command) -> (String, Fields) {
         Command::Set(key, fields) => ("set".into(), entity(key, fields)),
         Command::Apply(_) => ("apply".into(), Fields::new()),
         action => {
-            let (name, arguments) = fields_of(action).into_iter().next().expect("serde tags a variant");
+            let (name, arguments) =
+                fields_of(action).into_iter().next().expect("serde tags a variant");
             (name, fields_of(&arguments))
         }
     }

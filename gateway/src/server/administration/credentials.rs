@@ -20,14 +20,19 @@ pub(super) struct Protector<'a> {
 
 impl<'a> Protector<'a> {
     /// Afterwards `command` has no secret in a credential field, even if there are problems.
-    pub(super) fn protect(command: &mut Command, key: Option<&'a SecretsKey>, request_id: &'a str) -> Vec<Problem> {
+    pub(super) fn protect(
+        command: &mut Command,
+        key: Option<&'a SecretsKey>,
+        request_id: &'a str,
+    ) -> Vec<Problem> {
         let mut protector = Self { key, request_id, passwords: 0, problems: Vec::new() };
         match command {
             Command::Create(kind, fields) => protector.entity(&Key::of(*kind, fields), fields),
             Command::Set(key, fields) => protector.entity(key, fields),
             Command::Apply(tables) => {
                 for kind in [Kind::Session, Kind::ApiKey, Kind::AdminKey] {
-                    entities_mut(tables, kind).for_each(|fields| protector.entity(&Key::of(kind, fields), fields));
+                    entities_mut(tables, kind)
+                        .for_each(|fields| protector.entity(&Key::of(kind, fields), fields));
                 }
             }
             _ => {}
@@ -37,34 +42,57 @@ impl<'a> Protector<'a> {
 
     fn entity(&mut self, key: &Key, fields: &mut Fields) {
         for name in CREDENTIALS.into_iter().chain(["password"]) {
-            let Some(value) = fields.get_mut(name).filter(|value| !value.is_null() && **value != REDACTED) else { continue };
+            let Some(value) =
+                fields.get_mut(name).filter(|value| !value.is_null() && **value != REDACTED)
+            else {
+                continue;
+            };
             let stored = self.stored_form(&key.id, name, value.as_str().unwrap_or_default());
             *value = Value::from(stored.unwrap_or_else(|fix| {
                 self.problems.push(Problem::new(key, format!("{name} is not accepted"), fix));
                 REDACTED.into()
             }));
         }
-        if let Some(hash) = fields.remove("password") && fields.insert("password_hash".into(), hash).is_some_and(|other| other != REDACTED) {
-            self.problems.push(Problem::new(key, "has both password and password_hash", "set one of them"));
+        if let Some(hash) = fields.remove("password")
+            && fields.insert("password_hash".into(), hash).is_some_and(|other| other != REDACTED)
+        {
+            self.problems.push(Problem::new(
+                key,
+                "has both password and password_hash",
+                "set one of them",
+            ));
         }
     }
 
     /// The error is the fix.
     fn stored_form(&mut self, id: &str, name: &str, secret: &str) -> Result<String, String> {
-        let (min, max) = match name { "password" => (1, 64), "hmac_key" => (KEY_BYTES_MIN, 1024), "secret" => (16, 1024), "token" => (32, 1024), _ => (1, 1024) };
+        let (min, max) = match name {
+            "password" => (1, 64),
+            "hmac_key" => (KEY_BYTES_MIN, 1024),
+            "secret" => (16, 1024),
+            "token" => (32, 1024),
+            _ => (1, 1024),
+        };
         if !(min..=max).contains(&secret.len()) || secret.contains(char::is_control) {
             return Err(format!("use a string of {min} to {max} bytes without control characters"));
         }
         Ok(match (name, self.key) {
             ("password", _) if self.passwords == PASSWORDS_MAX => {
-                return Err(format!("send at most {PASSWORDS_MAX} passwords at once, or use password_hash"));
+                return Err(format!(
+                    "send at most {PASSWORDS_MAX} passwords at once, or use password_hash"
+                ));
             }
             ("password", _) => {
                 self.passwords += 1;
                 let salt = sha256(format!("{} {id}", self.request_id).as_bytes());
-                Argon2::default().hash_password_with_salt(secret.as_bytes(), &salt[..16]).expect("the salt is valid").to_string()
+                Argon2::default()
+                    .hash_password_with_salt(secret.as_bytes(), &salt[..16])
+                    .expect("the salt is valid")
+                    .to_string()
             }
-            ("token", _) if !secret.bytes().all(|byte| byte.is_ascii_graphic()) => return Err("use ASCII characters without spaces".into()),
+            ("token", _) if !secret.bytes().all(|byte| byte.is_ascii_graphic()) => {
+                return Err("use ASCII characters without spaces".into());
+            }
             ("token", _) => token_hash(secret),
             ("hmac_key" | "secret", Some(key)) => key.seal(id, secret.as_bytes()),
             // The plan accepts this only if it is the key that the hosts' files have.

@@ -22,13 +22,17 @@ pub(super) struct Edit {
 impl Edit {
     /// Whether it is new, or one of these fields changes.
     pub(super) fn changes(&self, names: &[&str]) -> bool {
-        self.before.as_ref().is_none_or(|before| names.iter().any(|name| before.get(*name) != self.after.get(*name)))
+        self.before.as_ref().is_none_or(|before| {
+            names.iter().any(|name| before.get(*name) != self.after.get(*name))
+        })
     }
 
     /// The same for all other fields.
     pub(super) fn changes_besides(&self, names: &[&str]) -> bool {
         let all = self.after.keys().chain(self.before.iter().flat_map(Fields::keys));
-        self.changes(&all.map(String::as_str).filter(|name| !names.contains(name)).collect::<Vec<_>>())
+        self.changes(
+            &all.map(String::as_str).filter(|name| !names.contains(name)).collect::<Vec<_>>(),
+        )
     }
 }
 
@@ -55,10 +59,13 @@ impl Draft {
         let key = Key::of(kind, fields);
         if store.has(&key) {
             let fix = "change it with `set`, or reopen it with `activate`";
-            return self.reject(AdminResult::AlreadyExists, Problem::new(key, "exists already", fix));
+            return self
+                .reject(AdminResult::AlreadyExists, Problem::new(key, "exists already", fix));
         }
         let mut defaults = Fields::new();
-        if kind == Kind::Account { defaults.insert("funded".into(), true.into()); }
+        if kind == Kind::Account {
+            defaults.insert("funded".into(), true.into());
+        }
         self.patch(store, key, defaults, fields);
     }
 
@@ -79,7 +86,9 @@ impl Draft {
                 continue;
             }
             let mut kept = store.get(&key).unwrap_or_default();
-            kept.retain(|name, _| ["status", "funded"].iter().chain(&CREDENTIALS).any(|kept| kept == name));
+            kept.retain(|name, _| {
+                ["status", "funded"].iter().chain(&CREDENTIALS).any(|kept| kept == name)
+            });
             self.patch(store, key, kept, &fields);
         }
     }
@@ -89,16 +98,28 @@ impl Draft {
         for (name, value) in tables {
             let Some(&kind) = Kind::ALL.iter().find(|kind| kind.table() == name) else {
                 let known: Vec<_> = Kind::ALL.iter().map(|kind| kind.table()).collect();
-                self.problems.push(Problem::new(name, "is not a table of reference data", format!("use {}", known.join(", "))));
+                self.problems.push(Problem::new(
+                    name,
+                    "is not a table of reference data",
+                    format!("use {}", known.join(", ")),
+                ));
                 continue;
             };
             match (value, kind.list_field()) {
-                (_, Some(field)) => all.push((kind, Fields::from_iter([(field.into(), value.clone())]))),
+                (_, Some(field)) => {
+                    all.push((kind, Fields::from_iter([(field.into(), value.clone())])))
+                }
                 (Value::Object(fields), _) => all.push((kind, fields.clone())),
                 (Value::Array(items), _) if items.iter().all(Value::is_object) => {
-                    all.extend(items.iter().filter_map(|item| Some((kind, item.as_object()?.clone()))));
+                    all.extend(
+                        items.iter().filter_map(|item| Some((kind, item.as_object()?.clone()))),
+                    );
                 }
-                _ => self.problems.push(Problem::new(name, "is not a table", "write it as `export` does")),
+                _ => self.problems.push(Problem::new(
+                    name,
+                    "is not a table",
+                    "write it as `export` does",
+                )),
             }
         }
         all
@@ -109,17 +130,26 @@ impl Draft {
         let fix = format!("see `portcullis operate fields {}`", key.kind.name());
         let known = self.properties.entry(key.kind).or_insert_with(|| key.kind.properties());
         let unknown = patch.keys().filter(|name| !known.contains_key(*name));
-        self.problems.extend(unknown.map(|name| Problem::new(&key, format!("unknown field {name}"), &fix)));
+        self.problems
+            .extend(unknown.map(|name| Problem::new(&key, format!("unknown field {name}"), &fix)));
         let mut fields = patched(base, patch);
         fields.retain(|name, _| known.contains_key(name));
-        if matches!(key.kind, Kind::ApiKey | Kind::AdminKey) && status_of(&fields) == Status::Closed {
+        if matches!(key.kind, Kind::ApiKey | Kind::AdminKey) && status_of(&fields) == Status::Closed
+        {
             fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str()));
         }
         let after = match key.kind.normalize(&fields) {
             Ok(after) if Key::of(key.kind, &after) == key => after,
-            Ok(_) => return self.problems.push(Problem::new(key, "an id cannot change", "create a new one, and close this one")),
+            Ok(_) => {
+                return self.problems.push(Problem::new(
+                    key,
+                    "an id cannot change",
+                    "create a new one, and close this one",
+                ));
+            }
             Err(error) => {
-                let field = culprit(key.kind, &fields).map_or(String::new(), |name| format!(" {name}"));
+                let field =
+                    culprit(key.kind, &fields).map_or(String::new(), |name| format!(" {name}"));
                 return self.problems.push(Problem::new(format!("{key}{field}"), error, fix));
             }
         };

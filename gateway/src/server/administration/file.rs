@@ -33,9 +33,14 @@ impl HostFile {
         let (mut resolved, mut keys) = (config.clone(), FileKeys::new());
         for (n, session) in resolved.session.iter_mut().enumerate() {
             match config.secret_of(n)? {
-                Secret::Password { password_hash, .. } => session.password_hash = Some(password_hash),
+                Secret::Password { password_hash, .. } => {
+                    session.password_hash = Some(password_hash)
+                }
                 Secret::Hmac(key) => {
-                    keys.insert(session.hmac_key.insert(fingerprint(&session.comp_id, &key)).clone(), key);
+                    keys.insert(
+                        session.hmac_key.insert(fingerprint(&session.comp_id, &key)).clone(),
+                        key,
+                    );
                 }
                 Secret::Ed25519(_) => {}
             }
@@ -46,7 +51,11 @@ impl HostFile {
     /// The tables of a configuration as they are.
     pub(super) fn of(config: &Config) -> Self {
         fn all(kind: Kind, tables: &[impl Serialize]) -> Vec<(Key, Document)> {
-            tables.iter().map(fields_of).map(|fields| (Key::of(kind, &fields), document(&fields))).collect()
+            tables
+                .iter()
+                .map(fields_of)
+                .map(|fields| (Key::of(kind, &fields), document(&fields)))
+                .collect()
         }
         let entities = [
             all(Kind::Venue, &[&config.venue]),
@@ -64,7 +73,8 @@ impl HostFile {
     }
 
     pub(super) fn new(entities: Vec<(Key, Document)>) -> Self {
-        let sorted: BTreeMap<_, _> = entities.iter().map(|(key, document)| (key, &document[..])).collect();
+        let sorted: BTreeMap<_, _> =
+            entities.iter().map(|(key, document)| (key, &document[..])).collect();
         let digest = hex(&sha256(&sorted.into_values().collect::<Vec<_>>().concat())[..8]);
         Self { entities, digest }
     }
@@ -76,7 +86,11 @@ impl HostFile {
         let fresh = fresh.iter().map(|fields| (Key::of(kind, fields), fields));
         if kind == Kind::Instrument {
             let known: BTreeSet<&Key> = self.entities.iter().map(|(key, _)| key).collect();
-            entities.extend(fresh.filter(|(key, _)| !known.contains(key)).map(|(key, fields)| (key, document(fields))));
+            entities.extend(
+                fresh
+                    .filter(|(key, _)| !known.contains(key))
+                    .map(|(key, fields)| (key, document(fields))),
+            );
             return Self::new(entities);
         }
         let fresh: BTreeMap<Key, &Fields> = fresh.collect();
@@ -97,16 +111,24 @@ impl HostFile {
     pub(super) fn merge(&self, store: &Store, engine: &Engine) -> Draft {
         let mut draft = Draft::default();
         (draft.is_of_file, draft.file_digest) = (true, Some(self.digest.clone()));
-        for (key, wanted) in self.entities.iter().filter(|(key, wanted)| store.baseline.get(key) != Some(wanted)) {
+        for (key, wanted) in
+            self.entities.iter().filter(|(key, wanted)| store.baseline.get(key) != Some(wanted))
+        {
             let mut wanted = fields(wanted);
-            if key.kind == Kind::Account { postpone_funding(&mut wanted, engine, &mut draft.warnings); }
+            if key.kind == Kind::Account {
+                postpone_funding(&mut wanted, engine, &mut draft.warnings);
+            }
             merge_entity(&mut draft, store, key, &wanted);
         }
         let listed: BTreeSet<&Key> = self.entities.iter().map(|(key, _)| key).collect();
         let has_instruments = listed.iter().any(|key| key.kind == Kind::Instrument);
-        let closes = |key: &Key| key.kind == Kind::Session || key.kind == Kind::Instrument && has_instruments;
+        let closes = |key: &Key| {
+            key.kind == Kind::Session || key.kind == Kind::Instrument && has_instruments
+        };
         let first_removal = draft.edits.len();
-        for (key, removed) in store.baseline.iter().filter(|(key, _)| closes(key) && !listed.contains(key)) {
+        for (key, removed) in
+            store.baseline.iter().filter(|(key, _)| closes(key) && !listed.contains(key))
+        {
             let mut wanted = fields(removed);
             wanted.insert("status".into(), "closed".into());
             merge_entity(&mut draft, store, key, &wanted);
@@ -127,7 +149,9 @@ fn merge_entity(draft: &mut Draft, store: &Store, key: &Key, wanted: &Fields) {
 /// Open orders must not prevent a start, because only a running venue can cancel them.
 fn postpone_funding(wanted: &mut Fields, engine: &Engine, warnings: &mut Vec<String>) {
     let name = wanted["name"].as_str().and_then(|name| fill_text(name.as_bytes()));
-    let Some(at) = name.and_then(|name| engine.risk().find_account(firm_of(wanted), &name)) else { return };
+    let Some(at) = name.and_then(|name| engine.risk().find_account(firm_of(wanted), &name)) else {
+        return;
+    };
     let (account, key) = (engine.risk().accounts().get(at), Key::of(Kind::Account, wanted));
     let funded = account.funded;
     match wanted.get_mut("funded") {

@@ -26,7 +26,10 @@ const RUN_TIMEOUT: Duration = Duration::from_millis(20);
 /// The arguments of [`Partition::set_calendar`].
 pub(super) type Timetable = (Option<Arc<dyn Calendar>>, Vec<j::ScheduleDefine>);
 
-enum Input { Runs(Vec<Vec<u8>>), Timetable(Timetable) }
+enum Input {
+    Runs(Vec<Vec<u8>>),
+    Timetable(Timetable),
+}
 
 /// The partition's end of the channel.
 pub struct AdminInputs(rtrb::Consumer<Input>);
@@ -44,7 +47,9 @@ impl AdminInputs {
     }
 
     /// Whether nothing waits.
-    pub fn is_empty(&self) -> bool { self.0.is_empty() }
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
 }
 
 /// The end of the admin threads.
@@ -67,17 +72,29 @@ impl Link {
         let (inputs, of_partition) = rtrb::RingBuffer::new(ANSWERS_MAX);
         let (of_gateway, ring) = rtrb::RingBuffer::new(ANSWERS_MAX);
         let answers = Mutex::new(Answers { ring, awaited: HashMap::new() });
-        (Self { inputs: Mutex::new(inputs), bell, answers, tickets: AtomicU32::new(0) }, AdminInputs(of_partition), of_gateway)
+        (
+            Self { inputs: Mutex::new(inputs), bell, answers, tickets: AtomicU32::new(0) },
+            AdminInputs(of_partition),
+            of_gateway,
+        )
     }
 
     /// The head of the next request's commands.
     pub(super) fn next_head(&self) -> CommandHead {
         let ticket = self.tickets.fetch_add(1, Ordering::Relaxed) % (1 << 31) + 1;
-        CommandHead { gateway: OPERATOR.into(), conn_generation: ticket.into(), ..CommandHead::ZERO }
+        CommandHead {
+            gateway: OPERATOR.into(),
+            conn_generation: ticket.into(),
+            ..CommandHead::ZERO
+        }
     }
 
     /// Logs a request, or one plain command, and waits for its result.
-    pub(super) fn execute(&self, request: Option<&j::AdminRequest>, steps: &[Change]) -> Result<Answer, Box<Response>> {
+    pub(super) fn execute(
+        &self,
+        request: Option<&j::AdminRequest>,
+        steps: &[Change],
+    ) -> Result<Answer, Box<Response>> {
         let head = self.next_head();
         let (ticket, runs) = (head.conn_generation.get(), encode(head, request, steps));
         let deadline = Instant::now() + COMMAND_TIMEOUT + RUN_TIMEOUT * (runs.len() as u32 - 1);
@@ -92,7 +109,9 @@ impl Link {
     }
 
     fn send(&self, input: Input) -> Result<(), Box<Response>> {
-        lock(&self.inputs).push(input).map_err(|_| Response::unavailable("the engine accepts no commands now; try again"))?;
+        lock(&self.inputs)
+            .push(input)
+            .map_err(|_| Response::unavailable("the engine accepts no commands now; try again"))?;
         self.bell.ring();
         Ok(())
     }
@@ -106,7 +125,9 @@ impl Link {
             while let Ok(answer) = ring.pop() {
                 awaited.entry(answer.ticket).and_modify(|place| *place = Some(answer));
             }
-            if let Some(answer) = awaited[&ticket] { return Ok(answer); }
+            if let Some(answer) = awaited[&ticket] {
+                return Ok(answer);
+            }
         }
         Err(Response::unknown("no response from the engine").into())
     }

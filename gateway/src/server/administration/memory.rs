@@ -19,19 +19,34 @@ pub(super) struct Bytes {
 
 impl Bytes {
     pub(super) fn of_tables(limits: &Limits) -> Self {
-        let Limits { sessions_max, instruments_max, orders_max, pages_max, accounts_max, assets_max, .. } = *limits;
+        let Limits {
+            sessions_max,
+            instruments_max,
+            orders_max,
+            pages_max,
+            accounts_max,
+            assets_max,
+            ..
+        } = *limits;
         let [sessions, instruments, orders, pages, accounts, assets] =
-            [sessions_max, instruments_max, orders_max, pages_max, accounts_max, assets_max].map(|size| size as u128);
-        let memory = orders * 700 + pages * 1100 + instruments * 4096
+            [sessions_max, instruments_max, orders_max, pages_max, accounts_max, assets_max]
+                .map(|size| size as u128);
+        let memory = orders * 700
+            + pages * 1100
+            + instruments * 4096
             + accounts * (2048 + instruments * 129 + assets * 48)
             + sessions * (4096 + instruments * 17);
         let address_space = memory + sessions * u128::from(limits.finished_kept) * 168;
-        let [memory, address_space] = [memory, address_space].map(|bytes| bytes.min(1 << 60) as u64);
+        let [memory, address_space] =
+            [memory, address_space].map(|bytes| bytes.min(1 << 60) as u64);
         Self { memory, address_space }
     }
 
     pub(super) fn available() -> Self {
-        Self { memory: sys::memory::available_bytes(), address_space: sys::memory::address_space_left() }
+        Self {
+            memory: sys::memory::available_bytes(),
+            address_space: sys::memory::address_space_left(),
+        }
     }
 }
 
@@ -52,20 +67,28 @@ impl Growth {
 
     /// An instrument's number of prices changes.
     pub(super) fn add_prices(&mut self, before: u32, after: u32) {
-        if after != before { self.ladders += u64::from(after) * 43 / 64; }
+        if after != before {
+            self.ladders += u64::from(after) * 43 / 64;
+        }
     }
 
-    pub(super) fn is_none(&self) -> bool { self.ladders == 0 && self.tables[0].memory == self.tables[1].memory }
+    pub(super) fn is_none(&self) -> bool {
+        self.ladders == 0 && self.tables[0].memory == self.tables[1].memory
+    }
 
     /// What a host lacks that has allocated `at_startup` for each engine, and has `available` left.
     pub(super) fn shortage(&self, at_startup: Bytes, available: Bytes) -> Option<String> {
         let check = |name: &str, part: fn(Bytes) -> u64, ladders: u64| {
-            let (before, after) = (part(self.tables[0]).max(part(at_startup)), part(self.tables[1]));
+            let (before, after) =
+                (part(self.tables[0]).max(part(at_startup)), part(self.tables[1]));
             // The old tables exist until they have been copied.
             let tables = if after > before { ENGINES * after - before } else { 0 };
             let (needed, left) = (tables + ENGINES * ladders, part(available));
-            (needed > left).then(|| format!("needs {} MiB more {name}, and has {} MiB", needed >> 20, left >> 20))
+            (needed > left).then(|| {
+                format!("needs {} MiB more {name}, and has {} MiB", needed >> 20, left >> 20)
+            })
         };
-        check("memory", |bytes| bytes.memory, 0).or_else(|| check("address space", |bytes| bytes.address_space, self.ladders))
+        check("memory", |bytes| bytes.memory, 0)
+            .or_else(|| check("address space", |bytes| bytes.address_space, self.ladders))
     }
 }

@@ -74,10 +74,18 @@ pub(crate) struct Loaded {
 impl Loaded {
     pub(crate) fn from(config: &Config) -> Result<Self, ConfigError> {
         let (file, file_keys) = HostFile::load(config)?;
-        let secrets_key = config.host.secrets_key.as_deref().map(SecretsKey::read).transpose().map_err(|error| {
-            config.error("host.secrets_key", error.to_string(), "write env:NAME or file:PATH with the output of `openssl rand -hex 32`")
-        })?;
-        let log_key = config.log_stream.as_ref().map(|table| config.log_stream_key(table)).transpose()?;
+        let secrets_key =
+            config.host.secrets_key.as_deref().map(SecretsKey::read).transpose().map_err(
+                |error| {
+                    config.error(
+                        "host.secrets_key",
+                        error.to_string(),
+                        "write env:NAME or file:PATH with the output of `openssl rand -hex 32`",
+                    )
+                },
+            )?;
+        let log_key =
+            config.log_stream.as_ref().map(|table| config.log_stream_key(table)).transpose()?;
         Ok(Self { file, file_keys, secrets_key, log_key, host: file::host_part(config) })
     }
 }
@@ -100,7 +108,7 @@ pub(crate) struct Service {
     journal: JournalReaders,
     cluster: Option<(Arc<Shared>, SharedKey)>,
     listed: OnceLock<Vec<String>>,
-/// Set once this host leads.
+    /// Set once this host leads.
     pub(crate) leader: OnceLock<(Arc<Health>, StageReader)>,
     /// False while a host of the cluster has a version without admin requests.
     has_requests: AtomicBool,
@@ -113,31 +121,61 @@ pub(crate) struct Service {
 }
 
 impl Service {
-    pub(crate) fn new(loaded: Loaded, link: Link, shadow: Asker, journal: JournalReaders, cluster: Option<Arc<Shared>>) -> Arc<Self> {
+    pub(crate) fn new(
+        loaded: Loaded,
+        link: Link,
+        shadow: Asker,
+        journal: JournalReaders,
+        cluster: Option<Arc<Shared>>,
+    ) -> Arc<Self> {
         let Loaded { file, file_keys, secrets_key, log_key, host } = loaded;
         Arc::new(Self {
-            host, file: Mutex::new(Arc::new(file)), file_keys: Mutex::new(file_keys), secrets_key,
-            store: RwLock::default(), reference: Arc::default(), without_key: Mutex::default(), changing: Mutex::default(),
-            link, shadow, journal, cluster: cluster.zip(log_key), listed: OnceLock::new(), leader: OnceLock::new(),
-            has_requests: AtomicBool::new(false), confirmed: AtomicU64::new(0), active: AtomicUsize::new(0), has_drift: Arc::default(),
+            host,
+            file: Mutex::new(Arc::new(file)),
+            file_keys: Mutex::new(file_keys),
+            secrets_key,
+            store: RwLock::default(),
+            reference: Arc::default(),
+            without_key: Mutex::default(),
+            changing: Mutex::default(),
+            link,
+            shadow,
+            journal,
+            cluster: cluster.zip(log_key),
+            listed: OnceLock::new(),
+            leader: OnceLock::new(),
+            has_requests: AtomicBool::new(false),
+            confirmed: AtomicU64::new(0),
+            active: AtomicUsize::new(0),
+            has_drift: Arc::default(),
         })
     }
 
     /// The instruments that were listed when this host began to lead.
-pub(crate) fn symbols(&self) -> Vec<String> { self.listed.get().cloned().unwrap_or_default() }
+    pub(crate) fn symbols(&self) -> Vec<String> {
+        self.listed.get().cloned().unwrap_or_default()
+    }
 
-/// The CompID of the session with this number.
+    /// The CompID of the session with this number.
     pub(crate) fn comp_id(&self, session: u32) -> Option<String> {
         self.store().names.comp_ids.get((session as usize).checked_sub(1)?).cloned()
     }
 
-    fn name(&self) -> &str { self.host.cluster.as_ref().map_or("local", |cluster| &cluster.name) }
+    fn name(&self) -> &str {
+        self.host.cluster.as_ref().map_or("local", |cluster| &cluster.name)
+    }
 
-    fn store(&self) -> RwLockReadGuard<'_, Store> { self.store.read().unwrap_or_else(PoisonError::into_inner) }
+    fn store(&self) -> RwLockReadGuard<'_, Store> {
+        self.store.read().unwrap_or_else(PoisonError::into_inner)
+    }
 
-    fn file(&self) -> Arc<HostFile> { Arc::clone(&lock(&self.file)) }
+    fn file(&self) -> Arc<HostFile> {
+        Arc::clone(&lock(&self.file))
+    }
 
-    fn has_requests(&self) -> bool { self.has_requests.load(Ordering::Acquire) }
+    fn has_requests(&self) -> bool {
+        self.has_requests.load(Ordering::Acquire)
+    }
 
     /// Logs an empty command. Its commit proves that this host still leads, and that every earlier
     /// request has been applied.
@@ -145,18 +183,30 @@ pub(crate) fn symbols(&self) -> Vec<String> { self.listed.get().cloned().unwrap_
         let mut step = Change::default();
         step.push(&j::AdminCommit::ZERO);
         let answer = self.link.execute(None, &[step]);
-        let answer = answer.map_err(|_| Response::unavailable("the log does not commit; check the disk and the quorum"))?;
+        let answer = answer.map_err(|_| {
+            Response::unavailable("the log does not commit; check the disk and the quorum")
+        })?;
         self.confirmed.fetch_max(answer.seq, Ordering::AcqRel);
         Ok(())
     }
 
     /// Runs `read` on the shadow engine's thread, once it has everything that is committed now.
-    fn on_engine<T: Send + 'static>(self: &Arc<Self>, read: impl FnOnce(&Self, &Engine) -> T + Send + 'static) -> Handled<T> {
-        let needed = self.confirmed.load(Ordering::Acquire).max(self.journal.committed_seq().saturating_sub(1));
+    fn on_engine<T: Send + 'static>(
+        self: &Arc<Self>,
+        read: impl FnOnce(&Self, &Engine) -> T + Send + 'static,
+    ) -> Handled<T> {
+        let needed = self
+            .confirmed
+            .load(Ordering::Acquire)
+            .max(self.journal.committed_seq().saturating_sub(1));
         let (service, deadline) = (Arc::clone(self), Instant::now() + 2 * COMMAND_TIMEOUT);
-        while self.shadow.with(ENGINE_TIMEOUT, Engine::seq).map_err(Response::unavailable)? < needed {
+        while self.shadow.with(ENGINE_TIMEOUT, Engine::seq).map_err(Response::unavailable)? < needed
+        {
             if Instant::now() > deadline {
-                return Err(Response::unavailable("the venue is still catching up with its log; try again").into());
+                return Err(Response::unavailable(
+                    "the venue is still catching up with its log; try again",
+                )
+                .into());
             }
             std::thread::sleep(Duration::from_micros(200));
         }
@@ -168,4 +218,6 @@ pub(crate) fn symbols(&self) -> Vec<String> { self.listed.get().cloned().unwrap_
     }
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> { mutex.lock().unwrap_or_else(PoisonError::into_inner) }
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,11 +1,11 @@
 //! Admin messages on the log stream port: requests of web gateways and of other hosts, and what
 //! hosts report to each other.
 
+use super::Service;
 use super::memory::Bytes;
 use super::plan::Plan;
 use super::routing::Routed;
 use super::socket::invalid;
-use super::Service;
 use admin::client::{self, Failure};
 use admin::response::{Drift, HostDrift};
 use admin::secrets::SecretsKey;
@@ -48,21 +48,37 @@ impl Service {
     /// The response to a message from a peer that has the key of the log stream.
     pub(crate) fn on_message(self: &Arc<Self>, message: &[u8]) -> Vec<u8> {
         let response = match serde_json::from_slice(message) {
-            Ok(Message::Request(request @ Request { caller: Caller::Token(_), .. })) => self.handle(request),
+            Ok(Message::Request(request @ Request { caller: Caller::Token(_), .. })) => {
+                self.handle(request)
+            }
             // Outside a cluster that key only reads.
-            Ok(Message::Forwarded(routed)) if self.cluster.is_some() => self.execute_as_leader(&routed),
+            Ok(Message::Forwarded(routed)) if self.cluster.is_some() => {
+                self.execute_as_leader(&routed)
+            }
             Ok(Message::Request(_) | Message::Forwarded(_)) => json!(Response::unauthorized()),
             Ok(Message::Report) => json!(self.report()),
             Ok(Message::Drift) => json!(self.own_drift()),
             Err(error) => invalid(error),
         };
-        let text = Some(response.to_string()).filter(|text| text.len() <= client::REQUEST_BYTES_MAX);
+        let text =
+            Some(response.to_string()).filter(|text| text.len() <= client::REQUEST_BYTES_MAX);
         let error = "the response exceeds 16 MiB; use `portcullis operate` on the leader";
-        let too_large = || if response["sequence"].is_u64() { json!(Response::unknown(error)) } else { invalid(error) };
+        let too_large = || {
+            if response["sequence"].is_u64() {
+                json!(Response::unknown(error))
+            } else {
+                invalid(error)
+            }
+        };
         text.unwrap_or_else(|| too_large().to_string()).into_bytes()
     }
 
-    pub(super) fn call<T: DeserializeOwned>(&self, address: &str, message: &Message, timeout: Duration) -> Result<T, Failure> {
+    pub(super) fn call<T: DeserializeOwned>(
+        &self,
+        address: &str,
+        message: &Message,
+        timeout: Duration,
+    ) -> Result<T, Failure> {
         let (_, key) = self.cluster.as_ref().expect("only a cluster has peers");
         client::call(address, key, message, timeout)
     }
@@ -78,7 +94,9 @@ impl Service {
         self.peers().into_iter().find(|member| member.id == leader)
     }
 
-    pub(super) fn leader_address(&self) -> Option<String> { self.other_leader().map(|leader| leader.address) }
+    pub(super) fn leader_address(&self) -> Option<String> {
+        self.other_leader().map(|leader| leader.address)
+    }
 
     pub(super) fn not_leader(&self) -> Response {
         let leader = self.other_leader().map_or("(none)".into(), |leader| leader.name);
@@ -94,44 +112,73 @@ impl Service {
         }
     }
 
-    fn report_of(&self, peer: &Member) -> Option<Report> { self.call(&peer.address, &Message::Report, REPORT_TIMEOUT).ok() }
+    fn report_of(&self, peer: &Member) -> Option<Report> {
+        self.call(&peer.address, &Message::Report, REPORT_TIMEOUT).ok()
+    }
 
     /// Whether every voter is reachable and has this file.
     pub(super) fn voters_have(&self, digest: &str) -> bool {
         let mut voters = self.peers().into_iter().filter(|peer| peer.part == Part::Voter);
-        voters.all(|voter| self.report_of(&voter).is_some_and(|report| report.file_digest == digest))
+        voters
+            .all(|voter| self.report_of(&voter).is_some_and(|report| report.file_digest == digest))
     }
 
     /// Adds a problem for each host that lacks the memory or the secrets key for a plan. A host
     /// that is down must not block administration, so it only causes a warning.
     pub(super) fn check_hosts(&self, plan: &mut Plan) {
-        if !plan.problems.is_empty() || plan.growth.is_none() && !plan.seals { return; }
+        if !plan.problems.is_empty() || plan.growth.is_none() && !plan.seals {
+            return;
+        }
         self.check_own_host(plan);
         for peer in self.peers() {
             match self.report_of(&peer) {
                 Some(report) => self.check_host(plan, &peer.name, &report),
-                None => plan.warnings.push(format!("host {} is unreachable; its memory and keys were not checked", peer.name)),
+                None => plan.warnings.push(format!(
+                    "host {} is unreachable; its memory and keys were not checked",
+                    peer.name
+                )),
             }
         }
     }
 
-    pub(super) fn check_own_host(&self, plan: &mut Plan) { self.check_host(plan, self.name(), &self.report()); }
+    pub(super) fn check_own_host(&self, plan: &mut Plan) {
+        self.check_host(plan, self.name(), &self.report());
+    }
 
     fn check_host(&self, plan: &mut Plan, name: &str, report: &Report) {
         let host = format!("host {name}");
         if let Some(shortage) = plan.growth.shortage(report.allocated, report.available) {
-            plan.problems.push(Problem::new(&host, shortage, "lower the limits or price ranges, or give the host more memory"));
+            plan.problems.push(Problem::new(
+                &host,
+                shortage,
+                "lower the limits or price ranges, or give the host more memory",
+            ));
         }
-        if plan.seals && self.secrets_key.as_ref().is_some_and(|key| !report.secrets_keys.contains(&key.ids()[0])) {
-            plan.problems.push(Problem::new(&host, "lacks the leader's secrets key", "set host.secrets_key there, and restart it"));
+        if plan.seals
+            && self
+                .secrets_key
+                .as_ref()
+                .is_some_and(|key| !report.secrets_keys.contains(&key.ids()[0]))
+        {
+            plan.problems.push(Problem::new(
+                &host,
+                "lacks the leader's secrets key",
+                "set host.secrets_key there, and restart it",
+            ));
         }
     }
 
     pub(super) fn drift(self: &Arc<Self>) -> Drift {
         let mut hosts = vec![self.own_drift()];
         for Member { name, address, .. } in self.peers() {
-            let unreachable = |_| HostDrift { host: name, problems: vec!["unreachable".into()], ..HostDrift::default() };
-            hosts.push(self.call(&address, &Message::Drift, DRIFT_TIMEOUT).unwrap_or_else(unreachable));
+            let unreachable = |_| HostDrift {
+                host: name,
+                problems: vec!["unreachable".into()],
+                ..HostDrift::default()
+            };
+            hosts.push(
+                self.call(&address, &Message::Drift, DRIFT_TIMEOUT).unwrap_or_else(unreachable),
+            );
         }
         hosts.sort_by(|a, b| a.host.cmp(&b.host));
         Drift { hosts }

@@ -20,7 +20,9 @@ impl Service {
     /// Catches up with an engine. One that is behind changes nothing.
     pub(super) fn follow(&self, engine: &Engine) {
         self.has_requests.fetch_or(engine.active_rules().has_admin_requests(), Ordering::AcqRel);
-        if self.store().is_current(engine) { return; }
+        if self.store().is_current(engine) {
+            return;
+        }
         let mut store = self.store.write().unwrap_or_else(PoisonError::into_inner);
         let had_file = store.file_digest.is_some();
         let changed = store.update(engine);
@@ -32,21 +34,40 @@ impl Service {
 
     pub(super) fn publish(&self, store: &Store, changed: &[Key]) {
         let ids = |kind| changed.iter().filter(move |key| key.kind == kind).map(|key| &key.id);
-        let members = ids(Kind::Firm).filter_map(|id| id.parse().ok()).flat_map(|firm| store.sessions_of(firm));
+        let members = ids(Kind::Firm)
+            .filter_map(|id| id.parse().ok())
+            .flat_map(|firm| store.sessions_of(firm));
         for comp_id in ids(Kind::Session).chain(members).collect::<BTreeSet<_>>() {
             self.publish_session(store, comp_id);
         }
-        if changed.iter().any(|key| matches!(key.kind, Kind::Venue | Kind::Limits | Kind::Instrument)) {
+        if changed
+            .iter()
+            .any(|key| matches!(key.kind, Kind::Venue | Kind::Limits | Kind::Instrument))
+        {
             self.publish_market(store);
         }
     }
 
     pub(super) fn publish_session(&self, store: &Store, id: &str) {
         lock(&self.without_key).remove(id);
-        let fields = store.get(&Key::new(Kind::Session, id)).filter(|fields| status_of(fields) == Status::Active);
-        let is_closed = |firm| store.get(&Key::new(Kind::Firm, firm)).is_some_and(|firm| status_of(&firm) == Status::Closed);
-        let session = fields.map(|fields| typed::<Session>(Kind::Session, &fields)).filter(|s| !is_closed(s.firm));
-        let access = |s: Session| Some(Access { venue_tags: s.venue_tags, acts_for_others: s.acts_for_others, secret: self.secret_of(s)? });
+        let fields = store
+            .get(&Key::new(Kind::Session, id))
+            .filter(|fields| status_of(fields) == Status::Active);
+        let is_closed = |firm| {
+            store
+                .get(&Key::new(Kind::Firm, firm))
+                .is_some_and(|firm| status_of(&firm) == Status::Closed)
+        };
+        let session = fields
+            .map(|fields| typed::<Session>(Kind::Session, &fields))
+            .filter(|s| !is_closed(s.firm));
+        let access = |s: Session| {
+            Some(Access {
+                venue_tags: s.venue_tags,
+                acts_for_others: s.acts_for_others,
+                secret: self.secret_of(s)?,
+            })
+        };
         self.set_access(id, session.and_then(access));
     }
 
@@ -58,20 +79,30 @@ impl Service {
         if let Some(password_hash) = session.password_hash {
             return Some(Secret::Password { username: session.username, password_hash });
         }
-        let Some(stored) = session.hmac_key else { return public_key(&session.ed25519_key?).map(Secret::Ed25519) };
+        let Some(stored) = session.hmac_key else {
+            return public_key(&session.ed25519_key?).map(Secret::Ed25519);
+        };
         let key = self.hmac_key(&session.comp_id, &stored);
-        if key.is_none() { lock(&self.without_key).insert(session.comp_id); }
+        if key.is_none() {
+            lock(&self.without_key).insert(session.comp_id);
+        }
         key.map(Secret::Hmac)
     }
 
     /// The key behind a fingerprint or an encrypted secret.
     pub(super) fn hmac_key(&self, id: &str, stored: &str) -> Option<Vec<u8>> {
-        lock(&self.file_keys).get(stored).cloned().or_else(|| self.secrets_key.as_ref()?.open(id, stored))
+        lock(&self.file_keys)
+            .get(stored)
+            .cloned()
+            .or_else(|| self.secrets_key.as_ref()?.open(id, stored))
     }
 
     fn publish_market(&self, store: &Store) {
         let settings = store.settings(&self.host);
-        let quoted = store.instruments.values().filter_map(|i| Some((i.symbol.clone().into_bytes(), i.quote.clone()?)));
+        let quoted = store
+            .instruments
+            .values()
+            .filter_map(|i| Some((i.symbol.clone().into_bytes(), i.quote.clone()?)));
         match settings.trading_day() {
             Ok(trading_day) => self.reference.set_market(Market {
                 currencies: quoted.collect(),
@@ -89,7 +120,9 @@ impl Service {
     pub(super) fn timetable(&self, store: &Store) -> anyhow::Result<Timetable> {
         let settings = store.settings(&self.host);
         let symbols = settings.schedule.iter().filter_map(|line| line.instrument.as_deref());
-        let numbered = symbols.filter_map(|symbol| Some((symbol, *store.names.instruments.get(symbol)? as usize - 1)));
+        let numbered = symbols.filter_map(|symbol| {
+            Some((symbol, *store.names.instruments.get(symbol)? as usize - 1))
+        });
         let index = TableIndex { instruments: numbered.collect(), ..TableIndex::default() };
         Ok((settings.calendar()?, settings.define_schedule(&index)?))
     }

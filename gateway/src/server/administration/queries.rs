@@ -36,7 +36,9 @@ impl Service {
                 self.read(|_| ())?;
                 match self.store().get(&key) {
                     Some(fields) => Response::data(shown(key.kind, fields)),
-                    None => Response::of(AdminResult::NotFound).with_problems(vec![not_found(&key)]),
+                    None => {
+                        Response::of(AdminResult::NotFound).with_problems(vec![not_found(&key)])
+                    }
                 }
             }
             Query::List(kind, paging) => {
@@ -49,49 +51,77 @@ impl Service {
             }
             Query::Audit(paging) => {
                 let (after, limit) = (position(&paging)?, limit(&paging)?);
-                let Page { items, next } = self.read(move |engine| requests(engine, after, limit))?;
+                let Page { items, next } =
+                    self.read(move |engine| requests(engine, after, limit))?;
                 Response::data(Page { items: items.iter().map(audit_entry).collect(), next })
             }
-            Query::Request(id) => match self.read(move |engine| engine.admin().requests.find(id.as_bytes()).cloned())? {
+            Query::Request(id) => match self
+                .read(move |engine| engine.admin().requests.find(id.as_bytes()).cloned())?
+            {
                 Some(request) => Response::data(audit_entry(&request)),
                 None => missing("no request of the last 30 days has this id"),
             },
-            Query::Ledger(reference) => match self.read(move |engine| booking(engine, reference))? {
-                Some(booking) => Response::data(booking),
-                None => missing("this reference is not booked"),
-            },
+            Query::Ledger(reference) => {
+                match self.read(move |engine| booking(engine, reference))? {
+                    Some(booking) => Response::data(booking),
+                    None => missing("this reference is not booked"),
+                }
+            }
         })
     }
 
     /// These rows of a table of the trading state.
     pub(super) fn show(self: &Arc<Self>, words: String, rows: Range<usize>) -> Handled<Value> {
-        let (table, seq) = self.read(move |engine| (show::table(&words, engine, rows.end), engine.seq()))?;
-        Ok(show::response(table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?, rows, seq))
+        let (table, seq) =
+            self.read(move |engine| (show::table(&words, engine, rows.end), engine.seq()))?;
+        Ok(show::response(
+            table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?,
+            rows,
+            seq,
+        ))
     }
 
-    fn read<T: Send + 'static>(self: &Arc<Self>, read: impl FnOnce(&Engine) -> T + Send + 'static) -> Handled<T> {
-        if self.cluster.is_some() && self.has_requests() { self.barrier()?; }
+    fn read<T: Send + 'static>(
+        self: &Arc<Self>,
+        read: impl FnOnce(&Engine) -> T + Send + 'static,
+    ) -> Handled<T> {
+        if self.cluster.is_some() && self.has_requests() {
+            self.barrier()?;
+        }
         self.on_engine(|_, engine| read(engine))
     }
 }
 
 fn limit(paging: &Paging) -> Handled<usize> {
-    let limit = Some(paging.limit.unwrap_or(PAGE_DEFAULT)).filter(|limit| (1..=PAGE_MAX).contains(limit));
-    limit.ok_or_else(|| Response::rejected(AdminResult::Invalid, format!("limit must be 1 to {PAGE_MAX}")).into())
+    let limit =
+        Some(paging.limit.unwrap_or(PAGE_DEFAULT)).filter(|limit| (1..=PAGE_MAX).contains(limit));
+    limit.ok_or_else(|| {
+        Response::rejected(AdminResult::Invalid, format!("limit must be 1 to {PAGE_MAX}")).into()
+    })
 }
 
 fn position(paging: &Paging) -> Handled<u64> {
-    let after = paging.after.as_deref().map_or(Some(0), |after| after.parse().ok()).filter(|after| *after < 1 << 62);
-    after.ok_or_else(|| Response::rejected(AdminResult::Invalid, "after must be the `next` of a page").into())
+    let after = paging
+        .after
+        .as_deref()
+        .map_or(Some(0), |after| after.parse().ok())
+        .filter(|after| *after < 1 << 62);
+    after.ok_or_else(|| {
+        Response::rejected(AdminResult::Invalid, "after must be the `next` of a page").into()
+    })
 }
 
 fn shown(kind: Kind, mut fields: Fields) -> Fields {
-    if kind.has_status() { fields.insert("status".into(), json!(status_of(&fields))); }
+    if kind.has_status() {
+        fields.insert("status".into(), json!(status_of(&fields)));
+    }
     redacted(fields)
 }
 
 fn list(store: &Store, kind: Kind, after: Option<&str>, limit: usize) -> Page<Fields> {
-    let mut rest = store.range(kind, after.unwrap_or("")).skip_while(|(key, _)| Some(key.id.as_str()) == after);
+    let mut rest = store
+        .range(kind, after.unwrap_or(""))
+        .skip_while(|(key, _)| Some(key.id.as_str()) == after);
     let page: Vec<_> = rest.by_ref().take(limit).collect();
     let next = rest.next().and(page.last()).map(|(key, _)| key.id.clone());
     Page { items: page.iter().map(|(_, document)| shown(kind, fields(document))).collect(), next }
@@ -100,8 +130,10 @@ fn list(store: &Store, kind: Kind, after: Option<&str>, limit: usize) -> Page<Fi
 fn export(store: &Store) -> Fields {
     let mut tables = Fields::new();
     for &kind in Kind::ALL {
-        let mut all: Vec<Fields> = store.in_order(kind).into_iter().map(|(_, fields)| fields).collect();
-        all.iter_mut().for_each(|fields| fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str())));
+        let mut all: Vec<Fields> =
+            store.in_order(kind).into_iter().map(|(_, fields)| fields).collect();
+        all.iter_mut()
+            .for_each(|fields| fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str())));
         let table = match (all.first(), kind.list_field()) {
             (None, _) => continue,
             (Some(only), Some(field)) => only[field].clone(),
@@ -118,8 +150,14 @@ fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     let (mut items, mut notes) = (Vec::<Request>::new(), 0);
     for request in engine.admin().requests.after(after) {
         notes += request.notes.len();
-        if items.len() == limit || notes > CHANGES_MAX && !items.is_empty() || request.result == AdminResult::InProgress {
-            return Page { next: Some(items.last().map_or(after, |last| last.seq).to_string()), items };
+        if items.len() == limit
+            || notes > CHANGES_MAX && !items.is_empty()
+            || request.result == AdminResult::InProgress
+        {
+            return Page {
+                next: Some(items.last().map_or(after, |last| last.seq).to_string()),
+                items,
+            };
         }
         items.push(request.clone());
     }
@@ -136,10 +174,13 @@ pub(super) fn audit_entry(request: &Request) -> AuditEntry {
 fn booking(engine: &Engine, reference: String) -> Option<Booking> {
     let booked = engine.admin().ledger.get(reference.as_bytes())?;
     let (posting, accounts) = (&booked.posting, engine.risk().accounts());
-    let account = |at: u32| format!("{}/{}", accounts.firm_of(at).number, name_of(&accounts.get(at).name));
-    let (kind, _) = LEDGER_KINDS.into_iter().find(|(_, kind)| *kind == posting.kind).expect("all are listed");
+    let account =
+        |at: u32| format!("{}/{}", accounts.firm_of(at).number, name_of(&accounts.get(at).name));
+    let (kind, _) =
+        LEDGER_KINDS.into_iter().find(|(_, kind)| *kind == posting.kind).expect("all are listed");
     let entry = LedgerEntry {
-        reference, kind,
+        reference,
+        kind,
         asset: name_of(&engine.risk().money().asset_name(posting.asset)),
         amount: decimal(posting.amount),
         from: posting.from.map(account),

@@ -38,7 +38,13 @@ impl Service {
     ///
     /// # Errors
     /// The host is alone, and its file does not fit the log.
-    pub(crate) fn begin_term(&self, partition: &mut Partition<impl Log>, rules: Rules, is_alone: bool, now: u64) -> anyhow::Result<()> {
+    pub(crate) fn begin_term(
+        &self,
+        partition: &mut Partition<impl Log>,
+        rules: Rules,
+        is_alone: bool,
+        now: u64,
+    ) -> anyhow::Result<()> {
         let engine = partition.engine();
         self.follow(engine);
         self.has_requests.fetch_or(rules.has_admin_requests(), Ordering::AcqRel);
@@ -47,7 +53,9 @@ impl Service {
         // No client gets in before these runs have been applied, so their result is published now.
         let uses_file = !runs.is_empty() || store.file_digest.is_none();
         let merged = uses_file.then(|| self.publish_file(&self.file(), &store, engine));
-        let merged = merged.as_ref().unwrap_or(&store); let (calendar, lines) = self.timetable(merged)?; self.listed.get_or_init(|| merged.listed_symbols());
+        let merged = merged.as_ref().unwrap_or(&store);
+        let (calendar, lines) = self.timetable(merged)?;
+        self.listed.get_or_init(|| merged.listed_symbols());
         // Two more commands come before or after them.
         let commands = runs.iter().flat_map(|run| Commands::new(run)).count() as u64 + 2;
         self.confirmed.fetch_max(engine.seq() + commands, Ordering::AcqRel);
@@ -56,7 +64,12 @@ impl Service {
         Ok(())
     }
 
-    fn merge_alone(&self, store: &Store, engine: &Engine, rules: Rules) -> anyhow::Result<Vec<Vec<u8>>> {
+    fn merge_alone(
+        &self,
+        store: &Store,
+        engine: &Engine,
+        rules: Rules,
+    ) -> anyhow::Result<Vec<Vec<u8>>> {
         if !rules.has_admin_requests() {
             ensure!(!engine.sessions().is_empty(), "a new cluster needs this version on all hosts");
             return Ok(Vec::new());
@@ -65,11 +78,17 @@ impl Service {
         let mut plan = Plan::new(file.merge(store, engine), store, engine, &self.host);
         self.check_own_host(&mut plan);
         if !plan.problems.is_empty() {
-            let lines: Vec<_> = plan.problems.iter().map(|problem| format!("{}: {problem}", self.host.file)).collect();
+            let lines: Vec<_> = plan
+                .problems
+                .iter()
+                .map(|problem| format!("{}: {problem}", self.host.file))
+                .collect();
             bail!(lines.join("\n"));
         }
         plan.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
-        if plan.steps.is_empty() { return Ok(Vec::new()); }
+        if plan.steps.is_empty() {
+            return Ok(Vec::new());
+        }
         let Header { request, description } = self.merge_header(&file);
         plan.steps.insert(0, description);
         Ok(encode(self.link.next_head(), Some(&request), &plan.steps))
@@ -77,12 +96,19 @@ impl Service {
 
     fn merge_header(&self, file: &HostFile) -> Header {
         let arguments = Fields::from_iter([("digest".into(), file.digest.clone().into())]);
-        Header::new(&random_id(), &author("file", self.name()), ("merge-file".into(), arguments), &()).expect("id and author are valid")
+        Header::new(
+            &random_id(),
+            &author("file", self.name()),
+            ("merge-file".into(), arguments),
+            &(),
+        )
+        .expect("id and author are valid")
     }
 
     /// Publishes the store as it will be with this file.
     fn publish_file(&self, file: &HostFile, store: &Store, engine: &Engine) -> Store {
-        let merged = store.with(file.merge(store, engine).edits.iter().map(|edit| (&edit.key, &edit.after)));
+        let merged =
+            store.with(file.merge(store, engine).edits.iter().map(|edit| (&edit.key, &edit.after)));
         self.publish(&merged, &merged.keys());
         merged
     }
@@ -94,12 +120,20 @@ impl Service {
         while !stop.load(Ordering::Acquire) {
             std::thread::sleep(TURN_INTERVAL);
             let (service, now) = (Arc::clone(self), Instant::now());
-            if self.shadow.with(COMMAND_TIMEOUT, move |engine| service.follow(engine)).is_err() { continue; }
+            if self.shadow.with(COMMAND_TIMEOUT, move |engine| service.follow(engine)).is_err() {
+                continue;
+            }
             // What fails here is tried again.
-            if self.leader.get().is_some() && self.restore_withheld().is_ok() && now >= merge_due
+            if self.leader.get().is_some()
+                && self.restore_withheld().is_ok()
+                && now >= merge_due
                 && let Err(response) = self.merge_if_agreed()
             {
-                tracing::warn!("{} is not applied: {}", self.host.file, response.error.unwrap_or_default());
+                tracing::warn!(
+                    "{} is not applied: {}",
+                    self.host.file,
+                    response.error.unwrap_or_default()
+                );
                 merge_due = now + RETRY_INTERVAL;
             }
             let lacks_keys = !lock(&self.without_key).is_empty();
@@ -112,25 +146,37 @@ impl Service {
             if !has_drift {
                 warning_due = Some(now + DRIFT_GRACE);
             } else if warning_due.take_if(|due| now >= *due).is_some() {
-                tracing::warn!("drift: {} differs from the file in the log, or lacks a key. See `portcullis operate drift`", self.host.file);
+                tracing::warn!(
+                    "drift: {} differs from the file in the log, or lacks a key. See `portcullis operate drift`",
+                    self.host.file
+                );
             }
         }
     }
 
-    fn is_applied(&self, file: &HostFile) -> bool { self.store().file_digest.as_ref() == Some(&file.digest) }
+    fn is_applied(&self, file: &HostFile) -> bool {
+        self.store().file_digest.as_ref() == Some(&file.digest)
+    }
 
     /// The digest, not the baseline, says whether a file is new: files that predate a
     /// `reload-secrets` must not undo it.
     fn merge_if_agreed(self: &Arc<Self>) -> Handled<()> {
         let file = self.file();
-        if !self.has_requests() || self.is_applied(&file) { return Ok(()); }
+        if !self.has_requests() || self.is_applied(&file) {
+            return Ok(());
+        }
         let is_first = self.on_engine(|service, _| service.store().file_digest.is_none())?;
-        if self.is_applied(&file) || !is_first && !self.voters_have(&file.digest) { return Ok(()); }
+        if self.is_applied(&file) || !is_first && !self.voters_have(&file.digest) {
+            return Ok(());
+        }
         // The dry run keeps a file that is rejected again and again out of the audit trail.
         for dry_run in [true, false] {
             let (header, file) = (self.merge_header(&file), Arc::clone(&file));
-            let response = self.change(header, dry_run, move |_, store, engine| file.merge(store, engine))?;
-            if !response.ok { return Err(response.into()); }
+            let response =
+                self.change(header, dry_run, move |_, store, engine| file.merge(store, engine))?;
+            if !response.ok {
+                return Err(response.into());
+            }
         }
         Ok(())
     }
@@ -138,18 +184,34 @@ impl Service {
     /// The tables of one kind in the file as it is on disk now. Also learns its HMAC keys.
     pub(super) fn read_again(&self, kind: Kind) -> Handled<(Kind, Vec<Fields>)> {
         let loaded = self.host.read_again().and_then(|config| HostFile::load(&config));
-        let (file, keys) = loaded.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
+        let (file, keys) =
+            loaded.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
         lock(&self.file_keys).extend(keys);
         let (_no_change, lacking) = (lock(&self.changing), lock(&self.without_key).clone());
         lacking.iter().for_each(|id| self.publish_session(&self.store(), id));
-        Ok((kind, file.entities.iter().filter(|(key, _)| key.kind == kind).map(|(_, table)| fields(table)).collect()))
+        Ok((
+            kind,
+            file.entities
+                .iter()
+                .filter(|(key, _)| key.kind == kind)
+                .map(|(_, table)| fields(table))
+                .collect(),
+        ))
     }
 
     /// `reload-secrets` and `add-instruments`: merges that part of one host's file at once.
-    pub(super) fn reload(self: &Arc<Self>, request: &Request, author: &str, kind: Kind, tables: Vec<Fields>) -> Handled<Value> {
+    pub(super) fn reload(
+        self: &Arc<Self>,
+        request: &Request,
+        author: &str,
+        kind: Kind,
+        tables: Vec<Fields>,
+    ) -> Handled<Value> {
         if !self.has_requests() && !request.dry_run {
             let file = self.file().reloaded(kind, &tables);
-            self.on_engine(move |service, engine| drop(service.publish_file(&file, &service.store(), engine)))?;
+            self.on_engine(move |service, engine| {
+                drop(service.publish_file(&file, &service.store(), engine))
+            })?;
             return Ok(json!(Response::of(AdminResult::Done)));
         }
         let name = if kind == Kind::Session { "reload-secrets" } else { "add-instruments" };
@@ -160,9 +222,14 @@ impl Service {
             draft.file_digest = None;
             draft
         })?;
-        let added = response.changes.iter().filter(|change| change.key.kind == kind && change.before.is_none());
+        let added = response
+            .changes
+            .iter()
+            .filter(|change| change.key.kind == kind && change.before.is_none());
         let mut value = json!(response);
-        if kind == Kind::Instrument && response.ok { value["added"] = added.map(|change| change.key.id.clone()).collect(); }
+        if kind == Kind::Instrument && response.ok {
+            value["added"] = added.map(|change| change.key.id.clone()).collect();
+        }
         Ok(value)
     }
 
@@ -172,7 +239,11 @@ impl Service {
     }
 
     pub(super) fn own_drift(self: &Arc<Self>) -> HostDrift {
-        let mut drift = HostDrift { host: self.name().into(), file: Some(self.file().digest.clone()), ..HostDrift::default() };
+        let mut drift = HostDrift {
+            host: self.name().into(),
+            file: Some(self.file().digest.clone()),
+            ..HostDrift::default()
+        };
         let plan = self.on_engine(|service, engine| {
             let store = service.store();
             Plan::new(service.file().merge(&store, engine), &store, engine, &service.host)
@@ -180,18 +251,38 @@ impl Service {
         match plan {
             Ok(mut plan) => {
                 self.check_own_host(&mut plan);
-                drift.problems = plan.problems.iter().take(DRIFT_CHANGES_MAX).map(Problem::to_string).chain(plan.warnings).collect();
+                drift.problems = plan
+                    .problems
+                    .iter()
+                    .take(DRIFT_CHANGES_MAX)
+                    .map(Problem::to_string)
+                    .chain(plan.warnings)
+                    .collect();
                 drift.pending = plan.changes.into_iter().take(DRIFT_CHANGES_MAX).collect();
             }
             Err(response) => drift.problems.extend(response.error),
         }
         let store = self.store();
-        let overridden = |(key, baseline): (&Key, _)| Some(Change::between(key, Some(&fields(baseline)), &store.get(key)?));
-        drift.overridden = store.baseline.iter().filter_map(overridden).filter(|change| !change.after.is_empty()).take(DRIFT_CHANGES_MAX).collect();
+        let overridden = |(key, baseline): (&Key, _)| {
+            Some(Change::between(key, Some(&fields(baseline)), &store.get(key)?))
+        };
+        drift.overridden = store
+            .baseline
+            .iter()
+            .filter_map(overridden)
+            .filter(|change| !change.after.is_empty())
+            .take(DRIFT_CHANGES_MAX)
+            .collect();
         drift.problems.extend(self.timetable(&store).err().map(|error| error.to_string()));
-        let lacks = |id| format!("session {id} cannot log on here: its HMAC key is not in this file, or host.secrets_key differs");
+        let lacks = |id| {
+            format!(
+                "session {id} cannot log on here: its HMAC key is not in this file, or host.secrets_key differs"
+            )
+        };
         drift.problems.extend(lock(&self.without_key).clone().into_iter().map(lacks));
-        if self.leader.get().is_none() { drift.problems.extend(self.host.unusable_addresses()); }
+        if self.leader.get().is_none() {
+            drift.problems.extend(self.host.unusable_addresses());
+        }
         drift
     }
 }

@@ -44,19 +44,29 @@ impl Service {
     pub(super) fn handle(self: &Arc<Self>, request: Request) -> Value {
         let (id, is_command, dry_run) = (request.id.clone(), request.is_command(), request.dry_run);
         let mut response = self.route(request).unwrap_or_else(|response| json!(response));
-        if is_command && self.has_requests() { response["request_id"] = id.into(); }
-        if dry_run { response["dry_run"] = true.into(); }
+        if is_command && self.has_requests() {
+            response["request_id"] = id.into();
+        }
+        if dry_run {
+            response["dry_run"] = true.into();
+        }
         response
     }
 
     fn route(self: &Arc<Self>, request: Request) -> Handled<Value> {
         let mut tables = None;
         if let Operation::Words(line) = &request.operation {
-            if !matches!(request.caller, Caller::Local(_)) { return Err(Response::of(AdminResult::Forbidden).into()); }
+            if !matches!(request.caller, Caller::Local(_)) {
+                return Err(Response::of(AdminResult::Forbidden).into());
+            }
             let words: Vec<&str> = line.split_whitespace().collect();
             match (&words[..], self.leader.get()) {
                 (["cluster" | "log-level", _, ..], _) if request.dry_run => {
-                    return Err(Response::rejected(AdminResult::Invalid, "this command has no dry run").into());
+                    return Err(Response::rejected(
+                        AdminResult::Invalid,
+                        "this command has no dry run",
+                    )
+                    .into());
                 }
                 (["cluster"], _) => return Ok(self.cluster_command("")),
                 (["log-level", level], _) => return Ok(host::log_level(level)),
@@ -72,7 +82,9 @@ impl Service {
         let routed = Routed { request, host: self.name().into(), tables };
         let response = self.send_to_leader(&routed)?;
         let is_applied = response["ok"] == true && !routed.request.dry_run;
-        if let Some((kind, tables)) = routed.tables.filter(|_| is_applied) { self.remember_reloaded(kind, &tables); }
+        if let Some((kind, tables)) = routed.tables.filter(|_| is_applied) {
+            self.remember_reloaded(kind, &tables);
+        }
         Ok(response)
     }
 
@@ -83,19 +95,30 @@ impl Service {
             let response = match self.leader_address() {
                 _ if self.leader.get().is_some() => Ok(self.execute_as_leader(routed)),
                 Some(_) if !self.has_requests() => return Err(self.not_leader().into()),
-                Some(address) => self.call(&address, &Message::Forwarded(routed.clone()), client::TIMEOUT),
+                Some(address) => {
+                    self.call(&address, &Message::Forwarded(routed.clone()), client::TIMEOUT)
+                }
                 None => Ok(Value::Null),
             };
             match response {
                 Ok(Value::Null) | Err(Failure::Unreachable(_)) => {}
                 // Only a logged result resolves the doubt about an earlier attempt.
-                Ok(response) if doubt.is_none() || response["sequence"].is_u64() => return Ok(response),
-                Err(Failure::NoResponse(cause)) if routed.request.is_command() => doubt = Some(cause),
+                Ok(response) if doubt.is_none() || response["sequence"].is_u64() => {
+                    return Ok(response);
+                }
+                Err(Failure::NoResponse(cause)) if routed.request.is_command() => {
+                    doubt = Some(cause)
+                }
                 Ok(_) | Err(Failure::NoResponse(_)) => {}
                 Err(failure) => return Err(failure.response(false).into()),
             }
             if Instant::now() > deadline {
-                return Err(doubt.map_or(Response::unavailable("the venue has no reachable leader"), Response::unknown).into());
+                return Err(doubt
+                    .map_or(
+                        Response::unavailable("the venue has no reachable leader"),
+                        Response::unknown,
+                    )
+                    .into());
             }
             std::thread::sleep(RETRY_INTERVAL);
         }
@@ -103,11 +126,19 @@ impl Service {
 
     /// Null: this host does not lead.
     pub(super) fn execute_as_leader(self: &Arc<Self>, routed: &Routed) -> Value {
-        if self.leader.get().is_none() { return Value::Null; }
-        let active_max = if matches!(routed.request.caller, Caller::Local(_)) { 2 * ACTIVE_MAX } else { ACTIVE_MAX };
+        if self.leader.get().is_none() {
+            return Value::Null;
+        }
+        let active_max = if matches!(routed.request.caller, Caller::Local(_)) {
+            2 * ACTIVE_MAX
+        } else {
+            ACTIVE_MAX
+        };
         let result = match self.active.fetch_add(1, Ordering::AcqRel) {
             active if active < active_max => self.execute(routed),
-            _ => Err(Response::unavailable("too many admin requests are running; try again").into()),
+            _ => {
+                Err(Response::unavailable("too many admin requests are running; try again").into())
+            }
         };
         self.active.fetch_sub(1, Ordering::AcqRel);
         result.unwrap_or_else(|response| json!(response))
@@ -118,17 +149,24 @@ impl Service {
         let command = match (&request.operation, tables) {
             (Operation::Query(query), _) => return Ok(json!(self.query(query.clone())?)),
             (Operation::Command(command), _) => command.clone(),
-            (Operation::Words(_), Some((Kind::Instrument, _))) if !self.has_requests() => return Err(Response::unavailable(UPGRADE_FIRST).into()),
-            (Operation::Words(_), Some((kind, tables))) => return self.reload(request, &author, *kind, tables.clone()),
-            (Operation::Words(line), None) => match line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), "")) {
-                ("show", words) => {
-                    let mut table = self.show(words.into(), 0..show::ROWS_MAX)?;
-                    table["ok"] = true.into();
-                    return Ok(table);
+            (Operation::Words(_), Some((Kind::Instrument, _))) if !self.has_requests() => {
+                return Err(Response::unavailable(UPGRADE_FIRST).into());
+            }
+            (Operation::Words(_), Some((kind, tables))) => {
+                return self.reload(request, &author, *kind, tables.clone());
+            }
+            (Operation::Words(line), None) => {
+                match line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), "")) {
+                    ("show", words) => {
+                        let mut table = self.show(words.into(), 0..show::ROWS_MAX)?;
+                        table["ok"] = true.into();
+                        return Ok(table);
+                    }
+                    ("cluster", words) => return Ok(self.cluster_command(words)),
+                    _ => market_command(line)
+                        .map_err(|error| Response::rejected(AdminResult::Invalid, error))?,
                 }
-                ("cluster", words) => return Ok(self.cluster_command(words)),
-                _ => market_command(line).map_err(|error| Response::rejected(AdminResult::Invalid, error))?,
-            },
+            }
         };
         Ok(json!(self.command(request, &author, role, command)?))
     }
@@ -144,9 +182,14 @@ impl Service {
             Caller::Token(token) => Some(token_hash(token)),
         };
         let store = self.store();
-        let active = store.range(Kind::AdminKey, "").map(|(_, key)| fields(key)).filter(|key| status_of(key) == Status::Active);
-        let key = active.map(|key| typed::<AdminKey>(Kind::AdminKey, &key)).find(|key| key.token == hash);
-        key.map(|key| (format!("key:{}", key.name), key.role)).ok_or_else(|| Response::unauthorized().into())
+        let active = store
+            .range(Kind::AdminKey, "")
+            .map(|(_, key)| fields(key))
+            .filter(|key| status_of(key) == Status::Active);
+        let key =
+            active.map(|key| typed::<AdminKey>(Kind::AdminKey, &key)).find(|key| key.token == hash);
+        key.map(|key| (format!("key:{}", key.name), key.role))
+            .ok_or_else(|| Response::unauthorized().into())
     }
 }
 
@@ -155,6 +198,8 @@ pub(super) fn author(name: &str, host: &str) -> String {
     let printable = |text: &str| text.as_bytes().escape_ascii().to_string().replace(' ', "_");
     let (mut name, host) = (printable(name), printable(host));
     let room = AUTHOR_BYTES.saturating_sub(host.len() + 1);
-    if name.len() > room { name.replace_range(room.saturating_sub(3).., "..."); }
+    if name.len() > room {
+        name.replace_range(room.saturating_sub(3).., "...");
+    }
     format!("{name}@{host}")
 }

@@ -22,11 +22,16 @@ const CONNECTIONS_MAX: usize = 32;
 /// The socket cannot be created there.
 pub(crate) fn listen(data: &Path) -> anyhow::Result<LocalListener> {
     let path = data.join(SOCKET);
-    LocalListener::open(&path).with_context(|| format!("{}: cannot listen for the operator", path.display()))
+    LocalListener::open(&path)
+        .with_context(|| format!("{}: cannot listen for the operator", path.display()))
 }
 
 /// Serves each connection on a thread of its own, until `stop` is set.
-pub(crate) fn serve(listener: &LocalListener, stop: &AtomicBool, respond: impl Fn(&str) -> Value + Send + Sync + 'static) {
+pub(crate) fn serve(
+    listener: &LocalListener,
+    stop: &AtomicBool,
+    respond: impl Fn(&str) -> Value + Send + Sync + 'static,
+) {
     let respond = Arc::new(respond);
     while !stop.load(Ordering::Acquire) {
         listener.wait(POLL_INTERVAL);
@@ -37,7 +42,8 @@ pub(crate) fn serve(listener: &LocalListener, stop: &AtomicBool, respond: impl F
         };
         let respond = Arc::clone(&respond);
         spawn("admin request", move || {
-            let response = stream.read_request(REQUEST_BYTES_MAX).map_or_else(invalid, |line| respond(&line));
+            let response =
+                stream.read_request(REQUEST_BYTES_MAX).map_or_else(invalid, |line| respond(&line));
             let _ = stream.write_line(&response.to_string()); // The caller may have left.
         });
     }
@@ -49,8 +55,14 @@ impl Service {
         if line.starts_with('{') {
             return serde_json::from_str(line).map_or_else(invalid, |request| self.handle(request));
         }
-        self.handle(Request::new(None, Caller::Local("socket".into()), Operation::Words(line.into())))
+        self.handle(Request::new(
+            None,
+            Caller::Local("socket".into()),
+            Operation::Words(line.into()),
+        ))
     }
 }
 
-pub(super) fn invalid(error: impl ToString) -> Value { json!(Response::rejected(AdminResult::Invalid, error)) }
+pub(super) fn invalid(error: impl ToString) -> Value {
+    json!(Response::rejected(AdminResult::Invalid, error))
+}

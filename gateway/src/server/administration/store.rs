@@ -35,7 +35,9 @@ pub(super) fn typed<T: DeserializeOwned>(kind: Kind, fields: &Fields) -> T {
     kind.parse(fields).expect("a new field needs new rules")
 }
 
-pub(super) fn name_of(padded: &[u8]) -> String { String::from_utf8_lossy(text(padded)).into_owned() }
+pub(super) fn name_of(padded: &[u8]) -> String {
+    String::from_utf8_lossy(text(padded)).into_owned()
+}
 
 /// Numbers of instruments and sessions by name.
 #[derive(Clone, Default)]
@@ -85,19 +87,25 @@ pub(super) struct Store {
 
 impl Store {
     pub(super) fn is_current(&self, engine: &Engine) -> bool {
-self.version >= engine.admin().catalog.version() && self.names.instruments.len() >= engine.instruments().len() && self.names.sessions.len() >= engine.sessions().len()
-}
+        self.version >= engine.admin().catalog.version()
+            && self.names.instruments.len() >= engine.instruments().len()
+            && self.names.sessions.len() >= engine.sessions().len()
+    }
 
-/// Takes what is new in `engine`, and returns the entities that changed.
+    /// Takes what is new in `engine`, and returns the entities that changed.
     pub(super) fn update(&mut self, engine: &Engine) -> Vec<Key> {
         self.names.update(engine);
         let mut changed = Vec::new();
-        for Entry { key, value, created, version } in engine.admin().catalog.changes_since(self.version) {
+        for Entry { key, value, created, version } in
+            engine.admin().catalog.changes_since(self.version)
+        {
             self.version = *version;
             if let Some(key) = Key::from_catalog(key) {
                 self.insert(key.clone(), *created, Arc::clone(value));
                 changed.push(key);
-            } else if let Some(key) = key.strip_prefix(BASELINE.as_bytes()).and_then(Key::from_catalog) {
+            } else if let Some(key) =
+                key.strip_prefix(BASELINE.as_bytes()).and_then(Key::from_catalog)
+            {
                 self.baseline.insert(key, Arc::clone(value));
             } else if **key == *FILE_DIGEST.as_bytes() {
                 self.file_digest = Some(name_of(value));
@@ -112,7 +120,10 @@ self.version >= engine.admin().catalog.version() && self.names.instruments.len()
         for (version, (key, fields)) in (self.version + 1..).zip(entities) {
             let created = self.entities.get(key).map_or(version, |(created, _)| *created);
             copy.insert(key.clone(), created, document(fields));
-if key.kind == Kind::Instrument { let next = copy.names.instruments.len() as u32 + 1; copy.names.instruments.entry(key.id.clone()).or_insert(next); }
+            if key.kind == Kind::Instrument {
+                let next = copy.names.instruments.len() as u32 + 1;
+                copy.names.instruments.entry(key.id.clone()).or_insert(next);
+            }
         }
         copy
     }
@@ -129,41 +140,59 @@ if key.kind == Kind::Instrument { let next = copy.names.instruments.len() as u32
                 self.drop_copies.remove(&old);
             }
             self.members.insert(member(&new));
-            if is_drop_copy(&new) { self.drop_copies.insert(member(&new)); }
+            if is_drop_copy(&new) {
+                self.drop_copies.insert(member(&new));
+            }
         }
-        if new.contains_key("instrument_groups") { self.group_holders.insert(key); } else { self.group_holders.remove(&key); }
+        if new.contains_key("instrument_groups") {
+            self.group_holders.insert(key);
+        } else {
+            self.group_holders.remove(&key);
+        }
     }
 
-    pub(super) fn has(&self, key: &Key) -> bool { self.entities.contains_key(key) }
+    pub(super) fn has(&self, key: &Key) -> bool {
+        self.entities.contains_key(key)
+    }
 
     pub(super) fn get(&self, key: &Key) -> Option<Fields> {
         self.entities.get(key).map(|(_, document)| fields(document))
     }
 
-    pub(super) fn keys(&self) -> Vec<Key> { self.entities.keys().cloned().collect() }
+    pub(super) fn keys(&self) -> Vec<Key> {
+        self.entities.keys().cloned().collect()
+    }
 
     /// The entities of a kind from this id on, ordered by id.
-    pub(super) fn range(&self, kind: Kind, from: &str) -> impl Iterator<Item = (&Key, &Document)> + use<'_> {
-        let entities = self.entities.range(Key::new(kind, from)..).take_while(move |(key, _)| key.kind == kind);
+    pub(super) fn range(
+        &self,
+        kind: Kind,
+        from: &str,
+    ) -> impl Iterator<Item = (&Key, &Document)> + use<'_> {
+        let entities = self
+            .entities
+            .range(Key::new(kind, from)..)
+            .take_while(move |(key, _)| key.kind == kind);
         entities.map(|(key, (_, document))| (key, document))
     }
 
     /// The entities of a kind, oldest first.
     pub(super) fn in_order(&self, kind: Kind) -> Vec<(&Key, Fields)> {
-        let mut all: Vec<_> = self.range(kind, "").map(|(key, document)| (key, fields(document))).collect();
+        let mut all: Vec<_> =
+            self.range(kind, "").map(|(key, document)| (key, fields(document))).collect();
         all.sort_by_cached_key(|(key, _)| self.entities[key].0);
         all
     }
 
     /// The instruments that are not closed, by number.
-pub(super) fn listed_symbols(&self) -> Vec<String> {
-let listed = self.instruments.values().filter(|i| i.status != Some(Status::Closed));
-let mut symbols: Vec<String> = listed.map(|i| i.symbol.clone()).collect();
-symbols.sort_by_cached_key(|symbol| self.names.instruments.get(symbol));
-symbols
-}
+    pub(super) fn listed_symbols(&self) -> Vec<String> {
+        let listed = self.instruments.values().filter(|i| i.status != Some(Status::Closed));
+        let mut symbols: Vec<String> = listed.map(|i| i.symbol.clone()).collect();
+        symbols.sort_by_cached_key(|symbol| self.names.instruments.get(symbol));
+        symbols
+    }
 
-/// The CompIDs of a firm.
+    /// The CompIDs of a firm.
     pub(super) fn sessions_of(&self, firm: u32) -> impl Iterator<Item = &String> {
         let members = self.members.range((firm, String::new())..);
         members.take_while(move |(of, _)| *of == firm).map(|(_, comp_id)| comp_id)
@@ -173,7 +202,9 @@ symbols
     pub(super) fn settings(&self, host: &Config) -> Config {
         let mut settings = host.clone();
         for kind in [Kind::Venue, Kind::Limits, Kind::Hours, Kind::Fees, Kind::Schedule] {
-            self.in_order(kind).iter().for_each(|(key, fields)| set_setting(&mut settings, key, fields));
+            self.in_order(kind)
+                .iter()
+                .for_each(|(key, fields)| set_setting(&mut settings, key, fields));
         }
         settings
     }

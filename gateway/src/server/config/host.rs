@@ -21,8 +21,8 @@ pub struct Host {
     /// Data directory: journal and outboxes.
     pub data: PathBuf,
     /// Place of the key that encrypts HMAC secrets in the log; absent: commands cannot set any.
-pub secrets_key: Option<String>,
-/// When a command counts as committed.
+    pub secrets_key: Option<String>,
+    /// When a command counts as committed.
     pub durability: Durability,
     /// Kernel interface for client connections.
     pub transport: Transport,

@@ -21,21 +21,21 @@ pub(crate) struct TableIndex<'a> {
 }
 
 impl<'a> TableIndex<'a> {
-    pub(crate) fn add_instrument(&mut self, n: usize, instrument: &'a Instrument) {            self.instruments.entry(&instrument.symbol).or_insert(n);
-            self
-                .assets
-                .extend(instrument.base.iter().chain(&instrument.quote).map(String::as_str));
-            for group in &instrument.groups {
-                self.groups.entry(group).or_default().push(n);
-            }
-}
+    pub(crate) fn add_instrument(&mut self, n: usize, instrument: &'a Instrument) {
+        self.instruments.entry(&instrument.symbol).or_insert(n);
+        self.assets.extend(instrument.base.iter().chain(&instrument.quote).map(String::as_str));
+        for group in &instrument.groups {
+            self.groups.entry(group).or_default().push(n);
+        }
+    }
 
-pub(crate) fn of(config: &'a Config) -> Self {
+    pub(crate) fn of(config: &'a Config) -> Self {
         let mut index = Self::default();
         for (n, instrument) in config.instrument.iter().enumerate() {
-index.add_instrument(n, instrument);
+            index.add_instrument(n, instrument);
         }
-        index.assets.extend(config.asset.iter().map(|asset| asset.name.as_str())); for (n, firm) in config.firm.iter().enumerate() {
+        index.assets.extend(config.asset.iter().map(|asset| asset.name.as_str()));
+        for (n, firm) in config.firm.iter().enumerate() {
             index.firms.entry(firm.number).or_insert(n);
         }
         for (n, account) in config.account.iter().enumerate() {

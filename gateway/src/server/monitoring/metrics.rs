@@ -27,7 +27,7 @@ pub(crate) struct Known {
     pub(crate) cluster: OnceLock<Arc<Shared>>,
     pub(crate) followers: OnceLock<Arc<Followers>>,
     pub(crate) has_drift: OnceLock<Arc<AtomicBool>>,
-/// Clients may log on.
+    /// Clients may log on.
     pub(crate) venue: OnceLock<Metrics>,
 }
 
@@ -71,7 +71,11 @@ pub(crate) fn text(known: &Known, is_open: bool) -> String {
     let mut text = Text::default();
     text.gauge("ready", "Whether clients may log on here", u8::from(is_open));
     text.gauge("resident_memory_bytes", "Memory of the process", resident_bytes());
-    if let Some(has_drift) = known.has_drift.get() { let help = "Whether this host's file has unapplied edits, or lacks a key"; text.gauge("configuration_drift", help, u8::from(has_drift.load(Ordering::Relaxed))); } if let Some(cluster) = known.cluster.get() {
+    if let Some(has_drift) = known.has_drift.get() {
+        let help = "Whether this host's file has unapplied edits, or lacks a key";
+        text.gauge("configuration_drift", help, u8::from(has_drift.load(Ordering::Relaxed)));
+    }
+    if let Some(cluster) = known.cluster.get() {
         write_cluster(&mut text, cluster);
     }
     if let Some(followers) = known.followers.get() {

@@ -30,7 +30,7 @@ pub(crate) struct TraceSender {
     /// The log that the orders belong to: epoch of its feed, and partition.
     pub(crate) log: (u32, u32),
     /// The CompID of a session, by its number.
-pub(crate) comp_id: Box<dyn Fn(u32) -> Option<String> + Send>,
+    pub(crate) comp_id: Box<dyn Fn(u32) -> Option<String> + Send>,
 }
 
 impl TraceSender {

@@ -53,4 +53,3 @@ fn told(status: &Status) -> Value {
         "term": status.term, "committedBatches": status.committed, "hosts": hosts,
     })
 }
-

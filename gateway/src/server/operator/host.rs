@@ -16,8 +16,13 @@ pub(crate) fn status(health: &Health) -> Value {
     json!({"ok": true, "columns": columns, "rows": [row], "more": false})
 }
 
-pub(crate) fn timings(stages: &StageReader) -> Value { json!({"ok": true, "timings": stages.json()}) }
+pub(crate) fn timings(stages: &StageReader) -> Value {
+    json!({"ok": true, "timings": stages.json()})
+}
 
 pub(crate) fn log_level(level: &str) -> Value {
-    match set_level(level) { Ok(()) => json!({"ok": true, "result": "Done"}), Err(error) => json!({"ok": false, "error": error.to_string()}) }
+    match set_level(level) {
+        Ok(()) => json!({"ok": true, "result": "Done"}),
+        Err(error) => json!({"ok": false, "error": error.to_string()}),
+    }
 }

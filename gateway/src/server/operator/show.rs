@@ -13,8 +13,10 @@ use sbe_schemas::header::{fill_text, text};
 use sbe_schemas::show::Decimal;
 use sbe_schemas::types::{Protocol, Side};
 use serde_json::{Value, json};
+use std::ops::Range;
 use std::sync::mpsc::{Receiver, Sender, channel, sync_channel};
-use std::ops::Range; use sys::Doorbell; use std::time::Duration;
+use std::time::Duration;
+use sys::Doorbell;
 
 /// Rows of one answer.
 pub(crate) const ROWS_MAX: usize = 10_000;
@@ -43,10 +45,10 @@ pub fn questions() -> (Asker, Receiver<Question>) {
 }
 
 impl Asker {
-/// Rings this doorbell after each question.
-pub(crate) fn waking(self, bell: Doorbell) -> Self { Self(self.0, Some(bell)) }
-
-
+    /// Rings this doorbell after each question.
+    pub(crate) fn waking(self, bell: Doorbell) -> Self {
+        Self(self.0, Some(bell))
+    }
 
     /// Waits for what `look` finds in the state of the engine.
     ///
@@ -62,7 +64,8 @@ pub(crate) fn waking(self, bell: Doorbell) -> Self { Self(self.0, Some(bell)) }
             let _ = found.send(look(engine)); // Nobody may wait any more.
         };
         let _ = self.0.send(Question(Box::new(question)));
-        self.1.iter().for_each(Doorbell::ring); answered.recv_timeout(patience).context("the venue is busy; try again")
+        self.1.iter().for_each(Doorbell::ring);
+        answered.recv_timeout(patience).context("the venue is busy; try again")
     }
 }
 
@@ -75,17 +78,24 @@ pub(crate) fn table(words: &str, engine: &Engine, rows_max: usize) -> Result<Tab
     match words[..] {
         ["instruments"] => Ok(instruments(engine, rows_max)),
         ["sessions"] => Ok(sessions(engine, rows_max)),
-        ["fees"] => Ok(fees(engine)), ["firms"] => Ok(firms(engine)),
+        ["fees"] => Ok(fees(engine)),
+        ["firms"] => Ok(firms(engine)),
         ["accounts"] => Ok(accounts(engine, rows_max)),
         ["balances"] => Ok(balances(engine, rows_max, None)),
         ["positions"] => Ok(positions(engine, rows_max, None)),
         ["orders"] => Ok(orders(engine, rows_max, |_, _| true)),
-        ["balances", whose] => account(engine, whose).map(|at| balances(engine, rows_max, Some(at))),
-        ["positions", whose] => account(engine, whose).map(|at| positions(engine, rows_max, Some(at))),
+        ["balances", whose] => {
+            account(engine, whose).map(|at| balances(engine, rows_max, Some(at)))
+        }
+        ["positions", whose] => {
+            account(engine, whose).map(|at| positions(engine, rows_max, Some(at)))
+        }
         ["orders", whose] if whose.contains('/') => {
             account(engine, whose).map(|at| orders(engine, rows_max, |_, account| account == at))
         }
-        ["orders", name] => session(engine, name).map(|at| orders(engine, rows_max, |owner, _| owner == at)),
+        ["orders", name] => {
+            session(engine, name).map(|at| orders(engine, rows_max, |owner, _| owner == at))
+        }
         _ => Err(format!("\"show {}\" is not a command: {FIX}", words.join(" "))),
     }
 }
@@ -94,14 +104,31 @@ pub(crate) fn table(words: &str, engine: &Engine, rows_max: usize) -> Result<Tab
 pub(crate) fn response((columns, rows): Table, wanted: Range<usize>, sequence: u64) -> Value {
     let more = rows.len() > wanted.end;
     let columns: Vec<String> = columns.iter().map(|column| (*column).to_owned()).collect();
-    let rows = rows.into_iter().take(wanted.end).skip(wanted.start).map(|row| columns.iter().cloned().zip(row).collect()).collect();
-    json!(admin::response::Table { columns, rows, more, next: more.then(|| wanted.end.to_string()), sequence })
+    let rows = rows
+        .into_iter()
+        .take(wanted.end)
+        .skip(wanted.start)
+        .map(|row| columns.iter().cloned().zip(row).collect())
+        .collect();
+    json!(admin::response::Table {
+        columns,
+        rows,
+        more,
+        next: more.then(|| wanted.end.to_string()),
+        sequence
+    })
 }
 
 /// Fees that can be paid out, and deposits minus withdrawals.
 fn fees(engine: &Engine) -> Table {
     let money = engine.risk().money();
-    let row = |at| vec![name(&money.asset_name(at)), json!(decimal(money.fees(at))), json!(decimal(money.deposited(at)))];
+    let row = |at| {
+        vec![
+            name(&money.asset_name(at)),
+            json!(decimal(money.fees(at))),
+            json!(decimal(money.deposited(at))),
+        ]
+    };
     (&["asset", "fees", "netDeposits"], (0..money.assets_len()).map(row).collect())
 }
 

@@ -11,7 +11,8 @@ use sys::threads::idle::Waiting;
 /// Facts that are known only after the start.
 pub(super) struct Started<'a> {
     /// Rules version of the log.
-    pub(super) symbols: Vec<String>, pub(super) rules: u32,
+    pub(super) symbols: Vec<String>,
+    pub(super) rules: u32,
     pub(super) back_end: &'a str,
     pub(super) path_to_device: &'a str,
     pub(super) on_ring: bool,
@@ -135,11 +136,7 @@ pub(super) fn announce(
     if let Some(address) = s.log_stream {
         writeln!(out, "  log stream  {address}")?;
     }
-    writeln!(
-        out,
-        "  instruments {}",
-        s.symbols.join(" ")
-    )?;
+    writeln!(out, "  instruments {}", s.symbols.join(" "))?;
     writeln!(out, "ready")?;
     out.flush()
 }

@@ -1,8 +1,9 @@
 //! Starts the FIX market data gateway from its configuration.
 
 use crate::server::config::Config;
-use acceptors::auth::{Checker, SecretsSender, AuthClient, auth_way, auth_ways_of}; use acceptors::reference::Reference;
+use acceptors::auth::{AuthClient, Checker, SecretsSender, auth_way, auth_ways_of};
 use acceptors::fix_market_data::{FixFeed, Packets, Stop, transport_limits};
+use acceptors::reference::Reference;
 use anyhow::{Context, anyhow};
 use feed::tap::{TapIn, tap};
 use net::TransportKind;
@@ -38,17 +39,25 @@ pub struct Opened {
 ///
 /// # Errors
 /// The address cannot be used; the error names the key and the fix.
-pub fn open(config: &Config) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> { open_with(config, auth_way(config.secrets()?)) }
-
-/// The same with the credentials and settings of the log.
-pub(super) fn open_following(config: &Config, reference: &Arc<Reference>) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
-let (mut clients, checker) = auth_ways_of(Arc::clone(reference), 1);
-let mut opened = open_with(config, (clients.remove(0), checker))?;
-opened.iter_mut().for_each(|(opened, _)| opened.feed.follow_reference(Arc::clone(reference)));
-Ok(opened)
+pub fn open(config: &Config) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
+    open_with(config, auth_way(config.secrets()?))
 }
 
-fn open_with(config: &Config, (auth, checker): (AuthClient, Checker)) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
+/// The same with the credentials and settings of the log.
+pub(super) fn open_following(
+    config: &Config,
+    reference: &Arc<Reference>,
+) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
+    let (mut clients, checker) = auth_ways_of(Arc::clone(reference), 1);
+    let mut opened = open_with(config, (clients.remove(0), checker))?;
+    opened.iter_mut().for_each(|(opened, _)| opened.feed.follow_reference(Arc::clone(reference)));
+    Ok(opened)
+}
+
+fn open_with(
+    config: &Config,
+    (auth, checker): (AuthClient, Checker),
+) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
     let Some(table) = &config.fix_market_data else { return Ok(None) };
     let limits = transport_limits(table.connections_max);
     let (mut transport, _) =
@@ -71,7 +80,7 @@ fn open_with(config: &Config, (auth, checker): (AuthClient, Checker)) -> anyhow:
     let address = listen("fix_market_data.listen", table.listen)?;
     let over_tls = over_tls.map(|wanted| listen("tls.fix_market_data", wanted)).transpose()?;
     let bell = transport.doorbell();
-    
+
     let secrets = auth.secrets_sender();
     let (tap_incremental, incremental) = tap(TAP_PACKETS);
     let (tap_snapshots, snapshots) = tap(TAP_PACKETS);

@@ -2,9 +2,9 @@
 //! connection to one of them. The first one shares its thread with the feed.
 
 use super::{ColdThreads, pin};
+use crate::server::administration::Service;
 use crate::server::config::Config;
 use crate::server::monitoring::traces::TraceSender;
-use crate::server::administration::Service;
 use crate::server::threads::{Flags, run_gateway};
 use acceptors::admission::Admission;
 use acceptors::auth::AuthClient;
@@ -109,7 +109,9 @@ fn settings(config: &Config, number: u16) -> Settings {
         per_address_max: config.fix.connections_per_address_max.unwrap_or(u16::MAX),
         listeners: config.listeners().into_iter().map(|(_, _, speaks)| speaks).collect(),
         // These follow the log: `Gateway::follow_reference`.
-venue_tags_for: Vec::new(), acting: Vec::new(), currencies: Default::default(),
+        venue_tags_for: Vec::new(),
+        acting: Vec::new(),
+        currencies: Default::default(),
         trading_day: config.trading_day().expect("the file was checked"),
     }
 }
@@ -130,7 +132,9 @@ pub(super) fn time_stages(
             let (tracer, reports) = Tracer::new(config.host.traces_one_in);
             clock.tracer = Some(tracer);
             let log = (config.feed.epoch, config.venue.partition);
-            let admin = Arc::clone(admin); let comp_id = Box::new(move |session| admin.comp_id(session)); let sender = TraceSender { reports, collector, log, comp_id };
+            let admin = Arc::clone(admin);
+            let comp_id = Box::new(move |session| admin.comp_id(session));
+            let sender = TraceSender { reports, collector, log, comp_id };
             let stop = Arc::clone(&cold.stop);
             cold.add("traces", spawn("traces", move || sender.run(&stop)));
         }

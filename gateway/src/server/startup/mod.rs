@@ -21,22 +21,24 @@ mod replay;
 mod replay_service;
 mod shadow_thread;
 
+use crate::server::administration::{self, AdminInputs, Link, Loaded, socket};
 use crate::server::config::{Config, Placement};
 use crate::server::monitoring::hang;
 use crate::server::monitoring::metrics::{Known, Metrics};
 use crate::server::monitoring::monitor::{Counted, Monitor};
 use crate::server::monitoring::ready::answer_ready;
-use crate::server::operator::questions; use crate::server::administration::{self, AdminInputs, Link, Loaded, socket};
+use crate::server::operator::questions;
 use crate::server::startup::fix_market_data::{Opened, open_following as open_market_data};
 use crate::server::startup::open_feed::{OpenFeed, open_feed};
 use crate::server::threads::{
     EdgePart, EnginePart, Flags, Released, run_engine, run_fused, run_split,
 };
 use ::cluster::venue_log::VenueLog;
-use acceptors::auth::auth_ways_of; use acceptors::reference::Reference;
+use acceptors::auth::auth_ways_of;
 use acceptors::back_pressure::{Health, StallWatch};
 use acceptors::command_ring::{CommandReceivers, CommandSender, EventSender};
 use acceptors::order_entry::Gateway;
+use acceptors::reference::Reference;
 use anyhow::{Context, anyhow, bail};
 use banner::{Started, announce};
 use engine::{Event, Limits, Partition};
@@ -108,9 +110,12 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     let data = lock_data_directory(config)?;
     ensure_finished(&RealDisk, data.path())?;
     let flags = stop_on_signals()?;
-// What leading needs is checked now, and not in the middle of a failover.
-let loaded = Loaded::from(config)?; config.certificates()?;
-if config.cluster.is_some() { config.unusable_addresses().iter().for_each(|problem| tracing::warn!("{problem}")); }
+    // What leading needs is checked now, and not in the middle of a failover.
+    let loaded = Loaded::from(config)?;
+    config.certificates()?;
+    if config.cluster.is_some() {
+        config.unusable_addresses().iter().for_each(|problem| tracing::warn!("{problem}"));
+    }
     let cluster = cluster::Host::prepare(config, data.path(), is_first, &flags.stop, out)?;
     let config = &with_feed_epoch(&loaded.host, &data)?;
     let health = Arc::new(Health::default());
@@ -136,18 +141,22 @@ if config.cluster.is_some() { config.unusable_addresses().iter().for_each(|probl
         let _ = known.cluster.set(Arc::clone(&links.shared));
     }
     let cluster = cluster.map(|links| links.shared);
-let (asker, questions) = questions();
-let (link, admin_inputs, answers) = Link::new(host.engine_doorbell());
-let to_shadow = asker.clone().waking(shadow.sleeper.doorbell());
-let admin = administration::Service::new(loaded, link, to_shadow, readers.clone(), cluster.clone());
-let _ = known.has_drift.set(Arc::clone(&admin.has_drift));
-let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
+    let (asker, questions) = questions();
+    let (link, admin_inputs, answers) = Link::new(host.engine_doorbell());
+    let to_shadow = asker.clone().waking(shadow.sleeper.doorbell());
+    let admin =
+        administration::Service::new(loaded, link, to_shadow, readers.clone(), cluster.clone());
+    let _ = known.has_drift.set(Arc::clone(&admin.has_drift));
+    let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
     let log_stream_address = log_stream.as_ref().map(|(_, address)| *address);
-    if let Some((mut server, _)) = log_stream { let (stop, admin) = (Arc::clone(&cold.stop), Arc::clone(&admin)); server.serve_admin(move |message| admin.on_message(message));
+    if let Some((mut server, _)) = log_stream {
+        let (stop, admin) = (Arc::clone(&cold.stop), Arc::clone(&admin));
+        server.serve_admin(move |message| admin.on_message(message));
         let _ = known.followers.set(server.followers());
         cold.add("log stream", spawn("log stream", move || server.run(&stop)));
     }
-    let (mut engine, ends) = connect_engine(config, limits, (log, links, admin_inputs), &host, &health, &flags)?;
+    let (mut engine, ends) =
+        connect_engine(config, limits, (log, links, admin_inputs), &host, &health, &flags)?;
     let writes_journal = host.writes_journal();
     // Until this host leads, the shadow engine has no feed to send snapshots on.
     let (feed_of_shadow, to_come) = sync_channel(1);
@@ -163,7 +172,13 @@ let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
     );
     cold.add("shadow engine", shadow_thread);
     let ring = writes_journal.then_some(&mut *host.transports[0]);
-    match &cluster { None => replay(&mut engine, ring, &admin)?, Some(shared) => { serve_operators(&admin, &data, &mut cold)?; if config.host.lock_memory { lock_memory(config)?; }
+    match &cluster {
+        None => replay(&mut engine, ring, &admin)?,
+        Some(shared) => {
+            serve_operators(&admin, &data, &mut cold)?;
+            if config.host.lock_memory {
+                lock_memory(config)?;
+            }
             let (data, stop) = (data.path(), &flags.stop);
             let follower = Follower { data, shared, stop, waiting, admin: &admin };
             if !follower.follow(&mut engine, ring, &host.engine_sleeper, config, out)? {
@@ -173,7 +188,6 @@ let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
         }
     }
     let replay_ms = begun.elapsed().as_millis();
-    
 
     // 2. Clients: order entry.
     let addresses = listen(config, &mut host.transports)?;
@@ -186,7 +200,7 @@ let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
     let mut gateways = open_gateways(config, transports, ends_of_gateways.collect(), &health);
     gateways.iter_mut().for_each(|gateway| gateway.follow_reference(Arc::clone(&admin.reference)));
     gateways[0].answers(answers);
-    
+
     let stages = time_stages(config, &mut gateways, &admin, &mut cold);
     let mut to_tell = Metrics {
         stages: stages.clone(),
@@ -197,19 +211,21 @@ let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
         evicted: Vec::new(),
         shadow_engine: asker,
     };
-    
 
     // 3. Market data: multicast, replay service, and FIX.
     let evicted = gateways.iter().map(Gateway::evicted).collect();
     let mut feed = Feed::open(config, &admin.reference, ends.feed_events, evicted)?;
     feed.publisher.lines().only_a = flags.cluster.get().map(|shared| shared.line_b_elsewhere());
     feed.publisher.send_again(engine.partition.recent_events().events(), PACKETS_SENT_AGAIN);
-    
+
     let replay_address = feed.replay.as_ref().map(|(address, _)| *address);
 
     // 4. Cold threads. The venue is ready when they run.
     let _ = spawn("secrets", move || checker.run(&bells));
-    let _ = admin.leader.set((Arc::clone(&health), stages)); if cluster.is_none() { serve_operators(&admin, &data, &mut cold)?; }
+    let _ = admin.leader.set((Arc::clone(&health), stages));
+    if cluster.is_none() {
+        serve_operators(&admin, &data, &mut cold)?;
+    }
     (to_tell.unsent, to_tell.evicted) = (feed.unsent.counts(), feed.evicted.counts());
     let mut monitor =
         Monitor::new(config, health, feed.unsent, feed.evicted, flags.cluster.get().cloned());
@@ -226,7 +242,8 @@ let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
     }
     let leads_alone = placement != Placement::Split && config.cluster.is_some();
     let waiting = if leads_alone { waiting.of_leader(cores) } else { waiting };
-    let started = Started { symbols: admin.symbols(),
+    let started = Started {
+        symbols: admin.symbols(),
         rules: engine.partition.engine().active_rules().version(),
         back_end,
         path_to_device: engine.partition.log().journal().path_to_device().unwrap_or_default(),
@@ -267,14 +284,23 @@ let log_stream = open_log_stream(config, readers.clone(), limits, entrance)?;
 }
 
 /// Starts the threads of the admin service.
-fn serve_operators(admin: &Arc<administration::Service>, data: &DataDir, cold: &mut ColdThreads) -> anyhow::Result<()> {
-let listener = socket::listen(data.path())?;
-let (stop, service) = (Arc::clone(&cold.stop), Arc::clone(admin));
-cold.add("operator", spawn("operator", move || socket::serve(&listener, &stop, move |line| service.on_line(line))));
-// Not joined: it may be waiting for a peer, and it writes nothing.
-let (stop, service) = (Arc::clone(&cold.stop), Arc::clone(admin));
-let _ = spawn("reconciler", move || service.reconcile(&stop));
-Ok(())
+fn serve_operators(
+    admin: &Arc<administration::Service>,
+    data: &DataDir,
+    cold: &mut ColdThreads,
+) -> anyhow::Result<()> {
+    let listener = socket::listen(data.path())?;
+    let (stop, service) = (Arc::clone(&cold.stop), Arc::clone(admin));
+    cold.add(
+        "operator",
+        spawn("operator", move || {
+            socket::serve(&listener, &stop, move |line| service.on_line(line))
+        }),
+    );
+    // Not joined: it may be waiting for a peer, and it writes nothing.
+    let (stop, service) = (Arc::clone(&cold.stop), Arc::clone(admin));
+    let _ = spawn("reconciler", move || service.reconcile(&stop));
+    Ok(())
 }
 
 /// Writes everything and stops the other threads.
@@ -452,7 +478,7 @@ impl Host {
 /// The outer ends of the engine's rings.
 struct RingEnds {
     gateways: Vec<(CommandSender, EventReader<Event>)>,
-    
+
     feed_events: EventReader<Event>,
 }
 
@@ -478,10 +504,11 @@ fn connect_engine(
         (commands, events)
     };
     let gateways = readers.into_iter().map(connect).collect();
-    
+
     let sleeping = if is_split { host.gateway_doorbells() } else { Vec::new() };
     let engine = EnginePart {
-        partition: Partition::administered(limits, log), admin,
+        partition: Partition::administered(limits, log),
+        admin,
         rings,
         events: EventSender::new(events, sleeping),
         checkpoints: links.checkpoints,
@@ -510,19 +537,22 @@ struct Feed {
 
 impl Feed {
     fn open(
-        config: &Config, reference: &Arc<Reference>, events: EventReader<Event>,
+        config: &Config,
+        reference: &Arc<Reference>,
+        events: EventReader<Event>,
         evicted: Vec<Arc<AtomicU64>>,
     ) -> anyhow::Result<Self> {
         let OpenFeed { mut lines, mut snapshots, fallback } = open_feed(config)?;
         let sent_by = lines.describe();
         let unsent = Counted::new(vec![lines.unsent(), snapshots.unsent()]);
         let mut evicted = Counted::new(evicted);
-        let over_fix = open_market_data(config, reference)?.map(|(opened, [incremental, snapshot])| {
-            lines.taps.push(incremental);
-            snapshots.taps.push(snapshot);
-            evicted.add(opened.evicted());
-            opened
-        });
+        let over_fix =
+            open_market_data(config, reference)?.map(|(opened, [incremental, snapshot])| {
+                lines.taps.push(incremental);
+                snapshots.taps.push(snapshot);
+                evicted.add(opened.evicted());
+                opened
+            });
         let replay = open_replay(config, &mut lines, &mut snapshots)?;
         let packer = Packer::new(CHANNEL_INCREMENTAL, config.feed.epoch);
         let publisher = Publisher::new(events, packer, lines, config.feed.heartbeat_ms * 1_000_000);

@@ -1,8 +1,8 @@
 //! Replays the log until this process leads, before any client can connect. In a cluster that
 //! can take days: the host follows another one.
 
-use crate::server::config::Config;
 use crate::server::administration::Service;
+use crate::server::config::Config;
 use crate::server::startup::line_b::LineB;
 use crate::server::threads::{EnginePart, carry_writes};
 
@@ -28,7 +28,13 @@ const FOLLOWER_SLEEP: Duration = Duration::from_millis(5);
 /// The configuration cannot be applied to the state of the log.
 pub(super) fn replay(
     engine: &mut EnginePart,
-    mut ring: Ring<'_>, admin: &Service) -> anyhow::Result<()> { while !engine.partition.is_live() { turn(engine, &mut ring, admin)?; } Ok(())
+    mut ring: Ring<'_>,
+    admin: &Service,
+) -> anyhow::Result<()> {
+    while !engine.partition.is_live() {
+        turn(engine, &mut ring, admin)?;
+    }
+    Ok(())
 }
 
 type Ring<'a> = Option<&'a mut (dyn StreamTransport + Send + 'static)>;
@@ -43,9 +49,11 @@ fn turn(engine: &mut EnginePart, ring: &mut Ring<'_>, admin: &Service) -> anyhow
         ring.flush();
     }
     if let Some(rules) = engine.partition.elected() {
-let members = engine.partition.log().replica().map_or(&[][..], |replica| replica.members());
-let is_alone = members.iter().filter(|member| member.part == Part::Voter).count() <= 1;
-admin.begin_term(&mut engine.partition, rules, is_alone, now)?; done += 1; }
+        let members = engine.partition.log().replica().map_or(&[][..], |replica| replica.members());
+        let is_alone = members.iter().filter(|member| member.part == Part::Voter).count() <= 1;
+        admin.begin_term(&mut engine.partition, rules, is_alone, now)?;
+        done += 1;
+    }
     Ok(done)
 }
 
@@ -54,7 +62,8 @@ pub(super) struct Follower<'a> {
     pub(super) data: &'a Path,
     pub(super) shared: &'a Arc<Shared>,
     pub(super) stop: &'a AtomicBool,
-    pub(super) waiting: Waiting, pub(super) admin: &'a Service,
+    pub(super) waiting: Waiting,
+    pub(super) admin: &'a Service,
 }
 
 impl Follower<'_> {
@@ -70,7 +79,6 @@ impl Follower<'_> {
         config: &Config,
         out: &mut impl Write,
     ) -> anyhow::Result<bool> {
-        
         let mut line_b = LineB::open(config, self.shared)?;
         let mut known_leader = 0;
         // It stays awake a little: the sender of a message would pay for waking this processor.
@@ -110,9 +118,7 @@ impl Follower<'_> {
                 None => {}
             }
         }
-        
+
         Ok(true)
     }
 }
-
-

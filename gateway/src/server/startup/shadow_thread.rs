@@ -96,7 +96,13 @@ pub(super) fn spawn_shadow_engine(
                 let pause_min = if delays_orders { SLEEP_MIN } else { SLEEP_MAX };
                 pause = pause_after(pause, done.commands as u32).max(pause_min);
                 let rest = if packets.is_empty() { pause } else { pause.min(BURST_SLEEP) };
-                match questions.try_recv() { Ok(question) => { doorbells.own.cancel(); question.answer(shadow_engine.engine()); } Err(_) => _ = doorbells.own.wait(rest), }
+                match questions.try_recv() {
+                    Ok(question) => {
+                        doorbells.own.cancel();
+                        question.answer(shadow_engine.engine());
+                    }
+                    Err(_) => _ = doorbells.own.wait(rest),
+                }
             }
         }
     };

@@ -31,8 +31,8 @@ pub(super) enum Kind {
     /// Another host of the cluster sends on this connection (`cluster/src/network.rs`).
     Hello = HELLO,
     Status = 9,
-/// An admin request, or a message between the admin services of two hosts.
-Admin = 10,
+    /// An admin request, or a message between the admin services of two hosts.
+    Admin = 10,
 }
 
 /// What a follower asks for.

@@ -92,7 +92,9 @@ pub struct LogStreamServer {
     key: SharedKey,
     stored: Stored,
     followers: Arc<Followers>,
-    followers_max: usize, admin: Option<Arc<AdminHandler>>, }
+    followers_max: usize,
+    admin: Option<Arc<AdminHandler>>,
+}
 
 /// Returns the response to an admin message.
 type AdminHandler = dyn Fn(&[u8]) -> Vec<u8> + Send + Sync;
@@ -114,9 +116,11 @@ impl LogStreamServer {
     }
 
     /// Has `respond` answer admin messages, each on the thread of its connection.
-pub fn serve_admin(&mut self, respond: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) { self.admin = Some(Arc::new(respond)); }
+    pub fn serve_admin(&mut self, respond: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) {
+        self.admin = Some(Arc::new(respond));
+    }
 
-/// Those who follow, as they come and go.
+    /// Those who follow, as they come and go.
     pub fn followers(&self) -> Arc<Followers> {
         Arc::clone(&self.followers)
     }
@@ -127,8 +131,16 @@ pub fn serve_admin(&mut self, respond: impl Fn(&[u8]) -> Vec<u8> + Send + Sync +
             let Some((peer, address)) = self.listener.accept(LOOK_FOR_STOP) else { continue };
             let (key, stored, stop) = (self.key.clone(), self.stored.clone(), Arc::clone(stop));
             let (followers, most) = (Arc::clone(&self.followers), self.followers_max);
-            let admin = self.admin.clone(); thread::spawn("follower", move || {
-                match serve((peer, address), &key, &stored, (&followers, most), admin.as_deref(), &stop) {
+            let admin = self.admin.clone();
+            thread::spawn("follower", move || {
+                match serve(
+                    (peer, address),
+                    &key,
+                    &stored,
+                    (&followers, most),
+                    admin.as_deref(),
+                    &stop,
+                ) {
                     Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
                         tracing::warn!("log stream: {address}: {error}");
                     }
@@ -149,7 +161,8 @@ fn serve(
     (peer, address): (Unproven, SocketAddr),
     key: &SharedKey,
     stored: &Stored,
-    (followers, most): (&Followers, usize), admin: Option<&AdminHandler>,
+    (followers, most): (&Followers, usize),
+    admin: Option<&AdminHandler>,
     stop: &AtomicBool,
 ) -> io::Result<()> {
     let (sender, mut receiver) = peer.prove(key)?;
@@ -172,7 +185,12 @@ fn serve(
             }
             None => Ok(()),
         },
-        Some(First::Admin(message)) => { let respond = admin.ok_or(io::ErrorKind::Unsupported)?; to_peer.sender.put(&[&respond(&message)])?; to_peer.sender.flush() } Some(First::Status) => {
+        Some(First::Admin(message)) => {
+            let respond = admin.ok_or(io::ErrorKind::Unsupported)?;
+            to_peer.sender.put(&[&respond(&message)])?;
+            to_peer.sender.flush()
+        }
+        Some(First::Status) => {
             let status = stored.cluster.as_ref().map(Entrance::status);
             to_peer.put_json(Kind::Status, &status)?;
             to_peer.sender.flush()
@@ -184,7 +202,9 @@ fn serve(
 /// The first message of a connection.
 enum First {
     Request(Request),
-    Hello(Hello), Status, Admin(Vec<u8>),
+    Hello(Hello),
+    Status,
+    Admin(Vec<u8>),
 }
 
 impl First {
@@ -193,7 +213,8 @@ impl First {
         match *kind {
             k if k == Kind::Request as u8 => serde_json::from_slice(json).ok().map(Self::Request),
             k if k == Kind::Hello as u8 => serde_json::from_slice(json).ok().map(Self::Hello),
-            k if k == Kind::Status as u8 => Some(Self::Status), k if k == Kind::Admin as u8 => Some(Self::Admin(json.to_vec())),
+            k if k == Kind::Status as u8 => Some(Self::Status),
+            k if k == Kind::Admin as u8 => Some(Self::Admin(json.to_vec())),
             _ => None,
         }
     }

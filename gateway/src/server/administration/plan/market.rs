@@ -14,7 +14,8 @@ use sbe_schemas::types::{Decimal8, EntityKind, EntityStatus, MassActionScope, Ph
 impl Planner<'_> {
     /// `[venue]`, `[limits]` and `[[hours]]`.
     pub(super) fn plan_settings(&mut self, edits: &[Edit]) -> Checked {
-        let (settings, edit) = (self.settings, |kind| edits.iter().find(|edit| edit.key.kind == kind));
+        let (settings, edit) =
+            (self.settings, |kind| edits.iter().find(|edit| edit.key.kind == kind));
         self.report(settings.check_limits());
         self.report(settings.check_venue());
         self.report(settings.calendar().map(drop));
@@ -25,9 +26,15 @@ impl Planner<'_> {
         if edits.iter().any(|edit| edit.key.kind == Kind::Hours && edit.before.is_some()) {
             self.effects.push("logs out the sessions that are outside their new hours".into());
         }
-        let Some(venue) = edit(Kind::Venue).filter(|venue| venue.before.is_some()) else { return Ok(()) };
-        if venue.changes(&["hours"]) { self.refresh_default_hours()?; }
-        if venue.changes(&["holidays"]) && !self.edits.contains_key(&Key::new(Kind::Schedule, "")) { self.plan_schedule()?; }
+        let Some(venue) = edit(Kind::Venue).filter(|venue| venue.before.is_some()) else {
+            return Ok(());
+        };
+        if venue.changes(&["hours"]) {
+            self.refresh_default_hours()?;
+        }
+        if venue.changes(&["holidays"]) && !self.edits.contains_key(&Key::new(Kind::Schedule, "")) {
+            self.plan_schedule()?;
+        }
         Ok(())
     }
 
@@ -56,27 +63,46 @@ impl Planner<'_> {
             Status::Active => {}
             Status::Suspended => define.phase = Phase::Halted.into(),
             // This is how subscribers of the feed learn of a delisting.
-            Status::Closed => (define.phase, define.quantity_max) = (Phase::Closed.into(), Decimal8::new(0)),
+            Status::Closed => {
+                (define.phase, define.quantity_max) = (Phase::Closed.into(), Decimal8::new(0))
+            }
         }
         let at = self.index.instruments[symbol];
         let (known, instrument) = (self.engine.instruments().get(at), (at as u32 + 1).into());
         let was_delisted = known.is_some_and(|known| known.quantity_max == 0);
         let changes_listing = was_delisted != (status == Status::Closed);
-        if changes_listing || edit.changes_besides(&["status", "phase", "groups", "reference_price"]) {
+        if changes_listing
+            || edit.changes_besides(&["status", "phase", "groups", "reference_price"])
+        {
             self.push(&define)?;
-            self.plan.growth.add_prices(known.map_or(0, |known| known.ticks_max), Instrument::new(&define).ticks_max);
+            self.plan.growth.add_prices(
+                known.map_or(0, |known| known.ticks_max),
+                Instrument::new(&define).ticks_max,
+            );
         }
         let is_command = known.is_some() && !self.is_of_file;
         if is_command && table.reference_price.is_some() && edit.changes(&["reference_price"]) {
-            self.push(&j::ReferencePriceSet { instrument, price: define.reference_price, ..Message::ZERO })?;
+            self.push(&j::ReferencePriceSet {
+                instrument,
+                price: define.reference_price,
+                ..Message::ZERO
+            })?;
         }
         if changes_listing || self.engine.admin().instruments.get(at as u32) != status.known() {
             self.push_status(EntityKind::Instrument, 0, symbol, status.known())?;
             self.push(&j::PhaseSet { instrument, phase: define.phase, ..Message::ZERO })?;
-            self.effects.extend(define.phase.known().map(|phase| format!("sets the phase to {phase:?}")));
-            if known.is_some() { self.push_cancel(edit, MassActionScope::Everyone, j::MassAction { instrument, ..Message::ZERO })?; }
+            self.effects
+                .extend(define.phase.known().map(|phase| format!("sets the phase to {phase:?}")));
+            if known.is_some() {
+                self.push_cancel(
+                    edit,
+                    MassActionScope::Everyone,
+                    j::MassAction { instrument, ..Message::ZERO },
+                )?;
+            }
         } else if is_command && edit.changes(&["phase"]) {
-            self.effects.push(format!("keeps the current phase; `phase {symbol} PHASE` changes that"));
+            self.effects
+                .push(format!("keeps the current phase; `phase {symbol} PHASE` changes that"));
         }
         Ok(())
     }
@@ -86,8 +112,14 @@ impl Planner<'_> {
         self.settings.name::<8>(edit.key.to_string(), name)?;
         if status == Status::Closed {
             let mut listed = self.instruments.values().filter(|i| i.status != Some(Status::Closed));
-            if let Some(user) = listed.find(|i| i.base.iter().chain(&i.quote).any(|asset| asset == name)) {
-                return self.error(&edit.key, format!("instrument {} uses it", user.symbol), "close its instruments first");
+            if let Some(user) =
+                listed.find(|i| i.base.iter().chain(&i.quote).any(|asset| asset == name))
+            {
+                return self.error(
+                    &edit.key,
+                    format!("instrument {} uses it", user.symbol),
+                    "close its instruments first",
+                );
             }
         }
         self.push_status(EntityKind::Asset, 0, name, status.known())
@@ -97,16 +129,26 @@ impl Planner<'_> {
     pub(super) fn close_unlisted(&mut self) {
         let closed = j::StatusSet { status: EntityStatus::Closed.into(), ..Message::ZERO };
         for (number, known) in (1u32..).zip(self.engine.instruments()) {
-            if !self.instruments.is_empty() && !self.instruments.contains_key(name_of(&known.symbol).as_str()) {
+            if !self.instruments.is_empty()
+                && !self.instruments.contains_key(name_of(&known.symbol).as_str())
+            {
                 let mut set = j::StatusSet { kind: EntityKind::Instrument.into(), ..closed };
                 set.name[..known.symbol.len()].copy_from_slice(&known.symbol);
                 self.step.push(&set);
-                self.step.push(&j::PhaseSet { instrument: number.into(), phase: Phase::Closed.into(), ..Message::ZERO });
+                self.step.push(&j::PhaseSet {
+                    instrument: number.into(),
+                    phase: Phase::Closed.into(),
+                    ..Message::ZERO
+                });
             }
         }
         for known in self.engine.sessions() {
             if self.status(&Key::new(Kind::Session, name_of(&known.comp_id))).is_none() {
-                self.step.push(&j::StatusSet { kind: EntityKind::Session.into(), name: known.comp_id, ..closed });
+                self.step.push(&j::StatusSet {
+                    kind: EntityKind::Session.into(),
+                    name: known.comp_id,
+                    ..closed
+                });
             }
         }
         self.end_step();

@@ -3,7 +3,9 @@
 use super::super::draft::Edit;
 use super::super::store::{fields, is_drop_copy, name_of, typed};
 use super::{Checked, Planner};
-use crate::server::config::{Account, ConfigError, Firm, Session, SessionProtocol, is_usable, public_key};
+use crate::server::config::{
+    Account, ConfigError, Firm, Session, SessionProtocol, is_usable, public_key,
+};
 use admin::audit::decimal;
 use admin::entity::{CREDENTIALS, status_of};
 use admin::secrets::FINGERPRINT;
@@ -15,7 +17,8 @@ use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, EntityKind, MassActionScope, SessionAction};
 
-const PERMISSIONS: [&str; 5] = ["instruments", "instrument_groups", "order_types", "times_in_force", "conditions"];
+const PERMISSIONS: [&str; 5] =
+    ["instruments", "instrument_groups", "order_types", "times_in_force", "conditions"];
 const QUOTE_PROTECTION: [&str; 2] = ["quote_protection_notional", "quote_protection_ms"];
 
 /// Besides its credential, what a connection was granted at logon.
@@ -28,12 +31,22 @@ impl Planner<'_> {
         let known = accounts.find_firm(firm.number);
         self.push(&self.settings.define_firm(edit.key.id.as_str(), &firm)?)?;
         self.plan_permissions(edit, known.is_some())?;
-        let Some(status) = new_status(edit, known.map(|at| accounts.firm(at).party.blocks)) else { return Ok(()) };
+        let Some(status) = new_status(edit, known.map(|at| accounts.firm(at).party.blocks)) else {
+            return Ok(());
+        };
         self.push_status(EntityKind::Firm, firm.number, "", status.known())?;
-        self.push_cancel(edit, MassActionScope::Firm, j::MassAction { target: firm.number.into(), ..Message::ZERO })?;
+        self.push_cancel(
+            edit,
+            MassActionScope::Firm,
+            j::MassAction { target: firm.number.into(), ..Message::ZERO },
+        )?;
         if status == Status::Closed {
             self.store.sessions_of(firm.number).try_for_each(|comp_id| self.revoke(comp_id))?;
-            self.note_balances(&(0..accounts.count()).filter(|at| Some(accounts.get(*at).firm) == known).collect::<Vec<_>>());
+            self.note_balances(
+                &(0..accounts.count())
+                    .filter(|at| Some(accounts.get(*at).firm) == known)
+                    .collect::<Vec<_>>(),
+            );
         }
         Ok(())
     }
@@ -45,10 +58,16 @@ impl Planner<'_> {
         let risk = self.engine.risk();
         let at = risk.find_account(account.firm, &define.account);
         let known = at.map(|at| risk.accounts().get(at));
-        let funded = account.funded.or(known.map(|known| known.funded)).unwrap_or(!account.deposit.is_empty());
+        let funded = account
+            .funded
+            .or(known.map(|known| known.funded))
+            .unwrap_or(!account.deposit.is_empty());
         define.funded = if funded { Boolean::True } else { Boolean::False }.into();
         self.try_push(&define).map_err(|error| match error {
-            ReferenceDataError::AccountHasOrders => ConfigError { key: format!("account[{id}].funded"), ..self.settings.refused(&error) },
+            ReferenceDataError::AccountHasOrders => ConfigError {
+                key: format!("account[{id}].funded"),
+                ..self.settings.refused(&error)
+            },
             _ => self.settings.refused(&error),
         })?;
         if !funded && edit.changes(&["funded"]) {
@@ -60,13 +79,20 @@ impl Planner<'_> {
                 self.push(&deposit)?;
                 self.effects.push(format!("deposits {amount} {asset}"));
             } else if edit.changes(&["deposit"]) {
-                self.effects.push(format!("deposits no {asset}, because its first deposit was paid"));
+                self.effects
+                    .push(format!("deposits no {asset}, because its first deposit was paid"));
             }
         }
-        let Some(status) = new_status(edit, known.map(|known| known.party.blocks)) else { return Ok(()) };
+        let Some(status) = new_status(edit, known.map(|known| known.party.blocks)) else {
+            return Ok(());
+        };
         self.push_status(EntityKind::Account, account.firm, &account.name, status.known())?;
         self.note_balances(at.filter(|_| status == Status::Closed).as_slice());
-        self.push_cancel(edit, MassActionScope::Account, j::MassAction { firm: define.firm, account: define.account, ..Message::ZERO })
+        self.push_cancel(
+            edit,
+            MassActionScope::Account,
+            j::MassAction { firm: define.firm, account: define.account, ..Message::ZERO },
+        )
     }
 
     fn note_balances(&mut self, accounts: &[u32]) {
@@ -74,7 +100,11 @@ impl Planner<'_> {
         for asset in 0..money.assets_len() {
             let total: i128 = accounts.iter().map(|at| money.balance(*at, asset).total).sum();
             if total != 0 {
-                self.effects.push(format!("leaves a balance of {} {}", decimal(total), name_of(&money.asset_name(asset))));
+                self.effects.push(format!(
+                    "leaves a balance of {} {}",
+                    decimal(total),
+                    name_of(&money.asset_name(asset))
+                ));
             }
         }
     }
@@ -82,8 +112,16 @@ impl Planner<'_> {
     /// Makes the firm of an account or session known to the checks of its table.
     fn check_firm(&mut self, edit: &Edit, firm: u32) -> Checked {
         match self.status(&Key::new(Kind::Firm, firm)) {
-            Some(Status::Closed) if edit.changes(&["firm"]) && self.engine.risk().accounts().find_firm(firm).is_some() && !self.is_of_file => {
-                return self.error(&edit.key, format!("firm {firm} is closed"), "activate it first");
+            Some(Status::Closed)
+                if edit.changes(&["firm"])
+                    && self.engine.risk().accounts().find_firm(firm).is_some()
+                    && !self.is_of_file =>
+            {
+                return self.error(
+                    &edit.key,
+                    format!("firm {firm} is closed"),
+                    "activate it first",
+                );
             }
             Some(_) => _ = self.index.firms.insert(firm, 0),
             None => {}
@@ -98,37 +136,69 @@ impl Planner<'_> {
         self.report(credential);
         let define = self.settings.define_session(id, &session, &self.index)?;
         let known = self.engine.find_session(&define.comp_id);
-        if edit.changes(&["firm", "account"]) { self.check_account(&session, &define)?; }
+        if edit.changes(&["firm", "account"]) {
+            self.check_account(&session, &define)?;
+        }
         let status = new_status(edit, known.map(|at| self.engine.sessions()[at.place()].blocks));
-        let loses_grant = edit.before.is_some() && (edit.changes(&CREDENTIALS) || edit.changes(&GRANTS));
-        if loses_grant || status.is_some_and(|status| status != Status::Active) { self.revoke(id)?; }
+        let loses_grant =
+            edit.before.is_some() && (edit.changes(&CREDENTIALS) || edit.changes(&GRANTS));
+        if loses_grant || status.is_some_and(|status| status != Status::Active) {
+            self.revoke(id)?;
+        }
         // A definition waits for the engine's backlog, which a revocation must not.
-        let others = [&CREDENTIALS[..], &PERMISSIONS, &QUOTE_PROTECTION, &["status", "username"]].concat();
-        if edit.changes_besides(&others) || edit.before.as_ref().map(is_drop_copy) != Some(session.drop_copy) {
+        let others =
+            [&CREDENTIALS[..], &PERMISSIONS, &QUOTE_PROTECTION, &["status", "username"]].concat();
+        if edit.changes_besides(&others)
+            || edit.before.as_ref().map(is_drop_copy) != Some(session.drop_copy)
+        {
             self.push(&define)?;
         }
         self.plan_permissions(edit, known.is_some())?;
-        if edit.changes(&QUOTE_PROTECTION) && (known.is_some() || session.quote_protection_notional.is_some()) {
+        if edit.changes(&QUOTE_PROTECTION)
+            && (known.is_some() || session.quote_protection_notional.is_some())
+        {
             self.push(&self.settings.define_quote_protection(id, &session)?)?;
         }
         let Some(status) = status else { return Ok(()) };
         self.push_status(EntityKind::Session, 0, id, status.known())?;
         let Some(at) = known else { return Ok(()) };
-        self.push_cancel(edit, MassActionScope::Session, j::MassAction { target: at.number().into(), ..Message::ZERO })
+        self.push_cancel(
+            edit,
+            MassActionScope::Session,
+            j::MassAction { target: at.number().into(), ..Message::ZERO },
+        )
     }
 
     /// A session whose account does not exist gets one without limits and balance checks.
     fn check_account(&mut self, session: &Session, define: &j::SessionDefine) -> Checked {
         let (prefix, account) = (format!("{}/", session.firm), name_of(&define.account));
-        if self.status(&Key::new(Kind::Account, format!("{prefix}{account}"))).is_some() { return Ok(()); }
+        if self.status(&Key::new(Kind::Account, format!("{prefix}{account}"))).is_some() {
+            return Ok(());
+        }
         let stored = self.store.range(Kind::Account, &prefix).next().map(|(key, _)| key);
-        let edited = self.edits.range::<Key, _>(Key::new(Kind::Account, &prefix)..).next().map(|(key, _)| *key);
-        let has_accounts = stored.into_iter().chain(edited).any(|key| key.kind == Kind::Account && key.id.starts_with(&prefix));
-        if has_accounts && !account.is_empty() && self.engine.risk().find_account(session.firm, &define.account).is_none() {
-            return Err(self.settings.refused(&ReferenceDataError::UnknownAccount { session: session.comp_id.clone(), account }));
+        let edited = self
+            .edits
+            .range::<Key, _>(Key::new(Kind::Account, &prefix)..)
+            .next()
+            .map(|(key, _)| *key);
+        let has_accounts = stored
+            .into_iter()
+            .chain(edited)
+            .any(|key| key.kind == Kind::Account && key.id.starts_with(&prefix));
+        if has_accounts
+            && !account.is_empty()
+            && self.engine.risk().find_account(session.firm, &define.account).is_none()
+        {
+            return Err(self.settings.refused(&ReferenceDataError::UnknownAccount {
+                session: session.comp_id.clone(),
+                account,
+            }));
         }
         if !session.drop_copy && !session.acts_for_others {
-            self.effects.push("trades for an implicit account without balance checks; set `firm` and `account`".into());
+            self.effects.push(
+                "trades for an implicit account without balance checks; set `firm` and `account`"
+                    .into(),
+            );
         }
         Ok(())
     }
@@ -136,26 +206,48 @@ impl Planner<'_> {
     fn check_logon(&mut self, edit: &Edit, session: &Session) -> Checked {
         self.check_credential(edit, "it cannot log on, because it has no credential")?;
         match (session.protocol, &session.password_hash, &session.hmac_key) {
-            (SessionProtocol::Fix, _, Some(_)) | (SessionProtocol::Sbe, Some(_), _) => {
-                self.error(&edit.key, "the credential does not fit the protocol", "FIX takes password or ed25519_key; SBE takes hmac_key or ed25519_key")
-            }
-            (_, Some(hash), _) if !is_usable(hash) => self.error(&edit.key, "password_hash is not an Argon2 hash", "set `password` instead"),
+            (SessionProtocol::Fix, _, Some(_)) | (SessionProtocol::Sbe, Some(_), _) => self.error(
+                &edit.key,
+                "the credential does not fit the protocol",
+                "FIX takes password or ed25519_key; SBE takes hmac_key or ed25519_key",
+            ),
+            (_, Some(hash), _) if !is_usable(hash) => self.error(
+                &edit.key,
+                "password_hash is not an Argon2 hash",
+                "set `password` instead",
+            ),
             _ => Ok(()),
         }
     }
 
     fn check_credential(&mut self, edit: &Edit, effect_of_none: &str) -> Checked {
-        let all = CREDENTIALS.into_iter().filter_map(|name| Some((name, edit.after.get(name)?.as_str()?)));
+        let all = CREDENTIALS
+            .into_iter()
+            .filter_map(|name| Some((name, edit.after.get(name)?.as_str()?)));
         match all.collect::<Vec<_>>()[..] {
-            [] if status_of(&edit.after) == Status::Active => self.effects.push(effect_of_none.into()),
+            [] if status_of(&edit.after) == Status::Active => {
+                self.effects.push(effect_of_none.into())
+            }
             [("ed25519_key", key)] if public_key(key).is_none() => {
-                return self.error(&edit.key, "ed25519_key is not a public key", "write its 32 bytes as 64 hexadecimal digits");
+                return self.error(
+                    &edit.key,
+                    "ed25519_key is not a public key",
+                    "write its 32 bytes as 64 hexadecimal digits",
+                );
             }
-            [(name, value)] if value.starts_with(FINGERPRINT) && edit.changes(&[name]) && !self.is_of_file => {
+            [(name, value)]
+                if value.starts_with(FINGERPRINT) && edit.changes(&[name]) && !self.is_of_file =>
+            {
                 let fix = "set host.secrets_key on every host (docs/administration.md), or use ed25519_key";
-                return self.error(&edit.key, format!("{name} cannot be stored without a secrets key"), fix);
+                return self.error(
+                    &edit.key,
+                    format!("{name} cannot be stored without a secrets key"),
+                    fix,
+                );
             }
-            [(a, _), (b, _), ..] => return self.error(&edit.key, format!("has both {a} and {b}"), "set one of them"),
+            [(a, _), (b, _), ..] => {
+                return self.error(&edit.key, format!("has both {a} and {b}"), "set one of them");
+            }
             _ => {}
         }
         Ok(())
@@ -164,21 +256,37 @@ impl Planner<'_> {
     fn revoke(&mut self, id: &str) -> Checked {
         let comp_id = fill_text(id.as_bytes()).expect("the name was checked");
         let Some(at) = self.engine.find_session(&comp_id) else { return Ok(()) };
-        if self.engine.sessions()[at.place()].bound.is_some() { self.effects.push(format!("disconnects {id}")); }
+        if self.engine.sessions()[at.place()].bound.is_some() {
+            self.effects.push(format!("disconnects {id}"));
+        }
         self.plan.revoked.push(id.into());
-        self.push(&j::SessionControl { comp_id, action: SessionAction::Revoke.into(), ..Message::ZERO })
+        self.push(&j::SessionControl {
+            comp_id,
+            action: SessionAction::Revoke.into(),
+            ..Message::ZERO
+        })
     }
 
     fn plan_permissions(&mut self, edit: &Edit, is_known: bool) -> Checked {
         let is_restricted = PERMISSIONS.iter().any(|name| edit.after.contains_key(*name));
-        if is_restricted || is_known && edit.changes(&PERMISSIONS) { self.push_permissions(&edit.key, &edit.after)?; }
+        if is_restricted || is_known && edit.changes(&PERMISSIONS) {
+            self.push_permissions(&edit.key, &edit.after)?;
+        }
         Ok(())
     }
 
     fn push_permissions(&mut self, key: &Key, fields: &Fields) -> Checked {
         let pages = match key.kind {
-            Kind::Firm => self.settings.firm_permissions(key.id.as_str(), &typed(key.kind, fields), &self.index)?,
-            _ => self.settings.session_permissions(key.id.as_str(), &typed(key.kind, fields), &self.index)?,
+            Kind::Firm => self.settings.firm_permissions(
+                key.id.as_str(),
+                &typed(key.kind, fields),
+                &self.index,
+            )?,
+            _ => self.settings.session_permissions(
+                key.id.as_str(),
+                &typed(key.kind, fields),
+                &self.index,
+            )?,
         };
         self.push_all(&pages)
     }
@@ -210,11 +318,18 @@ impl Planner<'_> {
     pub(super) fn plan_api_key(&mut self, edit: &Edit) -> Checked {
         self.settings.name::<128>(edit.key.to_string(), &edit.key.id)?;
         self.check_credential(edit, "it cannot be used, because it has no secret")?;
-        if edit.before.is_some() { self.effects.push("ends its WebSocket connections".into()); }
+        if edit.before.is_some() {
+            self.effects.push("ends its WebSocket connections".into());
+        }
         let key: ApiKey = typed(Kind::ApiKey, &edit.after);
-        let has_session = key.session.is_some_and(|id| self.status(&Key::new(Kind::Session, id)).is_some());
+        let has_session =
+            key.session.is_some_and(|id| self.status(&Key::new(Kind::Session, id)).is_some());
         if !has_session && status_of(&edit.after) == Status::Active {
-            return self.error(&edit.key, "its session does not exist", "set `session` to the CompID for which it acts");
+            return self.error(
+                &edit.key,
+                "its session does not exist",
+                "set `session` to the CompID for which it acts",
+            );
         }
         Ok(())
     }
@@ -223,10 +338,21 @@ impl Planner<'_> {
         self.settings.name::<60>(edit.key.to_string(), &edit.key.id)?;
         self.check_credential(edit, "it cannot be used, because it has no token")?;
         let Some(token) = edit.after.get("token") else { return Ok(()) };
-        let stored = self.store.range(Kind::AdminKey, "").map(|(key, document)| (key, fields(document)));
-        let edited = self.edits.range::<Key, _>(Key::new(Kind::AdminKey, "")..).map(|(key, edit)| (*key, edit.after.clone()));
-        if stored.chain(edited).any(|(key, fields)| *key != edit.key && fields.get("token") == Some(token)) {
-            return self.error(&edit.key, "another key has the same token", "make a new one with `openssl rand -hex 32`");
+        let stored =
+            self.store.range(Kind::AdminKey, "").map(|(key, document)| (key, fields(document)));
+        let edited = self
+            .edits
+            .range::<Key, _>(Key::new(Kind::AdminKey, "")..)
+            .map(|(key, edit)| (*key, edit.after.clone()));
+        if stored
+            .chain(edited)
+            .any(|(key, fields)| *key != edit.key && fields.get("token") == Some(token))
+        {
+            return self.error(
+                &edit.key,
+                "another key has the same token",
+                "make a new one with `openssl rand -hex 32`",
+            );
         }
         Ok(())
     }
@@ -239,5 +365,6 @@ fn session_of(fields: &Fields) -> Session {
 
 /// The wanted status, if the engine has another.
 fn new_status(edit: &Edit, known: Option<Blocks>) -> Option<Status> {
-    Some(status_of(&edit.after)).filter(|status| status.known() != known.unwrap_or_default().status())
+    Some(status_of(&edit.after))
+        .filter(|status| status.known() != known.unwrap_or_default().status())
 }

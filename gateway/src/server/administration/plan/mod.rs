@@ -8,7 +8,9 @@ mod members;
 
 use super::draft::{Draft, Edit};
 use super::memory::Growth;
-use super::store::{BASELINE, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, typed};
+use super::store::{
+    BASELINE, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, typed,
+};
 use crate::server::config::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
 use admin::entity::status_of;
@@ -52,14 +54,28 @@ impl Plan {
     pub(super) fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
         add_assets(&mut draft, store);
         draft.edits.sort_by_key(|edit| edit.key.kind);
-        let Draft { edits, problems, rejection, warnings, is_of_file, baseline, file_digest, .. } = draft;
+        let Draft {
+            edits, problems, rejection, warnings, is_of_file, baseline, file_digest, ..
+        } = draft;
         let mut settings = store.settings(host);
         edits.iter().for_each(|edit| set_setting(&mut settings, &edit.key, &edit.after));
-        let instruments: Vec<Instrument> = edits.iter().filter(|e| e.key.kind == Kind::Instrument).map(|e| typed(e.key.kind, &e.after)).collect();
+        let instruments: Vec<Instrument> = edits
+            .iter()
+            .filter(|e| e.key.kind == Kind::Instrument)
+            .map(|e| typed(e.key.kind, &e.after))
+            .collect();
         let mut planner = Planner {
-            store, engine, settings: &settings, is_of_file,
+            store,
+            engine,
+            settings: &settings,
+            is_of_file,
             edits: edits.iter().map(|edit| (&edit.key, edit)).collect(),
-            instruments: store.instruments.values().chain(&instruments).map(|i| (i.symbol.as_str(), i)).collect(),
+            instruments: store
+                .instruments
+                .values()
+                .chain(&instruments)
+                .map(|i| (i.symbol.as_str(), i))
+                .collect(),
             index: TableIndex::default(),
             validator: Validator::new(engine),
             step: log::Change::default(),
@@ -68,7 +84,9 @@ impl Plan {
         };
         planner.build_index(&edits);
         planner.plan_edits(&edits);
-        if is_of_file && store.file_digest.is_none() { planner.close_unlisted(); }
+        if is_of_file && store.file_digest.is_none() {
+            planner.close_unlisted();
+        }
         let mut plan = planner.plan;
         plan.growth.set_limits(engine.limits(), &planner.validator.limits());
         for entries in baseline.chunks(BASELINE_CHUNK) {
@@ -78,7 +96,9 @@ impl Plan {
             }
             plan.steps.push(step);
         }
-        if let Some(digest) = file_digest.filter(|digest| store.file_digest.as_ref() != Some(digest)) {
+        if let Some(digest) =
+            file_digest.filter(|digest| store.file_digest.as_ref() != Some(digest))
+        {
             let mut step = log::Change::default();
             step.put(FILE_DIGEST.as_bytes(), digest.as_bytes());
             plan.steps.push(step);
@@ -91,9 +111,13 @@ impl Plan {
 
 /// Creates the assets that instruments name for the first time.
 fn add_assets(draft: &mut Draft, store: &Store) {
-    let named = draft.edits.iter().flat_map(|edit| ["base", "quote"].map(|name| edit.after.get(name)?.as_str()));
+    let named = draft
+        .edits
+        .iter()
+        .flat_map(|edit| ["base", "quote"].map(|name| edit.after.get(name)?.as_str()));
     let valid = named.flatten().filter(|name| (1..=8).contains(&name.len()));
-    let mut new: BTreeSet<Key> = valid.map(|name| Key::new(Kind::Asset, name)).filter(|key| !store.has(key)).collect();
+    let mut new: BTreeSet<Key> =
+        valid.map(|name| Key::new(Kind::Asset, name)).filter(|key| !store.has(key)).collect();
     draft.edits.iter().for_each(|edit| _ = new.remove(&edit.key));
     for key in new {
         let after = Fields::from_iter([("name".into(), key.id.clone().into())]);
@@ -125,15 +149,25 @@ impl<'a> Planner<'a> {
     /// New instruments get their numbers in the order of `edits`.
     fn build_index(&mut self, edits: &'a [Edit]) {
         let known = &self.store.names.instruments;
-        let symbols = edits.iter().filter(|edit| edit.key.kind == Kind::Instrument).map(|edit| &edit.key.id);
+        let symbols =
+            edits.iter().filter(|edit| edit.key.kind == Kind::Instrument).map(|edit| &edit.key.id);
         let new = symbols.filter(|symbol| !known.contains_key(*symbol)).zip(known.len()..);
-        for (symbol, at) in known.iter().map(|(symbol, number)| (symbol, *number as usize - 1)).chain(new) {
-            if let Some(instrument) = self.instruments.get(symbol.as_str()) { self.index.add_instrument(at, instrument); }
+        for (symbol, at) in
+            known.iter().map(|(symbol, number)| (symbol, *number as usize - 1)).chain(new)
+        {
+            if let Some(instrument) = self.instruments.get(symbol.as_str()) {
+                self.index.add_instrument(at, instrument);
+            }
         }
-        let keys = self.store.range(Kind::Asset, "").map(|(key, _)| key).chain(self.edits.keys().copied());
-        self.index.assets.extend(keys.filter(|key| key.kind == Kind::Asset).map(|key| key.id.as_str()));
+        let keys =
+            self.store.range(Kind::Asset, "").map(|(key, _)| key).chain(self.edits.keys().copied());
+        self.index
+            .assets
+            .extend(keys.filter(|key| key.kind == Kind::Asset).map(|key| key.id.as_str()));
         for (firm, comp_id) in &self.store.drop_copies {
-            if !self.edits.contains_key(&Key::new(Kind::Session, comp_id)) { self.index.drop_copies.insert(*firm, comp_id); }
+            if !self.edits.contains_key(&Key::new(Kind::Session, comp_id)) {
+                self.index.drop_copies.insert(*firm, comp_id);
+            }
         }
         for edit in edits.iter().filter(|edit| is_drop_copy(&edit.after)) {
             self.index.drop_copies.entry(firm_of(&edit.after)).or_insert(&edit.key.id);
@@ -143,18 +177,23 @@ impl<'a> Planner<'a> {
     /// Each edit is a step of its own, except for those from which other commands derive: an
     /// interrupted request must not store the edit without these commands.
     fn plan_edits(&mut self, edits: &[Edit]) {
-        let (settings, rest) = edits.split_at(edits.partition_point(|edit| edit.key.kind < Kind::Instrument));
-        let (instruments, rest) = rest.split_at(rest.partition_point(|edit| edit.key.kind == Kind::Instrument));
+        let (settings, rest) =
+            edits.split_at(edits.partition_point(|edit| edit.key.kind < Kind::Instrument));
+        let (instruments, rest) =
+            rest.split_at(rest.partition_point(|edit| edit.key.kind == Kind::Instrument));
         if !settings.is_empty() {
             let planned = self.plan_settings(settings);
             self.report(planned);
             settings.iter().for_each(|edit| self.store_edit(edit));
             self.end_step();
         }
-        let regroups = !self.store.group_holders.is_empty() && instruments.iter().any(|edit| edit.changes(&["groups"]));
+        let regroups = !self.store.group_holders.is_empty()
+            && instruments.iter().any(|edit| edit.changes(&["groups"]));
         for edit in instruments {
             self.plan_edit(edit);
-            if !regroups { self.end_step(); }
+            if !regroups {
+                self.end_step();
+            }
         }
         if regroups {
             self.refresh_group_holders();
@@ -185,15 +224,21 @@ impl<'a> Planner<'a> {
 
     fn store_edit(&mut self, edit: &Edit) {
         let Edit { key, before, after, .. } = edit;
-        let change = Change { effects: std::mem::take(&mut self.effects), ..Change::between(key, before.as_ref(), after) };
+        let change = Change {
+            effects: std::mem::take(&mut self.effects),
+            ..Change::between(key, before.as_ref(), after)
+        };
         self.step.put(key.in_catalog().as_bytes(), &document(after));
         self.step.note(&document(&Note::Change(change.clone())));
         self.plan.changes.push(change);
         let hmac_key = after.get("hmac_key").and_then(|key| key.as_str());
-        self.plan.seals |= edit.changes(&["hmac_key"]) && hmac_key.is_some_and(|key| key.starts_with(SEALED));
+        self.plan.seals |=
+            edit.changes(&["hmac_key"]) && hmac_key.is_some_and(|key| key.starts_with(SEALED));
     }
 
-    fn end_step(&mut self) { self.plan.steps.push(std::mem::take(&mut self.step)); }
+    fn end_step(&mut self) {
+        self.plan.steps.push(std::mem::take(&mut self.step));
+    }
 
     fn report(&mut self, checked: Checked) {
         if let Err(ConfigError { key, problem, fix, .. }) = checked {
@@ -221,20 +266,46 @@ impl<'a> Planner<'a> {
         commands.iter().try_for_each(|command| self.push(command))
     }
 
-    fn push_status(&mut self, kind: EntityKind, firm: u32, name: &str, status: EntityStatus) -> Checked {
+    fn push_status(
+        &mut self,
+        kind: EntityKind,
+        firm: u32,
+        name: &str,
+        status: EntityStatus,
+    ) -> Checked {
         let name = fill_text(name.as_bytes()).expect("the name was checked");
-        self.push(&j::StatusSet { name, firm: firm.into(), kind: kind.into(), status: status.into(), ..Message::ZERO })
+        self.push(&j::StatusSet {
+            name,
+            firm: firm.into(),
+            kind: kind.into(),
+            status: status.into(),
+            ..Message::ZERO
+        })
     }
 
     /// Cancels the orders of an entity that is being closed.
-    fn push_cancel(&mut self, edit: &Edit, scope: MassActionScope, filter: j::MassAction) -> Checked {
-        if status_of(&edit.after) != Status::Closed || edit.keeps_orders { return Ok(()); }
-        self.push(&j::MassAction { scope: scope.into(), action: MassActionType::Cancel.into(), ..filter })
+    fn push_cancel(
+        &mut self,
+        edit: &Edit,
+        scope: MassActionScope,
+        filter: j::MassAction,
+    ) -> Checked {
+        if status_of(&edit.after) != Status::Closed || edit.keeps_orders {
+            return Ok(());
+        }
+        self.push(&j::MassAction {
+            scope: scope.into(),
+            action: MassActionType::Cancel.into(),
+            ..filter
+        })
     }
 
     /// The status of an entity; `None`: it does not exist.
     fn status(&self, key: &Key) -> Option<Status> {
-        self.edits.get(key).map(|edit| status_of(&edit.after)).or_else(|| Some(status_of(&self.store.get(key)?)))
+        self.edits
+            .get(key)
+            .map(|edit| status_of(&edit.after))
+            .or_else(|| Some(status_of(&self.store.get(key)?)))
     }
 
     fn error(&self, key: &Key, problem: impl Into<String>, fix: &str) -> Checked {

@@ -1,6 +1,6 @@
 //! Secrets of sessions: the hash of a password in the file, or a key that is stored elsewhere.
 
-use crate::server::config::{Config, ConfigError, Label, Session, LogStream, SessionProtocol};
+use crate::server::config::{Config, ConfigError, Label, LogStream, Session, SessionProtocol};
 use acceptors::auth::Secret;
 use app::keys::{key_at, log_stream_key, public_key};
 use argon2::password_hash::phc::PasswordHash;
@@ -67,7 +67,8 @@ impl Config {
 
     /// The secret of the session in the `n`th table, read from its configured place.
     pub(crate) fn secret_of(&self, n: usize) -> Result<Secret, ConfigError> {
-        let s = &self.session[n]; self.check_secret(n, s)?;
+        let s = &self.session[n];
+        self.check_secret(n, s)?;
         if let Some(hash) = &s.password_hash {
             let found = match is_place(hash) {
                 true => key_at(hash, 1).and_then(|hash| String::from_utf8(hash).ok()),
