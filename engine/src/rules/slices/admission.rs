@@ -4,10 +4,10 @@
 //! elsewhere must not fall behind other members' orders. Called by `queued.rs`.
 
 use super::dead_orders::{DeadOrder, Path};
-use crate::log::request::{entering_account, instruments_of};
 use crate::rules::orders::entry::Target;
 use crate::rules::orders::lists::new_order;
 use crate::rules::session::inbound::Inbound;
+use crate::state::backlog::request::{entering_account, instruments_of};
 use crate::state::backlog::{CancelFilter, JOBS_MAX, Job, Work};
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;

@@ -6,9 +6,9 @@
 use super::admission::{Class, Hold};
 use crate::log::command::COMMAND_BYTES_MAX;
 use crate::log::event::{CONTROL, Conn, Sink};
-use crate::log::request::{entering_account, instruments_of, template_of};
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::queue::Queued;
+use crate::state::backlog::request::{entering_account, instruments_of, template_of};
 use crate::state::backlog::{JOBS_MAX, Job, Slice};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;

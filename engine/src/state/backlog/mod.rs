@@ -2,9 +2,10 @@
 //!
 //! Every job and request has a *ticket*, which rises in log order. Nothing waits for something that
 //! itself waits for a younger ticket, so there is no deadlock. The rules are in `rules/slices/`.
-//! Next: `queue.rs` (requests), `save.rs` (snapshots).
+//! Next: `queue.rs` (requests), `request.rs` (their fields), `save.rs` (snapshots).
 
 pub(crate) mod queue;
+pub(crate) mod request;
 mod save;
 
 use crate::limits::Limits;
@@ -23,7 +24,6 @@ pub(crate) const JOBS_MAX: usize = 256;
 
 /// A task between two slices.
 #[derive(Clone, Copy)]
-#[expect(clippy::large_enum_variant, reason = "a box would allocate")]
 pub(crate) enum Work {
     /// Stops that trades have triggered, or a pause after an order with many fills.
     Cascade(InstrumentIndex),

@@ -3,9 +3,9 @@
 //! They finish out of order, so a finished one leaves a hole until half of the queue is holes.
 
 use super::Origin;
+use super::request::instruments_of;
 use crate::limits::Limits;
 use crate::log::command::GRANULE_BYTES;
-use crate::log::request::instruments_of;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 
 /// One session may use this fraction of the queue.
