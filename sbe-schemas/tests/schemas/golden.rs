@@ -89,7 +89,7 @@ fn every_block() -> Vec<Known> {
             ScheduleDefine Transfer PermissionsDefine SessionWindow
             Negotiate Establish SequenceHeard RetransmitRequest FinishedSending InstrumentListRequest
             QuoteCancel TradeBust RulesBegin HostChange AccountRequest QuoteProtectionDefine
-            DayEndSet;
+            DayEndSet Postponed Resumed Completed;
         "order-entry" order_entry:
             ExecutionReportNew ExecutionReportTrade ExecutionReportReplaced ExecutionReportCanceled ExecutionReportExpired
             ExecutionReportRejected ExecutionReportRestated MassActionReport ExecutionReportStatus StatusUnknownOrder CancelReject
