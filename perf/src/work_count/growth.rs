@@ -48,8 +48,8 @@ mod tests {
 
     #[test]
     fn a_scan_of_three_instructions_fails_unless_it_is_declared() {
-        assert!(!passes(|n| 50_000 + 3 * n, |_| 30, false));
-        assert!(passes(|n| 50_000 + 3 * n, |_| 30, true));
+        assert!(!passes(|n| 50_000 + 3 * n, |_| 15, false));
+        assert!(passes(|n| 50_000 + 3 * n, |_| 15, true));
     }
 
     #[test]
