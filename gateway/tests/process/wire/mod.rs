@@ -462,8 +462,12 @@ fn a_long_log_is_replayed_and_the_shadow_engine_agrees_all_along() {
 #[test]
 fn other_limits_after_a_restart_do_not_change_earlier_reports() {
     let small = "orders_max = 10";
-    let mut venue =
-        Venue::start("mio", "fused", |config| config.replace("orders_max = 262144", small));
+    let mut venue = Venue::start("mio", "fused", |config| {
+        // Without a reserve, one account can fill the table.
+        config
+            .replace("orders_max = 262144", small)
+            .replace("reserve_percent = 10", "reserve_percent = 0")
+    });
     let mut a = venue.log_on("CLIENT1");
     for n in 0..15 {
         a.order(&format!("a{n}"), "1", "1", "1");
