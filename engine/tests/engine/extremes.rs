@@ -344,10 +344,7 @@ impl Play {
             0 => slot_of(&disconnected(head)),
             1 => slot_of(&j::ResendRequest { head, begin_seq_no: 1.into(), end_seq_no: number }),
             2 => slot_of(&j::SequenceReset { head, new_seq_no: number, ..Message::ZERO }),
-            3 => slot_of(&j::Heartbeat {
-                head: CommandHead { msg_seq_num: number, ..head },
-                ..Message::ZERO
-            }),
+            3 => slot_of(&j::Heartbeat { head: CommandHead { msg_seq_num: number, ..head } }),
             4..8 => slot_of(&j::AccountRequest {
                 head,
                 part: self.random.pick(&AccountPart::ALL).into(),

@@ -65,6 +65,7 @@ rules! {
     orders_are_cancelled_after_a_disconnect_only_if_asked_for
     a_market_order_goes_as_far_as_its_protection
     a_market_order_may_name_an_amount
+    an_order_by_amount_is_checked_at_its_exact_notional
     a_market_to_limit_order_rests_at_the_best_opposite_price
     a_stop_is_triggered_by_a_trade
     a_stop_may_wait_for_the_best_opposite_price
