@@ -3,7 +3,7 @@
 //! `client.rs` trades over FIX and `listener.rs` receives the feed; both record in `history.rs`.
 //! `story.rs` reads the log, and `checks.rs` compares. Each check is tested with a planted fault.
 //!
-//! `cluster.rs` does the same to the leaders of three hosts.
+//! `cluster.rs` does the same to the leaders of three hosts. `slices.rs` interrupts a mass cancel.
 //!
 //! A failure prints its seed and keeps the data. `KILL_SEED=n` sets the first seed, `KILL_RUNS=n`
 //! the number of runs, `KILL_KILLS=n` the kills in each. The seed determines the configuration and
@@ -15,6 +15,7 @@ mod cluster;
 mod full;
 mod history;
 mod listener;
+mod slices;
 mod story;
 pub mod venue;
 
