@@ -32,6 +32,8 @@ pub(crate) struct Memory {
 pub struct Instrument {
     number: u32,
     definition: Option<md::InstrumentDefinition>,
+    /// Sequence of the channel at which the definition was valid.
+    defined_at: u64,
     /// The last phase, and the sequence up to which it is valid.
     phase: Option<(u64, PhaseCode)>,
     /// The last bands, and the sequence up to which they are valid.
@@ -55,6 +57,7 @@ impl Instrument {
         Self {
             number,
             definition: None,
+            defined_at: 0,
             phase: None,
             bands: None,
             state: State::Stale,
@@ -98,8 +101,8 @@ impl Instrument {
     }
 
     /// Handles a definition. Every start of the venue and every snapshot repeats it, so only
-    /// changes are reported. A snapshot can be older than the last messages: its phase and bands
-    /// are valid up to `sequence`.
+    /// changes are reported. A snapshot can be older than the last messages: its tick, lot,
+    /// phase and bands are valid up to `sequence`.
     pub(crate) fn define(
         &mut self,
         sequence: u64,
@@ -113,7 +116,9 @@ impl Instrument {
         let (at, bands) = self.bands.filter(|(known, _)| *known > sequence).unwrap_or(told);
         self.bands = Some((at, bands));
         let flags = FeedFlags::EMPTY; // The flags belong to a message, not to the definition.
-        let definition = &md::InstrumentDefinition { phase, bands, flags, ..*definition };
+        let newest = self.definition.filter(|_| self.defined_at > sequence).unwrap_or(*definition);
+        self.defined_at = self.defined_at.max(sequence);
+        let definition = &md::InstrumentDefinition { phase, bands, flags, ..newest };
         if self.definition.as_ref() != Some(definition) {
             self.definition = Some(*definition);
             tell(FeedEvent::Defined { definition });
@@ -341,6 +346,24 @@ impl Instrument {
         if self.state != state {
             self.state = state;
             tell(FeedEvent::State { instrument: self.number, state });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sbe_schemas::header::Message;
+    use sbe_schemas::types::Decimal8;
+
+    #[test]
+    fn an_older_snapshot_does_not_undo_a_change_of_the_tick() {
+        let mut instrument = Instrument::new(1, 1, false);
+        for (sequence, tick, expected) in [(1, 10, 10), (9, 5, 5), (8, 10, 5), (12, 1, 1)] {
+            let definition =
+                md::InstrumentDefinition { tick_size: Decimal8::new(tick), ..Message::ZERO };
+            instrument.define(sequence, &definition, &mut |_| {});
+            assert_eq!(instrument.definition().map(|d| d.tick_size.get()), Some(expected));
         }
     }
 }

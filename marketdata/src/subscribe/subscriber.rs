@@ -64,6 +64,15 @@ impl Default for SubscriberLimits {
     }
 }
 
+impl SubscriberLimits {
+    /// For a trusted feed: instruments and books grow with the venue, whose operator can raise its
+    /// limits at any time. Memory is allocated as it is needed.
+    pub fn growing() -> Self {
+        let unlimited = usize::MAX / 2;
+        Self { instruments_max: unlimited, orders_max: unlimited, ..Self::default() }
+    }
+}
+
 /// The subscriber; see the top of this file.
 pub struct Subscriber {
     limits: SubscriberLimits,
