@@ -1,7 +1,7 @@
 -- Written by `cargo run -p sbe-generator`; do not edit.
 -- Name, kind, bytes, and names of the values, of every field in the order of the wire.
 local schemas = {
-  [1] = { name = "order_entry", version = 6, messages = {
+  [1] = { name = "order_entry", version = 7, messages = {
     [1] = { name = "Negotiate", length = 104, fields = {
       { "session", 0, 24, "text" },
       { "versionId", 24, 8, "unsigned" },
@@ -70,7 +70,7 @@ local schemas = {
     }, groups = {
     } },
     [11] = { name = "Terminate", length = 1, fields = {
-      { "reason", 0, 1, "enum", { [0] = "Finished", [1] = "Violation", [2] = "Malformed", [3] = "KeepaliveLapsed", [4] = "VenueStops", [5] = "TooFarAhead", [6] = "RetransmitRepeated", [7] = "OutsideHours", } },
+      { "reason", 0, 1, "enum", { [0] = "Finished", [1] = "Violation", [2] = "Malformed", [3] = "KeepaliveLapsed", [4] = "VenueStops", [5] = "TooFarAhead", [6] = "RetransmitRepeated", [7] = "OutsideHours", [8] = "Operator", } },
     }, groups = {
     } },
     [12] = { name = "FinishedSending", length = 8, fields = {

@@ -801,6 +801,9 @@
     <field name="onBehalfOf" id="5" type="Route" description="115, 116, 144 of the Reject: where the message was to go"/>
     <field name="deliverTo" id="6" type="Route" description="128, 129, 145 of the Reject: where the message came from"/>
   </sbe:message>
+  <sbe:message name="SequenceSkipped" id="66" description="The operator has skipped the numbers from beginSeqNo up to that of this report. Sent only as a gap fill">
+    <field name="beginSeqNo" id="1" type="uint64"/>
+  </sbe:message>
 
   <!-- 80-99: control events, for gateways, unnumbered -->
   <sbe:message name="SessionDefined" id="80" description="The directory: which CompID is which session">

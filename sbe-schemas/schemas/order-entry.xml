@@ -5,8 +5,9 @@
      EventHead (journal.xml) in front of the message says the same, and the message is stored without `head`.
      Version 1: quotes, busts, assets in InstrumentInfo. Version 2: accounts, all terms of an order in its status,
      if-touched orders. Version 3: order lists. Version 4: stops by quote, accounts told when they change, lowest
-     prices. Version 5: the iceberg slice limit. Earlier versions are kept in published/. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="6"
+     prices. Version 5: the iceberg slice limit. Version 6: work limits. Version 7: disconnects by the operator.
+     Earlier versions are kept in published/. -->
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="7"
     semanticVersion="1.0" byteOrder="littleEndian" description="Order entry">
   <types>
     <composite name="messageHeader" description="In front of every message">
@@ -86,6 +87,7 @@
       <validValue name="TooFarAhead" description="A number more than 1 000 000 above what is expected">5</validValue>
       <validValue name="RetransmitRepeated" description="The same range more than 3 times">6</validValue>
       <validValue name="OutsideHours" description="The hours of the session have ended">7</validValue>
+      <validValue name="Operator" description="The operator has disconnected the session or changed its access">8</validValue>
     </enum>
     <enum name="CancelOnDisconnectType" encodingType="uint8" description="When all open orders of the session are cancelled">
       <validValue name="Never">0</validValue>

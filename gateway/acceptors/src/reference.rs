@@ -76,16 +76,21 @@ impl Reference {
 
     /// Replaces the settings of the market.
     pub fn set_market(&self, market: Market) {
-        let Market { currencies, trading_day, heartbeat_s, instruments_max, orders_max } = market;
+        let Market { currencies, trading_day, heartbeat_s, .. } = market;
         let currencies = Arc::new(currencies);
-        let mut update =
-            MarketUpdate { currencies, trading_day, heartbeat_s, instruments_max, orders_max };
+        let mut update = MarketUpdate { currencies, trading_day, heartbeat_s };
         // Swapped, so that the old settings are freed outside the lock.
         std::mem::swap(
             &mut *self.market.write().unwrap_or_else(PoisonError::into_inner),
             &mut update,
         );
         self.market_version.fetch_add(1, Ordering::Release);
+    }
+
+    /// When trading days end; `None`: no market was set yet. Takes a lock.
+    pub fn trading_day(&self) -> Option<TradingDay> {
+        let market = || self.market.read().unwrap_or_else(PoisonError::into_inner);
+        (self.market_version.load(Ordering::Acquire) > 0).then(|| market().trading_day.clone())
     }
 
     /// Replaces all secrets. Sessions that stay keep the rest of their access.
@@ -163,8 +168,6 @@ pub(crate) struct MarketUpdate {
     pub(crate) currencies: Arc<HashMap<Vec<u8>, String>>,
     pub(crate) trading_day: TradingDay,
     pub(crate) heartbeat_s: (u32, u32),
-    pub(crate) instruments_max: usize,
-    pub(crate) orders_max: usize,
 }
 
 /// A gateway's subscription to the settings of the market. The default never has an update.

@@ -7,6 +7,7 @@
     reason = "a test"
 )]
 
+mod admin_sessions;
 mod document;
 mod fix_feed;
 mod fix_rules;

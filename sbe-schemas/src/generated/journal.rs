@@ -772,6 +772,12 @@ sbe_messages! {
         deliver_to: Route as block => deliverTo,
     }
 
+    /// The operator has skipped the numbers from beginSeqNo up to that of this report. Sent only
+    /// as a gap fill.
+    pub struct SequenceSkipped = 66, 8 bytes {
+        begin_seq_no: U64 => beginSeqNo,
+    }
+
     /// The directory: which CompID is which session.
     pub struct SessionDefined = 80, 29 bytes {
         session: U32,

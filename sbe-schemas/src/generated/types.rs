@@ -606,6 +606,8 @@ sbe_enums! {
         RetransmitRepeated = 6,
         /// The hours of the session have ended.
         OutsideHours = 7,
+        /// The operator has disconnected the session or changed its access.
+        Operator = 8,
     }
 
     /// TimeInForce (59).

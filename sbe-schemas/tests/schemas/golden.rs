@@ -89,7 +89,8 @@ fn every_block() -> Vec<Known> {
             ScheduleDefine Transfer PermissionsDefine SessionWindow
             Negotiate Establish SequenceHeard RetransmitRequest FinishedSending InstrumentListRequest
             QuoteCancel TradeBust RulesBegin HostChange AccountRequest QuoteProtectionDefine
-            DayEndSet;
+            DayEndSet AdminRequest AdminData AdminCommit AdminFinished StatusSet LedgerPost
+            SessionControl SequenceSkipped;
         "order-entry" order_entry:
             ExecutionReportNew ExecutionReportTrade ExecutionReportReplaced ExecutionReportCanceled ExecutionReportExpired
             ExecutionReportRejected ExecutionReportRestated MassActionReport ExecutionReportStatus StatusUnknownOrder CancelReject

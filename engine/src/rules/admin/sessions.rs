@@ -1,13 +1,20 @@
 //! Operator control of sessions: disconnects, revoked credentials and sequence numbers.
 
 use crate::log::event::Sink;
+use crate::rules::session::fix::is_refused_logon;
 use crate::rules::session::inbound::Inbound;
 use crate::state::admin::requests::Observed;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::sessions::session::EarlierVersion;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{AdminResult, EntityStatus, LogoutReason, SessionAction};
+use sbe_schemas::types::{
+    AdminResult, EntityStatus, EventFlags, LogoutReason, Protocol, SessionAction, TerminateReason,
+};
+
+/// Highest sequence number that the operator can set.
+const SEQUENCE_MAX: u64 = 1_000_000_000_000;
 
 impl Engine {
     pub(super) fn on_session_control(
@@ -17,22 +24,70 @@ impl Engine {
     ) -> Result<(), AdminResult> {
         let session = self.find_session(&control.comp_id).ok_or(AdminResult::UnknownSession)?;
         let action = control.action.known().ok_or(AdminResult::OutOfRange)?;
-        if control.next_out.get() != 0 {
+        let (next_in, next_out) = (control.next_in.get(), control.next_out.get());
+        let is_valid = match action {
+            SessionAction::SetSequence => {
+                !self.is_binary(session) && next_in.max(next_out) <= SEQUENCE_MAX
+            }
+            SessionAction::Disconnect | SessionAction::Revoke => (next_in, next_out) == (0, 0),
+        };
+        if !is_valid {
             return Err(AdminResult::OutOfRange);
         }
-        self.log_out(session, LogoutReason::Operator, 0, 0, sink);
+        self.disconnect_by_operator(session, sink);
         match action {
             SessionAction::Disconnect => {}
             SessionAction::Revoke => _ = self.admin.revoked.insert(session.0, self.now),
             SessionAction::SetSequence => {
-                let next_in = control.next_in.get();
                 if next_in != 0 {
                     let before = std::mem::replace(&mut self.sessions[session].next_in, next_in);
                     self.observe(Observed::NextIn, before, next_in);
                 }
+                if next_out != 0 {
+                    self.set_next_out(session, next_out, sink);
+                }
             }
         }
         Ok(())
+    }
+
+    fn disconnect_by_operator(&mut self, session: SessionIndex, sink: &mut dyn Sink) {
+        self.log_out(session, LogoutReason::Operator, 0, 0, sink);
+        self.end_earlier(session, Some(TerminateReason::Operator), sink);
+    }
+
+    /// A number is used once per generation, so a lower one begins a new generation. One report
+    /// stands for all skipped numbers.
+    fn set_next_out(&mut self, session: SessionIndex, next_out: u64, sink: &mut dyn Sink) {
+        let (next_in, before) = (self.sessions[session].next_in, self.sessions[session].next_out);
+        if next_out < before {
+            self.new_generation(session);
+            self.sessions[session].next_in = next_in;
+        }
+        let s = &mut self.sessions[session];
+        if next_out > s.next_out {
+            let skipped = j::SequenceSkipped { begin_seq_no: s.next_out.into() };
+            s.next_out = next_out - 1;
+            self.report(session, &skipped, EventFlags::ADMIN, sink);
+        }
+        self.observe(Observed::NextOut, before, next_out);
+    }
+
+    /// If `define` changes the protocol, ends the connections in the old one and resets the
+    /// sequence numbers: the stored messages cannot be resent in the new one.
+    pub(crate) fn prepare_protocol(
+        &mut self,
+        session: SessionIndex,
+        define: &j::SessionDefine,
+        sink: &mut dyn Sink,
+    ) {
+        let becomes_binary = define.protocol.known() == Some(Protocol::Sbe);
+        if self.rules.has_admin_requests() && becomes_binary != self.is_binary(session) {
+            self.disconnect_by_operator(session, sink);
+            self.new_generation(session);
+            let s = &mut self.sessions[session];
+            (s.version_id, s.finished_sending, s.earlier) = (0, false, EarlierVersion::default());
+        }
     }
 
     /// Whether a session may log on: it is active, and its firm is not closed.
@@ -42,8 +97,8 @@ impl Engine {
         s.blocks.status() == EntityStatus::Active && firm != Some(EntityStatus::Closed)
     }
 
-    /// Refuses a logon of a disabled session, or one whose secret may have been verified before it
-    /// was revoked.
+    /// Refuses a logon of a disabled session, one in the wrong protocol, or one whose secret may
+    /// have been verified before it was revoked.
     #[cold]
     pub(crate) fn refuses_logon(
         &mut self,
@@ -51,12 +106,12 @@ impl Engine {
         m: Inbound<'_>,
         sink: &mut dyn Sink,
     ) -> bool {
-        let is_logon = matches!(
-            m.template,
-            j::Logon::TEMPLATE_ID | j::Negotiate::TEMPLATE_ID | j::Establish::TEMPLATE_ID
-        );
+        let is_binary = matches!(m.template, j::Negotiate::TEMPLATE_ID | j::Establish::TEMPLATE_ID);
+        let is_logon = is_binary || m.template == j::Logon::TEMPLATE_ID || is_refused_logon(&m);
+        let is_other_protocol =
+            self.rules.has_admin_requests() && is_binary != self.is_binary(session);
         let is_stale = self.admin.revoked.get(&session.0).is_some_and(|at| self.received <= *at);
-        let refuses = is_logon && (is_stale || !self.is_enabled(session));
+        let refuses = is_logon && (is_stale || is_other_protocol || !self.is_enabled(session));
         if refuses {
             self.control(
                 session,

@@ -31,7 +31,7 @@ use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{Frame, next};
 use codecs::fix::inbound::msg_type_of;
 use feed::tap::TapOut;
-use marketdata::Line;
+use marketdata::{Line, SubscriberLimits};
 use messages::{ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, REPLY_BYTES_MAX, Replies};
 use net::{Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits};
 use requests::Request;
@@ -163,9 +163,13 @@ impl FixFeed {
         }
     }
 
-    /// Takes currencies, heartbeat bounds and limits from `reference`, once it has a market.
+    /// Takes currencies and heartbeat bounds from `reference`, once it has a market. The books
+    /// then grow with those of the engine, whatever the limits in the settings are. Call it before
+    /// the first turn.
     pub fn follow_reference(&mut self, reference: Arc<Reference>) {
         self.market = MarketWatch::new(reference);
+        let SubscriberLimits { instruments_max, orders_max, .. } = SubscriberLimits::growing();
+        (self.settings.instruments_max, self.settings.orders_max) = (instruments_max, orders_max);
     }
 
     /// Serves until `stop` is set and every client has got its Logout. `clock` returns the time and
@@ -241,8 +245,6 @@ impl FixFeed {
         let Some(market) = self.market.update() else { return };
         self.settings.currencies = Arc::unwrap_or_clone(market.currencies);
         self.settings.heartbeat_s = market.heartbeat_s;
-        self.settings.instruments_max = market.instruments_max;
-        self.settings.orders_max = market.orders_max;
     }
 
     fn take_packets(&mut self, now: u64) -> usize {

@@ -275,8 +275,6 @@ impl Gateway {
                 return false;
             };
             let length = sbe::outbound::report(event, width, room);
-            // The engine gives binary sessions only reports that SBE has:
-            // engine/src/rules/session/fixp.rs.
             self.transport.commit(conn, length.expect("FRAME_BYTES_MAX fits every report"));
             client.connection.on_sent(now);
             client.flow.progressed(now);
@@ -418,10 +416,11 @@ impl Gateway {
         event: &Event,
         mut again: ResendRange,
     ) -> bool {
-        let number = event.head.number.get();
+        // The report of skipped numbers has the last of them, which can be beyond the range.
+        let number = event.head.number.get().min(again.to);
         let is_last = number == again.to;
         if event.head.flags.has(EventFlags::ADMIN) {
-            again.gap.get_or_insert((number, event.head.time.get()));
+            again.gap.get_or_insert((again.from, event.head.time.get()));
         } else {
             if let Some(gap) = again.gap {
                 if !self.send_gap_fill(now, conn, gap, number) {

@@ -56,6 +56,9 @@ fn reason(event: &Event) -> Option<&'static str> {
 fn fix(reason: LogoutReason) -> Option<&'static str> {
     match reason {
         LogoutReason::AlreadyLoggedOn => Some(ELSEWHERE),
+        LogoutReason::Operator => {
+            Some("the session is disabled, or its secret or protocol differs")
+        }
         LogoutReason::InvalidLogon => None, // Logged before the password was checked.
         reason => std::str::from_utf8(logout_text(reason)).ok()?.split(',').next(),
     }

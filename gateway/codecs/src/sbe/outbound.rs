@@ -16,13 +16,17 @@ pub const FRAME_BYTES_MAX: usize = 6 + size_of::<ReportHead>() + EVENT_BYTES;
 const NULL: u8 = 255;
 
 /// Writes a report to `out` and returns its length. `None`: `out` is shorter than
-/// [`FRAME_BYTES_MAX`], or SBE clients do not get this report.
+/// [`FRAME_BYTES_MAX`].
 #[inline]
 pub fn report(event: &Event, width: Width, out: &mut [u8]) -> Option<usize> {
     let (stored, body) = event.message().split_at_checked(size_of::<MessageHeader>())?;
     let stored = header::header(stored).ok()?;
     if stored.schema_id.get() != oe::SCHEMA_ID {
-        return None;
+        // A FIX session message, caused before the session changed its protocol. An empty
+        // NotApplied takes its number.
+        let mut filler = *event;
+        filler.set_message(&oe::NotApplied { from_seq_no: 0.into(), count: 0.into() });
+        return report(&filler, width, out);
     }
     let head = ReportHead {
         msg_seq_num: event.head.number,

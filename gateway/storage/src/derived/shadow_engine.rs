@@ -55,7 +55,7 @@ impl PieceRequest {
     }
 }
 
-/// Messages with consecutive numbers.
+/// Messages with consecutive numbers, or the one report that stands for skipped numbers.
 #[derive(Clone)]
 pub struct Piece {
     /// Ticket of the request.
@@ -250,6 +250,8 @@ pub struct ShadowEngine<S, D: Disk = RealDisk> {
     kept_seq: u64,
     /// First feed message after that snapshot.
     kept_feed_seq: u64,
+    /// Generation of each session in that snapshot.
+    kept_generations: Vec<u32>,
     /// Position of the log at that snapshot, in blocks.
     kept_position: u64,
     events_since_kept: u64,
@@ -272,6 +274,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         Self {
             kept_seq: engine.seq(),
             kept_feed_seq: engine.feed_seq(),
+            kept_generations: generations(&engine),
             kept_position: source.tail().position,
             events_since_kept: 0,
             interval: SnapshotInterval::DEFAULT,
@@ -375,10 +378,11 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         self.outboxes.sync()?;
         self.keeping.history.sync()?;
         let released = self.keeping.snapshots.write(self.source.tail(), batch, &self.engine)?;
-        for (session, s) in (1..).zip(self.engine.sessions()) {
-            self.outboxes.forget_old(OutboxId { session, generation: s.generation })?;
-        }
         // A start may still use the previous snapshot.
+        let previous = std::mem::replace(&mut self.kept_generations, generations(&self.engine));
+        for (session, generation) in (1..).zip(previous) {
+            self.outboxes.forget_old(OutboxId { session, generation })?;
+        }
         self.keeping.history.forget_old(self.kept_feed_seq)?;
         (self.kept_seq, self.kept_feed_seq) = (self.engine.seq(), self.engine.feed_seq());
         (self.kept_position, self.events_since_kept) = (self.source.tail().position, 0);
@@ -424,6 +428,10 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         }
         Ok(done)
     }
+}
+
+fn generations(engine: &Engine) -> Vec<u32> {
+    engine.sessions().iter().map(|session| session.generation).collect()
 }
 
 /// The first messages of a request; `None`: the engine has not reached them yet.

@@ -2,8 +2,8 @@
 //! both network back ends and placements. The client knows only the published XML. `SBE_RULES=word`
 //! runs only the scripts whose name contains the word.
 
-mod client;
-mod schema;
+pub mod client;
+pub mod schema;
 mod script;
 mod together;
 mod wireshark;

@@ -533,7 +533,7 @@ impl Engine {
     }
 }
 
-fn is_refused_logon(m: &Inbound<'_>) -> bool {
+pub(crate) fn is_refused_logon(m: &Inbound<'_>) -> bool {
     m.template == j::Refused::TEMPLATE_ID
         && m.get::<j::Refused>().ref_msg_type == *b"A\0\0\0\0\0\0\0"
 }

@@ -13,7 +13,7 @@ use engine::{Engine, NoSink};
 use std::cmp::Ordering;
 use std::path::{Path, PathBuf};
 use storage::applying::apply_batch;
-use storage::derived::outbox::{OutboxId, Outboxes};
+use storage::derived::outbox::{OutboxId, Outboxes, Segment};
 use storage::derived::snapshots::restore;
 use storage::feed_epoch::{EPOCH_FILE, RETIRED_EPOCH_FILE, stored_epoch};
 use storage::log_stream::copy::is_unfinished;
@@ -117,12 +117,13 @@ fn shorten_message_stores(
         let Some(session) = number_of::<u32>(&directory) else { continue };
         let state = engine.sessions().get((session as usize).wrapping_sub(1));
         let (current, last) = state.map_or((0, 0), |s| (s.generation, s.next_out - 1));
+        let (newest, _) = outboxes.locate(OutboxId { session, generation: current }, last)?;
         for path in RealDisk.list(&directory, ".out")? {
-            let Some(generation) = number_of::<u32>(&path) else { continue };
-            match generation.cmp(&current) {
+            let Some(segment) = Segment::of_file(session, &path) else { continue };
+            match segment.cmp(&newest) {
                 Ordering::Less => {}
                 Ordering::Equal if last > 0 => {
-                    if let Some(end) = outboxes.cut_after(OutboxId { session, generation }, last)? {
+                    if let Some(end) = outboxes.cut_after(segment.id, last)? {
                         changes
                             .push((path, FileChange::Shorten { kept: end.start, length: end.end }));
                     }

@@ -11,7 +11,9 @@ use std::io::{self, Write};
 use storage::truncation::{FileChange, RETIRED_MEMBERS, Truncation};
 
 /// Commands without a session that the operator never needs to repeat.
-const ROUTINE: [u16; 5] = [
+const ROUTINE: [u16; 7] = [
+    j::AdminData::TEMPLATE_ID,
+    j::AdminCommit::TEMPLATE_ID,
     j::Tick::TEMPLATE_ID,
     j::TermStarted::TEMPLATE_ID,
     j::TermReady::TEMPLATE_ID,

@@ -4,8 +4,8 @@
 //! is at 256 × *n*, as it was in the event ring, with its CRC-32C in the head. Nothing is converted:
 //! a block stays in the form in which it began.
 
-use crate::derived::outbox::OutboxId;
-use crate::derived::outbox::packed::{BLOCK_BYTES, BLOCK_HEAD, BLOCK_MESSAGES, Packed, Unpacked};
+use crate::derived::outbox::packed::{BLOCK_HEAD, BLOCK_MESSAGES, Packed, Unpacked};
+use crate::derived::outbox::{OutboxId, Segment};
 use engine::{EVENT_BYTES, Event};
 use std::io;
 use sys::DiskFile;
@@ -36,7 +36,7 @@ pub(super) enum Place {
 /// Reads from a file; see the top of this file.
 pub struct Messages<F> {
     file: F,
-    id: OutboxId,
+    segment: Segment,
     next: u64,
     /// `None`: not known yet.
     place: Option<Place>,
@@ -46,9 +46,21 @@ pub struct Messages<F> {
 }
 
 impl<F: DiskFile> Messages<F> {
-    /// The messages of this outbox from `number` on.
+    /// The messages in the first segment of this outbox, from `number` on.
     pub fn new(file: F, id: OutboxId, number: u64) -> Self {
-        Self { file, id, next: number, place: None, window: Vec::new(), from: 0 }
+        Self::in_segment(file, Segment::first(id), number)
+    }
+
+    /// The same in any segment. For a skipped number they begin with the report of the skip.
+    pub(super) fn in_segment(file: F, segment: Segment, number: u64) -> Self {
+        Self {
+            file,
+            segment,
+            next: number.max(segment.skipped_to),
+            place: None,
+            window: Vec::new(),
+            from: 0,
+        }
     }
 
     /// Number of the next message.
@@ -62,7 +74,7 @@ impl<F: DiskFile> Messages<F> {
     /// An error of the kernel.
     pub fn read_at(&mut self, number: u64, event: &mut Event) -> io::Result<Found> {
         if number != self.next {
-            (self.next, self.place) = (number, None);
+            (self.next, self.place) = (number.max(self.segment.skipped_to), None);
         }
         self.read(event)
     }
@@ -93,8 +105,8 @@ impl<F: DiskFile> Messages<F> {
     pub fn has_more_behind(&mut self) -> io::Result<bool> {
         let block = self.next / BLOCK_MESSAGES;
         let behind = match self.enter(block)? {
-            Place::Packed(..) => (block + 1) * BLOCK_BYTES,
-            Place::Slots => (self.next + 1) * EVENT_BYTES as u64,
+            Place::Packed(..) => self.segment.offset_of(block + 1),
+            Place::Slots => self.segment.offset_of_slot(self.next + 1),
         };
         Ok(self.file.bytes()? > behind)
     }
@@ -120,11 +132,14 @@ impl<F: DiskFile> Messages<F> {
 
     /// The start of a block.
     fn enter(&mut self, block: u64) -> io::Result<Place> {
-        let start = block * BLOCK_BYTES;
+        let start = self.segment.offset_of(block);
         if !self.bytes(start)?.starts_with(&BLOCK_HEAD) {
             return Ok(Place::Slots);
         }
-        Ok(Place::Packed(start + BLOCK_HEAD.len() as u64, Box::new(Packed::begin(self.id, block))))
+        Ok(Place::Packed(
+            start + BLOCK_HEAD.len() as u64,
+            Box::new(Packed::begin(self.segment.id, block)),
+        ))
     }
 
     /// The next message of a packed block, after those before it.
@@ -150,8 +165,8 @@ impl<F: DiskFile> Messages<F> {
     }
 
     fn slot(&mut self, event: &mut Event) -> io::Result<Found> {
-        let (id, number) = (self.id, self.next);
-        let bytes = self.bytes(number * EVENT_BYTES as u64)?;
+        let (id, number) = (self.segment.id, self.next);
+        let bytes = self.bytes(self.segment.offset_of_slot(number))?;
         let Some(bytes) = bytes.get(..EVENT_BYTES).filter(|bytes| bytes.iter().any(|b| *b != 0))
         else {
             return Ok(Found::Nothing);

@@ -4,16 +4,18 @@
 //! place, so the file needs no index. Most of a block's place is never written and takes no room on
 //! the device. A message is stored with a checksum, so a resent one equals the original or is not
 //! sent. The shadow engine writes outboxes from the log, on a cold thread. Next: `packed.rs` (how
-//! messages are stored), `messages.rs` (reading).
+//! messages are stored), `messages.rs` (reading), `segment.rs` (skipped numbers).
 
 mod messages;
 mod packed;
+mod segment;
 
 pub use messages::{Found, Messages};
+pub use segment::Segment;
 
-use engine::{EVENT_BYTES, Event};
+use engine::Event;
 use messages::Place;
-use packed::{BLOCK_BYTES, BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
+use packed::{BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
 use std::collections::{BTreeSet, HashMap};
 use std::io;
 use std::ops::Range;
@@ -41,7 +43,7 @@ pub struct OutboxId {
 
 /// The end of an outbox.
 struct Run {
-    generation: u32,
+    segment: Segment,
     /// Number after the last message.
     next: u64,
     /// Messages that are not written yet.
@@ -78,9 +80,9 @@ impl OutboxId {
 pub struct Outboxes<D: Disk = RealDisk> {
     disk: D,
     directory: PathBuf,
-    files: HashMap<OutboxId, D::File>,
-    /// Outboxes that were written but not synced.
-    dirty: BTreeSet<OutboxId>,
+    files: HashMap<Segment, D::File>,
+    /// Segments that were written but not synced.
+    dirty: BTreeSet<Segment>,
     /// By session. Sessions take turns, so each has its own run: a call of the kernel for every
     /// message would take longer than all other work.
     runs: Vec<Option<Box<Run>>>,
@@ -123,11 +125,17 @@ impl<D: Disk> Outboxes<D> {
         if at >= self.runs.len() {
             self.runs.resize_with(at + 1, || None);
         }
-        let continues = |run: &Run| run.generation == id.generation && run.next == number;
-        let is_new = number.is_multiple_of(BLOCK_MESSAGES);
-        if is_new || !self.runs[at].as_deref().is_some_and(continues) {
+        let begun = Segment::begun_by(id, event);
+        let continues = |run: &&Run| run.segment.id == id && run.next == number && begun.is_none();
+        let continued = self.runs[at].as_deref().filter(continues).map(|run| run.segment);
+        if continued.is_none() || number.is_multiple_of(BLOCK_MESSAGES) {
             self.write_run(session);
-            match self.begin_run(id, number) {
+            let segment = match (continued, begun) {
+                (Some(segment), _) => Ok(segment),
+                (None, Some(begun)) => self.rewind(id, begun.skipped_from).map(|_| begun),
+                (None, None) => self.rewind(id, number),
+            };
+            match segment.and_then(|segment| self.begin_run(segment, number)) {
                 Ok(run) => self.runs[at] = Some(Box::new(run)),
                 Err(error) => {
                     self.error.get_or_insert(error);
@@ -178,9 +186,9 @@ impl<D: Disk> Outboxes<D> {
     /// An error of the kernel; the process must stop.
     pub fn sync(&mut self) -> io::Result<()> {
         self.flush()?;
-        for id in std::mem::take(&mut self.dirty) {
-            self.file(id)?.sync()?;
-            self.disk.sync_dir(&self.directory_of(id))?;
+        for segment in std::mem::take(&mut self.dirty) {
+            self.file(segment)?.sync()?;
+            self.disk.sync_dir(&self.directory_of(segment.id))?;
         }
         Ok(())
     }
@@ -190,61 +198,116 @@ impl<D: Disk> Outboxes<D> {
     /// # Errors
     /// An error of the kernel. A missing file is not an error.
     pub fn has(&self, id: OutboxId, number: u64) -> io::Result<bool> {
-        let path = self.path_of(id);
-        let file = match self.disk.open(&path, Access::Read) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),
-            opened => opened?,
-        };
-        let found = Messages::new(file, id, number).read(&mut Event::new_zeroed())?;
-        Ok(found == Found::Message)
+        let Some(mut messages) = self.messages(id, number)? else { return Ok(false) };
+        Ok(messages.read(&mut Event::new_zeroed())? == Found::Message)
     }
 
-    /// Where to cut the file so that message `last` ends it: the range must become zeros, and the
-    /// end of the file. `None`: the file has nothing after that message.
+    /// The written messages from `number` to the end of its segment; `None`: there is no file.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn messages(&self, id: OutboxId, number: u64) -> io::Result<Option<Messages<D::File>>> {
+        let (segment, _) = self.locate(id, number)?;
+        match self.disk.open(&self.path_of(segment), Access::Read) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            opened => Ok(Some(Messages::in_segment(opened?, segment, number))),
+        }
+    }
+
+    /// The segment of message `number`, and the later segments of its outbox in order.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn locate(&self, id: OutboxId, number: u64) -> io::Result<(Segment, Vec<Segment>)> {
+        let mut segments = self.segments_of_session(id)?;
+        segments.retain(|segment| segment.id == id);
+        segments.sort_unstable();
+        let later = segments.split_off(segments.partition_point(|s| s.skipped_from <= number));
+        Ok((segments.pop().unwrap_or(Segment::first(id)), later))
+    }
+
+    /// Where to cut its segment so that message `last` ends it: the range must become zeros, and
+    /// the end of the file. `None`: the file has nothing after that message.
     ///
     /// # Errors
     /// An error of the kernel.
     pub fn cut_after(&self, id: OutboxId, last: u64) -> io::Result<Option<Range<u64>>> {
-        let file = self.disk.open(&self.path_of(id), Access::Read)?;
+        let (segment, _) = self.locate(id, last)?;
+        let file = self.disk.open(&self.path_of(segment), Access::Read)?;
         let length = file.bytes()?;
-        let mut messages = Messages::new(file, id, last);
+        let mut messages = Messages::in_segment(file, segment, last);
         messages.read(&mut Event::new_zeroed())?;
         let (kept, zeros) = match messages.into_place() {
             Some(Place::Packed(at, _)) => (at, END.len() as u64),
-            Some(Place::Slots) => ((last + 1) * EVENT_BYTES as u64, 0),
+            Some(Place::Slots) => (segment.offset_of_slot(last + 1), 0),
             // The message was not written. Recovery writes it, and ends its block there.
-            None => ((last / BLOCK_MESSAGES + 1) * BLOCK_BYTES, 0),
+            None => (segment.offset_of(last / BLOCK_MESSAGES + 1), 0),
         };
         Ok((length > kept + zeros).then_some(kept..kept + zeros))
     }
 
-    /// Deletes the generation that is `GENERATIONS_KEPT` older than this one, if it exists.
+    /// Deletes the generations that are at least `GENERATIONS_KEPT` older than this one.
     ///
     /// # Errors
     /// An error of the kernel.
     pub fn forget_old(&mut self, id: OutboxId) -> io::Result<()> {
-        let Some(generation) = id.generation.checked_sub(GENERATIONS_KEPT) else { return Ok(()) };
-        let old = OutboxId { generation, ..id };
-        self.files.remove(&old);
-        match self.disk.remove(&self.path_of(old)) {
+        if id.generation <= GENERATIONS_KEPT {
+            return Ok(());
+        }
+        let is_old = |segment: &Segment| segment.id.generation <= id.generation - GENERATIONS_KEPT;
+        self.segments_of_session(id)?
+            .into_iter()
+            .filter(is_old)
+            .try_for_each(|old| self.remove(old))
+    }
+
+    /// Prepares to write from `number` on, and returns the segment of the message before. Later
+    /// segments are deleted: the log either writes them again or has lost their commands.
+    fn rewind(&mut self, id: OutboxId, number: u64) -> io::Result<Segment> {
+        let (segment, later) = self.locate(id, number.saturating_sub(1))?;
+        later.into_iter().rev().try_for_each(|later| self.remove(later))?;
+        Ok(segment)
+    }
+
+    fn segments_of_session(&self, id: OutboxId) -> io::Result<Vec<Segment>> {
+        let paths = self.disk.list(&self.directory_of(id), ".out")?;
+        Ok(paths.iter().filter_map(|path| Segment::of_file(id.session, path)).collect())
+    }
+
+    fn remove(&mut self, segment: Segment) -> io::Result<()> {
+        self.files.remove(&segment);
+        self.dirty.remove(&segment);
+        match self.disk.remove(&self.path_of(segment)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
             _ => Ok(()),
         }
     }
 
     /// Reads message `number` and those after it into `into`. Returns the count, which is smaller
-    /// than requested only if fewer were written.
+    /// than requested only if fewer were written, or at skipped numbers. A skipped number yields
+    /// only the `SequenceSkipped` report, which has the last number of its range.
     ///
     /// # Errors
     /// An error of the kernel, or a damaged message.
     pub fn read(&mut self, id: OutboxId, number: u64, into: &mut [Event]) -> io::Result<usize> {
         self.write_runs();
-        let mut messages = Messages::new(self.file(id)?.clone(), id, number);
+        let (segment, later) = self.locate(id, number)?;
+        let end = match later.first() {
+            _ if number <= segment.skipped_to => segment.skipped_to + 1,
+            Some(next) => next.skipped_from,
+            None => u64::MAX,
+        };
+        let mut messages = Messages::in_segment(self.file(segment)?.clone(), segment, number);
         for (count, place) in into.iter_mut().enumerate() {
+            if messages.number() == end {
+                return Ok(count);
+            }
             match messages.read(place)? {
                 Found::Message => {}
                 Found::Nothing if !self.has_put(id, &mut messages)? => return Ok(count),
-                Found::Nothing | Found::Damaged => return Err(self.damaged(id, messages.number())),
+                Found::Nothing | Found::Damaged => {
+                    return Err(self.damaged(segment, messages.number()));
+                }
             }
         }
         Ok(into.len())
@@ -253,14 +316,14 @@ impl<D: Disk> Outboxes<D> {
     /// Whether the next message must exist.
     fn has_put(&self, id: OutboxId, messages: &mut Messages<D::File>) -> io::Result<bool> {
         let run = self.runs.get(id.session as usize).and_then(Option::as_deref);
-        match run.filter(|run| run.generation == id.generation) {
+        match run.filter(|run| run.segment.id == id) {
             Some(run) => Ok(messages.number() < run.next),
             None => messages.has_more_behind(),
         }
     }
 
-    fn damaged(&self, id: OutboxId, number: u64) -> io::Error {
-        let path = self.path_of(id);
+    fn damaged(&self, segment: Segment, number: u64) -> io::Error {
+        let path = self.path_of(segment);
         io::Error::new(
             io::ErrorKind::InvalidData,
             format!(
@@ -273,25 +336,25 @@ impl<D: Disk> Outboxes<D> {
     }
 
     /// Begins a block, or continues one that an earlier process has begun.
-    fn begin_run(&mut self, id: OutboxId, number: u64) -> io::Result<Run> {
+    fn begin_run(&mut self, segment: Segment, number: u64) -> io::Result<Run> {
         let block = number / BLOCK_MESSAGES;
-        let (mut from, mut packed) = (block * BLOCK_BYTES, Some(Packed::begin(id, block)));
+        let (mut from, mut packed) =
+            (segment.offset_of(block), Some(Packed::begin(segment.id, block)));
         let (mut bytes, mut place) = (Vec::new(), None);
-        if number > 1 && !number.is_multiple_of(BLOCK_MESSAGES) {
-            let mut before = Messages::new(self.file(id)?.clone(), id, number - 1);
+        if number > segment.skipped_to.max(1) && !number.is_multiple_of(BLOCK_MESSAGES) {
+            let mut before = Messages::in_segment(self.file(segment)?.clone(), segment, number - 1);
             match before.read(&mut Event::new_zeroed())? {
                 Found::Message => place = before.into_place(),
                 Found::Nothing => {}
-                Found::Damaged => return Err(self.damaged(id, number - 1)),
+                Found::Damaged => return Err(self.damaged(segment, number - 1)),
             }
         }
         match place {
             None => bytes.extend_from_slice(&BLOCK_HEAD),
             Some(Place::Packed(at, last)) => (from, packed) = (at, Some(*last)),
-            Some(Place::Slots) => (from, packed) = (number * EVENT_BYTES as u64, None),
+            Some(Place::Slots) => (from, packed) = (segment.offset_of_slot(number), None),
         }
-        let generation = id.generation;
-        Ok(Run { generation, next: number, bytes, messages: 0, from, packed })
+        Ok(Run { segment, next: number, bytes, messages: 0, from, packed })
     }
 
     fn write_runs(&mut self) {
@@ -310,9 +373,9 @@ impl<D: Disk> Outboxes<D> {
         if run.packed.is_some() {
             bytes.extend_from_slice(&END);
         }
-        let id = OutboxId { session, generation: run.generation };
-        self.dirty.insert(id);
-        let result = self.file(id).and_then(|file| file.write_at(&bytes, from));
+        let segment = run.segment;
+        self.dirty.insert(segment);
+        let result = self.file(segment).and_then(|file| file.write_at(&bytes, from));
         if let Err(error) = result {
             self.error.get_or_insert(error);
         }
@@ -322,23 +385,24 @@ impl<D: Disk> Outboxes<D> {
         }
     }
 
-    fn file(&mut self, id: OutboxId) -> io::Result<&D::File> {
-        if self.files.len() >= OPEN_MAX && !self.files.contains_key(&id) {
-            self.files.clear();
+    fn file(&mut self, segment: Segment) -> io::Result<&D::File> {
+        if !self.files.contains_key(&segment) {
+            if self.files.len() >= OPEN_MAX {
+                self.files.clear();
+            }
+            self.disk.make_dir(&self.directory_of(segment.id))?;
+            let file = self.disk.open(&self.path_of(segment), Access::WriteOrCreate)?;
+            self.files.insert(segment, file);
         }
-        if !self.files.contains_key(&id) {
-            self.disk.make_dir(&self.directory_of(id))?;
-            self.files.insert(id, self.disk.open(&self.path_of(id), Access::WriteOrCreate)?);
-        }
-        Ok(&self.files[&id])
+        Ok(&self.files[&segment])
     }
 
     fn directory_of(&self, id: OutboxId) -> PathBuf {
         self.directory.join(id.session.to_string())
     }
 
-    fn path_of(&self, id: OutboxId) -> PathBuf {
-        self.directory_of(id).join(format!("{}.out", id.generation))
+    fn path_of(&self, segment: Segment) -> PathBuf {
+        self.directory_of(segment.id).join(segment.file_name())
     }
 }
 

@@ -1,6 +1,8 @@
 //! Outboxes in both forms: whole, continued by another process, and damaged.
 
 use super::*;
+use engine::EVENT_BYTES;
+use sbe_schemas::journal::SequenceSkipped;
 use sbe_schemas::types::EventHead;
 use sys::fs::sim_disk::SimDisk;
 
@@ -91,7 +93,8 @@ fn usual_messages_take_a_fifth_of_their_length() {
     let usual = |number| Event { message: [7; 200], ..message(ID, number) };
     (1..=255).for_each(|number| outboxes.put(&usual(number)));
     outboxes.flush().unwrap();
-    let bytes = disk.open(&outboxes.path_of(ID), Access::Read).unwrap().bytes().unwrap();
+    let bytes =
+        disk.open(&outboxes.path_of(Segment::first(ID)), Access::Read).unwrap().bytes().unwrap();
     assert!(bytes < 255 * 50, "{bytes} bytes");
     let mut read = vec![Event::new_zeroed(); 300];
     assert_eq!(outboxes.read(ID, 1, &mut read).unwrap(), 255, "no more were written");
@@ -118,7 +121,7 @@ fn a_block_has_room_for_messages_that_differ_in_everything() {
 
 /// An outbox as versions before the packed form have left it, with `last` messages.
 fn older(disk: &SimDisk, last: u64) -> PathBuf {
-    let path = on(disk).path_of(ID);
+    let path = on(disk).path_of(Segment::first(ID));
     disk.make_dir(path.parent().unwrap()).unwrap();
     let file = disk.open(&path, Access::WriteOrCreate).unwrap();
     for number in 1..=last {
@@ -168,12 +171,12 @@ fn what_is_not_the_message_is_never_read() {
         (disk, outboxes)
     };
     let (disk, outboxes) = whole();
-    let bytes = read_whole(&disk, &outboxes.path_of(ID));
-    let others = read_whole(&disk, &outboxes.path_of(OTHER));
+    let bytes = read_whole(&disk, &outboxes.path_of(Segment::first(ID)));
+    let others = read_whole(&disk, &outboxes.path_of(Segment::first(OTHER)));
     let each = (0..bytes.len() - END.len()).map(|at| (at as u64, vec![bytes[at] ^ 0x10]));
     for (at, harm) in each.chain([(0, others), (0, vec![0; bytes.len()])]) {
         let (disk, mut outboxes) = whole();
-        write(&disk, &outboxes.path_of(ID), at, &harm);
+        write(&disk, &outboxes.path_of(Segment::first(ID)), at, &harm);
         let mut read = [Event::new_zeroed(); 9];
         let error = outboxes.read(ID, 1, &mut read).unwrap_err().to_string();
         assert!(error.contains("sessions/1/1.out: message "), "byte {at}: {error}");
@@ -192,4 +195,54 @@ fn what_is_not_the_message_is_never_read() {
         assert!(!outboxes.has(ID, 2).unwrap());
         assert_eq!(outboxes.read(ID, 1, &mut read[..1]).unwrap(), 1, "the first is whole");
     }
+}
+
+fn skip(outboxes: &mut Outboxes<SimDisk>, from: u64, to: u64) {
+    let mut report = message(ID, to);
+    report.set_message(&SequenceSkipped { begin_seq_no: from.into() });
+    outboxes.put(&report);
+}
+
+#[test]
+fn skipped_numbers_read_as_one_report_and_a_new_process_continues_after_them() {
+    for (from, to) in [(1, 1), (1, 900), (5, 5), (5, 255), (256, 256), (300, 511), (9, 1 << 39)] {
+        let disk = SimDisk::new(1);
+        let mut outboxes = on(&disk);
+        put(&mut outboxes, ID, 1..=from - 1);
+        skip(&mut outboxes, from, to);
+        outboxes.sync().unwrap();
+        let mut outboxes = on(&disk);
+        assert!(outboxes.has(ID, to).unwrap() && !outboxes.has(ID, to + 1).unwrap());
+        put(&mut outboxes, ID, to + 1..=to + 600);
+        assert_has(&mut outboxes, ID, to + 1, to + 600);
+        let mut read = vec![Event::new_zeroed(); 400];
+        assert_eq!(outboxes.read(ID, 1, &mut read).unwrap() as u64, (from - 1).max(1));
+        for number in [from, from.midpoint(to), to] {
+            assert_eq!(outboxes.read(ID, number, &mut read).unwrap(), 1);
+            assert_eq!(read[0].head.number.get(), to);
+        }
+    }
+}
+
+#[test]
+fn a_skip_that_the_log_has_lost_hides_no_messages() {
+    let disk = SimDisk::new(1);
+    let mut outboxes = on(&disk);
+    put(&mut outboxes, ID, 1..=9);
+    skip(&mut outboxes, 10, 99);
+    outboxes.sync().unwrap();
+    let mut outboxes = on(&disk);
+    put(&mut outboxes, ID, 10..=200);
+    assert_has(&mut outboxes, ID, 1, 200);
+}
+
+#[test]
+fn all_segments_of_all_old_generations_are_deleted() {
+    let mut outboxes = on(&SimDisk::new(1));
+    let ids = [1, 2, 3, 4].map(|generation| OutboxId { generation, ..ID });
+    skip(&mut outboxes, 1, 9);
+    ids[1..].iter().for_each(|id| put(&mut outboxes, *id, 1..=9));
+    outboxes.sync().unwrap();
+    outboxes.forget_old(ids[3]).unwrap();
+    assert_eq!(ids.map(|id| outboxes.has(id, 9).unwrap()), [false, false, true, true]);
 }
