@@ -1,7 +1,7 @@
 //! Accepts connections, with limits for clients that are slow or too many.
 
 use crate::App;
-use crate::{page, rest, streams};
+use crate::{admin_api, page, rest, streams};
 use anyhow::Context;
 use axum::extract::{ConnectInfo, State};
 use axum::http::{HeaderMap, StatusCode};
@@ -24,7 +24,7 @@ const HEAD_TIMEOUT: Duration = Duration::from_secs(30);
 /// Pause after a failed accept: without descriptors, the next one would fail as well.
 const RETRY: Duration = Duration::from_millis(10);
 
-fn router(app: Arc<App>) -> Router {
+fn router() -> Router<Arc<App>> {
     let pages = page::FILES.iter().fold(Router::new(), |router, file| {
         router.route(file.path, get(move |asked: HeaderMap| async move { file.answer(&asked) }))
     });
@@ -40,7 +40,6 @@ fn router(app: Arc<App>) -> Router {
         .route("/ws/{*names}", get(streams::raw))
         .route("/stream", get(streams::combined))
         .route("/ws-api/v3", get(streams::api::connect))
-        .with_state(app)
 }
 
 /// `/ready`, for load balancers.
@@ -48,24 +47,45 @@ async fn ready(State(app): State<Arc<App>>) -> StatusCode {
     if app.is_ready() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }
 }
 
+/// `/ready` of the admin listener, which does not depend on order entry.
+async fn admin_ready(State(app): State<Arc<App>>) -> StatusCode {
+    if app.is_current() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }
+}
+
 /// Serves clients at `address` until a signal arrives.
 ///
 /// # Errors
 /// The address cannot be used.
-pub(crate) async fn serve(app: Arc<App>, address: SocketAddr) -> anyhow::Result<()> {
-    let listener = TcpListener::bind(address)
-        .await
-        .with_context(|| format!("{address}: cannot listen here; choose another --listen"))?;
+pub(crate) async fn serve(
+    app: Arc<App>,
+    address: SocketAddr,
+    admin_address: Option<SocketAddr>,
+) -> anyhow::Result<()> {
+    let listener = listen(address, "--listen").await?;
+    let mut public = router();
+    if let Some(address) = admin_address {
+        let listener = listen(address, "--admin-listen").await?;
+        tracing::info!("the admin API listens on http://{}", listener.local_addr()?);
+        let routes = admin_api::router().route("/ready", get(admin_ready));
+        tokio::spawn(accept(listener, routes.with_state(Arc::clone(&app))));
+    } else {
+        public = public.merge(admin_api::router());
+    }
     println!("http://{}", listener.local_addr()?);
     tokio::spawn(streams::publish_regularly(Arc::clone(&app)));
     let mut stops = [signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?];
     let [terminate, interrupt] = &mut stops;
     tokio::select! {
-        () = accept(listener, router(app)) => {}
+        () = accept(listener, public.with_state(app)) => {}
         _ = terminate.recv() => {}
         _ = interrupt.recv() => {}
     }
     Ok(())
+}
+
+async fn listen(address: SocketAddr, option: &str) -> anyhow::Result<TcpListener> {
+    let listener = TcpListener::bind(address).await;
+    listener.with_context(|| format!("{address}: cannot listen here; choose another {option}"))
 }
 
 async fn accept(listener: TcpListener, router: Router) {

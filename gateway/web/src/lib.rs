@@ -11,10 +11,12 @@
 //! | `accounts/` | API keys, the way of an order to the venue, orders and trades of each client |
 //! | `rest/` | requests and answers |
 //! | `streams/` | WebSocket |
+//! | `admin_api/` | the admin API, relayed to the venue |
 //! | `page/` | the page at `/` |
 #![forbid(unsafe_code)]
 
 pub mod accounts;
+mod admin_api;
 mod connections;
 pub mod decimal;
 pub mod market;
@@ -24,26 +26,41 @@ pub mod streams;
 
 use accounts::Accounts;
 use accounts::entry::{Entry, Queue};
-use accounts::keys::Keys;
+use accounts::keyring::Keyring;
+use accounts::keys::{Keys, Venue};
+use admin::secrets::SecretsKey;
+use admin_api::AdminApi;
+use anyhow::Context;
 use market::Exchange;
 use market::past::Past;
 use rest::Limits;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use storage::log_stream::batches::{Batches, Next};
 use storage::log_stream::{Refusal, Source, StartAt, StreamError};
 use streams::depth::Depths;
 use streams::hub::Hub;
 use sys::host::start_again;
+use tokio::signal::unix::{SignalKind, signal};
 
 /// Commands that a state may lack when it begins to answer.
 const LAG_MAX: u64 = 64;
 
+/// Optional settings of [`run_with`].
+#[derive(Default)]
+pub struct Settings {
+    /// Serves the admin API here, and not at the public address.
+    pub admin_listen: Option<SocketAddr>,
+    /// Place of the key that decrypts the secrets of the catalog's API keys.
+    pub secrets_key: Option<String>,
+}
+
 /// What all requests share.
 pub struct App {
     exchange: RwLock<Exchange>,
+    admin: AdminApi,
     hub: Hub,
     depths: Depths,
     limits: Limits<IpAddr>,
@@ -56,7 +73,9 @@ pub struct App {
 
 /// What clients with API keys need.
 pub struct Trading {
-    keys: Keys,
+    keys: Arc<Keyring>,
+    /// As configured at startup.
+    venue: Venue,
     entry: Entry,
     /// Orders that each key has entered.
     orders: Limits<String>,
@@ -64,16 +83,22 @@ pub struct Trading {
 
 impl App {
     /// Without keys there is market data only.
-    fn new(keys: Option<Keys>, past: Option<Past>) -> (Self, Option<Queue>) {
-        let accounts = keys.as_ref().map(Accounts::new).unwrap_or_default();
+    fn new(
+        source: Source,
+        keys: Option<Arc<Keyring>>,
+        past: Option<Past>,
+    ) -> (Self, Option<Queue>) {
+        let accounts = keys.as_ref().map(Accounts::with_keyring).unwrap_or_default();
         let (trading, queue) = keys
             .map(|keys| {
                 let (entry, queue) = Entry::new();
-                (Trading { keys, entry, orders: Limits::of_ten_seconds() }, queue)
+                let venue = keys.file().venue.clone();
+                (Trading { keys, venue, entry, orders: Limits::of_ten_seconds() }, queue)
             })
             .unzip();
         let app = Self {
             exchange: RwLock::new(Exchange::new(accounts)),
+            admin: AdminApi::new(source),
             hub: Hub::default(),
             depths: Depths::default(),
             limits: Limits::of_minute(),
@@ -97,6 +122,10 @@ impl App {
     fn exchange(&self) -> RwLockReadGuard<'_, Exchange> {
         self.exchange.read().unwrap_or_else(PoisonError::into_inner)
     }
+
+    fn exchange_mut(&self) -> RwLockWriteGuard<'_, Exchange> {
+        self.exchange.write().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 /// Milliseconds since 1970.
@@ -114,7 +143,25 @@ pub fn run(
     keys: Option<Keys>,
     past: Option<Past>,
 ) -> anyhow::Result<()> {
-    let (app, queue) = App::new(keys, past);
+    run_with(source, address, keys, past, Settings::default())
+}
+
+/// [`run`] with further settings.
+///
+/// # Errors
+/// An address cannot be used, or the secrets key cannot be read.
+pub fn run_with(
+    source: Source,
+    address: SocketAddr,
+    keys: Option<Keys>,
+    past: Option<Past>,
+    settings: Settings,
+) -> anyhow::Result<()> {
+    let Settings { admin_listen, secrets_key } = settings;
+    let secrets =
+        secrets_key.as_deref().map(SecretsKey::read).transpose().context("--secrets-key")?;
+    let keys = keys.map(|keys| Arc::new(Keyring::new(keys, secrets)));
+    let (app, queue) = App::new(source.clone(), keys, past);
     let app = Arc::new(app);
     let following = Arc::clone(&app);
     std::thread::Builder::new().name("log".into()).spawn(move || {
@@ -124,15 +171,24 @@ pub fn run(
         }
     })?;
     let runtime = tokio::runtime::Runtime::new()?;
+    let hangups = runtime.block_on(async { signal(SignalKind::hangup()) })?;
+    let reloading = Arc::clone(&app);
+    runtime.spawn(async move {
+        accounts::reload::watch(&reloading, secrets_key.as_deref(), hangups).await;
+    });
     if let Some(queue) = queue {
         let app = Arc::clone(&app);
         runtime.spawn(async move {
             if let Some(trading) = &app.trading {
-                trading.entry.run(&trading.keys.venue, queue).await;
+                let password = || trading.keys.file().read_password();
+                trading.entry.run_with_password(&trading.venue, queue, password).await;
             }
         });
     }
-    runtime.block_on(connections::serve(app, address))
+    let served = runtime.block_on(connections::serve(app, address, admin_listen));
+    // Calls to a venue that does not respond must not delay the exit.
+    runtime.shutdown_background();
+    served
 }
 
 /// Keeps the state current.
@@ -149,7 +205,7 @@ fn follow(app: &App, source: Source) -> Result<(), StreamError> {
                 );
                 start_again();
             }
-            let mut exchange = app.exchange.write().unwrap_or_else(PoisonError::into_inner);
+            let mut exchange = app.exchange_mut();
             exchange.collect_answers(app.trading.as_ref().is_some_and(|t| t.entry.has_in_flight()));
             // The lock is held for the whole batch, so no request sees half a command.
             news = Some(exchange.take_in_chunks(next, |exchange, news| {
@@ -157,6 +213,9 @@ fn follow(app: &App, source: Source) -> Result<(), StreamError> {
                     streams::publish(app, exchange, &part);
                 }
             }));
+            if let Some(engine) = exchange.engine() {
+                app.admin.follow(engine);
+            }
         });
         match next {
             Err(StreamError::Refused { refusal: Refusal::Behind, .. })

@@ -11,6 +11,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use storage::log_stream::Source;
+use tokio::signal::unix::{SignalKind, signal};
 use web::accounts::keys::Keys;
 use web::market::past::Past;
 
@@ -21,16 +22,23 @@ struct Options {
     /// HTTP listen address
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:8080")]
     listen: SocketAddr,
+    /// Serve the admin API (/admin/v1) at this address instead of at --listen
+    #[arg(long, value_name = "ADDRESS:PORT")]
+    admin_listen: Option<SocketAddr>,
     /// Log stream address of each venue node, separated by commas (`log_stream.listen`)
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', default_value = "127.0.0.1:9005")]
     from: Vec<String>,
     /// Log stream key: env:NAME, file:PATH, or text:KEY for tests
     #[arg(long, value_name = "KEY", default_value = "env:PORTCULLIS_LOG_KEY")]
     key: String,
-    /// API keys and order entry settings, as a file or env:NAME. If omitted, only market data is
-    /// served
+    /// API keys and order entry settings, as a file or env:NAME. If omitted, customers get only
+    /// market data. The keys are reloaded when the file changes, and on SIGHUP
     #[arg(long, value_name = "FILE")]
     accounts: Option<PathBuf>,
+    /// The venue's `host.secrets_key`, which decrypts the secrets of API keys that admin commands
+    /// have created: env:NAME, file:PATH, or text:KEY for tests
+    #[arg(long, value_name = "PLACE")]
+    secrets_key: Option<String>,
     /// portcullis-records database for historical queries: postgres://…, a SQLite file, or env:NAME
     /// or file:PATH containing either
     #[arg(long, value_name = "DATABASE")]
@@ -51,6 +59,7 @@ fn main() -> ExitCode {
 }
 
 fn run() -> anyhow::Result<()> {
+    catch_hangups()?;
     let options = Options::parse();
     if let Some(directory) = &options.manual {
         return manual::write(Options::command(), directory);
@@ -69,5 +78,13 @@ fn run() -> anyhow::Result<()> {
         None => text,
     };
     let past = options.records.map(|text| Past::at(place(text)));
-    web::run(Source { hosts: options.from, key }, options.listen, keys, past)
+    let settings =
+        web::Settings { admin_listen: options.admin_listen, secrets_key: options.secrets_key };
+    web::run_with(Source { hosts: options.from, key }, options.listen, keys, past, settings)
+}
+
+/// Keeps SIGHUP from ending the process while it reads its files. The handler outlives this runtime.
+fn catch_hangups() -> std::io::Result<()> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
+    runtime.block_on(async { signal(SignalKind::hangup()).map(drop) })
 }

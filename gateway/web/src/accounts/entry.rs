@@ -179,11 +179,29 @@ impl Entry {
     }
 
     /// Keeps a connection to the venue and sends what is queued.
-    pub async fn run(&self, venue: &Venue, mut queue: Queue) {
+    pub async fn run(&self, venue: &Venue, queue: Queue) {
+        self.run_with_password(venue, queue, || Ok(venue.password.clone())).await;
+    }
+
+    /// The same, but reads the password before each logon.
+    pub(crate) async fn run_with_password(
+        &self,
+        venue: &Venue,
+        mut queue: Queue,
+        read_password: impl Fn() -> anyhow::Result<String>,
+    ) {
+        let mut venue = venue.clone();
         // Each problem is logged once until a host has been reached.
         let mut told = HashSet::new();
         for host in venue.hosts.iter().cycle() {
-            let mut connection = Connection { venue, number: 0, out: Vec::new() };
+            match read_password() {
+                Ok(password) => venue.password = password,
+                Err(error) if told.insert(error.to_string()) => {
+                    tracing::warn!("{error:#}. Using the previous password")
+                }
+                Err(_) => {}
+            }
+            let mut connection = Connection { venue: &venue, number: 0, out: Vec::new() };
             let error = match self.serve(host, &mut connection, &mut queue).await {
                 Ok(()) => return,
                 Err(error) => format!("orders to {host}: {error}"),

@@ -1,6 +1,10 @@
 //! The file with the API keys, and the signatures that clients make with them.
 
-use anyhow::{Context, bail, ensure};
+use super::keyring::KeyError;
+use super::reload::FileVersion;
+use admin::secrets::SecretsKey;
+use admin::tables::{ApiKey, Status};
+use anyhow::{Context, anyhow, bail, ensure};
 use app::keys::{key_at, public_key};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -12,6 +16,7 @@ use serde_json::{Value, json};
 use sha2::Sha256;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// CompID of a session, NUL padded.
 pub type CompId = [u8; 24];
@@ -62,7 +67,7 @@ struct KeyTable {
 }
 
 /// How this process enters orders.
-#[derive(Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Venue {
     /// Addresses of its hosts; only the leader answers.
     pub hosts: Vec<String>,
@@ -76,12 +81,14 @@ pub struct Venue {
     pub data: Option<PathBuf>,
 }
 
+#[derive(PartialEq)]
 enum Secret {
     Hmac(Vec<u8>),
     Ed25519(VerifyingKey),
 }
 
 /// An API key.
+#[derive(PartialEq)]
 pub struct Key {
     /// The session for which it acts; `None`: it is an operator's.
     pub session: Option<CompId>,
@@ -90,7 +97,37 @@ pub struct Key {
     secret: Secret,
 }
 
+impl Secret {
+    fn of_catalog(table: &ApiKey, secrets_key: Option<&SecretsKey>) -> Result<Self, &'static str> {
+        let Some(sealed) = &table.secret else {
+            let key = table.ed25519_key.as_deref().and_then(public_key);
+            return key.map(Self::Ed25519).ok_or("it has no secret and no valid public key");
+        };
+        let key = secrets_key.ok_or("its secret is encrypted, and --secrets-key is not set")?;
+        key.open(&table.key, sealed)
+            .map(Self::Hmac)
+            .ok_or("--secrets-key does not decrypt its secret")
+    }
+}
+
 impl Key {
+    /// Reads a catalog entry. Its session is returned even if the key cannot be used now.
+    pub(super) fn of_catalog(
+        entry: &[u8],
+        secrets_key: Option<&SecretsKey>,
+    ) -> (Option<CompId>, Result<Self, KeyError>) {
+        let Ok(table) = serde_json::from_slice::<ApiKey>(entry) else {
+            return (None, Err(KeyError::Unreadable("it needs a newer portcullis-web")));
+        };
+        let session = table.session.as_ref().and_then(|session| fill_text(session.as_bytes()));
+        // Without a session it would be an operator's key.
+        if session.is_none() || table.status.unwrap_or_default() != Status::Active {
+            return (session, Err(KeyError::Invalid));
+        }
+        let secret = Secret::of_catalog(&table, secrets_key).map_err(KeyError::Unreadable);
+        (session, secret.map(|secret| Self { session, read_only: table.read_only, secret }))
+    }
+
     /// Whether `signature` is that of `message` with this key's secret.
     pub fn has_signed(&self, message: &[u8], signature: &str) -> bool {
         match &self.secret {
@@ -113,7 +150,10 @@ impl Key {
 pub struct Keys {
     /// For orders.
     pub venue: Venue,
-    keys: HashMap<String, Key>,
+    keys: HashMap<String, Arc<Key>>,
+    password_place: String,
+    /// The file, and its version before it was read.
+    pub(super) origin: (PathBuf, Option<FileVersion>),
     /// Keys with their secrets that the page offers to everyone.
     pub demo: Value,
 }
@@ -125,6 +165,7 @@ impl Keys {
     /// It cannot be read or is wrong. The message says where.
     pub fn read(path: &Path) -> anyhow::Result<Self> {
         let name = || path.display().to_string();
+        let origin = (path.to_owned(), FileVersion::of(path));
         let text = match path.to_str().filter(|place| place.starts_with("env:")) {
             Some(variable) => text_at(variable)?,
             None => {
@@ -132,14 +173,22 @@ impl Keys {
                 String::from_utf8(text).with_context(name)?
             }
         };
-        Self::parse(&text).with_context(name)
+        Ok(Self { origin, ..Self::parse(&text).with_context(name)? })
     }
 
     fn parse(text: &str) -> anyhow::Result<Self> {
-        let File { venue, key } = toml::from_str(text)?;
+        let File { venue, key } = toml::from_str(text).map_err(|error| {
+            // The error's own text quotes the line, which may hold a secret.
+            let before = text.bytes().take(error.span().map_or(0, |span| span.start));
+            anyhow!(
+                "line {}: {}",
+                before.filter(|byte| *byte == b'\n').count() + 1,
+                error.message()
+            )
+        })?;
         ensure!(!venue.hosts.is_empty(), "venue.hosts is empty: name the FIX address of each host");
         let password = text_at(&venue.password).context("venue.password")?;
-        let VenueTable { hosts, comp_id, session, data, .. } = venue;
+        let VenueTable { hosts, comp_id, session, data, password: password_place } = venue;
         let (mut keys, mut demo) = (HashMap::new(), Vec::new());
         for (at, table) in key.into_iter().enumerate() {
             let place = || format!("key[{at}]");
@@ -162,16 +211,25 @@ impl Keys {
                     json!({"key": table.key, "secret": secret, "isOperator": table.operator}),
                 );
             }
-            let key = Key { session, read_only: table.read_only, secret };
+            let key = Arc::new(Key { session, read_only: table.read_only, secret });
             ensure!(keys.insert(table.key, key).is_none(), "{}: the same key twice", place());
         }
         let venue = Venue { hosts, comp_id, session, password, data };
-        Ok(Self { venue, keys, demo: demo.into() })
+        Ok(Self { venue, keys, password_place, origin: Default::default(), demo: demo.into() })
     }
 
     /// The key that a client names.
     pub fn get(&self, key: &str) -> Option<&Key> {
-        self.keys.get(key)
+        self.keys.get(key).map(Arc::as_ref)
+    }
+
+    pub(super) fn shared(&self, key: &str) -> Option<Arc<Key>> {
+        self.keys.get(key).cloned()
+    }
+
+    /// Reads the password of this process's session from its place again.
+    pub(crate) fn read_password(&self) -> anyhow::Result<String> {
+        text_at(&self.password_place).context("venue.password")
     }
 
     /// Sessions for which there are keys.
@@ -183,7 +241,10 @@ impl Keys {
 /// The secret at `env:NAME`, `file:PATH` or `text:SECRET`.
 fn text_at(place: &str) -> anyhow::Result<String> {
     let bytes = key_at(place, 1).with_context(|| {
-        format!("nothing is at {place:?}: write env:NAME or file:PATH; text:SECRET is for tests")
+        // Anything else may be the secret itself.
+        let is_place = matches!(place.split_once(':'), Some(("env" | "file" | "credential", _)));
+        let place = if is_place { format!("{place:?}") } else { "this place".into() };
+        format!("nothing is at {place}: write env:NAME or file:PATH; text:SECRET is for tests")
     })?;
     String::from_utf8(bytes).context("a secret that is not text")
 }

@@ -1,9 +1,13 @@
 //! Accounts behind API keys: who may ask (`keys.rs`), how requests reach the venue (`entry.rs`),
 //! which reports answer them (`requests.rs`), and what has become of them (`orders.rs`).
+//! `keyring.rs` and `reload.rs` keep the keys current; `funds.rs` follows the ledger.
 
 pub mod entry;
+pub mod funds;
+pub(crate) mod keyring;
 pub mod keys;
 pub mod orders;
+pub(crate) mod reload;
 pub mod requests;
 
 use engine::command::head;
@@ -11,13 +15,16 @@ use engine::log::BatchRef;
 use engine::state::indices::SessionIndex;
 use engine::{Engine, Event};
 use entry::Logged;
+use funds::{BalanceChange, Funds};
+use keyring::Keyring;
 use keys::{CompId, Keys};
 use orders::{History, Order};
 use requests::Requests;
-use sbe_schemas::header::{Message, text};
+use sbe_schemas::header::{Message, header, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::EventKind;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::sync::Arc;
 
 /// A report to a session with a key, and its order right after it.
 pub type Reported = (SessionIndex, Event, Order);
@@ -27,7 +34,10 @@ pub type Reported = (SessionIndex, Event, Order);
 pub struct Accounts {
     /// CompID of the session through which this process sends.
     sends_as: CompId,
+    keyring: Option<Arc<Keyring>>,
+    /// Sessions that have had a key. A history goes on while its key is being replaced.
     with_keys: HashSet<CompId>,
+    funds: Funds,
     sessions: HashMap<CompId, SessionIndex>,
     /// By the place of the session; `None`: there is no key for it.
     histories: Vec<Option<History>>,
@@ -47,6 +57,8 @@ pub struct AccountNews {
     pub logged: Vec<Logged>,
     /// The instruments of the reported orders, by session index.
     pub changed: BTreeMap<u32, BTreeSet<usize>>,
+    /// Effects of ledger entries, in order.
+    pub balances: Vec<BalanceChange>,
 }
 
 impl Accounts {
@@ -55,6 +67,11 @@ impl Accounts {
         let sends_as = sbe_schemas::header::fill_text(keys.venue.session.as_bytes());
         let with_keys = keys.sessions().collect();
         Self { sends_as: sends_as.unwrap_or_default(), with_keys, ..Self::default() }
+    }
+
+    /// For keys that can change.
+    pub(crate) fn with_keyring(keyring: &Arc<Keyring>) -> Self {
+        Self { keyring: Some(Arc::clone(keyring)), ..Self::new(&keyring.file()) }
     }
 
     /// What a session has done; `None`: the venue does not know it.
@@ -68,12 +85,73 @@ impl Accounts {
         for at in self.histories.len()..engine.sessions().len() {
             let (index, session) = (SessionIndex(at as u32), &engine.sessions()[at]);
             self.sessions.entry(session.comp_id).or_insert(index);
-            // A drop copy session hears of orders that are not its own.
-            let has_key = self.with_keys.contains(&session.comp_id) && !session.is_drop_copy;
-            self.histories.push(has_key.then(|| History::restored(engine, index)));
+            self.histories.push(None);
+            self.update_session(engine, index);
             if session.comp_id == self.sends_as && !text(&self.sends_as).is_empty() {
                 self.sender = index.number();
             }
+        }
+    }
+
+    /// Applies the catalog's key changes, and keeps histories for their sessions and for `more`.
+    /// Only between commands.
+    pub(crate) fn follow_keys(
+        &mut self,
+        engine: Option<&Engine>,
+        more: impl IntoIterator<Item = CompId>,
+    ) {
+        let keyring = self.keyring.as_ref().zip(engine);
+        let changed = keyring.map(|(keys, engine)| keys.follow(&engine.admin().catalog));
+        for session in changed.into_iter().flatten().chain(more) {
+            if self.with_keys.insert(session)
+                && let Some((engine, index)) = engine.zip(self.sessions.get(&session))
+            {
+                self.update_session(engine, *index);
+            }
+        }
+    }
+
+    /// Follows a change of a session's definition or keys.
+    fn update_session(&mut self, engine: &Engine, index: SessionIndex) {
+        let session = &engine.sessions()[index.place()];
+        // A drop copy session hears of orders that are not its own.
+        let has_key = self.with_keys.contains(&session.comp_id) && !session.is_drop_copy;
+        let history = &mut self.histories[index.place()];
+        if has_key != history.is_some() {
+            *history = has_key.then(|| History::restored(engine, index));
+        }
+        let account = engine.risk().find_account(session.firm, &session.account);
+        self.funds.assign(index, account.filter(|_| has_key));
+    }
+
+    /// The engine applies this command next.
+    pub(crate) fn before_command(&mut self, engine: &Engine, seq: u64, command: &[u8]) {
+        self.funds.before_command(engine, command);
+        self.begin_command(seq, command);
+    }
+
+    /// The engine has applied this command. An admin step may have been skipped, so its effects are
+    /// read from the state.
+    pub(crate) fn after_command(
+        &mut self,
+        engine: &Engine,
+        command: &[u8],
+        news: &mut AccountNews,
+    ) {
+        self.end_command(news);
+        self.funds.after_command(engine, &mut news.balances);
+        if let Ok((define, ..)) = j::SessionDefine::decode(command)
+            && let Some(index) = engine.find_session(&define.comp_id)
+        {
+            self.update_session(engine, index);
+        }
+        let Some(keyring) = &self.keyring else { return };
+        match header(command).map(|header| header.template_id.get()) {
+            Ok(j::AdminCommit::TEMPLATE_ID) => self.follow_keys(Some(engine), []),
+            Ok(j::StatusSet::TEMPLATE_ID | j::SessionDefine::TEMPLATE_ID) => {
+                keyring.signal_change()
+            }
+            _ => {}
         }
     }
 
@@ -92,7 +170,7 @@ impl Accounts {
     }
 
     /// The events of this command follow.
-    pub(crate) fn begin_command(&mut self, seq: u64, command: &[u8]) {
+    fn begin_command(&mut self, seq: u64, command: &[u8]) {
         let is_own =
             self.sender != 0 && head(command).is_some_and(|head| head.session.get() == self.sender);
         if is_own && let Ok((test, ..)) = j::TestRequest::decode(command) {
@@ -122,7 +200,7 @@ impl Accounts {
     }
 
     /// The command has no more events.
-    pub(crate) fn end_command(&mut self, news: &mut AccountNews) {
+    fn end_command(&mut self, news: &mut AccountNews) {
         self.requests.end();
         news.logged.append(&mut self.requests.logged);
         for (client, list) in self.requests.lists.drain(..) {

@@ -4,6 +4,7 @@ pub mod candles;
 pub mod levels;
 pub(crate) mod names;
 mod news;
+mod order_numbers;
 pub mod past;
 pub mod trades;
 
@@ -74,10 +75,23 @@ impl Exchange {
                 self.accounts.find_sessions(&engine);
                 self.engine = Some(*engine);
                 self.read_books();
+                self.follow_keys([]);
                 News::default()
             }
             Next::Batch(batch) => self.apply(&batch, on_chunk),
         }
+    }
+
+    /// See [`Accounts::follow_keys`].
+    pub(crate) fn follow_keys(&mut self, sessions: impl IntoIterator<Item = CompId>) {
+        self.accounts.follow_keys(self.engine.as_ref(), sessions);
+    }
+
+    /// Whether a session is suspended or closed, or its firm is closed.
+    pub(crate) fn is_disabled(&self, session: &CompId) -> bool {
+        self.engine().is_some_and(|engine| {
+            engine.find_session(session).is_some_and(|at| !engine.is_enabled(at))
+        })
     }
 
     /// Sets whether answers are collected for the requests of this process in the next batches.
@@ -93,14 +107,16 @@ impl Exchange {
             && let Some(progress) = cursor.advance(engine)
         {
             match progress {
-                Progress::Begin(seq, command) => self.accounts.begin_command(seq, command),
+                Progress::Begin(seq, command) => self.accounts.before_command(engine, seq, command),
                 Progress::Events(events) => {
                     self.accounts.find_sessions(engine);
                     news.renamed.extend(self.add_markets());
                     self.on_events(events, &mut news);
                     on_chunk(self, &mut news);
                 }
-                Progress::End(..) => self.accounts.end_command(&mut news.accounts),
+                Progress::End(_, command) => {
+                    self.accounts.after_command(engine, command, &mut news.accounts)
+                }
             }
         }
         news.books.extend(std::mem::take(&mut self.changed_books));
@@ -134,20 +150,18 @@ impl Exchange {
         Some((engine, engine.risk().find_account(its.firm, &its.account)?))
     }
 
-    /// `orderId` of an order. An OrderID (37) has its generation in the upper half, which would be
-    /// too large for the numbers of JavaScript.
+    /// `orderId` of an order; see `order_numbers.rs`.
     pub fn order_number(&self, id: OrderId) -> u64 {
-        (id.0 >> 32) * self.slots() + u64::from(id.0 as u32)
+        order_numbers::number(id, self.slots())
     }
 
     /// The order that has this `orderId`.
     pub fn order_id(&self, number: i64) -> OrderId {
-        let number = number.unsigned_abs();
-        OrderId(((number / self.slots()) << 32) | (number % self.slots()))
+        order_numbers::id(number.unsigned_abs(), self.slots())
     }
 
     fn slots(&self) -> u64 {
-        self.engine.as_ref().map_or(1, |engine| engine.limits().orders_max.max(1) as u64)
+        self.engine.as_ref().map_or(1, order_numbers::slots)
     }
 
     /// All instruments, in the order of the engine.

@@ -119,6 +119,13 @@ impl ApiError {
         Self { status: StatusCode::UNAUTHORIZED, ..Self::new(-2015, message) }
     }
 
+    /// The API key exists, but this instance cannot verify its signatures.
+    pub(crate) fn unreadable_key(reason: &str) -> Self {
+        let message =
+            format!("This server cannot verify the API key: {reason}. Contact the operator.");
+        Self { message, ..Self::not_ready() }
+    }
+
     /// The signature is not that of the request.
     pub fn wrong_signature() -> Self {
         Self::new(-1022, "Signature for this request is not valid.")

@@ -19,7 +19,7 @@ use engine::state::indices::SessionIndex;
 use serde_json::{Value, json};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 
 /// Requests that a client may send in a second, on average.
 const REQUESTS_PER_S: f64 = 10_000.0;
@@ -37,8 +37,10 @@ pub async fn connect(
     };
     upgrade.max_message_size(super::MESSAGE_BYTES_MAX).on_upgrade(move |socket| async move {
         let (client, messages) = Client::new(true);
+        let (callers, watched) = watch::channel(Vec::new());
         let mut connection = Connection {
-            app,
+            app: Arc::clone(&app),
+            callers,
             peer: peer.ip(),
             client: Arc::clone(&client),
             caller: None,
@@ -48,9 +50,23 @@ pub async fn connect(
         tokio::select! {
             () = serve(socket, messages, REQUESTS_PER_S, |text| connection.on_request(text)) => {}
             () = client.is_slow.notified() => {}
+            () = revocation(&app, watched) => {}
         }
         drop(place);
     })
+}
+
+/// Returns when the key of one of these callers is no longer valid.
+async fn revocation(app: &App, mut callers: watch::Receiver<Vec<Caller>>) {
+    let Some(trading) = &app.trading else { return std::future::pending().await };
+    let mut keys = trading.keys.changes();
+    while callers.borrow_and_update().iter().all(|caller| caller.is_valid(app)) {
+        tokio::select! {
+            Ok(()) = keys.changed() => {}
+            Ok(()) = callers.changed() => {}
+            else => return,
+        }
+    }
 }
 
 struct Connection {
@@ -60,7 +76,9 @@ struct Connection {
     /// Who has logged on.
     caller: Option<Caller>,
     /// Subscriptions to user data, by their ids.
-    subscriptions: Vec<Option<SessionIndex>>,
+    subscriptions: Vec<Option<(SessionIndex, Caller)>>,
+    /// Those of the logon and the subscriptions, for [`revocation`].
+    callers: watch::Sender<Vec<Caller>>,
     unanswered: Arc<Semaphore>,
 }
 
@@ -84,6 +102,8 @@ impl Connection {
         let says_limits = parameters.text("returnRateLimits").is_none_or(|text| text != "false");
         let Some(endpoint) = endpoints::named(method) else {
             let result = self.on_own(method, parameters);
+            let subscribers = self.subscriptions.iter().flatten().map(|(_, caller)| caller);
+            self.callers.send_replace(subscribers.chain(&self.caller).cloned().collect());
             let used = self.app.limits.add(self.peer, 2);
             return Some(written(&id, result, says_limits.then_some(used)));
         };
@@ -134,11 +154,11 @@ impl Connection {
                 let (session, _) =
                     exchange.history(&caller.session).ok_or_else(ApiError::not_ready)?;
                 drop(exchange);
-                if self.subscriptions.contains(&Some(session)) {
+                if self.subscriptions.iter().flatten().any(|(known, _)| *known == session) {
                     return Err(ApiError::subscribed());
                 }
                 let id = self.subscriptions.len();
-                self.subscriptions.push(Some(session));
+                self.subscriptions.push(Some((session, caller)));
                 self.app.hub.subscribe(&self.client, Stream::User(session), &id.to_string());
                 Ok(json!({"subscriptionId": id}))
             }
@@ -159,7 +179,8 @@ impl Connection {
     fn who(&self, parameters: Parameters) -> Result<Caller, ApiError> {
         let trading = self.app.trading.as_ref().ok_or_else(ApiError::no_trading)?;
         let (credentials, mut parameters) = self.credentials(parameters);
-        private::check(trading, &credentials, &mut parameters).map(|(caller, ..)| caller)
+        let (caller, ..) = private::check(trading, &credentials, &mut parameters)?;
+        caller.is_valid(&self.app).then_some(caller).ok_or_else(ApiError::wrong_key)
     }
 
     fn status(&self) -> Value {
@@ -172,7 +193,7 @@ impl Connection {
     fn unsubscribe(&mut self, id: Option<usize>) {
         for (at, place) in self.subscriptions.iter_mut().enumerate() {
             if id.is_none_or(|id| id == at)
-                && let Some(session) = place.take()
+                && let Some((session, _)) = place.take()
             {
                 self.app.hub.unsubscribe(&self.client, Stream::User(session));
             }

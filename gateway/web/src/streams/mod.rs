@@ -13,6 +13,7 @@ pub mod requests;
 
 use crate::App;
 use crate::accounts::Reported;
+use crate::accounts::funds::BalanceChange;
 use crate::market::{Exchange, News};
 use crate::rest::private;
 use axum::extract::ws::{Message, Utf8Bytes, WebSocket, WebSocketUpgrade};
@@ -24,6 +25,7 @@ use hub::Client;
 use names::{Speed, Stream};
 use requests::Subscriptions;
 use serde_json::Value;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc::Receiver;
@@ -134,6 +136,7 @@ async fn serve(
 /// Sends what a batch has changed. Called by the thread that follows the log.
 pub(crate) fn publish(app: &App, exchange: &Exchange, news: &News) {
     publish_accounts(app, exchange, &news.accounts.reported);
+    publish_balances(app, exchange, &news.accounts.balances);
     for (session, markets) in &news.accounts.changed {
         let session = SessionIndex(*session);
         if app.hub.has(Stream::User(session)) {
@@ -143,6 +146,21 @@ pub(crate) fn publish(app: &App, exchange: &Exchange, news: &News) {
         }
     }
     publish_news(app, exchange, news);
+}
+
+/// Reports each ledger entry, and then the resulting balances.
+fn publish_balances(app: &App, exchange: &Exchange, changes: &[BalanceChange]) {
+    let mut changed = BTreeSet::new();
+    for change in changes.iter().filter(|change| app.hub.has(Stream::User(change.session))) {
+        changed.insert((change.session, change.asset));
+        if let Some(message) = private::payloads::balance_update(exchange, change) {
+            app.hub.publish(Stream::User(change.session), &message.to_string());
+        }
+    }
+    for (session, asset) in changed {
+        let message = private::payloads::asset_position(exchange, session, asset);
+        app.hub.publish(Stream::User(session), &message.to_string());
+    }
 }
 
 /// Sends the market data among the news.

@@ -2,8 +2,12 @@
 //! killed, the page in a browser, and what clients from the registries make of it.
 #![allow(clippy::unwrap_used, missing_docs, reason = "a test")]
 
+mod admin_api;
+mod admin_rig;
+mod api_keys;
 mod browser;
 mod cluster;
+mod live_changes;
 #[path = "../../../records/tests/records/load.rs"]
 mod load;
 mod long_work;

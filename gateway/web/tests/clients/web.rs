@@ -3,9 +3,10 @@
 use hmac::{Hmac, KeyInit, Mac};
 use serde_json::Value;
 use sha2::Sha256;
+use std::fs::File;
 use std::io::{Read, Write};
 use std::net::TcpStream;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{SystemTime, UNIX_EPOCH};
 use testkit::{FixClient, Venue, free_address, wait_until};
@@ -49,16 +50,28 @@ pub(crate) fn signed_at(
 ) -> String {
     let query = format!("{parameters}&recvWindow=20000&timestamp={time}");
     let query = query.trim_start_matches('&');
-    let mac = Hmac::<Sha256>::new_from_slice(member.to_lowercase().as_bytes()).unwrap();
-    let signature = mac.chain_update(query).finalize().into_bytes();
-    let digits: String = signature.iter().map(|byte| format!("{byte:02x}")).collect();
+    let digits = signature(member, query);
     format!("{method} /api/v3/{path}?{query}&signature={digits} HTTP/1.1\r\nX-MBX-APIKEY: {member}")
+}
+
+pub(crate) fn signature(member: &str, message: &str) -> String {
+    let mac = Hmac::<Sha256>::new_from_slice(member.to_lowercase().as_bytes()).unwrap();
+    admin::secrets::hex(&mac.chain_update(message).finalize().into_bytes())
 }
 
 /// Sends a request and reads its answer: status and body.
 pub(crate) fn exchange(address: &str, request: &str) -> std::io::Result<(u16, Value)> {
+    exchange_with_body(address, request, "")
+}
+
+pub(crate) fn exchange_with_body(
+    address: &str,
+    head: &str,
+    body: &str,
+) -> std::io::Result<(u16, Value)> {
     let mut connection = TcpStream::connect(address)?;
-    write!(connection, "{request}\r\nHost: a\r\nConnection: close\r\n\r\n")?;
+    let request = format!("{head}\r\nHost: a\r\nConnection: close\r\n\r\n{body}");
+    connection.write_all(request.as_bytes())?;
     let mut answer = String::new();
     connection.read_to_string(&mut answer)?;
     let (head, body) = answer.split_once("\r\n\r\n").ok_or(std::io::ErrorKind::UnexpectedEof)?;
@@ -113,6 +126,34 @@ impl Web {
         self.launch();
     }
 
+    /// With these log streams and options. Keeps its [`Self::log`].
+    pub(crate) fn without_accounts(venue: &Venue, streams: &str, options: &[&str]) -> Self {
+        let address = free_address();
+        let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis-web"));
+        command.args(["--listen", &address, "--key", LOG_KEY, "--from", streams]).args(options);
+        command.stdout(Stdio::null()).stderr(File::create(log_file(venue, &address)).unwrap());
+        let web = Self { child: command.spawn().unwrap(), address, command };
+        web.wait();
+        web
+    }
+
+    /// Starts again with further options, and keeps its [`Self::log`].
+    pub(crate) fn restart_with(&mut self, venue: &Venue, options: &[&str]) {
+        self.kill_9();
+        self.command.args(options).stderr(File::create(log_file(venue, &self.address)).unwrap());
+        self.launch();
+    }
+
+    pub(crate) fn log(&self, venue: &Venue) -> String {
+        std::fs::read_to_string(log_file(venue, &self.address)).unwrap()
+    }
+
+    /// Sends SIGHUP.
+    pub(crate) fn hang_up(&self) {
+        let kill = format!("kill -HUP {}", self.pid());
+        assert!(Command::new("sh").args(["-c", &kill]).status().unwrap().success());
+    }
+
     fn wait(&self) {
         let ready = "GET /ready HTTP/1.1";
         wait_until("it is ready", || exchange(&self.address, ready).is_ok_and(|(s, _)| s == 200));
@@ -158,6 +199,10 @@ impl Web {
     ) -> (u16, Value) {
         exchange(&self.address, &signed(method, member, path, parameters)).unwrap()
     }
+}
+
+fn log_file(venue: &Venue, address: &str) -> PathBuf {
+    venue.directory().join(format!("web-{address}.log"))
 }
 
 impl Drop for Web {

@@ -9,7 +9,8 @@ use crate::accounts::orders::{History, Order};
 use crate::decimal::text as decimal;
 use crate::market::{Exchange, assets_of};
 use engine::state::indices::SessionIndex;
-use sbe_schemas::types::Side;
+use sbe_schemas::header::text;
+use sbe_schemas::types::{EntityStatus, Side};
 use serde_json::{Value, json};
 use std::collections::HashSet;
 
@@ -123,7 +124,26 @@ pub(crate) fn trades(exchange: &Exchange, caller: &Caller, parameters: &mut Para
 /// Balances of the account of a session: asset, free, locked. An instrument without assets stands
 /// for its position.
 pub fn balances(exchange: &Exchange, session: SessionIndex) -> Vec<(String, i128, i128)> {
-    balances_in(exchange, session, 0..exchange.markets().len())
+    let mut all = balances_in(exchange, session, 0..exchange.markets().len());
+    // Assets can exist without an instrument.
+    let listed: HashSet<String> = all.iter().map(|(name, ..)| name.clone()).collect();
+    let assets = 0..exchange.engine().map_or(0, |engine| engine.risk().money().assets_len());
+    let balances = assets.filter_map(|asset| balance_of(exchange, session, asset));
+    all.extend(balances.filter(|(name, ..)| !listed.contains(name)));
+    all
+}
+
+/// The balance of the asset with this index.
+pub(super) fn balance_of(
+    exchange: &Exchange,
+    session: SessionIndex,
+    asset: u32,
+) -> Option<(String, i128, i128)> {
+    let (engine, account) = exchange.account(session)?;
+    let money = engine.risk().money();
+    let name = String::from_utf8_lossy(text(&money.asset_name(asset))).into_owned();
+    let balance = money.balance(account, asset);
+    Some((name, balance.available(), balance.reserved))
 }
 
 /// The balances that these instruments can change.
@@ -168,6 +188,7 @@ pub(crate) fn account(exchange: &Exchange, caller: &Caller, parameters: &mut Par
     let leaves_out = parameters.text("omitZeroBalances").is_some_and(|text| text == "true");
     let (session, _) = exchange.history(&caller.session).ok_or_else(ApiError::not_ready)?;
     let (maker, taker) = rates(exchange, session);
+    let status = exchange.account(session).map(|(engine, at)| engine.risk().status(at));
     let balances = balances(exchange, session).into_iter();
     let shown = balances.filter(|(_, free, locked)| !leaves_out || *free != 0 || *locked != 0);
     let shown = shown.map(|(asset, free, locked)| {
@@ -179,7 +200,7 @@ pub(crate) fn account(exchange: &Exchange, caller: &Caller, parameters: &mut Par
         "buyerCommission": 0,
         "sellerCommission": 0,
         "commissionRates": {"maker": maker, "taker": taker, "buyer": decimal(0), "seller": decimal(0)},
-        "canTrade": !caller.read_only,
+        "canTrade": !caller.read_only && status.is_none_or(|status| status == EntityStatus::Active),
         "canWithdraw": false,
         "canDeposit": false,
         "brokered": false,

@@ -11,9 +11,11 @@ use super::error::ApiError;
 use super::history;
 use super::parameters::Parameters;
 use super::{Answer, ORDERS_MAX};
-use crate::accounts::keys::CompId;
+use crate::accounts::keyring::KeyError;
+use crate::accounts::keys::{CompId, Key};
 use crate::{App, Trading, now_ms};
 use axum::http::Method;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
@@ -52,6 +54,17 @@ pub struct Caller {
     pub session: CompId,
     read_only: bool,
     is_operator: bool,
+    /// The key as it was when the signature was verified.
+    verified: Arc<Key>,
+}
+
+impl Caller {
+    /// Whether its key is unchanged and its session enabled.
+    pub(crate) fn is_valid(&self, app: &App) -> bool {
+        let key = app.trading.as_ref().and_then(|trading| trading.keys.get(&self.key).ok());
+        key.is_some_and(|key| key == self.verified)
+            && (self.is_operator || !app.exchange().is_disabled(&self.session))
+    }
 }
 
 /// A private request: who asks, and until when it may be executed.
@@ -78,14 +91,17 @@ pub fn check(
         Credentials::LoggedOn(caller) => caller.clone(),
         Credentials::Signed { key, message } => {
             let name = key.clone().ok_or_else(ApiError::no_key)?;
-            let key = trading.keys.get(&name).ok_or_else(ApiError::wrong_key)?;
+            let key = trading.keys.get(&name).map_err(|error| match error {
+                KeyError::Invalid => ApiError::wrong_key(),
+                KeyError::Unreadable(reason) => ApiError::unreadable_key(reason),
+            })?;
             let signature = signature.ok_or_else(|| ApiError::missing("signature"))?;
             if !key.has_signed(message, &signature) {
                 return Err(ApiError::wrong_signature());
             }
             let (read_only, is_operator) = (key.read_only, key.session.is_none());
             let session = key.session.unwrap_or_default();
-            Caller { key: name, session, read_only, is_operator }
+            Caller { key: name, session, read_only, is_operator, verified: key }
         }
     };
     let window = match parameters.text("recvWindow") {
@@ -119,6 +135,9 @@ pub(super) async fn answer(
 ) -> Answer {
     let trading = app.trading.as_ref().ok_or_else(ApiError::no_trading)?;
     let (caller, sent, until) = check(trading, credentials, &mut parameters)?;
+    if !caller.is_valid(app) {
+        return Err(ApiError::wrong_key());
+    }
     let asked = Asked { trading, caller, sent, until };
     await_order(app, &asked.caller, &parameters).await;
     if endpoint.method != Method::GET && asked.caller.read_only {
@@ -156,7 +175,7 @@ pub(super) async fn answer(
         Work::Cancel => orders::cancel(app, &asked, parameters).await,
         Work::CancelAll => orders::cancel_all(app, &asked, parameters).await,
         Work::Status => operator::status(app, &asked, &parameters).await,
-        Work::Command => operator::command(&asked, parameters).await,
+        Work::Command => operator::command(&asked, credentials, parameters).await,
     }
 }
 

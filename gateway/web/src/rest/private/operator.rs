@@ -3,10 +3,13 @@
 use super::super::Answer;
 use super::super::error::ApiError;
 use super::super::parameters::Parameters;
-use super::Asked;
+use super::{Asked, Credentials};
 use crate::App;
 use crate::decimal::text as decimal;
 use crate::market::Exchange;
+use admin::secrets::{hex, sha256};
+use admin::words::market_command;
+use admin::{Caller, Command, Operation, Request};
 use app::operator;
 use engine::Engine;
 use engine::state::indices::SessionIndex;
@@ -49,8 +52,8 @@ fn instrument(exchange: &Exchange, engine: &Engine, at: usize) -> Value {
 pub(super) async fn status(app: &App, asked: &Asked<'_>, parameters: &Parameters) -> Answer {
     parameters.finish()?;
     // Only a process on the host of the venue can ask it for these.
-    let timings = tell(asked, "timings").await.ok();
-    let cluster = tell(asked, "cluster").await.ok();
+    let timings = read(asked, "timings").await;
+    let cluster = read(asked, "cluster").await;
     let exchange = app.exchange();
     let engine = exchange.engine().ok_or_else(ApiError::not_ready)?;
     let answer = json!({
@@ -73,18 +76,43 @@ pub(super) async fn status(app: &App, asked: &Asked<'_>, parameters: &Parameters
 }
 
 /// `POST operator/command`
-pub(super) async fn command(asked: &Asked<'_>, mut parameters: Parameters) -> Answer {
+pub(super) async fn command(
+    asked: &Asked<'_>,
+    credentials: &Credentials,
+    mut parameters: Parameters,
+) -> Answer {
     let words = parameters.text("words").filter(|words| !words.is_empty());
     let words = words.ok_or_else(|| ApiError::missing("words"))?.to_owned();
     parameters.finish()?;
-    Ok((tell(asked, &words).await?, 1))
+    let data = asked.trading.venue.data.clone().ok_or_else(ApiError::no_operating)?;
+    let key = &asked.caller.key;
+    let moves_money =
+        matches!(market_command(&words), Ok(Command::Deposit(_) | Command::Withdraw(_)));
+    let caller = Caller::Local(format!("web-key:{key}"));
+    let mut request = Request::new(request_id(key, credentials), caller, Operation::Words(words));
+    // A venue that is not upgraded yet has no request ids, and must still take a halt.
+    request.is_id_given &= moves_money;
+    let call = tokio::task::spawn_blocking(move || admin::client::local(&data, &request));
+    let response = call.await.map_err(|_| ApiError::unknown_result())?;
+    let error = match response["outcome"].as_str() {
+        Some("unknown") => ApiError::unknown_result(),
+        Some("unavailable") => {
+            ApiError::refused(response["error"].as_str().unwrap_or_default().as_bytes())
+        }
+        _ => return Ok((response, 1)),
+    };
+    Err(ApiError { data: Some(response), ..error })
 }
 
-/// Sends a command of `portcullis operate` to the venue on this host.
-async fn tell(asked: &Asked<'_>, words: &str) -> Result<Value, ApiError> {
-    let data = asked.trading.keys.venue.data.clone().ok_or_else(ApiError::no_operating)?;
-    let words = words.to_owned();
-    let told = tokio::task::spawn_blocking(move || operator::request(&data, &words)).await;
-    let answer = told.map_err(|_| ApiError::unknown_result())?;
-    answer.map_err(|error| ApiError::refused(format!("{error:#}").as_bytes()))
+/// The same for every copy of a signed request. It omits the signature, which has many spellings.
+fn request_id(key: &str, credentials: &Credentials) -> Option<String> {
+    let Credentials::Signed { message, .. } = credentials else { return None };
+    let digest = sha256(&[sha256(key.as_bytes()), sha256(message)].concat());
+    Some(format!("web-{}", hex(&digest[..20])))
+}
+
+/// Queries the venue on this host, if there is one.
+async fn read(asked: &Asked<'_>, words: &'static str) -> Option<Value> {
+    let data = asked.trading.venue.data.clone()?;
+    tokio::task::spawn_blocking(move || operator::request(&data, words)).await.ok()?.ok()
 }

@@ -1,6 +1,7 @@
 //! Orders and trades of a client as the API writes them.
 
-use super::account::balances_in;
+use super::account::{balance_of, balances_in};
+use crate::accounts::funds::BalanceChange;
 use crate::accounts::keys::CompId;
 use crate::accounts::orders::{Fill, History, List, Order};
 use crate::decimal::{product, text as decimal};
@@ -294,7 +295,23 @@ pub fn execution_report(exchange: &Exchange, report: &Event, order: &Order) -> O
 
 /// `outboundAccountPosition`: the balances that an instrument can change.
 pub fn position(exchange: &Exchange, session: SessionIndex, markets: &[usize]) -> Value {
-    let changed = balances_in(exchange, session, markets.iter().copied()).into_iter();
+    position_of(exchange, balances_in(exchange, session, markets.iter().copied()).into_iter())
+}
+
+/// `outboundAccountPosition` with one asset.
+pub(crate) fn asset_position(exchange: &Exchange, session: SessionIndex, asset: u32) -> Value {
+    position_of(exchange, balance_of(exchange, session, asset).into_iter())
+}
+
+/// `balanceUpdate`; `None`: the total has not changed.
+pub(crate) fn balance_update(exchange: &Exchange, change: &BalanceChange) -> Option<Value> {
+    let asset = name(&exchange.engine()?.risk().money().asset_name(change.asset));
+    let (time, delta) = (exchange.time(), decimal(change.delta));
+    (change.delta != 0)
+        .then(|| json!({"e": "balanceUpdate", "E": time, "a": asset, "d": delta, "T": time}))
+}
+
+fn position_of(exchange: &Exchange, changed: impl Iterator<Item = (String, i128, i128)>) -> Value {
     let balances = changed
         .map(|(asset, free, locked)| json!({"a": asset, "f": decimal(free), "l": decimal(locked)}));
     json!({

@@ -1,0 +1,87 @@
+//! Finds the balance changes that ledger entries, deposits and withdrawals cause.
+//!
+//! Such a command may be skipped, rejected or a duplicate, so it only says which balances to watch:
+//! the change is their difference before and after it.
+
+use engine::Engine;
+use engine::state::indices::SessionIndex;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+use std::collections::{BTreeSet, HashMap};
+
+/// A change of a balance that no order has caused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BalanceChange {
+    /// A session with a key that uses the account.
+    pub session: SessionIndex,
+    /// Index of the asset.
+    pub asset: u32,
+    /// Change of the total, in 10⁻⁸; 0: funds were only held or released.
+    pub delta: i128,
+}
+
+#[derive(Default)]
+pub(super) struct Funds {
+    /// Account index by session index, for the sessions with keys.
+    accounts: HashMap<u32, u32>,
+    /// The same pairs, account first.
+    sessions: BTreeSet<(u32, u32)>,
+    /// The balances that the current command names, as they were before it.
+    watched: Vec<Reading>,
+}
+
+#[derive(PartialEq)]
+struct Reading {
+    account: u32,
+    asset: u32,
+    total: i128,
+    reserved: i128,
+}
+
+impl Funds {
+    /// Sets the account whose changes a session is told.
+    pub(super) fn assign(&mut self, session: SessionIndex, account: Option<u32>) {
+        if let Some(before) = self.accounts.remove(&session.0) {
+            self.sessions.remove(&(before, session.0));
+        }
+        if let Some(account) = account {
+            self.accounts.insert(session.0, account);
+            self.sessions.insert((account, session.0));
+        }
+    }
+
+    pub(super) fn before_command(&mut self, engine: &Engine, command: &[u8]) {
+        let mut watch = |firm: u32, name: &[u8; 16], asset: &[u8; 8]| {
+            let risk = engine.risk();
+            let found = risk.find_account(firm, name).zip(risk.money().find_asset(asset));
+            self.watched.extend(found.map(|(account, asset)| Reading::of(engine, account, asset)));
+        };
+        if let Ok((post, ..)) = j::LedgerPost::decode(command) {
+            watch(post.from_firm.get(), &post.from_account, &post.asset);
+            watch(post.to_firm.get(), &post.to_account, &post.asset);
+        } else if let Ok((transfer, ..)) = j::Transfer::decode(command) {
+            watch(transfer.firm.get(), &transfer.account, &transfer.asset);
+        }
+    }
+
+    pub(super) fn after_command(&mut self, engine: &Engine, changes: &mut Vec<BalanceChange>) {
+        for before in self.watched.drain(..) {
+            let Reading { account, asset, .. } = before;
+            let after = Reading::of(engine, account, asset);
+            if after == before {
+                continue;
+            }
+            let delta = after.total - before.total;
+            for (_, session) in self.sessions.range((account, 0)..=(account, u32::MAX)) {
+                changes.push(BalanceChange { session: SessionIndex(*session), asset, delta });
+            }
+        }
+    }
+}
+
+impl Reading {
+    fn of(engine: &Engine, account: u32, asset: u32) -> Self {
+        let balance = engine.risk().money().balance(account, asset);
+        Self { account, asset, total: balance.total, reserved: balance.reserved }
+    }
+}

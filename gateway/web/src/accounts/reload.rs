@@ -1,0 +1,79 @@
+//! Reloads the accounts file when it changes. SIGHUP reloads it and the secrets key.
+
+use super::keyring::Keyring;
+use super::keys::{Keys, Venue};
+use crate::{App, Trading};
+use admin::secrets::SecretsKey;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::time::Duration;
+use tokio::signal::unix::Signal;
+use tokio::task::block_in_place;
+use tokio::time::timeout;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(150);
+
+/// Tells the versions of a file apart.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct FileVersion {
+    inode: u64,
+    bytes: u64,
+    changed: (i64, i64),
+}
+
+impl FileVersion {
+    /// `None`: there is no regular file.
+    pub(super) fn of(path: &Path) -> Option<Self> {
+        let file = path.metadata().ok().filter(|file| file.is_file())?;
+        let changed = (file.ctime(), file.ctime_nsec());
+        Some(Self { inode: file.ino(), bytes: file.len(), changed })
+    }
+}
+
+/// Runs until the process ends. `secrets_key` is the place of that key.
+pub(crate) async fn watch(app: &App, secrets_key: Option<&str>, mut hangups: Signal) {
+    let Some(trading) = &app.trading else { return };
+    let (path, mut loaded) = trading.keys.file().origin.clone();
+    let mut previous = loaded;
+    loop {
+        let is_hangup = timeout(POLL_INTERVAL, hangups.recv()).await.is_ok();
+        block_in_place(|| {
+            if let Some(place) = secrets_key.filter(|_| is_hangup) {
+                reload_secrets_key(app, &trading.keys, place);
+            }
+            // A file that is still changing may be half written.
+            let version = FileVersion::of(&path);
+            if is_hangup || (version != loaded && version == previous) {
+                loaded = version;
+                reload_file(app, trading, &path);
+            }
+            previous = version;
+            if app.is_current() {
+                trading.keys.report_unreadable();
+            }
+        });
+    }
+}
+
+fn reload_file(app: &App, trading: &Trading, path: &Path) {
+    let keys = match Keys::read(path) {
+        Ok(keys) => keys,
+        Err(error) => return tracing::error!("{error:#}. The previous API keys stay in effect"),
+    };
+    if (Venue { password: trading.venue.password.clone(), ..keys.venue.clone() }) != trading.venue {
+        tracing::warn!("{}: changes of [venue] need a restart, except `password`", path.display());
+    }
+    app.exchange_mut().follow_keys(keys.sessions());
+    trading.keys.set_file(keys);
+    tracing::info!("{}: reloaded the API keys", path.display());
+}
+
+fn reload_secrets_key(app: &App, keys: &Keyring, place: &str) {
+    match SecretsKey::read(place) {
+        Ok(key) => {
+            keys.set_secrets_key(key);
+            app.exchange_mut().follow_keys([]);
+        }
+        Err(error) => tracing::error!("--secrets-key: {error:#}. The previous key stays in effect"),
+    }
+}

@@ -1,0 +1,118 @@
+//! Turns an HTTP request into an admin request. Whatever its route does not take is an error.
+
+use super::reply::Reply;
+use super::routes::{Parameter, Route};
+use admin::request::{PAGE_MAX, Paging};
+use admin::{Caller, Request};
+use axum::body::{Body, Bytes, HttpBody, to_bytes};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, StatusCode};
+use serde::de::DeserializeOwned;
+use std::time::Duration;
+use tokio::time::timeout;
+
+pub(super) const REQUEST_ID_BYTES_MAX: usize = 64;
+const BODY_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The checked parts of a request. It has no `Debug`, because a body can contain secrets.
+pub(super) struct Input {
+    route: &'static Route,
+    /// The `{id}` of the path, decoded.
+    pub(super) id: String,
+    pub(super) paging: Paging,
+    pub(super) filter: Option<String>,
+    dry_run: bool,
+    request_id: Option<String>,
+    body: Bytes,
+}
+
+impl Input {
+    /// Checks everything but the body.
+    pub(super) fn parse(route: &'static Route, id: &str, head: &Parts) -> Result<Self, Reply> {
+        let mut input = Self {
+            route,
+            id: id.into(),
+            paging: Paging::default(),
+            filter: None,
+            dry_run: false,
+            request_id: idempotency_key(&head.headers)?,
+            body: Bytes::new(),
+        };
+        let mut unused = route.parameters.to_vec();
+        for (name, value) in form_urlencoded::parse(head.uri.query().unwrap_or("").as_bytes()) {
+            let Some(at) = unused.iter().position(|known| known.name() == name) else {
+                let known: Vec<_> = route.parameters.iter().map(|known| known.name()).collect();
+                return Err(Reply::malformed(format!(
+                    "the parameter {name} is unknown or repeated; this route takes [{}]",
+                    known.join(", ")
+                )));
+            };
+            input.set(unused.swap_remove(at), &value).map_err(Reply::malformed)?;
+        }
+        if route.needs_idempotency_key && input.request_id.is_none() && !input.dry_run {
+            return Err(Reply::malformed(
+                "add an Idempotency-Key header: a unique id that you repeat in retries",
+            ));
+        }
+        Ok(input)
+    }
+
+    fn set(&mut self, parameter: Parameter, value: &str) -> Result<(), String> {
+        match parameter {
+            _ if value.trim().is_empty() => return Err(format!("{} is empty", parameter.name())),
+            Parameter::After => self.paging.after = Some(value.into()),
+            Parameter::Filter => self.filter = Some(value.into()),
+            Parameter::Limit => {
+                let limit = value.parse().ok().filter(|limit| (1..=PAGE_MAX).contains(limit));
+                self.paging.limit = Some(limit.ok_or(format!("limit must be 1 to {PAGE_MAX}"))?);
+            }
+            Parameter::DryRun => {
+                self.dry_run = value.parse().map_err(|_| "dry_run must be true or false")?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) async fn read_body(&mut self, body: Body) -> Result<(), Reply> {
+        let bytes_max = self.route.body_bytes_max;
+        let too_large = || {
+            let error = format!("this route takes a complete body of at most {bytes_max} bytes");
+            Reply::refused(StatusCode::PAYLOAD_TOO_LARGE, "TooLarge", error)
+        };
+        if body.size_hint().lower() > bytes_max as u64 {
+            return Err(too_large());
+        }
+        let read = timeout(BODY_TIMEOUT, to_bytes(body, bytes_max)).await.map_err(|_| {
+            Reply::refused(StatusCode::REQUEST_TIMEOUT, "Timeout", "the body did not arrive")
+        })?;
+        self.body = read.map_err(|_| too_large())?;
+        Ok(())
+    }
+
+    pub(super) fn json<T: DeserializeOwned>(&self) -> Result<T, Reply> {
+        // serde would also fill a struct from an array, by position.
+        if !self.body.trim_ascii_start().starts_with(b"{") {
+            return Err(Reply::malformed("the body must be a JSON object"));
+        }
+        serde_json::from_slice(&self.body).map_err(Reply::malformed)
+    }
+
+    pub(super) fn into_request(self, token: String) -> Result<Request, Reply> {
+        let operation = (self.route.operation)(&self)?;
+        let request = Request::new(self.request_id, Caller::Token(token), operation);
+        Ok(Request { dry_run: self.dry_run, ..request })
+    }
+}
+
+fn idempotency_key(headers: &HeaderMap) -> Result<Option<String>, Reply> {
+    let mut values = headers.get_all("idempotency-key").iter();
+    let Some(id) = values.next().map(|value| value.as_bytes()) else { return Ok(None) };
+    let fits = (1..=REQUEST_ID_BYTES_MAX).contains(&id.len());
+    if !fits || !id.iter().all(u8::is_ascii_graphic) || values.next().is_some() {
+        return Err(Reply::malformed(format!(
+            "send one Idempotency-Key of 1 to {REQUEST_ID_BYTES_MAX} printable ASCII characters, \
+             without spaces"
+        )));
+    }
+    Ok(Some(String::from_utf8_lossy(id).into()))
+}

@@ -1,0 +1,69 @@
+//! Calls the venue through its log stream port. The calls block, so they run off the async threads.
+
+use super::reply::Reply;
+use admin::{Caller, Key, Kind, Operation, Query, Request, Response};
+use std::sync::Arc;
+use std::time::Duration;
+use storage::log_stream::Source;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::{sleep, timeout};
+
+/// Concurrent commands, and concurrent queries. Separate limits keep exports from delaying a halt.
+const CALLS_MAX: usize = 4;
+/// How long a request waits for its turn.
+const QUEUE_TIMEOUT: Duration = Duration::from_secs(10);
+/// Pause before each probe. Bounds the load that callers without a key can put on the venue.
+const PROBE_INTERVAL: Duration = Duration::from_millis(100);
+const PROBE_QUEUE_TIMEOUT: Duration = Duration::from_secs(1);
+
+pub(super) struct Relay {
+    source: Source,
+    commands: Arc<Semaphore>,
+    queries: Arc<Semaphore>,
+    probes: Arc<Semaphore>,
+}
+
+impl Relay {
+    pub(super) fn new(source: Source) -> Self {
+        let [commands, queries, probes] =
+            [CALLS_MAX, CALLS_MAX, 1].map(|permits| Arc::new(Semaphore::new(permits)));
+        Self { source, commands, queries, probes }
+    }
+
+    /// Waits until another call may begin.
+    pub(super) async fn permit(&self, is_command: bool) -> Result<OwnedSemaphorePermit, Reply> {
+        let calls = if is_command { &self.commands } else { &self.queries };
+        let permit = acquire(calls, QUEUE_TIMEOUT).await;
+        permit.ok_or_else(|| Response::unavailable("too many admin requests are waiting").into())
+    }
+
+    /// Builds a request and sends it. The permit is held to the end, even if the client has gone.
+    pub(super) async fn send(
+        &self,
+        permit: OwnedSemaphorePermit,
+        build: impl FnOnce() -> Result<Request, Reply> + Send + 'static,
+    ) -> Reply {
+        let Source { hosts, key } = self.source.clone();
+        let call = tokio::task::spawn_blocking(move || {
+            let _permit = permit;
+            match build() {
+                Ok(request) => admin::client::remote(&hosts, &key, &request).into(),
+                Err(reply) => reply,
+            }
+        });
+        call.await.unwrap_or_else(|_| Response::unknown("the relay was interrupted").into())
+    }
+
+    /// Tries a token with a small query. `None`: too many probes are waiting.
+    pub(super) async fn probe(&self, token: &str) -> Option<Reply> {
+        let permit = acquire(&self.probes, PROBE_QUEUE_TIMEOUT).await?;
+        sleep(PROBE_INTERVAL).await;
+        let query = Operation::Query(Query::Get(Key::new(Kind::Venue, "")));
+        let request = Request::new(None, Caller::Token(token.into()), query);
+        Some(self.send(permit, || Ok(request)).await)
+    }
+}
+
+async fn acquire(calls: &Arc<Semaphore>, wait: Duration) -> Option<OwnedSemaphorePermit> {
+    timeout(wait, Arc::clone(calls).acquire_owned()).await.ok()?.ok()
+}

@@ -1,0 +1,92 @@
+//! Maps admin responses to HTTP. Errors of the gateway itself have the same JSON form.
+
+use admin::{Outcome, Response};
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::response::IntoResponse;
+use sbe_schemas::types::AdminResult;
+
+/// The statuses of failed requests, for the OpenAPI document.
+pub(super) const FAILURES: [(u16, &str); 10] = [
+    (400, "The request is malformed."),
+    (401, "The token belongs to no active admin key."),
+    (403, "The key's role does not permit the command."),
+    (404, "`NotFound`: the venue has no such item. `NoSuchRoute`: wrong path, or the API is off."),
+    (408, "The body did not arrive in time."),
+    (409, "The command conflicts with the current state, or reuses an id or reference."),
+    (413, "The body is too large."),
+    (422, "The venue has rejected the content."),
+    (503, "This attempt was not executed. Retry with the same Idempotency-Key."),
+    (504, "The command may have been executed. Retry with the same Idempotency-Key."),
+];
+
+pub(super) struct Reply {
+    pub(super) status: StatusCode,
+    body: String,
+    /// The `Allow` header.
+    allow: Option<HeaderValue>,
+}
+
+impl Reply {
+    pub(super) fn malformed(error: impl ToString) -> Self {
+        Self::refused(StatusCode::BAD_REQUEST, "Malformed", error)
+    }
+
+    /// Its result is never `NotFound`, which tells a wallet that a reference is not booked.
+    pub(super) fn no_route(error: &str) -> Self {
+        Self::refused(StatusCode::NOT_FOUND, "NoSuchRoute", error)
+    }
+
+    pub(super) fn wrong_method(allowed: &str) -> Self {
+        let error = format!("this path takes {allowed}");
+        let reply = Self::refused(StatusCode::METHOD_NOT_ALLOWED, "MethodNotAllowed", error);
+        Self { allow: allowed.parse().ok(), ..reply }
+    }
+
+    /// A request that is not relayed.
+    pub(super) fn refused(status: StatusCode, result: &str, error: impl ToString) -> Self {
+        let rejected = Response::rejected(AdminResult::Invalid, error);
+        Self { status, ..Response { result: result.into(), ..rejected }.into() }
+    }
+}
+
+impl From<Response> for Reply {
+    fn from(response: Response) -> Self {
+        let body = serde_json::to_string(&response).expect("a response has only text keys");
+        Self { status: status_of(&response), body, allow: None }
+    }
+}
+
+impl IntoResponse for Reply {
+    fn into_response(self) -> axum::response::Response {
+        let common =
+            [(header::CONTENT_TYPE, "application/json"), (header::CACHE_CONTROL, "no-store")];
+        let advice = match self.status {
+            StatusCode::UNAUTHORIZED => Some([(header::WWW_AUTHENTICATE, "Bearer")]),
+            StatusCode::SERVICE_UNAVAILABLE => Some([(header::RETRY_AFTER, "1")]),
+            _ => None,
+        };
+        let allow = self.allow.map(|methods| [(header::ALLOW, methods)]);
+        (self.status, common, advice, allow, self.body).into_response()
+    }
+}
+
+fn status_of(response: &Response) -> StatusCode {
+    match response.outcome {
+        Outcome::Done => StatusCode::OK,
+        Outcome::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
+        Outcome::Unknown => StatusCode::GATEWAY_TIMEOUT,
+        Outcome::Rejected => match response.result.as_str() {
+            "Unauthorized" => StatusCode::UNAUTHORIZED,
+            "Forbidden" => StatusCode::FORBIDDEN,
+            "NotFound" => StatusCode::NOT_FOUND,
+            "AlreadyExists"
+            | "RequestIdReused"
+            | "ReferenceReused"
+            | "InUse"
+            | "NotActive"
+            | "InsufficientBalance"
+            | "CapacityReached" => StatusCode::CONFLICT,
+            _ => StatusCode::UNPROCESSABLE_ENTITY,
+        },
+    }
+}

@@ -1,0 +1,224 @@
+//! The route table. It drives both routing and the OpenAPI document.
+
+use super::input::Input;
+use super::reply::Reply;
+use admin::audit::AuditEntry;
+use admin::client::REQUEST_BYTES_MAX;
+use admin::response::{Booking, Drift, Page, Table};
+use admin::{Command, Key, Kind, Operation, Query};
+use axum::http::Method;
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use serde::de::DeserializeOwned;
+use std::sync::LazyLock;
+
+/// Longest body of a command other than `apply`.
+const BODY_BYTES_MAX: usize = 1 << 20;
+const PAGED: &[Parameter] = &[Parameter::After, Parameter::Limit];
+const FILTERED: &[Parameter] = &[Parameter::After, Parameter::Limit, Parameter::Filter];
+
+/// Ends a path, and matches all the rest of it: ids can contain `/`.
+pub(super) const ID: &str = "{id}";
+
+pub(super) static ROUTES: LazyLock<Vec<Route>> = LazyLock::new(|| {
+    let entities = Kind::ALL.iter().flat_map(|kind| entity_routes(*kind));
+    entities.chain(commands()).chain(queries()).chain(state_tables()).collect()
+});
+
+pub(super) struct Route {
+    pub(super) method: Method,
+    /// Without the prefix.
+    pub(super) path: String,
+    /// Also yields the `operationId`, so a change renames a method of generated clients.
+    pub(super) summary: String,
+    pub(super) parameters: &'static [Parameter],
+    /// The body of a command, or the `data` of a query's response.
+    pub(super) shape: Shape,
+    pub(super) needs_idempotency_key: bool,
+    pub(super) body_bytes_max: usize,
+    pub(super) operation: Box<Build>,
+}
+
+type Build = dyn Fn(&Input) -> Result<Operation, Reply> + Send + Sync;
+
+/// A query parameter.
+#[derive(Clone, Copy)]
+pub(super) enum Parameter {
+    After,
+    Limit,
+    Filter,
+    DryRun,
+}
+
+/// The type of a JSON value.
+#[derive(Clone, Copy)]
+pub(super) enum Shape {
+    Typed(fn(&mut SchemaGenerator) -> Schema),
+    Entity(Kind),
+    /// Any of an entity's fields.
+    Patch(Kind),
+    Page(Kind),
+    /// Entities of all kinds, laid out as in a TOML file.
+    Tables,
+}
+
+/// The route of a decoded path, and its `{id}`.
+pub(super) fn find<'a>(method: &Method, path: &'a str) -> Result<(&'static Route, &'a str), Reply> {
+    let mut allowed = Vec::new();
+    for route in ROUTES.iter() {
+        match route.id_in(path) {
+            Some(id) if route.method == method => return Ok((route, id)),
+            Some(_) => allowed.push(route.method.as_str()),
+            None => {}
+        }
+    }
+    Err(if allowed.is_empty() {
+        Reply::no_route("there is no such route; /admin/v1/openapi.json lists them")
+    } else {
+        Reply::wrong_method(&allowed.join(", "))
+    })
+}
+
+fn entity_routes(kind: Kind) -> Vec<Route> {
+    let name = kind.name();
+    let plural = format!("{}s", name.trim_end_matches('s'));
+    let one = if kind.is_singleton() { name.into() } else { format!("{plural}/{ID}") };
+    let get = Route::query(&one, &format!("Get {name}"), Shape::Entity(kind), move |input| {
+        Query::Get(Key::new(kind, &input.id))
+    });
+    let set = Route::command(&one, &format!("Update {name}"), Shape::Patch(kind), move |input| {
+        Ok(Command::Set(Key::new(kind, &input.id), input.json()?))
+    });
+    let mut routes = vec![get, Route { method: Method::PATCH, ..set }];
+    if !kind.is_singleton() {
+        let list = move |input: &Input| Query::List(kind, input.paging.clone());
+        let create = move |input: &Input| Ok(Command::Create(kind, input.json()?));
+        routes.extend([
+            Route::query(&plural, &format!("List {plural}"), Shape::Page(kind), list).with(PAGED),
+            Route::command(&plural, &format!("Create {name}"), Shape::Entity(kind), create),
+        ]);
+    }
+    routes
+}
+
+fn commands() -> Vec<Route> {
+    let ledger = Route::typed("ledger", "Book ledger entry", Command::Ledger);
+    let apply = Route::command("apply", "Apply reference data", Shape::Tables, |input| {
+        input.json().map(Command::Apply)
+    });
+    vec![
+        // Its reference makes a retry safe.
+        Route { needs_idempotency_key: false, ..ledger },
+        Route { body_bytes_max: REQUEST_BYTES_MAX, ..apply },
+        Route::typed("phase", "Set trading phase", Command::Phase),
+        Route::typed("reference-price", "Set reference price", Command::Reference),
+        Route::typed("mass-action", "Run mass action", Command::MassAction),
+        Route::typed("bust", "Bust trade", Command::Bust),
+        Route::typed("disconnect", "Disconnect session", Command::Disconnect),
+        Route::typed("sequence", "Set sequence numbers", Command::Sequence),
+    ]
+}
+
+fn queries() -> Vec<Route> {
+    let ledger = |input: &Input| Query::Ledger(input.id.clone());
+    let request = |input: &Input| Query::Request(input.id.clone());
+    let audit = |input: &Input| Query::Audit(input.paging.clone());
+    vec![
+        Route::query("ledger/{id}", "Get ledger entry", Shape::of::<Booking>(), ledger),
+        Route::query("requests/{id}", "Get request", Shape::of::<AuditEntry>(), request),
+        Route::query("audit", "List requests", Shape::of::<Page<AuditEntry>>(), audit).with(PAGED),
+        Route::query("export", "Export reference data", Shape::Tables, |_| Query::Export),
+        Route::query("drift", "Get drift", Shape::of::<Drift>(), |_| Query::Drift),
+    ]
+}
+
+fn state_tables() -> impl Iterator<Item = Route> {
+    let whole = ["instruments", "sessions", "firms", "accounts", "fees"].map(|name| (name, PAGED));
+    let filtered = ["balances", "positions", "orders"].map(|name| (name, FILTERED));
+    whole.into_iter().chain(filtered).map(|(name, parameters)| {
+        let show = move |input: &Input| {
+            let words = input.filter.as_ref().map(|filter| format!("{name} {filter}"));
+            Query::Show(words.unwrap_or_else(|| name.into()), input.paging.clone())
+        };
+        Route::query(&format!("state/{name}"), &format!("Show {name}"), Shape::of::<Table>(), show)
+            .with(parameters)
+    })
+}
+
+impl Route {
+    pub(super) fn is_command(&self) -> bool {
+        self.method != Method::GET
+    }
+
+    fn query(
+        path: &str,
+        summary: &str,
+        shape: Shape,
+        query: impl Fn(&Input) -> Query + Send + Sync + 'static,
+    ) -> Self {
+        Self {
+            method: Method::GET,
+            path: path.into(),
+            summary: summary.into(),
+            parameters: &[],
+            shape,
+            needs_idempotency_key: false,
+            body_bytes_max: 0,
+            operation: Box::new(move |input| Ok(Operation::Query(query(input)))),
+        }
+    }
+
+    fn command(
+        path: &str,
+        summary: &str,
+        shape: Shape,
+        command: impl Fn(&Input) -> Result<Command, Reply> + Send + Sync + 'static,
+    ) -> Self {
+        Self {
+            method: Method::POST,
+            path: path.into(),
+            summary: summary.into(),
+            parameters: &[Parameter::DryRun],
+            shape,
+            needs_idempotency_key: true,
+            body_bytes_max: BODY_BYTES_MAX,
+            operation: Box::new(move |input| command(input).map(Operation::Command)),
+        }
+    }
+
+    /// A command whose body is parsed as, and described by, the same type.
+    fn typed<T>(path: &str, summary: &str, command: fn(T) -> Command) -> Self
+    where
+        T: DeserializeOwned + JsonSchema + 'static,
+    {
+        Self::command(path, summary, Shape::of::<T>(), move |input| input.json().map(command))
+    }
+
+    fn with(self, parameters: &'static [Parameter]) -> Self {
+        Self { parameters, ..self }
+    }
+
+    /// `None`: the path does not match. Empty: the route has no id.
+    fn id_in<'a>(&self, path: &'a str) -> Option<&'a str> {
+        match self.path.strip_suffix(ID) {
+            Some(prefix) => path.strip_prefix(prefix).filter(|id| !id.is_empty()),
+            None => (self.path == path).then_some(""),
+        }
+    }
+}
+
+impl Parameter {
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::After => "after",
+            Self::Limit => "limit",
+            Self::Filter => "filter",
+            Self::DryRun => "dry_run",
+        }
+    }
+}
+
+impl Shape {
+    fn of<T: JsonSchema>() -> Self {
+        Self::Typed(SchemaGenerator::subschema_for::<T>)
+    }
+}
