@@ -31,10 +31,6 @@ pub struct Market {
     pub trading_day: TradingDay,
     /// Smallest and largest HeartBtInt (108).
     pub heartbeat_s: (u32, u32),
-    /// Most instruments.
-    pub instruments_max: usize,
-    /// Most open orders.
-    pub orders_max: usize,
 }
 
 /// Shared by the admin service and all gateways of a host.

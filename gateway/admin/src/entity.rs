@@ -20,6 +20,9 @@ pub const CREDENTIALS: [&str; 5] = ["password_hash", "hmac_key", "ed25519_key", 
 /// Stands for a credential in responses and the audit trail.
 pub const REDACTED: &str = "(redacted)";
 
+/// Catalog key of `orders_max` when the catalog began. Order ids of the web gateway derive from it.
+pub const FIRST_ORDERS_MAX: &str = "first-orders-max";
+
 /// Defines [`Kind`] from `variant(table type): name, table in a file, fields of the id`.
 macro_rules! kinds {
     ($($kind:ident($table:ident): $name:literal, $in_file:literal, $id:expr;)*) => {

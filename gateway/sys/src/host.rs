@@ -35,6 +35,11 @@ pub fn raise_open_files(needed: u64) -> Result<(), u64> {
     limit.filter(|limit| *limit < needed).map_or(Ok(()), Err)
 }
 
+/// The numeric id of the user who runs this process.
+pub fn user_id() -> u32 {
+    rustix::process::getuid().as_raw()
+}
+
 /// Memory that this process occupies; 0: the kernel does not tell.
 pub fn resident_bytes() -> u64 {
     let pages = std::fs::read_to_string("/proc/self/statm").ok();

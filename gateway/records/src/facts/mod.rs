@@ -3,6 +3,7 @@
 //! The engine's events are the only source. Amounts are whole numbers of 10^-8, so that a database
 //! adds them up without an error; the names of their columns end in `_e8`.
 
+pub(crate) mod audit;
 pub mod money;
 pub mod orders;
 pub mod reference;

@@ -1,11 +1,12 @@
 //! Trades, busts and transfers: fills, the ledger with its sums, positions and candles.
 
-use crate::facts::tables::{BALANCES, BUSTS, CANDLES, FILLS, LEDGER, POSITIONS};
+use crate::facts::tables::{BALANCES, BOOKINGS, BUSTS, CANDLES, FILLS, LEDGER, POSITIONS};
 use crate::facts::{Changes, Value};
 use engine::Engine;
 use sbe_schemas::header::text;
+use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::Side;
+use sbe_schemas::types::{LedgerKind, Side};
 
 /// The account that has the collected fees.
 pub const FEES: i64 = 0;
@@ -104,6 +105,49 @@ impl Ledger {
         let cause = (if amount > 0 { "deposit" } else { "withdrawal" }, None);
         self.move_money(to, at, (account, asset), amount, cause);
         self.move_money(to, at, (OUTSIDE, asset), -amount, cause);
+    }
+
+    /// A ledger entry, if this command has booked it.
+    pub(crate) fn post(
+        &mut self,
+        to: &mut Changes,
+        at: Moment,
+        engine: &Engine,
+        post: &j::LedgerPost,
+    ) {
+        let booked =
+            engine.admin().ledger.get(text(&post.reference)).filter(|booked| booked.seq == at.seq);
+        let Some(posting) = booked.map(|booked| &booked.posting) else { return };
+        let [from, into] =
+            [posting.from, posting.to].map(|account| account.map(|at| i64::from(at) + 1));
+        let (kind, debited) = match posting.kind {
+            LedgerKind::Deposit => ("deposit", Some(OUTSIDE)),
+            LedgerKind::Withdrawal => ("withdrawal", from),
+            LedgerKind::Transfer => ("transfer", from),
+            LedgerKind::FeePayout => ("fee-payout", Some(FEES)),
+            LedgerKind::Hold => ("hold", None),
+            LedgerKind::Release => ("release", None),
+        };
+        let (asset, amount) = (&post.asset, posting.amount);
+        let hold = if posting.hold.is_empty() { Value::Null } else { (&post.hold).into() };
+        to.add(
+            &BOOKINGS,
+            vec![
+                at.seq.into(),
+                at.time.into(),
+                (&post.reference).into(),
+                kind.to_owned().into(),
+                asset.into(),
+                amount.into(),
+                from.into(),
+                into.into(),
+                hold,
+            ],
+        );
+        if let Some(debited) = debited {
+            self.move_money(to, at, (debited, asset), -amount, (kind, None));
+            self.move_money(to, at, (into.unwrap_or(OUTSIDE), asset), amount, (kind, None));
+        }
     }
 
     /// What was there when the records began.

@@ -5,6 +5,7 @@ use crate::facts::tables::{ACCOUNTS, AUCTIONS, INSTRUMENTS, OPERATOR_ACTIONS, SE
 use crate::facts::{Changes, Value};
 use engine::{Engine, Event};
 use marketdata::BookMessage;
+use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
 
@@ -26,34 +27,60 @@ impl Known {
             instrument(to, engine, at as u32 + 1);
         }
         for at in self.accounts..engine.risk().accounts().count() {
-            let account = engine.risk().accounts().get(at);
-            let firm = engine.risk().accounts().firm(account.firm).number;
-            to.add(
-                &ACCOUNTS,
-                vec![
-                    (i64::from(at) + 1).into(),
-                    firm.into(),
-                    (&account.name).into(),
-                    u64::from(account.funded).into(),
-                ],
-            );
+            account(to, engine, at);
         }
-        for (at, session) in engine.sessions().iter().enumerate().skip(self.sessions) {
-            to.add(
-                &SESSIONS,
-                vec![
-                    (at as u64 + 1).into(),
-                    (&session.comp_id).into(),
-                    format!("{:?}", session.protocol).into(),
-                    session.firm.into(),
-                    (&session.account).into(),
-                ],
-            );
+        for at in self.sessions..engine.sessions().len() {
+            session(to, engine, at);
         }
         self.instruments = engine.instruments().len();
         self.accounts = engine.risk().accounts().count();
         self.sessions = engine.sessions().len();
     }
+}
+
+/// The row that a command may have changed, if it is a definition.
+pub(crate) fn definition(to: &mut Changes, engine: &Engine, command: &[u8]) {
+    if let Some(at) =
+        j::InstrumentDefine::read(command).ok().and_then(|d| engine.find_instrument(&d.symbol))
+    {
+        instrument(to, engine, at.number());
+    } else if let Some(at) =
+        j::SessionDefine::read(command).ok().and_then(|d| engine.find_session(&d.comp_id))
+    {
+        session(to, engine, at.place());
+    } else if let Ok(d) = j::AccountDefine::read(command)
+        && let Some(at) = engine.risk().find_account(d.firm.get(), &d.account)
+    {
+        account(to, engine, at);
+    }
+}
+
+fn account(to: &mut Changes, engine: &Engine, at: u32) {
+    let account = engine.risk().accounts().get(at);
+    let firm = engine.risk().accounts().firm(account.firm).number;
+    to.add(
+        &ACCOUNTS,
+        vec![
+            (i64::from(at) + 1).into(),
+            firm.into(),
+            (&account.name).into(),
+            u64::from(account.funded).into(),
+        ],
+    );
+}
+
+fn session(to: &mut Changes, engine: &Engine, at: usize) {
+    let session = &engine.sessions()[at];
+    to.add(
+        &SESSIONS,
+        vec![
+            (at as u64 + 1).into(),
+            (&session.comp_id).into(),
+            format!("{:?}", session.protocol).into(),
+            session.firm.into(),
+            (&session.account).into(),
+        ],
+    );
 }
 
 /// The instrument whose public data an event has changed.

@@ -91,7 +91,7 @@ impl Table {
             Some(match value.as_str() {
                 _ if value.is_null() => Value::Null,
                 Some(text) if name.ends_with(AMOUNT) => Value::Int(mantissa(text)?),
-                Some(text) if name.ends_with("_id") => Value::Int(text.parse().ok()?),
+                Some(text) if column.kind != Text => Value::Int(text.parse().ok()?),
                 Some(text) => Value::Text(text.to_owned()),
                 None => Value::Int(value.as_i64()?.into()),
             })
@@ -335,8 +335,57 @@ pub static OPERATOR_ACTIONS: Table = Table {
     by_day: false,
 };
 
+/// Admin requests with their results. `arguments` and `problems` are JSON.
+pub static AUDIT: Table = Table {
+    name: "audit",
+    columns: &[
+        column("seq", Number, Key),
+        column("time_ns", Number, First),
+        column("request_id", Text, First),
+        column("author", Text, First),
+        column("command", Text, First),
+        column("arguments", Text, First),
+        column("result", Text, First),
+        column("affected", Number, First),
+        column("problems", Text, First),
+    ],
+    by_day: false,
+};
+
+/// What each admin request changed. The values and `effects` are JSON.
+pub static AUDIT_CHANGES: Table = Table {
+    name: "audit_changes",
+    columns: &[
+        column("seq", Number, Key),
+        column("entry", Number, Key),
+        column("kind", Text, First),
+        column("name", Text, First),
+        column("value_before", Text, First),
+        column("value_after", Text, First),
+        column("effects", Text, First),
+    ],
+    by_day: false,
+};
+
+/// Ledger entries with the caller's reference. Their movements are in the ledger under `seq`.
+pub static BOOKINGS: Table = Table {
+    name: "bookings",
+    columns: &[
+        column("seq", Number, Key),
+        column("time_ns", Number, First),
+        column("reference", Text, First),
+        column("kind", Text, First),
+        column("asset", Text, First),
+        column("amount_e8", Sum, First),
+        column("from_account", Number, First),
+        column("to_account", Number, First),
+        column("hold", Text, First),
+    ],
+    by_day: false,
+};
+
 /// All tables.
-pub static ALL: [&Table; 13] = [
+pub static ALL: [&Table; 16] = [
     &INSTRUMENTS,
     &ACCOUNTS,
     &SESSIONS,
@@ -350,6 +399,9 @@ pub static ALL: [&Table; 13] = [
     &CANDLES,
     &AUCTIONS,
     &OPERATOR_ACTIONS,
+    &AUDIT,
+    &AUDIT_CHANGES,
+    &BOOKINGS,
 ];
 
 #[cfg(test)]

@@ -3,9 +3,9 @@
 //! It begins at a snapshot before the store's position and passes over what the store has already.
 
 use crate::facts::money::{FEES, Ledger, Moment, OUTSIDE, number_of};
-use crate::facts::reference::{Known, auction, instrument, operator_action, published};
+use crate::facts::reference::{Known, auction, definition, instrument, operator_action, published};
 use crate::facts::tables::POSITIONS;
-use crate::facts::{Changes, orders};
+use crate::facts::{Changes, audit, orders};
 use anyhow::{Context, bail};
 use engine::log::Tail;
 use engine::{Engine, Event, Limits};
@@ -13,7 +13,7 @@ use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::market_data as md;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::CommandHead;
+use sbe_schemas::types::{AdminResult, Boolean, CommandHead};
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use storage::derived::snapshots::{Snapshots, restore};
@@ -154,9 +154,10 @@ impl Reading {
             ledger: &mut self.ledger,
             position,
             transfer: None,
+            is_repeated: false,
             auctions: HashSet::new(),
         };
-        let mut is_defined = false;
+
         let mut cursor = BatchCursor::begin(engine, &batch);
         while let Some(progress) = cursor.advance(engine) {
             match progress {
@@ -169,7 +170,6 @@ impl Reading {
                 Progress::End(seq, _) if seq <= position => {}
                 Progress::End(seq, command) => {
                     rows.end_command(engine, Moment { seq, time: engine.now() }, command);
-                    is_defined |= is_of_operator(command) && is_definition(command);
                 }
             }
         }
@@ -180,7 +180,7 @@ impl Reading {
             to.batches.extend(batch.bytes);
         }
         if last > position {
-            self.known.update(to, engine, is_defined);
+            self.known.update(to, engine, false);
         }
         Ok(Some(last))
     }
@@ -217,6 +217,9 @@ impl Reading {
             self.ledger.opening(to, at, (OUTSIDE, &name), -money.deposited(asset));
         }
         orders::open(to, at, engine);
+        let finished =
+            engine.admin().requests.after(0).filter(|r| r.result != AdminResult::InProgress);
+        finished.for_each(|request| audit::request(to, request));
         for account in 0..risk.accounts().count() {
             for (instrument, i) in (0..).zip(engine.instruments()) {
                 let lots = risk.position(account, instrument);
@@ -250,19 +253,12 @@ fn is_of_operator(command: &[u8]) -> bool {
         j::HostChange::TEMPLATE_ID,
         j::SessionWindow::TEMPLATE_ID,
         j::DayEndSet::TEMPLATE_ID,
+        j::AdminRequest::TEMPLATE_ID,
+        j::AdminData::TEMPLATE_ID,
+        j::AdminCommit::TEMPLATE_ID,
     ];
     head_of(command).is_some_and(|head| head.session.get() == 0)
         && !by_log.contains(&template_of(command))
-}
-
-fn is_definition(command: &[u8]) -> bool {
-    let all = [
-        j::InstrumentDefine::TEMPLATE_ID,
-        j::AccountDefine::TEMPLATE_ID,
-        j::FirmDefine::TEMPLATE_ID,
-        j::SessionDefine::TEMPLATE_ID,
-    ];
-    all.contains(&template_of(command))
 }
 
 fn template_of(command: &[u8]) -> u16 {
@@ -276,12 +272,15 @@ struct Rows<'a> {
     position: u64,
     /// The transfer being applied, and the deposits of its asset before it.
     transfer: Option<(j::Transfer, i128)>,
+    /// The command being applied is a retry, or was skipped.
+    is_repeated: bool,
     /// Sequence and instrument of the batch's auctions: the key of their table.
     auctions: HashSet<(u64, u32)>,
 }
 
 impl Rows<'_> {
     fn begin_command(&mut self, engine: &Engine, command: &[u8]) {
+        self.is_repeated = false;
         let transfer = j::Transfer::decode(command).ok();
         self.transfer = transfer.map(|(m, ..)| (*m, deposited(engine, &m.asset)));
     }
@@ -293,8 +292,12 @@ impl Rows<'_> {
             let amount = deposited(engine, &transfer.asset) - before;
             self.ledger.transfer(self.to, at, (account, &transfer.asset), amount);
         }
-        if is_of_operator(command) {
+        if is_of_operator(command) && !self.is_repeated {
             operator_action(self.to, at, command);
+            definition(self.to, engine, command);
+            if let Ok(post) = j::LedgerPost::read(command) {
+                self.ledger.post(self.to, at, engine, &post);
+            }
         }
     }
 
@@ -324,6 +327,16 @@ impl Rows<'_> {
                 }
             } else if let Some(m) = event.get::<md::TradingStatus>() {
                 instrument(self.to, engine, m.instrument.get());
+            } else if let Some(m) = event.get::<j::AdminAnswer>() {
+                self.is_repeated = matches!(
+                    m.result.known(),
+                    Some(AdminResult::Skipped | AdminResult::AlreadyBooked)
+                );
+            } else if let Some(m) = event.get::<j::AdminFinished>()
+                && m.repeated.known() == Some(Boolean::False)
+                && let Some(request) = engine.admin().requests.at(m.seq.get())
+            {
+                audit::request(self.to, request);
             }
         }
     }

@@ -66,7 +66,8 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
         }
     };
     let user = ["SUDO_USER", "USER", "LOGNAME"].iter().find_map(|name| std::env::var(name).ok());
-    let caller = Caller::Local(format!("user:{}", user.as_deref().unwrap_or("unknown")));
+    let caller =
+        Caller::Local(format!("user:{}", user.unwrap_or_else(|| sys::host::user_id().to_string())));
     let request = Request {
         dry_run: args.dry_run,
         ..Request::new(args.request_id.clone(), caller, operation)

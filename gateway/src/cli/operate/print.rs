@@ -57,7 +57,7 @@ fn print_result(operation: &Operation, response: &Value) -> anyhow::Result<()> {
 fn print_changes(changes: &[Change], indent: &str) {
     for Change { key, before, after, effects } in changes {
         match before {
-            None => println!("{indent}+ {key}: {}", assignments(&key.kind.without_defaults(after))),
+            None => println!("{indent}+ {key}{}", assignments(&key.kind.without_defaults(after))),
             Some(before) => {
                 println!("{indent}~ {key}");
                 for (name, value) in after {
@@ -74,7 +74,7 @@ fn print_changes(changes: &[Change], indent: &str) {
 }
 
 fn assignments(fields: &Fields) -> String {
-    fields.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(" ")
+    fields.iter().map(|(name, value)| format!(" {name}={value}")).collect()
 }
 
 fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
@@ -85,7 +85,7 @@ fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
         Query::List(kind, _) => {
             for fields in Page::<Fields>::deserialize(data)?.items {
                 println!(
-                    "{}: {}",
+                    "{}{}",
                     admin::Key::of(*kind, &fields),
                     assignments(&kind.without_defaults(&fields))
                 );
@@ -106,7 +106,7 @@ fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
 fn print_audit(entry: &AuditEntry) {
     let AuditEntry { sequence, time, author, request_id, command, arguments, result, .. } = entry;
     println!(
-        "{sequence}  {time}  {author}  {request_id}  {result}\n    {command} {}",
+        "{sequence}  {time}  {author}  {request_id}  {result}\n    {command}{}",
         assignments(arguments)
     );
     print_changes(&entry.changes, "    ");

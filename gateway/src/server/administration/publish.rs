@@ -108,8 +108,6 @@ impl Service {
                 currencies: quoted.collect(),
                 trading_day,
                 heartbeat_s: (settings.venue.heartbeat_min_s, settings.venue.heartbeat_max_s),
-                instruments_max: settings.limits.instruments_max as usize,
-                orders_max: settings.limits.orders_max as usize,
             }),
             Err(error) => tracing::error!("this host cannot use the settings of the log: {error}"),
         }

@@ -24,6 +24,9 @@ pub struct Host {
     pub secrets_key: Option<String>,
     /// When a command counts as committed.
     pub durability: Durability,
+    /// Size of the segments of a new log. An existing or copied log keeps its own.
+    #[serde(default = "segment_kib")]
+    pub segment_kib: u32,
     /// Kernel interface for client connections.
     pub transport: Transport,
     /// Placement of the hot threads.
@@ -315,6 +318,10 @@ pub struct FixMarketData {
     /// Instruments of the venue's other partitions, with the address for their orders.
     #[serde(default)]
     pub elsewhere: BTreeMap<String, String>,
+}
+
+fn segment_kib() -> u32 {
+    (storage::journal::SEGMENT_BYTES >> 10) as u32
 }
 
 fn market_data_connections_max() -> u16 {

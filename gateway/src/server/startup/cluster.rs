@@ -83,7 +83,13 @@ impl Host {
             return Ok(Some(host));
         }
         if host.vote.is_none() && is_first {
-            if let Some((name, _)) = host.most_advanced() {
+            if let Some((name, status)) = host.most_advanced() {
+                if retired_members(&RealDisk, data)?.contains(&status.id) {
+                    bail!(
+                        "host {name} still runs on the log from before the truncation\n  fix: stop \
+                         the other hosts and move their data directories aside; keep this one"
+                    );
+                }
                 bail!(
                     "host {name} belongs to a cluster already. Start this one without --first-host \
                      and with an empty data directory"

@@ -377,7 +377,12 @@ fn recover(
     cluster: Option<cluster::Host>,
     host: &Host,
 ) -> anyhow::Result<Recovery> {
-    let settings = journal::Settings::new(config.venue.partition, config.host.durability);
+    let settings = journal::Settings {
+        segment_bytes: u64::from(config.host.segment_kib) << 10,
+        ..journal::Settings::new(config.venue.partition, config.host.durability)
+    };
+    let settings =
+        settings.for_log_in(&RealDisk, data.path()).context("cannot read the journal")?;
     let of_feed = history::Settings {
         kept_bytes: config.feed.history_mib.saturating_mul(1 << 20),
         ..history::Settings::new(config.venue.partition, config.feed.epoch)
@@ -553,7 +558,7 @@ impl Feed {
                 evicted.add(opened.evicted());
                 opened
             });
-        let replay = open_replay(config, &mut lines, &mut snapshots)?;
+        let replay = open_replay(config, reference, &mut lines, &mut snapshots)?;
         let packer = Packer::new(CHANNEL_INCREMENTAL, config.feed.epoch);
         let publisher = Publisher::new(events, packer, lines, config.feed.heartbeat_ms * 1_000_000);
         Ok(Self { publisher, snapshots, over_fix, replay, sent_by, fallback, unsent, evicted })

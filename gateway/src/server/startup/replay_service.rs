@@ -3,6 +3,7 @@
 
 use crate::server::config::Config;
 use crate::server::startup::CHANNEL_INCREMENTAL;
+use acceptors::reference::Reference;
 use anyhow::anyhow;
 use feed::channels::OutLines;
 use feed::replay::service::{FeedService, Viewer};
@@ -43,6 +44,7 @@ pub(super) type Service = FeedService<RealDisk, UnicastSocket>;
 /// The address cannot be used.
 pub(super) fn open_replay(
     config: &Config,
+    reference: &Arc<Reference>,
     lines: &mut OutLines,
     snapshot_lines: &mut OutLines,
 ) -> anyhow::Result<Option<(SocketAddr, Service)>> {
@@ -82,17 +84,15 @@ pub(super) fn open_replay(
     let connections = feed.replay_connections_max;
     let tcp = tcp::TcpReplay::new(settings, transport, connections, RealDisk, data);
     let supply = Supply::new(CHANNEL_INCREMENTAL, feed.epoch, WINDOW_PACKETS);
-    let trading_day = config.trading_day()?;
-    let orders_max = config.limits.orders_max as usize;
+    let trading_day = reference.trading_day().map_or_else(|| config.trading_day(), Ok)?;
     let views = SubscriberLimits {
-        instruments_max: config.limits.instruments_max as usize,
-        orders_max,
-        waiting_max: orders_max,
-        ..SubscriberLimits::default()
+        waiting_max: config.limits.orders_max as usize,
+        ..SubscriberLimits::growing()
     };
     let reader = history::HistoryReader::open(RealDisk, &config.host.data);
-    let ends = trading_day.clone();
-    let views = Views::with_days(views, Box::new(move |time| ends.end_after(time)));
+    let (reference, first) = (Arc::clone(reference), trading_day.clone());
+    let day_end = move |time| reference.trading_day().as_ref().unwrap_or(&first).end_after(time);
+    let views = Views::with_days(views, Box::new(day_end));
     let viewer = Viewer::new(views, reader, trading_day);
     let (snapshot_tap, mut snapshots) = tap(SNAPSHOT_TAP_PACKETS);
     snapshots.set_open(true);

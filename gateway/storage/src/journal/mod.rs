@@ -84,7 +84,7 @@ pub struct Settings {
     pub partition: u32,
     /// When a batch counts as committed.
     pub durability: Durability,
-    /// Size of a segment: [`SEGMENT_BYTES`], or less in tests. A log keeps the size with which it
+    /// Size of a segment: [`SEGMENT_BYTES`], or less. A log keeps the size with which it
     /// began.
     pub segment_bytes: u64,
 }
@@ -93,6 +93,28 @@ impl Settings {
     /// With segments of the default size.
     pub fn new(partition: u32, durability: Durability) -> Self {
         Self { partition, durability, segment_bytes: SEGMENT_BYTES }
+    }
+
+    /// Whether a venue can have segments of this size.
+    pub fn is_segment_size(bytes: u64) -> bool {
+        bytes.is_power_of_two() && (1 << 20..=SEGMENT_BYTES).contains(&bytes)
+    }
+
+    /// These settings with the segment size of the log in `data`, if there is one.
+    ///
+    /// # Errors
+    /// An error of the file system.
+    pub fn for_log_in(self, disk: &impl Disk, data: &Path) -> std::io::Result<Self> {
+        let (layout, mut largest) = (Layout::new(data, self.segment_bytes), 0);
+        for number in layout.numbers(disk)? {
+            largest = disk.open(&layout.path(number), sys::Access::Read)?.bytes()?.max(largest);
+        }
+        // Any other size is damage, which recovery reports.
+        Ok(if Self::is_segment_size(largest) {
+            Self { segment_bytes: largest, ..self }
+        } else {
+            self
+        })
     }
 }
 

@@ -71,7 +71,7 @@ impl LogCopy {
         durability: Durability,
     ) -> anyhow::Result<Self> {
         let epoch = feed_epoch(&RealDisk, data, 0, clock::utc_now_ns())?;
-        let settings = journal::Settings::new(partition, durability);
+        let settings = journal::Settings::new(partition, durability).for_log_in(&RealDisk, data)?;
         let of_feed = feed_history::Settings::new(partition, epoch);
         let begun = start(&RealDisk, data, limits, settings, of_feed)?;
         let mut journal = begun.journal;

@@ -226,7 +226,11 @@ const NOTES: &[Note] = &[
     ("", 151, "quantity still open"),
     ("", 262, "name of the subscription, up to 64 characters, in use until it ends"),
     ("", 263, "`0` one answer, `1` subscribe, `2` end the subscription"),
-    ("x", 263, "`0` or `1`, with the same effect: one list; request it again to see new and changed instruments"),
+    (
+        "x",
+        263,
+        "`0` or `1`, with the same effect: one list; request it again to see new and changed instruments",
+    ),
     ("", 264, "`0` full depth, `1` best price, `2` to `100` levels"),
     (
         "",

@@ -3,14 +3,14 @@
 pub mod postgres;
 pub mod sqlite;
 
-use crate::facts::tables::{ALL, Kind, Merge, Table};
+use crate::facts::tables::{ALL, AUDIT, AUDIT_CHANGES, BOOKINGS, Kind, Merge, Table};
 use std::fmt::Write as _;
 
 /// Version of the tables. Each higher one needs an entry in `MIGRATIONS`.
-pub const VERSION: i64 = 1;
+pub const VERSION: i64 = 2;
 
-/// SQL that leads from a version to the next one, from version 1 on.
-const MIGRATIONS: [&str; VERSION as usize - 1] = [];
+/// The tables that each version after the first has added.
+static MIGRATIONS: [&[&Table]; VERSION as usize - 1] = [&[&AUDIT, &AUDIT_CHANGES, &BOOKINGS]];
 
 /// Position and version, and what was refused.
 const OWN: &str = "
@@ -46,8 +46,8 @@ pub fn missing(dialect: Dialect, version: i64) -> Result<String, String> {
         VERSION => Ok(String::new()),
         older if older < VERSION => {
             let steps = MIGRATIONS.iter().skip(older as usize - 1).copied();
-            let steps: String = steps.collect();
-            Ok(format!("{steps}UPDATE progress SET version = {VERSION};{}", views()))
+            let steps: String = steps.map(|tables| create_tables(dialect, tables)).collect();
+            Ok(format!("{steps}UPDATE progress SET version = {VERSION};"))
         }
         _ => Err(format!(
             "its tables have version {version}, and this program knows up to {VERSION}: use the newer \
@@ -57,8 +57,13 @@ pub fn missing(dialect: Dialect, version: i64) -> Result<String, String> {
 }
 
 fn create(dialect: Dialect) -> String {
-    let mut sql = OWN.to_owned();
-    for table in ALL {
+    let sql = create_tables(dialect, &ALL);
+    format!("{OWN}{sql}{INDEXES}{}INSERT INTO progress VALUES (1, {VERSION}, 0);", views())
+}
+
+fn create_tables(dialect: Dialect, tables: &[&Table]) -> String {
+    let mut sql = String::new();
+    for table in tables {
         let is_divided = dialect == Dialect::Postgres && table.by_day;
         let _ = write!(sql, "CREATE TABLE {} (", table.name);
         for column in table.columns {
@@ -75,10 +80,10 @@ fn create(dialect: Dialect) -> String {
             if is_divided { (", time_ns", " PARTITION BY RANGE (time_ns)") } else { ("", "") };
         let _ = writeln!(sql, "PRIMARY KEY ({}{more})){divided};", key(table));
     }
-    format!("{sql}{INDEXES}{}INSERT INTO progress VALUES (1, {VERSION}, 0);", views())
+    sql
 }
 
-/// Views belong to no version: they are made again with each.
+/// A migration leaves them alone, because the views of users may depend on them.
 fn views() -> &'static str {
     include_str!("views.sql")
 }

@@ -22,6 +22,18 @@ impl Planner<'_> {
         self.plan.changes_calendar |= edit(Kind::Venue).or(edit(Kind::Hours)).is_some();
         if edit(Kind::Venue).or(edit(Kind::Limits)).is_some() {
             self.push(&settings.define_venue()?)?;
+            let sizes = [
+                "sessions_max",
+                "instruments_max",
+                "orders_max",
+                "pages_max",
+                "accounts_max",
+                "assets_max",
+            ];
+            if edit(Kind::Limits).is_some_and(|edit| edit.before.is_some() && edit.changes(&sizes))
+            {
+                self.effects.push("pauses trading while the tables are resized".into());
+            }
         }
         if edits.iter().any(|edit| edit.key.kind == Kind::Hours && edit.before.is_some()) {
             self.effects.push("logs out the sessions that are outside their new hours".into());

@@ -13,7 +13,7 @@ use super::store::{
 };
 use crate::server::config::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
-use admin::entity::status_of;
+use admin::entity::{FIRST_ORDERS_MAX, status_of};
 use admin::response::Change;
 use admin::secrets::SEALED;
 use admin::tables::Status;
@@ -82,6 +82,15 @@ impl Plan {
             effects: Vec::new(),
             plan: Self { problems, rejection, warnings, ..Self::default() },
         };
+        if engine.admin().catalog.get(FIRST_ORDERS_MAX.as_bytes()).is_none() {
+            // The orders of an earlier version's log keep their ids.
+            let first = if engine.sessions().is_empty() {
+                settings.limits.orders_max as usize
+            } else {
+                engine.limits().orders_max
+            };
+            planner.step.put(FIRST_ORDERS_MAX.as_bytes(), first.to_string().as_bytes());
+        }
         planner.build_index(&edits);
         planner.plan_edits(&edits);
         if is_of_file && store.file_digest.is_none() {

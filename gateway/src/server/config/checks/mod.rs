@@ -192,6 +192,13 @@ impl Config {
         if self.log_stream.as_ref().is_some_and(|table| !(1..=256).contains(&table.followers_max)) {
             return Err(self.error("log_stream.followers_max", "out of range", "choose 1 to 256"));
         }
+        if !storage::journal::Settings::is_segment_size(u64::from(self.host.segment_kib) << 10) {
+            return Err(self.error(
+                "host.segment_kib",
+                "out of range",
+                "use a power of two from 1024 to 65536",
+            ));
+        }
         let limits = &self.limits;
         let sizes = [
             ("sessions_max", limits.sessions_max, 65_536),
