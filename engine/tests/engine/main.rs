@@ -5,6 +5,7 @@
 //! `PORTCULLIS_FULL=1` is set.
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test")]
 
+mod admin;
 mod agree;
 mod bounded;
 mod common;

@@ -51,6 +51,9 @@ pub struct Response {
     /// Number of further changes that did not fit the response.
     #[serde(default, skip_serializing_if = "is_default")]
     pub changes_omitted: usize,
+    /// What could not be checked or applied.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub warnings: Vec<String>,
     /// All validation errors.
     #[serde(default, skip_serializing_if = "is_default")]
     pub problems: Vec<Problem>,
@@ -82,6 +85,7 @@ impl Response {
             changes: Vec::new(),
             changes_omitted: 0,
             problems: Vec::new(),
+            warnings: Vec::new(),
             error: explanation(result).map(str::to_owned),
             data: None,
         }

@@ -7,6 +7,7 @@
     reason = "a test"
 )]
 
+mod admin;
 mod admin_sessions;
 mod document;
 mod fix_feed;

@@ -128,3 +128,39 @@ fn a_refused_part_sets_its_whole_batch_aside() {
     wait_for(&recorder, "SELECT COUNT(*) FROM orders", 10_001);
     assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM fills").unwrap(), [0]);
 }
+
+#[test]
+fn admin_requests_and_ledger_entries_are_recorded_once() {
+    let venue = venue();
+    let mut recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
+    recorder.start();
+    let commands = [
+        "create account 1/NEW",
+        "ledger deposit 9 USD to=1/NEW reference=a",
+        "ledger deposit 9 USD to=1/NEW reference=a",
+        "ledger hold 5 USD from=1/NEW reference=b",
+        "ledger transfer 2 USD from=1/NEW to=2/CLIENT2 hold=b reference=c",
+        "withdraw 5 USD 1/NEW",
+        "set session CLIENT1 password=text:hidden",
+        "set account 1/NEW funded=false",
+    ];
+    for (n, words) in commands.iter().enumerate().flat_map(|command| [command; 2]) {
+        let mut command = Command::new(testkit::program());
+        command.args(["operate", "--request-id", &format!("r{n}"), "--data"]).arg(venue.data());
+        command.args(words.split(' ')).env("SUDO_USER", "night").output().unwrap();
+    }
+    let count =
+        |rows: &str, wanted| wait_for(&recorder, &format!("SELECT COUNT(*) FROM {rows}"), wanted);
+    count("accounts WHERE name = 'NEW' AND funded = 0", 1);
+    count("audit WHERE author = 'user:night@local'", 8);
+    count("audit WHERE request_id = 'r5' AND result = 'InsufficientBalance'", 1);
+    count(
+        "audit_changes WHERE name = 'from_balance' AND value_before = '\"9\"' AND value_after = '\"7\"'",
+        1,
+    );
+    count("audit JOIN audit_changes USING (seq) WHERE arguments || value_after LIKE '%argon%'", 0);
+    count("bookings", 3);
+    count("operator_actions WHERE command = 'LedgerPost'", 3);
+    count("balances JOIN accounts USING (account) WHERE name = 'NEW' AND amount_e8 = 700000000", 1);
+    wait_for(&recorder, "SELECT SUM(amount_e8) FROM balances WHERE asset = 'USD'", 0);
+}

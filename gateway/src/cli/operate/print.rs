@@ -40,6 +40,9 @@ fn print_result(operation: &Operation, response: &Value) -> anyhow::Result<()> {
     if !matches!(operation, Operation::Words(_)) || response["dry_run"] == true {
         print_changes(&changes, "");
     }
+    for warning in response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
+        eprintln!("portcullis: warning: {warning}");
+    }
     if let Some(more) = response["changes_omitted"].as_u64() {
         println!("… and {more} more changes");
     }

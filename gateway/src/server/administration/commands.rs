@@ -247,7 +247,7 @@ impl Service {
         withheld.sessions.extend(plan.revoked);
         let response = self.with_details(self.log(header, plan.steps)?)?;
         self.restore(&mut withheld);
-        Ok(response)
+        Ok(Response { warnings: plan.warnings, ..response })
     }
 
     /// Restores what a request with an unknown outcome has left withheld.
@@ -306,6 +306,7 @@ fn preview(mut plan: Plan) -> Response {
     Response {
         affected: plan.affected as u32,
         changes: plan.changes,
+        warnings: plan.warnings,
         changes_omitted,
         ..Response::of(AdminResult::Done)
     }

@@ -154,11 +154,11 @@ fn a_cluster_is_rebuilt_from_one_truncated_host() {
     truncate::assert_has(&first.start_another(), "has truncated the log");
 }
 
-struct Cluster {
+pub(crate) struct Cluster {
     dice: Dice,
-    hosts: Vec<Venue>,
+    pub(crate) hosts: Vec<Venue>,
     /// Of FIX order entry. Only the leader listens there.
-    addresses: Vec<String>,
+    pub(crate) addresses: Vec<String>,
     /// Of `host.ready`, which load balancers ask.
     ready: Vec<String>,
     runs: [bool; HOSTS],
@@ -176,7 +176,7 @@ fn get(address: &str, path: &str) -> String {
 }
 
 impl Cluster {
-    fn new(seed: u64) -> Self {
+    pub(crate) fn new(seed: u64) -> Self {
         let [addresses, ready, streams] = [(); 3].map(|()| NAMES.map(|_| free_address()).to_vec());
         let named = NAMES.iter().zip(&streams).map(|(name, at)| format!("{name} = \"{at}\""));
         let named = named.collect::<Vec<_>>().join(", ");
@@ -224,6 +224,27 @@ impl Cluster {
         self.check(last, listener.finish())
     }
 
+    /// Starts what does not run, and returns the leader once all hosts vote.
+    pub(crate) fn settle(&mut self) -> usize {
+        self.start_all();
+        let mut leader = 0;
+        wait_until("all hosts are voters", || {
+            leader = self.leader(None);
+            self.is_whole(leader)
+                && self
+                    .hosts
+                    .iter()
+                    .enumerate()
+                    .all(|(n, _)| self.operate(n, &["get", "venue"])["ok"] == true)
+        });
+        leader
+    }
+
+    pub(crate) fn kill(&mut self, host: usize) {
+        self.hosts[host].kill_9();
+        self.runs[host] = false;
+    }
+
     fn start_all(&mut self) {
         for (host, runs) in self.hosts.iter_mut().zip(&mut self.runs) {
             if !std::mem::replace(runs, true) {
@@ -233,7 +254,7 @@ impl Cluster {
     }
 
     /// Waits until a host other than `gone` leads: only then it accepts clients.
-    fn leader(&mut self, gone: Option<usize>) -> usize {
+    pub(crate) fn leader(&mut self, gone: Option<usize>) -> usize {
         let mut leader = None;
         wait_until("a host leads", || {
             for (host, name) in

@@ -11,7 +11,7 @@
 
 mod checks;
 mod client;
-mod cluster;
+pub(crate) mod cluster;
 mod full;
 mod history;
 mod listener;

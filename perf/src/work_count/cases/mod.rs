@@ -9,9 +9,11 @@
 //! - `accounts.rs`: account requests, subscriptions and trade busts
 //! - `phases.rs`: phase changes, auctions and expiry
 //! - `sessions.rs`: FIX and FIXP session messages and timers
+//! - `admin.rs`: admin requests
 //! - `definitions.rs`: reference data and terms
 
 mod accounts;
+mod admin;
 mod definitions;
 mod mass;
 mod orders;
@@ -60,6 +62,7 @@ const SCENARIOS: &[fn(&mut Rig, Roles)] = &[
     mass::scattered_orders,
     mass::quotes,
     definitions::members,
+    admin::request,
     // Last, because it ends all sessions.
     definitions::terms,
 ];

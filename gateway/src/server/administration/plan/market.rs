@@ -16,7 +16,7 @@ impl Planner<'_> {
     pub(super) fn plan_settings(&mut self, edits: &[Edit]) -> Checked {
         let (settings, edit) =
             (self.settings, |kind| edits.iter().find(|edit| edit.key.kind == kind));
-        self.report(settings.check_limits());
+        settings.check_limits()?;
         self.report(settings.check_venue());
         self.report(settings.calendar().map(drop));
         self.plan.changes_calendar |= edit(Kind::Venue).or(edit(Kind::Hours)).is_some();

@@ -124,7 +124,9 @@ fn add_assets(draft: &mut Draft, store: &Store) {
         .edits
         .iter()
         .flat_map(|edit| ["base", "quote"].map(|name| edit.after.get(name)?.as_str()));
-    let valid = named.flatten().filter(|name| (1..=8).contains(&name.len()));
+    let valid = named.flatten().filter(|name| {
+        (1..=8).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_graphic())
+    });
     let mut new: BTreeSet<Key> =
         valid.map(|name| Key::new(Kind::Asset, name)).filter(|key| !store.has(key)).collect();
     draft.edits.iter().for_each(|edit| _ = new.remove(&edit.key));

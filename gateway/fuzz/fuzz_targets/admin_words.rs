@@ -1,0 +1,15 @@
+//! A command line of `portcullis operate`: parsing never panics, and valid fields stay as they are
+//! when they are read back.
+#![no_main]
+
+use admin::{Command, Operation, words};
+
+libfuzzer_sys::fuzz_target!(|line: &str| {
+    let _ = words::market_command(line);
+    let operation = words::operation(&line.split(' ').collect::<Vec<_>>());
+    if let Ok(Operation::Command(Command::Create(kind, fields))) = operation
+        && let Ok(stored) = kind.normalize(&fields)
+    {
+        assert_eq!(kind.normalize(&stored).ok(), Some(stored));
+    }
+});

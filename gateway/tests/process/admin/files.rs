@@ -1,0 +1,72 @@
+//! The three-way merge of a single host's file, and `portcullis check`.
+
+use super::*;
+
+#[test]
+fn a_restart_applies_only_the_fields_that_were_edited() {
+    let mut venue = start();
+    onboard(&venue);
+    done(&venue, "set instrument ACME tick=0.05 quantity_max=7");
+    done(&venue, "set session CLIENT1 password=text:rotated");
+    venue.reconfigure(|config| {
+        config
+            .replace("quantity_max = \"1000000\"", "quantity_max = \"9\"")
+            .replace("comp_id = \"CLIENT1\"", "comp_id = \"CLIENT1\"\nvenue_tags = true")
+    });
+    restart(&mut venue);
+    let acme = get(&venue, "instrument ACME");
+    assert_eq!([&acme["tick"], &acme["quantity_max"]], ["0.05", "9"]);
+    assert!(log_on(venue.address(), "CLIENT1", "client1").is_none());
+    assert!(
+        log_on(venue.address(), "CLIENT1", "rotated").is_some()
+            && log_on(venue.address(), "NEW", "new").is_some()
+    );
+    assert_eq!(
+        done(&venue, "drift")["data"]["hosts"][0]["overridden"].as_array().unwrap().len(),
+        2
+    );
+
+    let definitions = |venue: &Venue| {
+        String::from_utf8(venue.journal("dump", &[]).stdout).unwrap().matches("Define ").count()
+    };
+    let before = definitions(&venue);
+    restart(&mut venue);
+    assert!(before > 20 && definitions(&venue) == before);
+}
+
+#[test]
+fn permissions_survive_the_removal_and_return_of_an_instrument() {
+    let mut venue = start();
+    assert!(bids(&mut venue.log_on("CLIENT2"), "BTC-USD", "1"));
+    venue.reconfigure(|config| {
+        config
+            .replace("\"BTC-USD\"", "\"XBT-USD\"")
+            .replace("number = 1\n", "number = 1\ninstruments = ['XBT-USD']\n")
+    });
+    restart(&mut venue);
+    assert!(bids(&mut venue.log_on("CLIENT1"), "XBT-USD", "1"));
+    assert_eq!(get(&venue, "instrument BTC-USD")["status"], "closed");
+    assert_eq!(done(&venue, "show orders CLIENT2")["rows"].as_array().unwrap().len(), 1);
+    venue.reconfigure(|config| config.replace("XBT-USD", "BTC-USD"));
+    restart(&mut venue);
+    assert!(bids(&mut log_on(venue.address(), "CLIENT1", "client1").unwrap(), "BTC-USD", "1"));
+}
+
+#[test]
+fn check_reports_the_errors_of_tables_and_of_the_engine_together() {
+    let venue = Venue::new("check", &[], |config| {
+        config
+            .replace("assets_max = 32", "assets_max = 2")
+            .replace("price_max = \"100000\"", "price_max = \"90000000\"")
+            .replace("maker_ppm = 0 ", "maker_ppm = 999999 ")
+    });
+    let output = Command::new(program())
+        .args(["check", "--json"])
+        .arg(venue.directory().join("venue.toml"))
+        .output()
+        .unwrap();
+    let response: Value = serde_json::from_slice(&output.stdout).unwrap();
+    let keys: Vec<&Value> =
+        response["mistakes"].as_array().unwrap().iter().map(|error| &error["key"]).collect();
+    assert_eq!(keys, ["fee_tier[0].maker_ppm", "limits.assets_max", "instrument ACME"]);
+}

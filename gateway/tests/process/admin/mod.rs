@@ -1,0 +1,91 @@
+//! Administration through `portcullis operate` (docs/administration.md).
+
+mod cluster;
+mod commands;
+mod files;
+
+use serde_json::Value;
+use std::process::{Command, Output};
+use testkit::{FixClient, Venue, program};
+
+const WIDGET: &str = "instrument WIDGET tick=0.01 lot=1 quantity_max=100 price_max=100";
+
+fn start() -> Venue {
+    let mut venue = Venue::new("admin", &["--durability", "process"], |config| {
+        let key = "\n[host]\nsecrets_key = \"text:0123456789abcdef0123456789abcdef\"";
+        config
+            .replace("\n[host]", key)
+            .replace("orders_max = 262144", "orders_max = 1000")
+            .replace("snapshot_commands = 1000000", "snapshot_commands = 40")
+    });
+    venue.launch();
+    venue
+}
+
+fn restart(venue: &mut Venue) {
+    venue.kill_9();
+    venue.launch();
+}
+
+fn run(host: &Venue, words: &str) -> Output {
+    Command::new(program())
+        .args(["operate", "--data"])
+        .arg(host.data())
+        .args(words.split(' '))
+        .output()
+        .unwrap()
+}
+
+fn response(host: &Venue, words: &str) -> Value {
+    serde_json::from_slice(&run(host, &format!("--json {words}")).stdout).unwrap()
+}
+
+#[track_caller]
+fn done(host: &Venue, words: &str) -> Value {
+    let response = response(host, words);
+    assert_eq!(response["ok"], true, "{words}: {response}");
+    response
+}
+
+#[track_caller]
+fn rejected(host: &Venue, words: &str, reason: &str) -> Value {
+    let response = response(host, words);
+    assert!(
+        response["outcome"] == "rejected" && response.to_string().contains(reason),
+        "{words}: {response}"
+    );
+    response
+}
+
+#[track_caller]
+fn get(host: &Venue, entity: &str) -> Value {
+    done(host, &format!("get {entity}"))["data"].take()
+}
+
+/// Firm 70 with the account 70/MAIN, 1000 USD, and the session NEW with the password "new".
+fn onboard(host: &Venue) {
+    done(host, "create firm 70");
+    done(host, "create account 70/MAIN");
+    done(host, "create session NEW firm=70 account=MAIN password=text:new");
+    done(host, "ledger deposit 1000 USD to=70/MAIN reference=first");
+}
+
+/// Balance and reserved amount of that account.
+fn funds(host: &Venue) -> [String; 2] {
+    let rows = &done(host, "show balances 70/MAIN")["rows"];
+    ["balance", "reserved"].map(|column| rows[0][column].as_str().unwrap_or("0").to_owned())
+}
+
+fn log_on(address: &str, comp_id: &str, password: &str) -> Option<FixClient> {
+    let mut client = FixClient::connect(address, comp_id);
+    client.send("A", &format!("98=0|108=30|141=Y|554={password}|"));
+    client.next_in = 2;
+    client.read_message()?.has("35=A").then_some(client)
+}
+
+/// Whether a bid for 1 at this price is accepted.
+fn bids(client: &mut FixClient, symbol: &str, price: &str) -> bool {
+    let id = testkit::fix::now_ns();
+    client.send("D", &format!("11={id}|55={symbol}|54=1|60=NOW|38=1|40=2|44={price}|59=1|"));
+    client.expect_skipping(&format!("35=8 11={id}")).has("150=0")
+}

@@ -1,0 +1,37 @@
+//! The commands that exist only within an admin request.
+
+use super::*;
+use sbe_schemas::types::{CommandHead, EntityKind, LedgerKind, SessionAction};
+
+pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
+    let head = CommandHead { conn_generation: 1.into(), ..CommandHead::ZERO };
+    rig.case("new").operate(command!(AdminRequest {
+        head: head,
+        request_id: text::<64>(1),
+        steps: 6
+    }));
+    rig.case("empty").operate(command!(AdminData { head: head }));
+    rig.case("empty").operate(command!(AdminCommit { head: head }));
+    rig.case("validated").operate(j::InstrumentDefine { head, ..instrument(book) });
+    rig.case("validated").operate(j::SessionDefine { head, ..session(taker, taker) });
+    rig.case("firm").operate(command!(StatusSet {
+        head: head,
+        kind: EntityKind::Firm,
+        firm: taker
+    }));
+    rig.case("deposit").operate(command!(LedgerPost {
+        head: head,
+        reference: text::<64>(1),
+        kind: LedgerKind::Deposit,
+        asset: ASSETS[1],
+        amount: decimal(1),
+        to_firm: taker,
+        to_account: text::<16>(taker),
+    }));
+    let revoke = command!(SessionControl {
+        head: head,
+        comp_id: text::<24>(taker),
+        action: SessionAction::Revoke
+    });
+    rig.case("revoke").operate(revoke).expect::<j::AdminFinished>(1);
+}
