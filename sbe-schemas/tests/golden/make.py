@@ -15,6 +15,8 @@ HERE = Path(__file__).parent
 PACK = {"uint8": "B", "uint16": "H", "uint32": "I", "uint64": "Q",
         "int8": "b", "int16": "h", "int32": "i", "int64": "q", "char": "B"}
 EXPONENT = 10 ** 8
+# Fields that descriptions print under their earlier name.
+RENAMED = {"baseAsset": "base"}
 
 
 class Values:
@@ -116,7 +118,8 @@ def main():
                     assert field.tag == "field" and field.get("offset") is None, field.attrib
                     image, text = encode(types, field.get("type"), field.get("name"), values)
                     block += image
-                pairs.append(f"{field.get('name')}={text}")
+                name = field.get("name")
+                pairs.append(f"{RENAMED.get(name, name)}={text}")
             identity = (message.get("id"), root.get("id"), root.get("version"))
             image = struct.pack("<4H", len(block), *map(int, identity)) + block + tail
             rows = [image[at:at + 32].hex(" ") for at in range(0, len(image), 32)]
