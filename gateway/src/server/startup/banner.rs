@@ -11,6 +11,7 @@ use sys::threads::idle::Waiting;
 /// Facts that are known only after the start.
 pub(super) struct Started<'a> {
     /// Rules version of the log.
+    pub(super) symbols: Vec<String>,
     pub(super) rules: u32,
     pub(super) back_end: &'a str,
     pub(super) path_to_device: &'a str,
@@ -135,11 +136,7 @@ pub(super) fn announce(
     if let Some(address) = s.log_stream {
         writeln!(out, "  log stream  {address}")?;
     }
-    writeln!(
-        out,
-        "  instruments {}",
-        config.instrument.iter().map(|i| i.symbol.as_str()).collect::<Vec<_>>().join(" ")
-    )?;
+    writeln!(out, "  instruments {}", s.symbols.join(" "))?;
     writeln!(out, "ready")?;
     out.flush()
 }

@@ -93,7 +93,11 @@ pub struct LogStreamServer {
     stored: Stored,
     followers: Arc<Followers>,
     followers_max: usize,
+    admin: Option<Arc<AdminHandler>>,
 }
+
+/// Returns the response to an admin message.
+type AdminHandler = dyn Fn(&[u8]) -> Vec<u8> + Send + Sync;
 
 impl LogStreamServer {
     /// Listens on `address`. Also returns the address to which it is bound.
@@ -108,7 +112,12 @@ impl LogStreamServer {
     ) -> io::Result<(Self, SocketAddr)> {
         let (listener, bound) = EncryptedListener::open(address)?;
         let followers = Arc::default();
-        Ok((Self { listener, key, stored, followers, followers_max }, bound))
+        Ok((Self { listener, key, stored, followers, followers_max, admin: None }, bound))
+    }
+
+    /// Has `respond` answer admin messages, each on the thread of its connection.
+    pub fn serve_admin(&mut self, respond: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) {
+        self.admin = Some(Arc::new(respond));
     }
 
     /// Those who follow, as they come and go.
@@ -122,8 +131,16 @@ impl LogStreamServer {
             let Some((peer, address)) = self.listener.accept(LOOK_FOR_STOP) else { continue };
             let (key, stored, stop) = (self.key.clone(), self.stored.clone(), Arc::clone(stop));
             let (followers, most) = (Arc::clone(&self.followers), self.followers_max);
+            let admin = self.admin.clone();
             thread::spawn("follower", move || {
-                match serve((peer, address), &key, &stored, (&followers, most), &stop) {
+                match serve(
+                    (peer, address),
+                    &key,
+                    &stored,
+                    (&followers, most),
+                    admin.as_deref(),
+                    &stop,
+                ) {
                     Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
                         tracing::warn!("log stream: {address}: {error}");
                     }
@@ -145,6 +162,7 @@ fn serve(
     key: &SharedKey,
     stored: &Stored,
     (followers, most): (&Followers, usize),
+    admin: Option<&AdminHandler>,
     stop: &AtomicBool,
 ) -> io::Result<()> {
     let (sender, mut receiver) = peer.prove(key)?;
@@ -167,6 +185,11 @@ fn serve(
             }
             None => Ok(()),
         },
+        Some(First::Admin(message)) => {
+            let respond = admin.ok_or(io::ErrorKind::Unsupported)?;
+            to_peer.sender.put(&[&respond(&message)])?;
+            to_peer.sender.flush()
+        }
         Some(First::Status) => {
             let status = stored.cluster.as_ref().map(Entrance::status);
             to_peer.put_json(Kind::Status, &status)?;
@@ -181,6 +204,7 @@ enum First {
     Request(Request),
     Hello(Hello),
     Status,
+    Admin(Vec<u8>),
 }
 
 impl First {
@@ -190,6 +214,7 @@ impl First {
             k if k == Kind::Request as u8 => serde_json::from_slice(json).ok().map(Self::Request),
             k if k == Kind::Hello as u8 => serde_json::from_slice(json).ok().map(Self::Hello),
             k if k == Kind::Status as u8 => Some(Self::Status),
+            k if k == Kind::Admin as u8 => Some(Self::Admin(json.to_vec())),
             _ => None,
         }
     }
