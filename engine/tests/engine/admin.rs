@@ -169,7 +169,7 @@ impl Model {
             (Release, Some(a), None, hold),
         ]);
         Entry {
-            reference: random.below(500),
+            reference: random.next() % 500,
             kind,
             amount: random.pick(&[1, 2, 5, 50, i64::MAX.into()]),
             from,
