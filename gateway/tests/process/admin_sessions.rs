@@ -294,8 +294,8 @@ fn gateways_and_market_data_grow_beyond_the_limits_of_the_start() {
             let list = watcher.expect("35=y");
             list.has("15=USD") && list.get("58").is_some_and(|text| text.contains("tick=0.005"))
         });
-        watcher.send("V", "262=r|263=0|264=0|266=Y|267=1|269=0|146=1|55=NEW|");
-        watcher.expect("35=W 270=10 271=200");
+        watcher.send("V", "262=r|263=1|264=0|265=1|266=Y|267=1|269=0|146=1|55=NEW|");
+        watcher.expect_skipping("35=W 270=10 271=200");
     };
     sees_everything(&mut watcher);
     venue.kill_9();

@@ -155,7 +155,7 @@ fn rules_hold_for_a_client_of_a_later_version() {
         let end = end.min(at.find("</sbe:message>").expect("its end"));
         format!("{before}name=\"{message}\" id={}{later}{}", &at[..end], &at[end..])
     };
-    let mut xml = XML.replacen("id=\"1\" version=\"6\"", "id=\"1\" version=\"7\"", 1);
+    let mut xml = XML.replacen("id=\"1\" version=\"7\"", "id=\"1\" version=\"8\"", 1);
     assert_ne!(xml, XML);
     for message in
         ["NewOrder", "Cancel", "CancelReplace", "MassQuote", "ExecutionReportNew", "InstrumentInfo"]
