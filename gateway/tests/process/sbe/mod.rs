@@ -148,7 +148,7 @@ fn without(text: &str) -> String {
 /// shorter than it knows. A request with an unknown template is refused.
 #[test]
 fn rules_hold_for_a_client_of_a_later_version() {
-    let later = r#"<field name="later" id="90" type="uint64" sinceVersion="7"/>"#;
+    let later = r#"<field name="later" id="90" type="uint64" sinceVersion="8"/>"#;
     let grown = |xml: String, message: &str| {
         let (before, at) = xml.split_once(&format!("name=\"{message}\" id=")).expect("a message");
         let end = at.find("<group").unwrap_or(usize::MAX);
@@ -162,7 +162,7 @@ fn rules_hold_for_a_client_of_a_later_version() {
     {
         xml = grown(xml, message);
     }
-    let request = r#"<sbe:message name="Later" id="35" sinceVersion="7"><field name="head" id="1" type="RequestHead"/></sbe:message></sbe:messageSchema>"#;
+    let request = r#"<sbe:message name="Later" id="35" sinceVersion="8"><field name="head" id="1" type="RequestHead"/></sbe:message></sbe:messageSchema>"#;
     let xml = xml.replace("</sbe:messageSchema>", request);
     let mut scripts = scripts();
     let asks = "A logs on\nA> Later\nA< BusinessReject refSeqNum=1 refTemplate=35 reason=3\n";
