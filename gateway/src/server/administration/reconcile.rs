@@ -116,6 +116,7 @@ impl Service {
     /// Follows the log and merges the file when it is due, until `stop` is set.
     pub(crate) fn reconcile(self: &Arc<Self>, stop: &AtomicBool) {
         let (mut merge_due, mut keys_due) = (Instant::now(), Instant::now());
+        let at_startup = self.file();
         let mut warning_due = Some(Instant::now() + DRIFT_GRACE);
         while !stop.load(Ordering::Acquire) {
             std::thread::sleep(TURN_INTERVAL);
@@ -141,7 +142,8 @@ impl Service {
                 let _ = self.read_again(Kind::Session);
                 keys_due = now + RETRY_INTERVAL;
             }
-            let has_drift = lacks_keys || self.has_requests() && !self.is_applied(&self.file());
+            let is_applied = self.is_applied(&at_startup) || self.is_applied(&self.file());
+            let has_drift = lacks_keys || self.has_requests() && !is_applied;
             self.has_drift.store(has_drift, Ordering::Relaxed);
             if !has_drift {
                 warning_due = Some(now + DRIFT_GRACE);
@@ -249,6 +251,10 @@ impl Service {
             Plan::new(service.file().merge(&store, engine), &store, engine, &service.host)
         });
         match plan {
+            Ok(plan) if self.is_applied(&self.file()) && !plan.changes.is_empty() => {
+                let note = "it was loaded before `reload-secrets` or `add-instruments` ran on another host";
+                drift.problems.push(format!("{note}. Update it, and run the same command here"));
+            }
             Ok(mut plan) => {
                 self.check_own_host(&mut plan);
                 drift.problems = plan

@@ -108,6 +108,10 @@ impl Host {
         Ok(Some(host))
     }
 
+    pub(super) fn is_founder(&self) -> bool {
+        self.vote.is_none()
+    }
+
     /// Gets everything from the most advanced host.
     fn copy_data(
         &mut self,

@@ -377,10 +377,10 @@ fn recover(
     cluster: Option<cluster::Host>,
     host: &Host,
 ) -> anyhow::Result<Recovery> {
-    let settings = journal::Settings {
-        segment_bytes: u64::from(config.host.segment_kib) << 10,
-        ..journal::Settings::new(config.venue.partition, config.host.durability)
-    };
+    let mut settings = journal::Settings::new(config.venue.partition, config.host.durability);
+    if cluster.as_ref().is_none_or(cluster::Host::is_founder) {
+        settings.segment_bytes = u64::from(config.host.segment_kib) << 10;
+    }
     let settings =
         settings.for_log_in(&RealDisk, data.path()).context("cannot read the journal")?;
     let of_feed = history::Settings {

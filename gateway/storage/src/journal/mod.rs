@@ -100,6 +100,21 @@ impl Settings {
         bytes.is_power_of_two() && (1 << 20..=SEGMENT_BYTES).contains(&bytes)
     }
 
+    /// Gives an empty copy the segment size of its source. Positions depend on it.
+    ///
+    /// # Errors
+    /// An error of the file system.
+    pub fn begin_copy(disk: &impl Disk, data: &Path, segment_bytes: u64) -> std::io::Result<()> {
+        if !Self::is_segment_size(segment_bytes) || segment_bytes == SEGMENT_BYTES {
+            return Ok(());
+        }
+        let layout = Layout::new(data, segment_bytes);
+        let begun = layout.directory.join("new.tmp");
+        disk.create_written(&begun, segment_bytes)?;
+        disk.rename(&begun, &layout.path(0))?;
+        disk.sync_dir(&layout.directory)
+    }
+
     /// These settings with the segment size of the log in `data`, if there is one.
     ///
     /// # Errors

@@ -280,6 +280,8 @@ pub fn receive_files(data: &Path, subscription: &mut Subscription) -> anyhow::Re
     feed_epoch(&RealDisk, data, begin.feed_epoch, clock::utc_now_ns())?;
     if Tail::from(begin.tail).next_seq > 1 {
         while !receive_file(data, subscription)? {}
+    } else {
+        journal::Settings::begin_copy(&RealDisk, data, begin.segment_bytes)?;
     }
     Ok(())
 }

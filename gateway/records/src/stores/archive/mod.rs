@@ -29,6 +29,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use storage::feed_epoch::feed_epoch;
+use storage::journal::{Durability, Settings};
 use sys::RealDisk;
 use sys::threads::clock;
 use tokio::runtime::Runtime;
@@ -58,6 +59,9 @@ pub struct Reached {
     pub partition: u32,
     /// Epoch of its feed.
     pub feed_epoch: u32,
+    /// Size of its segments; 0: the default.
+    #[serde(default)]
+    pub segment_bytes: u64,
 }
 
 /// A file of `base/`.
@@ -181,6 +185,8 @@ pub fn connect(place: &str, every: Duration, data: &Path) -> Result<Box<dyn Stor
     let files = Files::at(place)?;
     let mut reached: Reached = files.read_json(PROGRESS)?;
     if reached.position == 0 {
+        let journal = Settings::new(0, Durability::Process).for_log_in(&RealDisk, data);
+        reached.segment_bytes = journal.map_err(away)?.segment_bytes;
         reached.feed_epoch = feed_epoch(&RealDisk, data, 0, clock::utc_now_ns()).map_err(away)?;
     } else {
         remove_unfinished(&files, &reached)?;

@@ -35,6 +35,9 @@ pub fn restore(place: &str, data: &Path, until: Option<u64>) -> anyhow::Result<u
     fs::create_dir_all(data.join("journal"))?;
     feed_epoch(&RealDisk, data, reached.feed_epoch, clock::utc_now_ns())?;
     let base: Vec<BaseFile> = files.read_json(BASE).map_err(explained)?;
+    if base.is_empty() {
+        storage::journal::Settings::begin_copy(&RealDisk, data, reached.segment_bytes)?;
+    }
     for file in &base {
         write_base(&files, data, file)?;
     }
