@@ -127,7 +127,7 @@ impl StallWatch {
 
     /// Called once a turn.
     pub fn look(&mut self, now: u64, committed_seq: u64, waits: bool, health: &Health) {
-        if now >= self.next_told {
+        if now >= self.next_told || now + TURNS_TOLD_NS < self.next_told {
             self.next_told = now + TURNS_TOLD_NS;
             health.engine_turns_at(now);
         }

@@ -87,6 +87,11 @@ impl Entries {
         self.get(number).expect("a recent batch").end
     }
 
+    /// The chain checksum after this batch, if it is in memory.
+    pub(super) fn chain_at(&self, number: u64) -> Option<u32> {
+        (self.before.0..=self.last()).contains(&number).then(|| self.end_of(number).chain)
+    }
+
     /// The position at which a batch of `bytes` follows on `tail`: not across the end of a segment.
     pub(super) fn place(&self, mut tail: Tail, bytes: usize) -> Tail {
         let (blocks, segment) = ((bytes / BATCH_ALIGN) as u64, self.blocks_per_segment);

@@ -11,6 +11,7 @@
 //! | `network.rs` | messages between the hosts |
 //! | `old_batches.rs` | what a host needs that was away for long |
 //! | `conf_change.rs` | membership changes as Raft entries |
+//! | `raft_log.rs` | the `raft` crate's own log lines |
 //! | `venue_log.rs` | the log that the engine sees: one journal, or a replica |
 #![forbid(unsafe_code)]
 
@@ -18,6 +19,7 @@ mod conf_change;
 pub mod entries;
 pub mod network;
 pub mod old_batches;
+mod raft_log;
 pub mod replica;
 pub mod venue_log;
 

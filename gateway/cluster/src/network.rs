@@ -11,6 +11,7 @@ use protobuf::Message as _;
 use raft::eraftpb::{Message, MessageType};
 use std::collections::{HashMap, VecDeque};
 use std::io;
+use std::sync::atomic::Ordering;
 use std::sync::mpsc::Receiver;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -50,7 +51,8 @@ pub trait Network: Send {
 
 /// The real network.
 pub struct TcpNetwork {
-    own: Hello,
+    id: u64,
+    shared: Arc<Shared>,
     key: SharedKey,
     connections: Receiver<(Hello, Connection)>,
     /// By the host that has made the connection. `None`: this one, whose thread notices its end.
@@ -108,9 +110,12 @@ impl TcpNetwork {
         shared: Arc<Shared>,
     ) -> io::Result<(Self, Entrance)> {
         let inbox = Inbox::new(&bell)?;
-        let (entrance, connections) = Entrance::new(bell, shared);
+        let (entrance, connections) = Entrance::new(bell, Arc::clone(&shared));
+        let id = own.id;
+        shared.set_own(own);
         let network = Self {
-            own,
+            id,
+            shared,
             key,
             connections,
             inbox,
@@ -123,9 +128,10 @@ impl TcpNetwork {
     }
 }
 
-impl Network for TcpNetwork {
-    fn send(&mut self, message: Message) {
-        let Some(host) = self.hosts.get_mut(&message.to) else { return };
+impl TcpNetwork {
+    /// `false`: the message is lost.
+    fn try_send(&mut self, message: &Message) -> bool {
+        let Some(host) = self.hosts.get_mut(&message.to) else { return false };
         // If the other thread has the lock, the next message finds the new connection.
         let newest = host.newest.try_lock().ok().and_then(|mut newest| newest.take());
         if let Some((sender, receiver)) = newest {
@@ -134,15 +140,25 @@ impl Network for TcpNetwork {
                 Err(_) => sender.close(),
             }
         }
-        if is_answer(&message)
+        if is_answer(message)
             && let Some(connection) = self.answers.get_mut(&message.to)
         {
-            if !send_on(connection, &message) {
+            let is_sent = send_on(connection, message);
+            if !is_sent {
                 self.answers.remove(&message.to);
             }
-            return;
+            return is_sent;
         }
-        host.current.take_if(|connection| !send_on(connection, &message));
+        host.current.take_if(|connection| !send_on(connection, message));
+        host.current.is_some()
+    }
+}
+
+impl Network for TcpNetwork {
+    fn send(&mut self, message: Message) {
+        if !self.try_send(&message) {
+            self.shared.dropped_messages.fetch_add(1, Ordering::Relaxed);
+        }
     }
 
     fn receive(&mut self) -> Option<Arrived> {
@@ -172,13 +188,13 @@ impl Network for TcpNetwork {
             members.iter().any(|member| member.id == *id && member.address == *address)
         };
         self.hosts.retain(|id, host| is_member(id, &host.address));
-        for member in members.iter().filter(|member| member.id != self.own.id) {
+        for member in members.iter().filter(|member| member.id != self.id) {
             if self.hosts.contains_key(&member.id) {
                 continue;
             }
             let (newest, address) = (Arc::default(), member.address.clone());
-            let (key, own) = (self.key.clone(), self.own.clone());
-            let link = Link { address, key, own, newest: Arc::clone(&newest) };
+            let (key, shared) = (self.key.clone(), Arc::clone(&self.shared));
+            let link = Link { address, key, shared, newest: Arc::clone(&newest) };
             let address = member.address.clone();
             self.hosts.insert(member.id, Host { address, newest, current: None });
             thread::spawn("to host", move || link.run());
@@ -190,7 +206,7 @@ impl Network for TcpNetwork {
 struct Link {
     address: String,
     key: SharedKey,
-    own: Hello,
+    shared: Arc<Shared>,
     newest: Arc<Mutex<Option<Connection>>>,
 }
 
@@ -209,7 +225,7 @@ impl Link {
     fn connect(&self) -> io::Result<(Connection, End)> {
         let (mut sender, receiver) = connect(&self.address, &self.key, TIMEOUT)?;
         sender.give_up_after(TIMEOUT)?;
-        let hello = serde_json::to_vec(&self.own)?;
+        let hello = serde_json::to_vec(&self.shared.own())?;
         sender.put(&[&[HELLO], &hello])?;
         sender.flush()?;
         let end = sender.end()?;

@@ -87,7 +87,7 @@ impl Operator {
 
     fn execute(&mut self, line: &str) -> anyhow::Result<Value> {
         Ok(match line.split_once(' ').unwrap_or((line, "")) {
-            ("cluster", words) => cluster::execute(words, self.cluster.as_deref()),
+            ("cluster", words) => cluster::execute(words, self.cluster.as_ref(), || {}),
             ("status", "") => host::status(&self.health),
             ("timings", "") => host::timings(&self.stages),
             ("log-level", level) => host::log_level(level),
@@ -173,7 +173,7 @@ impl FollowerDesk {
     pub fn open(data: &Path, shared: Arc<Shared>) -> anyhow::Result<Self> {
         let (listener, stop) = (socket::listen(data)?, Arc::<AtomicBool>::default());
         let respond = move |line: &str| match line.trim().strip_prefix("cluster") {
-            Some(words) => cluster::execute(words, Some(&shared)),
+            Some(words) => cluster::execute(words, Some(&shared), || {}),
             None => json!({"ok": false, "error": "this host does not lead"}),
         };
         Ok(Self(

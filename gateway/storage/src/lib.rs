@@ -13,6 +13,7 @@
 pub mod applying;
 pub mod derived;
 pub mod feed_epoch;
+pub mod identity;
 pub mod journal;
 pub mod log_stream;
 pub mod membership;

@@ -57,7 +57,12 @@ pub fn start_again() -> ! {
         libc::syscall(libc::SYS_close_range, 3, libc::c_uint::MAX, libc::CLOSE_RANGE_CLOEXEC);
     }
     let error = match std::env::current_exe() {
-        Ok(program) => Command::new(program).args(std::env::args_os().skip(1)).exec(),
+        Ok(path) => {
+            // A package upgrade has replaced the file. Only the operator decides when the new version runs.
+            let program = if path.exists() { path } else { "/proc/self/exe".into() };
+            let mut arguments = std::env::args_os();
+            Command::new(program).arg0(arguments.next().unwrap_or_default()).args(arguments).exec()
+        }
         Err(error) => error,
     };
     panic!("cannot start again: {error}")

@@ -3,7 +3,7 @@
 use super::Replica;
 use super::membership::MEMBERS_TICKS;
 use raft::StateRole;
-use storage::membership::members::Part;
+
 use sys::Disk;
 
 /// After the leader's death, elections are begun for so many ticks without waiting for its silence;
@@ -13,7 +13,8 @@ const HURRY_EVERY: u64 = 3;
 
 impl<D: Disk> Replica<D> {
     pub(super) fn tick(&mut self, now: u64) -> usize {
-        if self.next_tick == 0 {
+        // A follower's clock can step back.
+        if self.next_tick == 0 || self.next_tick > now + self.settings.tick_ns {
             self.next_tick = now + self.settings.tick_ns;
         }
         let mut ticks = 0;
@@ -30,6 +31,7 @@ impl<D: Disk> Replica<D> {
             self.elections += u64::from(was != self.node.raft.state);
             self.next_tick += self.settings.tick_ns;
             (ticks, self.ticks) = (ticks + 1, self.ticks + 1);
+            self.check_progress();
             if self.ticks.is_multiple_of(MEMBERS_TICKS) {
                 self.administrate();
                 self.report();
@@ -56,12 +58,15 @@ impl<D: Disk> Replica<D> {
     /// wait for its silence. If only the connection is lost, the others still hear from the leader
     /// and refuse an election.
     pub(super) fn on_end(&mut self, host: u64) {
+        self.heard.entry(host).and_modify(|heard| heard.is_connected = false);
         let raft = &mut self.node.raft;
         if raft.state == StateRole::Follower && raft.leader_id == host {
             let term = raft.term;
             raft.become_follower(term, 0);
-            self.hurry = HURRY_TICKS;
+            (self.hurry, self.lost_leader) = (HURRY_TICKS, host);
+            self.hurry();
         }
+        self.report();
     }
 
     /// Begins an election soon after the leader has died, the hosts one after the other.
@@ -70,10 +75,12 @@ impl<D: Disk> Replica<D> {
         if self.hurry == 0 || raft.leader_id != 0 || raft.state == StateRole::Leader {
             return;
         }
+        let turn = (HURRY_TICKS - self.hurry) % HURRY_EVERY;
         self.hurry -= 1;
-        let members = self.vote.state.members.iter();
-        let place = members.filter(|m| m.part == Part::Voter).position(|m| m.id == raft.id);
-        if place.is_some_and(|place| place as u64 % HURRY_EVERY == self.hurry % HURRY_EVERY) {
+        let place = self.voters().filter(|id| *id != self.lost_leader).position(|id| id == raft.id);
+        // A vote takes a write to the disk, which a second campaign must not overtake.
+        let has_voted = raft.term > self.node.store().end_of(self.node.store().last()).term;
+        if !has_voted && place.is_some_and(|place| place as u64 % HURRY_EVERY == turn) {
             let _ = self.node.campaign();
         }
     }

@@ -1,10 +1,12 @@
-//! Who takes part: what the operator asks, new hosts, and what other threads may know.
+//! Who takes part: new hosts, replacements, new addresses, and what other threads may know.
 
 use super::{Phase, Replica};
 use crate::conf_change::conf_change;
+use raft::StateRole;
 use sbe_schemas::journal::HostChange;
-use storage::membership::members::{self, Member, Part};
-use storage::membership::status::{Asked, Status};
+use std::sync::atomic::Ordering;
+use storage::membership::members::{self, Hello, Member, Part};
+use storage::membership::status::{Fault, Status, Unfit};
 use sys::Disk;
 
 /// Ticks between two looks at who takes part.
@@ -13,20 +15,19 @@ pub(super) const MEMBERS_TICKS: u64 = 10;
 /// this.
 const BEHIND_MAX: u64 = 64;
 
+/// Members, with those that are being replaced. They must fit the vote file.
+const MEMBERS_MAX: usize = 12;
+
 impl<D: Disk> Replica<D> {
     /// Tells other threads how things are.
     pub(super) fn report(&self) {
         let (state, raft) = (&self.vote.state, &self.node.raft);
         let behind = |member: &Member| {
-            let progress = raft.prs().get(member.id).filter(|_| self.leads())?;
             // A silent host is behind by an unknown amount.
-            let heard = self.heard.get(&member.id).copied().unwrap_or_default();
-            let silent = heard + 2 * (self.settings.election_ticks as u64) < self.ticks;
-            if silent && member.id != state.id {
-                return None;
-            }
-            Some(self.committed.saturating_sub(progress.matched))
+            (self.leads() && self.is_alive(member.id))
+                .then(|| self.committed.saturating_sub(self.matched(member.id)))
         };
+        let end = self.node.store().end_of(self.committed);
         let mut status = Status {
             id: state.id,
             term: raft.term,
@@ -37,62 +38,143 @@ impl<D: Disk> Replica<D> {
             members_at: state.members_at,
             removed: state.removed.clone(),
             mark: state.mark,
-            line_b: 0,
+            chain: (end.next_seq - 1, end.chain),
+            starts: state.starts.clone(),
+            unfit: self.fitness.unfit,
+            ..Status::default()
         };
         status.choose_line_b(!matches!(self.phase, Phase::Live) || self.behind.is_some());
         self.shared.set_status(status);
+        if self.leads.is_some() && raft.state != StateRole::Leader {
+            self.shared.has_lost_lead.store(true, Ordering::Release);
+        }
     }
 
-    /// As leader: does what the operator asks, and lets new hosts take part, one change at a time.
+    /// Follows what other threads have learnt. As leader, also makes the next change of the members.
     pub(super) fn administrate(&mut self) {
-        for asked in self.shared.take_asked() {
-            let named = |name: &str| self.members().iter().find(|m| m.name == name).cloned();
-            match asked {
-                Asked::Remove(name) => {
-                    if let Some(member) = named(&name) {
-                        self.change(&member, None);
-                    }
-                }
-                Asked::HandOver(name) => {
-                    if let Some(member) = named(&name) {
-                        self.node.transfer_leader(member.id);
-                    }
-                }
-            }
+        let hellos = self.shared.hellos();
+        self.connect(&hellos);
+        self.remember_starts(&hellos);
+        self.check_clock();
+        let is_removed = self.vote.state.removed.contains(&self.id());
+        if let Some(fault) = self.shared.fault().or(is_removed.then_some(Fault::Removed)) {
+            return self.fail(fault);
         }
-        if let Some((member, part)) = self.next_change() {
+        if !self.leads() {
+            self.leads_since = self.ticks;
+            return;
+        }
+        if let Some((member, part)) =
+            hellos.into_iter().chain(self.shared.own()).find_map(|hello| self.change_for(hello))
+        {
             self.change(&member, part);
         }
-        if self.rules < self.settings.rules && self.leads() {
+        if self.rules < self.settings.rules {
             self.compare_rules();
         }
     }
 
-    /// A new host first gets the log. Once it is current it replaces the one whose name it has, and
-    /// counts for the majority.
-    fn next_change(&self) -> Option<(Member, Option<Part>)> {
-        let state = &self.vote.state;
-        for hello in self.shared.hellos() {
-            let Some(member) = state.members.iter().find(|member| member.id == hello.id) else {
-                if state.removed.contains(&hello.id) {
-                    continue;
+    /// Connects to the members where they are now, and to those that joined while this host was away.
+    fn connect(&mut self, hellos: &[Hello]) {
+        let mut hosts = self.members().to_vec();
+        for hello in hellos {
+            match hosts.iter_mut().find(|host| host.id == hello.id) {
+                Some(host) => host.address.clone_from(&hello.address),
+                None if self.heard.contains_key(&hello.id)
+                    && !self.vote.state.removed.contains(&hello.id) =>
+                {
+                    hosts.push(learner(hello.clone()))
                 }
-                let (id, name, address) = (hello.id, hello.name, hello.address);
-                let member = Member { id, name, address, part: Part::Learner };
-                return Some((member, Some(Part::Learner)));
-            };
-            let confirmed = self.node.raft.prs().get(member.id)?.matched;
-            // In a short log, a host that has never answered lacks little, too.
-            let is_current = confirmed > 0 && confirmed + BEHIND_MAX >= self.committed;
-            if member.part == Part::Learner && is_current {
-                let same_name = |m: &&Member| m.name == member.name && m.id != member.id;
-                return Some(match state.members.iter().find(same_name) {
-                    Some(replaced) => (replaced.clone(), None),
-                    None => (member.clone(), Some(Part::Voter)),
-                });
+                None => {}
             }
         }
-        None
+        self.network.connect_to(&hosts);
+    }
+
+    fn remember_starts(&mut self, hellos: &[Hello]) {
+        for Hello { id, starts: [_, start], .. } in hellos {
+            let state = &mut self.vote.state;
+            if state.members.iter().any(|member| member.id == *id)
+                && state.starts.get(id).unwrap_or(&0) < start
+            {
+                state.starts.insert(*id, *start);
+                self.vote.save_soon();
+            }
+        }
+    }
+
+    pub(super) fn voters(&self) -> impl Iterator<Item = u64> {
+        self.members().iter().filter(|member| member.part == Part::Voter).map(|member| member.id)
+    }
+
+    pub(super) fn quorum(&self) -> usize {
+        self.voters().count() / 2 + 1
+    }
+
+    pub(super) fn name_of(&self, host: u64) -> String {
+        self.members()
+            .iter()
+            .find(|member| member.id == host)
+            .map_or_else(|| host.to_string(), |member| member.name.clone())
+    }
+
+    /// A host that is silent for so long counts as down.
+    pub(super) fn silence_ticks(&self) -> u64 {
+        2 * self.settings.election_ticks as u64
+    }
+
+    pub(super) fn is_alive(&self, host: u64) -> bool {
+        let is_heard = self.heard.get(&host).is_some_and(|heard| {
+            heard.is_connected && heard.tick + self.silence_ticks() >= self.ticks
+        });
+        host == self.id() || is_heard && !self.disputed.contains_key(&host)
+    }
+
+    /// As leader: the last batch that a host has written.
+    pub(super) fn matched(&self, host: u64) -> u64 {
+        self.node.raft.prs().get(host).map_or(0, |progress| progress.matched)
+    }
+
+    /// In a short log, a host that has written nothing lacks little, too.
+    pub(super) fn is_current(&self, host: u64) -> bool {
+        let is_writing =
+            self.shared.peer(host).is_none_or(|peer| peer.unfit != Some(Unfit::DiskStalled));
+        self.is_alive(host)
+            && is_writing
+            && self.matched(host) > 0
+            && self.matched(host) + BEHIND_MAX >= self.committed
+    }
+
+    /// A new host first gets the log. Once it is current it replaces the member whose name it has,
+    /// and votes.
+    ///
+    /// Only a member that is down is replaced, and it leaves first. Each of the two steps then needs no
+    /// host beyond those that already form the quorum, which is all that joint consensus would give.
+    fn change_for(&self, hello: Hello) -> Option<(Member, Option<Part>)> {
+        let state = &self.vote.state;
+        let replaced =
+            state.members.iter().find(|member| member.name == hello.name && member.id != hello.id);
+        let may_run = |old: &Member| {
+            let heard = self.heard.get(&old.id).map_or(0, |heard| heard.tick).max(self.leads_since);
+            self.is_alive(old.id)
+                || old.address != hello.address && heard + self.silence_ticks() >= self.ticks
+        };
+        if state.removed.contains(&hello.id) || replaced.is_some_and(may_run) {
+            return None;
+        }
+        let Some(member) = state.members.iter().find(|member| member.id == hello.id) else {
+            return (state.members.len() < MEMBERS_MAX)
+                .then(|| (learner(hello), Some(Part::Learner)));
+        };
+        if member.address != hello.address && !hello.address.is_empty() {
+            return Some((Member { address: hello.address, ..member.clone() }, Some(member.part)));
+        }
+        let joins = member.part == Part::Learner;
+        match replaced {
+            _ if !self.is_current(member.id) => None,
+            Some(replaced) => Some((replaced.clone(), None)),
+            None => joins.then(|| (member.clone(), Some(Part::Voter))),
+        }
     }
 
     /// As leader: newer rules may begin once every host has a program that knows them.
@@ -106,7 +188,7 @@ impl<D: Disk> Replica<D> {
 
     /// Gives a host this part, or removes it. Without effect while an earlier change is not
     /// committed.
-    fn change(&mut self, member: &Member, part: Option<Part>) {
+    pub(super) fn change(&mut self, member: &Member, part: Option<Part>) {
         if !self.leads() || self.node.raft.has_pending_conf() {
             return;
         }
@@ -124,7 +206,7 @@ impl<D: Disk> Replica<D> {
         }
         self.vote.save_soon();
         self.changing.push_back((number, *change));
-        self.network.connect_to(&self.vote.state.members);
+        self.connect(&self.shared.hellos());
         self.report();
     }
 
@@ -140,4 +222,8 @@ impl<D: Disk> Replica<D> {
             self.tell_applied();
         }
     }
+}
+
+fn learner(Hello { id, name, address, .. }: Hello) -> Member {
+    Member { id, name, address, part: Part::Learner }
 }

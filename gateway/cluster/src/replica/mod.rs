@@ -8,12 +8,18 @@
 //! written as on a single host.
 //!
 //! Here are entries and messages; `membership.rs` has who takes part, `elections.rs` the time,
-//! `loading.rs` the start, `catching_up.rs` a host that was away.
+//! `loading.rs` the start, `catching_up.rs` a host that was away, `history.rs` the checks of
+//! its log, `fitness.rs` whether it may lead, and `requests.rs` what the operator asks.
 
 mod catching_up;
 mod elections;
+mod fitness;
+mod history;
 mod loading;
 mod membership;
+mod requests;
+
+pub use fitness::FitnessLimits;
 
 use crate::entries::Entries;
 use crate::network::{Arrived, Network};
@@ -29,6 +35,7 @@ use sbe_schemas::journal::HostChange;
 use std::collections::{HashMap, VecDeque};
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use storage::journal::{CopyError, Journal};
 use storage::membership::members::Member;
 use storage::membership::status::Shared;
@@ -81,6 +88,12 @@ struct Waiting {
     messages: Vec<Message>,
 }
 
+/// When a host was last heard.
+struct Heard {
+    tick: u64,
+    is_connected: bool,
+}
+
 /// The log of one host; see the top of this file.
 pub struct Replica<D: Disk = RealDisk> {
     node: RawNode<Entries>,
@@ -92,8 +105,15 @@ pub struct Replica<D: Disk = RealDisk> {
     settings: Settings,
     next_tick: u64,
     ticks: u64,
-    /// By host: the tick in which it was last heard.
-    heard: HashMap<u64, u64>,
+    heard: HashMap<u64, Heard>,
+    /// As leader: the hosts whose log differs, and a batch at which it does.
+    disputed: HashMap<u64, u64>,
+    fitness: fitness::Fitness,
+    pending: Option<requests::Pending>,
+    /// About the tick in which this host began to lead.
+    leads_since: u64,
+    /// The leader whose connection has ended.
+    lost_leader: u64,
     /// Elections that this host has begun.
     elections: u64,
     /// Ticks for which elections are begun at once.
@@ -157,8 +177,9 @@ impl<D: Disk> Replica<D> {
             skip_bcast_commit: true,
             ..Config::default()
         };
-        let silent = slog::Logger::root(slog::Discard, slog::o!());
-        let node = RawNode::new(&config, entries, &silent).context("Raft refuses this log")?;
+
+        let node = RawNode::new(&config, entries, &crate::raft_log::logger())
+            .context("Raft refuses this log")?;
         let mut replica = Self {
             node,
             journal,
@@ -170,6 +191,11 @@ impl<D: Disk> Replica<D> {
             next_tick: 0,
             ticks: 0,
             heard: HashMap::new(),
+            disputed: HashMap::new(),
+            fitness: fitness::Fitness::default(),
+            pending: None,
+            leads_since: 0,
+            lost_leader: 0,
             elections: 0,
             hurry: 0,
             phase: Phase::Replaying { restored: false, left: committed.wrapping_sub(begin) },
@@ -304,7 +330,18 @@ impl<D: Disk> Replica<D> {
             if message.to != self.vote.state.id {
                 continue; // For the host that had this address before.
             }
-            self.heard.insert(message.from, self.ticks);
+            let is_declined = message.get_msg_type() == MessageType::MsgTimeoutNow
+                && self.fitness.unfit.is_some();
+            if is_declined || self.fault().is_some() || !self.verify_history(&message) {
+                self.count_dropped();
+                continue;
+            }
+            self.heard.insert(message.from, Heard { tick: self.ticks, is_connected: true });
+            if let Some(pending) =
+                self.pending.as_mut().filter(|p| !p.responsive.contains(&message.from))
+            {
+                pending.responsive.push(message.from);
+            }
             let snapshot = message.get_snapshot().get_metadata();
             let (until, term) = (snapshot.index, snapshot.term);
             // If this host has that batch, Raft tells the leader so.
@@ -317,17 +354,30 @@ impl<D: Disk> Replica<D> {
             }
             let (has_entries, store) = (!message.get_entries().is_empty(), self.node.store());
             if has_entries && self.written < store.last() && store.is_full() {
+                self.count_dropped();
                 continue; // The disk is too slow. The leader sends it again.
             }
             // An error means that the message is of no use to this host, which Raft allows.
-            let _ = self.node.step(message);
+            if self.node.step(message).is_err() {
+                self.count_dropped();
+            }
             self.take_ready();
         }
         done
     }
 
+    fn count_dropped(&self) {
+        self.shared.dropped_messages.fetch_add(1, Ordering::Relaxed);
+    }
+
     fn send(&mut self, messages: Vec<Message>) {
-        for message in messages {
+        for mut message in messages {
+            if self.fault().is_some()
+                || message.get_msg_type() == MessageType::MsgRequestPreVote && self.abstains()
+            {
+                continue;
+            }
+            self.add_chain(&mut message);
             if message.get_msg_type() == MessageType::MsgSnapshot {
                 // Otherwise Raft waits for ever if it is lost. So it asks again after a heartbeat.
                 self.node.report_snapshot(message.to, SnapshotStatus::Failure);
@@ -363,6 +413,7 @@ impl<D: Disk> Replica<D> {
             if let Some(now) = ready.ss() {
                 let term = self.node.raft.term;
                 tracing::info!("cluster: {:?} in term {term}", now.raft_state);
+                self.report();
             }
             // A leader sends entries before its own device has them.
             let messages = ready.take_messages();
@@ -508,6 +559,12 @@ impl<D: Disk> Log for Replica<D> {
             self.rules = self.rules.max(batch.header.rules_version.get());
             return LogEvent::Committed(batch);
         }
+        if self.leads.is_none() && self.leads() {
+            self.check_clock();
+            if self.fitness.unfit.is_some() {
+                return LogEvent::Nothing;
+            }
+        }
         let raft = &self.node.raft;
         let leads = (self.leads() && self.node.store().term(applied).ok() == Some(raft.term))
             .then_some(raft.term);
@@ -516,6 +573,7 @@ impl<D: Disk> Log for Replica<D> {
             (None, Some(term)) => {
                 self.leads = leads;
                 self.compare_rules();
+                self.report();
                 LogEvent::Leading { term }
             }
             _ => {
@@ -550,6 +608,12 @@ impl<D: Disk> Log for Replica<D> {
         self.finish_changes();
         let mut done = self.journal.turn(now) + self.write();
         done += self.receive();
+        if self.fault().is_some() {
+            return done;
+        }
+        if self.pending.is_some() || self.shared.has_asked() {
+            self.serve_requests();
+        }
         done += self.catch_up();
         done += self.tick(now) + self.tell_committed(now);
         self.take_ready();

@@ -216,8 +216,17 @@ fn print_cluster(cluster: &Fields) {
         let behind = match host["batchesBehind"].as_u64() {
             Some(0) => "current".into(),
             Some(batches) => format!("{batches} batches behind"),
-            None => String::new(),
+            None => text("state"),
         };
-        println!("  {:<12}{:<9}{:<24}{behind}", text("name"), text("part"), text("address"));
+        let clock =
+            host["clockOffsetMs"].as_i64().map_or(String::new(), |ms| format!("clock {ms:+} ms"));
+        let rules = host["rules"].as_u64().map_or(String::new(), |rules| format!(" rules {rules}"));
+        let unfit =
+            host["unfit"].as_str().map_or(String::new(), |cause| format!("  UNFIT: {cause}"));
+        let (name, part, address, version) =
+            (text("name"), text("part"), text("address"), text("version"));
+        println!(
+            "  {name:<11} {part:<9}{address:<23} {behind:<20} {clock:<14} {version}{rules}{unfit}"
+        );
     }
 }

@@ -79,6 +79,10 @@ impl Link {
         )
     }
 
+    pub(super) fn wake(&self) {
+        self.bell.ring();
+    }
+
     /// The head of the next request's commands.
     pub(super) fn next_head(&self) -> CommandHead {
         let ticket = self.tickets.fetch_add(1, Ordering::Relaxed) % (1 << 31) + 1;

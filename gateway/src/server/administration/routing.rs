@@ -60,7 +60,7 @@ impl Service {
                 return Err(Response::of(AdminResult::Forbidden).into());
             }
             let words: Vec<&str> = line.split_whitespace().collect();
-            match (&words[..], self.leader.get()) {
+            match (&words[..], self.leader.get().filter(|_| self.leads())) {
                 (["cluster" | "log-level", _, ..], _) if request.dry_run => {
                     return Err(Response::rejected(
                         AdminResult::Invalid,
@@ -93,7 +93,7 @@ impl Service {
         let (deadline, mut doubt) = (Instant::now() + COMMAND_TIMEOUT, None);
         loop {
             let response = match self.leader_address() {
-                _ if self.leader.get().is_some() => Ok(self.execute_as_leader(routed)),
+                _ if self.leads() => Ok(self.execute_as_leader(routed)),
                 Some(_) if !self.has_requests() => return Err(self.not_leader().into()),
                 Some(address) => {
                     self.call(&address, &Message::Forwarded(routed.clone()), client::TIMEOUT)
@@ -124,9 +124,17 @@ impl Service {
         }
     }
 
+    fn leads(&self) -> bool {
+        let is_deposed = self
+            .cluster
+            .as_ref()
+            .is_some_and(|(shared, _)| shared.has_lost_lead.load(Ordering::Acquire));
+        self.leader.get().is_some() && !is_deposed
+    }
+
     /// Null: this host does not lead.
     pub(super) fn execute_as_leader(self: &Arc<Self>, routed: &Routed) -> Value {
-        if self.leader.get().is_none() {
+        if !self.leads() {
             return Value::Null;
         }
         let active_max = if matches!(routed.request.caller, Caller::Local(_)) {
@@ -172,7 +180,9 @@ impl Service {
     }
 
     fn cluster_command(&self, words: &str) -> Value {
-        cluster::execute(words, self.cluster.as_ref().map(|(shared, _)| &**shared))
+        cluster::execute(words, self.cluster.as_ref().map(|(shared, _)| shared), || {
+            self.link.wake()
+        })
     }
 
     /// The caller's name in the audit trail, and its role.

@@ -320,6 +320,10 @@ pub struct FixMarketData {
     pub elsewhere: BTreeMap<String, String>,
 }
 
+fn clock_skew_ms() -> u64 {
+    1000
+}
+
 fn segment_kib() -> u32 {
     (storage::journal::SEGMENT_BYTES >> 10) as u32
 }
@@ -351,6 +355,9 @@ pub struct Cluster {
     /// Shortest time without a leader after which another host takes over.
     #[serde(default = "election_ms")]
     pub election_ms: u64,
+    /// A host whose clock is further than this from the majority's does not lead.
+    #[serde(default = "clock_skew_ms")]
+    pub clock_skew_ms: u64,
 }
 
 fn election_ms() -> u64 {
@@ -395,7 +402,14 @@ impl Config {
         };
         if table.hosts.len() > 9 || !table.hosts.iter().all(fits) {
             let fix = "name up to 9 hosts, like { a = \"10.0.0.5:9005\", b = \"10.0.0.6:9005\" }";
-            return wrong("hosts", "a name or an address is not possible".into(), fix);
+            return wrong("hosts", "more than 9 hosts, a name over 24 characters, or an address over 64 or without a port".into(), fix);
+        }
+        if table.hosts.values().collect::<std::collections::BTreeSet<_>>().len() < table.hosts.len()
+        {
+            return wrong("hosts", "two hosts have the same address".into(), "give each its own");
+        }
+        if !(10..=3_600_000).contains(&table.clock_skew_ms) {
+            return wrong("clock_skew_ms", "out of range".into(), "choose 10 to 3600000");
         }
         if !(50..=60_000).contains(&table.election_ms) {
             return wrong("election_ms", "out of range".into(), "choose 50 to 60000");

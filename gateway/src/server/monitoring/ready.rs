@@ -42,7 +42,10 @@ pub(crate) fn answer_ready(
     }
     Ok(Some(spawn("ready", move || {
         while !ends.load(Ordering::Acquire) {
-            let is_open = !stop.load(Ordering::Relaxed) && known.venue.get().is_some();
+            let is_deposed =
+                known.cluster.get().is_some_and(|c| c.has_lost_lead.load(Ordering::Acquire));
+            let is_open =
+                !stop.load(Ordering::Relaxed) && known.venue.get().is_some() && !is_deposed;
             if let Some(listener) = &listener {
                 listener.answer(|path| answer(path, is_open, &known));
             }

@@ -19,10 +19,14 @@ impl VenueOutput {
     }
 }
 
+/// Begins the line of a first host that waits for the others, which may be started only after it.
+pub(crate) const FOUNDING: &str =
+    "ready to found the cluster with a majority of the following hosts: ";
+
 /// What a line means for a service manager.
 fn state_after(line: &str) -> Vec<NotifyState<'_>> {
     let mut state = vec![NotifyState::Status(line)];
-    if line == "ready" || line.starts_with("following ") {
+    if line == "ready" || line.starts_with("following ") || line.starts_with(FOUNDING) {
         state.push(NotifyState::Ready);
     }
     state

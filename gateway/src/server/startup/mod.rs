@@ -7,7 +7,7 @@
 //! UDP ◄─ publisher ◄─event ring─┘                                market data over FIX
 //! ```
 //! [`serve`] lists the stages in order. Each stage is a function below it or a file beside it. A host
-//! of a cluster stays in the first stage until it leads (`cluster.rs`, `replay.rs`).
+//! of a cluster stays in the first stage until it leads (`cluster/`, `replay.rs`).
 
 mod banner;
 mod cluster;
@@ -176,6 +176,9 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         None => replay(&mut engine, ring, &admin)?,
         Some(shared) => {
             serve_operators(&admin, &data, &mut cold)?;
+            let (ports, stall) =
+                (Arc::clone(&flags.client_ports), Duration::from_millis(config.host.stall_ms));
+            cluster::fence::start(Arc::clone(shared), Arc::clone(&health), ports, stall);
             if config.host.lock_memory {
                 lock_memory(config)?;
             }
@@ -263,6 +266,11 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         replay: replay_address,
         log_stream: log_stream_address,
     };
+    let market_data = started.market_data.into_iter().flat_map(|(plain, tls)| [Some(plain), tls]);
+    let others = market_data.chain([replay_address]).flatten();
+    let _ = flags
+        .client_ports
+        .set(addresses.iter().copied().chain(others).map(|address| address.port()).collect());
     announce(out, config, &started)?;
     let _ = known.venue.set(to_tell); // From now on the host is ready.
     if let Some(over_fix) = feed.over_fix {

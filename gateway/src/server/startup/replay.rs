@@ -6,7 +6,10 @@ use crate::server::config::Config;
 use crate::server::startup::line_b::LineB;
 use crate::server::threads::{EnginePart, carry_writes};
 
+use anyhow::bail;
 use net::StreamTransport;
+use storage::membership::status::Fault;
+use sys::threads::clock::SteadyClock;
 
 use std::io::Write;
 use std::path::Path;
@@ -90,6 +93,18 @@ impl Follower<'_> {
             let (done, now) = (turn(engine, &mut ring, self.admin)?, engine.clock.now_ns());
             line_b.turn(&mut engine.partition, now);
             let Some(replica) = engine.partition.log().replica() else { continue };
+            match replica.fault() {
+                Some(Fault::RolledBack) => {
+                    engine.partition.log_mut().end()?;
+                    start_again()
+                }
+                Some(fault) => bail!("{}: {fault}", self.data.display()),
+                None => {}
+            }
+            // A follower has no timers, so it takes a correction of its clock at once.
+            if engine.clock.ahead_ns() != 0 && replica.leader() != replica.id() {
+                engine.clock = SteadyClock::default();
+            }
             if replica.needs_snapshot() {
                 tracing::warn!("cluster: no host has the log from here on. Copying its state");
                 begin_receiving(self.data)?;

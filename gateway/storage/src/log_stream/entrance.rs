@@ -1,14 +1,22 @@
 //! Passes connections of other cluster members from the log stream's listener to the replica.
 
+use crate::membership::clocks::Offset;
 use crate::membership::members::Hello;
 use crate::membership::{Shared, Status};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::time::Duration;
 use sys::Doorbell;
 use sys::tcp::encrypted;
+use sys::threads::clock::utc_now_ns;
 
 /// New connections that may wait for the replica.
 const CONNECTIONS_MAX: usize = 64;
+
+const REFUSAL_PAUSE: Duration = Duration::from_secs(2);
+
+/// Time that a `Hello` may have been under way.
+const HELLO_DELAY_NS: u64 = 500_000_000;
 
 /// Both directions of a connection.
 pub type Connection = (encrypted::Sender, encrypted::Receiver);
@@ -35,12 +43,19 @@ impl Entrance {
 
     /// Passes the connection of a host to the replica.
     pub fn enter(&self, hello: Hello, connection: Connection) {
-        if self.status().removed.contains(&hello.id) {
+        if let Some(objection) = self.status().objection_to(&hello) {
             tracing::warn!(
-                "cluster: ignoring host {}: it was removed, or has the log from before a \
-                 truncation. Stop it; it can rejoin with an empty data directory",
-                hello.name
+                "cluster: ignoring host {} at {}: {objection}",
+                hello.name,
+                hello.address
             );
+            // It connects again as soon as this connection ends.
+            return std::thread::sleep(REFUSAL_PAUSE);
+        }
+        if hello.time != 0 {
+            // No vote is cast or counted before the voter's clock is known.
+            let ns = hello.time.wrapping_sub(utc_now_ns()).cast_signed();
+            self.shared.clocks().insert(hello.id, Offset { ns, error_ns: HELLO_DELAY_NS });
         }
         self.shared.hello(hello.clone());
         // If too many wait, this one ends, and the host connects again.

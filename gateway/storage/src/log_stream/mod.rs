@@ -18,6 +18,7 @@ pub mod batches;
 pub mod copy;
 pub mod entrance;
 pub mod follower;
+pub mod lobby;
 pub mod messages;
 pub mod server;
 pub mod subscription;

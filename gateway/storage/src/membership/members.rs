@@ -4,13 +4,14 @@
 //! disk begins with a new directory and so with a new number: its old vote is gone, and nobody may
 //! count on what it had written.
 
+use crate::identity::Identity;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal::HostChange;
 use sbe_schemas::types::HostPart;
 use serde::{Deserialize, Serialize};
 
 /// First message on a connection between two hosts: who sends on it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hello {
     /// Number of its data directory.
     pub id: u64,
@@ -24,6 +25,27 @@ pub struct Hello {
     /// Whether it reads answers on the connection on which it sends. Earlier programs do not.
     #[serde(default)]
     pub reads_answers: bool,
+    /// Its log. Earlier programs send none of the fields from here on.
+    #[serde(default)]
+    pub log: Option<Identity>,
+    /// When its data directory was started the time before, and this time.
+    #[serde(default)]
+    pub starts: [u64; 2],
+    /// Its clock when it sent this, nanoseconds since 1970.
+    #[serde(default)]
+    pub time: u64,
+    /// Version of its program.
+    #[serde(default)]
+    pub version: String,
+}
+
+impl Hello {
+    /// Whether another host has `seen` a start of this member that its directory does not know. Then
+    /// the directory is a backup or a clone, and may have forgotten votes and acknowledgements.
+    pub fn has_forgotten(&self, seen: u64) -> bool {
+        let [before, now] = self.starts;
+        now != 0 && seen > before && seen != now
+    }
 }
 
 /// Of programs that do not say it.

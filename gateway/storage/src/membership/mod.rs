@@ -6,6 +6,7 @@
 //! | `vote_file.rs` | this host's durable term, vote and member list |
 //! | `status.rs` | the cluster's status for operators and the log stream |
 
+pub mod clocks;
 pub mod members;
 pub mod status;
 pub mod vote_file;

@@ -2,10 +2,12 @@
 //!
 //! The replica updates it a few times a second. So nobody else touches the hot thread's data.
 
+use crate::membership::clocks::Offset;
 use crate::membership::members::{Hello, Member, Part};
 use serde::{Deserialize, Serialize};
-use std::collections::HashMap;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::collections::{BTreeMap, HashMap};
+use std::fmt;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The cluster as this host sees it.
@@ -34,9 +36,107 @@ pub struct Status {
     /// Number of the host that sends line B of the feed.
     #[serde(default)]
     pub line_b: u64,
+    /// This host, with its current time. Earlier programs send none of the fields from here on.
+    #[serde(default)]
+    pub hello: Option<Hello>,
+    /// Last committed sequence, and the chain checksum there.
+    #[serde(default)]
+    pub chain: (u64, u32),
+    /// The latest known start of each member.
+    #[serde(default)]
+    pub starts: BTreeMap<u64, u64>,
+    /// Why this host does not want to lead.
+    #[serde(default)]
+    pub unfit: Option<Unfit>,
+    /// Set while it has no data: the host that it has agreed may found the cluster, or an empty name.
+    #[serde(default)]
+    pub founder: Option<String>,
+}
+
+/// Why a host gives up leadership and stays out of elections.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Unfit {
+    /// A write of its journal does not complete.
+    DiskStalled,
+    /// Its engine does not apply what is committed.
+    EngineStalled,
+    /// Its clock is far from the majority's.
+    ClockSkewed,
+}
+
+impl fmt::Display for Unfit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::DiskStalled => "disk stalled",
+            Self::EngineStalled => "engine stalled",
+            Self::ClockSkewed => "clock skewed",
+        })
+    }
+}
+
+/// Why a host has stopped taking part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Fault {
+    /// Its directory lacks what it has acknowledged. It can rejoin as a new member.
+    RolledBack,
+    /// It has committed other batches than the leader.
+    Diverged,
+    /// It is no longer a member.
+    Removed,
+}
+
+impl fmt::Display for Fault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::RolledBack => {
+                "this data directory is a backup or a clone, or has lost the end of its log. It \
+                 rejoins as a new member"
+            }
+            Self::Diverged => {
+                "this log has diverged from the leader's: one of them lacks acknowledged commands\n  \
+                 fix: keep this data directory until you know which (docs/cluster.md). To rejoin, \
+                 start with an empty one"
+            }
+            Self::Removed => {
+                "this host was removed from its cluster, or replaced\n  fix: to rejoin, start it \
+                 with an empty data directory"
+            }
+        })
+    }
 }
 
 impl Status {
+    /// The member with this number.
+    pub fn member(&self, id: u64) -> Option<&Member> {
+        self.members.iter().find(|member| member.id == id)
+    }
+
+    /// Why this host accepts no messages of another.
+    pub fn objection_to(&self, other: &Hello) -> Option<String> {
+        let logs = self
+            .hello
+            .as_ref()
+            .and_then(|own| own.log)
+            .zip(other.log)
+            .filter(|(own, its)| own != its);
+        Some(match (self.member(other.id), logs) {
+            _ if other.id == self.id => "it runs on a clone of this data directory".into(),
+            _ if self.removed.contains(&other.id) => {
+                "it was removed, or has the log from before a truncation".into()
+            }
+            (Some(member), _) if member.name != other.name => {
+                format!("it has the data directory of {}", member.name)
+            }
+            (None, Some((own, its))) => format!("it has {its}, and this cluster {own}"),
+            _ if other.has_forgotten(*self.starts.get(&other.id)?) => {
+                "its data directory is a backup or a clone".into()
+            }
+            _ => return None,
+        })
+    }
+
     /// Line B leaves the first voter beside the leader, so that the feed goes on if the leader's
     /// network fails. While that host is not current, the leader sends both lines.
     /// `catches_up`: this host reads old batches.
@@ -74,6 +174,23 @@ pub struct Shared {
     asked: Mutex<Vec<Asked>>,
     /// Hosts that have connected to this one, by number.
     hellos: Mutex<HashMap<u64, Hello>>,
+    /// Lets the replica check for requests without a lock.
+    has_asked: AtomicBool,
+    /// The last request that the replica has rejected, and why.
+    rejection: Mutex<Option<(Asked, String)>>,
+    own: Mutex<Option<Hello>>,
+    /// The last status of each reachable host, by address.
+    peers: Mutex<HashMap<String, Status>>,
+    clocks: Mutex<HashMap<u64, Offset>>,
+    fault: Mutex<Option<Fault>>,
+    /// This process has led, and no longer does.
+    pub has_lost_lead: AtomicBool,
+    /// The replica's thread does not run.
+    pub is_stuck: AtomicBool,
+    /// Raft messages that could not be sent, or were not accepted.
+    pub dropped_messages: AtomicU64,
+    /// Operator responses that must be sent before the process restarts.
+    pub pending_responses: AtomicU64,
 }
 
 fn lock<T>(of: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -83,7 +200,66 @@ fn lock<T>(of: &Mutex<T>) -> MutexGuard<'_, T> {
 impl Shared {
     /// The newest status.
     pub fn status(&self) -> Status {
-        lock(&self.status).clone()
+        let mut status = lock(&self.status).clone();
+        status.hello = self.own();
+        if self.is_stuck.load(Ordering::Relaxed) {
+            status.unfit = status.unfit.or(Some(Unfit::EngineStalled));
+        }
+        status
+    }
+
+    /// This host, with the current time.
+    pub fn own(&self) -> Option<Hello> {
+        lock(&self.own).clone().map(|own| Hello { time: sys::threads::clock::utc_now_ns(), ..own })
+    }
+
+    /// Sets what this host tells others about itself.
+    pub fn set_own(&self, own: Hello) {
+        *lock(&self.own) = Some(own);
+    }
+
+    /// The last status of the host with this number, if it is reachable.
+    pub fn peer(&self, id: u64) -> Option<Status> {
+        lock(&self.peers).values().find(|status| status.id == id).cloned()
+    }
+
+    /// Records what the host at an address reports; `None`: it is unreachable.
+    pub fn set_peer(&self, address: &str, status: Option<Status>) {
+        match status {
+            Some(status) => lock(&self.peers).insert(address.into(), status),
+            None => lock(&self.peers).remove(address),
+        };
+    }
+
+    /// The clocks of other hosts, by number.
+    pub fn clocks(&self) -> MutexGuard<'_, HashMap<u64, Offset>> {
+        lock(&self.clocks)
+    }
+
+    /// What another thread has found wrong with this host.
+    pub fn fault(&self) -> Option<Fault> {
+        *lock(&self.fault)
+    }
+
+    /// Has the replica stop taking part.
+    pub fn set_fault(&self, fault: Fault) {
+        lock(&self.fault).get_or_insert(fault);
+    }
+
+    /// Whether [`Self::take_asked`] has anything.
+    #[inline]
+    pub fn has_asked(&self) -> bool {
+        self.has_asked.load(Ordering::Acquire)
+    }
+
+    /// The replica rejects a request.
+    pub fn reject(&self, asked: Asked, reason: String) {
+        *lock(&self.rejection) = Some((asked, reason));
+    }
+
+    /// Why this request was rejected, once.
+    pub fn take_rejection(&self, asked: &Asked) -> Option<String> {
+        lock(&self.rejection).take_if(|(rejected, _)| rejected == asked).map(|(_, reason)| reason)
     }
 
     /// Publishes the replica's status.
@@ -99,12 +275,18 @@ impl Shared {
 
     /// Has the leader do this. Without effect on other hosts.
     pub fn ask(&self, asked: Asked) {
-        lock(&self.asked).push(asked);
+        let mut all = lock(&self.asked);
+        if !all.contains(&asked) {
+            all.push(asked);
+        }
+        self.has_asked.store(true, Ordering::Release);
     }
 
     /// Takes the operator's pending requests.
     pub fn take_asked(&self) -> Vec<Asked> {
-        std::mem::take(&mut *lock(&self.asked))
+        let mut all = lock(&self.asked);
+        self.has_asked.store(false, Ordering::Release);
+        std::mem::take(&mut *all)
     }
 
     /// As leader: the host that can take over soonest, if one can.
@@ -112,6 +294,8 @@ impl Shared {
         let status = lock(&self.status);
         let hosts = status.members.iter().zip(&status.behind);
         let others = hosts.filter(|(m, _)| m.id != status.id && m.part == Part::Voter);
+        let others =
+            others.filter(|(m, _)| self.peer(m.id).is_none_or(|peer| peer.unfit.is_none()));
         let current = others.filter_map(|(m, behind)| Some((behind.filter(|b| *b < 1000)?, m)));
         current.min_by_key(|(behind, _)| *behind).map(|(_, member)| member.name.clone())
     }
@@ -123,6 +307,8 @@ impl Shared {
 
     /// The latest `Hello` of each host that has connected.
     pub fn hellos(&self) -> Vec<Hello> {
-        lock(&self.hellos).values().cloned().collect()
+        let mut all: Vec<Hello> = lock(&self.hellos).values().cloned().collect();
+        all.sort_by_key(|hello| hello.id);
+        all
     }
 }

@@ -9,10 +9,11 @@
 //! host seems dead.
 
 use crate::membership::members::{self, Member};
-use crate::membership::status::Status;
+use crate::membership::status::{Fault, Status};
 use sbe_schemas::journal::HostChange;
 use sbe_schemas::types::HostPart;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -26,7 +27,7 @@ const HEADER_BYTES: usize = 16;
 const REMOVED_MAX: usize = 32;
 
 /// Content of the file.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HostState {
     /// Number of this data directory.
     pub id: u64,
@@ -47,6 +48,12 @@ pub struct HostState {
     /// that began. Otherwise empty.
     #[serde(default)]
     pub boot: String,
+    /// The latest known start of each member, this host included.
+    #[serde(default)]
+    pub starts: BTreeMap<u64, u64>,
+    /// Why this host must not take part under its id again.
+    #[serde(default)]
+    pub fault: Option<Fault>,
 }
 
 impl HostState {
@@ -54,14 +61,8 @@ impl HostState {
     /// it remembers; `id`: its number if that is nothing.
     pub fn with_copy(before: Option<&Self>, id: u64, status: Status) -> Self {
         let Status { mark, members, members_at, removed, .. } = status;
-        let new =
-            Self { id, term: 0, vote: 0, boot: String::new(), mark, members, members_at, removed };
-        match before {
-            None => new,
-            Some(Self { id, term, vote, boot, .. }) => {
-                Self { id: *id, term: *term, vote: *vote, boot: boot.clone(), ..new }
-            }
-        }
+        let own = before.cloned().unwrap_or(Self { id, ..Self::default() });
+        Self { mark, members, members_at, removed, ..own }
     }
 
     /// Takes a committed change of the hosts: batch `number`. `false`: it is known.
@@ -72,6 +73,7 @@ impl HostState {
         members::apply(&mut self.members, change);
         self.members_at = number;
         if change.part.known() == Some(HostPart::Removed) {
+            self.starts.remove(&change.host.get());
             self.removed.push(change.host.get());
             let surplus = self.removed.len().saturating_sub(REMOVED_MAX);
             self.removed.drain(..surplus);
@@ -214,6 +216,23 @@ impl<D: Disk> StoredVote<D> {
             self.save()?;
         }
         Ok(lost_power)
+    }
+
+    /// Records a start at `now`, and returns [`Hello::starts`](members::Hello::starts). A directory
+    /// that was rolled back takes part under the number `new`.
+    ///
+    /// # Errors
+    /// See [`Self::save`].
+    pub fn record_start(&mut self, now: u64, new: u64) -> io::Result<[u64; 2]> {
+        let state = &mut self.state;
+        if state.fault.take_if(|fault| *fault == Fault::RolledBack).is_some() {
+            state.id = new;
+        }
+        // An earlier program drops this field, so its absence proves nothing.
+        let before = state.starts.get(&state.id).copied();
+        let now = now.max(before.unwrap_or(0) + 1);
+        state.starts.insert(state.id, now);
+        self.save().map(|()| [before.unwrap_or(u64::MAX), now])
     }
 
     /// Ends it after everything was written to the device.

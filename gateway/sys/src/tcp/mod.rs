@@ -3,6 +3,7 @@
 
 pub mod client;
 pub mod encrypted;
+pub mod fence;
 pub mod inbox;
 mod listener;
 mod noise_crypto;

@@ -382,7 +382,6 @@ fn first_state(host: usize, hosts: usize) -> HostState {
         mark: (1, 1),
         members: (1..=hosts as u64).map(member).collect(),
         members_at: 1,
-        removed: Vec::new(),
-        boot: String::new(),
+        ..HostState::default()
     }
 }

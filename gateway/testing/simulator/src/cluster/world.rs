@@ -435,7 +435,7 @@ impl World {
         let forgets = self.plan.planted == Some(Planted::ForgetsOldPrograms);
         let rules = if forgets { RULES_VERSION } else { known };
         let (address, reads_answers) = (String::new(), false);
-        let hello = Hello { id, name, address, rules, reads_answers };
+        let hello = Hello { id, name, address, rules, reads_answers, ..Hello::default() };
         let lives = self.hosts.iter().filter_map(|host| host.life.as_ref());
         lives.for_each(|life| life.shared.hello(hello.clone()));
         let life = self.hosts[n].life.as_mut().expect("it has begun");

@@ -1,0 +1,85 @@
+//! What the operator asks of the leader: a hand-over, or the removal of a member.
+//!
+//! A request counts only the hosts that respond after it has arrived, so it never relies on one
+//! that has just died. `gateway/src/server/operator/cluster.rs` waits for its effect.
+
+use super::Replica;
+use storage::membership::status::Asked;
+use storage::membership::{Member, Part};
+use sys::Disk;
+
+/// A request that waits for signs of life.
+pub(super) struct Pending {
+    asked: Asked,
+    since: u64,
+    /// Hosts that have responded since.
+    pub(super) responsive: Vec<u64>,
+}
+
+impl<D: Disk> Replica<D> {
+    #[cold]
+    pub(super) fn serve_requests(&mut self) {
+        for asked in self.shared.take_asked() {
+            match &self.pending {
+                Some(pending) if pending.asked == asked => {}
+                Some(_) => {
+                    self.shared.reject(asked, "another change is under way; try again".into())
+                }
+                None if self
+                    .node
+                    .raft
+                    .lead_transferee
+                    .is_some_and(|to| asked == Asked::HandOver(self.name_of(to))) => {}
+                None => {
+                    self.pending =
+                        Some(Pending { asked, since: self.ticks, responsive: vec![self.id()] });
+                    self.node.ping();
+                }
+            }
+        }
+        let Some(pending) = self.pending.take() else { return };
+        match self.try_request(&pending) {
+            Ok(()) => {}
+            Err(_) if self.ticks < pending.since + self.silence_ticks() => {
+                self.pending = Some(pending)
+            }
+            Err(reason) => self.shared.reject(pending.asked, reason),
+        }
+    }
+
+    fn try_request(&mut self, Pending { asked, responsive, .. }: &Pending) -> Result<(), String> {
+        let (Asked::Remove(name) | Asked::HandOver(name)) = asked;
+        let named = self
+            .members()
+            .iter()
+            .filter(|member| member.name == *name)
+            .min_by_key(|member| member.part != Part::Voter);
+        let member: Member =
+            named.cloned().ok_or_else(|| format!("the cluster has no host {name}"))?;
+        if !self.leads() {
+            return Err("this host no longer leads; try again".into());
+        }
+        if self.node.raft.has_pending_conf() || self.node.raft.lead_transferee.is_some() {
+            return Err("another change is under way; try again".into());
+        }
+        let is_healthy = |id: &u64| responsive.contains(id) && self.is_current(*id);
+        if let Asked::Remove(_) = asked {
+            let left: Vec<u64> = self.voters().filter(|id| *id != member.id).collect();
+            let (voters, healthy) = (left.len(), left.into_iter().filter(is_healthy).count());
+            if healthy <= voters / 2 {
+                return Err(format!(
+                    "without {name}, {healthy} of {voters} voters would be healthy, which is no \
+                     quorum. Repair or remove the failed hosts first"
+                ));
+            }
+            self.change(&member, None);
+        } else if member.part != Part::Voter || !is_healthy(&member.id) {
+            return Err(format!("host {name} is unreachable, lags, or is not a voter yet"));
+        } else if let Some(cause) = self.unfitness_of(member.id) {
+            return Err(format!("host {name} is unfit to lead: {cause}"));
+        } else {
+            self.node.transfer_leader(member.id);
+        }
+        Ok(())
+    }
+}

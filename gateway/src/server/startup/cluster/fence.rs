@@ -1,0 +1,49 @@
+//! Disconnects the clients of a leader that was replaced, even if its hot thread is stuck.
+//!
+//! A deposed leader restarts its process, but that needs its disk. Until then its clients would wait
+//! on open connections, and not look for the new leader. This thread uses no disk.
+
+use acceptors::back_pressure::Health;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, OnceLock};
+use std::time::{Duration, Instant};
+use storage::membership::Shared;
+use sys::tcp::fence::shut_down_ports;
+use sys::threads::thread::spawn;
+
+const INTERVAL: Duration = Duration::from_millis(20);
+
+/// Watches for the life of the process. `ports` is set when this host begins to serve clients.
+pub(in crate::server) fn start(
+    shared: Arc<Shared>,
+    health: Arc<Health>,
+    ports: Arc<OnceLock<Vec<u16>>>,
+    stall: Duration,
+) {
+    spawn("fence", move || {
+        let (mut turned, mut since, mut is_fenced) = (0, Instant::now(), false);
+        loop {
+            std::thread::sleep(INTERVAL);
+            let now = health.turns().next().unwrap_or(0);
+            if std::mem::replace(&mut turned, now) != now || now == 0 {
+                since = Instant::now();
+            }
+            shared.is_stuck.store(since.elapsed() > stall, Ordering::Relaxed);
+            let Some(ports) = ports.get().filter(|_| !is_fenced) else { continue };
+            if shared.has_lost_lead.load(Ordering::Acquire)
+                || since.elapsed() > 2 * INTERVAL && is_replaced(&shared)
+            {
+                shared.has_lost_lead.store(true, Ordering::Release);
+                shut_down_ports(ports);
+                is_fenced = true;
+            }
+        }
+    });
+}
+
+/// A later term ends this host's own, whenever its replica learns of it.
+fn is_replaced(shared: &Shared) -> bool {
+    let status = shared.status();
+    let mut peers = status.members.iter().filter_map(|member| shared.peer(member.id));
+    peers.any(|peer| peer.term > status.term && peer.leader == peer.id)
+}

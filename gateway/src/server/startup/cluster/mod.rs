@@ -1,0 +1,206 @@
+//! A host of a cluster: how it gets its data, and how its replica is opened.
+//!
+//! Next: `checks.rs` (whether a directory may be used), `joining.rs` (a host without data),
+//! `probes.rs` (what it learns about the others), `fence.rs` (a leader that was replaced).
+
+mod checks;
+pub(super) mod fence;
+mod joining;
+mod probes;
+
+use crate::server::config::{Cluster as Table, Config};
+use anyhow::{Context, ensure};
+use cluster::network::TcpNetwork;
+use cluster::old_batches::FromLogStream;
+use cluster::replica::FitnessLimits;
+use cluster::{Replica, Settings, network};
+use engine::log::RULES_VERSION;
+use std::io::Write;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::sync::mpsc::channel;
+use std::time::Duration;
+use storage::identity::{Identity, random_id};
+use storage::journal::{Durability, Journal};
+use storage::log_stream::copy::{is_unfinished, log_in};
+use storage::log_stream::entrance::Entrance;
+use storage::log_stream::subscription::{Source, status_of};
+use storage::membership::members::Hello;
+use storage::membership::vote_file::HostState;
+use storage::membership::{Member, Part, Shared, Status, StoredVote};
+use storage::truncation::retired_members;
+use sys::host::boot;
+use sys::tcp::encrypted::SharedKey;
+use sys::threads::clock::utc_now_ns;
+use sys::threads::thread::spawn;
+use sys::{Doorbell, RealDisk};
+
+/// A paused host accepts connections and never responds.
+const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
+/// Ticks of an election's shortest time.
+const ELECTION_TICKS: usize = 10;
+/// Batches that a leader keeps in memory for slow hosts.
+const KEPT_BYTES: usize = 64 << 20;
+
+/// This host in its cluster, before its log is open.
+pub(super) struct Host {
+    table: Table,
+    key: SharedKey,
+    durability: Durability,
+    stall_ms: u64,
+    /// `None`: it begins the cluster.
+    vote: Option<StoredVote>,
+}
+
+/// Connections to the other hosts.
+pub(super) struct Links {
+    pub(super) entrance: Entrance,
+    pub(super) shared: Arc<Shared>,
+}
+
+impl Host {
+    /// Makes sure that `data` has the cluster's log, or that this host may found the cluster. Waits for
+    /// other hosts until `stop` is set. `None`: the configuration has no cluster.
+    ///
+    /// # Errors
+    /// The directory does not belong to this host of this cluster, or cannot be written.
+    pub(super) fn prepare(
+        config: &Config,
+        data: &Path,
+        is_first: bool,
+        stop: &AtomicBool,
+        out: &mut impl Write,
+    ) -> anyhow::Result<Option<Self>> {
+        let (vote, path) = (StoredVote::open(&RealDisk, data)?, data.display());
+        let (Some(table), Some(log_stream)) = (&config.cluster, &config.log_stream) else {
+            ensure!(!is_first, "{}: --first-host needs a [cluster]", config.file);
+            ensure!(
+                vote.is_none(),
+                "{path}: this data directory belongs to a cluster; served alone, it would be a \
+                 second venue\n  fix: add [cluster]. If the cluster is gone for good, run \
+                 `portcullis cluster recover {path}`"
+            );
+            Identity::read_or_assign(&RealDisk, data, random_id())?;
+            return Ok(None);
+        };
+        let (key, durability, stall_ms) =
+            (config.log_stream_key(log_stream)?, config.host.durability, config.host.stall_ms);
+        let mut host = Self { table: table.clone(), key, durability, stall_ms, vote };
+        let (is_member, is_whole) = (host.vote.is_some(), !is_unfinished(data)?);
+        host.check_membership(data).with_context(|| path.to_string())?;
+        if is_whole && !is_member && log_in(data)?.is_some() {
+            host.check_founding(data, is_first).with_context(|| path.to_string())?;
+        } else if !is_whole || !is_member {
+            host.join(data, log_stream.listen, is_first && is_whole, stop, out)?;
+        }
+        Ok(Some(host))
+    }
+
+    /// Name and status of the other hosts that can be reached.
+    fn statuses(&self) -> Vec<(String, Status)> {
+        let (sender, statuses) = channel();
+        for (name, address) in
+            self.table.hosts.clone().into_iter().filter(|(name, _)| *name != self.table.name)
+        {
+            let (sender, key) = (sender.clone(), self.key.clone());
+            spawn("probe", move || {
+                drop(
+                    status_of(&address, &key)
+                        .ok()
+                        .flatten()
+                        .map(|status| sender.send((name, status))),
+                )
+            });
+        }
+        drop(sender);
+        let mut all: Vec<_> =
+            std::iter::from_fn(|| statuses.recv_timeout(STATUS_TIMEOUT).ok()).collect();
+        all.sort_by(|a, b| a.0.cmp(&b.0));
+        all
+    }
+
+    pub(super) fn is_founder(&self) -> bool {
+        self.vote.is_none()
+    }
+
+    /// Opens the replicated log. Also returns the number of the batch at which the shadow engine
+    /// begins.
+    ///
+    /// # Errors
+    /// The log and the vote file do not belong together, or cannot be written.
+    pub(super) fn open_log(
+        self,
+        data: &Path,
+        journal: Journal,
+        begun_batch: Option<u64>,
+        bell: Doorbell,
+    ) -> anyhow::Result<(Replica, u64, Links)> {
+        let Self { table, key, durability, stall_ms, vote } = self;
+        // The members of a cluster of an earlier version all derive the same id.
+        let oldest =
+            vote.as_ref().and_then(|vote| vote.state.members.iter().map(|member| member.id).min());
+        let log =
+            Some(Identity::read_or_assign(&RealDisk, data, oldest.unwrap_or_else(random_id))?);
+        let address = table.hosts[&table.name].clone();
+        let mut vote = match vote {
+            Some(vote) => vote,
+            None => {
+                let (id, name) = (random_id(), table.name.clone());
+                let member = Member { id, name, address: address.clone(), part: Part::Voter };
+                let state = HostState {
+                    id,
+
+                    mark: (1, journal.tail().next_seq),
+                    members: vec![member],
+                    members_at: 1,
+                    removed: retired_members(&RealDisk, data)?,
+                    ..HostState::default()
+                };
+                StoredVote::create(&RealDisk, data, state).context("cannot begin a cluster")?
+            }
+        };
+        let is_process = durability != Durability::Disk;
+        if vote.begin_life(&boot(), is_process, random_id()).context("cannot write cluster.vote")? {
+            tracing::warn!(
+                "cluster: this machine has lost power, and with durability `process` this host may \
+                 have forgotten what it had confirmed. It takes part again once the others have a \
+                 leader"
+            );
+        }
+        let starts =
+            vote.record_start(utc_now_ns(), random_id()).context("cannot write cluster.vote")?;
+        let shared = Arc::<Shared>::default();
+        let (id, name, rules) = (vote.state.id, table.name.clone(), RULES_VERSION);
+        let own = Hello {
+            id,
+            name,
+            address,
+            rules,
+            reads_answers: true,
+            log,
+            starts,
+            time: 0,
+            version: app::VERSION.into(),
+        };
+        let (network, entrance) = TcpNetwork::new(own, key.clone(), bell, Arc::clone(&shared))?;
+        let others = table.hosts.iter().filter(|(name, _)| **name != table.name);
+        let hosts: Vec<String> = others.map(|(_, address)| address.clone()).collect();
+        let settings = Settings {
+            kept_bytes: KEPT_BYTES,
+            tick_ns: table.election_ms * 1_000_000 / ELECTION_TICKS as u64,
+            election_ticks: ELECTION_TICKS,
+            rules,
+        };
+        let network: Box<dyn network::Network> = Box::new(network);
+        let old = Box::new(FromLogStream::new(Source { hosts: hosts.clone(), key: key.clone() }));
+        let (mut replica, batch) =
+            Replica::open(journal, vote, begun_batch, network, old, Arc::clone(&shared), settings)?;
+        replica.set_fitness_limits(FitnessLimits {
+            stall_ns: stall_ms.saturating_mul(1_000_000),
+            clock_skew_ns: table.clock_skew_ms * 1_000_000,
+        });
+        probes::start(Arc::clone(&shared), key, hosts, data.into());
+        Ok((replica, batch, Links { entrance, shared }))
+    }
+}

@@ -1,0 +1,132 @@
+//! Asks the other hosts for their status, each on a cold thread of its own.
+//!
+//! Raft connects followers only with the leader. Probes give every host the state, clock and address
+//! of every other, and tell it if the others have removed it or know that it was rolled back.
+
+use std::collections::HashMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::thread::{JoinHandle, sleep};
+use std::time::{Duration, Instant};
+use storage::log_stream::subscription::status_of;
+use storage::membership::clocks::Offset;
+use storage::membership::members::Hello;
+use storage::membership::status::Fault;
+use storage::membership::{Shared, Status};
+use sys::RealDisk;
+use sys::tcp::encrypted::SharedKey;
+use sys::threads::clock::{monotonic_ns, utc_now_ns};
+use sys::threads::thread::spawn;
+
+const INTERVAL: Duration = Duration::from_millis(250);
+
+/// A host whose probe takes longer counts as unreachable.
+const TIMEOUT: Duration = Duration::from_secs(1);
+
+/// For how long the last known clock of an unreachable host counts.
+const CLOCK_MEMORY: Duration = Duration::from_secs(3600);
+
+struct Prober {
+    shared: Arc<Shared>,
+    key: SharedKey,
+    data: PathBuf,
+}
+
+/// Probes the members and the `configured` addresses for the life of the process.
+pub(super) fn start(shared: Arc<Shared>, key: SharedKey, configured: Vec<String>, data: PathBuf) {
+    let prober = Arc::new(Prober { shared, key, data });
+    spawn("probes", move || {
+        let (shared, mut clocks) = (&prober.shared, LostClocks::new());
+        let mut running = HashMap::<String, (JoinHandle<()>, Instant)>::new();
+        loop {
+            let status = shared.status();
+            let members = status
+                .members
+                .iter()
+                .filter(|member| member.id != status.id)
+                .map(|member| &member.address);
+            let addresses: Vec<&String> = members.chain(&configured).collect();
+            running.retain(|address, (probe, since)| {
+                if !addresses.contains(&address)
+                    || !probe.is_finished() && since.elapsed() > TIMEOUT
+                {
+                    shared.set_peer(address, None);
+                }
+                !probe.is_finished()
+            });
+            for address in addresses {
+                let (prober, address) = (Arc::clone(&prober), address.clone());
+                running.entry(address.clone()).or_insert_with(|| {
+                    (spawn("probe", move || prober.probe(&address)), Instant::now())
+                });
+            }
+            sleep(INTERVAL);
+            clocks.update(shared);
+        }
+    });
+}
+
+impl Prober {
+    fn probe(&self, address: &str) {
+        let (shared, sent) = (&self.shared, monotonic_ns());
+        let peer = status_of(address, &self.key).ok().flatten();
+        let (error_ns, now, status) = ((monotonic_ns() - sent) / 2, utc_now_ns(), shared.status());
+        let peer = peer.filter(|peer| peer.founder.is_none() && peer.id != status.id);
+        if let Some(peer) = &peer {
+            self.check_own_standing(&status, peer);
+            if let Some(hello) = peer.hello.as_ref().filter(|hello| {
+                status.member(hello.id).is_some() && status.objection_to(hello).is_none()
+            }) {
+                let ns = hello.time.wrapping_sub(now - error_ns).cast_signed();
+                shared.clocks().insert(peer.id, Offset { ns, error_ns });
+                shared.hello(hello.clone());
+            }
+        }
+        shared.set_peer(address, peer);
+    }
+
+    fn check_own_standing(&self, status: &Status, peer: &Status) {
+        let Some(own) = &status.hello else { return };
+        let its_log = super::checks::log_of(peer);
+        if peer.removed.contains(&own.id) {
+            self.shared.set_fault(Fault::Removed);
+        } else if peer.starts.get(&own.id).is_some_and(|seen| own.has_forgotten(*seen)) {
+            self.shared.set_fault(Fault::RolledBack);
+        } else if let Some(log) = its_log.filter(|_| {
+            its_log != own.log && peer.id == status.leader && peer.chain == status.chain
+        }) {
+            // Members that were upgraded across a change of the members have derived different ids.
+            match log.write(&RealDisk, &self.data) {
+                Ok(()) => self.shared.set_own(Hello { log: its_log, ..own.clone() }),
+                Err(error) => tracing::warn!("cluster: cannot store the leader's log id: {error}"),
+            }
+        }
+    }
+}
+
+/// Keeps the clocks of unreachable hosts usable, so that two survivors still know which is wrong.
+struct LostClocks {
+    /// UTC minus the monotonic clock. It changes when this host's clock is stepped.
+    epoch_ns: u64,
+    since: HashMap<u64, Instant>,
+}
+
+impl LostClocks {
+    fn new() -> Self {
+        Self { epoch_ns: utc_now_ns().wrapping_sub(monotonic_ns()), since: HashMap::new() }
+    }
+
+    fn update(&mut self, shared: &Shared) {
+        let before = std::mem::replace(self, Self::new());
+        let step_ns = self.epoch_ns.wrapping_sub(before.epoch_ns).cast_signed();
+        shared.clocks().retain(|id, offset| {
+            if shared.peer(*id).is_some() {
+                return true;
+            }
+            offset.ns = offset.ns.saturating_sub(step_ns);
+            let since = before.since.get(id).copied().unwrap_or_else(Instant::now);
+            self.since.insert(*id, since);
+            since.elapsed() < CLOCK_MEMORY
+        });
+    }
+}

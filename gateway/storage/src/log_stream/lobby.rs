@@ -1,0 +1,57 @@
+//! The log stream port of a host that has no log yet. It only reports its status, so that the hosts
+//! of a new cluster can agree on a founder.
+
+use crate::log_stream::messages::Kind;
+use crate::membership::Shared;
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread::JoinHandle;
+use std::time::Duration;
+use sys::tcp::encrypted::{EncryptedListener, SharedKey, Unproven};
+use sys::threads::thread::spawn;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Listens until it is dropped.
+pub struct Lobby {
+    stop: Arc<AtomicBool>,
+    thread: Option<JoinHandle<()>>,
+}
+
+impl Lobby {
+    /// Reports the status in `shared`.
+    ///
+    /// # Errors
+    /// The address cannot be used.
+    pub fn open(address: SocketAddr, key: SharedKey, shared: Arc<Shared>) -> io::Result<Self> {
+        let (listener, _) = EncryptedListener::open(address)?;
+        let stop = Arc::<AtomicBool>::default();
+        let stopped = Arc::clone(&stop);
+        let thread = spawn("lobby", move || {
+            while !stopped.load(Ordering::Acquire) {
+                let Some((peer, _)) = listener.accept(POLL_INTERVAL) else { continue };
+                let (key, shared) = (key.clone(), Arc::clone(&shared));
+                spawn("follower", move || drop(respond(peer, &key, &shared)));
+            }
+        });
+        Ok(Self { stop, thread: Some(thread) })
+    }
+}
+
+impl Drop for Lobby {
+    fn drop(&mut self) {
+        self.stop.store(true, Ordering::Release);
+        let _ = self.thread.take().map(JoinHandle::join);
+    }
+}
+
+fn respond(peer: Unproven, key: &SharedKey, shared: &Shared) -> io::Result<()> {
+    let (mut sender, mut receiver) = peer.prove(key)?;
+    if receiver.receive(REQUEST_TIMEOUT)? == Some(&[Kind::Status as u8]) {
+        sender.put(&[&[Kind::Status as u8], &serde_json::to_vec(&shared.status())?])?;
+    }
+    sender.flush()
+}
