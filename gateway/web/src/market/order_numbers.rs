@@ -4,17 +4,17 @@
 //! JavaScript. So `orderId` is `generation × slots + slot`, where `slots` is the venue's first
 //! `orders_max`. Slots that were added later have a range of their own: no order is renumbered.
 
+use admin::entity::FIRST_ORDERS_MAX;
 use engine::Engine;
 use engine::state::orders::table::OrderId;
 
-/// The catalog entry with that first `orders_max`. Logs of earlier rules have none.
-const FIRST_ORDERS_MAX: &[u8] = b"first-orders-max";
 /// Start of the second range, and its number of slots.
 const EXTENDED: u64 = 1 << 52;
 const EXTENDED_SLOTS: u64 = 1 << 28;
 
 pub(super) fn slots(engine: &Engine) -> u64 {
-    let entry = engine.admin().catalog.get(FIRST_ORDERS_MAX);
+    // Logs of earlier rules have no such entry.
+    let entry = engine.admin().catalog.get(FIRST_ORDERS_MAX.as_bytes());
     let first = entry.and_then(|entry| str::from_utf8(&entry.value).ok()?.parse().ok());
     first.unwrap_or(engine.limits().orders_max as u64).max(1)
 }
