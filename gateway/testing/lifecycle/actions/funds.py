@@ -1,0 +1,56 @@
+"""Ledger entries of every kind, and those that must be rejected."""
+
+from actions.registry import action
+from actions.trading import cross
+from clients.commands import adjust, ledger
+from model.amounts import ONE
+from world import World
+
+
+def fund(world: World, account: str, asset: str) -> None:
+    """Deposits more than trading can use up."""
+    world.execute(ledger("deposit", 10**7 * ONE, asset, world.name("ref-"), {"to": account}))
+
+
+@action()
+def move_funds(world: World) -> None:
+    payer, payee = (member.account for member in world.random.sample(world.members, 2))
+    asset, amount, reference = (
+        world.random.choice(["USD", "BTC"]),
+        world.random.randint(1, 99 * ONE),
+        world.name("ref-"),
+    )
+    deposit = ledger("deposit", amount, asset, reference, {"to": payer})
+    world.execute(deposit)
+    world.execute(deposit, "AlreadyBooked")
+    world.execute(ledger("deposit", amount + 1, asset, reference, {"to": payer}), "ReferenceReused")
+    world.execute(ledger("transfer", 2 * amount, asset, world.name("ref-"), {"from": payer, "to": payee}))
+    available = world.model.funds.balances[payee, asset] - world.model.trading.reserved()[payee, asset]
+    reference = world.name("ref-")
+    world.execute(ledger("withdrawal", available + 1, asset, reference, {"from": payee}), "InsufficientBalance")
+    world.execute(ledger("withdrawal", amount, asset, reference, {"from": payee}))
+
+
+@action()
+def hold_funds(world: World) -> None:
+    """A part stays held for the rest of the run."""
+    account, hold, part = world.member().account, world.name("ref-"), world.random.randint(1, 99 * ONE)
+    world.execute(ledger("hold", 3 * part, "USD", hold, {"from": account}))
+    from_hold = {"from": account, "hold": hold}
+    world.execute(ledger("release", part, "USD", world.name("ref-"), from_hold))
+    world.execute(ledger("withdrawal", part, "USD", world.name("ref-"), from_hold))
+    world.execute(ledger("release", part + 1, "USD", world.name("ref-"), from_hold), "InsufficientBalance")
+
+
+@action()
+def pay_out_fees(world: World) -> None:
+    while world.model.funds.fees["USD"] < 100:
+        cross(world)
+    for payee in ({"to": world.member().account}, {}):
+        world.execute(ledger("fee-payout", world.model.funds.fees["USD"] // 10, "USD", world.name("ref-"), payee))
+
+
+@action("cli")
+def adjust_without_reference(world: World) -> None:
+    for verb in ("deposit", "withdraw"):
+        world.execute(adjust(verb, world.random.randint(1, 99 * ONE), "USD", world.member().account))

@@ -1,0 +1,54 @@
+"""Market operations: auctions, mass actions and busts."""
+
+from actions.registry import action
+from actions.trading import MID, PRICE_STEP, accepted, bid, cancels, cross, rejected
+from clients.commands import market, mass_action
+from expect import require, same
+from model.amounts import decimal
+from model.trading import Order
+from world import World
+
+
+@action()
+def hold_auction(world: World) -> None:
+    symbol, fills = world.random.choice(world.symbols), len(world.model.trading.fills)
+    price = decimal(MID + world.random.randint(-3, 3) * PRICE_STEP)
+    world.execute(market("phase", instrument=symbol, phase="opening-auction"))
+    world.execute(market("reference", instrument=symbol, price=price))
+    row = next(row for row in world.admin.show("instruments") if row["symbol"] == symbol)
+    same("phase and reference price", (row["phase"], row["reference"]), ("OpeningAuction", price))
+    cross(world, symbol)
+    same("fills during the call phase", len(world.model.trading.fills), fills)
+    world.execute(market("phase", instrument="*", phase="continuous"))
+    world.settle()
+    require(len(world.model.trading.fills) > fills, "the auction ended without a trade")
+
+
+@action()
+def cancel_and_block(world: World) -> None:
+    member = world.member()
+    firm = str(member.firm)
+    targets = {"session": member.sbe.name, "user": firm, "firm": firm, "account": member.account, "everyone": ""}
+    scope = world.random.choice(list(targets))
+
+    def is_in_scope(order: Order) -> bool:
+        if scope == "session":
+            return order.terms.session == member.sbe.name
+        return scope == "everyone" or order.account == member.account
+
+    for verb in ("block", "cancel", "kill"):
+        accepted(world, bid(world, member.sbe))
+        cancels(world, mass_action(verb, scope, targets[scope]), (lambda _: False) if verb == "block" else is_in_scope)
+        if verb != "cancel":
+            rejected(world, bid(world, member.sbe), "Blocked")
+            world.execute(mass_action("unblock", scope, targets[scope]))
+
+
+@action()
+def bust_trade(world: World) -> None:
+    cross(world)
+    trade_id = max(world.model.trading.trades())
+    world.execute(market("bust", trade_id=trade_id))
+    world.execute(market("bust", trade_id=trade_id), "UnknownTrade")
+    world.settle()
+    require(trade_id in world.model.trading.busted, f"no client was told of the bust of trade {trade_id}")

@@ -1,0 +1,93 @@
+"""The operator's view. It never lags: a read sees every confirmed write."""
+
+from collections import Counter
+
+from checks.registry import check
+from expect import Json, require, same
+from model.amounts import nonzero, units
+from model.reference import COLLECTIONS, comparable, id_of
+from world import SECRET_PREFIX, World
+
+
+def by_account(rows: list[Json], key: str, column: str) -> dict[tuple[str, str], int]:
+    return nonzero({(f"{row['firm']}/{row['account']}", row[key]): units(row[column]) for row in rows})
+
+
+@check(every_step=True)
+def balances(world: World) -> None:
+    rows = world.admin.show("balances")
+    same("balances", by_account(rows, "asset", "balance"), nonzero(world.model.funds.balances))
+    same("reserved funds", by_account(rows, "asset", "reserved"), nonzero(world.model.trading.reserved()))
+
+
+@check()
+def positions_and_fees(world: World) -> None:
+    positions = by_account(world.admin.show("positions"), "symbol", "position")
+    same("positions", positions, nonzero(world.model.trading.positions))
+    funds, rows = world.model.funds, world.admin.show("fees")
+    totals = funds.fees.copy()
+    for (_, asset), amount in funds.balances.items():
+        totals[asset] += amount
+    for column, expected in (("fees", funds.fees), ("netDeposits", totals)):
+        same(column, nonzero({row["asset"]: units(row[column]) for row in rows}), nonzero(expected))
+
+
+@check()
+def open_orders(world: World) -> None:
+    amounts = ("price", "quantity", "filled")
+    found = {
+        int(row["orderId"]): (row["session"], row["clOrdId"], *(units(row[name]) for name in amounts))
+        for row in world.admin.show("orders")
+    }
+    expected = {
+        order_id: (order.terms.session, order.terms.cl_ord_id, order.terms.price, order.terms.qty, order.filled)
+        for order_id, order in world.model.trading.open_orders().items()
+    }
+    same("open orders", found, expected)
+
+
+@check()
+def ledger(world: World) -> None:
+    """Looks up the newest entry, the newest hold and a random entry."""
+    funds = world.model.funds
+    references = list(funds.entries)
+    for reference in [references[-1], *list(funds.held)[-1:], world.random.choice(references)]:
+        booking = world.admin.query(f"get ledger {reference}", f"ledger/{reference}")
+        same(f"ledger entry {reference}", booking["entry"], funds.entries[reference])
+        same(f"amount held by {reference}", units(booking.get("held", "0")), funds.held[reference])
+
+
+@check()
+def reference_data(world: World) -> None:
+    same("reference data", world.admin.entities(), world.model.reference.entities)
+    tables = world.admin.query("export", "export")
+    require(SECRET_PREFIX not in str(tables), "the export contains a secret")
+    for kind in COLLECTIONS:
+        exported = {id_of(kind, fields): comparable(fields) for fields in tables.get(kind.replace("-", "_"), [])}
+        same(f"export of {kind}", exported, world.model.reference.of_kind(kind))
+
+
+@check(may_lag=True)
+def drift(world: World) -> None:
+    """Ignores `pending`: after one host has reloaded its file, the others list the reverse change there."""
+    found = {host["host"]: host["problems"] for host in world.admin.query("drift", "drift")["hosts"]}
+    same("problems of the hosts' files", found, {host.name: [] for host in world.rig.hosts})
+
+
+@check()
+def audit_trail(world: World) -> None:
+    compare_audit("audit trail", world, world.admin.items("audit", "audit", limit=100))
+
+
+def compare_audit(subject: str, world: World, entries: list[Json]) -> None:
+    """Each request appears once, as its sender saw it. Only the hosts' files add further entries."""
+    require(SECRET_PREFIX not in str(entries), f"the {subject} contains a secret")
+    entries = [
+        entry for entry in entries if entry["result"] != "Interrupted" and not entry["author"].startswith("file@")
+    ]
+    same(subject, Counter(entry["request_id"] for entry in entries), Counter(list(world.model.requests)))
+    for entry in entries:
+        request = world.model.requests[entry["request_id"]]
+        require(entry["author"].startswith(request.author_prefix), f"wrong author in the {subject}: {entry}")
+        for field in ("sequence", "result", "affected", "changes"):
+            same(f"{subject}, {field} of {entry['request_id']}", entry[field], request.response.get(field, []))

@@ -1,0 +1,34 @@
+"""Requires that a run has exercised what it is meant to exercise."""
+
+from itertools import product
+
+from clients.admin import CHANNELS
+from clients.commands import STATUS_VERBS
+from expect import require, same
+from model.reference import COLLECTIONS, SETTINGS
+from world import World
+
+ON_BOTH_CHANNELS = [
+    *(f"create {kind}" for kind in COLLECTIONS),
+    *(f"set {kind}" for kind in [*COLLECTIONS, *SETTINGS] if kind != "asset"),  # An asset has only a status.
+    *(f"{verb} {kind}" for verb in STATUS_VERBS.values() for kind in COLLECTIONS if kind != "hours"),
+    *(f"ledger {kind}" for kind in ("deposit", "withdrawal", "transfer", "hold", "release", "fee-payout")),
+    *("phase", "reference", "cancel", "block", "kill", "unblock", "bust", "disconnect", "sequence"),
+    *("apply", "dry run", "get", "list", "show", "audit", "export", "drift"),
+]
+CLI_ONLY = ["deposit", "withdraw", "add-instruments", "reload-secrets", "status", "timings", "log-level"]
+
+
+def verify(world: World) -> None:
+    admin, rig = world.admin, world.rig
+    required = {*product(CHANNELS, ON_BOTH_CHANNELS), *product(["cli"], CLI_ONLY)}
+    same("admin commands that never succeeded", sorted(required - admin.succeeded), [])
+    _, document = admin.call(rig.proxy.http, admin.token, "GET openapi.json")
+    routes = {
+        f"{method.upper()} {path.removeprefix('/admin/v1').split('/')[1]}"
+        for path, methods in document["paths"].items()
+        for method in methods
+    }
+    same("routes of the admin API without an action or a check", sorted(routes - admin.routes), [])
+    for host in rig.hosts:
+        require(rig.first_segment not in host.segments(), f"host {host.name} still has the first log segment")

@@ -1,0 +1,92 @@
+"""Plants faults that the checks must find. Each is undone, after which the same checks must pass."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from functools import partial
+
+from actions.trading import MID, accepted, bid
+from checks import admin, credentials, feed, records, web
+from checks.registry import Compare
+from clients.commands import Command, change, ledger
+from expect import Mismatch, eventually, wait_for
+from model.trading import Report
+from rig import FILE_PASSWORD
+from world import World
+
+
+@contextmanager
+def unnoticed_deposit(world: World) -> Iterator[list[Compare]]:
+    with _unnoticed(world, ledger("deposit", 1, "USD", world.name("ref-"), {"to": world.member().account})):
+        yield [admin.balances, admin.positions_and_fees, web.balances, records.balances, records.bookings]
+
+
+@contextmanager
+def unnoticed_tick_change(world: World) -> Iterator[list[Compare]]:
+    with _unnoticed(world, change("instrument", "BTC-USD", tick="0.005")):
+        audit_trails: list[Compare] = [admin.audit_trail, records.audit_trail]
+        yield [admin.reference_data, feed.instruments, web.instruments, records.reference_data, *audit_trails]
+
+
+@contextmanager
+def lost_fill(world: World) -> Iterator[list[Compare]]:
+    member, deliver = world.member(), world.model.trading.apply
+    lost: list[Report] = []
+    # Sweeps the offers, so that the next sell order fills completely against this bid.
+    offered = sum(order.leaves for order in world.model.trading.open_orders().values())
+    sweep = bid(world, member.sbe, price=2 * MID)
+    accepted(world, replace(sweep, qty=sweep.qty + offered))
+    world.settle()
+    member.fix.on_report = lambda report: lost.append(report) if report.kind == "Trade" else deliver(report)
+    accepted(world, replace(bid(world, member.fix, price=2 * MID), side="Sell"))
+    world.settle()
+    member.fix.on_report = deliver
+    of_web: list[Compare] = [web.books, web.open_orders, web.own_fills]
+    yield [admin.balances, admin.open_orders, feed.books_and_trades, records.orders, *of_web]
+    deliver(*lost)
+
+
+@contextmanager
+def deleted_record(world: World) -> Iterator[list[Compare]]:
+    trade_id, side = world.random.choice(list(world.model.trading.fills))
+    (row,) = records.sql(world, "DELETE FROM fills WHERE trade_id = ? AND side = ? RETURNING *", trade_id, side)
+    yield [records.trades]
+    records.sql(world, f"INSERT INTO fills VALUES ({', '.join('?' * len(row))})", *row)
+
+
+@contextmanager
+def resurrected_password(world: World) -> Iterator[list[Compare]]:
+    session = world.sessions["FIX1"]
+    current, session.secret = session.secret, FILE_PASSWORD
+    world.execute(change("session", session.name, password=FILE_PASSWORD))
+    yield [credentials.revoked]
+    world.execute(change("session", session.name, password=current))
+    session.secret = current
+
+
+def verify(world: World) -> None:
+    for fault in (unnoticed_deposit, unnoticed_tick_change, lost_fill, deleted_record, resurrected_password):
+        with fault(world) as checks:
+            for check in checks:
+                subject = f"{check.__module__}.{check.__name__} to find the planted {fault.__name__}"
+                wait_for(subject, partial(_fails, check, world))
+        for check in checks:
+            eventually(partial(check, world))
+        print(f"found the planted {fault.__name__}")
+
+
+@contextmanager
+def _unnoticed(world: World, command: Command) -> Iterator[None]:
+    """Executes a command, but tells the model only afterwards."""
+    request_id = world.name("request-")
+    response = world.admin.send(command, request_id)
+    yield
+    world.record(request_id, command, response)
+
+
+def _fails(check: Compare, world: World) -> bool:
+    try:
+        check(world)
+    except Mismatch:
+        return True
+    return False

@@ -1,0 +1,97 @@
+"""Sends admin requests through the CLI on any host, or through haproxy, until the outcome is final."""
+
+import json
+from collections import Counter
+from random import Random
+from urllib.parse import urlencode
+
+from clients.commands import Command, assignments, path_of
+from clients.transport import request
+from expect import Json, require, wait_for
+from model.reference import COLLECTIONS, SETTINGS, comparable, id_of
+from rig import Rig
+from rig.process import Host
+
+CHANNELS = ("cli", "http")
+
+
+class Admin:
+    def __init__(self, rig: Rig, seed: int) -> None:
+        self.rig, self.random = rig, Random(seed)
+        self.channel, self.token = "cli", ""
+        self.next_host: Host | None = None  # Of the next attempt through the CLI; otherwise a random one.
+        self.outcomes: Counter[str] = Counter()
+        self.succeeded: set[tuple[str, str]] = set()  # Channel and label.
+        self.routes: set[str] = set()  # Method and first path segment.
+
+    def channel_of(self, command: Command) -> str:
+        return self.channel if command.route else "cli"
+
+    def send(self, command: Command, request_id: str = "", *, dry_run: bool = False) -> Json:
+        channel = self.channel_of(command)
+
+        def attempt() -> Json:
+            response = (self._cli if channel == "cli" else self._http)(command, request_id, dry_run)
+            if request_id:
+                self.outcomes[response["outcome"]] += 1
+                with (self.rig.directory / "admin.messages").open("a") as file:
+                    print(channel, request_id, *command.words, "->", response, file=file)
+            if response.get("outcome") in ("unavailable", "unknown"):
+                raise ConnectionError(response)
+            return response
+
+        response = wait_for(" ".join(command.words), attempt)
+        if response["ok"]:
+            self.succeeded.add((channel, "dry run" if dry_run else command.label))
+        return response
+
+    def query(self, words: str, path: str, **paging: object) -> Json:
+        route = f"GET {path}?{urlencode(paging)}".rstrip("?")
+        response = self.send(Command(words.split()[0], words.split() + assignments(paging), route))
+        require(response["ok"], f"{words}: {response}")
+        return dict(response.get("data", response))
+
+    def items(self, words: str, path: str, **paging: object) -> list[Json]:
+        """All pages of a list."""
+        page = self.query(words, path, **paging)
+        rest = self.items(words, path, **(paging | {"after": page["next"]})) if "next" in page else []
+        return [*page["items"], *rest]
+
+    def show(self, name: str) -> list[Json]:
+        table = self.query(f"show {name}", f"state/{name}", **({"limit": 1000} if self.channel == "http" else {}))
+        require(not table["more"], f"the table {name} has outgrown one page")
+        return list(table["rows"])
+
+    def entities(self) -> dict[tuple[str, str], Json]:
+        found = [(kind, self.query(f"get {kind}", kind)) for kind in SETTINGS]
+        found += [(kind, item) for kind in COLLECTIONS for item in self.items(f"list {kind}", path_of(kind), limit=10)]
+        return {(kind, id_of(kind, fields)): comparable(fields) for kind, fields in found}
+
+    def call(self, port: int, token: str, route: str, body: Json | None = None) -> tuple[int, Json]:
+        """A request with any token. It has no request id, so it must be a query or a dry run."""
+
+        def attempt() -> tuple[int, Json] | None:
+            status, response = self._exchange(port, route, {"Authorization": f"Bearer {token}"}, body)
+            return (status, response) if status < 500 else None
+
+        return wait_for(route, attempt)
+
+    def _cli(self, command: Command, request_id: str, dry_run: bool) -> Json:
+        host, self.next_host = self.next_host or self.random.choice(self.rig.running_hosts()), None
+        options = ["--dry-run"] if dry_run else ["--request-id", request_id] if request_id else []
+        return self.rig.operate(host, *options, *command.words)
+
+    def _http(self, command: Command, request_id: str, dry_run: bool) -> Json:
+        headers = {"Authorization": f"Bearer {self.token}"} | ({"Idempotency-Key": request_id} if request_id else {})
+        route = command.route + ("?dry_run=true" if dry_run else "")
+        status, response = self._exchange(self.rig.proxy.http, route, headers, command.body)
+        require((status == 200) == response["ok"], f"{route}: status {status} for {response}")
+        return response
+
+    def _exchange(self, port: int, route: str, headers: dict[str, str], body: Json | None) -> tuple[int, Json]:
+        method, path = route.split()
+        self.routes.add(route.split("?")[0].split("/")[0])
+        status, text = request(port, method, f"/admin/v1/{path}", headers, json.dumps(body) if body else None)
+        if not text.startswith("{"):
+            raise ConnectionError(f"{status} {text}")  # From haproxy, or the API is not on yet.
+        return status, json.loads(text)

@@ -1,0 +1,65 @@
+"""The customers' REST API (docs/web.md). Reports of its orders go to the key's FIX session."""
+
+import hmac
+import json
+import time
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlencode
+
+from clients.session import ACCEPTED
+from clients.transport import request
+from expect import Json, Mismatch, require, wait_for
+from model.amounts import decimal
+from model.trading import Terms
+
+TIMES_IN_FORCE = {"GoodTillCancel": "GTC", "ImmediateOrCancel": "IOC"}
+CREDENTIAL_ERRORS = {-1022, -2015}
+
+
+@dataclass
+class ApiKey:
+    name: str
+    secret: str
+
+
+def call(port: int, method: str, endpoint: str, key: ApiKey | None, parameters: Json) -> tuple[int, Any]:
+    """Repeats the identical request after a lost connection or a 5xx, as the manual prescribes."""
+    query, headers = urlencode(parameters), {}
+    if key:
+        query = urlencode(parameters | {"timestamp": time.time_ns() // 10**6, "recvWindow": 60_000})
+        query += "&signature=" + hmac.digest(key.secret.encode(), query.encode(), "sha256").hex()
+        headers["X-MBX-APIKEY"] = key.name
+
+    def attempt() -> tuple[int, Any]:
+        status, body = request(port, method, f"/api/v3/{endpoint}?{query}", headers)
+        if status >= 500:
+            raise ConnectionError(f"{status} {body}")
+        return status, json.loads(body)
+
+    return wait_for(f"{method} {endpoint} {parameters}", attempt)
+
+
+def get(port: int, endpoint: str, key: ApiKey | None = None, **parameters: object) -> Any:
+    status, body = call(port, "GET", endpoint, key, parameters)
+    if status != 200:
+        raise Mismatch(f"GET {endpoint} {parameters}: {status} {body}")
+    return body
+
+
+def accepts(port: int, key: ApiKey) -> bool:
+    status, body = call(port, "GET", "account", key, {})
+    require(status == 200 or body["code"] in CREDENTIAL_ERRORS, f"GET account: {status} {body}")
+    return status == 200
+
+
+def place(port: int, key: ApiKey, terms: Terms) -> str:
+    order = {"symbol": terms.symbol, "side": terms.side.upper(), "newClientOrderId": terms.cl_ord_id, "type": "LIMIT"}
+    order |= {"price": decimal(terms.price), "quantity": decimal(terms.qty)}
+    status, body = call(port, "POST", "order", key, order | {"timeInForce": TIMES_IN_FORCE[terms.time_in_force]})
+    return ACCEPTED if status == 200 else str(body)
+
+
+def cancel(port: int, key: ApiKey, terms: Terms) -> str:
+    status, body = call(port, "DELETE", "order", key, {"symbol": terms.symbol, "origClientOrderId": terms.cl_ord_id})
+    return ACCEPTED if status == 200 else str(body)

@@ -1,0 +1,121 @@
+"""An order entry session that survives failovers by its protocol's recovery, never by a reset.
+
+A request blocks until it is answered. Each report reaches `on_report` once and in order.
+"""
+
+import itertools
+import socket
+from abc import ABC, abstractmethod
+from collections.abc import Callable
+from contextlib import suppress
+
+from expect import TIMEOUT_S, Failure, wait_for
+from model.trading import Report, Terms
+from rig import Rig
+
+ACCEPTED = "accepted"
+_request_ids = (f"q{number}" for number in itertools.count())
+
+
+class Session(ABC):
+    secret_field: str
+
+    def __init__(self, rig: Rig, name: str, secret: str, on_report: Callable[[Report], None]) -> None:
+        self.rig, self.name, self.secret, self.on_report = rig, name, secret, on_report
+        self.next_in = self.next_out = 1
+        self.answers: dict[str, str] = {}  # By ClOrdID: ACCEPTED, or the reason for the rejection.
+        self.connection: socket.socket | None = None
+        self.buffer = b""
+
+    def place(self, terms: Terms, replaces: Terms | None = None) -> str:
+        return self._request(terms.cl_ord_id, lambda _: self._send_order(terms, replaces))
+
+    def cancel(self, terms: Terms) -> str:
+        return self._request(next(_request_ids), lambda name: self._send_cancel(name, terms))
+
+    def synchronize(self) -> None:
+        """Receives the reports of everything that has been executed."""
+        self._request(next(_request_ids), self._send_status_request)
+
+    def accepts(self, secret: str) -> bool:
+        """Tries one logon. It logs out first, because the venue refuses any second connection."""
+        if self.connection:
+            with suppress(ConnectionError):
+                self._send_logout()
+            self.await_disconnect()
+        try:
+            self._log_on(secret)
+        except ConnectionError:
+            self._close()
+        return self.connection is not None
+
+    def await_disconnect(self) -> None:
+        with suppress(ConnectionError):
+            while self.connection:
+                self._receive()
+        self._close()
+
+    def _request(self, cl_ord_id: str, send: Callable[[str], None]) -> str:
+        unsent = [cl_ord_id]
+
+        def attempt() -> str:
+            try:
+                if not self.connection:
+                    self._log_on(self.secret)
+                if unsent:
+                    send(unsent.pop())
+                while cl_ord_id not in self.answers:
+                    self._receive()
+            except OSError:
+                self._close()
+                raise
+            return self.answers.pop(cl_ord_id)
+
+        return wait_for(f"the answer to {cl_ord_id} of {self.name}", attempt)
+
+    def _connect(self, port: int) -> None:
+        self.connection = socket.create_connection(("127.0.0.1", port), TIMEOUT_S)
+        self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+
+    def _close(self) -> None:
+        if self.connection:
+            self.connection.close()
+        self.connection, self.buffer = None, b""
+
+    def _write(self, message: bytes) -> None:
+        assert self.connection
+        self.connection.sendall(message)
+
+    def _read_more(self) -> None:
+        assert self.connection
+        try:
+            data = self.connection.recv(65536)
+        except TimeoutError as error:
+            raise Failure(f"{self.name} got neither an answer nor a disconnect") from error
+        if not data:
+            raise ConnectionError("the venue closed the connection")
+        self.buffer += data
+
+    def _trace(self, direction: str, message: object) -> None:
+        with (self.rig.directory / f"{self.name}.messages").open("a") as file:
+            print(direction, message, file=file)
+
+    @abstractmethod
+    def _log_on(self, secret: str) -> None:
+        """Connects to the leader and resends what it lacks. A refusal is a `ConnectionError`."""
+
+    @abstractmethod
+    def _receive(self) -> object:
+        """Handles one message."""
+
+    @abstractmethod
+    def _send_order(self, terms: Terms, replaces: Terms | None) -> None: ...
+
+    @abstractmethod
+    def _send_cancel(self, cl_ord_id: str, terms: Terms) -> None: ...
+
+    @abstractmethod
+    def _send_status_request(self, cl_ord_id: str) -> None: ...
+
+    @abstractmethod
+    def _send_logout(self) -> None: ...

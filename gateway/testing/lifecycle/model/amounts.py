@@ -1,0 +1,25 @@
+"""Prices, quantities and amounts are integers in units of 10^-8."""
+
+from collections.abc import Mapping
+from decimal import Decimal
+
+from expect import T
+
+ONE = 10**8
+
+
+def units(text: str) -> int:
+    return int(Decimal(text) * ONE)
+
+
+def decimal(amount: int) -> str:
+    return f"{Decimal(amount) / ONE:f}"
+
+
+def fee_of(notional: int, ppm: int) -> int:
+    """Rounds towards zero."""
+    return notional * abs(ppm) // 10**6 * (1 if ppm > 0 else -1)
+
+
+def nonzero(amounts: Mapping[T, int]) -> dict[T, int]:
+    return {key: amount for key, amount in amounts.items() if amount}

@@ -1,0 +1,36 @@
+"""Balances, holds and collected fees. Accounts are written `FIRM/NAME`."""
+
+from collections import Counter
+
+from expect import Json
+from model.amounts import units
+
+
+class Funds:
+    def __init__(self) -> None:
+        self.balances: Counter[tuple[str, str]] = Counter()  # By account and asset.
+        self.fees: Counter[str] = Counter()  # By asset.
+        self.entries: dict[str, Json] = {}  # By reference.
+        self.held: Counter[str] = Counter()  # By reference.
+
+    def book(self, entry: Json) -> None:
+        kind, asset, amount = entry["kind"], entry["asset"], units(entry["amount"])
+        if "reference" in entry:
+            self.entries[entry["reference"]] = entry
+        if "hold" in entry:
+            self.held[entry["hold"]] -= amount
+        if "to" in entry:
+            self.balances[entry["to"], asset] += amount
+        if kind in ("withdrawal", "transfer"):
+            self.balances[entry["from"], asset] -= amount
+        elif kind == "hold":
+            self.held[entry["reference"]] = amount
+        elif kind == "fee-payout":
+            self.fees[asset] -= amount
+
+    def holds(self) -> Counter[tuple[str, str]]:
+        """By account and asset."""
+        total: Counter[tuple[str, str]] = Counter()
+        for reference, amount in self.held.items():
+            total[self.entries[reference]["from"], self.entries[reference]["asset"]] += amount
+        return total

@@ -1,0 +1,134 @@
+"""The deployment under test: three hosts, two web instances behind haproxy, and the recorder.
+
+Everything listens on loopback and writes below one directory. Knows nothing of the model.
+"""
+
+import json
+import re
+import subprocess
+import time
+from pathlib import Path
+from string import Template
+
+from clients.transport import is_ready
+from expect import TIMEOUT_S, Json, require, wait_for
+from rig.process import Host, Process, reserve_port
+
+PROJECT = Path(__file__).resolve().parents[4]
+KEY = "text:key-of-the-lifecycle-test-0123456789"
+FILE_PASSWORD = "secret-from-the-configuration-file"
+EXIT_CODES = {"done": 0, "rejected": 1, "unavailable": 1, "unknown": 3}
+
+
+def time_of_day(ahead_s: float) -> str:
+    return time.strftime("%H:%M:%S", time.gmtime(time.time() + ahead_s))
+
+
+class Rig:
+    def __init__(self, binaries: Path, haproxy: str, directory: Path) -> None:
+        self.directory, self.program = directory, binaries / "portcullis"
+        self.database, self.key_file = directory / "records.db", directory / "reloaded.key"
+        self.hosts = [Host(directory, name) for name in "abc"]
+        self.webs = [Process(directory, name) for name in ("web1", "web2")]
+        self.proxy, self.recorder = Process(directory, "haproxy"), Process(directory, "recorder")
+        self.processes = [*self.hosts, self.recorder, *self.webs, self.proxy]
+        self.feed = {name: f"239.255.43.1:{reserve_port()}" for name in ("line_a", "line_b", "snapshots")}
+        self.streams = [f"127.0.0.1:{host.stream}" for host in self.hosts]
+        self.first_segment = ""
+        self._configure_hosts()
+        self._configure_webs(binaries / "portcullis-web")
+        self._configure_recorder(binaries / "portcullis-records")
+        self._configure_proxy(haproxy)
+
+    def start(self) -> None:
+        self.hosts[0].start("--first-host")
+        self.first_segment = self.leader().segments()[0]
+        self.heal()
+
+    def heal(self) -> None:
+        """Starts what is stopped, and waits for three voters and for the web instances."""
+        for process in self.processes:
+            if not process.child:
+                process.start()
+            if process is self.recorder:
+                wait_for("the database", self.database.exists)
+        wait_for("three voters without lag", self._has_three_voters)
+        wait_for("the web instances", lambda: all(is_ready(web.http) for web in [*self.webs, self.proxy]))
+
+    def stop(self) -> None:
+        for process in reversed(self.processes):
+            process.stop()
+
+    def running_hosts(self) -> list[Host]:
+        for process in self.processes:
+            process.require_no_exit()
+        return [host for host in self.hosts if host.child]
+
+    def leader(self) -> Host:
+        return wait_for("a leader", lambda: next((host for host in self.running_hosts() if is_ready(host.http)), None))
+
+    def followers(self) -> list[Host]:
+        leader = self.leader()
+        return [host for host in self.running_hosts() if host is not leader]
+
+    def run(self, *words: str | Path, stdin: str = "") -> subprocess.CompletedProcess[str]:
+        return subprocess.run([self.program, *words], input=stdin, text=True, capture_output=True, timeout=TIMEOUT_S)
+
+    def operate(self, host: Host, *words: str) -> Json:
+        """One run of `portcullis operate`."""
+        done = self.run("operate", "--data", host.data, "--json", *words)
+        require(done.stdout.startswith("{"), f"no JSON response: {done}")
+        response: Json = json.loads(done.stdout)
+        if "outcome" in response:
+            require(done.returncode == EXIT_CODES[response["outcome"]], f"wrong exit code: {done}")
+        return response
+
+    def members(self, host: Host) -> list[Json]:
+        """The cluster as this host sees it; empty while it starts."""
+        return list(self.operate(host, "cluster").get("cluster", {}).get("hosts", []))
+
+    def _has_three_voters(self) -> bool:
+        states = [(member["part"], member["batchesBehind"]) for member in self.members(self.leader())]
+        views = ([member["part"] for member in self.members(host)] for host in self.followers())
+        return states == [("voter", 0)] * 3 and all(view == ["voter"] * 3 for view in views)
+
+    def _configure_hosts(self) -> None:
+        self.key_file.touch(0o600)
+        self.key_file.write_text(FILE_PASSWORD)
+        template = Template(Path(__file__).with_name("host.toml").read_text())
+        shared = self.feed | {
+            "key": KEY,
+            "key_file": str(self.key_file),
+            "day_end": time_of_day(12 * 3600),
+            "members": ", ".join(f'{host.name} = "127.0.0.1:{host.stream}"' for host in self.hosts),
+            "password": FILE_PASSWORD,
+            "password_hash": self.run("hash-password", stdin=FILE_PASSWORD).stdout.strip(),
+        }
+        for host in self.hosts:
+            host.file.write_text(template.substitute(vars(host) | shared))
+            host.command = [self.program, "serve", host.file]
+
+    def _configure_webs(self, program: Path) -> None:
+        hosts = [f"127.0.0.1:{host.fix}" for host in self.hosts]
+        for web in self.webs:
+            session = web.name.upper()
+            web.file.write_text(f'[venue]\nhosts = {hosts}\nsession = "{session}"\npassword = "text:{FILE_PASSWORD}"\n')
+            web.command = [program, "--listen", f"127.0.0.1:{web.http}", "--from", ",".join(self.streams)]
+            web.command += ["--key", KEY, "--secrets-key", KEY, "--accounts", web.file, "--records", self.database]
+
+    def _configure_recorder(self, program: Path) -> None:
+        self.recorder.file.write_text(
+            f'data = "recorder"\nlisten = "127.0.0.1:{self.recorder.http}"\n'
+            f'[venue]\nhosts = {self.streams}\nkey = "{KEY}"\n'
+            f'[[store]]\nname = "sqlite"\nsqlite = "{self.database}"\n'
+        )
+        self.recorder.command = [program, "run", self.recorder.file]
+
+    def _configure_proxy(self, program: str) -> None:
+        """The manual's example, with this rig's addresses."""
+        ports = [process.http for process in [self.proxy, *self.webs]]
+        example = (PROJECT / "docs/examples/haproxy.cfg").read_text()
+        text = re.sub(r"(?m)^( +(?:bind|server \w+)) \S+", lambda line: f"{line[1]} 127.0.0.1:{ports.pop(0)}", example)
+        require(not ports, "the example of haproxy must have one `bind` and two servers")
+        self.proxy.file.write_text(f"global\n    maxconn 256\n{text}")
+        self.proxy.command = [program, "-f", self.proxy.file]

@@ -1,0 +1,75 @@
+"""Child processes with a log file each, and loopback ports for them."""
+
+import errno
+import random
+import signal
+import socket
+import subprocess
+from pathlib import Path
+
+from expect import TIMEOUT_S, require
+
+_reservations: list[socket.socket] = []
+
+
+def reserve_port() -> int:
+    """A port below the ephemeral range. It stays bound, so that no other run takes it during a restart."""
+    while True:
+        port, holder = random.SystemRandom().randrange(10_000, 32_000), socket.socket()
+        try:
+            holder.bind(("127.0.0.1", port))
+            with socket.socket(type=socket.SOCK_DGRAM) as udp:
+                udp.bind(("127.0.0.1", port))
+        except OSError as error:
+            holder.close()
+            if error.errno != errno.EADDRINUSE:
+                raise
+            continue
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # Lets the server bind it too.
+        _reservations.append(holder)
+        return port
+
+
+class Process:
+    """A server that runs in `directory` and answers HTTP at the port `http`."""
+
+    def __init__(self, directory: Path, name: str) -> None:
+        self.directory, self.name, self.http = directory, name, reserve_port()
+        self.file, self.log = directory / f"{name}.conf", directory / f"{name}.log"
+        self.command: list[str | Path] = []
+        self.child: subprocess.Popen[bytes] | None = None
+
+    def start(self, *options: str) -> None:
+        with self.log.open("ab") as log:
+            command = [*self.command, *options]
+            self.child = subprocess.Popen(command, cwd=self.directory, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def send_signal(self, number: signal.Signals) -> None:
+        assert self.child
+        self.child.send_signal(number)
+
+    def stop(self, *, gracefully: bool = False) -> None:
+        if child := self.child:
+            self.child = None
+            try:
+                child.send_signal(signal.SIGTERM if gracefully else signal.SIGKILL)
+                child.wait(TIMEOUT_S)
+            finally:
+                child.kill()
+
+    def require_no_exit(self) -> None:
+        # Another thread may be stopping it.
+        if (child := self.child) and child.poll() is not None:
+            require(child is not self.child, f"{self.name} exited with status {child.returncode}; see {self.log}")
+
+
+class Host(Process):
+    """A member of the cluster."""
+
+    def __init__(self, directory: Path, name: str) -> None:
+        super().__init__(directory, name)
+        self.data = directory / name
+        self.fix, self.sbe, self.stream, self.replay = (reserve_port() for _ in range(4))
+
+    def segments(self) -> list[str]:
+        return sorted(file.name for file in self.data.glob("journal/*.log"))
