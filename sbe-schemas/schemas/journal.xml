@@ -30,7 +30,8 @@
     <type name="Asset" primitiveType="char" length="8" description="Currency or other asset, NUL padded; empty: none"/>
     <type name="TestReqId" primitiveType="char" length="64" description="TestReqID (112), NUL padded"/>
     <type name="MsgType" primitiveType="char" length="8" description="MsgType (35), NUL padded"/>
-    <type name="AdminText" primitiveType="char" length="64" description="A request id, author or ledger reference, NUL padded"/>
+    <type name="AdminText" primitiveType="char" length="64" description="A request id or author, NUL padded"/>
+    <type name="LedgerReference" primitiveType="char" length="128" description="NUL padded"/>
     <type name="HostName" primitiveType="char" length="24" description="Name of a host in the configuration, NUL padded"/>
     <type name="HostAddress" primitiveType="char" length="64" description="Host and port of its log stream, NUL padded"/>
     <type name="Time" primitiveType="uint64" description="Nanoseconds since 1970-01-01 UTC"/>
@@ -596,8 +597,8 @@
   </sbe:message>
   <sbe:message name="LedgerPost" id="46" description="Operator: books a ledger entry, once per reference">
     <field name="head" id="1" type="CommandHead"/>
-    <field name="reference" id="2" type="AdminText"/>
-    <field name="hold" id="3" type="AdminText" description="Reference of the hold that is released or spent"/>
+    <field name="reference" id="2" type="LedgerReference"/>
+    <field name="hold" id="3" type="LedgerReference" description="Reference of the hold that is released or spent"/>
     <field name="asset" id="4" type="Asset"/>
     <field name="amount" id="5" type="Decimal8"/>
     <field name="fromAccount" id="6" type="Account"/>

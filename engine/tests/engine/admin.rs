@@ -137,7 +137,7 @@ impl Entry {
         let account = |at| text(&format!("ACCOUNT{}", firm(at)));
         j::LedgerPost {
             reference: text(&self.reference.to_string()),
-            hold: self.hold.map_or([0; 64], |hold| text(&hold.to_string())),
+            hold: self.hold.map_or([0; 128], |hold| text(&hold.to_string())),
             asset: text("EUR"),
             amount: Decimal8::new(self.amount as i64),
             kind: self.kind.into(),

@@ -92,11 +92,16 @@ pub enum Command {
 impl Command {
     /// Whether a key with this role may send it.
     pub fn is_permitted(&self, role: Role) -> bool {
+        role == self.role() || role == Role::Administrator
+    }
+
+    /// The least role that may send it.
+    pub fn role(&self) -> Role {
         let is_operational = |field: &String| {
             ["open_orders_max", "open_notional_max", "position_max", "holidays"]
                 .contains(&field.as_str())
         };
-        let needed = match self {
+        match self {
             Self::Set(_, fields) if fields.keys().all(is_operational) => Role::MarketOperations,
             Self::Create(kind, _) | Self::Set(Key { kind, .. }, _) => match kind {
                 Kind::Instrument | Kind::Hours | Kind::Schedule => Role::MarketOperations,
@@ -111,8 +116,7 @@ impl Command {
             | Self::Bust(_)
             | Self::Disconnect(_)
             | Self::Sequence(_) => Role::MarketOperations,
-        };
-        role == needed || role == Role::Administrator
+        }
     }
 }
 
@@ -154,7 +158,7 @@ pub struct Paging {
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LedgerEntry {
-    /// The caller's reference, 1 to 64 printable ASCII characters. It is booked at most once.
+    /// The caller's reference: 1 to 128 ASCII characters without spaces. Booked at most once.
     pub reference: String,
     /// Kind of the entry.
     pub kind: LedgerKind,

@@ -214,9 +214,19 @@ fn value(schema: &Value, text: &str) -> Option<Value> {
         _ if text.is_empty() => Some(Value::Null),
         "string" => Some(text.into()),
         "array" if !text.starts_with(['[', '{']) => Some(text.split(',').map(str::trim).collect()),
-        _ => serde_json::from_str(text)
-            .ok()
-            .or_else(|| Some(json!(text.parse::<toml::Value>().ok()?))),
+        _ => serde_json::from_str(text).ok().or_else(|| text.parse().ok().map(json_of)),
+    }
+}
+
+/// A TOML value as JSON. Dates and times become strings.
+pub fn json_of(value: toml::Value) -> Value {
+    match value {
+        toml::Value::Datetime(time) => time.to_string().into(),
+        toml::Value::Array(items) => items.into_iter().map(json_of).collect(),
+        toml::Value::Table(table) => {
+            table.into_iter().map(|(name, value)| (name, json_of(value))).collect()
+        }
+        other => json!(other),
     }
 }
 

@@ -422,9 +422,9 @@ sbe_messages! {
     pub struct AdminRequest = 42, 180 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
-        /// A request id, author or ledger reference, NUL padded.
+        /// A request id or author, NUL padded.
         request_id: [u8; 64] as text => requestId,
-        /// A request id, author or ledger reference, NUL padded.
+        /// A request id or author, NUL padded.
         author: [u8; 64] as text,
         /// Of the content of the request.
         digest: U64,
@@ -463,13 +463,13 @@ sbe_messages! {
     }
 
     /// Operator: books a ledger entry, once per reference.
-    pub struct LedgerPost = 46, 225 bytes {
+    pub struct LedgerPost = 46, 353 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
-        /// A request id, author or ledger reference, NUL padded.
-        reference: [u8; 64] as text,
+        /// NUL padded.
+        reference: [u8; 128] as text,
         /// Reference of the hold that is released or spent.
-        hold: [u8; 64] as text,
+        hold: [u8; 128] as text,
         /// Currency or other asset, NUL padded; empty: none.
         asset: [u8; 8] as text,
         /// A price or a quantity: mantissa x 10^-8, exact.

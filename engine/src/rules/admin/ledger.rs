@@ -49,10 +49,9 @@ impl Engine {
             None => {}
         }
         let Posting { kind, asset, amount, from, to, ref hold } = posting;
-        // Setting funds aside moves nothing, and a frozen account may need just that.
-        if !matches!(kind, LedgerKind::Hold | LedgerKind::Release)
-            && !self.may_move(asset, from, to)
-        {
+        // The payment behind a hold may have been sent already, so it can always be settled.
+        let settles_hold = !hold.is_empty() && to.is_none();
+        if !settles_hold && !self.may_move(asset, from, to) {
             return Err(AdminResult::NotActive);
         }
         let available = match from {

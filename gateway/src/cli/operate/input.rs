@@ -3,6 +3,7 @@
 use crate::server::administration::credentials::entities_mut;
 use crate::server::config::is_place;
 use admin::entity::REDACTED;
+use admin::words::json_of;
 use admin::{Command, Fields, Kind, Operation};
 use anyhow::{Context, anyhow};
 use app::keys::key_at;
@@ -32,8 +33,18 @@ pub(super) fn operation(words: &[&str]) -> anyhow::Result<Operation> {
 fn tables(file: &Path) -> anyhow::Result<Fields> {
     let text =
         String::from_utf8(sys::fs::file::read(file)?).ok().filter(|text| !text.contains('\0'));
+    let text = text.context("the file is not UTF-8; save it with that encoding")?;
+    // The line itself may contain a secret.
+    let line = |error: &toml::de::Error| {
+        error
+            .span()
+            .map_or(0, |span| text.bytes().take(span.start).filter(|byte| *byte == b'\n').count())
+            + 1
+    };
+    let table: toml::Table =
+        text.parse().map_err(|error| anyhow!("line {}: {}", line(&error), error.message()))?;
     let mut tables: Fields =
-        toml::from_str(&text.context("the file is not UTF-8; save it with that encoding")?)?;
+        table.into_iter().map(|(name, value)| (name, json_of(value))).collect();
     let mut skipped: Vec<&str> =
         HOST_TABLES.into_iter().filter(|name| tables.remove(*name).is_some()).collect();
     for (kind, name) in HOST_KEYS {
@@ -65,9 +76,10 @@ fn read_secrets(fields: &mut Fields) -> anyhow::Result<()> {
                 anyhow!("{name}: give the place of the secret: env:NAME, file:PATH or text:VALUE")
             }
         })?;
-        *place = String::from_utf8(secret)
+        let secret = String::from_utf8(secret)
             .ok()
             .with_context(|| format!("{name}: commands take only secrets that are text"))?;
+        *place = secret.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).into();
     }
     Ok(())
 }

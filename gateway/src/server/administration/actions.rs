@@ -94,7 +94,7 @@ pub(super) fn ledger_post(entry: &LedgerEntry) -> anyhow::Result<j::LedgerPost> 
         LEDGER_KINDS.into_iter().find(|(kind, _)| *kind == entry.kind).expect("all are listed");
     Ok(j::LedgerPost {
         reference: padded(&entry.reference, "a reference")?,
-        hold: entry.hold.as_deref().map_or(Ok([0; 64]), |hold| padded(hold, "a reference"))?,
+        hold: entry.hold.as_deref().map_or(Ok([0; 128]), |hold| padded(hold, "a reference"))?,
         asset: padded(&entry.asset, "an asset")?,
         amount: Decimal8::new(amount(&entry.amount)?),
         from_account,

@@ -9,7 +9,7 @@ use super::store::{Store, document};
 use super::{Handled, Service, lock};
 use admin::audit::Note;
 use admin::entity::{fields_of, redacted};
-use admin::secrets::{FINGERPRINT, random_id, sha256};
+use admin::secrets::{fingerprint, random_id, sha256};
 use admin::tables::Role;
 use admin::{Command, Fields, Key, Problem, Request, Response};
 use engine::Engine;
@@ -18,15 +18,14 @@ use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::AdminResult;
 use serde::Serialize;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// Validation errors of one request that are logged and returned.
 const PROBLEMS_MAX: usize = 1000;
 
-pub(super) const UPGRADE_FIRST: &str =
-    "a host of the cluster runs an earlier version; upgrade all hosts first";
+pub(super) const UPGRADE_FIRST: &str = "a host of the cluster runs an earlier version; this command and --request-id need the new one on all hosts";
 
 /// Id, author and description of a request.
 pub(super) struct Header {
@@ -80,7 +79,10 @@ impl Service {
             if !request.dry_run {
                 self.log(header, vec![Change::rejection(AdminResult::Forbidden)])?;
             }
-            return Ok(Response::of(AdminResult::Forbidden));
+            return Ok(Response::rejected(
+                AdminResult::Forbidden,
+                format!("this command needs the role {}", json!(command.role())),
+            ));
         }
         let problems = Protector::protect(&mut command, self.secrets_key.as_ref(), &request.id);
         let header = Header::new(&request.id, author, describe(&command), &command)?;
@@ -93,27 +95,20 @@ impl Service {
             match &command {
                 Command::Create(kind, fields) => draft.create(store, *kind, fields),
                 Command::Set(key, fields) => draft.set(store, key, fields),
-                Command::Apply(tables) => draft.apply(store, tables),
+                Command::Apply(tables) => draft
+                    .apply(store, tables, |key, new, old| service.is_same_secret(key, new, old)),
                 _ => unreachable!("it is an action"),
             }
-            service.keep_file_keys(&mut draft);
+
             draft
         })
     }
 
-    /// Setting the HMAC key that a session has from the hosts' files is no change.
-    fn keep_file_keys(&self, draft: &mut Draft) {
-        draft.edits.retain_mut(|edit| {
-            let key =
-                |fields: &Fields| self.hmac_key(&edit.key.id, fields.get("hmac_key")?.as_str()?);
-            if let Some(before) = &edit.before
-                && key(before).is_some_and(|old| Some(old) == key(&edit.after))
-                && before["hmac_key"].as_str().is_some_and(|stored| stored.starts_with(FINGERPRINT))
-            {
-                edit.after["hmac_key"] = before["hmac_key"].clone();
-            }
-            edit.before.as_ref() != Some(&edit.after)
-        });
+    /// Whether a credential of a command is that of a host's file, which may be a fingerprint.
+    fn is_same_secret(&self, key: &Key, new: &Value, of_file: &Value) -> bool {
+        let opened =
+            new.as_str().and_then(|sealed| self.secrets_key.as_ref()?.open(&key.id, sealed));
+        new == of_file || opened.is_some_and(|secret| *of_file == fingerprint(&key.id, &secret))
     }
 
     /// Executes a command that changes no reference data.

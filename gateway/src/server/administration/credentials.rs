@@ -1,6 +1,6 @@
 //! Replaces the secrets in a command by their stored form, before anything else sees it.
 
-use crate::server::config::KEY_BYTES_MIN;
+use crate::server::config::{KEY_BYTES_MIN, is_place};
 use admin::entity::{CREDENTIALS, REDACTED};
 use admin::secrets::{SecretsKey, fingerprint, sha256, token_hash};
 use admin::{Command, Fields, Key, Kind, Problem};
@@ -75,6 +75,11 @@ impl<'a> Protector<'a> {
         };
         if !(min..=max).contains(&secret.len()) || secret.contains(char::is_control) {
             return Err(format!("use a string of {min} to {max} bytes without control characters"));
+        }
+        if is_place(secret) {
+            return Err(
+                "send the secret itself; only `portcullis operate` reads it from a place".into()
+            );
         }
         Ok(match (name, self.key) {
             ("password", _) if self.passwords == PASSWORDS_MAX => {

@@ -62,11 +62,7 @@ impl Draft {
             return self
                 .reject(AdminResult::AlreadyExists, Problem::new(key, "exists already", fix));
         }
-        let mut defaults = Fields::new();
-        if kind == Kind::Account {
-            defaults.insert("funded".into(), true.into());
-        }
-        self.patch(store, key, defaults, fields);
+        self.patch(store, key, defaults(kind), fields);
     }
 
     pub(super) fn set(&mut self, store: &Store, key: &Key, fields: &Fields) {
@@ -77,18 +73,39 @@ impl Draft {
     }
 
     /// Replaces whole entities. They keep status, credential and `funded` unless the tables set them.
-    pub(super) fn apply(&mut self, store: &Store, tables: &Fields) {
+    pub(super) fn apply(
+        &mut self,
+        store: &Store,
+        tables: &Fields,
+        is_same_secret: impl Fn(&Key, &Value, &Value) -> bool,
+    ) {
         let mut seen = BTreeSet::new();
-        for (kind, fields) in self.entities_in(tables) {
+        for (kind, mut fields) in self.entities_in(tables) {
             let key = Key::of(kind, &fields);
             if !seen.insert(key.clone()) {
                 self.problems.push(Problem::new(key, "is defined twice", "remove one of them"));
                 continue;
             }
-            let mut kept = store.get(&key).unwrap_or_default();
+            let mut kept = store.get(&key).unwrap_or_else(|| defaults(kind));
             kept.retain(|name, _| {
                 ["status", "funded"].iter().chain(&CREDENTIALS).any(|kept| kept == name)
             });
+            // A copy of a host's file must not bring back a credential that was replaced since.
+            let of_file = store.baseline.get(&key).map(super::store::fields).unwrap_or_default();
+            for name in CREDENTIALS {
+                let is_of_file = fields
+                    .get(name)
+                    .zip(of_file.get(name))
+                    .is_some_and(|(new, old)| is_same_secret(&key, new, old));
+                if is_of_file {
+                    fields.remove(name);
+                    if kept.get(name) != of_file.get(name) {
+                        self.warnings.push(format!(
+                            "{key} keeps its credential: the {name} in this file was replaced"
+                        ));
+                    }
+                }
+            }
             self.patch(store, key, kept, &fields);
         }
     }
@@ -163,6 +180,11 @@ impl Draft {
         self.rejection = Some(result);
         self.problems.push(problem);
     }
+}
+
+/// Where a new entity of a command differs from one of a host's file.
+fn defaults(kind: Kind) -> Fields {
+    Fields::from_iter((kind == Kind::Account).then(|| ("funded".into(), true.into())))
 }
 
 /// A null removes a field, and a new credential replaces that of any other type.

@@ -26,12 +26,12 @@ impl Service {
     pub(super) fn query(self: &Arc<Self>, query: Query) -> Handled<Response> {
         let missing = |error: &str| Response::rejected(AdminResult::NotFound, error);
         Ok(match query {
-            Query::Drift => Response::data(self.drift()),
             Query::Show(words, paging) => {
                 let first = position(&paging)? as usize;
                 Response::data(self.show(words, first..first.saturating_add(limit(&paging)?))?)
             }
             _ if !self.has_requests() => Response::unavailable(super::commands::UPGRADE_FIRST),
+            Query::Drift => Response::data(self.drift()),
             Query::Get(key) => {
                 self.read(|_| ())?;
                 match self.store().get(&key) {

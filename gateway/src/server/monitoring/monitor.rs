@@ -166,7 +166,7 @@ impl Monitor {
         match (self.reported.1, now.1) {
             (false, true) => tracing::error!(
                 "{data}: journal stalled: no batch committed for {} ms (host.stall_ms). Client \
-                 connections are not read until it recovers. Check the disk",
+                 connections are not read until it recovers. Check the disk and the quorum",
                 self.stall_ms
             ),
             (true, false) => {

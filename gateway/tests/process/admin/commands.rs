@@ -79,6 +79,11 @@ fn a_suspension_freezes_a_firm_and_closing_it_leaves_only_withdrawals() {
     done(&venue, "unblock everyone");
     assert!(!bids(&mut client, "BTC-USD", "1"));
     rejected(&venue, "withdraw 1 USD 70/MAIN", "NotActive");
+    rejected(&venue, "ledger hold 1 USD from=70/MAIN reference=frozen", "NotActive");
+    done(
+        &venue,
+        &format!("--dry-run ledger withdrawal 1 USD from=70/MAIN hold=hold reference=0x{:064}", 1),
+    );
     let preview = done(&venue, "--dry-run close firm 70");
     assert_eq!(
         preview["changes"][0]["effects"].to_string(),

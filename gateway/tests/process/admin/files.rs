@@ -14,6 +14,10 @@ fn a_restart_applies_only_the_fields_that_were_edited() {
             .replace("comp_id = \"CLIENT1\"", "comp_id = \"CLIENT1\"\nvenue_tags = true")
     });
     restart(&mut venue);
+    let preview =
+        done(&venue, &format!("--dry-run apply {}/venue.toml", venue.directory().display()));
+    assert_eq!(preview["changes"].as_array().unwrap().len(), 1, "only the tick: {preview}");
+    assert!(preview["warnings"][0].as_str().unwrap().contains("CLIENT1 keeps its credential"));
     let acme = get(&venue, "instrument ACME");
     assert_eq!([&acme["tick"], &acme["quantity_max"]], ["0.05", "9"]);
     assert!(log_on(venue.address(), "CLIENT1", "client1").is_none());

@@ -21,7 +21,7 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     }));
     rig.case("deposit").operate(command!(LedgerPost {
         head: head,
-        reference: text::<64>(1),
+        reference: text::<128>(1),
         kind: LedgerKind::Deposit,
         asset: ASSETS[1],
         amount: decimal(1),

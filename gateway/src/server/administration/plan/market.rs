@@ -54,6 +54,11 @@ impl Planner<'_> {
         if self.engine.open_orders() != 0 {
             self.effects.push("open orders keep their rates until they are replaced".into());
         }
+        let tiers = &self.settings.fee_tier;
+        if tiers.iter().any(|a| tiers.iter().any(|b| a.maker_ppm.saturating_add(b.taker_ppm) < 0)) {
+            self.effects
+                .push("a rebate exceeds a fee, so the venue can lose money on a trade".into());
+        }
         self.push_all(&self.settings.define_fees()?)
     }
 
@@ -122,6 +127,17 @@ impl Planner<'_> {
     pub(super) fn plan_asset(&mut self, edit: &Edit) -> Checked {
         let (name, status) = (&edit.key.id, status_of(&edit.after));
         self.settings.name::<8>(edit.key.to_string(), name)?;
+        let similar = |known: &&Key| known.id.eq_ignore_ascii_case(name);
+        if edit.before.is_none()
+            && !self.is_of_file
+            && let Some(known) = self.store.range(Kind::Asset, "").map(|(key, _)| key).find(similar)
+        {
+            return self.error(
+                &edit.key,
+                format!("differs from {known} only in case"),
+                "use that spelling",
+            );
+        }
         if status == Status::Closed {
             let mut listed = self.instruments.values().filter(|i| i.status != Some(Status::Closed));
             if let Some(user) =
