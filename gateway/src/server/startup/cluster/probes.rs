@@ -90,8 +90,20 @@ impl Prober {
         let its_log = super::checks::log_of(peer);
         if peer.removed.contains(&own.id) {
             self.shared.set_fault(Fault::Removed);
-        } else if peer.starts.get(&own.id).is_some_and(|seen| own.has_forgotten(*seen)) {
+        } else if status.leader == 0
+            && peer.starts.get(&own.id).is_some_and(|seen| own.has_forgotten(*seen))
+        {
             self.shared.set_fault(Fault::RolledBack);
+        } else if status.leader == 0
+            && peer.leader == peer.id
+            && peer
+                .hello
+                .as_ref()
+                .zip(status.starts.get(&peer.id))
+                .is_some_and(|(its, seen)| its.has_forgotten(*seen))
+        {
+            // A quorum has gone back to a backup and continued from there.
+            self.shared.set_fault(Fault::Diverged);
         } else if let Some(log) = its_log.filter(|_| {
             its_log != own.log && peer.id == status.leader && peer.chain == status.chain
         }) {

@@ -194,6 +194,8 @@ pub struct Life {
     released: Arc<AtomicU64>,
     _outbox: OutboxClient,
     pub shared: Arc<Shared>,
+    /// No write of the journal completes.
+    pub is_hung: bool,
 }
 
 /// Replaces everything except the vote file by what another host has.
@@ -312,6 +314,7 @@ impl Life {
             checkpoints,
             released,
             _outbox: outbox,
+            is_hung: false,
             shared,
         })
     }
@@ -338,6 +341,9 @@ impl Life {
     }
 
     fn carry_writes(&mut self, turns_max: u64, dice: &mut Dice) {
+        if self.is_hung {
+            return;
+        }
         let journal = self.partition.log_mut().journal_mut();
         match self.writing.take() {
             Some((write, 0)) => journal.on_written(write.finish()),

@@ -1,7 +1,7 @@
 //! Three simulated hosts with one replicated log. Seeds decide what the network, the disks and the
 //! clocks do, so a failure can be repeated: `CLUSTER_SEED=n CLUSTER_RUNS=1`.
 
-use simulator::cluster::world::{Ended, Plan, Planted, World};
+use simulator::cluster::world::{Ended, Incident, Plan, Planted, World};
 use storage::journal::Durability;
 use testkit::tier::cases;
 
@@ -79,6 +79,38 @@ fn nothing_that_was_answered_is_lost_whatever_network_and_hosts_do() {
         && all.cuts > runs
         && all.caught_up > runs / 10;
     assert!(all.answered > 100 * runs && seen, "too little has happened: {all:?}");
+}
+
+fn quiet_with(incident: Incident, seed: u64) -> Plan {
+    Plan { incident: Some(incident), steps: 3000, write_steps: 2 + seed % 3, ..Plan::QUIET }
+}
+
+#[test]
+fn a_leader_whose_disk_hangs_is_replaced() {
+    run(|seed| quiet_with(Incident::HungDisk, seed), cases(10));
+}
+
+#[test]
+fn a_removal_that_would_cost_the_quorum_is_rejected() {
+    run(|seed| quiet_with(Incident::WrongRemoval, seed), cases(10));
+}
+
+#[test]
+fn a_follower_that_was_restored_from_a_backup_rejoins_as_a_new_member() {
+    assert_eq!(
+        run(|seed| quiet_with(Incident::RestoredBackup, seed), cases(10)).replaced,
+        setting("CLUSTER_RUNS", cases(10))
+    );
+}
+
+#[test]
+fn a_wrong_clock_never_gets_into_the_log() {
+    let skewed = |seed| Plan { crash: 100, cut: 100, ..quiet_with(Incident::SkewedClock, seed) };
+    assert!(run(skewed, cases(20)).leaders > cases(40));
+    let mut blind = (1..=20).filter_map(|seed| {
+        World::new(seed, Plan { planted: Some(Planted::IgnoresClocks), ..skewed(seed) }).run().err()
+    });
+    assert!(blind.next().unwrap().contains("wrong clock"));
 }
 
 #[test]

@@ -1,5 +1,9 @@
 //! Hosts, network and clients in steps of a millisecond.
 
+mod incidents;
+
+pub use incidents::Incident;
+
 use crate::cluster::host::{Begin, Journals, Life, copy, data};
 use crate::cluster::network::{Faults, Network};
 use crate::cluster::truth::Truth;
@@ -43,6 +47,8 @@ pub enum Planted {
     /// With durability `process`, a host takes part after a power failure as if nothing had
     /// happened.
     ForgetsPower,
+    /// Hosts do not compare their clocks.
+    IgnoresClocks,
 }
 
 /// What happens in a run. Chances are per step, out of 100 000.
@@ -71,6 +77,7 @@ pub struct Plan {
     pub begun_by_one: bool,
     /// The hosts begin with an older program and get the new one, one after the other.
     pub upgrade: bool,
+    pub incident: Option<Incident>,
     pub planted: Option<Planted>,
 }
 
@@ -88,6 +95,7 @@ impl Plan {
         clocks_apart: 0,
         begun_by_one: false,
         upgrade: false,
+        incident: None,
         planted: None,
     };
 
@@ -110,6 +118,7 @@ impl Plan {
             clocks_apart: dice.below(2) * 3_000,
             begun_by_one: false,
             upgrade: seed % 5 < 2,
+            incident: (seed % 4 == 3).then_some(Incident::HandOvers),
             planted: None,
         }
     }
@@ -176,6 +185,7 @@ pub struct World {
     trading: bool,
     answers: Vec<(u32, u64)>,
     ended: Ended,
+    incident: incidents::Course,
 }
 
 impl World {
@@ -207,12 +217,14 @@ impl World {
             trading: true,
             answers: Vec::new(),
             ended: Ended::default(),
+            incident: incidents::Course::default(),
         }
     }
 
     pub fn run(mut self) -> Result<Ended, String> {
         for _ in 0..self.plan.steps {
             self.misfortune();
+            self.continue_incident()?;
             self.trading = !self.plan.begun_by_one || self.now > 800;
             self.step()?;
             // Three times in the second half.
@@ -438,6 +450,7 @@ impl World {
         let hello = Hello { id, name, address, rules, reads_answers, ..Hello::default() };
         let lives = self.hosts.iter().filter_map(|host| host.life.as_ref());
         lives.for_each(|life| life.shared.hello(hello.clone()));
+        self.share_clock(n);
         let life = self.hosts[n].life.as_mut().expect("it has begun");
         if life.partition.is_live() && self.trading {
             for _ in 0..self.dice.below(4) {
@@ -467,6 +480,9 @@ impl World {
             let read = life.read(|batch| {
                 let rules = batch.header.rules_version.get();
                 wrong = truth.read(id, batch).err();
+                if batch.header.time.get() > START_NS + incidents::SKEW_NS / 2 {
+                    wrong = Some("the log has the time of a wrong clock".into());
+                }
                 if rules > known {
                     wrong = Some(format!("host {id} knows rules {known}, and reads {rules}"));
                 }
@@ -477,6 +493,9 @@ impl World {
         }
         let needs_snapshot = life.partition.log().needs_snapshot();
         turned.unwrap_or_else(|error| panic!("{error}"));
+        if let Some(fault) = life.partition.log().fault() {
+            return self.on_fault(n, fault);
+        }
         if needs_snapshot {
             self.hosts[n].needs_copy = true;
             panic!("it starts again with a copy (planned)");

@@ -1,0 +1,133 @@
+//! Gray failures and operator mistakes, each with what must follow from it.
+
+use super::{HOSTS, MS, Planted, World};
+use crate::cluster::host::{Life, copy, data};
+use storage::membership::StoredVote;
+use storage::membership::clocks::Offset;
+use storage::membership::status::{Asked, Fault};
+use sys::fs::sim_disk::SimDisk;
+
+/// Two days.
+pub(super) const SKEW_NS: u64 = 48 * 3600 * 1000 * MS;
+
+/// The step at which a single incident begins.
+const BEGIN: u64 = 800;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Incident {
+    /// The operator hands over to random hosts, whatever their state.
+    HandOvers,
+    /// The same, and the first host's clock is far ahead.
+    SkewedClock,
+    /// The leader's disk hangs. Commands must succeed again within the stall limit plus a second.
+    HungDisk,
+    /// One follower dies, and the operator removes the other. That must be rejected.
+    WrongRemoval,
+    /// A follower's log is restored from a backup. It must rejoin as a new member.
+    RestoredBackup,
+}
+
+/// What an incident remembers between its steps.
+#[derive(Default)]
+pub(super) struct Course {
+    leader: usize,
+    answered: u64,
+    backup: Option<SimDisk>,
+}
+
+impl World {
+    pub(super) fn continue_incident(&mut self) -> Result<(), String> {
+        let Some(incident) = self.plan.incident else { return Ok(()) };
+        let leader = self
+            .hosts
+            .iter()
+            .position(|host| host.life.as_ref().is_some_and(|life| life.partition.is_live()));
+        if incident == Incident::SkewedClock {
+            self.hosts[0].clock_ahead = SKEW_NS;
+        }
+        if matches!(incident, Incident::HandOvers | Incident::SkewedClock) {
+            if let Some(leader) = leader.filter(|_| self.dice.hits(3)) {
+                let asked = Asked::HandOver(format!("host{}", 1 + self.dice.below(HOSTS as u64)));
+                self.life(leader).shared.ask(asked);
+            }
+            return Ok(());
+        }
+        if self.now == BEGIN {
+            self.incident.leader = leader.ok_or("nobody leads")?;
+        }
+        self.now.checked_sub(BEGIN).map_or(Ok(()), |step| self.play_step(incident, step))
+    }
+
+    fn play_step(&mut self, incident: Incident, step: u64) -> Result<(), String> {
+        let [leader, follower, other] = [0, 1, 2].map(|n| (self.incident.leader + n) % HOSTS);
+        let removal = || Asked::Remove(format!("host{}", other + 1));
+        match (incident, step) {
+            (Incident::HungDisk, 0) => self.life(leader).is_hung = true,
+            (Incident::HungDisk, 500) => self.incident.answered = self.truth.answered,
+            (Incident::HungDisk, 2000) if self.truth.answered == self.incident.answered => {
+                return Err("a hung disk has stopped the cluster".into());
+            }
+            (Incident::HungDisk, 2000) => self.life(leader).is_hung = false,
+            (Incident::WrongRemoval, 0) => self.hosts[follower].resumes = self.now + 1000,
+            (Incident::WrongRemoval, 30) => self.life(leader).shared.ask(removal()),
+            (Incident::WrongRemoval, 900) => {
+                _ = self
+                    .life(leader)
+                    .shared
+                    .take_rejection(&removal())
+                    .ok_or("the removal was not rejected")?
+            }
+            (Incident::RestoredBackup, 0) => {
+                self.end_life(follower);
+                copy(&self.hosts[follower].disk, self.incident.backup.insert(SimDisk::new(0)))
+                    .map_err(|error| error.to_string())?;
+            }
+            (Incident::RestoredBackup, 1000) => {
+                self.end_life(follower);
+                copy(
+                    self.incident.backup.as_ref().expect("it was made"),
+                    &self.hosts[follower].disk,
+                )
+                .map_err(|error| error.to_string())?;
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// What the server does when its replica stops taking part.
+    pub(super) fn on_fault(&mut self, n: usize, fault: Fault) -> Result<(), String> {
+        if fault != Fault::RolledBack || self.incident.backup.is_none() && self.ended.damaged == 0 {
+            return Err(format!("host {}: {fault}", n + 1));
+        }
+        self.end_life(n);
+        let host = &mut self.hosts[n];
+        host.id += 10;
+        let vote = StoredVote::open(&host.disk, &data()).map_err(|error| error.to_string())?;
+        vote.ok_or("no vote")?
+            .record_start(self.now, host.id)
+            .map_err(|error| error.to_string())?;
+        host.disk.kill(); // Closes the file.
+        self.ended.replaced += 1;
+        Ok(())
+    }
+
+    /// Gives a host the clocks of the others, as its probes would.
+    pub(super) fn share_clock(&self, n: usize) {
+        let Some(life) = self.hosts[n]
+            .life
+            .as_ref()
+            .filter(|_| self.plan.planted != Some(Planted::IgnoresClocks))
+        else {
+            return;
+        };
+        for other in &self.hosts {
+            let ns = other.clock_ahead.wrapping_sub(self.hosts[n].clock_ahead).cast_signed();
+            life.shared.clocks().insert(other.id, Offset { ns, error_ns: 0 });
+        }
+    }
+
+    fn life(&mut self, n: usize) -> &mut Life {
+        self.hosts[n].life.as_mut().expect("it runs")
+    }
+}

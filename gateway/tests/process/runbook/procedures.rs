@@ -1,0 +1,83 @@
+//! The runbook. Each procedure takes its commands from the manual.
+
+use super::*;
+
+/// Runs the lines `HOST$ COMMAND` under a heading of the runbook.
+fn follow(rig: &mut Rig, heading: &str) {
+    let manual = include_str!("../../../../docs/cluster.md");
+    let section =
+        manual.split(&format!("\n### {heading}\n")).nth(1).unwrap().split("\n#").next().unwrap();
+    let steps: Vec<_> = section.lines().filter_map(|line| line.split_once("$ ")).collect();
+    assert!(!steps.is_empty());
+    for (host, command) in steps {
+        if let Some(options) = command.strip_prefix("portcullis serve venue.toml --data data") {
+            rig.start(host, options);
+        } else if let Some(words) = command.strip_prefix("portcullis ") {
+            let output = rig.run(host, words);
+            assert!(output.status.success(), "{command}: {output:?}");
+        } else {
+            assert!(
+                Command::new("sh")
+                    .args(["-c", command])
+                    .current_dir(rig.path(host, ""))
+                    .status()
+                    .unwrap()
+                    .success()
+            );
+        }
+    }
+}
+
+#[test]
+fn a_cluster_keeps_its_orders_through_every_change_of_its_hosts() {
+    let mut rig = Rig::new();
+    follow(&mut rig, "Create a cluster");
+    rig.await_voters(&["a", "b", "c"]);
+    rig.trade();
+
+    follow(&mut rig, "Transfer leadership");
+    assert_eq!(rig.operate("b", "cluster")["cluster"]["leader"], "b");
+    rig.await_voters(&["a", "b", "c"]);
+
+    rig.kill("c");
+    follow(&mut rig, "Replace a host or its disk");
+    rig.await_voters(&["a", "b", "c"]);
+    rig.trade();
+
+    rig.kill("c");
+    rig.configure("c");
+    follow(&mut rig, "Change an address");
+    rig.await_voters(&["a", "b", "c"]);
+
+    // Host a is away meanwhile, and must follow a leader that it has never heard of.
+    rig.kill("a");
+    rig.configure("d");
+    follow(&mut rig, "Add a host");
+    rig.await_voters(&["b", "c", "d"]);
+    rig.done("c", "cluster hand-over d");
+    rig.start("a", "");
+    rig.await_voters(&["a", "b", "c", "d"]);
+
+    follow(&mut rig, "Remove a host");
+    rig.await_exit("d", "was removed");
+    rig.trade();
+    assert_eq!(rig.members("a").len(), 3);
+}
+
+#[test]
+fn one_survivor_recovers_from_a_lost_quorum() {
+    let mut rig = Rig::founded();
+    rig.await_voters(&["a", "b", "c"]);
+    let before = rig.operate("a", "cluster")["cluster"].take();
+    ["a", "b", "c"].into_iter().for_each(|name| rig.kill(name));
+    follow(&mut rig, "Recover from a lost quorum");
+    rig.await_voters(&["a", "b", "c"]);
+    rig.trade();
+    let after = rig.operate("c", "cluster")["cluster"].take();
+    assert_eq!((&after["logId"], after["timeline"].as_u64()), (&before["logId"], Some(2)));
+
+    rig.kill("c");
+    rig.copy(("c", "data.old"), ("c", "data"));
+    rig.start("c", "");
+    rig.await_exit("c", "recovered from a lost quorum");
+}
