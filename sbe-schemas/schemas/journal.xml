@@ -47,7 +47,7 @@
       <ref name="flags" type="CommandFlags"/>
       <ref name="verdict" type="Verdict"/>
       <type name="reason" primitiveType="uint8" description="373 of a session reject, 380 of a business reject"/>
-      <type name="unused" primitiveType="uint16"/>
+      <type name="unused" primitiveType="uint16" description="Offset of the command's first extension in its slot; 0: it has none"/>
       <type name="session" primitiveType="uint32"/>
       <type name="gateway" primitiveType="uint16" description="With slot and connGeneration: the connection"/>
       <type name="slot" primitiveType="uint16"/>
@@ -141,6 +141,7 @@
       <validValue name="InvalidLogon" description="The secret is right, a field is not: expected has the tag, received SessionRejectReason (373)">14</validValue>
       <validValue name="MessagesMissing" description="The client did not send them again: the first is in expected, the last in received">15</validValue>
       <validValue name="Operator" description="The operator has disconnected the session">16</validValue>
+      <validValue name="VersionChanged" description="Another FIX version without a sequence reset">17</validValue>
     </enum>
     <enum name="CloseWhy" encodingType="uint8">
       <validValue name="LoggedOut">1</validValue>
@@ -350,6 +351,59 @@
       <choice name="CustomerAccount" description="452=24">3</choice>
       <choice name="EnteringTrader" description="452=36">4</choice>
     </set>
+    <type name="LongText" primitiveType="char" length="160" description="NUL padded"/>
+    <enum name="FixVersion" encodingType="uint8" description="Version of the messages of a FIX session">
+      <validValue name="Fix44">0</validValue>
+      <validValue name="Fix42">1</validValue>
+      <validValue name="Fix50Sp2">2</validValue>
+    </enum>
+    <enum name="FieldFault" encodingType="uint8" description="Why a field rejects its request">
+      <validValue name="None">0</validValue>
+      <validValue name="Unsupported">1</validValue>
+      <validValue name="UnsupportedValue">2</validValue>
+      <validValue name="Missing">3</validValue>
+      <validValue name="TooLong">4</validValue>
+      <validValue name="Inexact" description="A number that is too large or has too many decimals">5</validValue>
+      <validValue name="Conflict" description="It contradicts another field">6</validValue>
+      <validValue name="NotChangeable">7</validValue>
+      <validValue name="Past">8</validValue>
+      <validValue name="Unknown">9</validValue>
+      <validValue name="TooMany" description="It names too many orders or quotes">10</validValue>
+      <validValue name="OtherOrder" description="The field is in another order of the list">11</validValue>
+    </enum>
+    <composite name="Objection" description="The field for which a request is rejected">
+      <type name="tag" primitiveType="uint16" description="0: there is none"/>
+      <ref name="fault" type="FieldFault"/>
+    </composite>
+    <set name="Notation" encodingType="uint8" description="How a client wrote an order; reports repeat it">
+      <choice name="Pegged" description="A trailing stop as OrdType (40) P">0</choice>
+      <choice name="TrailingInstruction" description="With ExecInst (18) a">1</choice>
+      <choice name="NegativeOffset">2</choice>
+      <choice name="SymbolAsId" description="SecurityID (48) is the symbol">3</choice>
+      <choice name="NumberAsId" description="SecurityID (48) is the instrument's number">4</choice>
+    </set>
+    <enum name="RequestKind" encodingType="uint8" description="Tells requests apart that share a command">
+      <validValue name="Plain">0</validValue>
+      <validValue name="Subscribe">1</validValue>
+      <validValue name="Unsubscribe">2</validValue>
+      <validValue name="SecurityDefinition">3</validValue>
+      <validValue name="SecurityStatus">4</validValue>
+      <validValue name="TradingSessionStatus">5</validValue>
+      <validValue name="SingleQuote">6</validValue>
+      <validValue name="QuoteCancel">7</validValue>
+    </enum>
+    <enum name="Acknowledge" encodingType="uint8" description="Which quotes get a QuoteAck">
+      <validValue name="All">0</validValue>
+      <validValue name="Rejected">1</validValue>
+      <validValue name="None">2</validValue>
+    </enum>
+    <composite name="ListedOrder" description="One order of a ListStatus">
+      <ref name="clOrdId" type="ClOrdId"/>
+      <ref name="orderQty" type="Decimal8"/>
+      <ref name="cumQty" type="Decimal8"/>
+      <ref name="avgPx" type="Decimal8"/>
+      <type name="ordStatus" primitiveType="uint8" description="OrdStatus (39); 0: no order"/>
+    </composite>
   </types>
 
   <!-- 1-9: the term and the wished exchange -->
@@ -734,6 +788,14 @@
       <field name="expireTime" id="19" type="Time" description="ExpireTime (126); 0: none"/>
     </group>
   </sbe:message>
+  <sbe:message name="OrderBatch" id="48" description="Independent requests of one message. Its extension is their slots">
+    <field name="head" id="1" type="CommandHead"/>
+  </sbe:message>
+  <sbe:message name="ListRequest" id="49" description="Asks for the orders with a ListID (66)">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="listId" id="2" type="ClOrdId"/>
+    <field name="cancels" id="3" type="Boolean" description="Cancel them first"/>
+  </sbe:message>
 
   <!-- 50-59: a FIXP session (order-entry.xml), where it differs -->
   <sbe:message name="Negotiate" id="50" description="Authenticated">
@@ -805,6 +867,15 @@
   <sbe:message name="SequenceSkipped" id="66" description="The operator has skipped the numbers from beginSeqNo up to that of this report. Sent only as a gap fill">
     <field name="beginSeqNo" id="1" type="uint64"/>
   </sbe:message>
+  <sbe:message name="ListStatus" id="67" description="Up to two orders of a list. Its details, of the same template, have two more">
+    <field name="listId" id="1" type="ClOrdId"/>
+    <field name="total" id="2" type="uint16" description="Orders in all messages"/>
+    <field name="part" id="3" type="uint16" description="Number of this message, from 1"/>
+    <field name="open" id="4" type="uint16" description="Open orders in all messages"/>
+    <field name="objection" id="5" type="Objection"/>
+    <field name="first" id="6" type="ListedOrder"/>
+    <field name="second" id="7" type="ListedOrder"/>
+  </sbe:message>
 
   <!-- 80-99: control events, for gateways, unnumbered -->
   <sbe:message name="SessionDefined" id="80" description="The directory: which CompID is which session">
@@ -853,5 +924,77 @@
     <field name="affected" id="2" type="uint32" description="Orders cancelled"/>
     <field name="result" id="3" type="AdminResult"/>
     <field name="repeated" id="4" type="Boolean" description="The id was known, and nothing was executed"/>
+  </sbe:message>
+  <sbe:message name="RulesActive" id="93" description="The rules under which commands are applied">
+    <field name="rules" id="1" type="uint32"/>
+  </sbe:message>
+
+  <!-- 100-119: extensions, which follow a command in its slot, and details, which precede a FIX report -->
+  <sbe:message name="OrderDetails" id="100" description="Attributes of an order that its command or report has no room for. 0: absent">
+    <field name="objection" id="1" type="Objection"/>
+    <field name="side" id="2" type="uint8" description="Side (54) of a short sale"/>
+    <field name="positionEffect" id="3" type="uint8" description="PositionEffect (77)"/>
+    <field name="notation" id="4" type="Notation"/>
+    <field name="idSource" id="5" type="uint8" description="SecurityIDSource (22)"/>
+    <field name="parties" id="6" type="PartyRoles"/>
+    <field name="firm" id="7" type="uint32"/>
+    <field name="user" id="8" type="uint32"/>
+    <field name="listId" id="9" type="ClOrdId"/>
+    <field name="secondaryClOrdId" id="10" type="ClOrdId"/>
+    <field name="linkId" id="11" type="ClOrdId" description="ClOrdLinkID (583)"/>
+    <field name="amount" id="12" type="Decimal8" description="CashOrderQty (152)"/>
+    <field name="minQty" id="13" type="Decimal8"/>
+    <field name="displayQty" id="14" type="Decimal8"/>
+    <field name="trailingOffset" id="15" type="Decimal8"/>
+    <field name="expireTime" id="16" type="Time"/>
+    <field name="stopPx" id="17" type="Decimal8" description="Valid if hasStopPx"/>
+    <field name="hasStopPx" id="18" type="Boolean"/>
+    <field name="conditions" id="19" type="Conditions"/>
+    <field name="capacity" id="20" type="uint8"/>
+    <field name="working" id="21" type="uint8" description="WorkingIndicator (636)"/>
+  </sbe:message>
+  <sbe:message name="ReplaceTerms" id="101" description="Further terms that a replace states. 0: as the order has it">
+    <field name="account" id="1" type="Account"/>
+    <field name="capacity" id="2" type="uint8"/>
+    <field name="firm" id="3" type="uint32"/>
+    <field name="user" id="4" type="uint32"/>
+    <field name="stated" id="5" type="Conditions" description="Those of conditions that the request states"/>
+    <field name="conditions" id="6" type="Conditions"/>
+    <field name="selfTrade" id="7" type="SelfTrade"/>
+    <field name="expireTime" id="8" type="Time"/>
+    <field name="minQty" id="9" type="Decimal8"/>
+    <field name="trailingOffset" id="10" type="Decimal8"/>
+  </sbe:message>
+  <sbe:message name="DuplicateDetails" id="102" description="The order that has the ClOrdID of a rejected one">
+    <field name="orderId" id="1" type="uint64"/>
+    <field name="orderQty" id="2" type="Decimal8"/>
+    <field name="cumQty" id="3" type="Decimal8"/>
+    <field name="leavesQty" id="4" type="Decimal8"/>
+    <field name="avgPx" id="5" type="Decimal8"/>
+    <field name="ordStatus" id="6" type="uint8"/>
+  </sbe:message>
+  <sbe:message name="LongClOrdId" id="103" description="A ClOrdID that is rejected for its length">
+    <field name="clOrdId" id="1" type="LongText"/>
+  </sbe:message>
+  <sbe:message name="RequestDetails" id="104" description="Filters and names of a query or a quote. 0: absent">
+    <field name="objection" id="1" type="Objection"/>
+    <field name="kind" id="2" type="RequestKind"/>
+    <field name="acknowledge" id="3" type="Acknowledge"/>
+    <field name="requestType" id="4" type="uint8" description="TradeRequestType (569)"/>
+    <field name="side" id="5" type="uint8"/>
+    <field name="instrument" id="6" type="uint32"/>
+    <field name="total" id="7" type="uint32" description="Number of reports or quote entries"/>
+    <field name="sent" id="8" type="uint32" description="Reports so far, or the number of this quote entry"/>
+    <field name="requestId" id="9" type="ClOrdId"/>
+    <field name="name" id="10" type="ClOrdId" description="A ClOrdID (11) as a filter, QuoteEntryID (299), or the requested symbol"/>
+    <field name="setId" id="11" type="ClOrdId" description="QuoteSetID (302)"/>
+    <field name="account" id="12" type="Account"/>
+    <field name="orderId" id="13" type="uint64"/>
+    <field name="execId" id="14" type="uint64"/>
+    <field name="fromTime" id="15" type="Time"/>
+    <field name="toTime" id="16" type="Time"/>
+  </sbe:message>
+  <sbe:message name="LogonTerms" id="105" description="Of a Logon that is not of FIX 4.4">
+    <field name="version" id="1" type="FixVersion"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -5,7 +5,7 @@
 //! of such slots. [`CommandBuffer`] builds a batch, [`Commands`] reads one.
 
 use sbe_schemas::header::Message;
-use sbe_schemas::header::MessageHeader;
+use sbe_schemas::header::{MessageHeader, header};
 use sbe_schemas::types::{CommandHead, TimeInForceCode};
 use zerocopy::{FromBytes, IntoBytes};
 
@@ -38,6 +38,22 @@ pub fn head(command: &[u8]) -> Option<&CommandHead> {
 /// Number of the session for which the command's session sends it; 0: for itself.
 pub fn sent_for(head: &CommandHead) -> u32 {
     head.reserved.get()
+}
+
+/// Offset in its slot of the first message that extends a command; 0: there is none.
+pub fn extension_offset(head: &CommandHead) -> usize {
+    head.unused.get().into()
+}
+
+/// The extensions of a command that are an `M`, in their order. They are stored without trailing
+/// zeros, and end at a template of 0 or with the slot.
+pub fn extensions<M: Message>(command: &[u8]) -> impl Iterator<Item = M> {
+    let offset = head(command).map(extension_offset).filter(|offset| *offset != 0);
+    let messages = std::iter::successors(offset.and_then(|offset| command.get(offset..)), |rest| {
+        let header = header(rest).ok().filter(|header| header.template_id.get() != 0)?;
+        rest.get(HEADER_BYTES + usize::from(header.block_length.get())..)
+    });
+    messages.filter_map(|message| M::read(message).ok())
 }
 
 /// Encodes `message` as a slot. `out` is exactly [`slot_bytes`] long.

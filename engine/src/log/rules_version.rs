@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 9;
+pub const RULES_VERSION: u16 = 10;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -151,4 +151,13 @@ conditions! {
 
     /// Admin requests, the catalog, the ledger and lifecycle states exist.
     has_admin_requests: 9,
+
+    /// Commands have extensions, and FIX reports have details. Batches and list requests exist.
+    has_extensions: 10,
+    /// A finished order is found by its OrderID, and an open one by a rejected replace's ClOrdID.
+    finds_finished_order_ids: 10,
+    /// A replace can change the time in force, and turn a limit order into a market order.
+    replaces_time_in_force: 10,
+    /// An order by amount is not filled if the book cannot take the amount.
+    cancels_unspent_amounts: 10,
 }

@@ -6,6 +6,7 @@
 
 use crate::limits::{NS_PER_DAY, SCAN_MAX};
 use crate::log::event::Sink;
+use crate::rules::orders::rejections::objection;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::Work;
 use crate::state::engine::Engine;
@@ -14,11 +15,16 @@ use crate::state::market::trades::{Kept, TRADES_KEPT};
 use crate::state::risk::balances::Balance;
 use crate::state::risk::changes::Before;
 use crate::state::sessions::subscriptions::{Part, Subscription};
+use crate::state::sessions::trade_subscriptions::TradeSubscription;
 pub(crate) use crate::state::tasks::AccountAnswer;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{AccountPart, AccountResult, Boolean, Decimal8, EventFlags, Side};
+use sbe_schemas::types::{
+    AccountPart, AccountResult, Boolean, Decimal8, EventFlags, FieldFault, RequestKind, Side,
+};
+
+const TAG_TRADE_REQUEST_ID: u16 = 568;
 
 /// SubscriptionRequestType (263): whether the client is also told of changes.
 enum Subscribing {
@@ -36,28 +42,59 @@ impl Engine {
     ) {
         let asked = *m.get::<j::AccountRequest>();
         let (part, subscribing) = self.asked_part(&asked);
-        let Some(account) = self.account_of(session, &asked.account) else {
-            return self.report_none(session, &asked, part, AccountResult::UnknownAccount, sink);
+        let mut details = j::RequestDetails {
+            request_id: asked.request_id,
+            ..self.extension(&m).unwrap_or(Message::ZERO)
         };
-        let request = asked.request_id;
-        match subscribing {
-            Subscribing::Once => {}
-            // The connection has ended while the request was queued.
-            Subscribing::Subscribe if !self.is_bound_to(session, m.conn()) => {}
-            Subscribing::Subscribe => {
-                if !self.subscriptions.add(Subscription { session, account, part, request }) {
-                    let full = AccountResult::TooManySubscriptions;
-                    return self.report_none(session, &asked, part, full, sink);
-                }
-                self.risk.set_watched(account, true);
+        let Some(account) = self.account_of(session, &asked.account) else {
+            return self.report_none(
+                session,
+                (&asked, &details),
+                part,
+                AccountResult::UnknownAccount,
+                sink,
+            );
+        };
+        let (request, firm) = (asked.request_id, self.sessions[session].firm);
+        let is_of_firm = self.rules.has_extensions()
+            && self.sessions[session].is_drop_copy
+            && asked.account[0] == 0;
+        // The connection may have ended while the request was queued.
+        let is_connected = self.is_bound_to(session, m.conn());
+        let final_result = match (subscribing, details.kind.known()) {
+            _ if details.objection.tag.get() != 0 => Some(AccountResult::Nothing),
+            (Subscribing::Subscribe, _) if is_connected => {
+                let is_added =
+                    self.subscriptions.add(Subscription { session, account, part, request });
+                self.risk.set_watched(account, self.subscriptions.watches(account));
+                (!is_added).then_some(AccountResult::TooManySubscriptions)
             }
-            Subscribing::Unsubscribe => {
+            (Subscribing::Unsubscribe, _) => {
                 self.unsubscribe(session, account, part);
-                let over = AccountResult::Unsubscribed;
-                return self.report_none(session, &asked, part, over, sink);
+                Some(AccountResult::Unsubscribed)
             }
+            (_, Some(RequestKind::Subscribe)) if is_connected => {
+                self.trade_subscriptions.remove(session, &request);
+                let new = TradeSubscription {
+                    firm,
+                    session,
+                    account: (!is_of_firm).then_some(account),
+                    request: details,
+                };
+                (!self.trade_subscriptions.add(new)).then_some(AccountResult::TooManySubscriptions)
+            }
+            (_, Some(RequestKind::Unsubscribe)) => {
+                if !self.trade_subscriptions.remove(session, &request) {
+                    details.objection = objection(TAG_TRADE_REQUEST_ID, FieldFault::Unknown);
+                }
+                Some(AccountResult::Unsubscribed)
+            }
+            _ => None,
+        };
+        if let Some(result) = final_result {
+            return self.report_none(session, (&asked, &details), part, result, sink);
         }
-        let answer = AccountAnswer {
+        let mut answer = AccountAnswer {
             session,
             request,
             account,
@@ -65,7 +102,12 @@ impl Engine {
             next: 0,
             held: None,
             last_trade: self.trade_id,
+            is_of_firm,
+            details,
         };
+        if part == Part::Positions && self.gets_details(session) {
+            answer.details.total = (self.positions_from(&answer, 0).count() as u32).into();
+        }
         self.tasks_mut().account = Some(answer);
     }
 
@@ -116,6 +158,8 @@ impl Engine {
                 next: 0,
                 held: None,
                 last_trade: self.trade_id,
+                is_of_firm: false,
+                details: Message::ZERO,
             };
             self.report_row(&answer, at, AccountResult::Changed, true, sink);
         }
@@ -142,7 +186,7 @@ impl Engine {
         };
         for _ in 0..SCAN_MAX {
             let at = match answer.part {
-                Part::Positions => self.next_position(&answer).unwrap_or(all),
+                Part::Positions => self.positions_from(&answer, answer.next).next().unwrap_or(all),
                 Part::Balances | Part::Trades => answer.next,
             };
             if at >= all {
@@ -153,17 +197,26 @@ impl Engine {
                 && let Some(before) = answer.held.replace(at)
             {
                 self.report_row(&answer, before, AccountResult::Found, false, sink);
+                answer.details.sent += 1;
                 break;
             }
         }
         self.tasks_mut().account = Some(answer);
     }
 
-    /// The next instrument in which the account has a position or open orders.
-    fn next_position(&self, answer: &AccountAnswer) -> Option<u32> {
-        let from = |at| self.lookups.used_instruments.first_from(answer.account, at);
-        std::iter::successors(from(answer.next), |at| from(at + 1))
-            .find(|at| self.has_row(answer, *at))
+    /// The requested instruments in which the account has a position or open orders.
+    fn positions_from(&self, answer: &AccountAnswer, first: u32) -> impl Iterator<Item = u32> {
+        let (lowest, highest) = answer
+            .details
+            .instrument
+            .get()
+            .checked_sub(1)
+            .map_or((0, u32::MAX), |only| (only, only));
+        let from = move |at| {
+            self.lookups.used_instruments.first_from(answer.account, at).filter(|at| *at <= highest)
+        };
+        std::iter::successors(from(first.max(lowest)), move |at| from(at + 1))
+            .filter(|at| self.has_row(answer, *at))
     }
 
     fn finish_account_answer(&mut self, answer: &AccountAnswer, sink: &mut dyn Sink) {
@@ -173,7 +226,13 @@ impl Engine {
         }
         let (request_id, account) = (answer.request, self.risk.accounts().get(answer.account).name);
         let asked = j::AccountRequest { request_id, account, ..j::AccountRequest::ZERO };
-        self.report_none(answer.session, &asked, answer.part, AccountResult::Nothing, sink);
+        self.report_none(
+            answer.session,
+            (&asked, &answer.details),
+            answer.part,
+            AccountResult::Nothing,
+            sink,
+        );
     }
 
     /// One side of one of the last trades, oldest first; the buyer is first.
@@ -195,7 +254,13 @@ impl Engine {
             Part::Balances => risk.money().balance(account, at) != Balance::default(),
             Part::Trades => self.side_of_trade(answer, at).is_some_and(|(kept, side)| {
                 let day_began = self.day_ends.saturating_sub(NS_PER_DAY);
-                kept.time >= day_began && self.owners.get(kept.owners[side]).account == account
+                kept.time >= day_began
+                    && self.is_captured(
+                        (kept, side),
+                        answer.session,
+                        (!answer.is_of_firm).then_some(account),
+                        &answer.details,
+                    )
             }),
         }
     }
@@ -211,6 +276,9 @@ impl Engine {
         let AccountAnswer { session, request, account, part, .. } = *answer;
         let known = self.risk.accounts().get(account);
         let (name, rates) = (known.name, known.rates);
+        // Positions can come and go between two slices. Only the last report may reach the total.
+        let sent = answer.details.sent.get() + 1;
+        let total = if is_last { sent } else { answer.details.total.get().max(sent + 1) };
         let is_last = if is_last { Boolean::True } else { Boolean::False };
         match part {
             Part::Positions => {
@@ -228,7 +296,15 @@ impl Engine {
                     result: result.into(),
                     is_last: is_last.into(),
                 };
-                self.reply(session, &report, EventFlags::EMPTY, sink);
+                let flags = match result {
+                    AccountResult::Found => self.attach(
+                        session,
+                        &j::RequestDetails { total: total.into(), ..Message::ZERO },
+                        sink,
+                    ),
+                    _ => EventFlags::EMPTY,
+                };
+                self.reply(session, &report, flags, sink);
             }
             Part::Balances => {
                 let Balance { total, reserved, endowed: _ } =
@@ -247,24 +323,11 @@ impl Engine {
                 self.reply(session, &report, EventFlags::EMPTY, sink);
             }
             Part::Trades => {
-                let (kept, side) = self.side_of_trade(answer, at).expect("it was found before");
-                let trade = &kept.reports[side];
+                let trade = self.side_of_trade(answer, at).expect("it was found before");
                 let report = oe::TradeReport {
-                    request_id: request,
-                    account: name,
-                    instrument: trade.instrument,
-                    trade_id: trade.trade_id,
-                    order_id: trade.order_id,
-                    exec_id: trade.exec_id,
-                    cl_ord_id: trade.cl_ord_id,
-                    last_px: trade.last_px,
-                    last_qty: trade.last_qty,
-                    fee: trade.fee,
-                    time: kept.time.into(),
-                    side: trade.side,
-                    aggressor: trade.aggressor,
                     result: result.into(),
                     is_last: is_last.into(),
+                    ..self.trade_report(trade, session, request)
                 };
                 self.reply(session, &report, EventFlags::EMPTY, sink);
             }
@@ -275,11 +338,12 @@ impl Engine {
     fn report_none(
         &mut self,
         session: SessionIndex,
-        asked: &j::AccountRequest,
+        (asked, details): (&j::AccountRequest, &j::RequestDetails),
         part: Part,
         result: AccountResult,
         sink: &mut dyn Sink,
     ) {
+        let flags = self.attach(session, details, sink);
         let (request_id, account) = (asked.request_id, asked.account);
         let (result, is_last) = (result.into(), Boolean::True.into());
         match part {
@@ -291,7 +355,7 @@ impl Engine {
                     is_last,
                     ..oe::PositionReport::ZERO
                 };
-                self.reply(session, &none, EventFlags::EMPTY, sink);
+                self.reply(session, &none, flags, sink);
             }
             Part::Balances => {
                 let none = oe::BalanceReport {
@@ -301,7 +365,7 @@ impl Engine {
                     is_last,
                     ..oe::BalanceReport::ZERO
                 };
-                self.reply(session, &none, EventFlags::EMPTY, sink);
+                self.reply(session, &none, flags, sink);
             }
             Part::Trades => {
                 let none = oe::TradeReport {
@@ -311,7 +375,7 @@ impl Engine {
                     is_last,
                     ..oe::TradeReport::ZERO
                 };
-                self.reply(session, &none, EventFlags::EMPTY, sink);
+                self.reply(session, &none, flags, sink);
             }
         }
     }

@@ -6,7 +6,7 @@
 //! functions that are not inlined, because the code of an order must fit the processor's cache.
 
 use crate::collections::hash::{mix, mix_event};
-use crate::log::event::{Addressed, CONTROL, Conn, Event, HEAD_BYTES, Sink};
+use crate::log::event::{Addressed, CONTROL, Conn, DETAILS, Event, HEAD_BYTES, Sink};
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use sbe_schemas::header::Message;
@@ -34,6 +34,34 @@ impl Engine {
         event.set_message(message);
         self.end_event(event);
         sink.publish();
+    }
+
+    /// Sends the details of a session's next report, if it is a FIX session. Returns that report's
+    /// flags.
+    #[inline(never)]
+    pub(crate) fn attach<M: Message>(
+        &mut self,
+        session: SessionIndex,
+        details: &M,
+        sink: &mut dyn Sink,
+    ) -> EventFlags {
+        if !self.gets_details(session) {
+            return EventFlags::EMPTY;
+        }
+        let s = &self.sessions[session];
+        let head = EventHead {
+            flags: DETAILS,
+            session: session.number().into(),
+            number: s.next_out.into(),
+            generation: s.generation.into(),
+            ..CONTROL
+        };
+        self.emit(head, details, sink);
+        DETAILS
+    }
+
+    pub(crate) fn gets_details(&self, session: SessionIndex) -> bool {
+        self.rules.has_extensions() && !self.is_binary(session)
     }
 
     /// As [`Engine::report`], to a connection that is not bound.
@@ -90,10 +118,11 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         info: &oe::InstrumentInfo,
+        flags: EventFlags,
         sink: &mut dyn Sink,
     ) {
         let event = sink.slot();
-        self.begin_report(event, session, EventFlags::EMPTY);
+        self.begin_report(event, session, flags);
         event.set_message(info);
         if !self.rules.reports_price_min() {
             event.shorten(offset_of!(oe::InstrumentInfo, price_min) as u16, oe::VERSION);

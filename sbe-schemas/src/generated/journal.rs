@@ -660,6 +660,22 @@ sbe_messages! {
         part: AccountPartCode,
     }
 
+    /// Independent requests of one message. Its extension is their slots.
+    pub struct OrderBatch = 48, 40 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+    }
+
+    /// Asks for the orders with a ListID (66).
+    pub struct ListRequest = 49, 77 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// ClOrdID (11), 1 to 36 printable bytes, NUL padded.
+        list_id: [u8; 36] as text => listId,
+        /// Cancel them first.
+        cancels: BooleanCode,
+    }
+
     /// Authenticated.
     pub struct Negotiate = 50, 56 bytes {
         /// The 40 bytes after the message header of every command.
@@ -778,6 +794,24 @@ sbe_messages! {
         begin_seq_no: U64 => beginSeqNo,
     }
 
+    /// Up to two orders of a list. Its details, of the same template, have two more.
+    pub struct ListStatus = 67, 167 bytes {
+        /// ClOrdID (11), 1 to 36 printable bytes, NUL padded.
+        list_id: [u8; 36] as text => listId,
+        /// Orders in all messages.
+        total: U16,
+        /// Number of this message, from 1.
+        part: U16,
+        /// Open orders in all messages.
+        open: U16,
+        /// The field for which a request is rejected.
+        objection: Objection as block,
+        /// One order of a ListStatus.
+        first: ListedOrder as block,
+        /// One order of a ListStatus.
+        second: ListedOrder as block,
+    }
+
     /// The directory: which CompID is which session.
     pub struct SessionDefined = 80, 29 bytes {
         session: U32,
@@ -865,6 +899,132 @@ sbe_messages! {
         result: AdminResultCode,
         /// The id was known, and nothing was executed.
         repeated: BooleanCode,
+    }
+
+    /// The rules under which commands are applied.
+    pub struct RulesActive = 93, 4 bytes {
+        rules: U32,
+    }
+
+    /// Attributes of an order that its command or report has no room for. 0: absent.
+    pub struct OrderDetails = 100, 176 bytes {
+        /// The field for which a request is rejected.
+        objection: Objection as block,
+        /// Side (54) of a short sale.
+        side: u8,
+        /// PositionEffect (77).
+        position_effect: u8 => positionEffect,
+        /// How a client wrote an order; reports repeat it.
+        notation: Notation,
+        /// SecurityIDSource (22).
+        id_source: u8 => idSource,
+        /// Parties that an order names, by PartyRole (452).
+        parties: PartyRoles,
+        firm: U32,
+        user: U32,
+        /// ClOrdID (11), 1 to 36 printable bytes, NUL padded.
+        list_id: [u8; 36] as text => listId,
+        /// ClOrdID (11), 1 to 36 printable bytes, NUL padded.
+        secondary_cl_ord_id: [u8; 36] as text => secondaryClOrdId,
+        /// ClOrdLinkID (583).
+        link_id: [u8; 36] as text => linkId,
+        /// CashOrderQty (152).
+        amount: Decimal8,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        min_qty: Decimal8 => minQty,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        display_qty: Decimal8 => displayQty,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        trailing_offset: Decimal8 => trailingOffset,
+        /// Nanoseconds since 1970-01-01 UTC.
+        expire_time: U64 => expireTime,
+        /// Valid if hasStopPx.
+        stop_px: Decimal8 => stopPx,
+        has_stop_px: BooleanCode => hasStopPx,
+        /// Conditions of an order: ExecInst (18) and venue terms.
+        conditions: Conditions,
+        capacity: u8,
+        /// WorkingIndicator (636).
+        working: u8,
+    }
+
+    /// Further terms that a replace states. 0: as the order has it.
+    pub struct ReplaceTerms = 101, 52 bytes {
+        /// Account (1), NUL padded; empty: the session's own.
+        account: [u8; 16] as text,
+        capacity: u8,
+        firm: U32,
+        user: U32,
+        /// Those of conditions that the request states.
+        stated: Conditions,
+        /// Conditions of an order: ExecInst (18) and venue terms.
+        conditions: Conditions,
+        /// What happens when an order meets one of its own.
+        self_trade: SelfTradeCode => selfTrade,
+        /// Nanoseconds since 1970-01-01 UTC.
+        expire_time: U64 => expireTime,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        min_qty: Decimal8 => minQty,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        trailing_offset: Decimal8 => trailingOffset,
+    }
+
+    /// The order that has the ClOrdID of a rejected one.
+    pub struct DuplicateDetails = 102, 41 bytes {
+        order_id: U64 => orderId,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        order_qty: Decimal8 => orderQty,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        cum_qty: Decimal8 => cumQty,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        leaves_qty: Decimal8 => leavesQty,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        avg_px: Decimal8 => avgPx,
+        ord_status: u8 => ordStatus,
+    }
+
+    /// A ClOrdID that is rejected for its length.
+    pub struct LongClOrdId = 103, 160 bytes {
+        /// NUL padded.
+        cl_ord_id: [u8; 160] as text => clOrdId,
+    }
+
+    /// Filters and names of a query or a quote. 0: absent.
+    pub struct RequestDetails = 104, 175 bytes {
+        /// The field for which a request is rejected.
+        objection: Objection as block,
+        /// Tells requests apart that share a command.
+        kind: RequestKindCode,
+        /// Which quotes get a QuoteAck.
+        acknowledge: AcknowledgeCode,
+        /// TradeRequestType (569).
+        request_type: u8 => requestType,
+        side: u8,
+        instrument: U32,
+        /// Number of reports or quote entries.
+        total: U32,
+        /// Reports so far, or the number of this quote entry.
+        sent: U32,
+        /// ClOrdID (11), 1 to 36 printable bytes, NUL padded.
+        request_id: [u8; 36] as text => requestId,
+        /// A ClOrdID (11) as a filter, QuoteEntryID (299), or the requested symbol.
+        name: [u8; 36] as text,
+        /// QuoteSetID (302).
+        set_id: [u8; 36] as text => setId,
+        /// Account (1), NUL padded; empty: the session's own.
+        account: [u8; 16] as text,
+        order_id: U64 => orderId,
+        exec_id: U64 => execId,
+        /// Nanoseconds since 1970-01-01 UTC.
+        from_time: U64 => fromTime,
+        /// Nanoseconds since 1970-01-01 UTC.
+        to_time: U64 => toTime,
+    }
+
+    /// Of a Logon that is not of FIX 4.4.
+    pub struct LogonTerms = 105, 1 bytes {
+        /// Version of the messages of a FIX session.
+        version: FixVersionCode,
     }
 }
 

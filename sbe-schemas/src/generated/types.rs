@@ -50,6 +50,13 @@ sbe_enums! {
         TooManySubscriptions = 5,
     }
 
+    /// Which quotes get a QuoteAck.
+    pub enum Acknowledge: u8 as AcknowledgeCode {
+        All = 0,
+        Rejected = 1,
+        None = 2,
+    }
+
     /// What became of an operator command.
     pub enum AdminResult: u8 as AdminResultCode {
         Done = 0,
@@ -291,6 +298,33 @@ sbe_enums! {
         Market = 3,
     }
 
+    /// Why a field rejects its request.
+    pub enum FieldFault: u8 as FieldFaultCode {
+        None = 0,
+        Unsupported = 1,
+        UnsupportedValue = 2,
+        Missing = 3,
+        TooLong = 4,
+        /// A number that is too large or has too many decimals.
+        Inexact = 5,
+        /// It contradicts another field.
+        Conflict = 6,
+        NotChangeable = 7,
+        Past = 8,
+        Unknown = 9,
+        /// It names too many orders or quotes.
+        TooMany = 10,
+        /// The field is in another order of the list.
+        OtherOrder = 11,
+    }
+
+    /// Version of the messages of a FIX session.
+    pub enum FixVersion: u8 as FixVersionCode {
+        Fix44 = 0,
+        Fix42 = 1,
+        Fix50Sp2 = 2,
+    }
+
     /// What a host of the cluster does.
     pub enum HostPart: u8 as HostPartCode {
         /// Counts for the majority and can lead.
@@ -349,6 +383,8 @@ sbe_enums! {
         MessagesMissing = 15,
         /// The operator has disconnected the session.
         Operator = 16,
+        /// Another FIX version without a sequence reset.
+        VersionChanged = 17,
     }
 
     /// Whose orders.
@@ -533,6 +569,18 @@ sbe_enums! {
         Busy = 7,
     }
 
+    /// Tells requests apart that share a command.
+    pub enum RequestKind: u8 as RequestKindCode {
+        Plain = 0,
+        Subscribe = 1,
+        Unsubscribe = 2,
+        SecurityDefinition = 3,
+        SecurityStatus = 4,
+        TradingSessionStatus = 5,
+        SingleQuote = 6,
+        QuoteCancel = 7,
+    }
+
     /// Why the venue changed an order.
     pub enum RestateCause: u8 as RestateCauseCode {
         /// 378=99: the stop price was reached.
@@ -696,6 +744,19 @@ sbe_sets! {
         FIRST_OF_SUMMARY = 1 => FirstOfSummary,
     }
 
+    /// How a client wrote an order; reports repeat it.
+    pub struct Notation: u8 {
+        /// A trailing stop as OrdType (40) P.
+        PEGGED = 0 => Pegged,
+        /// With ExecInst (18) a.
+        TRAILING_INSTRUCTION = 1 => TrailingInstruction,
+        NEGATIVE_OFFSET = 2 => NegativeOffset,
+        /// SecurityID (48) is the symbol.
+        SYMBOL_AS_ID = 3 => SymbolAsId,
+        /// SecurityID (48) is the instrument's number.
+        NUMBER_AS_ID = 4 => NumberAsId,
+    }
+
     /// What an order may be, one bit for each type (40), time in force (59) and condition.
     pub struct OrderTerms: u32 {
         MARKET = 0 => Market,
@@ -794,6 +855,7 @@ sbe_blocks! {
         verdict: VerdictCode,
         /// 373 of a session reject, 380 of a business reject.
         reason: u8,
+        /// Offset of the command's first extension in its slot; 0: it has none.
         unused: U16,
         session: U32,
         /// With slot and connGeneration: the connection.
@@ -858,12 +920,34 @@ sbe_blocks! {
         orders: U32,
     }
 
+    /// One order of a ListStatus.
+    pub struct ListedOrder: 61 bytes {
+        /// ClOrdID (11), 1 to 36 printable bytes, NUL padded.
+        cl_ord_id: [u8; 36] as text => clOrdId,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        order_qty: Decimal8 => orderQty,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        cum_qty: Decimal8 => cumQty,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        avg_px: Decimal8 => avgPx,
+        /// OrdStatus (39); 0: no order.
+        ord_status: u8 => ordStatus,
+    }
+
     /// In front of every message in a packet.
     pub struct MessageFrame: 4 bytes {
         /// Bytes of frame, SBE header and body.
         length: U16,
         /// 0xEB50: SBE 1.0, little-endian.
         encoding: U16,
+    }
+
+    /// The field for which a request is rejected.
+    pub struct Objection: 3 bytes {
+        /// 0: there is none.
+        tag: U16,
+        /// Why a field rejects its request.
+        fault: FieldFaultCode,
     }
 
     /// The first 32 bytes of every packet.

@@ -48,20 +48,29 @@ impl Engine {
         orders.iter_mut().zip(entries).for_each(|(order, entry)| {
             *order = new_order(list.block, &entry);
         });
+        let mut details =
+            [j::OrderDetails { list_id: list.block.list_id, ..Message::ZERO }; LIST_ORDERS_MAX];
+        for ((order, details), given) in
+            orders.iter_mut().zip(&mut details).zip(self.extensions::<j::OrderDetails>(&m))
+        {
+            (order.parties, order.party_firm, order.party_user) =
+                (given.parties, given.firm, given.user);
+            *details = given;
+        }
         let orders = &orders[..count];
         if m.poss_resend() && self.report_known(session, orders, sink) {
             return;
         }
         let list_type = list.block.list_type.known();
         match self.check_list(session, list_type, orders, &m) {
-            Ok(checked) => self.accept_list(session, list_type, orders, checked, sink),
+            Ok(checked) => self.accept_list(session, list_type, (orders, &details), checked, sink),
             Err(refused) => {
                 for (at, order) in orders.iter().enumerate() {
                     let reason = match refused.order {
                         Some(other) if other != at => OrdRejReason::OtherOrderRefused,
                         _ => refused.reason,
                     };
-                    self.report_rejected(session, order, reason, sink);
+                    self.report_rejected(session, &m, (order, Some(&details[at])), reason, sink);
                 }
             }
         }
@@ -124,7 +133,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         list_type: Option<ListType>,
-        orders: &[j::NewOrder],
+        (orders, details): (&[j::NewOrder], &[j::OrderDetails]),
         checked: [Option<Checked>; LIST_ORDERS_MAX],
         sink: &mut dyn Sink,
     ) {
@@ -136,6 +145,7 @@ impl Engine {
             let name = self.ids.named(session, &new.cl_ord_id);
             self.ids.release(self.ids.find(name));
             slots[at] = self.take(name, Checked { order, ..checked });
+            self.note_details(session, slots[at], Some(&details[at]));
         }
         let slots = &slots[..orders.len()];
         self.orders.link(slots);

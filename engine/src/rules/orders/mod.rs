@@ -1,13 +1,18 @@
 //! Orders: entry, validation, matching, lists, quotes, mass actions, execution reports.
 //! `fast_path/` handles the most common orders.
 
+mod batches;
 mod capacity;
+mod details;
 pub(crate) mod entry;
 mod fast_path;
+mod list_requests;
 pub mod lists;
 pub(crate) mod mass_actions;
 pub(crate) mod matching;
 pub mod quotes;
+pub(crate) mod rejections;
+pub(crate) mod replace;
 pub(crate) mod reports;
 mod slice_limit;
 pub(crate) mod validation;

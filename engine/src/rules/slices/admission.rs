@@ -49,7 +49,7 @@ impl Class {
                 MassActionType::Cancel | MassActionType::Kill => Self::MassCancel,
                 MassActionType::Block | MassActionType::Unblock => return None,
             },
-            j::OrderStatusRequest::TEMPLATE_ID => Self::Query,
+            j::OrderStatusRequest::TEMPLATE_ID | j::ListRequest::TEMPLATE_ID => Self::Query,
             j::OrderMassStatusRequest::TEMPLATE_ID
             | j::AccountRequest::TEMPLATE_ID
             | j::InstrumentListRequest::TEMPLATE_ID => Self::LongQuery,
@@ -173,7 +173,7 @@ impl Engine {
                 }
                 j::ReplaceOrder::TEMPLATE_ID => self
                     .amended_order(session, m)
-                    .is_some_and(|slot| self.check_replace(session, slot, m.get()).is_err()),
+                    .is_some_and(|slot| self.check_replace_request(session, slot, m).is_err()),
                 j::CancelOrder::TEMPLATE_ID => false,
                 _ => self
                     .backlog

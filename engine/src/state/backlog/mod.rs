@@ -6,7 +6,7 @@
 
 pub(crate) mod queue;
 pub(crate) mod request;
-mod save;
+pub(super) mod save;
 
 use crate::limits::Limits;
 use crate::log::command::COMMAND_BYTES_MAX;

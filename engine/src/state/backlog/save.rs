@@ -16,6 +16,7 @@ use crate::state::tasks::{
     AccountAnswer, Answer, Changes, Held, Listing, Mass, QuoteCancel, Scope,
 };
 use crate::state::work_limits::WorkLimits;
+use sbe_schemas::header::Message;
 use sbe_schemas::types::{CancelCauseCode, PhaseCode, PhaseReasonCode, Side, SideCode};
 use zerocopy::{FromBytes, IntoBytes};
 
@@ -136,12 +137,14 @@ impl Engine {
                 withdrawn: r.u32()?,
                 quote_id: r.u64()?,
                 reason: r.u8()?,
+                details: Message::ZERO,
             }),
             6 => Work::Listing(Listing {
                 session: session(r)?,
                 next: r.u32()?,
                 last: r.u32()?,
                 request: r.u64()?,
+                details: Message::ZERO,
             }),
             7 => Work::Account(AccountAnswer {
                 session: session(r)?,
@@ -151,6 +154,8 @@ impl Engine {
                 next: r.u32()?,
                 held: r.u32()?.checked_sub(1),
                 last_trade: r.u64()?,
+                is_of_firm: false,
+                details: Message::ZERO,
                 request: r.text()?,
             }),
             8 => Work::Mass(self.load_mass(r, counts)?),
@@ -190,7 +195,7 @@ impl Engine {
             },
             _ => return Err(r.wrong("an unknown code")),
         };
-        Ok(Mass { scope, instrument, side, cause, owner, next, affected, answer })
+        Ok(Mass { scope, instrument, side, cause, owner, next, affected, answer, account: None })
     }
 }
 
@@ -212,12 +217,13 @@ impl Work {
                 next,
                 withdrawn,
                 reason,
+                details: _,
             }) => {
                 words(w, &[5, session.0, instrument, next, withdrawn]);
                 w.u64(quote_id);
                 w.u8(reason);
             }
-            Self::Listing(Listing { session, request, next, last }) => {
+            Self::Listing(Listing { session, request, next, last, details: _ }) => {
                 words(w, &[6, session.0, next, last]);
                 w.u64(request);
             }
@@ -229,6 +235,8 @@ impl Work {
                 next,
                 held,
                 last_trade,
+                is_of_firm: _,
+                details: _,
             }) => {
                 words(w, &[7, session.0, account, part as u32, next, held.map_or(0, |at| at + 1)]);
                 w.u64(last_trade);
@@ -243,7 +251,7 @@ impl Work {
 }
 
 fn save_mass(w: &mut Writer<'_>, mass: &Mass) {
-    let Mass { scope, instrument, side, cause, owner, next, affected, answer } = *mass;
+    let Mass { scope, instrument, side, cause, owner, next, affected, answer, account: _ } = *mass;
     match scope {
         Scope::Everyone => w.u32(0),
         Scope::Session(at) => words(w, &[1, at.0]),
@@ -315,13 +323,13 @@ fn save_each<T>(
 }
 
 /// Without trailing zeros, so that the bytes stay the same when the message gains fields.
-fn save_message(w: &mut Writer<'_>, message: &[u8]) {
+pub(crate) fn save_message(w: &mut Writer<'_>, message: &[u8]) {
     let length = message.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
     w.count(length);
     w.bytes(&message[..length]);
 }
 
-fn load_message<M: FromBytes + IntoBytes>(r: &mut Reader<'_>) -> Loaded<M> {
+pub(crate) fn load_message<M: FromBytes + IntoBytes>(r: &mut Reader<'_>) -> Loaded<M> {
     let (mut message, length) = (M::new_zeroed(), r.u32()? as usize);
     r.known(message.as_mut_bytes().get_mut(..length))?.copy_from_slice(r.bytes(length)?);
     Ok(message)

@@ -72,10 +72,11 @@ impl Books {
     /// What `payable` (ticks × lots) buys or must be sold for it now, within `limit` and the band.
     /// `None`: not even one lot.
     pub fn affordable(&self, at: u32, side: Side, limit: u32, payable: i128) -> Option<Bought> {
-        self.affordable_within(at, side, limit, payable, u64::MAX)
+        self.affordable_within(at, side, limit, payable, u64::MAX).map(|(bought, _)| bought)
     }
 
     /// The same at no more than `prices_max` prices.
+    /// Also returns whether the rest would pay for another lot at the last price.
     pub(crate) fn affordable_within(
         &self,
         at: u32,
@@ -83,9 +84,9 @@ impl Books {
         limit: u32,
         payable: i128,
         prices_max: u64,
-    ) -> Option<Bought> {
+    ) -> Option<(Bought, bool)> {
         let (book, other) = (&self.books[at as usize], opposite(side));
-        let (mut left, mut lots) = (payable, 0_i64);
+        let (mut left, mut lots, mut pays_more) = (payable, 0_i64, false);
         let mut next = self.next_price(at, other, None);
         for _ in 0..prices_max {
             let Some((ticks, open)) = next else { break };
@@ -100,12 +101,13 @@ impl Books {
             let here = open.min(most);
             lots = lots.saturating_add(here);
             left -= i128::from(here) * i128::from(ticks);
+            pays_more = left >= i128::from(ticks);
             if here < open {
                 break;
             }
             next = self.next_price(at, other, Some(ticks));
         }
-        (lots > 0).then_some(Bought { lots, spent: payable - left })
+        (lots > 0).then_some((Bought { lots, spent: payable - left }, pays_more))
     }
 
     /// The reach of an order of `side` whose limit has this rank.

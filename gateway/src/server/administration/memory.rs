@@ -36,7 +36,7 @@ impl Bytes {
             + instruments * 4096
             + accounts * (2048 + instruments * 129 + assets * 48)
             + sessions * (4096 + instruments * 17);
-        let address_space = memory + sessions * u128::from(limits.finished_kept) * 168;
+        let address_space = memory + sessions * u128::from(limits.finished_kept) * 172;
         let [memory, address_space] =
             [memory, address_space].map(|bytes| bytes.min(1 << 60) as u64);
         Self { memory, address_space }

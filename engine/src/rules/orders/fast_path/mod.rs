@@ -41,13 +41,13 @@ impl Engine {
     pub(crate) fn on_next_order(&mut self, at: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
         let new = m.get::<j::NewOrder>();
         let name = self.ids.named(at, &new.cl_ord_id);
-        if self.ids.find(name).is_some() || !self.enter_plain(name, new, sink) {
+        if m.is_extended() || self.ids.find(name).is_some() || !self.enter_plain(name, new, sink) {
             self.on_new_order(at, m, sink);
         }
     }
 
     pub(crate) fn on_next_cancel(&mut self, at: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
-        if !self.cancel_plain(at, m.get(), sink) {
+        if m.is_extended() || !self.cancel_plain(at, m.get(), sink) {
             self.on_cancel_order(at, m, sink);
         }
     }
@@ -169,6 +169,7 @@ impl Engine {
             && instrument == order.instrument.number()
             && side == order.side.into()
             && order.is_plain()
+            && !self.details.has(slot)
             && self.ids.has_room(1)
             && self.ids.find(name).is_none();
         is_right.then_some((name, slot))

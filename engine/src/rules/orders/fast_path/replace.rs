@@ -4,6 +4,7 @@ use crate::log::command::TIME_IN_FORCE_OF_ORDER;
 use crate::log::event::Sink;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::Kind;
+use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::End;
@@ -24,24 +25,23 @@ impl Engine {
         m: Inbound<'_>,
         sink: &mut dyn Sink,
     ) {
-        if !self.replace_plain(at, m.get(), sink) {
+        if !self.replace_plain(at, &m, sink) {
             self.on_replace_order(at, m, sink);
         }
     }
 
     #[inline(always)]
-    fn replace_plain(
-        &mut self,
-        at: SessionIndex,
-        r: &j::ReplaceOrder,
-        sink: &mut dyn Sink,
-    ) -> bool {
+    fn replace_plain(&mut self, at: SessionIndex, m: &Inbound<'_>, sink: &mut dyn Sink) -> bool {
+        let r = m.get::<j::ReplaceOrder>();
         let names = (&r.cl_ord_id, &r.orig_cl_ord_id);
         let Some((name, slot)) =
             self.plain_target(at, names, (r.order_id.get(), r.instrument.get(), r.side))
         else {
             return false;
         };
+        if m.is_extended() && !self.only_repeats_terms(at, slot, m) {
+            return false;
+        }
         let order = self.orders.get(slot);
         let Some(Terms { ticks, lots }) = self.plain_terms(at, order, r) else { return false };
         let (instrument, side, filled) = (order.instrument, order.side, order.filled_lots);
@@ -71,6 +71,13 @@ impl Engine {
             self.rest_plain(slot, price, shown, sink);
         }
         true
+    }
+
+    /// Many clients repeat the order's account in each replace.
+    #[inline(never)]
+    fn only_repeats_terms(&self, at: SessionIndex, slot: Slot, m: &Inbound<'_>) -> bool {
+        self.extension::<j::OrderDetails>(m).is_none()
+            && self.replaced_terms(at, slot, m) == Ok(None)
     }
 
     /// What the order changes to, if it loses its place.

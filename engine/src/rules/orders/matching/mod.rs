@@ -112,6 +112,26 @@ impl Engine {
         self.work_on(Working { slot, taker, summary, fills: 0, optional_lots }, sink);
     }
 
+    /// Matches an order whose amount exceeds the book. Its last lot stands for the unspent rest.
+    #[cold]
+    pub(super) fn take_whole_book(&mut self, slot: Slot, sink: &mut dyn Sink) {
+        let order = self.orders.get(slot);
+        if order.time_in_force == TimeInForce::FillOrKill {
+            return self.end_order(slot, OrdStatus::Canceled, CancelCause::FillOrKill, None, sink);
+        }
+        let taker = self.taker(&Order { lots: order.lots - 1, ..*order });
+        self.work_on(
+            Working {
+                slot,
+                taker,
+                summary: Summary::default(),
+                fills: 0,
+                optional_lots: taker.lots,
+            },
+            sink,
+        );
+    }
+
     fn taker(&self, order: &Order) -> Taker {
         let scope = self.sessions[self.owners.get(order.owner).session].self_trade_scope;
         self.books.taker(
@@ -312,7 +332,7 @@ impl Engine {
         }
         if mode == SelfTrade::Decrement {
             let (a, b) = (self.orders.get(slot).open_lots(), self.orders.get(maker).open_lots());
-            let lots = a.min(b);
+            let lots = taker.lots.min(b);
             self.decrement(maker, lots, sink);
             if a == lots {
                 self.end_working(slot, cause, sink);
@@ -455,6 +475,9 @@ impl Engine {
 
     /// Frees the order's slot. Its ClOrdID keeps the outcome.
     pub(crate) fn forget(&mut self, slot: Slot, status: OrdStatus, sink: &mut dyn Sink) {
+        if self.details.has(slot) {
+            self.finish_details(slot);
+        }
         if self.orders.get(slot).role != ListRole::Single {
             self.leave_list(slot, sink);
         }

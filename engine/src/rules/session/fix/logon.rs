@@ -8,7 +8,9 @@ use crate::state::indices::SessionIndex;
 use crate::state::sessions::awaited::Awaited;
 use crate::state::sessions::session::{Asked, Bound, Ending, NS_PER_S};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Boolean, CancelOnDisconnectType, CloseWhy, EventFlags, LogoutReason};
+use sbe_schemas::types::{
+    Boolean, CancelOnDisconnectType, CloseWhy, EventFlags, FixVersion, LogoutReason,
+};
 
 impl Engine {
     pub(super) fn on_logon(
@@ -21,6 +23,9 @@ impl Engine {
         let logon = *m.get::<j::Logon>();
         let (conn, number) = (m.conn(), m.head.msg_seq_num.get());
         let reset = logon.reset_seq_num.known() == Some(Boolean::True);
+        let version = self
+            .extension::<j::LogonTerms>(&m)
+            .map_or(FixVersion::Fix44.into(), |terms| terms.version);
         let s = &self.sessions[session];
         let (min, max) = (self.venue.heartbeat_min_s, self.venue.heartbeat_max_s);
         let refusal = if s.bound.is_some() && !again {
@@ -29,6 +34,9 @@ impl Engine {
             Some(LogoutReason::OutsideHours)
         } else if reset && number != 1 {
             Some(LogoutReason::ResetNeedsOne)
+        } else if version != s.fix_version && !reset && s.next_in != 1 {
+            // A resent message must be what it was.
+            Some(LogoutReason::VersionChanged)
         } else if !(min..=max).contains(&logon.heartbeat_s.get()) {
             Some(LogoutReason::HeartBtIntOutOfRange)
         } else if !self.takes_dead_man(logon.dead_man_ms.get()) {
@@ -72,7 +80,7 @@ impl Engine {
         };
         self.report(session, &accepted, EventFlags::ADMIN, sink);
         let s = &mut self.sessions[session];
-        s.next_in = next_in;
+        (s.next_in, s.fix_version) = (next_in, version);
         if theirs == 0 {
             if number > expected {
                 self.wait_for_gap(session, m, true, sink);
@@ -150,6 +158,7 @@ impl Engine {
         s.awaited = Awaited::default();
         (s.gap_top, s.dropped_top, s.fill_to) = (None, 0, 0);
         self.reorder_buffer.clear(&mut s.parked);
+        self.trade_subscriptions.remove_all_of(session);
         while let Some((account, part)) = self.subscriptions.any_of(session) {
             self.unsubscribe(session, account, part);
         }

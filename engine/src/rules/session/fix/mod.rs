@@ -310,7 +310,13 @@ impl Engine {
             j::NewOrderList::TEMPLATE_ID if self.rules.has_order_lists() => {
                 self.on_new_order_list(session, m, sink);
             }
-            j::MassQuote::TEMPLATE_ID => self.on_mass_quote(session, m),
+            j::OrderBatch::TEMPLATE_ID if self.rules.has_extensions() => {
+                self.on_order_batch(session, m)
+            }
+            j::ListRequest::TEMPLATE_ID if self.rules.has_extensions() => {
+                self.on_list_request(session, m, sink)
+            }
+            j::MassQuote::TEMPLATE_ID => self.on_mass_quote(session, m, sink),
             j::QuoteCancel::TEMPLATE_ID => self.on_quote_cancel(session, m, sink),
             // A second Logon on a live connection, without 141=Y.
             j::Logon::TEMPLATE_ID => {
@@ -346,8 +352,10 @@ impl Engine {
         let other = self.session_numbered(sent_for(m.head))?;
         let is_possible = match m.template {
             j::CancelOrder::TEMPLATE_ID | j::MassAction::TEMPLATE_ID => true,
+            j::ListRequest::TEMPLATE_ID => m.cancels_list(),
             j::NewOrder::TEMPLATE_ID
             | j::ReplaceOrder::TEMPLATE_ID
+            | j::OrderBatch::TEMPLATE_ID
             | j::NewOrderList::TEMPLATE_ID => self.sessions[session].blocked().is_none(),
             _ => false,
         };

@@ -109,6 +109,8 @@ struct Entry {
 /// Instead of a day: a later request has the same name. The entry is not in the hash table any
 /// more, but earlier names of its order still lead to it.
 const RELEASED: u32 = u32::MAX;
+/// Instead of a day: the name of a rejected replace. It leads to the order, but is not used up.
+const REJECTED: u32 = u32::MAX - 1;
 
 const _: () = assert!(size_of::<Entry>() == 64);
 
@@ -117,6 +119,13 @@ const _: () = assert!(size_of::<Entry>() == 64);
 struct Gone {
     id: Id,
     hash: u32,
+    /// The [`fingerprint`] of its order.
+    order: u32,
+}
+
+/// Generation and slot in 32 bits.
+const fn fingerprint(order: OrderId) -> u32 {
+    order.0 as u32 ^ ((order.0 >> 32) as u32).rotate_left(20)
 }
 
 /// The finished names of a session: a range of a ring, oldest first.
@@ -205,7 +214,39 @@ impl Ids {
     /// Whether a new request may have this known name.
     pub(crate) fn is_free_again(&self, id: Id) -> bool {
         let Entry { day, state, .. } = self.entries[id.0 as usize];
-        matches!(state, State::Finished | State::Used(_)) && (1..self.day).contains(&day)
+        matches!(state, State::Finished | State::Used(_))
+            && (day == REJECTED || (1..self.day).contains(&day))
+    }
+
+    /// Whether only a rejected replace had this name.
+    pub(crate) fn is_rejected(&self, id: Id) -> bool {
+        self.entries[id.0 as usize].day == REJECTED
+    }
+
+    /// Adds the name of a rejected replace of the order that has the name `order`.
+    pub(crate) fn add_rejected(&mut self, named: Named<'_>, order: Id, row: &mut FinishedNames) {
+        let id = self.insert(named, OrderId(0));
+        self.end(id, Some(order), row);
+        self.entries[id.0 as usize].day = REJECTED;
+    }
+
+    /// The last name of a finished order of a session. Scans its ring, newest first, because an index
+    /// would slow down the end of every order.
+    #[cold]
+    pub(crate) fn find_finished(
+        &self,
+        session: SessionIndex,
+        row: &FinishedNames,
+        order: OrderId,
+    ) -> Option<Id> {
+        let ring = &self.finished[self.ring_slot(session.0, 0)..][..row.count as usize];
+        let (newer, older) = ring.split_at(row.oldest as usize);
+        let is_it = |gone: &&Gone| {
+            gone.order == fingerprint(order)
+                && self.meaning(gone.id) == Meaning::Finished
+                && self.outcome(gone.id).order_id == order
+        };
+        older.iter().chain(newer).rfind(is_it).map(|gone| gone.id)
     }
 
     /// Leaves the name to a new request: see [`Self::is_free_again`].
@@ -373,9 +414,10 @@ impl Ids {
     fn end(&mut self, id: Id, successor: Option<Id>, row: &mut FinishedNames) {
         let entry = &mut self.entries[id.0 as usize];
         let (session, hash) = (entry.session, entry.hash);
+        let order = if let State::Open(order) = entry.state { fingerprint(order) } else { 0 };
         entry.day = self.day;
         entry.state = successor.map_or(State::Finished, State::Used);
-        let gone = Gone { id, hash };
+        let gone = Gone { id, hash, order };
         if self.finished_kept == 0 {
             return self.remove(gone);
         }
@@ -417,7 +459,7 @@ impl Ids {
         prefetch_index(&self.finished, next + 1);
     }
 
-    fn remove(&mut self, Gone { id, hash }: Gone) {
+    fn remove(&mut self, Gone { id, hash, .. }: Gone) {
         let entry = &mut self.entries[id.0 as usize];
         // The entry is seldom in a cache: it is read only if it must be. Writing does not wait.
         if self.released != 0 && entry.day == RELEASED {

@@ -1,6 +1,9 @@
 //! The names in a snapshot. The hash table is filled again, because its places depend on the seed.
 
-use super::{ClOrdId, Entry, FinishedNames, Gone, Id, Ids, Outcome, PLACES_AHEAD, RELEASED, State};
+use super::{
+    ClOrdId, Entry, FinishedNames, Gone, Id, Ids, Outcome, PLACES_AHEAD, RELEASED, State,
+    fingerprint,
+};
 use crate::snapshot::wire::*;
 use crate::snapshot::{Counts, Marks, Reader, SnapshotError, Writer};
 use crate::state::book::slot::OrderId;
@@ -215,7 +218,11 @@ impl Ids {
                     "an open name in a list of finished ones",
                 )?;
                 let end = self.ring_slot(session, nth);
-                self.finished[end] = Gone { id: Id(at), hash: self.entries[at as usize].hash };
+                self.finished[end] = Gone {
+                    id: Id(at),
+                    hash: self.entries[at as usize].hash,
+                    order: fingerprint(self.outcomes[at as usize].order_id),
+                };
             }
             *row = FinishedNames { oldest: 0, count: list.len() as u32 };
             in_rows += list.len();

@@ -1,0 +1,121 @@
+//! Keeps the details of orders current, and sends them before their FIX reports.
+
+use crate::log::event::Sink;
+use crate::state::book::slot::{OrderId, Slot};
+use crate::state::engine::Engine;
+use crate::state::indices::SessionIndex;
+use crate::state::orders::lists::ListRole;
+use crate::state::orders::table::Order;
+use crate::state::risk::units::DECIMAL_ONE;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal::OrderDetails;
+use sbe_schemas::types::{Boolean, Conditions, Decimal8, EventFlags, Phase, TimeInForce};
+
+impl Engine {
+    /// Stores what the client has `given`. Without that, marks an order whose terms do not fit into
+    /// every report, if a FIX session gets them.
+    #[inline]
+    pub(super) fn note_details(
+        &mut self,
+        session: SessionIndex,
+        slot: Slot,
+        given: Option<&OrderDetails>,
+    ) {
+        if !self.gets_details(session)
+            && !self.sessions[session].copied_to.is_some_and(|copy| self.gets_details(copy))
+        {
+            return;
+        }
+        let order = self.orders.get(slot);
+        if given.is_some() || has_special_terms(order) && !self.details.has(slot) {
+            self.details.set(session, order.id, given.unwrap_or(&OrderDetails::ZERO));
+        }
+    }
+
+    /// For the orders that earlier rules accepted.
+    pub(crate) fn note_details_of_open_orders(&mut self) {
+        for slot in (0..self.books.used_slots()).map(Slot) {
+            if self.books.lives(slot) {
+                self.note_details(self.owners.get(self.books.owner(slot)).session, slot, None);
+            }
+        }
+    }
+
+    #[cold]
+    pub(super) fn finish_details(&mut self, slot: Slot) {
+        self.details.finish(slot, OrderDetails { working: 0, ..self.current_details(slot) });
+    }
+
+    fn current_details(&self, slot: Slot) -> OrderDetails {
+        let order = self.orders.get(slot);
+        let (i, session) = (
+            &self.instruments[order.instrument],
+            &self.sessions[self.owners.get(order.owner).session],
+        );
+        let stop_px =
+            Some(self.stop_ticks(order)).filter(|ticks| *ticks != 0).map(|ticks| i.price(ticks));
+        let (distance, is_bps) = order.distance.value();
+        let waits = order.is_waiting_stop()
+            || order.role == ListRole::Exit
+            || order.time_in_force == TimeInForce::AtTheClose && i.phase != Phase::ClosingAuction;
+        OrderDetails {
+            parties: order.parties,
+            firm: session.firm.into(),
+            user: session.user.into(),
+            display_qty: Decimal8::new(i.qty(order.display_lots)),
+            trailing_offset: Decimal8::new(
+                i64::from(distance) * if is_bps { DECIMAL_ONE as i64 } else { i.tick_size },
+            ),
+            expire_time: order.expire_time.into(),
+            stop_px: Decimal8::new(stop_px.unwrap_or(0)),
+            has_stop_px: if stop_px.is_some() { Boolean::True } else { Boolean::False }.into(),
+            conditions: order.conditions,
+            capacity: order.capacity,
+            working: if waits { b'N' } else { b'Y' },
+            ..*self.details.of_open(slot).unwrap_or(&OrderDetails::ZERO)
+        }
+    }
+
+    /// Sends the details of an open order, if it has any. Returns the flags of its report.
+    #[inline(always)]
+    pub(super) fn attach_order(
+        &mut self,
+        session: SessionIndex,
+        slot: Slot,
+        sink: &mut dyn Sink,
+    ) -> EventFlags {
+        if self.details.has(slot) {
+            self.attach_any_order(session, self.books.id(slot), sink)
+        } else {
+            EventFlags::EMPTY
+        }
+    }
+
+    /// The same for any open order, and for a finished one whose details are kept.
+    #[cold]
+    pub(super) fn attach_any_order(
+        &mut self,
+        session: SessionIndex,
+        order: OrderId,
+        sink: &mut dyn Sink,
+    ) -> EventFlags {
+        let details = self.gets_details(session).then(|| self.details_of(order)).flatten();
+        details.map_or(EventFlags::EMPTY, |details| self.attach(session, &details, sink))
+    }
+
+    pub(crate) fn details_of(&self, order: OrderId) -> Option<OrderDetails> {
+        match self.books.find(order) {
+            Some(slot) => Some(self.current_details(slot)),
+            None => self.details.of_finished(order).copied(),
+        }
+    }
+}
+
+fn has_special_terms(order: &Order) -> bool {
+    order.conditions != Conditions::EMPTY
+        || order.stop_ticks != 0
+        || order.display_lots != 0
+        || order.expire_time != 0
+        || order.role != ListRole::Single
+        || order.time_in_force == TimeInForce::AtTheClose
+}

@@ -1,0 +1,107 @@
+//! Cancels and reports the orders of a session that have one ListID (66).
+
+use crate::log::event::Sink;
+use crate::rules::orders::entry::Target;
+use crate::rules::orders::rejections::objection;
+use crate::rules::session::inbound::Inbound;
+use crate::state::book::slot::OrderId;
+use crate::state::engine::Engine;
+use crate::state::indices::SessionIndex;
+use crate::state::tasks::{LISTED_ORDERS_MAX, ListAnswer};
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{CancelCause, EventFlags, FieldFault, ListedOrder, OrdStatus};
+
+const TAG_LIST_ID: u16 = 66;
+/// Orders of a ListStatus, with those in its details.
+const ORDERS_PER_MESSAGE: usize = 4;
+
+impl Engine {
+    pub(crate) fn on_list_request(
+        &mut self,
+        session: SessionIndex,
+        m: Inbound<'_>,
+        sink: &mut dyn Sink,
+    ) {
+        let list_id = m.get::<j::ListRequest>().list_id;
+        let answer = ListAnswer { session, list_id, cancels: m.cancels_list(), sent: 0 };
+        if self.details.listed(session, list_id, true).nth(LISTED_ORDERS_MAX).is_some() {
+            return self.reject_list_request(&answer, FieldFault::TooMany, sink);
+        }
+        self.tasks_mut().list = Some(answer);
+    }
+
+    /// Cancels the next order, or sends the next message.
+    pub(crate) fn answer_list_request(&mut self, answer: ListAnswer, sink: &mut dyn Sink) {
+        let ListAnswer { session, list_id, cancels, sent } = answer;
+        // Newest first, so exits end before their entry could release them.
+        let newest = self.details.listed(session, list_id, true).next();
+        if cancels && let Some(slot) = newest.and_then(|(_, order)| self.books.find(order)) {
+            return self.end_order(slot, OrdStatus::Canceled, CancelCause::Client, None, sink);
+        }
+        if sent == 0 {
+            self.collect_list(&answer);
+        }
+        let (orders, from) = (&self.tasks.listed, usize::from(sent) * ORDERS_PER_MESSAGE);
+        self.tasks.list = (from + ORDERS_PER_MESSAGE < orders.len())
+            .then_some(ListAnswer { sent: sent + 1, ..answer });
+        if orders.is_empty() {
+            return self.reject_list_request(&answer, FieldFault::Unknown, sink);
+        }
+        let open = [OrdStatus::New.code(), OrdStatus::PartiallyFilled.code()];
+        let [first, second, third, fourth] =
+            std::array::from_fn(|at| orders.get(from + at).copied().unwrap_or(ListedOrder::ZERO));
+        let status = j::ListStatus {
+            list_id,
+            total: (orders.len() as u16).into(),
+            part: (sent + 1).into(),
+            open: (orders.iter().filter(|order| open.contains(&order.ord_status)).count() as u16)
+                .into(),
+            first,
+            second,
+            ..Message::ZERO
+        };
+        let flags =
+            self.attach(session, &j::ListStatus { first: third, second: fourth, ..status }, sink);
+        self.reply(session, &status, flags, sink);
+    }
+
+    /// All open orders and the newest finished ones, oldest first.
+    fn collect_list(&mut self, &ListAnswer { session, list_id, .. }: &ListAnswer) {
+        let mut orders = [(0, OrderId(0)); LISTED_ORDERS_MAX];
+        let found = [true, false]
+            .into_iter()
+            .flat_map(|is_open| self.details.listed(session, list_id, is_open));
+        let mut count = 0;
+        for (place, order) in orders.iter_mut().zip(found) {
+            (*place, count) = (order, count + 1);
+        }
+        orders[..count].sort_unstable_by_key(|(rank, _)| *rank);
+        self.tasks.listed.clear();
+        for (_, order) in &orders[..count] {
+            let (name, outcome) = match self.target(session, order.0, &[0; 36]) {
+                Target::Open(slot) => (self.orders.get(slot).cl_ord_id, self.outcome_of_open(slot)),
+                Target::Finished(id) => (id, *self.ids.outcome(id)),
+                Target::Unknown => continue,
+            };
+            let s = self.status(self.ids.name(name), &outcome);
+            self.tasks.listed.push(ListedOrder {
+                cl_ord_id: s.cl_ord_id,
+                order_qty: s.order_qty,
+                cum_qty: s.cum_qty,
+                avg_px: s.avg_px,
+                ord_status: s.ord_status.0,
+            });
+        }
+    }
+
+    fn reject_list_request(&mut self, answer: &ListAnswer, fault: FieldFault, sink: &mut dyn Sink) {
+        let status = j::ListStatus {
+            list_id: answer.list_id,
+            part: 1.into(),
+            objection: objection(TAG_LIST_ID, fault),
+            ..Message::ZERO
+        };
+        self.reply(answer.session, &status, EventFlags::EMPTY, sink);
+    }
+}

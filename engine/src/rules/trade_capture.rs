@@ -1,0 +1,98 @@
+//! Trade capture reports: their filters, and subscriptions to later trades and busts.
+
+use crate::log::event::Sink;
+use crate::state::book::slot::{OrderId, Slot};
+use crate::state::engine::Engine;
+use crate::state::indices::SessionIndex;
+use crate::state::market::trades::Kept;
+use crate::state::orders::cl_ord_ids::ClOrdId;
+use sbe_schemas::journal as j;
+use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::{AccountResult, Boolean, EventFlags, Side, SideCode};
+
+impl Engine {
+    /// Whether one side of a trade passes a session's filters. `account` `None`: its whole firm.
+    pub(super) fn is_captured(
+        &self,
+        (kept, side): (&Kept, usize),
+        session: SessionIndex,
+        account: Option<u32>,
+        filter: &j::RequestDetails,
+    ) -> bool {
+        let (trade, booked) = (&kept.reports[side], self.owners.get(kept.owners[side]).account);
+        account.map_or(trade.firm.get() == self.sessions[session].firm, |account| account == booked)
+            && [0, trade.instrument.get()].contains(&filter.instrument.get())
+            && [0, trade.side.0].contains(&filter.side)
+            && [0, trade.order_id.get()].contains(&filter.order_id.get())
+            && [0, trade.exec_id.get()].contains(&filter.exec_id.get())
+            && (filter.name[0] == 0 || filter.name == trade.cl_ord_id)
+            && kept.time >= filter.from_time.get()
+            && (filter.to_time.get() == 0 || kept.time <= filter.to_time.get())
+    }
+
+    /// The report of one side of a trade, as a subscriber gets it.
+    pub(super) fn trade_report(
+        &self,
+        (kept, side): (&Kept, usize),
+        session: SessionIndex,
+        request_id: ClOrdId,
+    ) -> oe::TradeReport {
+        let trade = &kept.reports[side];
+        let details = self
+            .gets_details(session)
+            .then(|| self.details_of(OrderId(trade.order_id.get())))
+            .flatten();
+        oe::TradeReport {
+            request_id,
+            account: trade.account,
+            instrument: trade.instrument,
+            trade_id: trade.trade_id,
+            order_id: trade.order_id,
+            exec_id: trade.exec_id,
+            cl_ord_id: trade.cl_ord_id,
+            last_px: trade.last_px,
+            last_qty: trade.last_qty,
+            fee: trade.fee,
+            time: kept.time.into(),
+            side: details
+                .filter(|details| details.side != 0)
+                .map_or(trade.side, |details| SideCode(details.side)),
+            aggressor: trade.aggressor,
+            result: AccountResult::Changed.into(),
+            is_last: Boolean::False.into(),
+        }
+    }
+
+    /// Tells subscribers of this order's side of the newest trade.
+    #[cold]
+    pub(crate) fn capture_last_trade(&mut self, slot: Slot, sink: &mut dyn Sink) {
+        let kept = *self.trades.get(self.trade_id).expect("it was just kept");
+        self.capture(
+            (&kept, usize::from(self.orders.get(slot).side == Side::Sell)),
+            EventFlags::EMPTY,
+            sink,
+        );
+    }
+
+    pub(crate) fn capture(
+        &mut self,
+        trade @ (kept, side): (&Kept, usize),
+        flags: EventFlags,
+        sink: &mut dyn Sink,
+    ) {
+        let firm = kept.reports[side].firm.get();
+        for at in 0..self.trade_subscriptions.of_firm(firm).len() {
+            let s = self.trade_subscriptions.of_firm(firm)[at];
+            if self.sessions[s.session].firm == firm
+                && self.is_captured(trade, s.session, s.account, &s.request)
+            {
+                self.report(
+                    s.session,
+                    &self.trade_report(trade, s.session, s.request.request_id),
+                    flags,
+                    sink,
+                );
+            }
+        }
+    }
+}

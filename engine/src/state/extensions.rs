@@ -1,0 +1,53 @@
+//! What rules 10 add to a snapshot and to the state hash (docs/wire/snapshot.md).
+
+use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
+use crate::state::backlog::Work;
+use crate::state::backlog::save::{load_message, save_message};
+use crate::state::engine::Engine;
+use crate::state::tasks::{Listing, QuoteCancel};
+use sbe_schemas::types::FixVersionCode;
+use zerocopy::IntoBytes;
+
+impl Engine {
+    pub(crate) fn save_extensions(&self, w: &mut Writer<'_>) {
+        self.sessions.iter().for_each(|session| w.u8(session.fix_version.0));
+        self.details.save(&self.books, w);
+        self.trade_subscriptions.save(w);
+        for job in &self.backlog.jobs {
+            match &job.work {
+                Work::QuoteCancel(QuoteCancel { details, .. })
+                | Work::Listing(Listing { details, .. }) => save_message(w, details.as_bytes()),
+                Work::Account(answer) => {
+                    w.flag(answer.is_of_firm);
+                    save_message(w, answer.details.as_bytes());
+                }
+                Work::Mass(mass) => w.u32(mass.account.map_or(0, |account| account + 1)),
+                _ => {}
+            }
+        }
+    }
+
+    pub(crate) fn load_extensions(
+        &mut self,
+        r: &mut Reader<'_>,
+        counts: &Counts,
+    ) -> Result<(), SnapshotError> {
+        for session in &mut self.sessions {
+            session.fix_version = FixVersionCode(r.u8()?);
+        }
+        self.details.load(&self.books, r)?;
+        self.trade_subscriptions.load(r, counts)?;
+        for job in &mut self.backlog.jobs {
+            match &mut job.work {
+                Work::QuoteCancel(QuoteCancel { details, .. })
+                | Work::Listing(Listing { details, .. }) => *details = load_message(r)?,
+                Work::Account(answer) => {
+                    (answer.is_of_firm, answer.details) = (r.flag()?, load_message(r)?)
+                }
+                Work::Mass(mass) => mass.account = r.u32()?.checked_sub(1),
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+}
