@@ -5,7 +5,7 @@
 //! thread that checks secrets (`auth/mod.rs`), which passes a `Grant` to the gateway.
 
 use crate::auth::Secret;
-use codecs::directory::CompId;
+use codecs::directory::{CompId, Specifications};
 use codecs::trading_day::TradingDay;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -27,6 +27,8 @@ pub struct Access {
 pub struct Market {
     /// Currency (15) by symbol.
     pub currencies: HashMap<Vec<u8>, String>,
+    /// Further terms by symbol.
+    pub specifications: Specifications,
     /// When trading days end.
     pub trading_day: TradingDay,
     /// Smallest and largest HeartBtInt (108).
@@ -72,9 +74,14 @@ impl Reference {
 
     /// Replaces the settings of the market.
     pub fn set_market(&self, market: Market) {
-        let Market { currencies, trading_day, heartbeat_s, .. } = market;
+        let Market { currencies, trading_day, heartbeat_s, specifications } = market;
         let currencies = Arc::new(currencies);
-        let mut update = MarketUpdate { currencies, trading_day, heartbeat_s };
+        let mut update = MarketUpdate {
+            currencies,
+            specifications: Arc::new(specifications),
+            trading_day,
+            heartbeat_s,
+        };
         // Swapped, so that the old settings are freed outside the lock.
         std::mem::swap(
             &mut *self.market.write().unwrap_or_else(PoisonError::into_inner),
@@ -162,6 +169,7 @@ impl Grant {
 #[derive(Clone, Default)]
 pub(crate) struct MarketUpdate {
     pub(crate) currencies: Arc<HashMap<Vec<u8>, String>>,
+    pub(crate) specifications: Arc<Specifications>,
     pub(crate) trading_day: TradingDay,
     pub(crate) heartbeat_s: (u32, u32),
 }

@@ -1,22 +1,28 @@
 //! A command for a ring: the padded bytes of one message of journal.xml.
 
-use engine::command::{GRANULE_BYTES, begin_slot, seal_slot, slot_bytes, write_slot};
-use sbe_schemas::header::Message;
+use engine::command::{
+    COMMAND_BYTES_MAX, GRANULE_BYTES, begin_slot, extension_offset, seal_slot, slot_bytes,
+    write_slot,
+};
+use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::types::{CommandHead, Verdict};
+use zerocopy::{FromBytes, IntoBytes};
 
-/// Longest command that a client's message can become: a MassQuote.
-pub const SLOT_BYTES_MAX: usize = 704;
+/// Longest command that a client's message can become: a list of independent orders.
+pub const SLOT_BYTES_MAX: usize = COMMAND_BYTES_MAX;
 
 /// A command, ready for a ring.
 #[derive(Clone)]
 pub struct Slot {
     bytes: [u8; SLOT_BYTES_MAX],
     length: usize,
+    /// Length without the padding.
+    written: usize,
 }
 
 impl Slot {
     /// An empty slot.
-    pub const EMPTY: Self = Self { bytes: [0; SLOT_BYTES_MAX], length: 0 };
+    pub const EMPTY: Self = Self { bytes: [0; SLOT_BYTES_MAX], length: 0, written: 0 };
 
     /// The padded slot of `message`.
     pub fn of<M: Message>(message: &M) -> Self {
@@ -29,7 +35,8 @@ impl Slot {
     #[inline]
     pub fn set<M: Message>(&mut self, message: &M) {
         const { assert!(slot_bytes::<M>() <= SLOT_BYTES_MAX) };
-        self.length = slot_bytes::<M>();
+        (self.length, self.written) =
+            (slot_bytes::<M>(), size_of::<MessageHeader>() + size_of::<M>());
         if let Some(out) = self.bytes.get_mut(..self.length) {
             write_slot(message, out);
         }
@@ -38,9 +45,8 @@ impl Slot {
     /// Encodes the message that `write` writes as a padded slot; `write` returns the length.
     /// `None`: it does not fit.
     pub fn set_with(&mut self, write: impl FnOnce(&mut [u8]) -> Option<usize>) -> Option<()> {
-        let written = write(&mut self.bytes)?;
-        self.length = written.next_multiple_of(GRANULE_BYTES);
-        seal_slot(self.bytes.get_mut(..self.length)?, written);
+        self.written = write(&mut self.bytes)?;
+        self.seal(0);
         Some(())
     }
 
@@ -48,22 +54,49 @@ impl Slot {
     #[inline]
     pub fn begin<M: Message>(&mut self, head: &CommandHead) -> &mut M {
         const { assert!(slot_bytes::<M>() <= SLOT_BYTES_MAX) };
-        self.length = slot_bytes::<M>();
+        (self.length, self.written) =
+            (slot_bytes::<M>(), size_of::<MessageHeader>() + size_of::<M>());
         begin_slot(head, self.bytes.get_mut(..self.length).expect("the assertion above"))
     }
 
-    /// Puts `tail` at the end of the slot, which grows if its message leaves no room there.
+    /// Appends an extension to the command (`engine::command::extensions`).
+    pub fn extend<M: Message>(&mut self, extension: &M) {
+        let block = extension.as_bytes();
+        let length = block.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
+        let header = MessageHeader::new(length as u16, M::TEMPLATE_ID, M::SCHEMA_ID, M::VERSION);
+        self.append(&[header.as_bytes(), &block[..length]]);
+    }
+
+    /// Appends another command to an `OrderBatch`.
+    pub(crate) fn embed(&mut self, command: &Self) {
+        self.written = self.length;
+        self.append(&[command.bytes()]);
+    }
+
+    fn append(&mut self, parts: &[&[u8]]) {
+        let (head, _) = CommandHead::mut_from_prefix(&mut self.bytes[size_of::<MessageHeader>()..])
+            .expect("a slot is longer");
+        if extension_offset(head) == 0 {
+            head.unused.set(self.written as u16);
+        }
+        for part in parts {
+            self.bytes[self.written..][..part.len()].copy_from_slice(part);
+            self.written += part.len();
+        }
+        self.seal(0);
+    }
+
+    /// Pads the slot with at least `spare` zeros.
+    fn seal(&mut self, spare: usize) {
+        self.length = (self.written + spare).next_multiple_of(GRANULE_BYTES);
+        seal_slot(&mut self.bytes[..self.length], self.written);
+    }
+
+    /// Puts `tail` at the end of the slot, which grows if its content leaves no room there.
     pub fn put_tail<const N: usize>(&mut self, tail: [u8; N]) {
         const { assert!(N <= GRANULE_BYTES) };
-        let header = sbe_schemas::header::header(&self.bytes).expect("a message is there");
-        let written = size_of_val(header) + usize::from(header.block_length.get());
-        if self.length - written < N {
-            self.length += GRANULE_BYTES;
-        }
-        let slot = self.bytes.get_mut(..self.length).expect("only a MassQuote needs all bytes");
-        seal_slot(slot, written);
-        let place = slot.last_chunk_mut().expect("a slot is longer");
-        *place = tail;
+        self.seal(N);
+        self.bytes[self.length - N..self.length].copy_from_slice(&tail);
     }
 
     /// The bytes of the slot.

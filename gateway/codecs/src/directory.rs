@@ -2,8 +2,8 @@
 //! learns both from events of the engine and stores neither.
 
 use crate::trading_day::TradingDay;
-use engine::Event;
-use sbe_schemas::journal::{SessionDefined, ThirdPartyDefined};
+use engine::{Event, Rules};
+use sbe_schemas::journal::{RulesActive, SessionDefined, ThirdPartyDefined};
 use sbe_schemas::market_data::InstrumentDefinition;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -24,7 +24,22 @@ pub struct Directory {
     third_parties: Vec<CompId>,
     currencies: Arc<HashMap<Vec<u8>, String>>,
     trading_day: TradingDay,
+    specifications: Arc<Specifications>,
+    /// `None`: the newest.
+    rules: Option<Rules>,
 }
+
+/// What the feed's definition of an instrument leaves out.
+#[derive(Clone, Debug, Default)]
+pub struct Specification {
+    /// The asset in which quantities are.
+    pub base: Option<String>,
+    /// 0 is one of its prices.
+    pub has_zero_price: bool,
+}
+
+/// By symbol.
+pub type Specifications = HashMap<Vec<u8>, Specification>;
 
 impl Directory {
     /// An empty directory, with the quote currencies of instruments by symbol.
@@ -39,6 +54,25 @@ impl Directory {
         trading_day: TradingDay,
     ) {
         (self.currencies, self.trading_day) = (currencies, trading_day);
+    }
+
+    /// Replaces the specifications of all instruments.
+    pub fn set_specifications(&mut self, specifications: Arc<Specifications>) {
+        self.specifications = specifications;
+    }
+
+    pub(crate) fn specification(&self, symbol: &[u8]) -> Option<&Specification> {
+        self.specifications.get(symbol)
+    }
+
+    /// Sets the rules that hold until the engine announces others.
+    pub fn assume_rules(&mut self, rules: Rules) {
+        self.rules = Some(rules);
+    }
+
+    /// The rules under which the engine applies commands. During a rolling upgrade they are older.
+    pub fn rules(&self) -> Rules {
+        self.rules.unwrap_or(Rules::NEWEST)
     }
 
     /// When trading days end.
@@ -67,6 +101,8 @@ impl Directory {
                 Ok(at) => self.instruments[at].1 = instrument,
                 Err(at) => self.instruments.insert(at, (key, instrument)),
             }
+        } else if let Some(active) = event.get::<RulesActive>() {
+            self.rules = Some(Rules::new(active.rules.get()));
         }
     }
 

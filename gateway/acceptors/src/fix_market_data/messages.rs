@@ -4,6 +4,7 @@
 
 use crate::fix_market_data::books::{Listed, Status};
 use codecs::fix::outbound::TAG_LOG_SEQ;
+use codecs::fix::outbound::instruments::{describe, phase_name, session_state, trading_status};
 use codecs::fix::outbound::session::{self, Header, join};
 use codecs::fix::tables::{msg_type, tag};
 use codecs::fix::time::{Precision, Stamp};
@@ -307,13 +308,12 @@ pub fn security_list<'l>(
     }
     for (listed, currency) in listed {
         let definition = listed.definition();
-        w.text(tag::SYMBOL, listed.symbol());
-        w.text(tag::CURRENCY, currency);
-        w.decimal(tag::ROUND_LOT, definition.lot_size.get());
-        w.decimal(tag::MIN_TRADE_VOL, definition.lot_size.get());
-        let mut words = [0; 128];
-        let len = terms(&mut words, listed);
-        w.text(tag::TEXT, words.get(..len).unwrap_or(&[]));
+        describe(
+            &mut w,
+            listed.symbol(),
+            currency,
+            [definition.tick_size, definition.lot_size, definition.quantity_max],
+        );
     }
     for (symbol, address) in elsewhere {
         w.text(tag::SYMBOL, symbol.as_bytes());
@@ -322,17 +322,6 @@ pub fn security_list<'l>(
         w.text(tag::TEXT, words.get(..len).unwrap_or(&[]));
     }
     end(w)
-}
-
-/// `tick=0.01 lot=1 max=1000000`: FIX 4.4 has no field for the tick size.
-fn terms(words: &mut [u8], listed: &Listed) -> usize {
-    use codecs::fix::decimal::Printed;
-    let d = listed.definition();
-    let [tick, lot, max] =
-        [d.tick_size, d.lot_size, d.quantity_max].map(|value| Printed::decimal(value.get()));
-    let parts: [&[u8]; 6] =
-        [b"tick=", tick.as_bytes(), b" lot=", lot.as_bytes(), b" max=", max.as_bytes()];
-    join(words, &parts)
 }
 
 /// SecurityStatus (f). `listed` is `None` for an unknown instrument.
@@ -397,45 +386,6 @@ pub fn session_status(
         }
     }
     end(w)
-}
-
-/// TradingSessionSubID (625): the name of the phase in the rulebook.
-fn phase_name(phase: Option<Phase>) -> &'static [u8] {
-    match phase {
-        Some(Phase::Closed) => b"closed",
-        Some(Phase::PreOpen) => b"pre-open",
-        Some(Phase::OpeningAuction) => b"opening-auction",
-        Some(Phase::Continuous) => b"continuous",
-        Some(Phase::VolatilityAuction) => b"volatility-auction",
-        Some(Phase::ClosingAuction) => b"closing-auction",
-        Some(Phase::Halted) => b"halted",
-        None => b"",
-    }
-}
-
-/// SecurityTradingStatus (326).
-fn trading_status(phase: Option<Phase>) -> u64 {
-    match phase {
-        Some(Phase::Closed) => 18,         // Not available for trading.
-        Some(Phase::PreOpen) => 21,        // Pre-open.
-        Some(Phase::OpeningAuction) => 22, // Opening rotation.
-        Some(Phase::Continuous) => 17,     // Ready to trade.
-        Some(Phase::VolatilityAuction | Phase::ClosingAuction) => 5, // Price indication.
-        Some(Phase::Halted) => 2,          // Trading halt.
-        None => 20,                        // Unknown.
-    }
-}
-
-/// TradSesStatus (340).
-fn session_state(phase: Option<Phase>) -> u64 {
-    match phase {
-        Some(Phase::Closed) => 3,
-        Some(Phase::PreOpen | Phase::OpeningAuction) => 4,
-        Some(Phase::Continuous) => 2,
-        Some(Phase::VolatilityAuction | Phase::Halted) => 1,
-        Some(Phase::ClosingAuction) => 5,
-        None => 0,
-    }
 }
 
 /// Text (58): reason of the phase.

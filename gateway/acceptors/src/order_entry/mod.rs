@@ -144,6 +144,8 @@ pub struct Gateway {
     outbox: OutboxClient,
     auth: AuthClient,
     directory: Directory,
+    /// Details of the next report in the event ring.
+    details: Option<Event>,
     market: MarketWatch,
     scanner: Scanner,
     slot: Slot,
@@ -181,7 +183,9 @@ impl Gateway {
     ) -> Self {
         let places = Admission::places(connections_max);
         let connected = Connected::to(vec![transport.doorbell()], places).remove(0);
-        let directory = Directory::new(settings.currencies.clone(), settings.trading_day.clone());
+        let mut directory =
+            Directory::new(settings.currencies.clone(), settings.trading_day.clone());
+        directory.assume_rules(engine::Rules::FIRST);
         Self {
             settings,
             transport,
@@ -197,6 +201,7 @@ impl Gateway {
             outbox,
             auth,
             directory,
+            details: None,
             market: MarketWatch::default(),
             scanner: Scanner::new(),
             slot: Slot::EMPTY,
@@ -271,6 +276,7 @@ impl Gateway {
         // After the poll, so that no message is read with settings from before it was sent.
         if let Some(market) = self.market.update() {
             self.directory.set_market(market.currencies, market.trading_day);
+            self.directory.set_specifications(market.specifications);
         }
         done += self.take_answers();
         // First, because unread messages can wait in a socket but obligations cannot.

@@ -20,6 +20,9 @@ use sbe_schemas::types::{Boolean, CommandHead, DisconnectReason, EventFlags, Eve
 use storage::derived::outbox::OutboxId;
 use storage::derived::shadow_engine::{Piece, PieceRequest};
 
+/// A report with its details.
+type Report<'a> = (&'a Event, Option<&'a Event>);
+
 impl Gateway {
     pub(super) fn write_events(&mut self, now: u64) -> usize {
         for done in 0..TURN_EVENTS_MAX {
@@ -35,7 +38,12 @@ impl Gateway {
             };
             self.events.release();
             match &meant_for_us {
-                Some((EventKind::Report, event)) => self.on_report(now, event),
+                Some((EventKind::Report, event)) if event.has_details() => {
+                    let details = self.details.take();
+                    self.on_report(now, event, details.as_ref());
+                }
+                Some((EventKind::Report, event)) => self.on_report(now, event, None),
+                Some((_, event)) if event.is_details() => self.details = Some(*event),
                 Some((_, event)) => self.on_control(now, event),
                 None => {}
             }
@@ -55,7 +63,7 @@ impl Gateway {
         place.as_mut().filter(|client| log_generation(client.id) == conn.generation)
     }
 
-    fn on_report(&mut self, now: u64, event: &Event) {
+    fn on_report(&mut self, now: u64, event: &Event, details: Option<&Event>) {
         let Some(client) = self.addressee(event) else {
             if event.get::<j::LogonAccepted>().is_some() {
                 self.on_orphan(event);
@@ -82,12 +90,15 @@ impl Gateway {
         if is_live && let Some(stages) = &mut self.stages {
             stages.on_report(event);
         }
-        if is_live && self.send(now, id, event, None) {
+        if is_live && self.send(now, id, (event, details), None) {
             if let Some(client) = self.client(id) {
                 client.flow.sent();
             }
         } else if let Some(client) = self.client(id) {
             client.flow.keep(event, now);
+            if let Some(details) = details {
+                client.flow.keep_details(details);
+            }
         }
     }
 
@@ -119,6 +130,7 @@ impl Gateway {
     fn on_control(&mut self, now: u64, event: &Event) {
         if event.get::<j::SessionDefined>().is_some()
             || event.get::<j::ThirdPartyDefined>().is_some()
+            || event.get::<j::RulesActive>().is_some()
         {
             return self.directory.learn(event);
         }
@@ -267,7 +279,13 @@ impl Gateway {
     }
 
     /// Writes one message to the send buffer. `false`: there is no room.
-    fn send(&mut self, now: u64, conn: ConnId, event: &Event, resent_at: Option<u64>) -> bool {
+    fn send(
+        &mut self,
+        now: u64,
+        conn: ConnId,
+        (event, details): Report<'_>,
+        resent_at: Option<u64>,
+    ) -> bool {
         let place = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
         let Some(client) = place.filter(|client| client.id == conn) else { return true };
         if let WireProtocol::Sbe(width) = client.connection.protocol() {
@@ -288,7 +306,8 @@ impl Gateway {
             venue_tags: client.connection.venue_tags(),
         };
         let Some(room) = self.transport.reserve(conn, MESSAGE_BYTES_MAX) else { return false };
-        let message = outbound::message(event, &envelope, &self.directory, room);
+        let message =
+            outbound::message_with_details(event, details, &envelope, &self.directory, room);
         let message = message.expect("MESSAGE_BYTES_MAX fits every message");
         if let Some(message) = message {
             let length = message.len();
@@ -330,7 +349,8 @@ impl Gateway {
                 }
                 Next::Bridged => {
                     let Some(event) = client.flow.bridged().copied() else { return };
-                    if !self.send(now, conn, &event, None) {
+                    let details = client.flow.details_of(&event).copied();
+                    if !self.send(now, conn, (&event, details.as_ref()), None) {
                         return;
                     }
                     if let Some(client) = self.client(conn) {
@@ -387,12 +407,12 @@ impl Gateway {
             }
             return;
         }
-        for event in piece.messages.iter().take(piece.count) {
+        for report @ (event, _) in piece.reports() {
             let Some(client) = self.client(conn) else { return };
             let wrote = match client.flow.again {
-                Some(again) => self.send_again(now, conn, event, again),
+                Some(again) => self.send_again(now, conn, report, again),
                 None if event.head.number.get() == client.flow.next => {
-                    let sent = self.send(now, conn, event, None);
+                    let sent = self.send(now, conn, report, None);
                     if sent && let Some(client) = self.client(conn) {
                         client.flow.sent();
                     }
@@ -413,7 +433,7 @@ impl Gateway {
         &mut self,
         now: u64,
         conn: ConnId,
-        event: &Event,
+        report @ (event, _): Report<'_>,
         mut again: ResendRange,
     ) -> bool {
         // The report of skipped numbers has the last of them, which can be beyond the range.
@@ -429,7 +449,7 @@ impl Gateway {
                 again.gap = None;
                 self.set_again(conn, Some(again));
             }
-            if !self.send(now, conn, event, Some(now)) {
+            if !self.send(now, conn, report, Some(now)) {
                 return false;
             }
         }

@@ -60,6 +60,8 @@ pub struct ResendCursor {
     /// Since when the cursor is behind and has not moved.
     pub behind_since: Option<u64>,
     bridge: VecDeque<Event>,
+    /// Of the messages in `bridge`, and of earlier ones.
+    details: VecDeque<Event>,
 }
 
 impl Default for ResendCursor {
@@ -73,6 +75,7 @@ impl Default for ResendCursor {
             ticket: None,
             behind_since: None,
             bridge: VecDeque::with_capacity(BRIDGE_MESSAGES),
+            details: VecDeque::with_capacity(BRIDGE_MESSAGES),
         }
     }
 }
@@ -87,6 +90,7 @@ impl ResendCursor {
     /// Resets the cursor for the next client in this slot.
     pub fn reset(&mut self) {
         self.bridge.clear();
+        self.details.clear();
         (self.again, self.ticket, self.behind_since) = (None, None, None);
         (self.next, self.tail, self.interleaves) = (0, 0, false);
         self.id = OutboxId { session: 0, generation: 0 };
@@ -107,6 +111,24 @@ impl ResendCursor {
             self.bridge.pop_front();
         }
         self.bridge.push_back(*event);
+    }
+
+    /// Keeps the details of the message just kept.
+    pub(super) fn keep_details(&mut self, details: &Event) {
+        if self.details.len() == BRIDGE_MESSAGES {
+            self.details.pop_front();
+        }
+        self.details.push_back(*details);
+    }
+
+    pub(super) fn details_of(&self, report: &Event) -> Option<&Event> {
+        self.details.get(
+            self.details
+                .binary_search_by_key(&report.head.number.get(), |details| {
+                    details.head.number.get()
+                })
+                .ok()?,
+        )
     }
 
     /// Requests a resend of these numbers. A range in progress is extended, not replaced. Messages
@@ -171,6 +193,7 @@ impl ResendCursor {
     pub fn caught_up(&mut self) {
         self.behind_since = None;
         self.bridge.clear();
+        self.details.clear();
     }
 }
 

@@ -537,6 +537,11 @@ impl<'a> Fields<'a> {
         slots.map(move |slot| (slot.tag, value(body, slot).unwrap_or_default()))
     }
 
+    /// Whether it has tags that FIX 4.4 does not define.
+    pub(super) fn has_undefined(&self) -> bool {
+        self.scanner.has_undefined
+    }
+
     /// The scanned body.
     pub(super) fn body(&self) -> &'a [u8] {
         self.body
@@ -615,8 +620,28 @@ pub struct Entry<'a> {
 impl<'a> Entry<'a> {
     /// The value of `tag` in this entry; never that of a nested group.
     pub fn get(&self, tag: u16) -> Option<&'a [u8]> {
-        let here = |slot: &&Slot| slot.tag == tag && slot.depth == self.depth;
+        // A tag that FIX 4.4 does not define ends no nested group.
+        let here = |slot: &&Slot| {
+            slot.tag == tag && (slot.depth == self.depth || dictionary::field(tag).is_none())
+        };
         value(self.body, self.slots.iter().find(here)?)
+    }
+
+    /// The tags of FIX 4.4 on its own level.
+    pub(super) fn tags(&self) -> TagSet {
+        let mut tags = TagSet::EMPTY;
+        for slot in self
+            .slots
+            .iter()
+            .filter(|slot| slot.depth == self.depth && dictionary::field(slot.tag).is_some())
+        {
+            tags.insert(slot.tag);
+        }
+        tags
+    }
+
+    pub(super) fn comes_twice(&self, tag: u16) -> bool {
+        self.slots.iter().filter(|slot| slot.tag == tag).count() > 1
     }
 
     /// The entries of a nested group, by its NumInGroup tag.

@@ -13,7 +13,7 @@ use crate::fix::decimal::{self, parse_int, parse_uint};
 use crate::fix::dictionary::treatment::treatment;
 use crate::fix::dictionary::{self, Field, Kind, Message, Part, Values};
 use crate::fix::fields::{Fields, Placed, Reason, Refusal};
-use crate::fix::inbound::{TAG_CONTINGENCY_TYPE, TAG_TRIGGER_PRICE_TYPE};
+use crate::fix::inbound::{TAG_CONTINGENCY_TYPE, TAG_RULE_80A, TAG_TRIGGER_PRICE_TYPE};
 use crate::fix::tables::{HEADER, TRAILER, tag};
 use crate::fix::time;
 
@@ -83,8 +83,9 @@ fn first_fault(
         })
 }
 
-/// Tags that FIX 4.4 does not have.
-const OF_LATER_VERSIONS: [u16; 2] = [TAG_CONTINGENCY_TYPE, TAG_TRIGGER_PRICE_TYPE];
+/// Tags of other versions that clients of FIX 4.4 send. 1028 is ManualOrderIndicator.
+const OF_OTHER_VERSIONS: [u16; 4] =
+    [TAG_CONTINGENCY_TYPE, TAG_TRIGGER_PRICE_TYPE, TAG_RULE_80A, 1028];
 
 /// `is_text`: the whole message was checked for printable text before.
 fn check_field(
@@ -95,7 +96,7 @@ fn check_field(
     let &Placed { tag, value, depth } = placed;
     let Some(field) = dictionary::field(tag) else {
         return match tag {
-            _ if !USER_DEFINED.contains(&tag) && !OF_LATER_VERSIONS.contains(&tag) => {
+            _ if !USER_DEFINED.contains(&tag) && !OF_OTHER_VERSIONS.contains(&tag) => {
                 Err(Reason::InvalidTagNumber)
             }
             _ if is_text || all_text(value) => Ok(()),
@@ -115,6 +116,16 @@ fn check_field(
         return Err(Reason::TagNotDefinedForThisMessageType);
     }
     check_value(field, value, is_text)
+        .or_else(|reason| if is_tolerated(tag, field, value) { Ok(()) } else { Err(reason) })
+}
+
+/// A MiFID II short code, which later versions list; or a valid number that the venue cannot
+/// represent, which rejects the order and not the message.
+fn is_tolerated(tag: u16, field: &Field, value: &[u8]) -> bool {
+    let digits = value.strip_prefix(b"-").unwrap_or(value);
+    let is_number = digits.splitn(2, |byte| *byte == b'.').flatten().all(u8::is_ascii_digit)
+        && digits.iter().any(u8::is_ascii_digit);
+    field.kind == Kind::Float && is_number || (tag, value) == (tag::PARTY_ID_SOURCE, b"P")
 }
 
 #[inline(always)]

@@ -185,7 +185,7 @@ pub static ORDERS: Table = Table {
         column("cl_ord_id", Text, Last),
         column("side", Text, First),
         column("type", Text, Last),
-        column("time_in_force", Text, First),
+        column("time_in_force", Text, Last),
         column("price_e8", Number, Last),
         column("stop_price_e8", Number, Last),
         column("quantity_e8", Number, Last),

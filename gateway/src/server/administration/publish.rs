@@ -10,6 +10,7 @@ use acceptors::reference::{Access, Market};
 use admin::entity::status_of;
 use admin::tables::Status;
 use admin::{Key, Kind};
+use codecs::directory::Specification;
 use engine::Engine;
 use sbe_schemas::header::fill_text;
 use std::collections::BTreeSet;
@@ -103,9 +104,14 @@ impl Service {
             .instruments
             .values()
             .filter_map(|i| Some((i.symbol.clone().into_bytes(), i.quote.clone()?)));
+        let specified = store.instruments.values().map(|i| {
+            let has_zero_price = i.price_min.is_some_and(|price| price.0 <= 0);
+            (i.symbol.clone().into_bytes(), Specification { base: i.base.clone(), has_zero_price })
+        });
         match settings.trading_day() {
             Ok(trading_day) => self.reference.set_market(Market {
                 currencies: quoted.collect(),
+                specifications: specified.collect(),
                 trading_day,
                 heartbeat_s: (settings.venue.heartbeat_min_s, settings.venue.heartbeat_max_s),
             }),

@@ -62,8 +62,19 @@ pub struct Piece {
     pub ticket: u64,
     /// Valid entries of `messages`, at least 1.
     pub count: usize,
-    /// The messages.
+    /// The messages, each behind its details if it has any.
     pub messages: [Event; PIECE_MESSAGES],
+}
+
+impl Piece {
+    /// The reports with their details.
+    pub fn reports(&self) -> impl Iterator<Item = (&Event, Option<&Event>)> {
+        let mut events = self.messages.iter().take(self.count);
+        std::iter::from_fn(move || {
+            let first = events.next()?;
+            Some(if first.is_details() { (events.next()?, Some(first)) } else { (first, None) })
+        })
+    }
 }
 
 /// The gateway's end of the channel to the shadow engine.
@@ -221,6 +232,7 @@ impl<D: Disk> Sink for ToFiles<'_, D> {
                 self.counts.add(&self.slot);
                 self.outboxes.put(&self.slot);
             }
+            Some(EventKind::Control) if self.slot.is_details() => self.outboxes.put(&self.slot),
             Some(EventKind::Market | EventKind::Control) => {
                 self.event_assembler.on_event(&self.slot, |gathered| match gathered {
                     Assembled::Message(message) => self.history.put(message),
@@ -456,6 +468,7 @@ fn piece<D: Disk>(
     let wanted = (request.to.min(written) + 1).saturating_sub(request.from);
     let wanted = usize::try_from(wanted).unwrap_or(usize::MAX).min(PIECE_MESSAGES);
     let into = &mut piece.messages[..wanted];
-    piece.count = outboxes.read(request.id, request.from, into)?;
+    let count = outboxes.read(request.id, request.from, into)?;
+    piece.count = outboxes.insert_details(request.id, &mut piece.messages, count)?;
     Ok((piece.count > 0).then_some(piece))
 }

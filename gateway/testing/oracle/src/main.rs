@@ -79,6 +79,11 @@ fn tables(model: &Model) -> anyhow::Result<String> {
     }
     writeln!(out, "];")?;
 
+    let name = |tag| model.fields.get(&tag).map_or("", |field| field.name.as_str());
+    let names: Vec<_> = (0..=tag_max).map(name).collect();
+    writeln!(out, "\n/// The name of every field; the tag is the index.")?;
+    write_wrapped(&mut out, &format!("pub(crate) static NAMES: &[&str] = &{names:?};"), 0)?;
+
     writeln!(out, "\n// Groups; the name is the tag of the count.")?;
     for (at, group) in model.groups.iter().enumerate() {
         let Group { count, delimiter, entry } = group;

@@ -226,6 +226,8 @@ impl History {
         } else if let Some(to) = report.get::<oe::ExecutionReportReplaced>() {
             self.change(to.order_id.get(), time, |order| {
                 order.name = to.cl_ord_id;
+                (order.kind, order.time_in_force) =
+                    (kind(to.ord_type), time_in_force(to.time_in_force));
                 order.price = to.price.get().unwrap_or(0);
                 order.stop = to.stop_px.get().unwrap_or(0);
                 order.display = to.display_qty.get().unwrap_or(0);

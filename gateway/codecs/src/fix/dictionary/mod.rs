@@ -9,7 +9,7 @@
 pub mod tables;
 pub mod treatment;
 
-use crate::fix::tables::{FIELDS, HEADER, MESSAGES, TAG_MAX, TRAILER};
+use crate::fix::tables::{FIELDS, HEADER, MESSAGES, NAMES, TAG_MAX, TRAILER};
 
 /// What the bytes of a value must look like. FIX 4.4 vol. 1, "Data types".
 ///
@@ -189,6 +189,19 @@ pub struct Message {
 #[inline]
 pub fn field(tag: u16) -> Option<&'static Field> {
     FIELDS.get(usize::from(tag)).filter(|field| field.kind != Kind::Undefined)
+}
+
+/// The name of a tag of FIX 4.4, or of another one that the venue reads.
+pub fn name(tag: u16) -> Option<&'static str> {
+    Some(match tag {
+        47 => "Rule80A",
+        1028 => "ManualOrderIndicator",
+        1107 => "TriggerPriceType",
+        1385 => "ContingencyType",
+        5018 => "PostOnlySlide",
+        5019 => "SelfTradePrevention",
+        _ => return NAMES.get(usize::from(tag)).copied().filter(|name| !name.is_empty()),
+    })
 }
 
 /// The parts of a message, in their order.

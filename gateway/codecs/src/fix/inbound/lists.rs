@@ -1,86 +1,192 @@
-//! NewOrderList (E): two or three orders that depend on each other (docs/rulebook.md §1.5).
+//! NewOrderList (E), ListCancelRequest (K) and ListStatusRequest (M).
 //!
-//! Each entry is read like a NewOrderSingle (`orders.rs`). Instrument and account are those of the
-//! list, so all entries must name the same.
+//! With ContingencyType (1385), two or three orders depend on each other (docs/rulebook.md §1.5).
+//! Without it the orders are independent, and only share their ListID (66).
 
+use super::attributes::{TAG_SELF_TRADE, read_further, read_usual};
+use super::orders::check_rules;
+use super::reader::{InMessage, Reader, objection};
+use super::{Bad, Request, boolean, business, code, reject};
 use crate::command_slot::Slot;
-use crate::directory::Directory;
-use crate::fix::fields::{Entry, Fields, Reason};
-use crate::fix::inbound::{Bad, boolean, code, orders, reject};
-use crate::fix::tables::tag;
+use crate::fix::decimal::parse_uint;
+use crate::fix::fields::Reason;
+use crate::fix::outbound::texts::LIST_TOO_LONG;
+use crate::fix::tables::{msg_type, tag};
 use engine::LIST_ORDERS_MAX;
-use sbe_schemas::header::fill_text;
+use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{CommandHead, Conditions, ListTypeCode, SideCode, TimeInForceCode};
+use sbe_schemas::types::{
+    Conditions, FieldFault, ListTypeCode, Objection, SelfTrade, SelfTradeCode, Verdict,
+};
 
 /// ContingencyType: 1 one cancels the other, 2 one triggers the other. Later versions of FIX have
 /// this tag; FIX 4.4 has none for it.
 pub const TAG_CONTINGENCY_TYPE: u16 = 1385;
+/// Orders of one message: so many fit into a command with all their labels.
+const BATCH_ORDERS_MAX: usize = 12;
 
-pub(super) fn new_order_list(
-    fields: &Fields<'_>,
-    head: CommandHead,
-    directory: &Directory,
+type Order = (j::NewOrder, j::OrderDetails);
+
+pub(super) fn new_order_list(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
+    let mut r = Reader::new(m.fields);
+    let (entries, list_type) = (r.group(tag::NO_ORDERS), r.get(TAG_CONTINGENCY_TYPE));
+    let list_id = r.get(tag::LIST_ID).and_then(fill_text).unwrap_or([0; 36]);
+    let mut orders =
+        [(j::NewOrder { head: *m.head, ..Message::ZERO }, j::OrderDetails::ZERO); BATCH_ORDERS_MAX];
+    let orders = orders
+        .get_mut(..entries.count())
+        .ok_or(business(Verdict::BusinessReject, LIST_TOO_LONG))?;
+    for ((order, details), entry) in orders.iter_mut().zip(entries) {
+        let entry = &mut Reader::new(InMessage(entry, m.fields));
+        read_usual(entry, m.directory, false, order);
+        *details = j::OrderDetails { list_id, ..read_further(entry, m.directory, order).details };
+        if details.objection.tag.get() == tag::CL_ORD_ID {
+            return Err(details.objection.into());
+        }
+        check_rules(m, details)?;
+    }
+    let &(first, _) = orders.first().ok_or(reject(Reason::RequiredTagMissing, tag::NO_ORDERS))?;
+    let total = r.get(tag::TOT_NO_ORDERS).and_then(|total| parse_uint(total).ok()).unwrap_or(0);
+    match (r.get(tag::LAST_FRAGMENT), list_type) {
+        (Some(b"N"), Some(_)) => r.object(tag::LAST_FRAGMENT, FieldFault::UnsupportedValue),
+        (Some(_), None) if total > orders.len() as u64 => {}
+        _ if total != orders.len() as u64 => r.object(tag::TOT_NO_ORDERS, FieldFault::Conflict),
+        _ => {}
+    }
+    if list_type.is_some() {
+        r.adopt(check_contingent(&first, orders));
+    }
+    let of_list = r.finish(msg_type::NEW_ORDER_LIST);
+    let of_order =
+        orders.iter().map(|(_, details)| details.objection.tag.get()).find(|tag| *tag != 0);
+    // Orders that depend on each other are rejected together.
+    let of_all = of_order
+        .filter(|_| list_type.is_some())
+        .map(|tag| objection(tag, FieldFault::OtherOrder))
+        .or(of_list);
+    if list_type.is_some() && of_all.is_none() {
+        return contingent(ListTypeCode(code(list_type)), (first, list_id), orders, slot);
+    }
+    m.needs_extensions(of_all.map_or(TAG_CONTINGENCY_TYPE, |objection| objection.tag.get()))?;
+    slot.set(&j::OrderBatch { head: *m.head });
+    let mut single = Slot::EMPTY;
+    for (order, details) in orders {
+        if let (0, Some(objection)) = (details.objection.tag.get(), of_all) {
+            details.objection = objection;
+        }
+        single.set(order);
+        single.extend(details);
+        slot.embed(&single);
+    }
+    Ok(())
+}
+
+/// Such a list has one instrument, account, capacity and self-trade mode.
+fn check_contingent(first: &j::NewOrder, orders: &[Order]) -> Option<Objection> {
+    if orders.len() > LIST_ORDERS_MAX {
+        return Some(objection(tag::NO_ORDERS, FieldFault::TooMany));
+    }
+    let checks = orders.iter().flat_map(|(order, _)| {
+        [
+            (tag::SYMBOL, order.symbol == first.symbol),
+            (tag::ACCOUNT, order.account == first.account),
+            (tag::ORDER_CAPACITY, [0, first.capacity].contains(&order.capacity)),
+            (
+                TAG_SELF_TRADE,
+                [SelfTrade::SessionDefault.into(), self_trade_of(orders)]
+                    .contains(&order.self_trade),
+            ),
+            (tag::MIN_QTY, order.min_qty.get().is_none()),
+            (tag::CASH_ORDER_QTY, !order.conditions.has(Conditions::BY_AMOUNT)),
+        ]
+    });
+    checks
+        .into_iter()
+        .find(|(_, holds)| !holds)
+        .map(|(tag, _)| objection(tag, FieldFault::Conflict))
+}
+
+/// A mode behind the last order is read as part of it.
+fn self_trade_of(orders: &[Order]) -> SelfTradeCode {
+    let default = SelfTrade::SessionDefault.into();
+    orders
+        .iter()
+        .map(|(order, _)| order.self_trade)
+        .find(|mode| *mode != default)
+        .unwrap_or(default)
+}
+
+fn contingent(
+    list_type: ListTypeCode,
+    (first, list_id): (j::NewOrder, [u8; 36]),
+    orders: &[Order],
     slot: &mut Slot,
 ) -> Result<(), Bad> {
-    let entries = fields.group(tag::NO_ORDERS);
-    let first = fields.group(tag::NO_ORDERS).next();
-    let first = first.ok_or(reject(Reason::RequiredTagMissing, tag::NO_ORDERS))?;
-    if entries.count() > LIST_ORDERS_MAX {
-        return Err(reject(Reason::ValueIsIncorrect, tag::NO_ORDERS));
-    }
-    for same in [tag::SYMBOL, tag::ACCOUNT] {
-        let mut all = entries;
-        if all.any(|entry| entry.get(same) != first.get(same)) {
-            return Err(reject(Reason::ValueIsIncorrect, same));
-        }
-    }
-    let list_type = fields.get(TAG_CONTINGENCY_TYPE);
-    let list_type = list_type.ok_or(reject(Reason::RequiredTagMissing, TAG_CONTINGENCY_TYPE))?;
-    let mut block = j::NewOrderList { head, ..j::NewOrderList::ZERO };
-    block.instrument = orders::instrument(&first, directory, &mut block.symbol)?.into();
-    block.account = text(&first, tag::ACCOUNT)?;
-    block.list_id = fill_text(fields.get(tag::LIST_ID).unwrap_or(&[])).unwrap_or([0; 36]);
-    block.list_type = ListTypeCode(code(Some(list_type)));
-    block.self_trade = orders::self_trade(fields);
-    block.capacity = orders::single(first.get(tag::ORDER_CAPACITY));
-    let mut orders = [j::NewOrderListOrders::ZERO; LIST_ORDERS_MAX];
-    let mut unsupported = false;
-    for (order, entry) in orders.iter_mut().zip(entries) {
-        *order = read(&entry, directory)?;
-        let (_, known) = orders::conditions(&entry);
-        let (_, trails) = orders::stop_px(&entry)?;
-        unsupported |= !known || orders::has_unknown_instruction(&entry, false, trails);
-    }
-    block.unsupported = boolean(unsupported);
-    let write = |out: &mut [u8]| {
-        let orders = orders.iter().take(entries.count());
-        let out = j::NewOrderListEncoder::new(out).block(&block);
-        out.orders(orders, |out, order| out.block(order)).finish()
+    let j::NewOrder { head, instrument, account, symbol, capacity, unsupported, .. } = first;
+    let block = j::NewOrderList {
+        head,
+        instrument,
+        account,
+        symbol,
+        list_type,
+        unsupported,
+        self_trade: self_trade_of(orders),
+        capacity,
+        list_id,
     };
-    slot.set_with(write).ok_or(reject(Reason::Other, tag::NO_ORDERS))
+    let entry = |&(
+        j::NewOrder {
+            cl_ord_id,
+            side,
+            ord_type,
+            time_in_force,
+            conditions,
+            price,
+            order_qty,
+            stop_px,
+            display_qty,
+            expire_time,
+            ..
+        },
+        _,
+    ): &Order| {
+        j::NewOrderListOrders {
+            cl_ord_id,
+            side,
+            ord_type,
+            time_in_force,
+            conditions,
+            price,
+            order_qty,
+            stop_px,
+            display_qty,
+            expire_time,
+        }
+    };
+    let write = |out: &mut [u8]| {
+        j::NewOrderListEncoder::new(out)
+            .block(&block)
+            .orders(orders.iter(), |out, order| out.block(&entry(order)))
+            .finish()
+    };
+    slot.set_with(write).ok_or(reject(Reason::Other, tag::NO_ORDERS))?;
+    for (order, details) in orders {
+        slot.extend(&j::OrderDetails {
+            parties: order.parties,
+            firm: order.party_firm,
+            user: order.party_user,
+            ..*details
+        });
+    }
+    Ok(())
 }
 
-fn read(entry: &Entry<'_>, directory: &Directory) -> Result<j::NewOrderListOrders, Bad> {
-    let (display_qty, hidden) = orders::max_floor(entry)?;
-    let (conditions, _) = orders::conditions(entry);
-    let (stop_px, trails) = orders::stop_px(entry)?;
-    let conditions = conditions.with(trails);
-    Ok(j::NewOrderListOrders {
-        cl_ord_id: text(entry, tag::CL_ORD_ID)?,
-        side: SideCode(code(entry.get(tag::SIDE))),
-        ord_type: orders::ord_type(entry),
-        time_in_force: TimeInForceCode(code(entry.get(tag::TIME_IN_FORCE).or(Some(b"0")))),
-        conditions: if hidden { conditions.with(Conditions::HIDDEN) } else { conditions },
-        price: orders::optional_decimal(entry, tag::PRICE)?,
-        order_qty: orders::order_qty(entry)?,
-        stop_px,
-        display_qty,
-        expire_time: orders::expire_time(entry, directory.trading_day())?.into(),
-    })
-}
-
-/// A text that may be absent; ClOrdID (11) begins each entry.
-fn text<const N: usize>(entry: &Entry<'_>, tag: u16) -> Result<[u8; N], Bad> {
-    fill_text(entry.get(tag).unwrap_or(&[])).ok_or(reject(Reason::ValueIsIncorrect, tag))
+pub(super) fn list_request(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
+    let mut r = Reader::new(m.fields);
+    slot.set(&j::ListRequest {
+        head: *m.head,
+        list_id: r.text(tag::LIST_ID),
+        cancels: boolean(m.kind == msg_type::LIST_CANCEL_REQUEST),
+    });
+    r.finish_or_reject(m.kind)
 }

@@ -3,24 +3,28 @@
 //! Anything wrong with a well-framed message becomes a *verdict* in the command. Only the engine
 //! answers, because it numbers the rejects. Checks run in this order: MsgSeqNum, CompIDs,
 //! SendingTime, OrigSendingTime, the dictionary, what the venue supports. docs/fix/sessions.md has
-//! the rules. Next: `orders.rs` for orders, `lists.rs` for order lists, `accounts.rs` for accounts;
-//! `acceptors/src/order_entry/connection.rs`.
+//! the rules. Next: `reader.rs`, through which every request is read, and `attributes.rs`.
 
 mod accounts;
+mod attributes;
 mod lists;
 mod orders;
+mod parties;
+mod queries;
+mod quotes;
+mod reader;
 
+pub use attributes::{TAG_POST_ONLY_SLIDE, TAG_RULE_80A, TAG_SELF_TRADE, TAG_TRIGGER_PRICE_TYPE};
 pub use lists::TAG_CONTINGENCY_TYPE;
-pub use orders::{
-    PARTY_ROLES, TAG_MASS_CANCEL_ACCOUNT, TAG_MASS_CANCEL_SCOPE, TAG_POST_ONLY_SLIDE,
-    TAG_SELF_TRADE, TAG_TRIGGER_PRICE_TYPE,
-};
+pub use parties::PARTY_ROLES;
+pub use queries::{TAG_MASS_CANCEL_ACCOUNT, TAG_MASS_CANCEL_SCOPE};
+pub(crate) use reader::NO_SYMBOL;
 
 use crate::command_slot::Slot;
 use crate::directory::Directory;
 use crate::fix::decimal::parse_uint;
-use crate::fix::dictionary::treatment::{Treatment, is_plain_request, treatment};
-use crate::fix::fields::{Fields, Placed, Reason, Refusal};
+
+use crate::fix::fields::{Fields, Reason, Refusal};
 use crate::fix::tables::{msg_type, tag};
 use crate::fix::time::{TimeError, parse_timestamp};
 use crate::fix::validate::check;
@@ -42,7 +46,8 @@ pub const TAG_DEAD_MAN_MS: u16 = 5023;
 pub const TAG_VENUE_TAGS: u16 = 5026;
 
 /// The venue's own tags that a client may send.
-const OWN_TAGS: [u16; 9] = [
+const OWN_TAGS: [u16; 10] = [
+    TAG_RULE_80A,
     TAG_CONTINGENCY_TYPE,
     TAG_TRIGGER_PRICE_TYPE,
     TAG_VENUE_TAGS,
@@ -163,7 +168,6 @@ pub fn command(
         .and_then(|()| check(fields).map_err(Bad::from))
         .and_then(|()| own_tags_once(fields))
         .and(named)
-        .and_then(|()| check_instructions(fields, kind))
         .and_then(|()| check_rate(kind, expected));
     match (checked.and_then(|()| translate(fields, kind, head, directory, slot)), third_party) {
         (Err(bad), _) => refused(fields, kind, head, bad, slot),
@@ -191,7 +195,11 @@ fn refused(fields: &Fields<'_>, kind: &[u8], mut head: CommandHead, bad: Bad, sl
     head.verdict = bad.verdict.into();
     head.reason = bad.reason;
     let printable = |value: &&[u8]| value.iter().all(u8::is_ascii_graphic);
-    let ref_id = fields.get(tag::CL_ORD_ID).filter(printable).and_then(fill_text::<36>);
+    let ref_id = [tag::CL_ORD_ID, tag::LIST_ID, tag::QUOTE_ID]
+        .into_iter()
+        .find_map(|tag| fields.get(tag))
+        .filter(printable)
+        .and_then(fill_text::<36>);
     slot.set(&j::Refused {
         head,
         ref_msg_type: Some(kind).filter(printable).and_then(fill_text::<8>).unwrap_or([0; 8]),
@@ -276,33 +284,22 @@ pub fn check_session(
 /// The dictionary allows user-defined tags to appear twice. The venue's own tags may not, because
 /// they have an effect.
 fn own_tags_once(fields: &Fields<'_>) -> Result<(), Bad> {
-    let twice = |tag: &u16| fields.comes_twice(*tag);
-    match OWN_TAGS.into_iter().find(twice) {
-        Some(tag) => Err(reject(Reason::TagAppearsMoreThanOnce, tag)),
-        None => Ok(()),
-    }
-}
-
-/// Refuses a request that asks for something the venue does not do.
-fn check_instructions(fields: &Fields<'_>, kind: &[u8]) -> Result<(), Bad> {
-    let is_list = kind == msg_type::NEW_ORDER_LIST;
-    if !is_list && is_plain_request(kind, fields.seen()) {
+    if !fields.has_undefined() {
         return Ok(());
     }
-    // The entries of a list are orders.
-    let kind_at = |depth| match depth {
-        0 => Some(kind),
-        1 if is_list => Some(msg_type::NEW_ORDER_SINGLE),
-        _ => None,
+    // Each order of a list has its own.
+    let orders = fields.group(tag::NO_ORDERS);
+    let twice = |&tag: &u16| match tag {
+        TAG_RULE_80A | TAG_TRIGGER_PRICE_TYPE | TAG_POST_ONLY_SLIDE | TAG_SELF_TRADE
+            if orders.count() > 0 =>
+        {
+            orders.into_iter().any(|order| order.comes_twice(tag))
+                || fields.iter().filter(|field| (field.tag, field.depth) == (tag, 0)).count() > 1
+        }
+        _ => fields.comes_twice(tag),
     };
-    let of = |field: &Placed<'_>| treatment(kind_at(field.depth)?, field.tag);
-    let is_refused = |field: &Placed<'_>| match of(field) {
-        Some(Treatment::Refused) => true,
-        Some(Treatment::HarmlessWith(values)) => !values.contains(&field.value),
-        _ => false,
-    };
-    match fields.iter().find(is_refused) {
-        Some(field) => Err(reject(Reason::ValueIsIncorrect, field.tag)),
+    match OWN_TAGS.into_iter().find(twice) {
+        Some(tag) => Err(reject(Reason::TagAppearsMoreThanOnce, tag)),
         None => Ok(()),
     }
 }
@@ -321,6 +318,8 @@ fn check_rate(kind: &[u8], expected: &Expected<'_>) -> Result<(), Bad> {
             kind,
             msg_type::NEW_ORDER_SINGLE
                 | msg_type::NEW_ORDER_LIST
+                | msg_type::MASS_QUOTE
+                | msg_type::QUOTE
                 | msg_type::ORDER_CANCEL_REPLACE_REQUEST
         )
     {
@@ -358,21 +357,56 @@ fn translate(
             let ref_seq_num = fields.get(tag::REF_SEQ_NUM).and_then(|v| parse_uint(v).ok());
             slot.set(&j::PeerReject { head, ref_seq_num: ref_seq_num.unwrap_or(0).into() });
         }
-        msg_type::NEW_ORDER_SINGLE => orders::new_order(fields, head, directory, slot)?,
-        msg_type::NEW_ORDER_LIST => lists::new_order_list(fields, head, directory, slot)?,
-        msg_type::ORDER_CANCEL_REQUEST => orders::cancel_order(fields, head, directory, slot)?,
-        msg_type::ORDER_CANCEL_REPLACE_REQUEST => {
-            orders::replace_order(fields, head, directory, slot)?
-        }
-        msg_type::ORDER_STATUS_REQUEST => orders::order_status(fields, head, directory, slot)?,
-        msg_type::ORDER_MASS_STATUS_REQUEST => orders::mass_status(fields, head, directory, slot)?,
-        msg_type::ORDER_MASS_CANCEL_REQUEST => orders::mass_cancel(fields, head, directory, slot)?,
-        msg_type::REQUEST_FOR_POSITIONS => accounts::positions(fields, head, slot)?,
-        msg_type::TRADE_CAPTURE_REPORT_REQUEST => accounts::trades(fields, head, slot)?,
-        msg_type::COLLATERAL_INQUIRY => accounts::balances(fields, head, slot)?,
-        _ => return Err(business(Verdict::BusinessReject, UNSUPPORTED_MESSAGE)),
+        _ => return Request { fields: *fields, kind, head: &head, directory }.translate(slot),
     }
     Ok(())
+}
+
+/// A valid application message.
+struct Request<'a> {
+    fields: Fields<'a>,
+    kind: &'a [u8],
+    head: &'a CommandHead,
+    directory: &'a Directory,
+}
+
+impl Request<'_> {
+    #[inline]
+    fn translate(&self, slot: &mut Slot) -> Result<(), Bad> {
+        let unsupported = Err(business(Verdict::BusinessReject, UNSUPPORTED_MESSAGE));
+        match self.kind {
+            msg_type::NEW_ORDER_SINGLE => orders::new_order(self, slot),
+            msg_type::ORDER_CANCEL_REQUEST => orders::cancel_order(self, slot),
+            msg_type::ORDER_CANCEL_REPLACE_REQUEST => orders::replace_order(self, slot),
+            msg_type::NEW_ORDER_LIST => lists::new_order_list(self, slot),
+            msg_type::ORDER_STATUS_REQUEST => queries::order_status(self, slot),
+            msg_type::ORDER_MASS_STATUS_REQUEST => queries::mass_status(self, slot),
+            msg_type::ORDER_MASS_CANCEL_REQUEST => queries::mass_cancel(self, slot),
+            msg_type::REQUEST_FOR_POSITIONS => accounts::positions(self, slot),
+            msg_type::TRADE_CAPTURE_REPORT_REQUEST => accounts::trades(self, slot),
+            msg_type::COLLATERAL_INQUIRY => accounts::balances(self, slot),
+            _ if !self.directory.rules().has_extensions() => unsupported,
+            msg_type::LIST_CANCEL_REQUEST | msg_type::LIST_STATUS_REQUEST => {
+                lists::list_request(self, slot)
+            }
+            msg_type::MASS_QUOTE | msg_type::QUOTE => quotes::quotes(self, slot),
+            msg_type::QUOTE_CANCEL => quotes::cancel(self, slot),
+            msg_type::SECURITY_LIST_REQUEST
+            | msg_type::SECURITY_DEFINITION_REQUEST
+            | msg_type::SECURITY_STATUS_REQUEST
+            | msg_type::TRADING_SESSION_STATUS_REQUEST => queries::instruments(self, slot),
+            _ => unsupported,
+        }
+    }
+
+    /// Rejects a field that only an extension can carry, while a host of the cluster would ignore it.
+    fn needs_extensions(&self, tag: u16) -> Result<(), Bad> {
+        if self.directory.rules().has_extensions() {
+            Ok(())
+        } else {
+            Err(reject(Reason::ValueIsIncorrect, tag))
+        }
+    }
 }
 
 /// Logon (A), without its secrets.
@@ -409,26 +443,8 @@ fn logon(fields: &Fields<'_>, head: CommandHead, slot: &mut Slot) -> Result<(), 
 
 /// A required text that must fit.
 fn text<const N: usize>(fields: &Fields<'_>, tag: u16) -> Result<[u8; N], Bad> {
-    let mut field = [0; N];
-    copy_text(fields, tag, &mut field)?;
-    Ok(field)
-}
-
-/// Writes a required text straight to its destination, for the fields that are read most: copying
-/// it again right after it was written would stall on store forwarding.
-fn copy_text<const N: usize>(
-    fields: &Fields<'_>,
-    tag: u16,
-    field: &mut [u8; N],
-) -> Result<(), Bad> {
     let value = fields.get(tag).ok_or(reject(Reason::RequiredTagMissing, tag))?;
-    let room = field.get_mut(..value.len()).ok_or(reject(Reason::ValueIsIncorrect, tag))?;
-    room.copy_from_slice(value);
-    Ok(())
-}
-
-fn optional_text<const N: usize>(fields: &Fields<'_>, tag: u16) -> Result<[u8; N], Bad> {
-    fill_text(fields.get(tag).unwrap_or(&[])).ok_or(reject(Reason::ValueIsIncorrect, tag))
+    fill_text(value).ok_or(reject(Reason::ValueIsIncorrect, tag))
 }
 
 fn number(fields: &Fields<'_>, tag: u16) -> Result<u64, Bad> {

@@ -1,17 +1,18 @@
 //! Answers about an account: PositionReport (AP), CollateralReport (BA) and TradeCaptureReport (AE),
 //! or their acknowledgements (AO, BG, AQ) if there is nothing to report.
 
-use crate::directory::Directory;
 use crate::fix::decimal::Printed;
+use crate::fix::inbound::NO_SYMBOL;
 use crate::fix::outbound::session::join;
-use crate::fix::outbound::texts;
+use crate::fix::outbound::{Context, attributes, texts};
 use crate::fix::tables::{msg_type, tag};
 use crate::fix::time::{Precision, Stamp};
 use crate::fix::write::Writer;
 use engine::Event;
+use engine::event::BUSTED;
 use sbe_schemas::header::text;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{AccountResult, AccountResultCode, Boolean};
+use sbe_schemas::types::{AccountResult, AccountResultCode, Boolean, RequestKind};
 
 /// AccountType (581): the account is carried on the books of the customer.
 const CUSTOMER: u64 = 1;
@@ -26,9 +27,8 @@ const ASSIGNED: u64 = 3;
 const INVALID_PARTIES: u64 = 3;
 /// CommType (13): an amount.
 const ABSOLUTE: u64 = 3;
-/// Symbol (55) where FIX 4.4 wants one and there is none.
-const NO_SYMBOL: &[u8] = b"[N/A]";
-
+/// PosAmtType (707): trade variation, which is 0 because trades settle at their price.
+const TRADE_VARIATION: &[u8] = b"TVAR";
 /// Own tags: quantities of an account's open orders, and what it pays for a trade.
 const TAG_OPEN_BUY_QTY: u16 = 5027;
 const TAG_OPEN_SELL_QTY: u16 = 5028;
@@ -72,25 +72,34 @@ fn result_code(result: AccountResultCode) -> u64 {
     }
 }
 
-pub(super) fn position(w: &mut Writer<'_>, m: &oe::PositionReport, event: &Event, d: &Directory) {
+pub(super) fn position(w: &mut Writer<'_>, m: &oe::PositionReport, event: &Event, c: &Context<'_>) {
     report_id(w, tag::POS_MAINT_RPT_ID, event, m.instrument.get());
     w.text(tag::POS_REQ_ID, text(&m.request_id));
-    w.uint(tag::POS_REQ_RESULT, result_code(m.result));
+    let objection = Some(c.request().objection).filter(|objection| objection.tag.get() != 0);
+    if c.details.is_some() {
+        w.uint(tag::TOTAL_NUM_POS_REPORTS, c.request().total.get().into());
+    }
+    w.uint(tag::POS_REQ_RESULT, if objection.is_some() { 1 } else { result_code(m.result) });
     if m.result.known() == Some(AccountResult::Changed) {
         w.bool(tag::UNSOLICITED_INDICATOR, true);
     }
     w.text(tag::ACCOUNT, text(&m.account));
     w.uint(tag::ACCOUNT_TYPE, CUSTOMER);
     if !found(m.result) {
-        let refused = is_refused(m.result);
+        let refused = is_refused(m.result) || objection.is_some();
         w.uint(tag::POS_REQ_STATUS, if refused { 2 } else { 0 }); // Rejected; completed.
-        w.text(tag::TEXT, m.result.known().map_or(b"", texts::no_positions));
+        attributes::reason(
+            w,
+            tag::TEXT,
+            objection,
+            m.result.known().map_or(b"", texts::no_positions),
+        );
         return;
     }
     w.uint(tag::POS_REQ_TYPE, 0);
     let stamp = Stamp::new(event.head.time.get(), Precision::Millis);
     w.text(tag::CLEARING_BUSINESS_DATE, stamp.as_bytes().get(..8).unwrap_or_default());
-    w.text(tag::SYMBOL, d.symbol(m.instrument.get()));
+    w.text(tag::SYMBOL, c.directory.symbol(m.instrument.get()));
     w.decimal(tag::SETTL_PRICE, m.last_px.get());
     w.uint(tag::SETTL_PRICE_TYPE, THEORETICAL);
     w.decimal(tag::PRIOR_SETTL_PRICE, m.last_px.get());
@@ -99,6 +108,10 @@ pub(super) fn position(w: &mut Writer<'_>, m: &oe::PositionReport, event: &Event
     w.text(tag::POS_TYPE, TOTAL);
     w.decimal(tag::LONG_QTY, position.max(0));
     w.decimal(tag::SHORT_QTY, position.min(0).saturating_neg());
+    // QuickFIX/J requires this group.
+    w.uint(tag::NO_POS_AMT, 1);
+    w.text(tag::POS_AMT_TYPE, TRADE_VARIATION);
+    w.uint(tag::POS_AMT, 0);
 }
 
 pub(super) fn balance(w: &mut Writer<'_>, m: &oe::BalanceReport, event: &Event) {
@@ -138,23 +151,44 @@ pub(super) fn fees(w: &mut Writer<'_>, m: &oe::BalanceReport) {
     }
 }
 
-pub(super) fn trade(w: &mut Writer<'_>, m: &oe::TradeReport, event: &Event, d: &Directory) {
+pub(super) fn trade(w: &mut Writer<'_>, m: &oe::TradeReport, event: &Event, c: &Context<'_>) {
     if !found(m.result) {
-        let refused = is_refused(m.result);
+        let request = c.request();
+        let result = match (request.objection.tag.get(), m.result.known()) {
+            (tag::SYMBOL, _) => 1, // Unknown instrument.
+            (1.., _) | (_, Some(AccountResult::TooManySubscriptions)) => 99, // Other.
+            (_, Some(AccountResult::UnknownAccount)) => INVALID_PARTIES,
+            _ => 0,
+        };
+        // Rejected; completed, or accepted if more may follow.
+        let status =
+            if result != 0 { 2 } else { u64::from(request.kind != RequestKind::Subscribe.into()) };
         w.text(tag::TRADE_REQUEST_ID, text(&m.request_id));
-        w.uint(tag::TRADE_REQUEST_TYPE, 0);
-        w.uint(tag::TRADE_REQUEST_RESULT, if refused { INVALID_PARTIES } else { 0 });
-        w.uint(tag::TRADE_REQUEST_STATUS, if refused { 2 } else { 1 }); // Rejected; completed.
+        w.uint(tag::TRADE_REQUEST_TYPE, request.request_type.into());
+        w.uint(tag::TRADE_REQUEST_RESULT, result);
+        w.uint(tag::TRADE_REQUEST_STATUS, status);
         w.text(tag::SYMBOL, NO_SYMBOL);
-        w.text(tag::TEXT, m.result.known().map_or(b"", texts::no_trades));
+        attributes::reason(
+            w,
+            tag::TEXT,
+            Some(request.objection),
+            m.result.known().map_or(b"", texts::no_trades),
+        );
         return;
     }
     report_id(w, tag::TRADE_REPORT_ID, event, event.head.number.get() as u32);
     w.text(tag::TRADE_REQUEST_ID, text(&m.request_id));
     w.bool(tag::PREVIOUSLY_REPORTED, true);
-    w.bool(tag::LAST_RPT_REQUESTED, m.is_last == Boolean::True.into());
+    if m.result.known() == Some(AccountResult::Changed) {
+        let is_busted = event.head.flags.has(BUSTED);
+        w.bool(tag::UNSOLICITED_INDICATOR, true);
+        w.uint(tag::TRADE_REPORT_TRANS_TYPE, is_busted.into()); // New; cancel.
+        w.char(tag::EXEC_TYPE, if is_busted { b'H' } else { b'F' });
+    } else {
+        w.bool(tag::LAST_RPT_REQUESTED, m.is_last == Boolean::True.into());
+    }
     w.uint(tag::EXEC_ID, m.exec_id.get());
-    w.text(tag::SYMBOL, d.symbol(m.instrument.get()));
+    w.text(tag::SYMBOL, c.directory.symbol(m.instrument.get()));
     w.decimal(tag::LAST_QTY, m.last_qty.get());
     w.decimal(tag::LAST_PX, m.last_px.get());
     let stamp = Stamp::new(m.time.get(), Precision::Millis);

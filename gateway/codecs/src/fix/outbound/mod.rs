@@ -1,6 +1,6 @@
 //! Translates an event into a FIX message.
 //!
-//! The result depends on nothing but the event, so a client gets the same message after a crash,
+//! The result depends only on the event and its details, so it is the same after a crash,
 //! from another host, or on a resend. SendingTime (52) is the time of the batch that caused the
 //! event. A resend has the current time in 52 and the first time in OrigSendingTime (122); all else
 //! is equal. While the log's time differs from the host's clock, 52 and 122 follow the clock.
@@ -9,6 +9,11 @@
 //! `accounts.rs` answers about accounts, `texts.rs` has every Text (58).
 
 mod accounts;
+mod attributes;
+pub mod instruments;
+mod lists;
+mod quotes;
+mod rejections;
 mod reports;
 pub mod session;
 pub mod texts;
@@ -33,7 +38,7 @@ use session::{Header, ThirdParties};
 pub const TAG_LOG_SEQ: u16 = 5022;
 
 /// Length of the longest FIX message.
-pub const MESSAGE_BYTES_MAX: usize = 1024;
+pub const MESSAGE_BYTES_MAX: usize = 1536;
 
 /// Header data of a message.
 #[derive(Clone, Copy)]
@@ -64,7 +69,31 @@ fn utc_of(time: u64, log_ahead_ns: i64) -> u64 {
     time.saturating_add_signed(log_ahead_ns.saturating_neg())
 }
 
-/// Writes a report into `buffer` and returns its bytes; `Ok(None)`: FIX clients do not get it.
+/// What a report is written from, besides its message.
+#[derive(Clone, Copy)]
+struct Context<'a> {
+    directory: &'a Directory,
+    details: Option<&'a Event>,
+    time: u64,
+}
+
+impl<'a> Context<'a> {
+    #[inline]
+    fn get<M: Message>(&self) -> Option<&'a M> {
+        self.details?.get()
+    }
+
+    #[inline]
+    fn order(&self) -> Option<&'a j::OrderDetails> {
+        self.get()
+    }
+
+    fn request(&self) -> &'a j::RequestDetails {
+        self.get().unwrap_or(&j::RequestDetails::ZERO)
+    }
+}
+
+/// As [`message_with_details`], for a report that has none.
 ///
 /// # Errors
 /// [`Full`]: `buffer` is smaller than [`MESSAGE_BYTES_MAX`].
@@ -74,17 +103,34 @@ pub fn message<'b>(
     directory: &Directory,
     buffer: &'b mut [u8],
 ) -> Result<Option<&'b [u8]>, Full> {
-    let Some(kind) = msg_type_of(event) else { return Ok(None) };
+    message_with_details(event, None, envelope, directory, buffer)
+}
+
+/// Writes a report into `buffer` and returns its bytes; `Ok(None)`: FIX clients do not get it.
+///
+/// # Errors
+/// [`Full`]: `buffer` is smaller than [`MESSAGE_BYTES_MAX`].
+pub fn message_with_details<'b>(
+    event: &Event,
+    details: Option<&Event>,
+    envelope: &Envelope<'_>,
+    directory: &Directory,
+    buffer: &'b mut [u8],
+) -> Result<Option<&'b [u8]>, Full> {
+    let context = Context { directory, details, time: event.head.time.get() };
+    let Some(kind) = msg_type_of(event, &context) else { return Ok(None) };
     let order = reports::order_echo(event);
     let copy_of = order.as_ref().and_then(|order| order.copy_of);
     let mut w = begin(event, kind, copy_of, envelope, directory, buffer);
     if event.template().0 == oe::SCHEMA_ID {
-        reports::report(&mut w, event, order.as_ref(), directory);
+        reports::report(&mut w, event, order.as_ref(), &context);
+    } else if let Some(status) = event.get() {
+        lists::status(&mut w, status, &context);
     } else {
         session_message(&mut w, event);
     }
     if envelope.venue_tags {
-        venue_tags(&mut w, event);
+        venue_tags(&mut w, event, &context);
     }
     w.finish().map(Some)
 }
@@ -106,7 +152,7 @@ pub fn gap_fill<'b>(
     w.finish()
 }
 
-fn msg_type_of(event: &Event) -> Option<&'static [u8]> {
+fn msg_type_of(event: &Event, context: &Context<'_>) -> Option<&'static [u8]> {
     const SESSION: u16 = j::SCHEMA_ID;
     const ORDERS: u16 = oe::SCHEMA_ID;
     Some(match event.template() {
@@ -125,6 +171,9 @@ fn msg_type_of(event: &Event) -> Option<&'static [u8]> {
             | oe::BalanceReport::TEMPLATE_ID
             | oe::TradeReport::TEMPLATE_ID,
         ) => return accounts::msg_type_of(event),
+        (SESSION, j::ListStatus::TEMPLATE_ID) => msg_type::LIST_STATUS,
+        (ORDERS, oe::QuoteAck::TEMPLATE_ID) => quotes::msg_type_of(context.request()),
+        (ORDERS, oe::InstrumentInfo::TEMPLATE_ID) => instruments::msg_type_of(context.request()),
         (ORDERS, _) => msg_type::EXECUTION_REPORT,
         _ => return None,
     })
@@ -181,18 +230,21 @@ fn session_message(w: &mut Writer<'_>, event: &Event) {
 
 /// Tags that stock dictionaries do not know: the log sequence of the cause, and what the client has
 /// set with the venue's own tags.
-fn venue_tags(w: &mut Writer<'_>, event: &Event) {
+fn venue_tags(w: &mut Writer<'_>, event: &Event, context: &Context<'_>) {
+    let new = event.get::<oe::ExecutionReportNew>().map(|m| (m.conditions, m.side));
+    let status =
+        || Some((context.order()?.conditions, event.get::<oe::ExecutionReportStatus>()?.side));
     if let Some(m) = event.get::<j::LogonAccepted>() {
         w.bool(TAG_VENUE_TAGS, true);
         if m.dead_man_ms.get() != 0 {
             w.uint(TAG_DEAD_MAN_MS, m.dead_man_ms.get().into());
         }
-    } else if let Some(m) = event.get::<oe::ExecutionReportNew>() {
-        if m.conditions.has(Conditions::POST_ONLY_SLIDE) {
+    } else if let Some((conditions, side)) = new.or_else(status) {
+        if conditions.has(Conditions::POST_ONLY_SLIDE) {
             w.bool(TAG_POST_ONLY_SLIDE, true);
         }
-        if m.conditions.has(Conditions::BY_QUOTE) {
-            let is_buyer = m.side.known() == Some(Side::Buy);
+        if conditions.has(Conditions::BY_QUOTE) {
+            let is_buyer = side.known() == Some(Side::Buy);
             w.char(TAG_TRIGGER_PRICE_TYPE, if is_buyer { b'1' } else { b'3' });
         }
     } else if let Some(m) = event.get::<oe::MassActionReport>() {
@@ -222,7 +274,9 @@ fn logout(w: &mut Writer<'_>, m: &j::LogoutSent) {
         Some(reason @ LogoutReason::InvalidLogon) => {
             let tag = Printed::uint(m.expected.get());
             let why = reject_text(m.received.get().try_into().unwrap_or(u8::MAX));
-            session::logout_joined(w, &[logout_text(reason), why, b" (", tag.as_bytes(), b")"]);
+            // Some engines cannot read a value of 64 bytes.
+            let intro = if why.len() > 31 { b"Logon: " } else { logout_text(reason) };
+            session::logout_joined(w, &[intro, why, b" (", tag.as_bytes(), b")"]);
         }
         Some(reason) => session::logout(w, logout_text(reason)),
         None => {}

@@ -2,8 +2,8 @@
 //! compares both: clients look up on that page what they have received.
 
 use sbe_schemas::types::{
-    AccountResult, CancelCause, CxlRejReason, LogoutReason, MassRejReason, OrdRejReason,
-    RestateCause,
+    AccountResult, CancelCause, CxlRejReason, FieldFault, LogoutReason, MassRejReason,
+    OrdRejReason, RestateCause,
 };
 
 /// Text (58) of a Logout.
@@ -12,8 +12,9 @@ pub fn logout_text(reason: LogoutReason) -> &'static [u8] {
         LogoutReason::Answer => b"",
         // Two numbers follow, separated by ` but received `.
         LogoutReason::MsgSeqNumTooLow => b"MsgSeqNum too low, expecting ",
-        LogoutReason::NextExpectedTooHigh => b"NextExpectedMsgSeqNum too high, expecting at most ",
+        LogoutReason::NextExpectedTooHigh => b"Tag 789 too high, expecting at most ",
         LogoutReason::OtherVersion => b"Incorrect BeginString",
+        LogoutReason::VersionChanged => b"another FIX version needs ResetSeqNumFlag=Y",
         LogoutReason::ResendRepeated => b"the same range was requested too often",
         LogoutReason::VenueStops => b"the venue stops; log on again later",
         LogoutReason::OutsideHours => b"outside of session hours",
@@ -53,10 +54,31 @@ pub fn reject_text(reason: u8) -> &'static [u8] {
     }
 }
 
+/// BusinessRejectReason (380) "other", for a NewOrderList with too many orders.
+pub(crate) const LIST_TOO_LONG: u8 = 0;
+
+/// What follows the name of a field that rejects its request.
+pub fn field_fault(fault: FieldFault) -> &'static [u8] {
+    match fault {
+        FieldFault::None | FieldFault::OtherOrder => b"",
+        FieldFault::Unsupported => b"is not supported",
+        FieldFault::UnsupportedValue => b"has an unsupported value",
+        FieldFault::Missing => b"is missing",
+        FieldFault::TooLong => b"is too long",
+        FieldFault::Inexact => b"is too large or has over 8 decimals",
+        FieldFault::Conflict => b"conflicts with other terms",
+        FieldFault::NotChangeable => b"cannot be changed like this",
+        FieldFault::Past => b"is in the past",
+        FieldFault::Unknown => b"is unknown",
+        FieldFault::TooMany => b"names too many entries",
+    }
+}
+
 /// Text (58) of a BusinessMessageReject, by BusinessRejectReason (380).
 pub fn business_rejected(reason: u8, throttled: bool) -> &'static [u8] {
     match reason {
         _ if throttled => b"too many messages; slow down",
+        LIST_TOO_LONG => b"more than 12 orders: split the list with LastFragment (893)",
         3 => b"Unsupported Message Type",
         4 => b"new orders are suspended (low disk space); cancels are accepted",
         5 => b"Conditionally Required Field Missing",
@@ -111,7 +133,7 @@ pub fn rejected(reason: OrdRejReason) -> &'static [u8] {
         R::AccountPosition => b"limit of the account: position",
         R::FirmPosition => b"limit of the firm: position",
         R::InsufficientBalance => b"insufficient balance of the account",
-        R::StopPxReached => b"the last trade has reached StopPx: the order would trigger at once",
+        R::StopPxReached => b"the last trade has reached StopPx: it would trigger at once",
         R::ListConflict => b"these orders cannot form a list",
         R::OtherOrderRefused => b"another order of the list was refused",
         R::QuoteProtection => b"quote protection: cancel the quotes to quote again",
@@ -133,7 +155,7 @@ pub fn cancel_rejected(reason: CxlRejReason) -> &'static [u8] {
         R::DuplicateClOrdId => b"ClOrdID has been used",
         R::IncorrectQuantity => b"OrderQty is not a positive multiple of the lot",
         R::InvalidPriceIncrement => b"a price is not a positive multiple of the tick",
-        R::NotChangeable => b"a replace changes only Price, OrderQty, StopPx and MaxFloor",
+        R::NotChangeable => b"a replace cannot change these terms of the order",
         R::CapacityReached => b"the venue's order capacity is reached",
         R::QuantityTooLarge => b"OrderQty is above the largest allowed",
         R::ExchangeClosed => b"the instrument is closed",
@@ -158,7 +180,7 @@ pub fn cancel_rejected(reason: CxlRejReason) -> &'static [u8] {
         R::InsufficientBalance => b"insufficient balance of the account",
         R::NotPermittedInstrument => b"not permitted: instrument",
         R::NotPermittedOrderType => b"not permitted: order type, TimeInForce or condition",
-        R::StopPxReached => b"the last trade has reached StopPx: the order would trigger at once",
+        R::StopPxReached => b"the last trade has reached StopPx: it would trigger at once",
     }
 }
 
@@ -218,7 +240,7 @@ pub fn canceled(cause: CancelCause) -> &'static [u8] {
         CancelCause::TooManyFills => b"too many fills for one order: send smaller orders",
         CancelCause::TooManySlices => b"the iceberg has more slices than the venue now allows",
         CancelCause::InstrumentChanged => {
-            b"tick or lot have changed: Price or quantity does not exist any more"
+            b"tick or lot have changed: Price or quantity no longer exists"
         }
     }
 }

@@ -120,8 +120,10 @@ fn shorten_message_stores(
         let (newest, _) = outboxes.locate(OutboxId { session, generation: current }, last)?;
         for path in RealDisk.list(&directory, ".out")? {
             let Some(segment) = Segment::of_file(session, &path) else { continue };
-            match segment.cmp(&newest) {
+            match (Segment { is_details: false, ..segment }).cmp(&newest) {
                 Ordering::Less => {}
+                // Details are read only for a report that exists.
+                Ordering::Equal if last > 0 && segment.is_details => {}
                 Ordering::Equal if last > 0 => {
                     if let Some(end) = outboxes.cut_after(segment.id, last)? {
                         changes

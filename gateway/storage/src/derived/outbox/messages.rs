@@ -111,6 +111,31 @@ impl<F: DiskFile> Messages<F> {
         Ok(self.file.bytes()? > behind)
     }
 
+    /// In a file with gaps: goes on to a later number.
+    pub(super) fn skip_to(&mut self, number: u64) {
+        if number / BLOCK_MESSAGES != self.next.saturating_sub(1) / BLOCK_MESSAGES {
+            self.place = None;
+        }
+        self.next = number;
+    }
+
+    /// In a file with gaps: the place behind the readable messages before the next one, if its block
+    /// was begun.
+    pub(super) fn place_after_earlier(mut self) -> io::Result<Option<(u64, Packed)>> {
+        let Place::Packed(mut at, mut packed) = self.enter(self.next / BLOCK_MESSAGES)? else {
+            return Ok(None);
+        };
+        loop {
+            let before = (*packed).clone();
+            match packed.unpack(self.bytes(at)?) {
+                Unpacked::Message(length) if packed.last().head.number.get() < self.next => {
+                    at += length as u64
+                }
+                _ => return Ok(Some((at, before))),
+            }
+        }
+    }
+
     /// Where the next message belongs, after those before it were read.
     pub(super) fn into_place(self) -> Option<Place> {
         self.place

@@ -6,6 +6,7 @@
 //! sent. The shadow engine writes outboxes from the log, on a cold thread. Next: `packed.rs` (how
 //! messages are stored), `messages.rs` (reading), `segment.rs` (skipped numbers).
 
+mod details;
 mod messages;
 mod packed;
 mod segment;
@@ -83,11 +84,13 @@ pub struct Outboxes<D: Disk = RealDisk> {
     files: HashMap<Segment, D::File>,
     /// Segments that were written but not synced.
     dirty: BTreeSet<Segment>,
-    /// By session. Sessions take turns, so each has its own run: a call of the kernel for every
-    /// message would take longer than all other work.
+    /// By session, its reports and then their details. Sessions take turns, and a call of the
+    /// kernel for every message would take longer than all other work.
     runs: Vec<Option<Box<Run>>>,
-    /// Sessions whose runs were begun, in order.
-    begun: Vec<u32>,
+    /// The runs that were begun, in order.
+    begun: Vec<usize>,
+    /// Details of the next report.
+    details: Option<Event>,
     /// Messages in all runs.
     waiting: usize,
     spare: Vec<Vec<u8>>,
@@ -111,25 +114,33 @@ impl<D: Disk> Outboxes<D> {
             dirty: BTreeSet::new(),
             runs: Vec::new(),
             begun: Vec::new(),
+            details: None,
             waiting: 0,
             spare: Vec::new(),
             error: None,
         }
     }
 
-    /// Adds a report. The next [`Self::flush`] writes it at the latest, and [`Self::read`] finds it.
+    /// Adds a report, or the details of the next one. The next [`Self::flush`] writes it at the latest,
+    /// and [`Self::read`] finds it.
     pub fn put(&mut self, event: &Event) {
+        if event.is_details() {
+            self.details = Some(*event);
+            return;
+        }
         let (session, number) = (event.head.session.get(), event.head.number.get());
         let id = OutboxId { session, generation: event.head.generation.get() };
-        let at = session as usize;
+        let at = 2 * session as usize;
         if at >= self.runs.len() {
-            self.runs.resize_with(at + 1, || None);
+            self.runs.resize_with(at + 2, || None);
         }
         let begun = Segment::begun_by(id, event);
         let continues = |run: &&Run| run.segment.id == id && run.next == number && begun.is_none();
         let continued = self.runs[at].as_deref().filter(continues).map(|run| run.segment);
         if continued.is_none() || number.is_multiple_of(BLOCK_MESSAGES) {
-            self.write_run(session);
+            self.write_run(at);
+            self.write_run(at + 1);
+            self.runs[at + 1] = None;
             let segment = match (continued, begun) {
                 (Some(segment), _) => Ok(segment),
                 (None, Some(begun)) => self.rewind(id, begun.skipped_from).map(|_| begun),
@@ -143,9 +154,19 @@ impl<D: Disk> Outboxes<D> {
                 }
             }
         }
+        self.append(at, event);
+        if event.has_details()
+            && let Some(details) = self.details.take()
+            && let Err(error) = self.put_details(at, &details)
+        {
+            self.error.get_or_insert(error);
+        }
+    }
+
+    fn append(&mut self, at: usize, event: &Event) {
         let Some(run) = &mut self.runs[at] else { return };
         if run.messages == 0 {
-            self.begun.push(session);
+            self.begun.push(at);
             if run.bytes.is_empty() {
                 run.bytes = self.spare.pop().unwrap_or_default();
             }
@@ -220,7 +241,7 @@ impl<D: Disk> Outboxes<D> {
     /// An error of the kernel.
     pub fn locate(&self, id: OutboxId, number: u64) -> io::Result<(Segment, Vec<Segment>)> {
         let mut segments = self.segments_of_session(id)?;
-        segments.retain(|segment| segment.id == id);
+        segments.retain(|segment| segment.id == id && !segment.is_details);
         segments.sort_unstable();
         let later = segments.split_off(segments.partition_point(|s| s.skipped_from <= number));
         Ok((segments.pop().unwrap_or(Segment::first(id)), later))
@@ -315,7 +336,7 @@ impl<D: Disk> Outboxes<D> {
 
     /// Whether the next message must exist.
     fn has_put(&self, id: OutboxId, messages: &mut Messages<D::File>) -> io::Result<bool> {
-        let run = self.runs.get(id.session as usize).and_then(Option::as_deref);
+        let run = self.runs.get(2 * id.session as usize).and_then(Option::as_deref);
         match run.filter(|run| run.segment.id == id) {
             Some(run) => Ok(messages.number() < run.next),
             None => messages.has_more_behind(),
@@ -359,12 +380,12 @@ impl<D: Disk> Outboxes<D> {
 
     fn write_runs(&mut self) {
         let mut begun = std::mem::take(&mut self.begun);
-        begun.drain(..).for_each(|session| self.write_run(session));
+        begun.drain(..).for_each(|at| self.write_run(at));
         self.begun = begun;
     }
 
-    fn write_run(&mut self, session: u32) {
-        let run = self.runs.get_mut(session as usize).and_then(Option::as_deref_mut);
+    fn write_run(&mut self, at: usize) {
+        let run = self.runs.get_mut(at).and_then(Option::as_deref_mut);
         // A session whose block was full has been written before.
         let Some(run) = run.filter(|run| run.messages > 0) else { return };
         let (from, mut bytes) = (run.from, std::mem::take(&mut run.bytes));

@@ -41,6 +41,7 @@ const _: () = assert!(
 );
 
 /// Packs the messages of a block, or unpacks them.
+#[derive(Clone)]
 pub(super) struct Packed {
     /// The message before, with its CRC.
     last: Event,

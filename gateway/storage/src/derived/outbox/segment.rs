@@ -14,6 +14,8 @@ use engine::Event;
 use sbe_schemas::journal::SequenceSkipped;
 use std::path::Path;
 
+const DETAILS: &str = ".details";
+
 /// One file of an outbox. Segments are ordered like their messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Segment {
@@ -23,32 +25,42 @@ pub struct Segment {
     pub skipped_from: u64,
     /// Last skipped number, under which its first message is stored; 0: it is the first segment.
     pub skipped_to: u64,
+    /// It has the details of that segment's reports (`details.rs`).
+    pub is_details: bool,
 }
 
 impl Segment {
     pub(super) fn first(id: OutboxId) -> Self {
-        Self { id, skipped_from: 0, skipped_to: 0 }
+        Self { id, skipped_from: 0, skipped_to: 0, is_details: false }
     }
 
     /// The segment that this report begins, if any.
     pub(super) fn begun_by(id: OutboxId, report: &Event) -> Option<Self> {
         let skipped_from = report.get::<SequenceSkipped>()?.begin_seq_no.get();
-        Some(Self { id, skipped_from, skipped_to: report.head.number.get() })
+        Some(Self { id, skipped_from, skipped_to: report.head.number.get(), is_details: false })
     }
 
     /// The segment in a file of this session; `None`: the name is not that of a segment.
     pub fn of_file(session: u32, path: &Path) -> Option<Self> {
         let stem = path.file_stem()?.to_str()?;
+        let (stem, is_details) =
+            stem.strip_suffix(DETAILS).map_or((stem, false), |stem| (stem, true));
         let (generation, skipped) = stem.split_once('.').unwrap_or((stem, "0-0"));
         let (from, to) = skipped.split_once('-')?;
         let id = OutboxId { session, generation: generation.parse().ok()? };
-        Some(Self { id, skipped_from: from.parse().ok()?, skipped_to: to.parse().ok()? })
+        Some(Self {
+            id,
+            skipped_from: from.parse().ok()?,
+            skipped_to: to.parse().ok()?,
+            is_details,
+        })
     }
 
     pub(super) fn file_name(self) -> String {
+        let kind = if self.is_details { DETAILS } else { "" };
         match self.skipped_from {
-            0 => format!("{}.out", self.id.generation),
-            from => format!("{}.{from}-{}.out", self.id.generation, self.skipped_to),
+            0 => format!("{}{kind}.out", self.id.generation),
+            from => format!("{}.{from}-{}{kind}.out", self.id.generation, self.skipped_to),
         }
     }
 

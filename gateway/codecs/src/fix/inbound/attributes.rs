@@ -1,0 +1,362 @@
+//! The one parser of order attributes: for a new order (D), an order of a list (E), a replace (G).
+//!
+//! Whether the order makes sense is decided by the engine (`engine/src/rules/orders/validation.rs`).
+
+use super::reader::{NO_SYMBOL, Reader, Source};
+use super::{code, parties};
+use crate::directory::Directory;
+use crate::fix::tables::{msg_type, tag};
+use crate::fix::time::{parse_date, parse_timestamp};
+use FieldFault::{Conflict, Missing, Unsupported, UnsupportedValue};
+use engine::command::TIME_IN_FORCE_OF_ORDER;
+use sbe_schemas::header::{Message, fill_text, text};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{
+    Conditions, Decimal8, Decimal8Null, FieldFault, Notation, Objection, OrdType, OrdTypeCode,
+    SelfTrade, SelfTradeCode, Side, SideCode, TimeInForce, TimeInForceCode,
+};
+
+/// `Y`: post-only that slides, with or without 18=6. A tag of the venue's own.
+pub const TAG_POST_ONLY_SLIDE: u16 = 5018;
+/// Self-trade prevention of this order: 0 as the session, 1 allow, 2 cancel newest, 3 cancel
+/// oldest, 4 cancel both, 5 decrement. A tag of the venue's own.
+pub const TAG_SELF_TRADE: u16 = 5019;
+/// What triggers a stop: 2 the last trade (also when absent), 1 the best offer, for a buyer, 3 the best
+/// bid, for a seller. Later versions of FIX have this tag; FIX 4.4 has none for it.
+pub const TAG_TRIGGER_PRICE_TYPE: u16 = 1107;
+
+/// Rule80A, which OrderCapacity (528) has replaced.
+pub const TAG_RULE_80A: u16 = 47;
+
+/// TradingSessionID (336): usual names for the one session that an instrument has.
+const WHOLE_DAY: [&[u8]; 5] = [b"1", b"ALL", b"CORE", b"DAY", b"REGULAR"];
+
+/// What a `NewOrder` has no room for.
+pub(super) struct Further {
+    pub(super) details: j::OrderDetails,
+    /// The conditions that the request sets or clears. A replace leaves the others as they are.
+    pub(super) stated: Conditions,
+}
+
+/// Reads the attributes of nearly all orders into a zeroed `order`. Unless it returns `true`,
+/// [`read_further`] must follow.
+#[inline(always)]
+pub(super) fn read_usual<'a>(
+    r: &mut Reader<impl Source<'a>>,
+    directory: &Directory,
+    is_replace: bool,
+    order: &mut j::NewOrder,
+) -> bool {
+    r.copy(tag::CL_ORD_ID, &mut order.cl_ord_id);
+    r.copy(tag::ACCOUNT, &mut order.account);
+    match r.instrument(directory, &mut order.symbol) {
+        Some(number) => order.instrument = number.into(),
+        None => r.object(tag::SYMBOL, Missing),
+    }
+    let (time_in_force, price, qty) =
+        (r.get(tag::TIME_IN_FORCE), r.decimal(tag::PRICE), r.decimal(tag::ORDER_QTY));
+    order.side = SideCode(code(r.get(tag::SIDE)));
+    order.ord_type = OrdTypeCode(code(r.get(tag::ORD_TYPE)));
+    order.time_in_force = match time_in_force {
+        None if is_replace => TIME_IN_FORCE_OF_ORDER,
+        None => TimeInForce::Day.into(),
+        value => TimeInForceCode(code(value)),
+    };
+    if time_in_force.is_some() && order.time_in_force.known().is_none() {
+        r.object(tag::TIME_IN_FORCE, UnsupportedValue);
+    }
+    (order.price, order.order_qty) = (Decimal8Null::new(price), Decimal8::new(qty.unwrap_or(0)));
+    [order.stop_px, order.display_qty, order.min_qty] = [Decimal8Null::NULL; 3];
+    order.capacity = r.letter(tag::ORDER_CAPACITY);
+    let is_usual_type = order.ord_type == OrdType::Limit.into()
+        || order.ord_type == OrdType::Market.into() && price.is_none();
+    is_usual_type && order.side.known().is_some() && qty.is_some() && r.is_done()
+}
+
+/// Reads all other attributes, and objects to what is left.
+#[inline(never)]
+pub(super) fn read_further<'a>(
+    r: &mut Reader<impl Source<'a>>,
+    directory: &Directory,
+    order: &mut j::NewOrder,
+) -> Further {
+    let mut further = Further { details: labels(r), stated: Conditions::EMPTY };
+    match order.side.0 {
+        1 | 2 => {}
+        5 | 6 => further.details.side = std::mem::replace(&mut order.side, Side::Sell.into()).0,
+        _ => r.object(tag::SIDE, UnsupportedValue),
+    }
+    security_id(r, directory, order, &mut further.details);
+    order.conditions = instructions(r, &mut further);
+    order_type(r, directory, order, &mut further);
+    trigger(r, order, &mut further);
+    quantities(r, order, &mut further);
+    currency(r, directory, text(&order.symbol), order.conditions);
+    order.expire_time = expire_time(r, directory).into();
+    order.self_trade = self_trade(r);
+    let parties = parties::read(r, &mut order.account);
+    (order.party_firm, order.party_user, order.parties) =
+        (parties.firm.into(), parties.user.into(), parties.roles);
+    capacity(r, order);
+    trading_sessions(r, text(&order.symbol));
+    further.details.objection = r.finish(msg_type::NEW_ORDER_SINGLE).unwrap_or(Objection::ZERO);
+    further
+}
+
+/// A label of more than 36 bytes is accepted like any other note, but not returned.
+fn labels<'a>(r: &mut Reader<impl Source<'a>>) -> j::OrderDetails {
+    let [list_id, secondary_cl_ord_id, link_id] =
+        [tag::LIST_ID, tag::SECONDARY_CL_ORD_ID, tag::CL_ORD_LINK_ID]
+            .map(|tag| r.get(tag).and_then(fill_text).unwrap_or([0; 36]));
+    j::OrderDetails {
+        list_id,
+        secondary_cl_ord_id,
+        link_id,
+        position_effect: r.letter(tag::POSITION_EFFECT),
+        ..Message::ZERO
+    }
+}
+
+/// Beside a Symbol (55), SecurityID (48) only must not be another symbol of the venue.
+fn security_id<'a>(
+    r: &mut Reader<impl Source<'a>>,
+    directory: &Directory,
+    order: &j::NewOrder,
+    details: &mut j::OrderDetails,
+) {
+    let (source, Some(id)) = (r.letter(tag::SECURITY_ID_SOURCE), r.get(tag::SECURITY_ID)) else {
+        return;
+    };
+    if matches!(r.peek(tag::SYMBOL), None | Some(NO_SYMBOL)) {
+        details.id_source = source;
+        details.notation =
+            if id == text(&order.symbol) { Notation::SYMBOL_AS_ID } else { Notation::NUMBER_AS_ID };
+    } else if order.instrument.get() != 0
+        && ![0, order.instrument.get()].contains(&directory.instrument(id))
+    {
+        r.object(tag::SECURITY_ID, Conflict);
+    }
+}
+
+/// ExecInst (18), which may have several values, and the tag for sliding.
+pub(super) fn instructions<'a>(
+    r: &mut Reader<impl Source<'a>>,
+    further: &mut Further,
+) -> Conditions {
+    let (mut post_only, mut whole) = (Conditions::EMPTY, Conditions::EMPTY);
+    let (values, slides) = (r.get(tag::EXEC_INST), r.get(TAG_POST_ONLY_SLIDE));
+    for instruction in values.into_iter().flat_map(|values| values.split(|byte| *byte == b' ')) {
+        further.state(Conditions::POST_ONLY.with(Conditions::ALL_OR_NONE));
+        match instruction {
+            // Not held and work tell a broker how to handle an order. They change nothing in a book.
+            b"1" | b"2" => {}
+            b"6" => post_only = Conditions::POST_ONLY,
+            b"G" => whole = Conditions::ALL_OR_NONE,
+            b"a" => further.note(Notation::TRAILING_INSTRUCTION),
+            _ => r.object(tag::EXEC_INST, UnsupportedValue),
+        }
+    }
+    if slides.is_some() || values.is_some() && post_only == Conditions::EMPTY {
+        further.state(Conditions::POST_ONLY_SLIDE);
+    }
+    match slides {
+        None | Some(b"N") => {}
+        // The tag says how to be post-only, so it replaces the mode that rejects.
+        Some(b"Y") => post_only = Conditions::POST_ONLY_SLIDE,
+        Some(_) => r.object(TAG_POST_ONLY_SLIDE, UnsupportedValue),
+    }
+    post_only.with(whole)
+}
+
+/// OrdType (40). With J and P, Price (44) tells a limit order from a market order.
+fn order_type<'a>(
+    r: &mut Reader<impl Source<'a>>,
+    directory: &Directory,
+    order: &mut j::NewOrder,
+    further: &mut Further,
+) {
+    let has_zero_price =
+        || directory.specification(text(&order.symbol)).is_some_and(|of| of.has_zero_price);
+    let has_price = order.price.get().is_some_and(|price| price != 0 || has_zero_price());
+    let ord_type = match r.letter(tag::ORD_TYPE) {
+        b'1' => OrdType::Market,
+        b'2' => OrdType::Limit,
+        b'3' => OrdType::Stop,
+        b'4' => OrdType::StopLimit,
+        b'J' if has_price => OrdType::LimitIfTouched,
+        b'J' => OrdType::MarketIfTouched,
+        b'K' => OrdType::MarketToLimit,
+        b'P' if further.details.notation.has(Notation::TRAILING_INSTRUCTION) => {
+            further.note(Notation::PEGGED);
+            if has_price { OrdType::StopLimit } else { OrdType::Stop }
+        }
+        0 => return r.object(tag::ORD_TYPE, Missing),
+        other => {
+            order.ord_type = OrdTypeCode(other);
+            return r.object(tag::ORD_TYPE, UnsupportedValue);
+        }
+    };
+    order.ord_type = ord_type.into();
+    if order.price.get() == Some(0)
+        && !matches!(ord_type, OrdType::Limit | OrdType::StopLimit | OrdType::LimitIfTouched)
+    {
+        order.price = Decimal8Null::NULL;
+    }
+}
+
+/// StopPx (99) or the distance of a trailing stop, and the price that it is compared with.
+fn trigger<'a>(r: &mut Reader<impl Source<'a>>, order: &mut j::NewOrder, further: &mut Further) {
+    let is_stop = matches!(order.ord_type.known(), Some(OrdType::Stop | OrdType::StopLimit));
+    let waits = is_stop || r.peek(tag::ORD_TYPE) == Some(b"J");
+    let (offset, unit) = (r.nonzero(tag::PEG_OFFSET_VALUE), r.get(tag::PEG_OFFSET_TYPE));
+    order.stop_px = Decimal8Null::new(
+        r.decimal(tag::STOP_PX).filter(|price| *price != 0 || waits && offset.is_none()),
+    );
+    match offset {
+        None if further.details.notation.has(Notation::TRAILING_INSTRUCTION) => {
+            r.object(tag::PEG_OFFSET_VALUE, Missing)
+        }
+        None => {}
+        Some(_) if !is_stop => r.object(tag::PEG_OFFSET_VALUE, Conflict),
+        Some(_) if order.stop_px.get().is_some() => r.object(tag::STOP_PX, Conflict),
+        Some(offset) => {
+            let in_bps = Conditions::TRAILING.with(Conditions::TRAILING_BPS);
+            further.state(in_bps);
+            match unit {
+                None | Some(b"0") => order.conditions = order.conditions.with(Conditions::TRAILING),
+                Some(b"1") => order.conditions = order.conditions.with(in_bps),
+                Some(_) => return r.object(tag::PEG_OFFSET_TYPE, UnsupportedValue),
+            }
+            // The side says in which direction it trails.
+            order.stop_px = Decimal8Null::new(Some(offset.abs()));
+            if offset < 0 {
+                further.note(Notation::NEGATIVE_OFFSET);
+            }
+        }
+    }
+    let Some(price_type) = r.get(TAG_TRIGGER_PRICE_TYPE) else { return };
+    further.state(Conditions::BY_QUOTE);
+    match (price_type, order.side.known()) {
+        (b"2", _) => {}
+        (b"1", Some(Side::Buy)) | (b"3", Some(Side::Sell)) => {
+            order.conditions = order.conditions.with(Conditions::BY_QUOTE)
+        }
+        _ => r.object(TAG_TRIGGER_PRICE_TYPE, UnsupportedValue),
+    }
+}
+
+fn quantities<'a>(r: &mut Reader<impl Source<'a>>, order: &mut j::NewOrder, further: &mut Further) {
+    match (r.decimal(tag::CASH_ORDER_QTY), r.peek(tag::ORDER_QTY)) {
+        (None, None) => r.object(tag::ORDER_QTY, Missing),
+        (None | Some(0), Some(_)) => {}
+        (Some(_), _) if order.order_qty.get() != 0 => r.object(tag::CASH_ORDER_QTY, Conflict),
+        (Some(amount), _) => {
+            (order.order_qty, order.conditions) =
+                (Decimal8::new(amount), order.conditions.with(Conditions::BY_AMOUNT))
+        }
+    }
+    order.min_qty = Decimal8Null::new(r.nonzero(tag::MIN_QTY));
+    match r.decimal(tag::MAX_FLOOR) {
+        // The order is never shown.
+        Some(0) => {
+            order.conditions = order.conditions.with(Conditions::HIDDEN);
+            further.state(Conditions::HIDDEN);
+        }
+        shown => order.display_qty = Decimal8Null::new(shown),
+    }
+}
+
+/// Currency (15) is that of the price or, as in foreign exchange, that of OrderQty (38).
+pub(super) fn currency<'a>(
+    r: &mut Reader<impl Source<'a>>,
+    directory: &Directory,
+    symbol: &[u8],
+    conditions: Conditions,
+) {
+    let Some(asked) = r.get(tag::CURRENCY) else { return };
+    let is_base = || {
+        directory
+            .specification(symbol)
+            .and_then(|of| of.base.as_ref())
+            .is_some_and(|base| base.as_bytes() == asked)
+    };
+    if directory.currency(symbol).is_some_and(|quote| quote != asked)
+        && (conditions.has(Conditions::BY_AMOUNT) || !is_base())
+    {
+        r.object(tag::CURRENCY, UnsupportedValue);
+    }
+}
+
+/// ExpireTime (126), or else the end of the trading day of ExpireDate (432); 0: neither.
+fn expire_time<'a>(r: &mut Reader<impl Source<'a>>, directory: &Directory) -> u64 {
+    let date = r.get(tag::EXPIRE_DATE).and_then(|date| parse_date(date).ok());
+    r.get(tag::EXPIRE_TIME)
+        .map(instant)
+        .or_else(|| Some(directory.trading_day().end_of(date?)))
+        .unwrap_or(0)
+}
+
+/// A valid UTCTimestamp, never 0. Years outside the supported range are the far past or never.
+pub(super) fn instant(value: &[u8]) -> u64 {
+    match parse_timestamp(value) {
+        Ok(time) => time.max(1),
+        Err(_) if value < b"1970".as_slice() => 1,
+        Err(_) => u64::MAX,
+    }
+}
+
+pub(super) fn self_trade<'a>(r: &mut Reader<impl Source<'a>>) -> SelfTradeCode {
+    let mode = r
+        .get(TAG_SELF_TRADE)
+        .map_or(SelfTrade::SessionDefault.into(), |mode| SelfTradeCode(code(Some(mode))));
+    if mode.known().is_none() {
+        r.object(TAG_SELF_TRADE, UnsupportedValue);
+    }
+    mode
+}
+
+/// Rule80A (47) with the letters that OrderCapacity (528) has too.
+fn capacity<'a>(r: &mut Reader<impl Source<'a>>, order: &mut j::NewOrder) {
+    match r.get(TAG_RULE_80A) {
+        None => {}
+        Some(&[letter]) if ![0, letter].contains(&order.capacity) => {
+            r.object(TAG_RULE_80A, Conflict)
+        }
+        Some(&[letter @ (b'A' | b'I' | b'P' | b'R' | b'W')]) => order.capacity = letter,
+        Some(_) => r.object(TAG_RULE_80A, UnsupportedValue),
+    }
+}
+
+/// An order cannot be restricted to a part of the day, except by its time in force.
+fn trading_sessions<'a>(r: &mut Reader<impl Source<'a>>, symbol: &[u8]) {
+    for session in r.group(tag::NO_TRADING_SESSIONS) {
+        let id = session.get(tag::TRADING_SESSION_ID).unwrap_or_default();
+        if id != symbol && !WHOLE_DAY.iter().any(|name| name.eq_ignore_ascii_case(id)) {
+            r.object(tag::TRADING_SESSION_ID, UnsupportedValue);
+        }
+        if session.get(tag::TRADING_SESSION_SUB_ID).is_some() {
+            r.object(tag::TRADING_SESSION_SUB_ID, Unsupported);
+        }
+    }
+}
+
+impl Further {
+    pub(super) const NONE: Self = Self { details: Message::ZERO, stated: Conditions::EMPTY };
+
+    fn state(&mut self, conditions: Conditions) {
+        self.stated = self.stated.with(conditions);
+    }
+
+    fn note(&mut self, notation: Notation) {
+        self.details.notation = self.details.notation.with(notation);
+    }
+}
+
+/// Side (54) of a request that names orders. A short sale is a sale.
+#[inline]
+pub(super) fn side(value: Option<&[u8]>) -> SideCode {
+    match code(value) {
+        5 | 6 => Side::Sell.into(),
+        side => SideCode(side),
+    }
+}

@@ -1,0 +1,108 @@
+//! Attributes of an order that come from the details of its report, and the text of an objection.
+
+use crate::fix::decimal::Printed;
+use crate::fix::dictionary;
+use crate::fix::outbound::session::join;
+use crate::fix::outbound::texts;
+use crate::fix::tables::tag;
+use crate::fix::time::Precision;
+use crate::fix::write::Writer;
+use sbe_schemas::journal::OrderDetails;
+use sbe_schemas::types::{Boolean, Conditions, Decimal8, FieldFault, Notation, Objection};
+
+/// Writes everything but side, type, capacity and parties. `is_open`: with WorkingIndicator (636).
+#[inline(never)]
+pub(super) fn write(
+    w: &mut Writer<'_>,
+    x: &OrderDetails,
+    (symbol, number): (&[u8], u32),
+    is_open: bool,
+) {
+    let has = |condition| x.conditions.has(condition);
+    if x.has_stop_px == Boolean::True.into() {
+        w.decimal(tag::STOP_PX, x.stop_px.get());
+    }
+    letter(w, tag::WORKING_INDICATOR, if is_open { x.working } else { 0 });
+    nonzero(w, tag::MIN_QTY, x.min_qty);
+    terms(w, x.display_qty.get(), x.expire_time.get(), x.conditions, x.notation);
+    nonzero(w, tag::CASH_ORDER_QTY, x.amount);
+    if has(Conditions::TRAILING) {
+        let offset = x.trailing_offset.get();
+        w.decimal(
+            tag::PEG_OFFSET_VALUE,
+            if x.notation.has(Notation::NEGATIVE_OFFSET) { -offset } else { offset },
+        );
+        w.uint(tag::PEG_OFFSET_TYPE, has(Conditions::TRAILING_BPS).into());
+    }
+    w.padded(tag::LIST_ID, &x.list_id);
+    w.padded(tag::SECONDARY_CL_ORD_ID, &x.secondary_cl_ord_id);
+    w.padded(tag::CL_ORD_LINK_ID, &x.link_id);
+    letter(w, tag::POSITION_EFFECT, x.position_effect);
+    if x.notation.has(Notation::NUMBER_AS_ID) && number != 0 {
+        w.uint(tag::SECURITY_ID, number.into());
+    } else if x.notation.has(Notation::SYMBOL_AS_ID) {
+        w.text(tag::SECURITY_ID, symbol);
+    } else {
+        return;
+    }
+    letter(w, tag::SECURITY_ID_SOURCE, x.id_source);
+}
+
+/// MaxFloor (111), ExpireTime (126) and ExecInst (18). 0: absent.
+pub(super) fn terms(
+    w: &mut Writer<'_>,
+    display_qty: i64,
+    expire_time: u64,
+    conditions: Conditions,
+    notation: Notation,
+) {
+    let has = |condition| conditions.has(condition);
+    if has(Conditions::HIDDEN) || display_qty != 0 {
+        w.decimal(tag::MAX_FLOOR, display_qty);
+    }
+    if expire_time != 0 {
+        w.timestamp(tag::EXPIRE_TIME, expire_time, Precision::Millis);
+    }
+    let post_only = has(Conditions::POST_ONLY) || has(Conditions::POST_ONLY_SLIDE);
+    w.text(
+        tag::EXEC_INST,
+        match (post_only, has(Conditions::ALL_OR_NONE)) {
+            (true, true) => b"6 G",
+            (true, false) => b"6",
+            (false, true) => b"G",
+            (false, false) if notation.has(Notation::TRAILING_INSTRUCTION) => b"a",
+            (false, false) => b"",
+        },
+    );
+}
+
+fn nonzero(w: &mut Writer<'_>, tag: u16, value: Decimal8) {
+    if value.get() != 0 {
+        w.decimal(tag, value.get());
+    }
+}
+
+fn letter(w: &mut Writer<'_>, tag: u16, letter: u8) {
+    if letter != 0 {
+        w.char(tag, letter);
+    }
+}
+
+/// Writes a text like `MaxShow (210) is not supported`; without an objection, `otherwise`.
+pub(super) fn reason(
+    w: &mut Writer<'_>,
+    text_tag: u16,
+    objection: Option<Objection>,
+    otherwise: &[u8],
+) {
+    let Objection { tag, fault } = objection.unwrap_or(Objection::ZERO);
+    let fault = texts::field_fault(fault.known().unwrap_or(FieldFault::None));
+    if fault.is_empty() {
+        return w.text(text_tag, otherwise);
+    }
+    let (name, number) =
+        (dictionary::name(tag.get()).unwrap_or("Tag"), Printed::uint(tag.get().into()));
+    let mut words = [0; 96];
+    let length = join(&mut words, &[name.as_bytes(), b" (", number.as_bytes(), b") ", fault]);
+    w.text(text_tag, words.get(..length).unwrap_or_default());
+}

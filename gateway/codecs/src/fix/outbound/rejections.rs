@@ -1,0 +1,127 @@
+//! Rejections of orders (8) and of cancels and replaces (9), and the status of no order.
+
+use crate::fix::inbound::NO_SYMBOL;
+use crate::fix::outbound::reports::{char_of, ord_type, side, status_request};
+use crate::fix::outbound::{Context, attributes, texts};
+use crate::fix::tables::tag;
+use crate::fix::time::Precision;
+use crate::fix::write::Writer;
+use sbe_schemas::header::{Message, text};
+use sbe_schemas::journal as j;
+use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::{
+    Conditions, CxlRejReason, CxlRejResponseTo, EventFlags, FieldFault, Objection, OrdRejReason,
+};
+
+/// Side (54) of a report about no order.
+const UNDISCLOSED: u8 = b'7';
+
+/// If another order has the ClOrdID, the report has that order's state.
+pub(super) fn rejected(w: &mut Writer<'_>, m: &oe::ExecutionReportRejected, c: &Context<'_>) {
+    let none = j::DuplicateDetails { order_qty: m.order_qty, ord_status: b'8', ..Message::ZERO };
+    let (details, order, symbol) = (c.order(), c.get().unwrap_or(&none), text(&m.symbol));
+    let (cl_ord_id, objection) = name_and_objection(&m.cl_ord_id, c);
+    order_id(w, order.order_id.get());
+    w.uint(tag::EXEC_ID, m.exec_id.get());
+    w.char(tag::EXEC_TYPE, b'8');
+    w.char(tag::ORD_STATUS, order.ord_status);
+    w.text(tag::CL_ORD_ID, cl_ord_id);
+    w.text(tag::ACCOUNT, text(&m.account));
+    w.text(tag::SYMBOL, if symbol.is_empty() { NO_SYMBOL } else { symbol });
+    // A copy of an SBE order can have codes that FIX lacks, and an order of a list no OrdType.
+    w.char(tag::SIDE, listed_char(tag::SIDE, side(m.side.0, details)).unwrap_or(UNDISCLOSED));
+    if !details.is_some_and(|x| x.conditions.has(Conditions::BY_AMOUNT)) {
+        w.decimal(tag::ORDER_QTY, order.order_qty.get());
+    }
+    w.text(tag::ORD_TYPE, listed_char(tag::ORD_TYPE, ord_type(m.ord_type, details)).as_slice());
+    if let Some(price) = m.price.get() {
+        w.decimal(tag::PRICE, price);
+    }
+    w.text(
+        tag::TIME_IN_FORCE,
+        listed_char(tag::TIME_IN_FORCE, char_of(m.time_in_force.0)).as_slice(),
+    );
+    w.decimal(tag::LEAVES_QTY, order.leaves_qty.get());
+    w.decimal(tag::CUM_QTY, order.cum_qty.get());
+    w.decimal(tag::AVG_PX, order.avg_px.get());
+    w.timestamp(tag::TRANSACT_TIME, c.time, Precision::Millis);
+    w.uint(tag::ORD_REJ_REASON, listed(m.reason.0));
+    let objection = objection
+        .filter(|_| m.reason.known() == Some(OrdRejReason::UnsupportedOrderCharacteristic));
+    attributes::reason(w, tag::TEXT, objection, m.reason.known().map_or(b"", texts::rejected));
+    if let Some(details) = details {
+        attributes::write(w, details, (symbol, c.directory.instrument(symbol)), false);
+    }
+}
+
+pub(super) fn unknown_order(
+    w: &mut Writer<'_>,
+    m: &oe::StatusUnknownOrder,
+    flags: EventFlags,
+    c: &Context<'_>,
+) {
+    w.text(tag::ORDER_ID, b"NONE");
+    w.uint(tag::EXEC_ID, 0);
+    w.char(tag::EXEC_TYPE, b'I');
+    w.char(tag::ORD_STATUS, b'8');
+    w.text(tag::CL_ORD_ID, text(&m.cl_ord_id));
+    let of_mass = !flags.has(EventFlags::SINGLE_STATUS) && !text(&m.mass_status_req_id).is_empty();
+    // FIX requires an instrument and a side in every execution report; these mean "none".
+    w.text(tag::SYMBOL, if of_mass { NO_SYMBOL } else { text(&m.symbol) });
+    w.char(tag::SIDE, if of_mass { UNDISCLOSED } else { char_of(m.side) });
+    w.uint(tag::LEAVES_QTY, 0);
+    w.uint(tag::CUM_QTY, 0);
+    w.uint(tag::AVG_PX, 0);
+    w.timestamp(tag::TRANSACT_TIME, c.time, Precision::Millis);
+    w.uint(tag::ORD_REJ_REASON, 5);
+    attributes::reason(
+        w,
+        tag::TEXT,
+        Some(c.request().objection),
+        if of_mass { b"no open orders" } else { b"unknown order" },
+    );
+    status_request(w, &m.mass_status_req_id, flags, true);
+}
+
+pub(super) fn cancel_reject(w: &mut Writer<'_>, m: &oe::CancelReject, c: &Context<'_>) {
+    let (cl_ord_id, objection) = name_and_objection(&m.cl_ord_id, c);
+    order_id(w, m.order_id.get());
+    w.text(tag::CL_ORD_ID, cl_ord_id);
+    // Required, but the request may have named the order by OrderID alone.
+    let orig = text(&m.orig_cl_ord_id);
+    w.text(tag::ORIG_CL_ORD_ID, if orig.is_empty() { b"NONE" } else { orig });
+    w.char(tag::ORD_STATUS, m.ord_status.0);
+    w.timestamp(tag::TRANSACT_TIME, c.time, Precision::Millis);
+    w.char(tag::CXL_REJ_RESPONSE_TO, m.response_to.0);
+    w.uint(tag::CXL_REJ_REASON, listed(m.reason.0));
+    let words = match (m.response_to.known(), m.reason.known()) {
+        (Some(CxlRejResponseTo::Cancel), Some(CxlRejReason::NotChangeable)) => {
+            texts::CANCEL_OF_ANOTHER
+        }
+        (_, reason) => reason.map_or(b"".as_slice(), texts::cancel_rejected),
+    };
+    attributes::reason(w, tag::TEXT, objection, words);
+}
+
+fn name_and_objection<'a>(cl_ord_id: &'a [u8], c: &Context<'a>) -> (&'a [u8], Option<Objection>) {
+    match c.get::<j::LongClOrdId>() {
+        Some(long) => (
+            text(&long.cl_ord_id),
+            Some(Objection { tag: tag::CL_ORD_ID.into(), fault: FieldFault::TooLong.into() }),
+        ),
+        None => (text(cl_ord_id), c.order().map(|details| details.objection)),
+    }
+}
+
+fn order_id(w: &mut Writer<'_>, id: u64) {
+    if id == 0 { w.text(tag::ORDER_ID, b"NONE") } else { w.uint(tag::ORDER_ID, id) }
+}
+
+fn listed_char(tag: u16, value: u8) -> Option<u8> {
+    crate::fix::dictionary::field(tag)?.values.contain(&[value]).then_some(value)
+}
+
+/// Reasons that FIX 4.4 does not list become 99 (other); Text (58) says which it was.
+fn listed(reason: u8) -> u64 {
+    if reason < 99 { reason.into() } else { 99 }
+}

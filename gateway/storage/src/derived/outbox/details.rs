@@ -1,0 +1,69 @@
+//! The details of FIX reports. A block has no room for both, so `1.details.out` lies beside `1.out`.
+//! It has the same form and the same numbers, with gaps for the reports without details.
+
+use super::packed::{BLOCK_HEAD, BLOCK_MESSAGES, Packed};
+use super::{Found, Messages, OutboxId, Outboxes, Run, Segment};
+use engine::Event;
+use std::io;
+use sys::Disk;
+
+impl<D: Disk> Outboxes<D> {
+    /// Adds the details of the last report in run `at`. Their run ends with that one.
+    pub(super) fn put_details(&mut self, at: usize, details: &Event) -> io::Result<()> {
+        if let (Some(reports), None) = (&self.runs[at], &self.runs[at + 1]) {
+            let (segment, next) =
+                (Segment { is_details: true, ..reports.segment }, details.head.number.get());
+            let place = Messages::in_segment(self.file(segment)?.clone(), segment, next)
+                .place_after_earlier()?;
+            let (block, bytes) = (
+                next / BLOCK_MESSAGES,
+                if place.is_some() { Vec::new() } else { BLOCK_HEAD.to_vec() },
+            );
+            let (from, packed) = place
+                .unwrap_or_else(|| (segment.offset_of(block), Packed::begin(segment.id, block)));
+            self.runs[at + 1] = Some(Box::new(Run {
+                segment,
+                next,
+                bytes,
+                messages: 0,
+                from,
+                packed: Some(packed),
+            }));
+        }
+        self.append(at + 1, details);
+        Ok(())
+    }
+
+    /// Puts their details before the `count` reports that [`Self::read`] has read into `events`.
+    /// Returns the number of events; reports that no longer fit are left out.
+    ///
+    /// # Errors
+    /// An error of the kernel, or missing or damaged details.
+    pub fn insert_details(
+        &mut self,
+        id: OutboxId,
+        events: &mut [Event],
+        count: usize,
+    ) -> io::Result<usize> {
+        let Some(first) = events[..count].iter().position(Event::has_details) else {
+            return Ok(count);
+        };
+        let number = events[first].head.number.get();
+        let segment = Segment { is_details: true, ..self.locate(id, number)?.0 };
+        let mut details = Messages::in_segment(self.file(segment)?.clone(), segment, number);
+        let (reports, mut count) = (events[first..count].to_vec(), first);
+        for report in reports {
+            let at = count + usize::from(report.has_details());
+            let Some(place) = events.get_mut(at) else { break };
+            *place = report;
+            if report.has_details() {
+                details.skip_to(report.head.number.get());
+                if details.read(&mut events[count])? != Found::Message {
+                    return Err(self.damaged(segment, report.head.number.get()));
+                }
+            }
+            count = at + 1;
+        }
+        Ok(count)
+    }
+}
