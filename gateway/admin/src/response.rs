@@ -202,7 +202,7 @@ pub struct Problem {
     pub key: String,
     /// What is wrong.
     pub problem: String,
-    /// How to correct it.
+    /// How to correct it; empty: `problem` says everything.
     pub fix: String,
 }
 
@@ -215,6 +215,9 @@ impl Problem {
 
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.fix.is_empty() {
+            return f.write_str(&self.problem);
+        }
         write!(f, "{}: {}\n  fix: {}", self.key, self.problem, self.fix)
     }
 }

@@ -200,19 +200,9 @@ impl<'a> Validator<'a> {
                 define.assets_max,
                 engine.risk.money().assets_len() as usize,
             ),
-            // Earlier rules let these two fall below their use, which is harmless.
-            (
-                "orders_max",
-                &mut limits.orders_max,
-                define.orders_max,
-                engine.books.live().min(before.orders_max),
-            ),
-            (
-                "pages_max",
-                &mut limits.pages_max,
-                define.pages_max,
-                engine.books.used_pages().min(before.pages_max),
-            ),
+            // These two may fall below their use: new orders are rejected until there is room.
+            ("orders_max", &mut limits.orders_max, define.orders_max, 0),
+            ("pages_max", &mut limits.pages_max, define.pages_max, 0),
         ];
         let mut checked = Ok(());
         for (limit, size, wanted, used) in sizes {

@@ -134,14 +134,7 @@ impl Service {
             };
         }
         let step = step.unwrap_or_else(|error| {
-            rejection(
-                AdminResult::Invalid,
-                vec![Problem::new(
-                    describe(&command).0,
-                    error,
-                    "correct it, and send it as a new request",
-                )],
-            )
+            rejection(AdminResult::Invalid, vec![Problem::new(describe(&command).0, error, "")])
         });
         let response = self.log(header, vec![step])?;
         if let Command::Disconnect(of) = &command

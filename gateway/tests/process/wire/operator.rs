@@ -129,14 +129,11 @@ price_max = "2000"
     let (answer, ok) = operate(&venue, "add-instruments");
     assert!(ok && answer["added"].as_array().unwrap().is_empty(), "{answer}");
 
-    // Not at the end of the file: the start after this one would refuse it.
+    // Its position in the file does not matter.
     let first = format!("{WIDGET}\n[[instrument]]");
     venue.reconfigure(|config| config.replacen("[[instrument]]", &first, 1));
     let (answer, ok) = operate(&venue, "add-instruments");
-    assert!(!ok && answer["error"].as_str().unwrap().contains("at the end"), "{answer}");
 
-    venue.reconfigure(|config| config.replacen(WIDGET, "", 1) + WIDGET);
-    let (answer, ok) = operate(&venue, "add-instruments");
     assert!(ok && answer["added"] == serde_json::json!(["WIDGET"]), "{answer}");
     client.send("D", &buy("w2"));
     client.expect("35=8 150=0 11=w2");
@@ -176,9 +173,8 @@ fn a_changed_password_is_used_without_a_restart() {
     });
     let (answer, ok) = operate(&venue, "reload-secrets");
     assert!(ok && answer["result"] == "Done", "{answer}");
-    // The session stays; the next logon needs the new password.
-    connected.send("1", "112=x|");
-    connected.expect("35=0 112=x");
+    // The old password is revoked, which ends its connection.
+    connected.expect("35=5");
     connected.hang_up();
     assert!(!venue.connect("CLIENT1").try_log_on(), "with the old password");
     let mut client = venue.connect("CLIENT1");

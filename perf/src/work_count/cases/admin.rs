@@ -34,4 +34,5 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
         action: SessionAction::Revoke
     });
     rig.case("revoke").operate(revoke).expect::<j::AdminFinished>(1);
+    sessions::reconnect(rig, taker, logon());
 }

@@ -92,7 +92,7 @@ pub(super) fn fixp(rig: &mut Rig, Roles { binary, book, .. }: Roles) {
 }
 
 #[track_caller]
-fn reconnect(rig: &mut Rig, session: u32, logon: j::Logon) {
+pub(super) fn reconnect(rig: &mut Rig, session: u32, logon: j::Logon) {
     rig.client(session).connection += 1;
     rig.send(session, logon).expect::<j::LogonAccepted>(1);
 }
