@@ -43,3 +43,45 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The clock of {{ $labels.instance }} was set: the log's time differs from it."
+      - alert: EngineStalled
+        expr: portcullis_engine_stalled == 1
+        labels: { severity: page }
+        annotations:
+          summary: "The engine of {{ $labels.instance }} is stalled."
+      - alert: RedundancyLost
+        expr: max by (job) (portcullis_cluster_failure_tolerance and portcullis_cluster_leads == 1) < 1
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "The cluster loses its quorum if one more host fails."
+      - alert: HostNotParticipating
+        expr: portcullis_cluster_participates == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is running, but does not count towards the quorum."
+      - alert: TwoLeaders
+        expr: sum by (job) (portcullis_cluster_leads) > 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "More than one host reports that it is the leader."
+      - alert: HostUnfitToLead
+        expr: max by (job, host, reason) (portcullis_cluster_member_unfit) == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "Host {{ $labels.host }} is unfit to lead: {{ $labels.reason }}."
+      - alert: ClockSkew
+        # The median over all observers names the host that is wrong.
+        expr: abs(quantile by (job, host) (0.5, portcullis_cluster_member_clock_offset_seconds)) > 0.25
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The clock of host {{ $labels.host }} is more than 250 ms from the majority's."
+      - alert: ConfigurationDrift
+        expr: portcullis_configuration_drift == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The configuration file of {{ $labels.instance }} has unapplied edits or lacks a key."

@@ -1,10 +1,11 @@
-//! What all portcullis programs share: version, keys, health endpoint, manual pages, and the client
-//! of the operator socket. Nothing here runs on a hot thread.
+//! What all portcullis programs share: version, keys, health endpoint, metrics, manual pages, and
+//! the client of the operator socket. Nothing here runs on a hot thread.
 #![forbid(unsafe_code)]
 
 pub mod health;
 pub mod keys;
 pub mod manual;
+pub mod metrics;
 pub mod operator;
 pub mod post;
 

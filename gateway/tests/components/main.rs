@@ -11,6 +11,7 @@ mod earlier_paths;
 mod fix_codec;
 mod fix_no_alloc;
 mod fuzz;
+mod health;
 mod layers;
 mod no_alloc;
 mod pages;

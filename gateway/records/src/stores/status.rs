@@ -5,21 +5,11 @@ use crate::recorder::Running;
 use crate::stores::Status;
 use anyhow::{Context, anyhow};
 use app::health::{Answer, HealthListener};
+use app::metrics::Scrape;
 use std::fmt::Write;
 use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
-
-/// Name, type, help and value.
-type Metric = (&'static str, &'static str, &'static str, fn(&Status) -> u64);
-
-const METRICS: [Metric; 5] = [
-    ("up", "gauge", "Whether the store takes what it gets", |s| u64::from(s.trouble.is_empty())),
-    ("commands", "gauge", "Last command that the store has", |s| s.position),
-    ("behind_commands", "gauge", "Commands that the store lacks", |s| s.behind),
-    ("rows_total", "counter", "Rows written since the start", |s| s.rows),
-    ("set_aside_commands_total", "counter", "Commands whose rows were refused", |s| s.set_aside),
-];
 
 /// # Errors
 /// The address cannot be used.
@@ -45,15 +35,18 @@ pub fn answer(listener: &HealthListener, shared: &Shared, stores: &[Running]) {
 }
 
 fn metrics(all: &[Status]) -> String {
-    let mut text = String::new();
-    for (name, kind, help, value) in METRICS {
-        let name = format!("portcullis_records_{name}");
-        let _ = writeln!(text, "# HELP {name} {help}\n# TYPE {name} {kind}");
-        for status in all {
-            let _ = writeln!(text, "{name}{{store=\"{}\"}} {}", status.store, value(status));
-        }
+    let mut scrape = Scrape::new("portcullis_records");
+    for status in all {
+        let store = &[("store", status.store.as_str())];
+        let help = "Whether the store takes what it gets";
+        scrape.gauge_with("up", help, store, status.trouble.is_empty());
+        scrape.gauge_with("commands", "Last command that the store has", store, status.position);
+        scrape.gauge_with("behind_commands", "Commands that the store lacks", store, status.behind);
+        scrape.counter_with("rows_total", "Rows written since the start", store, status.rows);
+        let help = "Commands whose rows were refused";
+        scrape.counter_with("set_aside_commands_total", help, store, status.set_aside);
     }
-    text
+    scrape.encode()
 }
 
 /// Asks a running process, and writes a table.

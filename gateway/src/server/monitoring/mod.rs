@@ -1,6 +1,7 @@
 //! What people and programs learn about a running venue: the log on standard error, metrics, traces,
 //! and whether it is ready.
 
+mod cluster_metrics;
 pub(crate) mod hang;
 pub mod log;
 pub(crate) mod metrics;
@@ -8,4 +9,4 @@ pub mod monitor;
 pub(crate) mod ready;
 pub mod systemd;
 pub(crate) mod traces;
-mod watchdog;
+pub(crate) mod watchdog;

@@ -1,9 +1,10 @@
-//! `host.ready`: answers load balancers and Prometheus over HTTP. The same thread reports to systemd.
+//! `host.ready`: `/ready`, `/live` and `/metrics` for load balancers and Prometheus.
+//!
+//! The first two read only atomics, on the HTTP server's thread. A scrape may wait for the shadow
+//! engine, so it has a thread of its own.
 
 use crate::server::config::Config;
-use crate::server::monitoring::metrics::{self, Known};
-use crate::server::monitoring::watchdog::Watchdog;
-use acceptors::back_pressure::Health;
+use crate::server::monitoring::metrics::{Exporter, Known};
 use anyhow::anyhow;
 use app::health::{Answer, HealthListener};
 use std::sync::Arc;
@@ -12,57 +13,96 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 use sys::threads::thread::spawn;
 
-/// Interval at which the thread looks for requests.
-const LOOK_EVERY: Duration = Duration::from_millis(10);
+/// Interval at which the metrics thread checks for scrapes.
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// Answers until `ends` is set. Clients may log on while `known` has a venue and `stop` is not set.
+/// Answers until `ends` is set. `stop` is set earlier, when the shutdown begins.
 ///
 /// # Errors
 /// The address cannot be used.
 pub(crate) fn answer_ready(
     config: &Config,
     known: Arc<Known>,
-    health: Arc<Health>,
     stop: Arc<AtomicBool>,
     ends: Arc<AtomicBool>,
 ) -> anyhow::Result<Option<JoinHandle<()>>> {
-    let open = |address| {
-        HealthListener::open(address).map(|(listener, _)| listener).map_err(|error| {
-            anyhow!(
-                "{}: host.ready: cannot listen on {address}: {error}\n  fix: stop the program that \
-                 uses it, or choose another address",
-                config.file
-            )
-        })
-    };
-    let listener = config.host.ready.map(open).transpose()?;
-    let mut watchdog = Watchdog::of_service(health);
-    if listener.is_none() && watchdog.is_none() {
-        return Ok(None);
-    }
-    Ok(Some(spawn("ready", move || {
+    let Some(address) = config.host.ready else { return Ok(None) };
+    let exporter = Exporter::new(Arc::clone(&known), config.cluster.is_some());
+    let readiness = Readiness { known, stop };
+    let of_server = readiness.clone();
+    let opened = HealthListener::open_with(address, move |path| of_server.answer(path));
+    let (listener, _) = opened.map_err(|error| {
+        anyhow!(
+            "{}: host.ready: cannot listen on {address}: {error}\n  fix: stop the program that \
+             uses it, or choose another address",
+            config.file
+        )
+    })?;
+    Ok(Some(spawn("metrics", move || {
         while !ends.load(Ordering::Acquire) {
-            let is_deposed =
-                known.cluster.get().is_some_and(|c| c.has_lost_lead.load(Ordering::Acquire));
-            let is_open =
-                !stop.load(Ordering::Relaxed) && known.venue.get().is_some() && !is_deposed;
-            if let Some(listener) = &listener {
-                listener.answer(|path| answer(path, is_open, &known));
-            }
-            if let Some(watchdog) = &mut watchdog {
-                watchdog.look();
-            }
-            std::thread::sleep(LOOK_EVERY);
+            listener.answer(|_| Answer {
+                is_ok: true,
+                text: exporter.text(readiness.obstacle().is_none()),
+            });
+            std::thread::sleep(POLL_INTERVAL);
         }
     })))
 }
 
-fn answer(path: &str, is_open: bool, known: &Known) -> Answer {
-    let (is_ok, text) = match (path, is_open) {
-        ("/metrics", _) => (true, metrics::text(known, is_open)),
-        ("/live", _) => (true, "live\n".into()),
-        (_, true) => (true, "ready\n".into()),
-        (_, false) => (false, "not ready: starting, stopping, or another host leads\n".into()),
-    };
-    Answer { is_ok, text }
+#[derive(Clone, Default)]
+struct Readiness {
+    known: Arc<Known>,
+    stop: Arc<AtomicBool>,
+}
+
+impl Readiness {
+    /// Any path but the two named ones is a readiness check.
+    fn answer(&self, path: &str) -> Option<Answer> {
+        let (is_ok, text) = match (path, self.obstacle()) {
+            ("/metrics", _) => return None,
+            ("/live", _) => (true, "live\n".into()),
+            (_, None) => (true, "ready\n".into()),
+            (_, Some(reason)) => (false, format!("not ready: {reason}\n")),
+        };
+        Some(Answer { is_ok, text })
+    }
+
+    /// Why clients should not connect to this host.
+    fn obstacle(&self) -> Option<&'static str> {
+        let is_set = |flag: &AtomicBool| flag.load(Ordering::Acquire);
+        match (self.known.venue.get(), self.known.cluster.get()) {
+            _ if is_set(&self.stop) => Some("stopping"),
+            (_, Some(cluster)) if is_set(&cluster.has_lost_lead) => Some("leadership lost"),
+            _ if is_set(&self.known.is_engine_stalled) => Some("engine stalled"),
+            (Some(venue), _) => venue.health.is_stalled().then_some("journal stalled"),
+            (None, Some(_)) => Some("not the leader"),
+            (None, None) => Some("starting"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_host_that_is_not_ready_gives_the_reason_and_is_live() {
+        let readiness = Readiness::default();
+        let check = |reason: &str| {
+            let Answer { is_ok, text } = readiness.answer("/ready").unwrap();
+            assert_eq!((is_ok, text), (false, format!("not ready: {reason}\n")));
+            assert!(readiness.answer("/live").unwrap().is_ok);
+        };
+        check("starting");
+        let cluster = readiness.known.cluster.get_or_init(Arc::default);
+        check("not the leader");
+        for (flag, reason) in [
+            (&readiness.known.is_engine_stalled, "engine stalled"),
+            (&cluster.has_lost_lead, "leadership lost"),
+            (&*readiness.stop, "stopping"),
+        ] {
+            flag.store(true, Ordering::Release);
+            check(reason);
+        }
+    }
 }

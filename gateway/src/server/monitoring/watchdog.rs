@@ -1,56 +1,62 @@
-//! Tells systemd that the venue works. If it hears nothing for `WatchdogSec=`, it starts the service
-//! again.
+//! Checks on its own thread that the hot threads still turn.
+//!
+//! A stalled engine fails `/ready`. systemd is notified while all hot threads turn, and restarts the
+//! service after `WatchdogSec=` without a notification.
 
-use acceptors::back_pressure::{GATEWAYS_MAX, Health};
+use crate::server::monitoring::metrics::Known;
+use acceptors::back_pressure::Health;
 use sd_notify::NotifyState;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+use sys::threads::thread::spawn;
 
-/// Looks whether the hot threads still turn.
-pub(super) struct Watchdog {
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(50);
+/// An idle engine sleeps between turns, so a shorter silence is no stall, whatever `stall_ms` is.
+const STALL_MIN: Duration = Duration::from_millis(100);
+
+/// Watches until `ends` is set. The engine is stalled when it has not turned for `stall`.
+pub(crate) fn start(
     health: Arc<Health>,
-    /// A thread that does not turn for so long hangs.
-    patience: Duration,
-    next: Instant,
-    /// Turns at the last look, and since when they have not changed.
-    seen: Vec<(u64, Instant)>,
+    known: Arc<Known>,
+    stall: Duration,
+    ends: Arc<AtomicBool>,
+) {
+    let timeout = sd_notify::watchdog_enabled();
+    spawn("watchdog", move || {
+        let (mut turns, mut next_notification) = (Turns::default(), Instant::now());
+        while !ends.load(Ordering::Acquire) {
+            let now = Instant::now();
+            let silences = turns.silences(&health, now);
+            known.is_engine_stalled.store(silences[0] > stall.max(STALL_MIN), Ordering::Release);
+            if let Some(timeout) = timeout
+                && now >= next_notification
+                && silences.iter().all(|silence| *silence < timeout / 2)
+            {
+                next_notification = now + timeout / 8;
+                // If this fails, systemd reports the timeout.
+                let _ = sd_notify::notify(&[NotifyState::Watchdog]);
+            }
+            std::thread::sleep(SAMPLE_INTERVAL);
+        }
+    });
 }
 
-impl Watchdog {
-    /// `None`: the service manager wants to hear nothing.
-    pub(super) fn of_service(health: Arc<Health>) -> Option<Self> {
-        sd_notify::watchdog_enabled().map(|limit| Self::new(health, limit / 2))
-    }
+/// The last turn of each hot thread, and when it was first seen.
+#[derive(Default)]
+struct Turns(Vec<(u64, Instant)>);
 
-    fn new(health: Arc<Health>, patience: Duration) -> Self {
-        Self { health, patience, next: Instant::now(), seen: Vec::new() }
-    }
-
-    /// Reports if it is time. May be called at any rate.
-    pub(super) fn look(&mut self) {
-        let now = Instant::now();
-        if now < self.next {
-            return;
-        }
-        self.next = now + self.patience / 4;
-        if self.all_turn(now) {
-            // Does nothing without systemd.
-            let _ = sd_notify::notify(&[NotifyState::Watchdog]);
-        }
-    }
-
-    /// A thread that has never turned belongs to a venue that is starting.
-    fn all_turn(&mut self, now: Instant) -> bool {
-        let turns = self.health.turns();
-        self.seen.resize(GATEWAYS_MAX + 1, (0, now));
-        let mut all = true;
-        for (turns, (before, since)) in turns.zip(&mut self.seen) {
-            if turns != *before || turns == 0 {
-                (*before, *since) = (turns, now);
+impl Turns {
+    /// How long each thread has not turned, the engine first. Zero before a thread's first turn.
+    fn silences(&mut self, health: &Health, now: Instant) -> Vec<Duration> {
+        self.0.resize(health.turns().count(), (0, now));
+        let silences = health.turns().zip(&mut self.0).map(|(turn, (before, since))| {
+            if turn != *before || turn == 0 {
+                (*before, *since) = (turn, now);
             }
-            all &= now.duration_since(*since) < self.patience;
-        }
-        all
+            now.duration_since(*since)
+        });
+        silences.collect()
     }
 }
 
@@ -60,16 +66,13 @@ mod tests {
 
     #[test]
     fn a_thread_that_has_turned_and_stops_is_noticed() {
-        let health = Arc::new(Health::default());
-        let mut watchdog = Watchdog::new(Arc::clone(&health), Duration::from_secs(10));
-        let begun = Instant::now();
-        let mut after = |seconds| watchdog.all_turn(begun + Duration::from_secs(seconds));
-        assert!(after(0) && after(100), "it is starting");
+        let (health, mut turns, begun) = (Health::default(), Turns::default(), Instant::now());
+        let mut silence_at =
+            |seconds| turns.silences(&health, begun + Duration::from_secs(seconds))[0].as_secs();
+        assert_eq!([0, 100].map(&mut silence_at), [0, 0], "it is starting");
         health.engine_turns_at(5);
-        assert!(after(101) && after(110));
+        assert_eq!([101, 110].map(&mut silence_at), [0, 9]);
         health.engine_turns_at(6);
-        assert!(after(112) && after(121) && !after(122));
-        health.engine_turns_at(7);
-        assert!(after(123));
+        assert_eq!([112, 122].map(&mut silence_at), [0, 10]);
     }
 }

@@ -23,10 +23,10 @@ mod shadow_thread;
 
 use crate::server::administration::{self, AdminInputs, Link, Loaded, socket};
 use crate::server::config::{Config, Placement};
-use crate::server::monitoring::hang;
 use crate::server::monitoring::metrics::{Known, Metrics};
 use crate::server::monitoring::monitor::{Counted, Monitor};
 use crate::server::monitoring::ready::answer_ready;
+use crate::server::monitoring::{hang, watchdog};
 use crate::server::operator::questions;
 use crate::server::startup::fix_market_data::{Opened, open_following as open_market_data};
 use crate::server::startup::open_feed::{OpenFeed, open_feed};
@@ -116,18 +116,20 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     if config.cluster.is_some() {
         config.unusable_addresses().iter().for_each(|problem| tracing::warn!("{problem}"));
     }
-    let cluster = cluster::Host::prepare(config, data.path(), is_first, &flags.stop, out)?;
-    let config = &with_feed_epoch(&loaded.host, &data)?;
+    // Monitoring starts first: a host may wait for its cluster indefinitely.
     let health = Arc::new(Health::default());
     let mut cold = ColdThreads::default();
     let known = Arc::<Known>::default();
     let (stop, ends) = (Arc::clone(&flags.stop), Arc::clone(&cold.stop));
-    let (told, watched) = (Arc::clone(&known), Arc::clone(&health));
-    if let Some(thread) = answer_ready(config, told, watched, stop, ends)? {
-        cold.add("ready", thread);
+    let stall = Duration::from_millis(config.host.stall_ms);
+    watchdog::start(Arc::clone(&health), Arc::clone(&known), stall, Arc::clone(&ends));
+    if let Some(thread) = answer_ready(config, Arc::clone(&known), stop, ends)? {
+        cold.add("metrics", thread);
     }
     let stop = Arc::clone(&cold.stop);
     let _ = spawn("hang detector", move || hang::watch(&stop));
+    let cluster = cluster::Host::prepare(config, data.path(), is_first, &flags.stop, out)?;
+    let config = &with_feed_epoch(&loaded.host, &data)?;
 
     // 1. State: load the newest snapshot and replay the log after it until this process leads.
     let limits = config.engine_limits(hash_seed());
@@ -176,8 +178,7 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         None => replay(&mut engine, ring, &admin)?,
         Some(shared) => {
             serve_operators(&admin, &data, &mut cold)?;
-            let (ports, stall) =
-                (Arc::clone(&flags.client_ports), Duration::from_millis(config.host.stall_ms));
+            let ports = Arc::clone(&flags.client_ports);
             cluster::fence::start(Arc::clone(shared), Arc::clone(&health), ports, stall);
             if config.host.lock_memory {
                 lock_memory(config)?;
