@@ -29,7 +29,7 @@ use app::VERSION;
 use app::manual::{ManualArgs, write};
 use baseline::{answers, floor, skeleton};
 use clap::{CommandFactory, Parser, Subcommand};
-use measure::{codec, feed, latency, load, worst_case};
+use measure::{codec, failover, feed, latency, load, worst_case};
 use report::page;
 use std::process::ExitCode;
 use workload::flow::generate;
@@ -51,6 +51,9 @@ enum Command {
     Latency(latency::LatencyArgs),
     /// Measure throughput and latency under open-loop or closed-loop load.
     Load(load::LoadArgs),
+    /// Measure the time from the loss of the leader to the next acknowledged order, on a temporary
+    /// three-node cluster.
+    Failover(failover::FailoverArgs),
     /// Measure this machine's baselines: TCP echo, durable write, UDP send, thread handoff, clock.
     Floor(floor::FloorArgs),
     /// Run a no-op server with the venue's threads and transport. Used by `floor` and `latency
@@ -87,6 +90,7 @@ fn main() -> ExitCode {
     let result = match Arguments::parse().command {
         Command::Latency(args) => latency::run(&args),
         Command::Load(args) => load::run(&args),
+        Command::Failover(args) => failover::run(&args),
         Command::Floor(args) => floor::run(&args),
         Command::Skeleton(args) => skeleton::run(&args),
         Command::Answers(args) => answers::run(&args),

@@ -6,7 +6,7 @@
 pub(crate) mod cores;
 pub(crate) mod drive;
 pub(crate) mod fix;
-mod followers;
+pub(crate) mod followers;
 pub(crate) mod line;
 pub(crate) mod sbe;
 pub(crate) mod tls;

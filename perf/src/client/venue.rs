@@ -135,17 +135,7 @@ impl Venue {
         args: &StartArgs,
         config: impl FnOnce(&str, &Path) -> anyhow::Result<String>,
     ) -> anyhow::Result<Self> {
-        let binary = std::env::current_exe()?.with_file_name("portcullis");
-        ensure!(
-            binary.exists(),
-            "no venue to start: {} is missing\n  fix: cargo build --release -p gateway, or start one \
-             elsewhere and use --connect",
-            binary.display()
-        );
-        let parent = args.data.clone().unwrap_or_else(std::env::temp_dir);
-        let directory = parent.join(format!("portcullis-perf-{}", std::process::id()));
-        std::fs::create_dir_all(&directory)
-            .with_context(|| format!("cannot make {}", directory.display()))?;
+        let (binary, directory) = (binary()?, create_directory(args.data.as_deref())?);
         let config = config(&demo(&binary)?, &directory)?;
         let mut hosts = Vec::new();
         for (number, config) in configurations(&config, args.hosts)?.into_iter().enumerate() {
@@ -170,6 +160,9 @@ impl Venue {
         if args.hosts > 1 {
             first.arg("--first-host");
         }
+        // The first host is ready only once a majority runs.
+        let mut followers = Followers::default();
+        others.iter_mut().try_for_each(|other| followers.start(other))?;
         let mut child = first
             .stdout(Stdio::piped())
             .spawn()
@@ -188,7 +181,7 @@ impl Venue {
         std::thread::spawn(move || lines.count());
         let mut venue = Self {
             child,
-            followers: Followers::default(),
+            followers,
             directory,
             fix: SocketAddr::from(([127, 0, 0, 1], 0)),
             sbe: SocketAddr::from(([127, 0, 0, 1], 0)),
@@ -211,7 +204,6 @@ impl Venue {
             |line: &&String| words.iter().any(|word| line.trim_start().starts_with(word));
         venue.described = said.iter().filter(of_interest).map(|l| l.trim().to_owned()).collect();
         if !others.is_empty() {
-            others.iter_mut().try_for_each(|other| venue.followers.start(other))?;
             venue.followers.wait(&binary, &venue.directory.join("data"))?;
             venue.described.push(format!("hosts       {}, on this machine", args.hosts));
         }
@@ -283,14 +275,36 @@ fn told<T: std::str::FromStr>(said: &[String], label: &str, skip: usize) -> anyh
         .with_context(|| format!("the venue does not say where its {label} is"))
 }
 
-fn demo(binary: &Path) -> anyhow::Result<String> {
+/// The `portcullis` beside this program.
+pub(crate) fn binary() -> anyhow::Result<PathBuf> {
+    let binary = std::env::current_exe()?.with_file_name("portcullis");
+    ensure!(
+        binary.exists(),
+        "no venue to start: {} is missing\n  fix: cargo build --release -p gateway, or start one \
+         elsewhere and use --connect",
+        binary.display()
+    );
+    Ok(binary)
+}
+
+/// Creates the directory of this run, by default in the temporary directory.
+pub(crate) fn create_directory(parent: Option<&Path>) -> anyhow::Result<PathBuf> {
+    let parent = parent.map_or_else(std::env::temp_dir, Path::to_owned);
+    let directory = parent.join(format!("portcullis-perf-{}", std::process::id()));
+    std::fs::create_dir_all(&directory)
+        .with_context(|| format!("cannot make {}", directory.display()))?;
+    Ok(directory)
+}
+
+/// The demo configuration.
+pub(crate) fn demo(binary: &Path) -> anyhow::Result<String> {
     let printed = Command::new(binary).args(["serve", "--print-config"]).output()?;
     ensure!(printed.status.success(), "{} has no --print-config", binary.display());
     Ok(String::from_utf8(printed.stdout)?)
 }
 
 /// The demo configuration with the changes for `--start`.
-fn config(demo: &str, protocol: Protocol, sessions: usize) -> anyhow::Result<String> {
+pub(crate) fn config(demo: &str, protocol: Protocol, sessions: usize) -> anyhow::Result<String> {
     let most = sessions + DEMO_SESSIONS;
     let pid = std::process::id();
     let groups = format!("239.{}.{}.", 192 + pid / 256 % 60, pid % 256);

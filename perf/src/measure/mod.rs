@@ -1,10 +1,11 @@
 //! The measurements, one file or folder each.
 //!
-//! `latency.rs`, `load/`, `tick.rs`, `abuse.rs` and `worst_case/` measure a running venue;
-//! `codec.rs` and `feed/` measure one part of it alone.
+//! `latency.rs`, `load/`, `tick.rs`, `abuse.rs`, `failover/` and `worst_case/` measure a running
+//! venue; `codec.rs` and `feed/` measure one part of it alone.
 
 pub(crate) mod abuse;
 pub(crate) mod codec;
+pub(crate) mod failover;
 pub(crate) mod feed;
 pub(crate) mod latency;
 pub(crate) mod load;

@@ -9,6 +9,7 @@
 
 mod codec;
 mod common;
+mod failover;
 mod feed;
 mod latency;
 mod load;
