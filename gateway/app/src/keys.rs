@@ -24,8 +24,11 @@ pub fn key_at(place: &str, least: usize) -> Option<Vec<u8>> {
 }
 
 fn without_line_end(key: Vec<u8>) -> Vec<u8> {
-    let is_text = key.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'..=b'\r'));
-    if is_text { key.trim_ascii_end().to_vec() } else { key }
+    if is_text(&key) { key.trim_ascii_end().to_vec() } else { key }
+}
+
+fn is_text(key: &[u8]) -> bool {
+    key.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'..=b'\r'))
 }
 
 /// The key of a log stream, for both of its ends.
@@ -34,14 +37,33 @@ fn without_line_end(key: Vec<u8>) -> Vec<u8> {
 /// There is no key at this place; says what to do.
 pub fn log_stream_key(place: &str) -> Result<SharedKey, [String; 2]> {
     let key = key_at(place, LOG_KEY_BYTES_MIN).map(|key| SharedKey::new(&key));
-    key.ok_or_else(|| {
-        [
-            format!("there is no key of {LOG_KEY_BYTES_MIN} bytes or more at {place:?}"),
-            "write env:NAME or file:PATH, and give both hosts the same key, for example from \
-             `openssl rand -hex 32`; text:KEY is for tests"
-                .into(),
-        ]
+    key.ok_or_else(|| no_log_key(place))
+}
+
+/// Keys of a log stream, one per line. A file of random bytes is one key.
+///
+/// # Errors
+/// There is no key at this place, or one is too short; says what to do.
+pub fn log_stream_keys(place: &str) -> Result<Vec<SharedKey>, [String; 2]> {
+    let content = key_at(place, LOG_KEY_BYTES_MIN).ok_or_else(|| no_log_key(place))?;
+    if !is_text(&content) {
+        return Ok(vec![SharedKey::new(&content)]);
+    }
+    let lines = content.split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii_end);
+    let key = |line: &[u8]| (line.len() >= LOG_KEY_BYTES_MIN).then(|| SharedKey::new(line));
+    lines.filter(|line| !line.is_empty()).map(key).collect::<Option<_>>().ok_or_else(|| {
+        let problem = format!("a line at {place:?} has fewer than {LOG_KEY_BYTES_MIN} bytes");
+        [problem, "write one key per line, from `openssl rand -hex 32`".into()]
     })
+}
+
+fn no_log_key(place: &str) -> [String; 2] {
+    [
+        format!("there is no key of {LOG_KEY_BYTES_MIN} bytes or more at {place:?}"),
+        "write env:NAME or file:PATH, and give both hosts the same key, for example from \
+             `openssl rand -hex 32`; text:KEY is for tests"
+            .into(),
+    ]
 }
 
 /// An Ed25519 public key from 64 hexadecimal digits.

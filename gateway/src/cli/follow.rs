@@ -7,7 +7,6 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
-use storage::feed_epoch::feed_epoch;
 use storage::journal::Durability;
 use storage::log_stream::copy::LogCopy;
 use storage::log_stream::subscription::Subscription;
@@ -15,7 +14,6 @@ use storage::log_stream::{Source, StartAt, StreamError};
 use storage::truncation::ensure_finished;
 use sys::RealDisk;
 use sys::fs::file::DataDir;
-use sys::threads::clock::utc_now_ns;
 
 /// Longest wait for the next batch; bounds how late a signal is noticed.
 const WAIT: Duration = Duration::from_millis(100);
@@ -29,7 +27,7 @@ const RETRY: Duration = Duration::from_secs(1);
 /// the last acknowledged orders may be missing.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "EXAMPLES:
-  portcullis follow --from 10.0.0.5:9005 --key file:/etc/portcullis/log.key --data standby
+  portcullis follow --from 10.0.0.5:9005 --key file:/etc/portcullis/log-read.key --data standby
   portcullis follow --from 10.0.0.5:9005 --key env:LOG_KEY --data backup --once     online backup
 
 The venue must have [log_stream] configured. Docs: docs/operating.md.")]
@@ -70,12 +68,12 @@ pub fn run(args: &FollowArgs) -> anyhow::Result<ExitCode> {
     ensure_finished(&RealDisk, &args.data)?;
     let mut copy = LogCopy::existing(&args.data, args.durability)
         .with_context(|| args.data.display().to_string())?;
-    let mut is_first = true;
+    let mut fails_fast = true;
     while !stop.load(Ordering::Relaxed) {
-        match follow(args, &source, &mut copy, &stop) {
+        match follow(args, &source, &mut copy, &mut fails_fast, &stop) {
             Ok(()) => break,
             // A wrong address or key shows at once; later the venue may only be restarting.
-            Err(error) if is_first || !StreamError::is_passing(&error) => return Err(error),
+            Err(error) if fails_fast || !StreamError::is_passing(&error) => return Err(error),
             Err(error) => {
                 eprintln!("portcullis: {error:#}. Trying again");
                 let until = Instant::now() + RETRY;
@@ -84,7 +82,6 @@ pub fn run(args: &FollowArgs) -> anyhow::Result<ExitCode> {
                 }
             }
         }
-        is_first &= copy.is_none();
     }
     if let Some(copy) = copy {
         let seq = copy.seq();
@@ -99,18 +96,20 @@ fn follow(
     args: &FollowArgs,
     source: &Source,
     copy: &mut Option<LogCopy>,
+    fails_fast: &mut bool,
     stop: &AtomicBool,
 ) -> anyhow::Result<()> {
-    let start = copy.as_ref().map_or(StartAt::Newest, LogCopy::start);
-    let mut subscription = Subscription::open(source, start, true)?;
+    let mut subscription = match copy {
+        Some(copy) => copy.resume(&args.data, source)?,
+        None => Subscription::open(source, StartAt::Newest, true)?,
+    };
     if copy.is_none() {
         println!("{}: receiving a snapshot", subscription.host());
         *copy = Some(LogCopy::receive(&args.data, &mut subscription, args.durability)?);
     }
     let Some(copy) = copy else { bail!("there is a copy now") };
-    // A truncation after the end of this copy has raised the epoch. It must not fall at a failover.
-    feed_epoch(&RealDisk, &args.data, subscription.begin().feed_epoch, utc_now_ns())?;
     println!("{}: following from sequence {}", subscription.host(), copy.seq());
+    *fails_fast = args.once;
     let mut was_current = false;
     while !stop.load(Ordering::Relaxed) {
         copy.turn(&mut subscription, WAIT)?;

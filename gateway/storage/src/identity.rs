@@ -46,6 +46,12 @@ impl Identity {
         Self::read(disk, data)?.map_or_else(|| new.write(disk, data).map(|()| new), Ok)
     }
 
+    /// The same log after it was cut short.
+    #[must_use]
+    pub fn next_timeline(self) -> Self {
+        Self { timeline: self.timeline.saturating_add(1), ..self }
+    }
+
     /// Replaces the file.
     ///
     /// # Errors

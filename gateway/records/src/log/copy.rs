@@ -67,7 +67,7 @@ fn follow(
     stop: &AtomicBool,
 ) -> anyhow::Result<()> {
     let mut subscription = match copy {
-        Some(copy) => Subscription::open(source, copy.start(), true)?,
+        Some(copy) => copy.resume(data, source)?,
         None => first(source)?,
     };
     if copy.is_none() {

@@ -6,6 +6,7 @@ use serde_json::Value;
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
+use storage::identity::Identity;
 use testkit::{Venue, python, wait_until};
 
 /// Restores the archive, and compares it with the venue's own log.
@@ -18,6 +19,8 @@ fn is_restored(venue: &mut Venue, recorder: &Recorder, place: &str) {
     let errors = String::from_utf8_lossy(&done.stderr);
     assert!(told.contains(&format!("up to command {position}")), "{position}: {told}{errors}");
     assert_eq!(hashes(&data), hashes(&venue.data()));
+    let log = |data: &Path| Identity::read(&sys::RealDisk, data).unwrap().unwrap();
+    assert_eq!(log(&data), log(&venue.data()).next_timeline());
 
     // The venue goes on with it, as if nothing had happened.
     std::fs::remove_dir_all(venue.data()).unwrap();

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::sync::Arc;
 use std::time::Duration;
+use storage::log_stream::read_keys::PeerRole;
 use storage::membership::{Member, Part};
 
 const REPORT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -45,13 +46,14 @@ struct Report {
 }
 
 impl Service {
-    /// The response to a message from a peer that has the key of the log stream.
-    pub(crate) fn on_message(self: &Arc<Self>, message: &[u8]) -> Vec<u8> {
+    /// The response to a message from a peer that has a key of the log stream.
+    pub(crate) fn on_message(self: &Arc<Self>, role: PeerRole, message: &[u8]) -> Vec<u8> {
         let response = match serde_json::from_slice(message) {
             Ok(Message::Request(request @ Request { caller: Caller::Token(_), .. })) => {
                 self.handle(request)
             }
-            // Outside a cluster that key only reads.
+            Ok(_) if role == PeerRole::Reader => json!(Response::unauthorized()),
+            // Outside a cluster the member key only reads.
             Ok(Message::Forwarded(routed)) if self.cluster.is_some() => {
                 self.execute_as_leader(&routed)
             }

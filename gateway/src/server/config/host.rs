@@ -370,8 +370,14 @@ fn election_ms() -> u64 {
 pub struct LogStream {
     /// Address for followers of the log.
     pub listen: SocketAddr,
-    /// Where the key is that followers must have: `env:NAME`, `file:PATH`, or `text:KEY` for tests.
+    /// Where the key of cluster members is: `env:NAME`, `file:PATH`, or `text:KEY` for tests.
     pub key: String,
+    /// Further member keys that are accepted from peers, during a rotation of `key`.
+    #[serde(default)]
+    pub accepted_keys: Vec<String>,
+    /// Where the read-only keys of log consumers are, one per line.
+    #[serde(default)]
+    pub read_keys: Vec<String>,
     /// Followers at the same time.
     #[serde(default = "followers_max")]
     pub followers_max: usize,

@@ -1,13 +1,20 @@
-//! Opens the log stream, if the configuration has an address for it.
+//! Opens the log stream, if the configuration has an address for it, and reloads its read-only keys.
 
 use crate::server::config::Config;
 use anyhow::anyhow;
 use engine::Limits;
 use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 use storage::journal::JournalReaders;
 use storage::log_stream::LogStreamServer;
 use storage::log_stream::entrance::Entrance;
+use storage::log_stream::read_keys::ReadKeys;
 use storage::log_stream::server::Stored;
+use sys::threads::thread::spawn;
+
+const KEY_RELOAD_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The server, which is to be moved to its thread, and its address.
 ///
@@ -38,4 +45,38 @@ pub(super) fn open_log_stream(
             table.listen
         )
     })
+}
+
+/// Loads `log_stream.read_keys` into `keys`, and reloads them until `stop` is set.
+///
+/// # Errors
+/// A key is missing now. Later, that only causes a warning.
+pub(super) fn watch_read_keys(
+    config: &Config,
+    keys: ReadKeys,
+    stop: Arc<AtomicBool>,
+) -> anyhow::Result<()> {
+    let Some(table) = config.log_stream.clone().filter(|table| !table.read_keys.is_empty()) else {
+        return Ok(());
+    };
+    keys.replace(&config.read_keys(&table)?);
+    let (config, mut has_failed) = (config.clone(), false);
+    // Not joined: it writes nothing.
+    let _ = spawn("read keys", move || {
+        while !stop.load(Ordering::Acquire) {
+            std::thread::sleep(KEY_RELOAD_INTERVAL);
+            let loaded = config.read_keys(&table);
+            match &loaded {
+                Ok(new) if keys.replace(new) => {
+                    tracing::info!("log stream: read-only keys in use: {}", new.len());
+                }
+                Err(error) if !has_failed => {
+                    tracing::warn!("log stream: the previous read-only keys stay in use: {error}");
+                }
+                _ => {}
+            }
+            has_failed = loaded.is_err();
+        }
+    });
+    Ok(())
 }

@@ -54,6 +54,9 @@ fn turn(engine: &mut EnginePart, ring: &mut Ring<'_>, admin: &Service) -> anyhow
     if let Some(rules) = engine.partition.elected() {
         let members = engine.partition.log().replica().map_or(&[][..], |replica| replica.members());
         let is_alone = members.iter().filter(|member| member.part == Part::Voter).count() <= 1;
+        if is_alone {
+            super::clock_jump::warn(engine.partition.engine(), now);
+        }
         admin.begin_term(&mut engine.partition, rules, is_alone, now)?;
         done += 1;
     }

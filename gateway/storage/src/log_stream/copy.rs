@@ -8,9 +8,10 @@ use crate::derived::feed_history;
 use crate::derived::shadow_engine::{DerivedStores, OutboxClient, ShadowEngine, outbox_way};
 use crate::derived::snapshots::Snapshots;
 use crate::feed_epoch::feed_epoch;
+use crate::identity::Identity;
 use crate::journal::{self, CopyError, Durability, Journal, JournalReader, JournalReaders};
-use crate::log_stream::messages::{File, Message, Refusal, StartAt};
-use crate::log_stream::subscription::{StreamError, Subscription};
+use crate::log_stream::messages::{File, Message, Refusal, Request, StartAt, VERSION};
+use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use crate::recovery::{limits_of_log, start};
 use anyhow::{Context, bail};
 use engine::log::{BATCH_ENCODED_MAX, BatchRef, RULES_VERSION, Rules, Tail};
@@ -141,6 +142,23 @@ impl LogCopy {
     /// The request for what is missing.
     pub fn start(&self) -> StartAt {
         StartAt::Position(self.journal.tail().into())
+    }
+
+    /// Subscribes to what this copy in `data` lacks. The venue accepts only a prefix of its log, so
+    /// the copy then adopts its identity and feed epoch.
+    ///
+    /// # Errors
+    /// [`StreamError`], or the directory cannot be written.
+    pub fn resume(&self, data: &Path, source: &Source) -> anyhow::Result<Subscription> {
+        let log = Identity::read(&RealDisk, data)?;
+        let request = Request { version: VERSION, start: self.start(), files: true, log };
+        let subscription = Subscription::request(source, &request)?;
+        let begin = subscription.begin();
+        feed_epoch(&RealDisk, data, begin.feed_epoch, clock::utc_now_ns())?;
+        if let Some(new) = begin.log.filter(|new| Some(*new) != log) {
+            new.write(&RealDisk, data)?;
+        }
+        Ok(subscription)
     }
 
     /// Last command that is in the copy.
@@ -278,6 +296,7 @@ pub fn receive_files(data: &Path, subscription: &mut Subscription) -> anyhow::Re
     }
     begin_receiving(data)?;
     feed_epoch(&RealDisk, data, begin.feed_epoch, clock::utc_now_ns())?;
+    begin.log.map_or(Ok(()), |log| log.write(&RealDisk, data))?;
     if Tail::from(begin.tail).next_seq > 1 {
         while !receive_file(data, subscription)? {}
     } else {
@@ -358,6 +377,10 @@ fn receive_file(data: &Path, subscription: &mut Subscription) -> anyhow::Result<
         at += piece.len() as u64;
     }
     file.sync()?;
+    if is_snapshot && let Err(why) = Snapshots::on(RealDisk, data).read(&begun) {
+        let what = format!("its {} cannot be used: {why}. Copy from another host", head.path);
+        bail!(StreamError::damaged(subscription.host(), &what));
+    }
     RealDisk.rename(&begun, &path)?;
     RealDisk.sync_dir(&directory)?;
     Ok(is_snapshot)

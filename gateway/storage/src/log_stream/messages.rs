@@ -6,6 +6,7 @@
 //! ```
 //! Documented in docs/wire/log-stream.md. The connection is `sys/src/tcp/encrypted.rs`.
 
+use crate::identity::Identity;
 use crate::membership::status::Status;
 use engine::Limits;
 use engine::log::{BatchRef, Tail};
@@ -45,6 +46,9 @@ pub struct Request {
     /// Also send the files from which a venue can start: outboxes, feed history and the log's
     /// current segment.
     pub files: bool,
+    /// The log that the follower has a copy of, if it knows.
+    #[serde(default)]
+    pub log: Option<Identity>,
 }
 
 /// Where a follower begins.
@@ -100,6 +104,9 @@ pub struct Begin {
     pub segment_bytes: u64,
     /// Sizes of the venue's tables.
     pub sizes: Sizes,
+    /// The venue's log. Earlier programs do not send it.
+    #[serde(default)]
+    pub log: Option<Identity>,
 }
 
 /// Sizes of an engine's tables, from which a follower reserves its own.
@@ -187,6 +194,16 @@ pub enum Refusal {
         /// Last command of the venue.
         seq: u64,
     },
+    /// The copy is of another log, or of a timeline that the venue does not continue. Only sent in
+    /// response to [`Request::log`].
+    Identity {
+        /// The venue's log.
+        venue: Identity,
+        /// The follower's log.
+        copy: Identity,
+        /// Last command of the venue.
+        seq: u64,
+    },
     /// The venue has reused the files in which the wanted batches were.
     Behind,
     /// Too many followers are connected.
@@ -215,6 +232,22 @@ impl std::fmt::Display for Refusal {
                  the two were written apart. Keep this directory until you know which one is \
                  right, and begin with an empty one"
             ),
+            Self::Identity { venue, copy, .. } => {
+                let fix = if venue.id != copy.id {
+                    "follow the venue that this copy came from, or begin with an empty directory"
+                } else if venue.timeline < copy.timeline {
+                    "follow the host that was truncated, restored or recovered, or begin with an \
+                     empty directory"
+                } else {
+                    "a truncation, restore or recovery has dropped commands that this copy has. \
+                     Move it aside and begin with an empty directory"
+                };
+                write!(
+                    f,
+                    "this log is not the beginning of the venue's log: this is {copy}, and the \
+                     venue has {venue}\n  fix: {fix}"
+                )
+            }
             Self::Behind => write!(
                 f,
                 "the venue no longer has the batches that follow: its log begins later. Begin \

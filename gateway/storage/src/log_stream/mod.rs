@@ -8,6 +8,7 @@
 //! | --- | --- |
 //! | `messages.rs` | what both ends say (docs/wire/log-stream.md) |
 //! | `server.rs` | the venue's end: reads the journal's files, one cold thread for each follower |
+//! | `read_keys.rs` | the keys of peers that may only read |
 //! | `entrance.rs` | passes connections of cluster members to the replica |
 //! | `subscription.rs` | one connection to a venue, for the two below |
 //! | `batches.rs` | the batches of a venue, through lost connections |
@@ -20,6 +21,7 @@ pub mod entrance;
 pub mod follower;
 pub mod lobby;
 pub mod messages;
+pub mod read_keys;
 pub mod server;
 pub mod subscription;
 

@@ -3,12 +3,14 @@
 //! One thread accepts followers, and each of them has a thread that reads the journal's files. So a
 //! slow follower costs its own connection and nothing else. Only committed batches are sent.
 
-use crate::derived::snapshots::Snapshots;
+use crate::derived::snapshots::{Snapshots, Unusable};
+use crate::identity::Identity;
 use crate::journal::{JournalReader, JournalReaders};
 use crate::log_stream::entrance::Entrance;
 use crate::log_stream::messages::{
     Begin, Committed, File, Kind, Refusal, Request, Sizes, StartAt, VERSION,
 };
+use crate::log_stream::read_keys::{PeerRole, ReadKeys};
 use crate::membership::members::Hello;
 use engine::Limits;
 use engine::log::Tail;
@@ -90,6 +92,7 @@ impl Followers {
 pub struct LogStreamServer {
     listener: EncryptedListener,
     key: SharedKey,
+    read_keys: ReadKeys,
     stored: Stored,
     followers: Arc<Followers>,
     followers_max: usize,
@@ -97,7 +100,7 @@ pub struct LogStreamServer {
 }
 
 /// Returns the response to an admin message.
-type AdminHandler = dyn Fn(&[u8]) -> Vec<u8> + Send + Sync;
+type AdminHandler = dyn Fn(PeerRole, &[u8]) -> Vec<u8> + Send + Sync;
 
 impl LogStreamServer {
     /// Listens on `address`. Also returns the address to which it is bound.
@@ -111,13 +114,32 @@ impl LogStreamServer {
         stored: Stored,
     ) -> io::Result<(Self, SocketAddr)> {
         let (listener, bound) = EncryptedListener::open(address)?;
-        let followers = Arc::default();
-        Ok((Self { listener, key, stored, followers, followers_max, admin: None }, bound))
+        let (followers, read_keys) = Default::default();
+        Ok((
+            Self { listener, key, read_keys, stored, followers, followers_max, admin: None },
+            bound,
+        ))
     }
 
-    /// Has `respond` answer admin messages, each on the thread of its connection.
+    /// Has `respond` answer the admin messages of members, each on the thread of its connection.
     pub fn serve_admin(&mut self, respond: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) {
+        self.serve_admin_by_role(move |role, message| match role {
+            PeerRole::Member => respond(message),
+            PeerRole::Reader => Vec::new(),
+        });
+    }
+
+    /// The same for all peers: `respond` decides what a reader may do.
+    pub fn serve_admin_by_role(
+        &mut self,
+        respond: impl Fn(PeerRole, &[u8]) -> Vec<u8> + Send + Sync + 'static,
+    ) {
         self.admin = Some(Arc::new(respond));
+    }
+
+    /// The read-only keys; none at first.
+    pub fn read_keys(&self) -> ReadKeys {
+        self.read_keys.clone()
     }
 
     /// Those who follow, as they come and go.
@@ -131,11 +153,11 @@ impl LogStreamServer {
             let Some((peer, address)) = self.listener.accept(LOOK_FOR_STOP) else { continue };
             let (key, stored, stop) = (self.key.clone(), self.stored.clone(), Arc::clone(stop));
             let (followers, most) = (Arc::clone(&self.followers), self.followers_max);
-            let admin = self.admin.clone();
+            let (admin, read_keys) = (self.admin.clone(), self.read_keys());
             thread::spawn("follower", move || {
                 match serve(
                     (peer, address),
-                    &key,
+                    (&key, &read_keys),
                     &stored,
                     (&followers, most),
                     admin.as_deref(),
@@ -159,14 +181,17 @@ impl LogStreamServer {
 /// Serves one connection, until it ends.
 fn serve(
     (peer, address): (Unproven, SocketAddr),
-    key: &SharedKey,
+    (key, read_keys): (&SharedKey, &ReadKeys),
     stored: &Stored,
     (followers, most): (&Followers, usize),
     admin: Option<&AdminHandler>,
     stop: &AtomicBool,
 ) -> io::Result<()> {
-    let (sender, mut receiver) = peer.prove(key)?;
-    let mut to_peer = ToFollower { sender };
+    let readers = read_keys.lock().clone();
+    let (proved, (sender, mut receiver)) = peer.prove_any([key].into_iter().chain(&readers))?;
+    let role = if key.accepts(proved) { PeerRole::Member } else { PeerRole::Reader };
+    let read_key = (role == PeerRole::Reader).then(|| (proved.clone(), read_keys.clone()));
+    let mut to_peer = ToFollower { sender, read_key };
     let first = receiver.receive(REQUEST_TIMEOUT)?.and_then(First::parse);
     match first {
         Some(First::Request(request)) => {
@@ -178,6 +203,9 @@ fn serve(
             followers.leave(address);
             served
         }
+        Some(First::Hello(_)) if role == PeerRole::Reader => {
+            Err(denied("a read-only key cannot join the cluster. Give that host log_stream.key"))
+        }
         Some(First::Hello(hello)) => match &stored.cluster {
             Some(entrance) => {
                 entrance.enter(hello, (to_peer.sender, receiver));
@@ -187,7 +215,7 @@ fn serve(
         },
         Some(First::Admin(message)) => {
             let respond = admin.ok_or(io::ErrorKind::Unsupported)?;
-            to_peer.sender.put(&[&respond(&message)])?;
+            to_peer.sender.put(&[&respond(role, &message)])?;
             to_peer.sender.flush()
         }
         Some(First::Status) => {
@@ -197,6 +225,10 @@ fn serve(
         }
         None => Err(io::Error::new(io::ErrorKind::InvalidData, "it has sent no request")),
     }
+}
+
+fn denied(why: &str) -> io::Error {
+    io::Error::new(io::ErrorKind::PermissionDenied, why)
 }
 
 /// The first message of a connection.
@@ -226,7 +258,18 @@ fn serve_follower(
     stored: &Stored,
     (sent, stop): (&AtomicU64, &AtomicBool),
 ) -> io::Result<()> {
-    let begun = stored.begin(request)?;
+    let log = Identity::read(&RealDisk, &stored.data)
+        .inspect_err(|error| tracing::warn!("log stream: {error}"))?;
+    let begun = match (log.zip(request.log), stored.begin(request)?) {
+        (_, Err(refusal @ (Refusal::Version { .. } | Refusal::Partition { .. }))) => Err(refusal),
+        (Some((venue, copy)), _) if venue.id != copy.id || venue.timeline < copy.timeline => {
+            Err(Refusal::Identity { venue, copy, seq: stored.journal.committed_seq() - 1 })
+        }
+        (Some((venue, copy)), Err(Refusal::OtherLog { seq })) if venue != copy => {
+            Err(Refusal::Identity { venue, copy, seq })
+        }
+        (_, begun) => begun,
+    };
     let (tail, snapshot) = match begun {
         Ok(begun) => begun,
         Err(refusal) => return to_follower.refuse(&refusal),
@@ -237,6 +280,7 @@ fn serve_follower(
         feed_epoch: stored.feed_epoch,
         segment_bytes: stored.journal.segment_bytes(),
         sizes: Sizes::from(stored.limits),
+        log,
     };
     to_follower.put_json(Kind::Begin, &begin)?;
     if let Some(snapshot) = snapshot {
@@ -273,6 +317,7 @@ fn follow(
             sent.store(first + u64::from(count) - 1, Ordering::Relaxed);
         }
         if has_all && !is_current || reported.elapsed() >= COMMITTED_EVERY {
+            to_follower.check_key()?;
             let committed =
                 Committed { seq: journal.committed_seq() - 1, time: clock::utc_now_ns() };
             to_follower.put_json(Kind::Committed, &committed)?;
@@ -304,12 +349,21 @@ impl Stored {
         };
         let snapshots = Snapshots::on(RealDisk, &self.data);
         for path in snapshots.list()? {
-            // It may have been replaced since it was listed.
-            if let Ok(tail) = snapshots.position(&path)
-                && tail.partition == self.partition
-                && tail.next_seq <= before
-            {
-                return Ok(Ok((tail, Some(path))));
+            let is_unwanted =
+                |tail: Tail| tail.partition != self.partition || tail.next_seq > before;
+            if snapshots.position(&path).is_ok_and(is_unwanted) {
+                continue;
+            }
+            // A check reads the whole snapshot into memory, so followers take turns.
+            static CHECKING: Mutex<()> = Mutex::new(());
+            let _turn = CHECKING.lock();
+            match snapshots.read(&path) {
+                Ok((tail, _)) => return Ok(Ok((tail, Some(path)))),
+                // It was replaced since it was listed.
+                Err(Unusable::Io(error)) if error.kind() == io::ErrorKind::NotFound => {}
+                Err(why) => {
+                    tracing::warn!("log stream: snapshot skipped: {}: {why}", path.display())
+                }
             }
         }
         Ok(match self.journal.has_beginning()? {
@@ -404,9 +458,20 @@ impl Stored {
 /// The connection to a follower.
 struct ToFollower {
     sender: Sender,
+    /// The read-only key that it has proved, and those that are accepted now.
+    read_key: Option<(SharedKey, ReadKeys)>,
 }
 
 impl ToFollower {
+    fn check_key(&self) -> io::Result<()> {
+        match &self.read_key {
+            Some((key, accepted)) if !accepted.lock().contains(key) => {
+                Err(denied("its key was revoked"))
+            }
+            _ => Ok(()),
+        }
+    }
+
     fn put_json(&mut self, kind: Kind, message: &impl Serialize) -> io::Result<()> {
         let json = serde_json::to_vec(message)?;
         self.sender.put(&[&[kind as u8], &json])

@@ -65,7 +65,10 @@ impl StreamError {
     fn lacks(&self, start: &StartAt) -> bool {
         match (self, start) {
             (
-                Self::Refused { refusal: Refusal::OtherLog { seq }, .. },
+                Self::Refused {
+                    refusal: Refusal::OtherLog { seq } | Refusal::Identity { seq, .. },
+                    ..
+                },
                 StartAt::Position(position),
             ) => seq + 1 < position.next_seq,
             _ => false,
@@ -120,12 +123,15 @@ impl Subscription {
     /// # Errors
     /// See [`StreamError`]; of several hosts, that of the last one.
     pub fn open(source: &Source, start: StartAt, files: bool) -> Result<Self, StreamError> {
-        let request = Request { version: VERSION, start, files };
+        Self::request(source, &Request { version: VERSION, start, files, log: None })
+    }
+
+    pub(super) fn request(source: &Source, request: &Request) -> Result<Self, StreamError> {
         let begun = Instant::now();
         loop {
             let mut failed = StreamError::Damaged { host: String::new(), what: "no host".into() };
             for host in &source.hosts {
-                match Self::ask(host, &source.key, &request) {
+                match Self::ask(host, &source.key, request) {
                     Ok(subscription) => return Ok(subscription),
                     Err(error) => failed = error,
                 }

@@ -6,8 +6,12 @@
 //! The marker lists the changes, and each change depends only on the backup. So an interrupted run
 //! can be completed or undone, and no venue starts meanwhile. The caller holds the directory's lock
 //! and decides what to change (`gateway/src/cli/journal/truncate/plan.rs`).
+//! Next: `timeline.rs` (the changes that `portcullis cluster recover` makes as well).
 
 mod files;
+mod timeline;
+
+pub use timeline::{Membership, NewTimeline};
 
 use crate::log_stream::messages::Position;
 use anyhow::{Context, bail};
@@ -181,11 +185,18 @@ impl Truncation {
     }
 }
 
-/// Refuses a directory in which a truncation was interrupted.
+/// Refuses a directory in which a truncation or a recovery was interrupted.
 ///
 /// # Errors
 /// The message has the commands that resolve it.
 pub fn ensure_finished<D: Disk>(disk: &D, data: &Path) -> anyhow::Result<()> {
+    if NewTimeline::unfinished(disk, data)?.is_some() {
+        bail!(
+            "{0}: a recovery was interrupted\n  fix: complete it with `portcullis cluster recover \
+             {0} --confirm`",
+            data.display()
+        );
+    }
     let Some(Truncation { id, .. }) = Truncation::unfinished(disk, data)? else { return Ok(()) };
     bail!(
         "{}: a truncation was interrupted\n  fix: complete it with `{}`, or use --undo instead of \

@@ -43,12 +43,32 @@ const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The key that both ends have.
 #[derive(Clone, PartialEq, Eq)]
-pub struct SharedKey([u8; 32]);
+pub struct SharedKey {
+    own: [u8; 32],
+    /// Also accepted from a peer that connects, during a rotation.
+    accepted: Vec<[u8; 32]>,
+}
 
 impl SharedKey {
     /// A key from a secret of any length.
     pub fn new(secret: &[u8]) -> Self {
-        Self(Sha256::digest(secret).into())
+        Self { own: Sha256::digest(secret).into(), accepted: Vec::new() }
+    }
+
+    /// This key, with which a listener also accepts `other`. [`connect`] never uses `other`.
+    #[must_use]
+    pub fn accepting(mut self, other: &Self) -> Self {
+        self.accepted.extend(other.secrets());
+        self
+    }
+
+    /// Whether a listener with this key accepts a peer that connects with `other`.
+    pub fn accepts(&self, other: &Self) -> bool {
+        self.secrets().any(|secret| *secret == other.own)
+    }
+
+    fn secrets(&self) -> impl Iterator<Item = &[u8; 32]> {
+        std::iter::once(&self.own).chain(&self.accepted)
     }
 }
 
@@ -95,15 +115,28 @@ impl Unproven {
     /// `PermissionDenied`: it has another key, or speaks another protocol. Others: the connection
     /// has ended, or the peer is too slow.
     pub fn prove(self, key: &SharedKey) -> io::Result<(Sender, Receiver)> {
+        self.prove_any([key]).map(|(_, ends)| ends)
+    }
+
+    /// The same for one of several keys. Also returns the first one that matches.
+    ///
+    /// # Errors
+    /// See [`Self::prove`].
+    pub fn prove_any<'k>(
+        self,
+        keys: impl IntoIterator<Item = &'k SharedKey>,
+    ) -> io::Result<(&'k SharedKey, (Sender, Receiver))> {
         self.0.set_nonblocking(false)?;
         let stream = self.0;
         prepare(&stream)?;
         let step = read_step(&stream)?;
-        for pattern in PATTERNS {
-            let mut noise = builder(pattern, key)?.build_responder().map_err(io::Error::other)?;
-            if noise.read_message(&step, &mut []).is_ok() {
-                write_step(&stream, &mut noise)?;
-                return ends(stream, noise);
+        for key in keys {
+            for builder in key.secrets().flat_map(|secret| PATTERNS.map(|p| builder(p, secret))) {
+                let mut noise = builder?.build_responder().map_err(io::Error::other)?;
+                if noise.read_message(&step, &mut []).is_ok() {
+                    write_step(&stream, &mut noise)?;
+                    return Ok((key, ends(stream, noise)?));
+                }
             }
         }
         Err(other_key())
@@ -138,7 +171,7 @@ pub fn connect(host: &str, key: &SharedKey, timeout: Duration) -> io::Result<(Se
 /// Two messages, one in each direction: `psk, e` and `e, ee`.
 fn handshake(stream: TcpStream, key: &SharedKey, pattern: &str) -> io::Result<(Sender, Receiver)> {
     prepare(&stream)?;
-    let mut noise = builder(pattern, key)?.build_initiator().map_err(io::Error::other)?;
+    let mut noise = builder(pattern, &key.own)?.build_initiator().map_err(io::Error::other)?;
     write_step(&stream, &mut noise)?;
     let step = read_step(&stream).map_err(|error| match error.kind() {
         // A peer that cannot read the first step hangs up.
@@ -155,10 +188,10 @@ fn prepare(stream: &TcpStream) -> io::Result<()> {
     stream.set_write_timeout(Some(WRITE_TIMEOUT))
 }
 
-fn builder<'k>(pattern: &str, key: &'k SharedKey) -> io::Result<Builder<'k>> {
+fn builder<'k>(pattern: &str, secret: &'k [u8; 32]) -> io::Result<Builder<'k>> {
     let pattern = pattern.parse().map_err(io::Error::other)?;
     Builder::with_resolver(pattern, Box::new(AwsLcResolver))
-        .psk(0, &key.0)
+        .psk(0, secret)
         .map_err(io::Error::other)
 }
 
@@ -511,12 +544,12 @@ mod tests {
         let (older, key) = (PATTERNS[1], SharedKey::new(b"secret"));
         let first = accept(&listener).0;
         first.set_nonblocking(false).unwrap();
-        let mut noise = builder(older, &key).unwrap().build_responder().unwrap();
+        let mut noise = builder(older, &key.own).unwrap().build_responder().unwrap();
         assert!(noise.read_message(&read_step(&first).unwrap(), &mut []).is_err());
         drop(first);
         let second = accept(&listener).0;
         second.set_nonblocking(false).unwrap();
-        let mut noise = builder(older, &key).unwrap().build_responder().unwrap();
+        let mut noise = builder(older, &key.own).unwrap().build_responder().unwrap();
         noise.read_message(&read_step(&second).unwrap(), &mut []).unwrap();
         write_step(&second, &mut noise).unwrap();
         client.join().unwrap();

@@ -3,6 +3,8 @@
 //! `copy.rs` has the second program, `portcullis follow`.
 
 pub mod copy;
+pub mod identity;
+mod keys;
 
 use copy::{Copy, KEY, end_of_log, hashes, same_batches, venue, venue_at};
 use marketdata::{Assembled, EventAssembler};

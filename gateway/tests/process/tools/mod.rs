@@ -4,6 +4,7 @@
 //! `tools/begins_later.rs` tests logs whose first segments were reused, and snapshots.
 
 mod begins_later;
+mod recover;
 mod small;
 mod snapshot_interval;
 pub mod truncate;

@@ -2,6 +2,7 @@
 //! locked out, timers go on, and the operator learns of it. `libfaketime` steps the clock of the
 //! real program; without it the test prints that it was skipped.
 
+use crate::tools::truncate;
 use crate::wire::operator::operate;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -112,4 +113,41 @@ fn a_step_of_the_clock_locks_nobody_out_and_stops_no_timer() {
         host.venue.launch();
         host.goes_on(&mut host.log_on("CLIENT2"));
     }
+}
+
+#[test]
+#[ignore = "full tier: libfaketime"]
+fn a_start_with_a_clock_far_ahead_warns_and_is_undone_by_a_truncation() {
+    let Some(library) = library() else {
+        return testkit::tier::skip("no libfaketime (Debian package faketime)");
+    };
+    let mut venue = Venue::new("clock-jump", &[], |demo| demo);
+    venue.launch();
+    let mut client = venue.log_on("CLIENT1");
+    let until_tomorrow = format!("6|126={}", timestamp(now_ns() + 86_400 * NS_PER_S as u64));
+    for (n, validity) in ["0", "1", &until_tomorrow].into_iter().enumerate() {
+        client.send("D", &format!("11={n}|55=ACME|54=1|60=NOW|38=1|40=2|44=10|59={validity}|"));
+        client.expect("35=8 150=0");
+    }
+    venue.kill_9();
+    let open = |venue: &Venue| operate(venue, "show orders").0["rows"].as_array().map(Vec::len);
+
+    venue.environment = vec![
+        ("LD_PRELOAD", library.display().to_string()),
+        ("FAKETIME", "+2d".into()),
+        ("FAKETIME_DONT_FAKE_MONOTONIC", "1".into()),
+    ];
+    venue.launch();
+    wait_until("two orders have expired", || open(&venue) == Some(1));
+    truncate::stop(&mut venue);
+    let warning = venue.stderr();
+    truncate::assert_has(&warning, "48 h ahead of the last command in the log: 2 of 3 open orders");
+    let from = warning.split_once("--from ").unwrap().1.split('`').next().unwrap().parse().unwrap();
+    let (_, checksum) = truncate::preview(&venue.data(), from);
+    truncate::run(&venue.data(), from, &["--confirm", &checksum]).unwrap();
+
+    venue.environment.clear();
+    venue.launch();
+    wait_until("the orders are back", || open(&venue) == Some(3));
+    assert_eq!(operate(&venue, "status").0["rows"][0]["logAheadOfClockSeconds"], 0);
 }

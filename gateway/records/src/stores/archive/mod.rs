@@ -28,7 +28,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use storage::feed_epoch::feed_epoch;
+use storage::feed_epoch::stored_epoch;
+use storage::identity::Identity;
 use storage::journal::{Durability, Settings};
 use sys::RealDisk;
 use sys::threads::clock;
@@ -62,6 +63,9 @@ pub struct Reached {
     /// Size of its segments; 0: the default.
     #[serde(default)]
     pub segment_bytes: u64,
+    /// Identity of the log; `None`: archived from an earlier version.
+    #[serde(default)]
+    pub log: Option<Identity>,
 }
 
 /// A file of `base/`.
@@ -187,7 +191,6 @@ pub fn connect(place: &str, every: Duration, data: &Path) -> Result<Box<dyn Stor
     if reached.position == 0 {
         let journal = Settings::new(0, Durability::Process).for_log_in(&RealDisk, data);
         reached.segment_bytes = journal.map_err(away)?.segment_bytes;
-        reached.feed_epoch = feed_epoch(&RealDisk, data, 0, clock::utc_now_ns()).map_err(away)?;
     } else {
         remove_unfinished(&files, &reached)?;
     }
@@ -308,7 +311,17 @@ impl Store for Archive {
         self.put_rows(changes, from, false)?;
         let partition = engine::log::BatchRef::trusted(&changes.batches)
             .map_or(self.reached.partition, |batch| batch.header.partition.get());
-        let reached = Reached { position: to, time_ns: now.now(), partition, ..self.reached };
+        // Both change when the copy follows the venue into a new timeline.
+        let log = Identity::read(&RealDisk, &self.data).map_err(away)?;
+        let feed_epoch = stored_epoch(&RealDisk, &self.data).map_err(away)?;
+        let reached = Reached {
+            position: to,
+            time_ns: now.now(),
+            partition,
+            log,
+            feed_epoch,
+            ..self.reached
+        };
         self.files.write_json(PROGRESS, &reached)?;
         self.reached = reached;
         if !std::mem::take(&mut self.uncommitted.names).is_empty() {

@@ -34,6 +34,8 @@ pub fn restore(place: &str, data: &Path, until: Option<u64>) -> anyhow::Result<u
     );
     fs::create_dir_all(data.join("journal"))?;
     feed_epoch(&RealDisk, data, reached.feed_epoch, clock::utc_now_ns())?;
+    // The lost venue may have committed more than the archive has.
+    reached.log.map_or(Ok(()), |log| log.next_timeline().write(&RealDisk, data))?;
     let base: Vec<BaseFile> = files.read_json(BASE).map_err(explained)?;
     if base.is_empty() {
         storage::journal::Settings::begin_copy(&RealDisk, data, reached.segment_bytes)?;

@@ -55,7 +55,8 @@ pub(super) fn run(args: &TruncateArgs, out: &mut impl Write) -> anyhow::Result<E
     Ok(ExitCode::SUCCESS)
 }
 
-fn lock(data: &Path) -> anyhow::Result<DataDir> {
+/// Locks the data directory of a stopped venue.
+pub(in crate::cli) fn lock(data: &Path) -> anyhow::Result<DataDir> {
     let path = data.display();
     let has_journal = !RealDisk.list(&data.join("journal"), "")?.is_empty();
     ensure!(has_journal, "{path}: not a data directory: it has no journal subdirectory");

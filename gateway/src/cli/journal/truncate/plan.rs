@@ -15,11 +15,9 @@ use std::path::{Path, PathBuf};
 use storage::applying::apply_batch;
 use storage::derived::outbox::{OutboxId, Outboxes, Segment};
 use storage::derived::snapshots::restore;
-use storage::feed_epoch::{EPOCH_FILE, RETIRED_EPOCH_FILE, stored_epoch};
 use storage::log_stream::copy::is_unfinished;
-use storage::membership::StoredVote;
 use storage::recovery::limits_of_log;
-use storage::truncation::{FileChange, RETIRED_MEMBERS, Truncation, TruncationId};
+use storage::truncation::{FileChange, NewTimeline, Truncation, TruncationId};
 use sys::threads::clock::utc_now_ns;
 use sys::{Disk, RealDisk};
 
@@ -65,11 +63,12 @@ impl Plan {
         let is_later = |path: &PathBuf| number_of::<u64>(path).is_some_and(|seq| seq > last);
         changes.extend(of_data(data)?.into_iter().filter(is_later).map(remove));
         shorten_message_stores(data, &engine, &mut changes)?;
-        let feed_epoch = begin_feed_epoch(data, &mut changes)?;
-        retire_cluster(data, &mut changes)?;
         for (path, _) in &mut changes {
             *path = path.strip_prefix(data)?.to_owned();
         }
+        let NewTimeline { feed_epoch, changes: of_timeline, .. } =
+            NewTimeline::plan(&RealDisk, data, utc_now_ns())?;
+        changes.extend(of_timeline);
         let id = TruncationId { from, checksum: files.stands().chain };
         let truncation = Truncation { id, end: end.into(), feed_epoch, changes };
         Ok(Self { truncation, dropped, engine })
@@ -135,39 +134,8 @@ fn shorten_message_stores(
     Ok(())
 }
 
-/// Feed sequence numbers will be reused, so subscribers must discard their books. The history
-/// belongs to the old epoch. Returns the new one.
-fn begin_feed_epoch(data: &Path, changes: &mut Changes) -> anyhow::Result<u32> {
-    let old = stored_epoch(&RealDisk, data)?;
-    let new = old.checked_add(1).context("the feed epoch is at its maximum")?;
-    let new = new.max((utc_now_ns() / 1_000_000_000) as u32);
-    for (name, epoch) in [(EPOCH_FILE, new), (RETIRED_EPOCH_FILE, old)] {
-        changes.push(write(data.join("journal").join(name), format!("{epoch}\n")));
-    }
-    for ending in [".idx", ".hist"] {
-        changes.extend(RealDisk.list(&data.join("feed"), ending)?.into_iter().map(remove));
-    }
-    Ok(new)
-}
-
-/// Raft would restore the dropped batches, so this node leaves its cluster. The cluster that it
-/// bootstraps next excludes the old members (`server/startup/cluster.rs`).
-fn retire_cluster(data: &Path, changes: &mut Changes) -> anyhow::Result<()> {
-    let Some(vote) = StoredVote::open(&RealDisk, data)? else { return Ok(()) };
-    let mut retired = vote.state.removed;
-    retired.extend(vote.state.members.iter().map(|member| member.id));
-    changes.push(write(data.join(RETIRED_MEMBERS), serde_json::to_string(&retired)?));
-    changes.push(remove(data.join("cluster.vote")));
-    Ok(())
-}
-
 fn remove(path: PathBuf) -> (PathBuf, FileChange) {
     (path, FileChange::Remove)
-}
-
-fn write(path: PathBuf, text: String) -> (PathBuf, FileChange) {
-    let change = if path.exists() { FileChange::Replace(text) } else { FileChange::Create(text) };
-    (path, change)
 }
 
 /// The number in a file's name.

@@ -2,7 +2,7 @@
 
 use crate::server::config::{Config, ConfigError, Label, LogStream, Session, SessionProtocol};
 use acceptors::auth::Secret;
-use app::keys::{key_at, log_stream_key, public_key};
+use app::keys::{key_at, log_stream_key, log_stream_keys, public_key};
 use argon2::password_hash::phc::PasswordHash;
 use sys::tcp::encrypted::SharedKey;
 
@@ -10,13 +10,27 @@ use sys::tcp::encrypted::SharedKey;
 pub(crate) const KEY_BYTES_MIN: usize = 7;
 
 impl Config {
-    /// The key of `[log_stream]`.
+    /// The member key of `[log_stream]`, which also accepts its `accepted_keys`.
     ///
     /// # Errors
-    /// It is not at its place.
+    /// Any key of the table is not at its place.
     pub fn log_stream_key(&self, table: &LogStream) -> Result<SharedKey, ConfigError> {
-        log_stream_key(&table.key)
-            .map_err(|[problem, fix]| self.error("log_stream.key", problem, &fix))
+        let read = |name: &str, place: &str| {
+            log_stream_key(place).map_err(|[problem, fix]| self.error(name, problem, &fix))
+        };
+        let mut key = read("log_stream.key", &table.key)?;
+        for place in &table.accepted_keys {
+            key = key.accepting(&read("log_stream.accepted_keys", place)?);
+        }
+        self.read_keys(table).map(|_| key)
+    }
+
+    /// The read-only keys of `[log_stream]`.
+    pub(crate) fn read_keys(&self, table: &LogStream) -> Result<Vec<SharedKey>, ConfigError> {
+        let keys: Result<Vec<_>, _> =
+            table.read_keys.iter().map(|at| log_stream_keys(at)).collect();
+        keys.map(|keys| keys.concat())
+            .map_err(|[problem, fix]| self.error("log_stream.read_keys", problem, &fix))
     }
 
     /// Checks that a session has the secret of its protocol, and no other.

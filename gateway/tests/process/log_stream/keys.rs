@@ -1,0 +1,119 @@
+//! Read-only keys, and the rotations of "Log stream keys" in docs/operating.md.
+
+use super::copy::{Copy, KEY, end_of_log, venue};
+use crate::kill::cluster::Cluster;
+use crate::tools::truncate::{assert_has, rest_orders};
+use admin::{Caller, Operation, Query, Request};
+use serde_json::{Value, json};
+use std::process::Command;
+use storage::log_stream::messages::HELLO;
+use storage::log_stream::subscription::status_of;
+use storage::membership::members::Hello;
+use sys::tcp::encrypted::{SharedKey, connect};
+use testkit::{FixClient, PATIENCE, program, wait_until};
+
+const READER: &str = "the key of a log consumer";
+const NEW: &str = "the key after the rotation";
+
+fn key(text: &str) -> SharedKey {
+    SharedKey::new(text.as_bytes())
+}
+
+/// A running cluster with a read-only key, and the log stream address of its first host.
+fn cluster() -> (Cluster, String) {
+    let mut cluster = Cluster::new(1);
+    let table = format!("\nread_keys = ['text:{READER}']\n[cluster]");
+    cluster.hosts.iter().for_each(|host| host.reconfigure(|c| c.replace("\n[cluster]", &table)));
+    cluster.settle();
+    let config = std::fs::read_to_string(cluster.hosts[0].directory().join("venue.toml")).unwrap();
+    let address = config.split_once("\n[log_stream]").unwrap().1.split('"').nth(1).unwrap();
+    (cluster, address.into())
+}
+
+#[test]
+fn a_read_only_key_neither_joins_nor_administers_without_a_token() {
+    let (cluster, address) = cluster();
+    let (host, token) = (&cluster.hosts[0], "0123456789abcdef".repeat(4));
+    let mut create = Command::new(program());
+    create.args(["operate", "--data"]).arg(host.data());
+    create.args(["create", "admin-key", "ops", "role=administrator"]);
+    assert!(create.arg(format!("token=text:{token}")).output().unwrap().status.success());
+
+    let request = |caller| Request::new(None, caller, Operation::Query(Query::Export));
+    let local = request(Caller::Local("root".into()));
+    for (message, expected) in [
+        (json!({"request": request(Caller::Token(token))}), [true, true]),
+        (json!({"request": local}), [false, false]),
+        (json!({"forwarded": {"request": local, "host": "b"}}), [true, false]),
+        (json!("report"), [true, false]),
+        (json!("drift"), [true, false]),
+    ] {
+        let is_allowed = |text| {
+            let response = admin::client::call::<Value>(&address, &key(text), &message, PATIENCE);
+            response.is_ok_and(|response| response["result"] != "Unauthorized")
+        };
+        assert_eq!([KEY, READER].map(is_allowed), expected, "{message}");
+    }
+
+    let (mut sender, mut receiver) = connect(&address, &key(READER), PATIENCE).unwrap();
+    let hello = Hello { id: 7, name: "d".into(), ..Hello::default() };
+    sender.put(&[&[HELLO], &serde_json::to_vec(&hello).unwrap()]).unwrap();
+    sender.flush().unwrap();
+    assert!(receiver.receive(PATIENCE).is_err());
+    wait_until("it is logged", || host.stderr().contains("a read-only key cannot join"));
+    assert_eq!(status_of(&address, &key(READER)).unwrap().unwrap().members.len(), 3);
+}
+
+#[test]
+fn a_read_only_key_rotates_while_the_venue_runs() {
+    let mut venue = venue("read-keys", "process", 0);
+    let [file, standby] = ["keys", "standby"].map(|name| venue.directory().join(name));
+    venue.reconfigure(|config| format!("{config}read_keys = ['file:{}']\n", file.display()));
+    assert_has(&venue.start_another(), "log_stream.read_keys");
+    std::fs::write(&file, READER).unwrap();
+    venue.launch();
+    let mut client = venue.log_on("CLIENT1");
+    let copy = Copy::with_key(&venue, &standby, &format!("text:{READER}"), &[]);
+    copy.wait_for("current at");
+
+    let accepted = || [READER, NEW].map(|text| status_of(venue.log_stream(), &key(text)).is_ok());
+    std::fs::write(&file, format!("{NEW}\nshort\n")).unwrap();
+    wait_until("the mistake is logged", || venue.stderr().contains("keys stay in use"));
+    assert_eq!(accepted(), [true, false]);
+    std::fs::write(&file, format!("{READER}\n{NEW}\n")).unwrap();
+    wait_until("both keys work", || accepted() == [true, true]);
+    std::fs::write(&file, NEW).unwrap();
+    copy.wait_for("Trying again");
+    copy.stop();
+    assert_eq!(accepted(), [false, true]);
+
+    rest_orders(&mut client, "after", 1);
+    let end = end_of_log(&venue.data());
+    Copy::with_key(&venue, &standby, &format!("text:{NEW}"), &["--once"]).wait();
+    assert!(end_of_log(&standby) >= end);
+}
+
+#[test]
+#[ignore = "full tier: nine restarts"]
+fn the_member_key_rotates_by_rolling_restarts() {
+    let (mut cluster, address) = cluster();
+    let stages = [
+        format!("key = \"text:{KEY}\""),
+        format!("key = 'text:{KEY}'\naccepted_keys = ['text:{NEW}']"),
+        format!("key = 'text:{NEW}'\naccepted_keys = ['text:{KEY}']"),
+        format!("key = 'text:{NEW}'"),
+    ];
+    for (stage, change) in stages.windows(2).enumerate() {
+        for host in 0..3 {
+            cluster.kill(host);
+            cluster.hosts[host].reconfigure(|config| config.replace(&change[0], &change[1]));
+            let leader = cluster.settle();
+            let name = format!("CLIENT{}", host + 1);
+            let mut client = FixClient::connect(&cluster.addresses[leader], &name);
+            client.log_on_with("141=Y|");
+            rest_orders(&mut client, &format!("{stage}-{host}-"), 1);
+        }
+    }
+    let accepted = [KEY, NEW, READER].map(|text| status_of(&address, &key(text)).is_ok());
+    assert_eq!(accepted, [false, true, true]);
+}
