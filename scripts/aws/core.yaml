@@ -214,6 +214,11 @@ Resources:
     Properties:
       Description: Key of the log stream
       GenerateSecretString: { PasswordLength: 64, ExcludePunctuation: true }
+  ReadKey:
+    Type: AWS::SecretsManager::Secret
+    Properties:
+      Description: Read-only key of the log stream
+      GenerateSecretString: { PasswordLength: 64, ExcludePunctuation: true }
   Role:
     Type: AWS::IAM::Role
     Properties:
@@ -237,7 +242,7 @@ Resources:
                   - !Sub "arn:${AWS::Partition}:s3:::${Files}/venue.toml"
                   - !Sub "arn:${AWS::Partition}:s3:::${Files}/exchange"
               - { Effect: Allow, Action: [s3:GetObject, s3:DeleteObject], Resource: !Sub "arn:${AWS::Partition}:s3:::${Files}/begin" }
-              - { Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: !Ref LogKey }
+              - { Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: [!Ref LogKey, !Ref ReadKey] }
   Profile:
     Type: AWS::IAM::InstanceProfile
     Properties: { Roles: [!Ref Role] }
@@ -315,7 +320,7 @@ Resources:
               set -euo pipefail
               export AWS_DEFAULT_REGION=${AWS::Region} VENUE=${Venue} FILES=s3://${Files} LOG_KEY=${LogKey} HOT=${Hot}
               export HOSTS=${AddressA.PrimaryPrivateIpAddress},${AddressB.PrimaryPrivateIpAddress},${AddressC.PrimaryPrivateIpAddress}
-              export VOLUMES=${DiskA},${DiskB},${DiskC}
+              export VOLUMES=${DiskA},${DiskB},${DiskC} READ_KEY=${ReadKey}
               apt-get update -qq
               DEBIAN_FRONTEND=noninteractive apt-get install -y -qq awscli >/dev/null
               aws s3 cp --quiet $FILES/exchange /root/first-boot
@@ -358,4 +363,5 @@ Outputs:
     Value: !Join [",", [!GetAtt AddressA.PrimaryPrivateIpAddress, !GetAtt AddressB.PrimaryPrivateIpAddress, !GetAtt AddressC.PrimaryPrivateIpAddress]]
     Export: { Name: !Sub "${Venue}-hosts" }
   LogKey: { Value: !Ref LogKey, Export: { Name: !Sub "${Venue}-log-key" } }
+  ReadKey: { Value: !Ref ReadKey, Export: { Name: !Sub "${Venue}-read-key" } }
   MemberLink: { Value: !Ref MemberLink }

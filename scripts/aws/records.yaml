@@ -205,7 +205,7 @@ Resources:
               - { Effect: Allow, Action: s3:ListBucket, Resource: !GetAtt Archive.Arn }
               - Effect: Allow
                 Action: secretsmanager:GetSecretValue
-                Resource: [!Ref DatabaseLogin, { "Fn::ImportValue": !Sub "${Venue}-log-key" }]
+                Resource: [!Ref DatabaseLogin, { "Fn::ImportValue": !Sub "${Venue}-read-key" }]
   Profile:
     Type: AWS::IAM::InstanceProfile
     Properties: { Roles: [!Ref Role] }
@@ -226,7 +226,7 @@ Resources:
             - |
               #!/bin/bash
               set -euo pipefail
-              export AWS_DEFAULT_REGION=${AWS::Region} FILES=s3://${Files} HOSTS=${Hosts} LOG_KEY=${LogKey}
+              export AWS_DEFAULT_REGION=${AWS::Region} FILES=s3://${Files} HOSTS=${Hosts} LOG_KEY=${ReadKey}
               export DATABASE=${Database.Endpoint.Address} DATABASE_LOGIN=${DatabaseLogin} DAYS=${Days}
               export CACHE=${Cache.PrimaryEndPoint.Address} ARCHIVE=${Archive} KAFKA=${Kafka}
               apt-get update -qq
@@ -234,7 +234,7 @@ Resources:
               aws s3 cp --quiet $FILES/records /root/first-boot
               bash /root/first-boot
             - Hosts: { "Fn::ImportValue": !Sub "${Venue}-hosts" }
-              LogKey: { "Fn::ImportValue": !Sub "${Venue}-log-key" }
+              ReadKey: { "Fn::ImportValue": !Sub "${Venue}-read-key" }
   # A group of one: a lost recorder is replaced, and goes on where its stores are.
   Recorder:
     Type: AWS::AutoScaling::AutoScalingGroup

@@ -36,7 +36,7 @@ Parameters:
   LogKey:
     Type: String
     AllowedPattern: "arn:[a-z-]+:secretsmanager:.*"
-    Description: Copy of the key of the log in this region (aws secretsmanager replicate-secret-to-regions)
+    Description: Copy of the core stack's ReadKey in this region (aws secretsmanager replicate-secret-to-regions)
 
 Resources:
   Peering:

@@ -149,7 +149,7 @@ Resources:
             Statement:
               - Effect: Allow
                 Action: secretsmanager:GetSecretValue
-                Resource: [!Ref Accounts, !Ref OtherAccounts, { "Fn::ImportValue": !Sub "${Venue}-log-key" }]
+                Resource: [!Ref Accounts, !Ref OtherAccounts, { "Fn::ImportValue": !Sub "${Venue}-read-key" }]
 
   # --- Orders: two containers, each with a session of its own at the exchange. A new one starts when the old one has
   # ended, because a session has one connection; the other container goes on meanwhile.
@@ -173,7 +173,7 @@ Resources:
             - !Sub ["--from=${Hosts}:9005", { Hosts: !Join [":9005,", !Split [",", { "Fn::ImportValue": !Sub "${Venue}-hosts" }]] }]
             - --accounts=env:PORTCULLIS_ACCOUNTS
           Secrets:
-            - { Name: PORTCULLIS_LOG_KEY, ValueFrom: { "Fn::ImportValue": !Sub "${Venue}-log-key" } }
+            - { Name: PORTCULLIS_LOG_KEY, ValueFrom: { "Fn::ImportValue": !Sub "${Venue}-read-key" } }
             - { Name: PORTCULLIS_ACCOUNTS, ValueFrom: !Ref Accounts }
           LogConfiguration:
             LogDriver: awslogs
@@ -215,7 +215,7 @@ Resources:
             - !Sub ["--from=${Hosts}:9005", { Hosts: !Join [":9005,", !Split [",", { "Fn::ImportValue": !Sub "${Venue}-hosts" }]] }]
             - --accounts=env:PORTCULLIS_ACCOUNTS
           Secrets:
-            - { Name: PORTCULLIS_LOG_KEY, ValueFrom: { "Fn::ImportValue": !Sub "${Venue}-log-key" } }
+            - { Name: PORTCULLIS_LOG_KEY, ValueFrom: { "Fn::ImportValue": !Sub "${Venue}-read-key" } }
             - { Name: PORTCULLIS_ACCOUNTS, ValueFrom: !Ref OtherAccounts }
           LogConfiguration:
             LogDriver: awslogs
@@ -259,7 +259,7 @@ Resources:
             - --listen=0.0.0.0:8080
             - !Sub ["--from=${Hosts}:9005", { Hosts: !Join [":9005,", !Split [",", { "Fn::ImportValue": !Sub "${Venue}-hosts" }]] }]
           Secrets:
-            - { Name: PORTCULLIS_LOG_KEY, ValueFrom: { "Fn::ImportValue": !Sub "${Venue}-log-key" } }
+            - { Name: PORTCULLIS_LOG_KEY, ValueFrom: { "Fn::ImportValue": !Sub "${Venue}-read-key" } }
           LogConfiguration:
             LogDriver: awslogs
             Options: { awslogs-group: !Ref Log, awslogs-region: !Ref "AWS::Region", awslogs-stream-prefix: market }

@@ -66,8 +66,9 @@ def cloud(work: Path, network: Network, package: Path) -> Iterator[list[str]]:
         venue = work / "venue.toml"
         venue.write_text(run(work / "package/usr/bin/portcullis", "serve", "--print-config"))
         run(*inside, FOLDER / "deploy", "files", venue, env=environment)
-        create = ["secretsmanager", "create-secret", "--name", "log-key", "--secret-string", "k" * 64]
-        run(*inside, "aws", *create, env=environment)
+        for name in ("log-key", "read-key"):
+            create = ["secretsmanager", "create-secret", "--name", name, "--secret-string", name * 8]
+            run(*inside, "aws", *create, env=environment)
         yield inside
     finally:
         server.terminate()
@@ -174,9 +175,11 @@ def main() -> None:
     package = Path(sys.argv[1]).absolute()
     # Nobody answers in Kafka's place: the other stores do not wait for it.
     known = {"Files": BUCKET, "LogKey": "log-key", "Zones": "three", "Kafka": f"{SERVICES}:9094"}
+    known |= {"ReadKey": "read-key"}
     known |= {f"Address{name.upper()}.PrimaryPrivateIpAddress": address(name) for name in NAMES}
     known |= {f"Disk{name.upper()}": f"vol-{name}" for name in NAMES}
     templates = stacks(read(), known | KNOWN | {"Hosts": ",".join(map(address, NAMES))})
+    templates["second-region"].known |= {"LogKey": "read-key"}
     core = templates["core"]
     check_places(templates)
 

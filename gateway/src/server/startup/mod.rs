@@ -10,6 +10,7 @@
 //! of a cluster stays in the first stage until it leads (`cluster/`, `replay.rs`).
 
 mod banner;
+mod clock_jump;
 mod cluster;
 pub mod fix_market_data;
 
@@ -153,7 +154,8 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     let log_stream_address = log_stream.as_ref().map(|(_, address)| *address);
     if let Some((mut server, _)) = log_stream {
         let (stop, admin) = (Arc::clone(&cold.stop), Arc::clone(&admin));
-        server.serve_admin(move |message| admin.on_message(message));
+        server.serve_admin_by_role(move |role, message| admin.on_message(role, message));
+        log_stream::watch_read_keys(config, server.read_keys(), Arc::clone(&stop))?;
         let _ = known.followers.set(server.followers());
         cold.add("log stream", spawn("log stream", move || server.run(&stop)));
     }
