@@ -42,6 +42,8 @@ class Rig:
 
     def start(self) -> None:
         self.hosts[0].start("--first-host")
+        for host in self.hosts[1:]:
+            host.start()
         self.first_segment = self.leader().segments()[0]
         self.heal()
 
