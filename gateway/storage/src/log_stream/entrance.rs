@@ -43,7 +43,13 @@ impl Entrance {
 
     /// Passes the connection of a host to the replica.
     pub fn enter(&self, hello: Hello, connection: Connection) {
-        if let Some(objection) = self.status().objection_to(&hello) {
+        let status = self.status();
+        // A replacement reaches itself at the address of the member that it replaces.
+        if status.hello.as_ref().is_some_and(|own| (own.id, own.starts) == (hello.id, hello.starts))
+        {
+            return std::thread::sleep(REFUSAL_PAUSE);
+        }
+        if let Some(objection) = status.objection_to(&hello) {
             tracing::warn!(
                 "cluster: ignoring host {} at {}: {objection}",
                 hello.name,

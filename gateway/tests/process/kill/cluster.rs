@@ -148,10 +148,11 @@ fn a_cluster_is_rebuilt_from_one_truncated_host() {
         cluster.operate(leader, &["show", "orders"])["rows"].as_array().map(Vec::len) == Some(31)
     });
     // The new members refuse the old directories, too.
-    let first = &cluster.hosts[0];
-    std::fs::remove_dir_all(first.data()).unwrap();
-    std::fs::rename(cluster.hosts[1].directory().join("old"), first.data()).unwrap();
-    truncate::assert_has(&first.start_another(), "has truncated the log");
+    let second = &mut cluster.hosts[1];
+    second.kill_9();
+    std::fs::remove_dir_all(second.data()).unwrap();
+    std::fs::rename(second.directory().join("old"), second.data()).unwrap();
+    truncate::assert_has(&second.start_another(), "has truncated the log");
 }
 
 pub(crate) struct Cluster {
