@@ -454,10 +454,10 @@ fn another_version_says_which() {
     let error = Engine::restore(limits(), &newer).err();
     assert_eq!(error, Some(SnapshotError::Version { seen: 9 }));
     let mut rules = rich();
-    rules[6] = 9;
+    rules[6] = 99;
     seal(&mut rules);
     let error = Engine::restore(limits(), &rules).err();
-    assert_eq!(error, Some(SnapshotError::Rules { seen: 9 }));
+    assert_eq!(error, Some(SnapshotError::Rules { seen: 99 }));
 }
 
 /// Recomputes every CRC, as docs/wire/snapshot.md defines them.

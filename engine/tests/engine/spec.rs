@@ -166,7 +166,11 @@ fn every_reject_reason_is_reached_by_a_script() {
         names("CxlRejReason", &CxlRejReason::ALL),
         names("CancelCause", &CancelCause::ALL),
         names("MassRejReason", &MassRejReason::ALL),
-        names("AdminResult", &AdminResult::ALL),
+        // Scripts cannot send admin requests, which have the later results (`admin.rs`).
+        names(
+            "AdminResult",
+            AdminResult::ALL.split(|result| *result == AdminResult::UnknownSession).next().unwrap(),
+        ),
     ]
     .concat();
     let missing: Vec<_> = all.iter().filter(|reason| !told.contains(*reason)).collect();

@@ -80,7 +80,11 @@ impl<D: Disk> Replica<D> {
         let place = self.voters().filter(|id| *id != self.lost_leader).position(|id| id == raft.id);
         // A vote takes a write to the disk, which a second campaign must not overtake.
         let has_voted = raft.term > self.node.store().end_of(self.node.store().last()).term;
-        if !has_voted && place.is_some_and(|place| place as u64 % HURRY_EVERY == turn) {
+        let is_its_turn = place.is_some_and(|place| place as u64 % HURRY_EVERY == turn);
+        // After a split vote only the first host tries again, so it is not split twice.
+        let is_split = raft.state == StateRole::Candidate
+            && raft.prs().votes().values().any(|granted| !granted);
+        if !has_voted && is_its_turn || is_split && place == Some(0) {
             let _ = self.node.campaign();
         }
     }

@@ -8,10 +8,14 @@ use storage::membership::status::Asked;
 use storage::membership::{Member, Part};
 use sys::Disk;
 
-/// A request that waits for signs of life.
+const TRANSFERS_MAX: u8 = 3;
+
+/// A request that waits for responses, or for the end of its transfer.
 pub(super) struct Pending {
     asked: Asked,
     since: u64,
+    /// Transfers of leadership so far. Raft gives each up after an election timeout.
+    transfers: u8,
     /// Hosts that have responded since.
     pub(super) responsive: Vec<u64>,
 }
@@ -25,20 +29,36 @@ impl<D: Disk> Replica<D> {
                 Some(_) => {
                     self.shared.reject(asked, "another change is under way; try again".into())
                 }
-                None if self
-                    .node
-                    .raft
-                    .lead_transferee
-                    .is_some_and(|to| asked == Asked::HandOver(self.name_of(to))) => {}
+
                 None => {
-                    self.pending =
-                        Some(Pending { asked, since: self.ticks, responsive: vec![self.id()] });
+                    self.pending = Some(Pending {
+                        asked,
+                        since: self.ticks,
+                        transfers: 0,
+                        responsive: vec![self.id()],
+                    });
                     self.node.ping();
                 }
             }
         }
         let Some(pending) = self.pending.take() else { return };
+        if pending.transfers > 0 && !self.leads() {
+            return;
+        }
+        if self.node.raft.lead_transferee.is_some() && pending.transfers > 0 {
+            self.pending = Some(pending);
+            return;
+        }
+        if pending.transfers == TRANSFERS_MAX {
+            return self
+                .shared
+                .reject(pending.asked, "the host did not catch up in time; try again".into());
+        }
         match self.try_request(&pending) {
+            Ok(()) if self.node.raft.lead_transferee.is_some() => {
+                self.pending =
+                    Some(Pending { since: self.ticks, transfers: pending.transfers + 1, ..pending })
+            }
             Ok(()) => {}
             Err(_) if self.ticks < pending.since + self.silence_ticks() => {
                 self.pending = Some(pending)

@@ -79,12 +79,12 @@ fn tables_of_a_newer_program_are_left_alone() {
     wait_for(&recorder, "SELECT COUNT(*) FROM trades", 1);
     recorder.kill();
     let connection = Connection::open(recorder.directory.join("records.db")).unwrap();
-    connection.execute("UPDATE progress SET version = 99", []).unwrap();
+    connection.execute("UPDATE progress SET version = version + 99", []).unwrap();
     recorder.start();
     members.trade("b");
     std::thread::sleep(std::time::Duration::from_secs(1));
     assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [1]);
-    connection.execute("UPDATE progress SET version = 1", []).unwrap();
+    connection.execute("UPDATE progress SET version = version - 99", []).unwrap();
     wait_for(&recorder, "SELECT COUNT(*) FROM trades", 2);
 }
 

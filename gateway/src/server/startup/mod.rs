@@ -10,6 +10,7 @@
 //! of a cluster stays in the first stage until it leads (`cluster/`, `replay.rs`).
 
 mod banner;
+mod clock_jump;
 mod cluster;
 pub mod fix_market_data;
 
@@ -23,10 +24,10 @@ mod shadow_thread;
 
 use crate::server::administration::{self, AdminInputs, Link, Loaded, socket};
 use crate::server::config::{Config, Placement};
-use crate::server::monitoring::hang;
 use crate::server::monitoring::metrics::{Known, Metrics};
 use crate::server::monitoring::monitor::{Counted, Monitor};
 use crate::server::monitoring::ready::answer_ready;
+use crate::server::monitoring::{hang, watchdog};
 use crate::server::operator::questions;
 use crate::server::startup::fix_market_data::{Opened, open_following as open_market_data};
 use crate::server::startup::open_feed::{OpenFeed, open_feed};
@@ -116,18 +117,23 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     if config.cluster.is_some() {
         config.unusable_addresses().iter().for_each(|problem| tracing::warn!("{problem}"));
     }
-    let cluster = cluster::Host::prepare(config, data.path(), is_first, &flags.stop, out)?;
-    let config = &with_feed_epoch(&loaded.host, &data)?;
+    // Monitoring starts first: a host may wait for its cluster indefinitely.
     let health = Arc::new(Health::default());
     let mut cold = ColdThreads::default();
     let known = Arc::<Known>::default();
     let (stop, ends) = (Arc::clone(&flags.stop), Arc::clone(&cold.stop));
-    let (told, watched) = (Arc::clone(&known), Arc::clone(&health));
-    if let Some(thread) = answer_ready(config, told, watched, stop, ends)? {
-        cold.add("ready", thread);
+    let stall = Duration::from_millis(config.host.stall_ms);
+    watchdog::start(Arc::clone(&health), Arc::clone(&known), stall, Arc::clone(&ends));
+    if let Some(thread) = answer_ready(config, Arc::clone(&known), stop, ends)? {
+        cold.add("metrics", thread);
     }
     let stop = Arc::clone(&cold.stop);
     let _ = spawn("hang detector", move || hang::watch(&stop));
+    let cluster = match cluster::Host::prepare(config, data.path(), is_first, &flags.stop, out) {
+        Err(error) if flags.stop.load(Ordering::Relaxed) => return Ok(writeln!(out, "{error:#}")?),
+        prepared => prepared?,
+    };
+    let config = &with_feed_epoch(&loaded.host, &data)?;
 
     // 1. State: load the newest snapshot and replay the log after it until this process leads.
     let limits = config.engine_limits(hash_seed());
@@ -151,7 +157,8 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     let log_stream_address = log_stream.as_ref().map(|(_, address)| *address);
     if let Some((mut server, _)) = log_stream {
         let (stop, admin) = (Arc::clone(&cold.stop), Arc::clone(&admin));
-        server.serve_admin(move |message| admin.on_message(message));
+        server.serve_admin_by_role(move |role, message| admin.on_message(role, message));
+        log_stream::watch_read_keys(config, server.read_keys(), Arc::clone(&stop))?;
         let _ = known.followers.set(server.followers());
         cold.add("log stream", spawn("log stream", move || server.run(&stop)));
     }
@@ -176,8 +183,7 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         None => replay(&mut engine, ring, &admin)?,
         Some(shared) => {
             serve_operators(&admin, &data, &mut cold)?;
-            let (ports, stall) =
-                (Arc::clone(&flags.client_ports), Duration::from_millis(config.host.stall_ms));
+            let ports = Arc::clone(&flags.client_ports);
             cluster::fence::start(Arc::clone(shared), Arc::clone(&health), ports, stall);
             if config.host.lock_memory {
                 lock_memory(config)?;
