@@ -8,6 +8,7 @@ pub mod back_pressure;
 pub mod command_ring;
 pub mod fix_market_data;
 pub mod limits;
+pub mod message_log;
 pub mod operator_answers;
 pub mod order_entry;
 pub mod reference;

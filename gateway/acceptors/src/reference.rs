@@ -5,6 +5,7 @@
 //! thread that checks secrets (`auth/mod.rs`), which passes a `Grant` to the gateway.
 
 use crate::auth::Secret;
+use crate::message_log::MessageLog;
 use codecs::directory::{CompId, Specifications};
 use codecs::trading_day::TradingDay;
 use std::collections::HashMap;
@@ -42,6 +43,7 @@ pub struct Reference {
     market: RwLock<MarketUpdate>,
     /// Number of calls of [`Self::set_market`].
     market_version: AtomicU64,
+    message_log: Arc<MessageLog>,
 }
 
 #[derive(Default)]
@@ -70,6 +72,11 @@ impl Reference {
         if let Some(grant) = self.grant(&comp_id) {
             grant.entry.disconnects.fetch_add(1, Ordering::Release);
         }
+    }
+
+    /// The log of raw FIX messages.
+    pub fn message_log(&self) -> &Arc<MessageLog> {
+        &self.message_log
     }
 
     /// Replaces the settings of the market.

@@ -8,12 +8,20 @@ use crate::auth::{Proof, SIGNED_BYTES_MAX};
 use base64ct::{Base64, Encoding};
 use codecs::fix::fields::Fields;
 use codecs::fix::tables::tag;
+use codecs::fix::versions::FixVersion;
 use sbe_schemas::header::fill_text;
 
 /// `None`: it is too long, or no signature. A client that sends a password is checked by it.
 pub fn proof_of(logon: &Fields<'_>) -> Option<Proof> {
     let value = |tag| logon.get(tag).unwrap_or(&[]);
     match (logon.get(tag::PASSWORD), logon.get(tag::RAW_DATA)) {
+        // FIX 4.2 has no Username (553) and Password (554).
+        (None, Some(data)) if logon.version() == FixVersion::Fix42 => {
+            signed(logon, data).or_else(|| {
+                let username = logon.get(tag::USERNAME).unwrap_or(value(tag::SENDER_COMP_ID));
+                Some(Proof::Password { username: fill_text(username)?, password: fill_text(data)? })
+            })
+        }
         (None, Some(signature)) => signed(logon, signature),
         (password, _) => {
             let username = fill_text::<32>(value(tag::USERNAME))?;

@@ -7,6 +7,7 @@
 //! *generation* of a book rises whenever the book was lost and recovered; changes sent before that
 //! are void.
 
+use super::statistics::Figures;
 use marketdata::{BookMessage, FeedEvent, Line, State, Subscriber, SubscriberLimits};
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::market_data as md;
@@ -131,6 +132,8 @@ pub struct Listed {
     first: u64,
     last_trade: Option<PublishedTrade>,
     auction: Option<AuctionOutcome>,
+    /// `None`: they are not read yet.
+    pub(super) figures: Option<Figures>,
     /// Log sequence of the last event received.
     seq: u64,
     rpt_seq: u64,
@@ -205,6 +208,13 @@ impl Books {
         self.subscriber.is_between_events()
     }
 
+    pub(super) fn set_figures(&mut self, of: impl Fn(u32) -> Option<Figures>) {
+        for (number, listed) in &mut self.listed {
+            let figures = of(*number);
+            self.version += u64::from(std::mem::replace(&mut listed.figures, figures) != figures);
+        }
+    }
+
     /// Rises with every packet.
     pub fn version(&self) -> u64 {
         self.version
@@ -245,6 +255,7 @@ impl Listed {
             first: 0,
             last_trade: None,
             auction: None,
+            figures: None,
             seq: 0,
             rpt_seq: 0,
             rebuild: true,

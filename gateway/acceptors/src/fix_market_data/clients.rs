@@ -9,6 +9,7 @@ use crate::fix_market_data::messages::{
 use crate::fix_market_data::requests::{Answers, Desk, ELSEWHERE};
 use crate::fix_market_data::session::{Rules, Session};
 use crate::fix_market_data::streams::{Due, MESSAGE_ENTRIES_MAX};
+use crate::message_log::Tap;
 use crate::reference::Grant;
 use net::{ConnId, StreamTransport};
 use std::collections::HashMap;
@@ -56,6 +57,7 @@ pub(super) struct Sending<'a> {
     pub(super) elsewhere: &'a [(String, String)],
     pub(super) transport: &'a mut dyn StreamTransport,
     pub(super) entries: &'a mut Vec<Entry>,
+    pub(super) message_log: &'a mut Tap,
 }
 
 /// Result of trying to send one message.
@@ -208,6 +210,7 @@ impl Client {
         };
         let envelope = self.session.envelope(sending.now, self.session.next_out(), sending.rules);
         let written = messages::security_list(&envelope, &head, &part, &elsewhere, buffer);
+        let written = finish(&self.session, written, buffer, sending.message_log);
         list.sent_up_to = sent_up_to;
         if is_last {
             self.desk.lists.pop_front();
@@ -243,6 +246,7 @@ impl Client {
                 messages::session_status(&envelope, id, symbol, about, unsolicited, buffer)
             }
         };
+        let written = finish(&self.session, written, buffer, sending.message_log);
         watch.sent_count = Some(count);
         if watch.once {
             self.desk.watches.remove(at);
@@ -283,7 +287,7 @@ impl Client {
                     ),
                     _ => messages::snapshot(&envelope, id, listed, entries, buffer),
                 };
-                sent = Some((number, written));
+                sent = Some((number, finish(&self.session, written, buffer, sending.message_log)));
             }
             if let Due::Later(at) = due {
                 self.again_at = self.again_at.min(at);
@@ -315,14 +319,33 @@ impl Client {
     }
 }
 
+/// Translates and logs a message that was written to `buffer`.
+fn finish(
+    session: &Session,
+    written: messages::Written,
+    buffer: &mut [u8],
+    log: &mut Tap,
+) -> messages::Written {
+    let length = session.translate(written?, buffer)?;
+    log.sent(session.comp_id(), buffer.get(..length).unwrap_or_default());
+    Ok(length)
+}
+
 /// Sends bytes. `false`: there was no room.
-pub(super) fn send(transport: &mut dyn StreamTransport, conn: ConnId, bytes: &[u8]) -> bool {
+pub(super) fn send(
+    transport: &mut dyn StreamTransport,
+    log: &mut Tap,
+    client: &Client,
+    bytes: &[u8],
+) -> bool {
+    let conn = client.id;
     if bytes.is_empty() {
         return true;
     }
     let Some(room) = transport.reserve(conn, bytes.len()) else { return false };
     let Some(place) = room.get_mut(..bytes.len()) else { return false };
     place.copy_from_slice(bytes);
+    log.sent(client.session.comp_id(), bytes);
     transport.commit(conn, bytes.len());
     true
 }

@@ -9,7 +9,7 @@ use codecs::fix::outbound::session::{self, Header, join};
 use codecs::fix::tables::{msg_type, tag};
 use codecs::fix::time::{Precision, Stamp};
 use codecs::fix::write::{Full, Writer};
-use sbe_schemas::types::{Phase, PhaseReason};
+use sbe_schemas::types::PhaseReason;
 
 /// `rptSeq` of the last change included in a message. (83 is not a field of W and X in FIX 4.4.)
 pub const TAG_RPT_SEQ: u16 = 5025;
@@ -381,7 +381,10 @@ pub fn session_status(
         }
         Session::Refused(reason, words) => {
             w.uint(tag::TRAD_SES_STATUS, 6);
-            w.uint(tag::TRAD_SES_STATUS_REJ_REASON, reason);
+            // The dictionary of QuickFIX/J lacks 99, other.
+            if reason != 99 {
+                w.uint(tag::TRAD_SES_STATUS_REJ_REASON, reason);
+            }
             w.text(tag::TEXT, words);
         }
     }

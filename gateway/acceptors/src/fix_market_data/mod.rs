@@ -1,4 +1,4 @@
-//! Market data over FIX 4.4: reads the feed's packets and serves FIX sessions of its own.
+//! Market data over FIX: reads the feed's packets and serves FIX sessions of its own.
 //!
 //! ```text
 //! publisher ─feed/src/tap.rs─► books.rs ─streams.rs─► messages.rs ─► TCP
@@ -19,16 +19,18 @@ mod clients;
 pub mod messages;
 pub mod requests;
 pub mod session;
+mod statistics;
 pub mod streams;
 
 use crate::admission::{self, Admission};
 use crate::auth::AuthClient;
 use crate::limits::ConnectionLimits;
+use crate::message_log::{Port, Tap, is_reject};
 use crate::reference::{MarketWatch, Reference};
 use books::Books;
 use clients::Client;
 use codecs::fix::fields::Scanner;
-use codecs::fix::frame::{Frame, next};
+use codecs::fix::frame::{Frame, next_in};
 use codecs::fix::inbound::msg_type_of;
 use feed::tap::TapOut;
 use marketdata::{Line, SubscriberLimits};
@@ -36,6 +38,7 @@ use messages::{ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, REPLY_BYTES_MAX, Replies
 use net::{Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits};
 use requests::Request;
 use session::{Rules, Session, SessionAction};
+use statistics::Statistics;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -118,6 +121,8 @@ pub struct FixFeed {
     transport: Box<dyn StreamTransport + Send>,
     auth: AuthClient,
     market: MarketWatch,
+    message_log: Tap,
+    statistics: Statistics,
     packets: Packets,
     books: Books,
     feed: Feed,
@@ -148,6 +153,8 @@ impl FixFeed {
             transport,
             auth,
             market: MarketWatch::default(),
+            message_log: Tap::default(),
+            statistics: Statistics::default(),
             packets,
             books,
             feed: Feed::Closed,
@@ -167,9 +174,15 @@ impl FixFeed {
     /// then grow with those of the engine, whatever the limits in the settings are. Call it before
     /// the first turn.
     pub fn follow_reference(&mut self, reference: Arc<Reference>) {
+        self.message_log = reference.message_log().tap(Port::MarketData);
         self.market = MarketWatch::new(reference);
         let SubscriberLimits { instruments_max, orders_max, .. } = SubscriberLimits::growing();
         (self.settings.instruments_max, self.settings.orders_max) = (instruments_max, orders_max);
+    }
+
+    /// Takes the statistics of the day from the feed history in this data directory.
+    pub fn read_history_in(&mut self, data: &std::path::Path) {
+        self.statistics.open(data);
     }
 
     /// Serves until `stop` is set and every client has got its Logout. `clock` returns the time and
@@ -198,12 +211,17 @@ impl FixFeed {
         let mut done = self.take_packets(now);
         done += self.take_net_events(now);
         self.follow_market();
+        self.message_log.update();
         self.take_answers();
         let is_tick = now >= self.next_tick;
         if is_tick {
             self.next_tick = now + TICK_NS;
             self.mind_the_feed(now);
         }
+        let mut subscriptions =
+            self.clients.iter().flatten().flat_map(|client| &client.desk.subscriptions);
+        let is_wanted = subscriptions.any(|subscription| subscription.wants.kinds.has_statistics());
+        done += self.statistics.turn(now, is_wanted, &mut self.books);
         for slot in 0..self.clients.len() {
             done += self.serve(now, slot, is_tick);
         }
@@ -232,7 +250,12 @@ impl FixFeed {
             self.replies.clear();
             client.session.begin_stop(now, grace_ns, &rules, &mut self.replies);
             // A client without room has not read for a long time: it is treated as gone.
-            clients::send(&mut *self.transport, client.id, self.replies.bytes());
+            clients::send(
+                &mut *self.transport,
+                &mut self.message_log,
+                client,
+                self.replies.bytes(),
+            );
         }
     }
 
@@ -245,6 +268,7 @@ impl FixFeed {
         let Some(market) = self.market.update() else { return };
         self.settings.currencies = Arc::unwrap_or_clone(market.currencies);
         self.settings.heartbeat_s = market.heartbeat_s;
+        self.statistics.trading_day = market.trading_day;
     }
 
     fn take_packets(&mut self, now: u64) -> usize {
@@ -374,7 +398,12 @@ impl FixFeed {
         if (is_tick || client.may_enter) && client.is_ended_by_operator() {
             self.replies.clear();
             client.session.end_by_operator(now, &rules, &mut self.replies);
-            clients::send(&mut *self.transport, id, self.replies.bytes());
+            clients::send(
+                &mut *self.transport,
+                &mut self.message_log,
+                client,
+                self.replies.bytes(),
+            );
             self.end(id, Close::Flushed);
             return 1;
         }
@@ -382,7 +411,12 @@ impl FixFeed {
             client.may_enter = false;
             self.replies.clear();
             action = client.session.enter(now, &rules, &mut self.replies);
-            clients::send(&mut *self.transport, id, self.replies.bytes());
+            clients::send(
+                &mut *self.transport,
+                &mut self.message_log,
+                client,
+                self.replies.bytes(),
+            );
             client.readable = true;
         }
         if action == SessionAction::Nothing && client.readable {
@@ -399,6 +433,7 @@ impl FixFeed {
                 elsewhere: &self.settings.elsewhere,
                 transport: &mut *self.transport,
                 entries: &mut self.entries,
+                message_log: &mut self.message_log,
             };
             done += client.send_due(sending);
         }
@@ -411,7 +446,12 @@ impl FixFeed {
                 client.is_blocked(now);
             } else {
                 action = client.session.on_tick(now, &rules, &mut self.replies);
-                clients::send(&mut *self.transport, id, self.replies.bytes());
+                clients::send(
+                    &mut *self.transport,
+                    &mut self.message_log,
+                    client,
+                    self.replies.bytes(),
+                );
             }
         }
         match action {
@@ -440,7 +480,25 @@ impl FixFeed {
             }
             let bytes = self.transport.received(id);
             self.replies.clear();
-            let (used, action) = match next(bytes, limits.message_bytes_max) {
+            let version = client.session.version_for(bytes);
+            let frame = next_in(version, bytes, limits.message_bytes_max);
+            let (length, has_reject) = match frame {
+                Frame::Message { body, len } => (len, is_reject(body) && client.session.is_live()),
+                Frame::OtherVersion { len } | Frame::Garbled { skip: len, .. }
+                    if !client.session.awaits_logon() =>
+                {
+                    (len, false)
+                }
+                Frame::Incomplete { .. } if !client.gone => (0, false),
+                _ => (bytes.len(), false),
+            };
+            self.message_log.received(
+                id,
+                client.session.comp_id(),
+                bytes.get(..length).unwrap_or_default(),
+                has_reject,
+            );
+            let (used, action) = match frame {
                 Frame::Incomplete { .. } => {
                     client.readable = false;
                     let over =
@@ -459,7 +517,7 @@ impl FixFeed {
                 }
                 Frame::Message { body, len } => {
                     client.garbage_bytes = 0;
-                    let fields = self.scanner.scan(body);
+                    let fields = self.scanner.scan_in(version, body);
                     let kind = msg_type_of(body);
                     let out = &mut self.replies;
                     let mut action = client.session.on_message(now, &fields, kind, &rules, out);
@@ -504,7 +562,12 @@ impl FixFeed {
             };
             client.session.on_bytes(now);
             self.transport.consume(id, used);
-            clients::send(&mut *self.transport, id, self.replies.bytes());
+            clients::send(
+                &mut *self.transport,
+                &mut self.message_log,
+                client,
+                self.replies.bytes(),
+            );
             if action != SessionAction::Nothing {
                 return (action, done + 1);
             }

@@ -10,6 +10,7 @@ use crate::fix_market_data::session::{Rules, Session, SessionAction};
 use crate::fix_market_data::streams::{DEPTH_MAX, Kinds, Stream, Wants};
 use codecs::fix::decimal::{parse_int, parse_uint};
 use codecs::fix::fields::Fields;
+use codecs::fix::inbound::DAY_SESSION;
 use codecs::fix::tables::{msg_type, tag};
 use std::collections::VecDeque;
 
@@ -173,7 +174,11 @@ impl Request<'_, '_> {
         let wants = self.wants(once)?;
         let mut streams: Vec<Stream> = Vec::new();
         for entry in self.fields.group(tag::NO_RELATED_SYM) {
-            let symbol = entry.get(tag::SYMBOL).unwrap_or(&[]);
+            let symbol = entry
+                .get(tag::SYMBOL)
+                .filter(|symbol| *symbol != b"[N/A]")
+                .or(entry.get(tag::SECURITY_ID))
+                .unwrap_or(&[]);
             let number = self.books.number(symbol).ok_or((b'0', &b"unknown symbol"[..]))?;
             if streams.iter().any(|stream| stream.instrument == number) {
                 continue; // A duplicate in the request.
@@ -221,10 +226,10 @@ impl Request<'_, '_> {
         let mut kinds = Kinds::default();
         for entry in self.fields.group(tag::NO_MD_ENTRY_TYPES) {
             let kind = Kinds::of(entry.get(tag::MD_ENTRY_TYPE).unwrap_or(&[]));
-            kinds = kinds.with(kind.ok_or((b'8', &b"MDEntryType is 0, 1, 2, 4, 5 or A"[..]))?);
+            kinds = kinds.with(kind.ok_or((b'8', &b"unknown MDEntryType"[..]))?);
         }
         if kinds == Kinds::default() {
-            return Err((b'8', b"no MDEntryType"));
+            return Err((b'8', b"no MDEntryType that the venue publishes"));
         }
         Ok(Wants { depth, aggregated, incremental, once, kinds })
     }
@@ -276,7 +281,7 @@ impl Request<'_, '_> {
     }
 
     fn session_status(&self, id: &[u8], desk: &mut Desk, session: &mut Session, out: &mut Replies) {
-        let session_id = self.fields.get(tag::TRADING_SESSION_ID);
+        let session_id = self.fields.get(tag::TRADING_SESSION_ID).filter(|id| *id != DAY_SESSION);
         let numbers = match session_id {
             None => Ok(self.books.iter().map(|(number, _)| number).collect()),
             Some(symbol) => match self.books.number(symbol) {

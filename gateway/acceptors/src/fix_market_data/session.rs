@@ -21,6 +21,7 @@ use codecs::fix::outbound::session;
 use codecs::fix::outbound::texts::{logout_text, reject_text};
 use codecs::fix::tables::{msg_type, tag};
 use codecs::fix::validate::check;
+use codecs::fix::versions::{FixVersion, from_fix44, version_of};
 use codecs::fix::write::Writer;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::{LogoutReason, Verdict};
@@ -102,6 +103,7 @@ pub enum SessionAction {
 #[derive(Debug)]
 pub struct Session {
     state: State,
+    version: FixVersion,
     comp_id: [u8; 24],
     comp_id_len: usize,
     credentials: Option<Credentials>,
@@ -128,6 +130,7 @@ impl Session {
     pub fn new(now: u64, limits: &ConnectionLimits) -> Self {
         Self {
             state: State::AwaitLogon { deadline: now + limits.logon_ns },
+            version: FixVersion::Fix44,
             comp_id: [0; 24],
             comp_id_len: 0,
             credentials: None,
@@ -344,7 +347,10 @@ impl Session {
                 self.business_reject(now, at, kind, (0, words), rules, out);
                 SessionAction::Nothing
             }
-            _ => SessionAction::Application,
+            _ => match fields.unsupported() {
+                Some(tag) => self.incorrect(now, at, kind, tag, rules, out),
+                None => SessionAction::Application,
+            },
         }
     }
 
@@ -377,7 +383,7 @@ impl Session {
         }
         let next = if last == 0 { sent } else { last.min(sent) } + 1;
         let envelope = self.envelope(now, first, rules);
-        out.push(|buffer| messages::gap_fill(&envelope, next, buffer));
+        out.push(|buffer| self.translate(messages::gap_fill(&envelope, next, buffer)?, buffer));
         self.last_sent = now;
         SessionAction::Resend
     }
@@ -545,9 +551,26 @@ impl Session {
         write: impl FnOnce(&Envelope<'_>, &mut [u8]) -> messages::Written,
     ) {
         let envelope = self.envelope(now, self.next_out, rules);
-        if out.push(|buffer| write(&envelope, buffer)) {
+        if out.push(|buffer| self.translate(write(&envelope, buffer)?, buffer)) {
             self.on_sent(now);
         }
+    }
+
+    /// The version in which to read these bytes. The first message sets it.
+    pub(super) fn version_for(&mut self, bytes: &[u8]) -> FixVersion {
+        if self.awaits_logon() {
+            self.version = version_of(bytes).unwrap_or(FixVersion::Fix44);
+        }
+        self.version
+    }
+
+    /// Rewrites the message at the start of `buffer` in the client's version.
+    pub(super) fn translate(&self, length: usize, buffer: &mut [u8]) -> messages::Written {
+        if self.version == FixVersion::Fix44 {
+            return Ok(length);
+        }
+        let message = buffer.get(..length).unwrap_or_default().to_vec();
+        from_fix44(self.version, &message, buffer).map(<[u8]>::len)
     }
 
     /// Header of the message with this number.

@@ -13,6 +13,7 @@ use crate::fix_market_data::books::{
     AuctionOutcome, BookChange, Change, Level, Listed, PublishedTrade, What,
 };
 use crate::fix_market_data::messages::Entry;
+use crate::fix_market_data::statistics::{ENTRY_TYPES, Figures};
 use marketdata::Book;
 use sbe_schemas::types::{Decimal8, Side};
 
@@ -24,7 +25,7 @@ pub const ENTRIES_MAX: usize = 128;
 pub const DEPTH_MAX: usize = 100;
 /// Most entries of a message: a snapshot with both sides, a trade and an auction, or an X whose
 /// last change had the largest number of entries.
-pub const MESSAGE_ENTRIES_MAX: usize = 2 * SIDE_MAX + 8;
+pub const MESSAGE_ENTRIES_MAX: usize = 2 * SIDE_MAX + 16;
 /// Shortest time between two full refreshes (265=0) of an instrument.
 const REFRESH_NS: u64 = 100_000_000;
 
@@ -32,7 +33,7 @@ const SIDES: [Side; 2] = [Side::Buy, Side::Sell];
 
 /// Set of entry types.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Kinds(u8);
+pub struct Kinds(u16);
 
 impl Kinds {
     /// The bit of an MDEntryType (269); `None`: not supported.
@@ -44,6 +45,12 @@ impl Kinds {
             b"4" => 8,
             b"5" => 16,
             b"A" => 32,
+            b"7" => 64,
+            b"8" => 128,
+            b"9" => 256,
+            b"B" => 512,
+            // Index value, settlement price and open interest never have entries.
+            b"3" | b"6" | b"C" => 0,
             _ => return None,
         }))
     }
@@ -53,7 +60,11 @@ impl Kinds {
         Self(self.0 | other.0)
     }
 
-    fn has(self, bit: u8) -> bool {
+    pub(super) fn has_statistics(self) -> bool {
+        self.0 >= 64
+    }
+
+    fn has(self, bit: u16) -> bool {
         self.0 & bit != 0
     }
 
@@ -112,6 +123,7 @@ pub struct Stream {
     cursor: u64,
     sent: Sent,
     refresh_at: u64,
+    figures: Figures,
 }
 
 /// The message that is due next.
@@ -139,7 +151,14 @@ pub struct Progress {
 impl Stream {
     /// A stream that has sent nothing.
     pub fn new(instrument: u32) -> Self {
-        Self { instrument, generation: 0, cursor: 0, sent: Sent::Nothing, refresh_at: 0 }
+        Self {
+            instrument,
+            generation: 0,
+            cursor: 0,
+            sent: Sent::Nothing,
+            refresh_at: 0,
+            figures: [None; 5],
+        }
     }
 
     /// Starts again with a snapshot.
@@ -161,18 +180,20 @@ impl Stream {
         let mut progress = Progress { cursor: listed.end(), walked: [Walk::All; 2] };
         let is_current = self.generation == listed.generation() && self.cursor >= listed.first();
         let has_begun = is_current && !matches!(self.sent, Sent::Nothing);
-        let has_more = wants.incremental && self.has_more_to_walk();
+        let Some(figures) = figures(listed, wants) else { return (Due::Nothing, progress) };
+        let has_more = wants.incremental && self.has_more_to_walk() || figures != self.figures;
         if has_begun && self.cursor == listed.end() && !has_more {
             return (Due::Nothing, progress);
         }
         if !has_begun || !wants.incremental {
-            if has_begun && !self.concerns(listed, wants) {
+            if has_begun && figures == self.figures && !self.concerns(listed, wants) {
                 return (Due::Unconcerned, progress);
             }
             if has_begun && now < self.refresh_at {
                 return (Due::Later(self.refresh_at), progress);
             }
             progress.walked = snapshot(listed, book, wants, entries);
+            figure_entries([None; 5], figures, entries);
             return (Due::Snapshot, progress);
         }
         let (mut seq, mut rpt_seq) = (listed.seq(), listed.rpt_seq());
@@ -200,6 +221,7 @@ impl Stream {
             Sent::Full(walked) => progress.walked = *walked,
             _ => {}
         }
+        figure_entries(self.figures, figures, entries);
         if entries.is_empty() {
             return (Due::Unconcerned, progress);
         }
@@ -227,7 +249,7 @@ impl Stream {
             }
             Due::Increment(..) | Due::Unconcerned => {}
         }
-        self.cursor = progress.cursor;
+        (self.cursor, self.figures) = (progress.cursor, figures(listed, wants).unwrap_or_default());
         match &mut self.sent {
             Sent::Window(sent) if progress.cursor == listed.end() => {
                 for (side, sent) in SIDES.into_iter().zip(sent) {
@@ -316,6 +338,33 @@ impl Stream {
                 better || same && (wants.aggregated || change.priority <= *priority)
             }
         }
+    }
+}
+
+/// The statistics that a subscription includes; `None`: it must wait for them.
+fn figures(listed: &Listed, wants: &Wants) -> Option<Figures> {
+    let mut figures =
+        if wants.kinds.has_statistics() { listed.figures? } else { return Some([None; 5]) };
+    for (figure, kind) in figures.iter_mut().zip(ENTRY_TYPES) {
+        figure.take_if(|_| !Kinds::of(&[kind]).is_some_and(|of| wants.kinds.has(of.0)));
+    }
+    Some(figures)
+}
+
+fn figure_entries(sent: Figures, now: Figures, entries: &mut Vec<Entry>) {
+    for ((sent, now), kind) in
+        sent.into_iter().zip(now).zip(ENTRY_TYPES).filter(|((sent, now), _)| sent != now)
+    {
+        // The flag tells the day's first trade from the price of an auction.
+        let entry = Entry {
+            flag: (kind == b'4').then_some(b'0'),
+            ..Entry::of(action(sent.is_some(), now.is_some()), kind)
+        };
+        entries.push(if kind == b'B' {
+            Entry { qty: now, ..entry }
+        } else {
+            Entry { price: now.map(|price| price as i64), ..entry }
+        });
     }
 }
 
@@ -516,7 +565,7 @@ fn auction_entries(auction: &AuctionOutcome, wants: &Wants, entries: &mut Vec<En
     }
 }
 
-fn auction_bit(auction: &AuctionOutcome) -> u8 {
+fn auction_bit(auction: &AuctionOutcome) -> u16 {
     if auction.is_closing { 16 } else { 8 }
 }
 

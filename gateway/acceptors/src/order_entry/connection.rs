@@ -18,6 +18,7 @@ pub use crate::auth::{Credentials, Proof, RefusedLogon, SIGNED_BYTES_MAX};
 pub use crate::command_ring::Ring;
 pub use crate::limits::ConnectionLimits;
 pub(crate) use crate::limits::{Bucket, NS_PER_S, silence_ns};
+use crate::message_log::is_reject;
 use crate::reference::Access;
 use codecs::command_slot::Slot;
 use codecs::directory::Directory;
@@ -26,6 +27,7 @@ use codecs::fix::frame::{self, Frame};
 use codecs::fix::inbound::{self, TAG_VENUE_TAGS, msg_type_of};
 use codecs::fix::outbound::texts::reject_text;
 use codecs::fix::tables::{msg_type, tag};
+use codecs::fix::versions::{FixVersion, version_of};
 use codecs::sbe;
 use codecs::sbe::frame::Width;
 use codecs::sbe::inbound::Entering;
@@ -42,7 +44,7 @@ const DUE_AGAIN_NS: u64 = NS_PER_S;
 /// Protocol of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WireProtocol {
-    /// FIX 4.4.
+    /// FIX, in the version of its Logon.
     Fix,
     /// SBE in frames of this width.
     Sbe(Width),
@@ -140,6 +142,9 @@ impl Shared<'_> {
 #[derive(Debug)]
 pub struct Connection {
     protocol: WireProtocol,
+    version: FixVersion,
+    /// The client has rejected a message since this was last taken.
+    has_rejected: bool,
     state: State,
     /// Session and connection, for the head of every command.
     head: CommandHead,
@@ -174,6 +179,8 @@ impl Connection {
     ) -> Self {
         Self {
             protocol,
+            version: FixVersion::Fix44,
+            has_rejected: false,
             state: State::AwaitLogon { deadline: now + limits.logon_ns, is_known: false },
             head,
             comp_id: [0; 24],
@@ -209,7 +216,10 @@ impl Connection {
                 State::Closed => return (bytes.len(), Outcome::NeedsBytes),
                 State::Checking { .. } | State::Entering => return (done, Outcome::NeedsBytes),
                 State::AwaitLogon { .. } if !shared.open => return (done, Outcome::Waits),
-                State::AwaitLogon { .. } | State::Live(_) => {}
+                State::AwaitLogon { .. } => {
+                    self.version = version_of(rest).unwrap_or(FixVersion::Fix44)
+                }
+                State::Live(_) => {}
             }
             match self.frame(rest, shared.limits.message_bytes_max) {
                 Frame::Incomplete { .. } => return (done, Outcome::NeedsBytes),
@@ -227,7 +237,7 @@ impl Connection {
                 }
                 Frame::OtherVersion { len } => {
                     if matches!(self.state, State::AwaitLogon { .. }) {
-                        let reason = "BeginString is not FIX.4.4";
+                        let reason = "BeginString is not FIX.4.4, FIX.4.2 or FIXT.1.1";
                         return (done, self.refuse_first([0; 24], reason, Some(8)));
                     }
                     self.head.received.set(now);
@@ -274,7 +284,7 @@ impl Connection {
 
     fn frame<'b>(&self, bytes: &'b [u8], message_bytes_max: usize) -> Frame<'b> {
         match self.protocol {
-            WireProtocol::Fix => frame::next(bytes, message_bytes_max),
+            WireProtocol::Fix => frame::next_in(self.version, bytes, message_bytes_max),
             WireProtocol::Sbe(width) => match sbe::frame::next(bytes, width, message_bytes_max) {
                 sbe::frame::Frame::Message { message, len } => {
                     Frame::Message { body: message, len }
@@ -297,6 +307,7 @@ impl Connection {
         ring: &mut impl Ring,
     ) -> bool {
         self.head.received.set(now);
+        self.has_rejected |= is_reject(body);
         self.command(now, body, throttled, shared);
         ring.offer(shared.slot.bytes())
     }
@@ -322,7 +333,7 @@ impl Connection {
             refuses_orders: shared.refuses_orders,
             acts_for_others: self.acts_for_others,
         };
-        let fields = scanner.scan(body);
+        let fields = scanner.scan_in(self.version, body);
         let kind = msg_type_of(body);
         inbound::command(&fields, kind, self.head, &expected, directory, slot);
     }
@@ -372,7 +383,7 @@ impl Connection {
         deadline: u64,
         shared: &mut Shared<'_>,
     ) -> Outcome {
-        let fields = shared.scanner.scan(body);
+        let fields = shared.scanner.scan_in(self.version, body);
         let comp_id = fields.get(tag::SENDER_COMP_ID).filter(|comp_id| is_printable(comp_id));
         let Some(padded) = comp_id.and_then(fill_text::<24>) else {
             return self.refuse_first([0; 24], "no CompID of this venue", Some(49));
@@ -438,6 +449,15 @@ impl Connection {
     /// The protocol that it uses.
     pub fn protocol(&self) -> WireProtocol {
         self.protocol
+    }
+
+    /// FIX: the version of its first message.
+    pub fn version(&self) -> FixVersion {
+        self.version
+    }
+
+    pub(super) fn take_has_rejected(&mut self) -> bool {
+        std::mem::take(&mut self.has_rejected)
     }
 
     /// FIX: do messages have the venue's own tags?

@@ -22,6 +22,7 @@ use crate::auth::AuthClient;
 use crate::back_pressure::Health;
 use crate::command_ring::{CommandSender, RING_COMMANDS_MAX, Ring};
 use crate::limits::ConnectionLimits;
+use crate::message_log::{Port, Tap};
 use crate::operator_answers::Answer;
 use crate::order_entry::connected::{Connected, Turns};
 use crate::order_entry::connection::{Connection, Outcome, Refusal, Shared, Tick, WireProtocol};
@@ -147,6 +148,7 @@ pub struct Gateway {
     /// Details of the next report in the event ring.
     details: Option<Event>,
     market: MarketWatch,
+    message_log: Tap,
     scanner: Scanner,
     slot: Slot,
     tickets: u64,
@@ -203,6 +205,7 @@ impl Gateway {
             directory,
             details: None,
             market: MarketWatch::default(),
+            message_log: Tap::default(),
             scanner: Scanner::new(),
             slot: Slot::EMPTY,
             tickets: 0,
@@ -222,6 +225,7 @@ impl Gateway {
 
     /// Takes currencies and the trading day from `reference`, once it has a market.
     pub fn follow_reference(&mut self, reference: Arc<Reference>) {
+        self.message_log = reference.message_log().tap(Port::Orders);
         self.market = MarketWatch::new(reference);
     }
 
@@ -278,6 +282,7 @@ impl Gateway {
             self.directory.set_market(market.currencies, market.trading_day);
             self.directory.set_specifications(market.specifications);
         }
+        self.message_log.update();
         done += self.take_answers();
         // First, because unread messages can wait in a socket but obligations cannot.
         done += self.offer_obligations();
@@ -475,6 +480,17 @@ impl Gateway {
         let (gone, address) = (client.gone, client.address);
         if let Some(refused) = client.connection.take_refused() {
             self.auth.log_refused(address, refused);
+        }
+        let has_rejected = client.connection.take_has_rejected();
+        if (has_rejected || self.message_log.is_active())
+            && client.connection.protocol() == WireProtocol::Fix
+        {
+            let is_last = matches!(outcome, Outcome::Close(_))
+                || gone.is_some()
+                    && outcome == Outcome::NeedsBytes
+                    && !client.connection.waits_for_answer();
+            let bytes = bytes.get(..used).filter(|_| !is_last).unwrap_or(bytes);
+            self.message_log.received(conn, client.connection.comp_id(), bytes, has_rejected);
         }
         self.transport.consume(conn, used);
         match outcome {

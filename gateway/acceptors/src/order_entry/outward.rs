@@ -9,6 +9,7 @@ use crate::order_entry::connection::WireProtocol;
 use crate::order_entry::resend_cursor::{Next, ResendRange};
 use crate::order_entry::{Client, Gateway, NS_PER_S, TURN_EVENTS_MAX, log_generation};
 use codecs::fix::outbound::{self, Envelope, MESSAGE_BYTES_MAX};
+use codecs::fix::versions::from_fix44;
 use codecs::sbe;
 use codecs::sbe::frame::Width;
 use engine::Event;
@@ -306,10 +307,16 @@ impl Gateway {
             venue_tags: client.connection.venue_tags(),
         };
         let Some(room) = self.transport.reserve(conn, MESSAGE_BYTES_MAX) else { return false };
-        let message =
-            outbound::message_with_details(event, details, &envelope, &self.directory, room);
+        let message = outbound::message_in(
+            client.connection.version(),
+            (event, details),
+            &envelope,
+            &self.directory,
+            room,
+        );
         let message = message.expect("MESSAGE_BYTES_MAX fits every message");
         if let Some(message) = message {
+            self.message_log.sent(client.connection.comp_id(), message);
             let length = message.len();
             self.transport.commit(conn, length);
             client.connection.on_sent(now);
@@ -330,8 +337,12 @@ impl Gateway {
             venue_tags: client.connection.venue_tags(),
         };
         let Some(room) = self.transport.reserve(conn, MESSAGE_BYTES_MAX) else { return false };
-        let message = outbound::gap_fill(gap.0, next, gap.1, &envelope, room);
-        let length = message.expect("MESSAGE_BYTES_MAX fits a gap fill").len();
+        let message =
+            outbound::gap_fill(gap.0, next, gap.1, &envelope, &mut [0; MESSAGE_BYTES_MAX])
+                .and_then(|message| from_fix44(client.connection.version(), message, room))
+                .expect("MESSAGE_BYTES_MAX fits a gap fill");
+        self.message_log.sent(client.connection.comp_id(), message);
+        let length = message.len();
         self.transport.commit(conn, length);
         client.connection.on_sent(now);
         true

@@ -219,6 +219,9 @@ pub struct Session {
     /// ask for them.
     #[serde(default)]
     pub venue_tags: bool,
+    /// FIX: its raw messages are written to the message log.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub message_log: bool,
     /// SBE: its quotes are cancelled when they have traded more than this price × quantity, a decimal,
     /// within `quote_protection_ms`.
     pub quote_protection_notional: Option<String>,

@@ -17,6 +17,8 @@ use crate::fix::SOH;
 use crate::fix::decimal::{parse_int, parse_uint};
 use crate::fix::dictionary::{self, Class, Field, Group, Kind, Layout, Message, Part, TagSet};
 use crate::fix::tables::{HEADER, TAG_MAX, tag};
+use crate::fix::versions::FixVersion;
+use crate::fix::versions::inbound::{Findings, to_fix44};
 use wide::u8x64;
 
 /// Fields per message. The longest messages that FIX 4.4 clients send to a venue have about a
@@ -103,6 +105,11 @@ pub struct Scanner {
     depth: usize,
     /// The first fault, with the index of its field.
     fault: Option<(usize, Refusal)>,
+    version: FixVersion,
+    /// The body of a message of another version, as FIX 4.4.
+    translated: Vec<u8>,
+    /// An instruction that the translation has left out.
+    unsupported: Option<u16>,
 }
 
 impl Default for Scanner {
@@ -125,6 +132,9 @@ impl Scanner {
             open: [None; DEPTH_MAX],
             depth: 0,
             fault: None,
+            version: FixVersion::Fix44,
+            translated: Vec::with_capacity(1 << 16),
+            unsupported: None,
         }
     }
 
@@ -181,6 +191,28 @@ impl Scanner {
         Fields { scanner: self, body }
     }
 
+    /// The same for a message of any version. The fields are those of its translation.
+    #[inline]
+    pub fn scan_in<'a>(&'a mut self, version: FixVersion, body: &'a [u8]) -> Fields<'a> {
+        if version == FixVersion::Fix44 {
+            self.scan(body)
+        } else {
+            self.scan_translated(version, body)
+        }
+    }
+
+    #[inline(never)]
+    fn scan_translated(&mut self, version: FixVersion, body: &[u8]) -> Fields<'_> {
+        let mut translated = std::mem::take(&mut self.translated);
+        translated.clear();
+        let Findings { fault, unsupported } = to_fix44(version, body, &mut translated);
+        self.scan(&translated);
+        (self.version, self.translated, self.unsupported) = (version, translated, unsupported);
+        self.has_undefined |= unsupported.is_some();
+        self.fault = self.fault.or(fault.map(|fault| (self.len, fault)));
+        Fields { scanner: self, body: &self.translated }
+    }
+
     /// Fast path: scans fields from `at` on, while they are valid and independent of other fields,
     /// as nearly all are. Returns the offset of the first other field.
     #[inline(never)] // Registers for this loop alone.
@@ -220,7 +252,7 @@ impl Scanner {
         }
         self.part = Part::Header;
         self.depth = 0;
-        self.fault = None;
+        (self.fault, self.version, self.unsupported) = (None, FixVersion::Fix44, None);
     }
 
     #[cold]
@@ -380,7 +412,7 @@ impl Scanner {
 /// One to five digits without a leading zero, at most 65535, followed by `=`. A larger number is
 /// not a tag; truncated to 16 bits, `65571=F` would replace `35=D`.
 #[inline(always)]
-fn split_tag(bytes: &[u8]) -> Option<(u16, usize)> {
+pub(super) fn split_tag(bytes: &[u8]) -> Option<(u16, usize)> {
     // The usual case: one to three digits. The shortest field is `1=x|`.
     let digit = |byte: u8| u16::from(byte - b'0');
     match bytes.first_chunk().copied() {
@@ -535,6 +567,16 @@ impl<'a> Fields<'a> {
         let slots = self.scanner.used().iter();
         let slots = slots.filter(|slot| !dictionary::class(slot.tag).is_any_text());
         slots.map(move |slot| (slot.tag, value(body, slot).unwrap_or_default()))
+    }
+
+    /// The version in which the client has sent it.
+    pub fn version(&self) -> FixVersion {
+        self.scanner.version
+    }
+
+    /// An instruction of that version which the venue does not have. It must reject the request.
+    pub fn unsupported(&self) -> Option<u16> {
+        self.scanner.unsupported
     }
 
     /// Whether it has tags that FIX 4.4 does not define.

@@ -23,9 +23,10 @@
 //!   `skip` of consecutive garbled frames, and closes the connection beyond the same limit.
 
 use crate::fix::SOH;
+use crate::fix::versions::{FixVersion, body_of, start_of};
 
 /// Beginning of every message: BeginString (8), then BodyLength (9).
-const START: &[u8] = b"8=FIX.4.4\x019=";
+const START: &[u8] = start_of(FixVersion::Fix44);
 /// Beginning of messages of any FIX version.
 const FAMILY: &[u8] = b"8=FIX";
 /// Longest known BeginString: `FIXT.1.1`.
@@ -125,6 +126,21 @@ pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
         Frame::Message { body, len }
     } else {
         Frame::OtherVersion { len }
+    }
+}
+
+/// The same on a connection of any version: a message of FIX 4.4 can be the other version then.
+#[inline]
+pub fn next_in(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
+    if version == FixVersion::Fix44 {
+        return next(bytes, message_bytes_max);
+    }
+    match next(bytes, message_bytes_max) {
+        Frame::Message { len, .. } => Frame::OtherVersion { len },
+        Frame::OtherVersion { len } if bytes.starts_with(start_of(version)) => {
+            Frame::Message { body: body_of(bytes.get(..len).unwrap_or_default()), len }
+        }
+        frame => frame,
     }
 }
 

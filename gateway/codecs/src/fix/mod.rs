@@ -1,4 +1,4 @@
-//! FIX 4.4: decodes and encodes messages.
+//! FIX 4.4: decodes and encodes messages. `versions/` translates FIX 4.2 and 5.0 SP2 at the edge.
 //!
 //! ```text
 //! bytes ─ frame.rs ─► body ─ fields.rs ─► fields, groups ─ validate.rs ─► valid, or 371 and 373
@@ -27,6 +27,7 @@ pub mod inbound;
 pub mod outbound;
 pub mod validate;
 pub mod values;
+pub mod versions;
 pub mod write;
 
 pub use dictionary::tables;

@@ -13,9 +13,12 @@ use crate::fix::decimal::{self, parse_int, parse_uint};
 use crate::fix::dictionary::treatment::treatment;
 use crate::fix::dictionary::{self, Field, Kind, Message, Part, Values};
 use crate::fix::fields::{Fields, Placed, Reason, Refusal};
-use crate::fix::inbound::{TAG_CONTINGENCY_TYPE, TAG_RULE_80A, TAG_TRIGGER_PRICE_TYPE};
+use crate::fix::inbound::{
+    TAG_CONTINGENCY_TYPE, TAG_PEG_PRICE_TYPE, TAG_RULE_80A, TAG_TRIGGER_PRICE_TYPE,
+};
 use crate::fix::tables::{HEADER, TRAILER, tag};
 use crate::fix::time;
+use crate::fix::versions::{FixVersion, has_value};
 
 /// Tags reserved for agreements between firms (5000 to 9999) and within a firm (from 10000 up). FIX
 /// 4.4 vol. 1, "User defined fields".
@@ -60,8 +63,16 @@ fn first_fault(
         if at == fault_at {
             return fault;
         }
-        check_field(&field, message, is_text)
-            .map_err(|reason| Refusal { reason, tag: Some(field.tag.into()) })?;
+        match check_field(&field, message, is_text) {
+            Ok(()) => {}
+            // Valid in its version. The request is rejected if the venue cannot follow it.
+            Err(Reason::ValueIsIncorrect)
+                if has_value(fields.version(), field.tag, field.value) => {}
+            Err(Reason::InvalidMsgType) if has_value(fields.version(), field.tag, field.value) => {
+                return Ok(());
+            }
+            Err(reason) => return Err(Refusal { reason, tag: Some(field.tag.into()) }),
+        }
     }
     fault?;
     let body = message.map(|message| &message.body.required);
@@ -74,6 +85,12 @@ fn first_fault(
     if let Some(name) = by_order_id.filter(|_| seen.contains(tag::ORDER_ID)) {
         seen.insert(name);
     }
+    if fields.version() == FixVersion::Fix50Sp2 {
+        // Optional there, in RequestForPositions (AN) and QuoteCancel (Z).
+        for tag in [tag::ACCOUNT, tag::ACCOUNT_TYPE, tag::QUOTE_ID] {
+            seen.insert(tag);
+        }
+    }
     [Some(&HEADER.required), body, Some(&TRAILER.required)]
         .into_iter()
         .flatten()
@@ -84,8 +101,8 @@ fn first_fault(
 }
 
 /// Tags of other versions that clients of FIX 4.4 send. 1028 is ManualOrderIndicator.
-const OF_OTHER_VERSIONS: [u16; 4] =
-    [TAG_CONTINGENCY_TYPE, TAG_TRIGGER_PRICE_TYPE, TAG_RULE_80A, 1028];
+pub(super) const OF_OTHER_VERSIONS: [u16; 5] =
+    [TAG_PEG_PRICE_TYPE, TAG_CONTINGENCY_TYPE, TAG_TRIGGER_PRICE_TYPE, TAG_RULE_80A, 1028];
 
 /// `is_text`: the whole message was checked for printable text before.
 fn check_field(

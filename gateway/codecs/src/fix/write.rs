@@ -16,13 +16,11 @@ use crate::fix::SOH;
 use crate::fix::decimal::{Printed, write_decimal, write_uint};
 use crate::fix::frame::checksum;
 use crate::fix::time::{Precision, Stamp};
+use crate::fix::versions::{FixVersion, start_of};
 use wide::u8x64;
 
-const START: &[u8] = b"8=FIX.4.4\x019=";
 /// Reserved digits of BodyLength.
 const BODY_LENGTH_DIGITS: usize = 3;
-/// Offset of `35=`.
-const BODY_START: usize = START.len() + BODY_LENGTH_DIGITS + 1;
 
 /// Tags of up to three digits as they are written: `44=`.
 #[expect(clippy::indexing_slicing, reason = "runs in the compiler")]
@@ -58,6 +56,8 @@ pub struct Writer<'a> {
     buffer: &'a mut [u8],
     len: usize,
     full: bool,
+    /// Offset of the value of BodyLength.
+    start: usize,
     /// The first timestamp written, with its format and offset: SendingTime (52) and TransactTime
     /// (60) are nearly always equal, so the second one is copied.
     stamp: Option<(u64, Precision, usize)>,
@@ -66,8 +66,15 @@ pub struct Writer<'a> {
 impl<'a> Writer<'a> {
     /// Begins a message at the start of `buffer`.
     pub fn begin(buffer: &'a mut [u8], msg_type: &[u8]) -> Self {
-        let mut writer = Self { buffer, len: 0, full: false, stamp: None };
-        writer.push(START);
+        Self::begin_in(FixVersion::Fix44, buffer, msg_type)
+    }
+
+    /// The same with the BeginString (8) of any version.
+    #[inline(always)]
+    pub(super) fn begin_in(version: FixVersion, buffer: &'a mut [u8], msg_type: &[u8]) -> Self {
+        let mut writer =
+            Self { buffer, len: 0, full: false, start: start_of(version).len(), stamp: None };
+        writer.push(start_of(version));
         writer.push(b"000\x01");
         writer.text(crate::fix::tables::tag::MSG_TYPE, msg_type);
         writer
@@ -196,7 +203,7 @@ impl<'a> Writer<'a> {
     }
 
     fn seal(&mut self) {
-        let body_bytes = self.len.saturating_sub(BODY_START);
+        let body_bytes = self.len.saturating_sub(self.start + BODY_LENGTH_DIGITS + 1);
         self.write_body_length(body_bytes);
         let sum = checksum(self.buffer.get(..self.len).unwrap_or_default());
         let digit = |value: u8| b'0' + value % 10;
@@ -207,7 +214,7 @@ impl<'a> Writer<'a> {
         let printed = Printed::uint(body_bytes as u64);
         let digits = printed.as_bytes();
         // The part that may move begins at the SOH after the reserved digits.
-        let (from, to) = (BODY_START - 1, START.len() + digits.len());
+        let (from, to) = (self.start + BODY_LENGTH_DIGITS, self.start + digits.len());
         let end = (self.len + to).saturating_sub(from);
         if self.full || end > self.buffer.len() {
             self.full = true;
@@ -217,7 +224,7 @@ impl<'a> Writer<'a> {
             self.buffer.copy_within(from..self.len, to);
             self.len = end;
         }
-        if let Some(places) = self.buffer.get_mut(START.len()..to) {
+        if let Some(places) = self.buffer.get_mut(self.start..to) {
             places.copy_from_slice(digits);
         }
     }

@@ -62,6 +62,7 @@ impl Service {
         let session = fields
             .map(|fields| typed::<Session>(Kind::Session, &fields))
             .filter(|s| !is_closed(s.firm));
+        self.reference.message_log().set(id, session.as_ref().is_some_and(|s| s.message_log));
         let access = |s: Session| {
             Some(Access {
                 venue_tags: s.venue_tags,
@@ -105,7 +106,9 @@ impl Service {
             .values()
             .filter_map(|i| Some((i.symbol.clone().into_bytes(), i.quote.clone()?)));
         let specified = store.instruments.values().map(|i| {
-            let has_zero_price = i.price_min.is_some_and(|price| price.0 <= 0);
+            let has_zero_price = i.price_min.as_ref().is_some_and(|price| {
+                codecs::fix::decimal::parse(price.as_bytes()).is_ok_and(|price| price <= 0)
+            });
             (i.symbol.clone().into_bytes(), Specification { base: i.base.clone(), has_zero_price })
         });
         match settings.trading_day() {

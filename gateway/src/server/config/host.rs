@@ -27,6 +27,9 @@ pub struct Host {
     /// Size of the segments of a new log. An existing or copied log keeps its own.
     #[serde(default = "segment_kib")]
     pub segment_kib: u32,
+    /// Largest size of the FIX message log.
+    #[serde(default = "message_log_mib")]
+    pub message_log_mib: std::num::NonZeroU32,
     /// Kernel interface for client connections.
     pub transport: Transport,
     /// Placement of the hot threads.
@@ -322,6 +325,10 @@ pub struct FixMarketData {
 
 fn clock_skew_ms() -> u64 {
     1000
+}
+
+fn message_log_mib() -> std::num::NonZeroU32 {
+    const { std::num::NonZeroU32::new(128).unwrap() }
 }
 
 fn segment_kib() -> u32 {

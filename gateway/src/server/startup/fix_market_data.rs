@@ -86,7 +86,8 @@ fn open_with(
     let (tap_snapshots, snapshots) = tap(TAP_PACKETS);
     let packets = Packets { incremental, snapshots };
     let settings = config.market_data_settings(table);
-    let feed = FixFeed::new(settings, transport, table.connections_max, auth, packets);
+    let mut feed = FixFeed::new(settings, transport, table.connections_max, auth, packets);
+    feed.read_history_in(&config.host.data);
     Ok(Some((
         Opened { feed, checker, bell, address, secrets, over_tls },
         [tap_incremental, tap_snapshots],

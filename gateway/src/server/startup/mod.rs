@@ -38,6 +38,7 @@ use ::cluster::venue_log::VenueLog;
 use acceptors::auth::auth_ways_of;
 use acceptors::back_pressure::{Health, StallWatch};
 use acceptors::command_ring::{CommandReceivers, CommandSender, EventSender};
+use acceptors::message_log;
 use acceptors::order_entry::Gateway;
 use acceptors::reference::Reference;
 use anyhow::{Context, anyhow, bail};
@@ -231,6 +232,13 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
 
     // 4. Cold threads. The venue is ready when they run.
     let _ = spawn("secrets", move || checker.run(&bells));
+    let (log, bytes_max) = (
+        Arc::clone(admin.reference.message_log()),
+        u64::from(config.host.message_log_mib.get()) << 20,
+    );
+    let (writer, stop) =
+        (message_log::Writer::new(log, data.path().into(), bytes_max), Arc::clone(&cold.stop));
+    cold.add("message log", spawn("message log", move || writer.run(&stop)));
     let _ = admin.leader.set((Arc::clone(&health), stages));
     if cluster.is_none() {
         serve_operators(&admin, &data, &mut cold)?;

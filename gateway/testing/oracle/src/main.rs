@@ -3,6 +3,7 @@
 //!
 //! ```text
 //! cargo run -p fix-oracle -- tables > gateway/codecs/src/fix/dictionary/tables.rs
+//! cargo run -p fix-oracle -- versions > gateway/codecs/src/fix/versions/tables.rs
 //! cargo run -p fix-oracle -- orders > docs/fix/portcullis-orders.xml
 //! cargo run -p fix-oracle -- market-data > docs/fix/portcullis-market-data.xml
 //! cargo run -p fix-oracle -- pages # the tag tables in docs/fix/*.md, in place
@@ -16,13 +17,15 @@
 mod markdown;
 mod model;
 mod quickfix;
+mod versions;
 
 use std::fmt::Write as _;
 
 use anyhow::Context as _;
 use model::{Field, Group, Layout, Model};
 
-const USAGE: &str = "usage: fix-oracle tables | orders | market-data | pages | check-pages";
+const USAGE: &str =
+    "usage: fix-oracle tables | versions | orders | market-data | pages | check-pages";
 
 const HEAD: &str = "\
 //! FIX 4.4 as static data: tags, message types, fields, groups, messages.
@@ -41,6 +44,7 @@ fn main() -> anyhow::Result<()> {
     let wanted = arguments.next().filter(|_| arguments.len() == 0);
     match wanted.as_deref() {
         Some("tables") => print!("{}", tables(&model)?),
+        Some("versions") => print!("{}", versions::tables(&model)?),
         Some(word @ ("pages" | "check-pages")) => markdown::pages(&model, word == "pages")?,
         Some(file) => {
             let books = [quickfix::ORDER_ENTRY, quickfix::MARKET_DATA];

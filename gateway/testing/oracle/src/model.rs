@@ -57,11 +57,11 @@ pub(crate) struct Model {
 }
 
 /// Components by name.
-type Components = HashMap<String, Vec<Item>>;
+pub(crate) type Components = HashMap<String, Vec<Item>>;
 
 /// fefix's layout items, owned; its borrows do not outlive one call.
 #[derive(Clone)]
-enum Item {
+pub(crate) enum Item {
     Field { tag: u16, required: bool },
     Group { count: u16, required: bool, items: Vec<Item> },
     Component { name: String, required: bool },
@@ -70,14 +70,7 @@ enum Item {
 impl Model {
     pub(crate) fn fix44() -> anyhow::Result<Self> {
         let dictionary = Dictionary::fix44();
-        let mut components = Components::new();
-        for component in dictionary.iter_components() {
-            let items: Vec<_> = component.items().map(|item| own(&item)).collect();
-            if !items.is_empty() {
-                let twice = components.insert(component.name().to_owned(), items);
-                ensure!(twice.is_none(), "component {} is defined twice", component.name());
-            }
-        }
+        let components = components(&dictionary)?;
         let mut model = Self {
             fields: fields(&dictionary)?,
             groups: Vec::new(),
@@ -174,7 +167,19 @@ impl Model {
     }
 }
 
-fn own(item: &LayoutItem<'_>) -> Item {
+pub(crate) fn components(dictionary: &Dictionary) -> anyhow::Result<Components> {
+    let mut components = Components::new();
+    for component in dictionary.iter_components() {
+        let items: Vec<_> = component.items().map(|item| own(&item)).collect();
+        if !items.is_empty() {
+            let twice = components.insert(component.name().to_owned(), items);
+            ensure!(twice.is_none(), "component {} is defined twice", component.name());
+        }
+    }
+    Ok(components)
+}
+
+pub(crate) fn own(item: &LayoutItem<'_>) -> Item {
     let required = item.required();
     match item.kind() {
         LayoutItemKind::Field(field) => Item::Field { tag: field.tag().get(), required },

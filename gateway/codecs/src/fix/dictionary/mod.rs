@@ -158,6 +158,11 @@ pub struct Layout {
 }
 
 impl Layout {
+    /// Whether `tag` may stand on this level or in one of its groups.
+    pub(crate) fn has_anywhere(&self, tag: u16) -> bool {
+        self.fields.contains(tag) || self.groups.iter().any(|group| group.entry.has_anywhere(tag))
+    }
+
     /// The group `count_tag` starts on this level.
     #[inline]
     pub fn group(&self, count_tag: u16) -> Option<&'static Group> {
@@ -191,17 +196,9 @@ pub fn field(tag: u16) -> Option<&'static Field> {
     FIELDS.get(usize::from(tag)).filter(|field| field.kind != Kind::Undefined)
 }
 
-/// The name of a tag of FIX 4.4, or of another one that the venue reads.
-pub fn name(tag: u16) -> Option<&'static str> {
-    Some(match tag {
-        47 => "Rule80A",
-        1028 => "ManualOrderIndicator",
-        1107 => "TriggerPriceType",
-        1385 => "ContingencyType",
-        5018 => "PostOnlySlide",
-        5019 => "SelfTradePrevention",
-        _ => return NAMES.get(usize::from(tag)).copied().filter(|name| !name.is_empty()),
-    })
+/// The name of a tag of FIX 4.4.
+pub(super) fn name(tag: u16) -> Option<&'static str> {
+    NAMES.get(usize::from(tag)).copied().filter(|name| !name.is_empty())
 }
 
 /// The parts of a message, in their order.

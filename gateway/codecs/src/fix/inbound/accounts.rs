@@ -29,7 +29,11 @@ pub(super) fn positions(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
     slot.set(&j::AccountRequest {
         head: *m.head,
         request_id: r.text(tag::POS_REQ_ID),
-        account: r.text(tag::ACCOUNT),
+        account: if r.peek(tag::ACCOUNT).is_some() {
+            r.text(tag::ACCOUNT)
+        } else {
+            parties::account(r)
+        },
         part: part.into(),
     });
     let filter = of_instrument(r, m);

@@ -25,6 +25,8 @@ pub const TAG_SELF_TRADE: u16 = 5019;
 /// bid, for a seller. Later versions of FIX have this tag; FIX 4.4 has none for it.
 pub const TAG_TRIGGER_PRICE_TYPE: u16 = 1107;
 
+/// PegPriceType of FIX 5.0: 8, a trailing stop, has replaced ExecInst (18) a.
+pub const TAG_PEG_PRICE_TYPE: u16 = 1094;
 /// Rule80A, which OrderCapacity (528) has replaced.
 pub const TAG_RULE_80A: u16 = 47;
 
@@ -108,11 +110,16 @@ fn labels<'a>(r: &mut Reader<impl Source<'a>>) -> j::OrderDetails {
     let [list_id, secondary_cl_ord_id, link_id] =
         [tag::LIST_ID, tag::SECONDARY_CL_ORD_ID, tag::CL_ORD_LINK_ID]
             .map(|tag| r.get(tag).and_then(fill_text).unwrap_or([0; 36]));
+    let position_effect = r.letter(tag::POSITION_EFFECT);
+    let is_listed = b"\0OCRF".contains(&position_effect);
+    if !is_listed {
+        r.object(tag::POSITION_EFFECT, UnsupportedValue);
+    }
     j::OrderDetails {
         list_id,
         secondary_cl_ord_id,
         link_id,
-        position_effect: r.letter(tag::POSITION_EFFECT),
+        position_effect: if is_listed { position_effect } else { 0 },
         ..Message::ZERO
     }
 }
@@ -156,6 +163,11 @@ pub(super) fn instructions<'a>(
             _ => r.object(tag::EXEC_INST, UnsupportedValue),
         }
     }
+    match r.get(TAG_PEG_PRICE_TYPE) {
+        None => {}
+        Some(b"8") => further.note(Notation::TRAILING_INSTRUCTION),
+        Some(_) => r.object(TAG_PEG_PRICE_TYPE, UnsupportedValue),
+    }
     if slides.is_some() || values.is_some() && post_only == Conditions::EMPTY {
         further.state(Conditions::POST_ONLY_SLIDE);
     }
@@ -189,6 +201,14 @@ fn order_type<'a>(
         b'P' if further.details.notation.has(Notation::TRAILING_INSTRUCTION) => {
             further.note(Notation::PEGGED);
             if has_price { OrdType::StopLimit } else { OrdType::Stop }
+        }
+        // Market on close and limit on close of FIX 4.2.
+        letter @ (b'5' | b'B') => {
+            if !matches!(r.peek(tag::TIME_IN_FORCE), None | Some(b"0" | b"7")) {
+                r.object(tag::TIME_IN_FORCE, Conflict);
+            }
+            order.time_in_force = TimeInForce::AtTheClose.into();
+            if letter == b'5' { OrdType::Market } else { OrdType::Limit }
         }
         0 => return r.object(tag::ORD_TYPE, Missing),
         other => {

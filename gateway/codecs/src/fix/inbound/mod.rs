@@ -14,10 +14,12 @@ mod queries;
 mod quotes;
 mod reader;
 
-pub use attributes::{TAG_POST_ONLY_SLIDE, TAG_RULE_80A, TAG_SELF_TRADE, TAG_TRIGGER_PRICE_TYPE};
+pub use attributes::{
+    TAG_PEG_PRICE_TYPE, TAG_POST_ONLY_SLIDE, TAG_RULE_80A, TAG_SELF_TRADE, TAG_TRIGGER_PRICE_TYPE,
+};
 pub use lists::TAG_CONTINGENCY_TYPE;
 pub use parties::PARTY_ROLES;
-pub use queries::{TAG_MASS_CANCEL_ACCOUNT, TAG_MASS_CANCEL_SCOPE};
+pub use queries::{DAY_SESSION, TAG_MASS_CANCEL_ACCOUNT, TAG_MASS_CANCEL_SCOPE};
 pub(crate) use reader::NO_SYMBOL;
 
 use crate::command_slot::Slot;
@@ -31,7 +33,9 @@ use crate::fix::validate::check;
 use sbe_schemas::header::Message;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Boolean, BooleanCode, CommandFlags, CommandHead, RefTag, Route, Verdict};
+use sbe_schemas::types::{
+    Boolean, BooleanCode, CommandFlags, CommandHead, FixVersion, RefTag, Route, Verdict,
+};
 
 /// Cancel on disconnect, set at logon: `Y`, `L` (not after a Logout of the client) or `N`. A tag of
 /// the venue's own.
@@ -46,7 +50,8 @@ pub const TAG_DEAD_MAN_MS: u16 = 5023;
 pub const TAG_VENUE_TAGS: u16 = 5026;
 
 /// The venue's own tags that a client may send.
-const OWN_TAGS: [u16; 10] = [
+const OWN_TAGS: [u16; 11] = [
+    TAG_PEG_PRICE_TYPE,
     TAG_RULE_80A,
     TAG_CONTINGENCY_TYPE,
     TAG_TRIGGER_PRICE_TYPE,
@@ -290,7 +295,11 @@ fn own_tags_once(fields: &Fields<'_>) -> Result<(), Bad> {
     // Each order of a list has its own.
     let orders = fields.group(tag::NO_ORDERS);
     let twice = |&tag: &u16| match tag {
-        TAG_RULE_80A | TAG_TRIGGER_PRICE_TYPE | TAG_POST_ONLY_SLIDE | TAG_SELF_TRADE
+        TAG_PEG_PRICE_TYPE
+        | TAG_RULE_80A
+        | TAG_TRIGGER_PRICE_TYPE
+        | TAG_POST_ONLY_SLIDE
+        | TAG_SELF_TRADE
             if orders.count() > 0 =>
         {
             orders.into_iter().any(|order| order.comes_twice(tag))
@@ -352,7 +361,14 @@ fn translate(
             gap_fill: boolean(fields.get(tag::GAP_FILL_FLAG) == Some(b"Y")),
         }),
         msg_type::LOGOUT => slot.set(&j::Logout { head }),
-        msg_type::LOGON => logon(fields, head, slot)?,
+        msg_type::LOGON => {
+            logon(fields, head, slot)?;
+            if fields.version() != FixVersion::Fix44 {
+                Request { fields: *fields, kind, head: &head, directory }
+                    .needs_extensions(tag::BEGIN_STRING)?;
+                slot.extend(&j::LogonTerms { version: fields.version().into() });
+            }
+        }
         msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT => {
             let ref_seq_num = fields.get(tag::REF_SEQ_NUM).and_then(|v| parse_uint(v).ok());
             slot.set(&j::PeerReject { head, ref_seq_num: ref_seq_num.unwrap_or(0).into() });

@@ -12,6 +12,8 @@ use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{FieldFault, MassActionScopeCode, MassActionType, RequestKind};
 
+/// TradingSessionID (336) "day" of FIX 5.0: every instrument.
+pub const DAY_SESSION: &[u8] = b"1";
 /// Scope of a mass cancel: 1 session, 2 user, 3 account, 4 firm. A tag of the venue's own.
 pub const TAG_MASS_CANCEL_SCOPE: u16 = 5020;
 /// Account for scope 3; absent: the session's own. A tag of the venue's own, because FIX 4.4 has no
@@ -100,12 +102,13 @@ pub(super) fn instruments(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
     }
     let instrument = match kind {
         // Each instrument is a trading session of its own.
-        RequestKind::TradingSessionStatus => {
-            r.get(tag::TRADING_SESSION_ID).map(|id| match m.directory.instrument(id) {
+        RequestKind::TradingSessionStatus => r
+            .get(tag::TRADING_SESSION_ID)
+            .filter(|id| *id != DAY_SESSION)
+            .map(|id| match m.directory.instrument(id) {
                 0 => u32::MAX,
                 known => known,
-            })
-        }
+            }),
         _ => r
             .instrument_filter(m.directory)
             .filter(|_| r.peek(tag::SECURITY_LIST_REQUEST_TYPE) != Some(b"4")),

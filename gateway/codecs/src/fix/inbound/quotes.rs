@@ -11,7 +11,7 @@ use crate::fix::tables::{msg_type, tag};
 use FieldFault::{Missing, TooMany, Unknown, UnsupportedValue};
 use engine::collections::hash::mix_bytes;
 use engine::rules::orders::quotes::QUOTES_MAX;
-use sbe_schemas::header::{Message, text};
+use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
     Acknowledge, Conditions, Decimal8, Decimal8Null, FieldFault, Notation, Objection, RequestKind,
@@ -162,9 +162,10 @@ fn names_of(
     r: &mut Reader<Fields<'_>>,
     kind: RequestKind,
 ) -> Result<(u64, j::RequestDetails), Bad> {
-    let request_id: [u8; 36] = r.text(tag::QUOTE_ID);
+    let id = r.get(tag::QUOTE_ID).or((kind == RequestKind::QuoteCancel).then_some(b"NONE"));
+    let request_id: [u8; 36] =
+        id.and_then(fill_text).ok_or(reject(Reason::ValueIsIncorrect, tag::QUOTE_ID))?;
     let number = match text(&request_id) {
-        [] => return Err(reject(Reason::ValueIsIncorrect, tag::QUOTE_ID)),
         [b'0', ..] => None,
         digits => parse_uint(digits).ok(),
     };

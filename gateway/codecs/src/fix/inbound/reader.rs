@@ -18,6 +18,10 @@ pub(super) trait Source<'a>: Level<'a> {
     fn group(&self, count_tag: u16) -> Entries<'a>;
     /// Its tags of FIX 4.4.
     fn tags(&self) -> TagSet;
+    /// See [`Fields::unsupported`].
+    fn unsupported(&self) -> Option<u16> {
+        None
+    }
     /// Whether it certainly has no other tags than these.
     fn is_within(&self, tags: &TagSet) -> bool;
 }
@@ -29,6 +33,10 @@ impl<'a> Source<'a> for Fields<'a> {
 
     fn tags(&self) -> TagSet {
         *self.seen()
+    }
+
+    fn unsupported(&self) -> Option<u16> {
+        Fields::unsupported(self)
     }
 
     #[inline]
@@ -118,6 +126,7 @@ impl<'a, S: Source<'a>> Reader<S> {
 
     /// Judges what is left as a field of a message of this type. Returns the first objection.
     pub(super) fn finish(&mut self, msg_type: &[u8]) -> Option<Objection> {
+        self.adopt(self.source.unsupported().map(|tag| objection(tag, FieldFault::Unsupported)));
         let tags = self.source.tags();
         while self.objection.is_none()
             && let Some(tag) = tags.first_not_in(&self.consumed)

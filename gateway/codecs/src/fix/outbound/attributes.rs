@@ -1,11 +1,11 @@
 //! Attributes of an order that come from the details of its report, and the text of an objection.
 
 use crate::fix::decimal::Printed;
-use crate::fix::dictionary;
 use crate::fix::outbound::session::join;
 use crate::fix::outbound::texts;
 use crate::fix::tables::tag;
 use crate::fix::time::Precision;
+use crate::fix::versions::tag_name;
 use crate::fix::write::Writer;
 use sbe_schemas::journal::OrderDetails;
 use sbe_schemas::types::{Boolean, Conditions, Decimal8, FieldFault, Notation, Objection};
@@ -100,8 +100,7 @@ pub(super) fn reason(
     if fault.is_empty() {
         return w.text(text_tag, otherwise);
     }
-    let (name, number) =
-        (dictionary::name(tag.get()).unwrap_or("Tag"), Printed::uint(tag.get().into()));
+    let (name, number) = (tag_name(tag.get()).unwrap_or("Tag"), Printed::uint(tag.get().into()));
     let mut words = [0; 96];
     let length = join(&mut words, &[name.as_bytes(), b" (", number.as_bytes(), b") ", fault]);
     w.text(text_tag, words.get(..length).unwrap_or_default());

@@ -3,14 +3,14 @@
 use crate::fix::decimal::Printed;
 use crate::fix::inbound::NO_SYMBOL;
 use crate::fix::outbound::session::join;
-use crate::fix::outbound::texts;
+use crate::fix::outbound::{Context, texts};
 use crate::fix::tables::{msg_type, tag};
 use crate::fix::write::Writer;
 use engine::Event;
 use sbe_schemas::header::text;
 use sbe_schemas::journal::RequestDetails;
 use sbe_schemas::order_entry::InstrumentInfo;
-use sbe_schemas::types::{Boolean, Decimal8, OrdRejReason, Phase, RequestKind};
+use sbe_schemas::types::{Boolean, Decimal8, FixVersion, OrdRejReason, Phase, RequestKind};
 
 pub(super) fn msg_type_of(request: &RequestDetails) -> &'static [u8] {
     match request.kind.known() {
@@ -21,13 +21,8 @@ pub(super) fn msg_type_of(request: &RequestDetails) -> &'static [u8] {
     }
 }
 
-pub(super) fn answer(
-    w: &mut Writer<'_>,
-    m: &InstrumentInfo,
-    event: &Event,
-    request: &RequestDetails,
-) {
-    let is_found = m.instrument.get() != 0;
+pub(super) fn answer(w: &mut Writer<'_>, m: &InstrumentInfo, event: &Event, c: &Context<'_>) {
+    let (request, is_found) = (c.request(), m.instrument.get() != 0);
     let phase = m.phase.known().filter(|_| is_found);
     let symbol = [text(&m.symbol), text(&request.name)]
         .into_iter()
@@ -51,6 +46,10 @@ pub(super) fn answer(
             w.padded(tag::SECURITY_REQ_ID, &request.request_id);
             w.uint(tag::SECURITY_RESPONSE_ID, event.head.number.get());
             w.uint(tag::SECURITY_RESPONSE_TYPE, if is_found { 1 } else { 6 }); // Accepted; no match.
+            if c.version == FixVersion::Fix42 {
+                // TotalNumSecurities: FIX 4.2 has no SecurityList.
+                w.uint(tag::TOT_NO_RELATED_SYM, request.total.get().into());
+            }
             if is_found {
                 describe(w, symbol, text(&m.quote), steps);
             }

@@ -26,6 +26,7 @@ use crate::fix::inbound::{
 };
 use crate::fix::outbound::texts::{logout_text, reject_text};
 use crate::fix::tables::{msg_type, tag};
+use crate::fix::versions::{FixVersion, from_fix44};
 use crate::fix::write::{Full, Writer};
 use engine::Event;
 use sbe_schemas::header::{Message, fill_text, text};
@@ -75,6 +76,7 @@ struct Context<'a> {
     directory: &'a Directory,
     details: Option<&'a Event>,
     time: u64,
+    version: FixVersion,
 }
 
 impl<'a> Context<'a> {
@@ -93,7 +95,7 @@ impl<'a> Context<'a> {
     }
 }
 
-/// As [`message_with_details`], for a report that has none.
+/// As [`message_in`], in FIX 4.4 and for a report without details.
 ///
 /// # Errors
 /// [`Full`]: `buffer` is smaller than [`MESSAGE_BYTES_MAX`].
@@ -103,34 +105,60 @@ pub fn message<'b>(
     directory: &Directory,
     buffer: &'b mut [u8],
 ) -> Result<Option<&'b [u8]>, Full> {
-    message_with_details(event, None, envelope, directory, buffer)
+    message_in(FixVersion::Fix44, (event, None), envelope, directory, buffer)
 }
 
-/// Writes a report into `buffer` and returns its bytes; `Ok(None)`: FIX clients do not get it.
+/// Writes a report with its details into `buffer`; `Ok(None)`: FIX clients do not get it.
 ///
 /// # Errors
 /// [`Full`]: `buffer` is smaller than [`MESSAGE_BYTES_MAX`].
-pub fn message_with_details<'b>(
-    event: &Event,
-    details: Option<&Event>,
+#[inline]
+pub fn message_in<'b>(
+    version: FixVersion,
+    (event, details): (&Event, Option<&Event>),
     envelope: &Envelope<'_>,
     directory: &Directory,
     buffer: &'b mut [u8],
 ) -> Result<Option<&'b [u8]>, Full> {
-    let context = Context { directory, details, time: event.head.time.get() };
-    let Some(kind) = msg_type_of(event, &context) else { return Ok(None) };
+    let context = Context { directory, details, time: event.head.time.get(), version };
+    if version == FixVersion::Fix44 {
+        write(event, &context, envelope, buffer)
+    } else {
+        translate(event, &context, envelope, buffer)
+    }
+}
+
+#[inline(never)]
+fn translate<'b>(
+    event: &Event,
+    context: &Context<'_>,
+    envelope: &Envelope<'_>,
+    buffer: &'b mut [u8],
+) -> Result<Option<&'b [u8]>, Full> {
+    write(event, context, envelope, &mut [0; MESSAGE_BYTES_MAX])?
+        .map(|message| from_fix44(context.version, message, buffer))
+        .transpose()
+}
+
+fn write<'b>(
+    event: &Event,
+    context: &Context<'_>,
+    envelope: &Envelope<'_>,
+    buffer: &'b mut [u8],
+) -> Result<Option<&'b [u8]>, Full> {
+    let Some(kind) = msg_type_of(event, context) else { return Ok(None) };
     let order = reports::order_echo(event);
     let copy_of = order.as_ref().and_then(|order| order.copy_of);
-    let mut w = begin(event, kind, copy_of, envelope, directory, buffer);
+    let mut w = begin(event, kind, copy_of, envelope, context.directory, buffer);
     if event.template().0 == oe::SCHEMA_ID {
-        reports::report(&mut w, event, order.as_ref(), &context);
+        reports::report(&mut w, event, order.as_ref(), context);
     } else if let Some(status) = event.get() {
-        lists::status(&mut w, status, &context);
+        lists::status(&mut w, status, context);
     } else {
         session_message(&mut w, event);
     }
     if envelope.venue_tags {
-        venue_tags(&mut w, event, &context);
+        venue_tags(&mut w, event, context);
     }
     w.finish().map(Some)
 }

@@ -73,7 +73,7 @@ pub(super) fn report(
     } else if let Some(m) = event.get::<oe::QuoteAck>() {
         return quotes::acknowledgement(w, m, c);
     } else if let Some(m) = event.get::<oe::InstrumentInfo>() {
-        return instruments::answer(w, m, event, c.request());
+        return instruments::answer(w, m, event, c);
     }
     if let Some(order) = order {
         parties(w, order);

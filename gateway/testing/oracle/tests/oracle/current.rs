@@ -25,6 +25,7 @@ fn check(what: &str, committed: &str) {
 #[test]
 fn the_committed_tables_are_current() {
     check("tables", "gateway/codecs/src/fix/dictionary/tables.rs");
+    check("versions", "gateway/codecs/src/fix/versions/tables.rs");
 }
 
 #[test]

@@ -1,0 +1,121 @@
+//! Open, high, low, average price and volume of the trading day.
+//!
+//! They are read from the feed history, so they cover the whole day after a restart or a failover.
+//! The history is read only while a client wants them, and lags the books by a few milliseconds.
+
+use crate::fix_market_data::books::Books;
+use codecs::trading_day::TradingDay;
+use marketdata::views::daily::{Daily, Traded};
+use sbe_schemas::header::Message;
+use sbe_schemas::market_data::TradeBust;
+use std::collections::HashMap;
+use std::path::Path;
+use storage::derived::feed_history::{HistoryError, HistoryReader, Limit};
+use sys::RealDisk;
+
+/// MDEntryType (269) of each of the [`Figures`].
+pub(super) const ENTRY_TYPES: [u8; 5] = *b"4789B";
+/// Open, high, low, average price, volume; `None`: there is none.
+pub(super) type Figures = [Option<i128>; 5];
+
+const PIECE: Limit = Limit { messages: 4096, bytes: usize::MAX };
+/// Pause at the end of the history.
+const POLL_NS: u64 = 20_000_000;
+
+#[derive(Default)]
+pub(super) struct Statistics {
+    pub(super) trading_day: TradingDay,
+    reader: Option<HistoryReader>,
+    days: HashMap<u32, Daily>,
+    day_end: u64,
+    /// Sequence of the next message; `None`: a part of the day cannot be read.
+    next: Option<u64>,
+    /// When to read again; 0: the books have no figures.
+    due: u64,
+}
+
+impl Statistics {
+    pub(super) fn open(&mut self, data: &Path) {
+        self.reader = Some(HistoryReader::open(RealDisk, data));
+    }
+
+    /// Reads a piece of the history. At its end, passes the figures to `books`.
+    pub(super) fn turn(&mut self, now: u64, is_wanted: bool, books: &mut Books) -> usize {
+        if !is_wanted && std::mem::take(&mut self.due) != 0 {
+            books.set_figures(|_| None);
+        }
+        if !is_wanted || now < self.due {
+            return 0;
+        }
+        let read = self.read(now).unwrap_or_else(|error| {
+            tracing::warn!(
+                "market data: FIX has no statistics until the next trading day: {error}"
+            );
+            (self.next, self.days) = Default::default();
+            0
+        });
+        if read < PIECE.messages {
+            self.due = now + POLL_NS;
+            books.set_figures(|number| Some(self.days.get(&number).map_or([None; 5], figures)));
+        }
+        read as usize
+    }
+
+    fn read(&mut self, now: u64) -> Result<u64, HistoryError> {
+        let Some(reader) = &mut self.reader else { return Ok(0) };
+        let began = self.trading_day.begun(now);
+        if now >= self.day_end {
+            self.day_end = self.trading_day.end_after(now);
+            self.days.clear();
+            self.next = Some(shortly_before(reader, began)?);
+        }
+        let Some(next) = &mut self.next else { return Ok(0) };
+        let read = reader.read(*next, PIECE, |stored| {
+            if let Some(trade) = Traded::in_message(stored.message).filter(|_| stored.time >= began)
+            {
+                self.days.entry(trade.instrument).or_default().take_until(
+                    &trade,
+                    stored.time,
+                    |time| self.trading_day.end_after(time),
+                );
+            } else if let Ok((bust, ..)) = TradeBust::decode(stored.message)
+                && bust.trade_time.get() >= began
+                && let Some(day) = self.days.get_mut(&bust.instrument.get())
+            {
+                day.take_back(bust);
+            }
+        })?;
+        *next += read;
+        Ok(read)
+    }
+}
+
+/// The last message before `time`, or the very first one.
+fn shortly_before(reader: &mut HistoryReader, time: u64) -> Result<u64, HistoryError> {
+    let mut found = reader.first_seq()?.unwrap_or(1);
+    let mut is_before = |seq| {
+        let mut is_before = false;
+        reader
+            .read(seq, Limit { messages: 1, ..PIECE }, |stored| is_before = stored.time < time)
+            .map(|_| is_before)
+    };
+    if found > 1 && !is_before(found)? {
+        return Err(HistoryError::Missing { from: 1, to: found - 1 });
+    }
+    for step in (0..40).rev().map(|bit| 1 << bit) {
+        if is_before(found + step)? {
+            found += step;
+        }
+    }
+    Ok(found)
+}
+
+fn figures(day: &Daily) -> Figures {
+    [
+        Some(day.open.into()),
+        Some(day.high.into()),
+        Some(day.low.into()),
+        day.vwap().map(i128::from),
+        Some(day.volume),
+    ]
+}

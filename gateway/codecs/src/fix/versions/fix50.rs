@@ -1,0 +1,89 @@
+//! What FIXT.1.1 and FIX 5.0 SP2 express in another way.
+
+use super::inbound::Foreign;
+use super::outbound::Level;
+use super::{SP2, TAG_DEFAULT_APPL_VER_ID, TAG_DISPLAY_QTY};
+use crate::fix::inbound::TAG_PEG_PRICE_TYPE;
+use crate::fix::outbound::instruments::phase_name;
+use crate::fix::outbound::texts::restated;
+use crate::fix::tables::{msg_type, tag};
+use sbe_schemas::types::{Phase, RestateCause};
+
+const TAG_MIN_PRICE_INCREMENT: u16 = 969;
+const TAG_AGGRESSOR_INDICATOR: u16 = 1057;
+const TAG_MASS_ACTION_REPORT_ID: u16 = 1369;
+/// TradingSessionSubID (625).
+const PHASES: [(Phase, &[u8]); 7] = [
+    (Phase::PreOpen, b"1"),
+    (Phase::OpeningAuction, b"2"),
+    (Phase::Continuous, b"3"),
+    (Phase::ClosingAuction, b"4"),
+    (Phase::Closed, b"5"),
+    (Phase::VolatilityAuction, b"6"),
+    (Phase::Halted, b"7"),
+];
+
+pub(super) fn foreign(tag: u16, value: &[u8]) -> Foreign {
+    match (tag, value) {
+        (TAG_DISPLAY_QTY, _) => Foreign::Becomes(tag::MAX_FLOOR),
+        (1102, _) => Foreign::Becomes(tag::STOP_PX), // TriggerPrice.
+        // DisplayWhen, DisplayMethod, TriggerType and TriggerAction, as the venue works anyway.
+        (1083, b"2") | (1084 | 1101, b"1") | (1100, b"4")
+        // Parties that name the sender of a request, and regulatory timestamps and notes.
+        | (447 | 448 | 452 | 453 | 523 | 802 | 803 | 768..=771 | 1029..=1035, _)
+        // Extension packs, custom versions and SessionStatus.
+        | (1129..=1131 | 1156 | 1406..=1410, _) => Foreign::Harmless,
+        _ => Foreign::Unsupported,
+    }
+}
+
+pub(super) fn edit(kind: &[u8], m: &mut Level<'_>) {
+    match kind {
+        msg_type::LOGON => m.set(TAG_DEFAULT_APPL_VER_ID, SP2),
+        msg_type::EXECUTION_REPORT => execution_report(m),
+        msg_type::ORDER_MASS_CANCEL_REPORT => {
+            m.set(TAG_MASS_ACTION_REPORT_ID, m.get(tag::ORDER_ID))
+        }
+        msg_type::SECURITY_LIST | msg_type::SECURITY_DEFINITION => {
+            let first = m.get(tag::TEXT).split(|byte| *byte == b' ').next();
+            m.set(
+                TAG_MIN_PRICE_INCREMENT,
+                first.and_then(|word| word.strip_prefix(b"tick=")).unwrap_or_default(),
+            );
+        }
+        msg_type::SECURITY_STATUS => phase(m),
+        msg_type::TRADING_SESSION_STATUS => {
+            m.set(tag::SYMBOL, m.get(tag::TRADING_SESSION_ID));
+            m.set(tag::TRADING_SESSION_ID, b"1"); // Day.
+            phase(m);
+        }
+        _ => {}
+    }
+}
+
+fn execution_report(m: &mut Level<'_>) {
+    m.set(TAG_DISPLAY_QTY, m.get(tag::MAX_FLOOR));
+    m.set(tag::TRD_MATCH_ID, m.get(tag::SECONDARY_EXEC_ID));
+    m.set(
+        TAG_AGGRESSOR_INDICATOR,
+        match m.get(tag::LAST_LIQUIDITY_IND) {
+            b"1" => b"N",
+            b"2" => b"Y",
+            _ => b"",
+        },
+    );
+    if !m.get(tag::PEG_OFFSET_VALUE).is_empty() {
+        m.set(TAG_PEG_PRICE_TYPE, b"8"); // Trailing stop.
+    }
+    if m.get(tag::TEXT) == restated(RestateCause::Triggered) {
+        m.set(tag::EXEC_TYPE, b"L");
+        m.set(tag::EXEC_RESTATEMENT_REASON, b"");
+    }
+}
+
+fn phase(m: &mut Level<'_>) {
+    let code = PHASES
+        .iter()
+        .find(|(phase, _)| phase_name(Some(*phase)) == m.get(tag::TRADING_SESSION_SUB_ID));
+    m.set(tag::TRADING_SESSION_SUB_ID, code.map_or(b"", |(_, code)| code));
+}
