@@ -174,7 +174,7 @@ impl Rig {
         rig
     }
 
-    /// Applies a batch of one command and returns its events.
+    /// Applies a batch of one command and returns its events, without details.
     pub(crate) fn send<M: Message>(&mut self, message: &M) -> Vec<Event> {
         self.send_slot(&slot_of(message))
     }
@@ -185,6 +185,7 @@ impl Rig {
         apply(&mut self.engine, self.now, slot, &mut events);
         self.watch.see(&events);
         self.watch.check(&self.engine);
+        events.retain(|event| !event.is_details());
         events
     }
 

@@ -21,6 +21,8 @@ pub(crate) fn follows_a_summary(event: &Event) -> bool {
 
 #[derive(Default)]
 pub(crate) struct Watch {
+    /// Session and number of the last event, if it has details.
+    details: Option<(u32, u64)>,
     feed_seq: u64,
     exec_id: u64,
     time: u64,
@@ -72,7 +74,16 @@ impl Watch {
         for event in events {
             assert!(event.head.time.get() >= self.time, "time runs backwards");
             self.time = event.head.time.get();
+            let place = Some((event.head.session.get(), event.head.number.get()));
+            let details =
+                std::mem::replace(&mut self.details, place.filter(|_| event.is_details()));
+            assert_eq!(
+                details,
+                place.filter(|_| event.has_details()),
+                "details precede their report"
+            );
             match event.kind().unwrap() {
+                EventKind::Control if event.is_details() => {}
                 EventKind::Report => self.see_report(event),
                 EventKind::Market => self.see_market(event),
                 EventKind::Control => assert_eq!(event.head.number.get(), 0),

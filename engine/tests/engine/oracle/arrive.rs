@@ -31,6 +31,9 @@ impl Oracle {
         if order.has(Conditions::POST_ONLY) || order.has(Conditions::POST_ONLY_SLIDE) {
             return self.rest(slot);
         }
+        if order.unspent > 0 && order.time_in_force == TimeInForce::FillOrKill {
+            return self.end(slot, CancelCause::FillOrKill);
+        }
         if !self.asks_for_enough(slot, anchor) {
             return;
         }
@@ -41,7 +44,8 @@ impl Oracle {
             if self.order(slot).open() == 0 {
                 return self.forget(slot, OrdStatus::Filled);
             }
-            let Some(maker) = self.next_maker(slot) else {
+            let Some(maker) = self.next_maker(slot).filter(|_| self.order(slot).tradable() > 0)
+            else {
                 return self.rest_or_cancel(slot, CancelCause::ImmediateOrCancel);
             };
             let (price, class) = (self.order(maker).limit, self.order(maker).class());
@@ -141,7 +145,8 @@ impl Oracle {
             (Some(best), Side::Buy) => price > best,
             (Some(best), Side::Sell) => price < best,
         };
-        let fits = |o: &Order| better(o.limit) && order.takes(o.limit) && o.open() <= order.open();
+        let fits =
+            |o: &Order| better(o.limit) && order.takes(o.limit) && o.open() <= order.tradable();
         let whole = whole.filter(|slot| fits(self.order(*slot)));
         whole.or(best.filter(|slot| order.takes(self.order(*slot).limit)))
     }
@@ -176,7 +181,7 @@ impl Oracle {
         let mut stood = self.trading_queue(at, side);
         stood.retain(|o| self.order(*o).limit == price && self.order(*o).class() == Class::Shown);
         let ages: Vec<u64> = stood.iter().map(|o| self.order(*o).age).collect();
-        let (q, l) = (self.order(slot).open(), self.open_at(&stood));
+        let (q, l) = (self.order(slot).tradable(), self.open_at(&stood));
         if q >= l {
             return true;
         }
@@ -190,7 +195,7 @@ impl Oracle {
             self.next_match(slot, stood[0], top);
         }
         let Some(order) = self.orders.get(&slot) else { return true };
-        let (q, l) = (order.open(), self.open_at(&stood));
+        let (q, l) = (order.tradable(), self.open_at(&stood));
         for (maker, age) in stood.into_iter().zip(ages) {
             // The order has ended, or its shown part has traded and the next part is at the back.
             let Some(part) = self.orders.get(&maker).filter(|o| o.age == age).map(|o| o.part)
@@ -198,7 +203,9 @@ impl Oracle {
                 continue;
             };
             let share = (i128::from(part) * i128::from(q) / i128::from(l)) as i64;
-            if share > 0 && share >= minimum && self.orders.get(&slot).is_some_and(|o| o.open() > 0)
+            if share > 0
+                && share >= minimum
+                && self.orders.get(&slot).is_some_and(|o| o.tradable() > 0)
             {
                 self.next_match(slot, maker, share);
             }
@@ -220,7 +227,7 @@ impl Oracle {
         if mode != SelfTrade::Allow && self.is_own(self.order(slot), self.order(maker)) {
             return self.prevent(slot, maker, mode);
         }
-        let lots = lots.min(self.order(maker).part).min(self.order(slot).open());
+        let lots = lots.min(self.order(maker).part).min(self.order(slot).tradable());
         let price = self.order(maker).limit;
         let at = self.order(maker).instrument;
         let aggressor = self.order(slot).side.code();
@@ -314,7 +321,7 @@ impl Oracle {
             self.end(slot, cause);
         }
         if mode == SelfTrade::Decrement {
-            let lots = self.order(slot).open().min(self.order(maker).open());
+            let lots = self.order(slot).tradable().min(self.order(maker).open());
             self.decrement(maker, lots);
             self.decrement(slot, lots);
         }

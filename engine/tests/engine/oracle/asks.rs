@@ -341,12 +341,13 @@ impl Generator {
         }
     }
 
-    /// Makes one field invalid.
+    /// Makes one field invalid, or changes a term that only some orders may change.
     fn spoil_replace(&mut self, order: &Order, c: &mut j::ReplaceOrder) {
         let (tick, lot) = STEPS[order.instrument];
         let odd = |random: i64| Decimal8Null::new(Some(random));
-        match self.random.next() % 7 {
-            0 => c.time_in_force = TimeInForce::ImmediateOrCancel.into(),
+        match self.random.next() % 10 {
+            0 | 7 | 8 => c.time_in_force = self.random.pick(&TimeInForce::ALL).into(),
+            9 => (c.ord_type, c.price) = (OrdType::Market.into(), Decimal8Null::NULL),
             1 if has_price(order.ord_type) => {
                 let all = [odd(0), odd(tick / 2), odd((PRICE_MAX + 1) * tick), Decimal8Null::NULL];
                 c.price = self.random.pick(&all);

@@ -119,7 +119,9 @@ impl Oracle {
         c: &j::NewOrder,
         is_exit: bool,
     ) -> Result<Order, No> {
-        if self.is_used(session, Text(c.cl_ord_id)) || self.may_be_a_repeat(session, &c.head) {
+        if self.is_used(session, Text(c.cl_ord_id))
+            || self.may_be_a_repeat(session, &c.head, Text(c.cl_ord_id))
+        {
             return Err(No::DuplicateOrder);
         }
         let at = self.instrument_at(c.instrument.get()).ok_or(No::UnknownSymbol)?;
@@ -157,10 +159,10 @@ impl Oracle {
         }
         let reference = distance.and(i.last_trade).unwrap_or(0);
         let by_amount = c.conditions.has(Conditions::BY_AMOUNT);
-        let mut spent = None;
+        let (mut spent, mut unspent) = (None, 0);
         let (lots, display, min) = if by_amount {
-            let (lots, amount) = self.lots_for(&words, c)?;
-            spent = Some(amount);
+            let (lots, amount, rest) = self.lots_for(&words, c)?;
+            (spent, unspent) = (Some(amount), rest);
             (lots, None, None)
         } else {
             check_quantities(i, c)?
@@ -216,7 +218,8 @@ impl Oracle {
             stop,
             distance,
             reference,
-            lots,
+            lots: lots + unspent,
+            unspent,
             display,
             min,
             ..self.blank_order(session, account, &words, c)
@@ -225,7 +228,7 @@ impl Oracle {
 
     /// §7: the farthest price that a market order to buy can reach in the current book, if all
     /// sellers of its firm are in its way; 0: it cannot trade.
-    fn farthest(&self, account: usize, at: usize, limit: i64, lots: i64) -> i64 {
+    pub(super) fn farthest(&self, account: usize, at: usize, limit: i64, lots: i64) -> i64 {
         let i = &self.instruments[at];
         let wanted = lots + self.own_sellers(account, at);
         let (mut open, mut farthest) = (0, 0);
@@ -263,7 +266,7 @@ impl Oracle {
     }
 
     /// §1: what an amount of money buys or must be sold for it now, and its price in ticks × lots.
-    fn lots_for(&self, w: &Words, c: &j::NewOrder) -> Result<(i64, i64), No> {
+    fn lots_for(&self, w: &Words, c: &j::NewOrder) -> Result<(i64, i64, i64), No> {
         let i = &self.instruments[w.at];
         let is_alone = w.conditions == Conditions::EMPTY
             && c.display_qty.get().is_none()
@@ -282,6 +285,7 @@ impl Oracle {
         let all =
             i128::from(c.order_qty.get()) * 100_000_000 / i128::from(i.tick) / i128::from(i.lot);
         let (mut left, mut lots, mut prices) = (all, 0, std::collections::BTreeSet::new());
+        let mut unspent = 0;
         for slot in self.trading_queue(w.at, opposite(w.side)) {
             let maker = self.order(slot);
             let price = maker.limit;
@@ -296,6 +300,7 @@ impl Oracle {
             let here = i128::from(maker.open()).min(left / i128::from(price));
             lots += here as i64;
             left -= here * i128::from(price);
+            unspent = i64::from(left >= i128::from(price));
             if here < i128::from(maker.open()) {
                 break;
             }
@@ -303,10 +308,10 @@ impl Oracle {
         if lots <= 0 {
             return Err(No::IncorrectQuantity);
         }
-        if lots * i.lot > i.quantity_max {
+        if (lots + unspent) * i.lot > i.quantity_max {
             return Err(No::OrderExceedsLimit);
         }
-        Ok((lots, (all - left) as i64))
+        Ok((lots, (all - left) as i64, unspent))
     }
 
     /// A new order without its prices and quantities.
@@ -329,6 +334,8 @@ impl Oracle {
             triggered: false,
             lots: 0,
             filled: 0,
+            unspent: 0,
+            is_quote: false,
             display: None,
             min: None,
             expires: c.expire_time.get(),

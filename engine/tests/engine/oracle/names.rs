@@ -12,6 +12,8 @@ pub(crate) enum Ending {
     Order { id: u64, status: OrdStatus },
     /// This order had it before a replace, or was cancelled by a request with it.
     Used { order: u64 },
+    /// A replace of this order was rejected under it. It can be used again.
+    Rejected { order: u64 },
 }
 
 /// A ClOrdID that belongs to no open order.
@@ -46,18 +48,44 @@ impl Oracle {
     pub(crate) fn is_used(&self, session: usize, name: Name) -> bool {
         self.named(session, name).is_some()
             || self.finished(session, name).is_some_and(|used| used.day == self.day)
+                && !self.is_rejected(session, name)
+    }
+
+    pub(crate) fn is_rejected(&self, session: usize, name: Name) -> bool {
+        self.named(session, name).is_none()
+            && self
+                .finished(session, name)
+                .is_some_and(|used| matches!(used.ending, Ending::Rejected { .. }))
+    }
+
+    /// Whether an accepted request is known under this name.
+    pub(crate) fn was_accepted(&self, session: usize, name: Name) -> bool {
+        (self.named(session, name).is_some() || self.finished(session, name).is_some())
+            && !self.is_rejected(session, name)
+    }
+
+    /// The last ClOrdID of an order.
+    pub(crate) fn name_of(&self, session: usize, target: Target) -> Option<Name> {
+        match target {
+            Target::Open(slot) => Some(self.order(slot).name),
+            Target::Finished { id, status } => self.sessions[session]
+                .finished
+                .iter()
+                .find(|used| used.ending == Ending::Order { id, status })
+                .map(|used| used.name),
+            Target::Unknown => None,
+        }
     }
 
     /// An unknown name of a PossResend may have been used and forgotten.
-    pub(crate) fn may_be_a_repeat(&self, session: usize, head: &CommandHead) -> bool {
+    pub(crate) fn may_be_a_repeat(&self, session: usize, head: &CommandHead, name: Name) -> bool {
         let is_full = self.sessions[session].finished.len() >= self.finished_kept;
-        head.flags.has(CommandFlags::POSS_RESEND) && is_full
+        head.flags.has(CommandFlags::POSS_RESEND) && is_full && !self.is_rejected(session, name)
     }
 
     /// A PossResend of a known name is answered with the state of its order, and does nothing.
     pub(crate) fn is_answered(&mut self, session: usize, head: &CommandHead, name: Name) -> bool {
-        let is_known =
-            self.named(session, name).is_some() || self.finished(session, name).is_some();
+        let is_known = self.was_accepted(session, name);
         let is_again = head.flags.has(CommandFlags::POSS_RESEND) && is_known;
         if is_again {
             self.tell_status(session, name, self.target(session, 0, name), true);
@@ -74,18 +102,25 @@ impl Oracle {
         }
     }
 
-    /// Finds an order by OrderID if the client names an open one, by any of its ClOrdIDs otherwise.
+    /// Finds an order by OrderID if the client names a known one, by any of its ClOrdIDs otherwise.
     pub(crate) fn target(&self, session: usize, order_id: u64, name: Name) -> Target {
         if let Some(order) = self.orders.values().find(|o| o.id == order_id) {
             let mine = order.session == session;
             return if mine { Target::Open(order.slot()) } else { Target::Unknown };
+        }
+        if let ended @ Target::Finished { .. } =
+            self.order_of_earlier_name(session, order_id, order_id)
+        {
+            return ended;
         }
         if let Some(slot) = self.named(session, name) {
             return if order_id == 0 { Target::Open(slot) } else { Target::Unknown };
         }
         match self.finished(session, name).map(|used| used.ending) {
             Some(Ending::Order { id, status }) => Target::Finished { id, status },
-            Some(Ending::Used { order }) => self.order_of_earlier_name(session, order_id, order),
+            Some(Ending::Used { order } | Ending::Rejected { order }) => {
+                self.order_of_earlier_name(session, order_id, order)
+            }
             None => Target::Unknown,
         }
     }

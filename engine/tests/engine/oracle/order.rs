@@ -52,6 +52,9 @@ pub(crate) struct Order {
     /// OrderQty (38).
     pub(crate) lots: i64,
     pub(crate) filled: i64,
+    /// 1: its last lot stands for an amount that the book cannot take, and never trades.
+    pub(crate) unspent: i64,
+    pub(crate) is_quote: bool,
     pub(crate) display: Option<i64>,
     /// MinQty, until it has been checked.
     pub(crate) min: Option<i64>,
@@ -80,6 +83,10 @@ pub(crate) struct Order {
 impl Order {
     pub(crate) fn slot(&self) -> u32 {
         self.id as u32
+    }
+
+    pub(crate) fn tradable(&self) -> i64 {
+        self.open() - self.unspent
     }
 
     pub(crate) fn open(&self) -> i64 {

@@ -160,7 +160,7 @@ impl Oracle {
             }
             Ok(order) => order,
         };
-        let slot = self.take(order);
+        let slot = self.take(super::order::Order { is_quote: true, ..order });
         let order_id = self.order(slot).id;
         self.quotes.insert((session, instrument, side.code()), order_id);
         SideSet { order_id, reason: None, withdrawn, arrives: Some(slot) }

@@ -2,7 +2,7 @@
 
 use super::Oracle;
 use super::names::{Ending, Target};
-use super::order::{Order, Place, has_price, is_stop};
+use super::order::{Order, Place, has_price, is_stop, opposite};
 use super::permissions::{Asked, Denied};
 use super::risk::{Ask, Risk};
 use super::told::{Name, Text, Told};
@@ -10,7 +10,8 @@ use super::venue::Instrument;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::CxlRejReason as No;
 use sbe_schemas::types::{
-    Boolean, CancelCause, CxlRejResponseTo, OrdStatus, OrdType, Phase, SideCode,
+    Boolean, CancelCause, Conditions, CxlRejResponseTo, OrdStatus, OrdType, Phase, Side, SideCode,
+    TimeInForce,
 };
 
 /// The fields that a cancel and a replace have in common.
@@ -33,6 +34,8 @@ pub(crate) struct Terms {
     pub(crate) lots: i64,
     display: Option<i64>,
     pub(crate) loses_place: bool,
+    /// Type, time in force and ExpireTime; `None`: they stay.
+    kind: Option<(OrdType, TimeInForce, u64)>,
 }
 
 impl Oracle {
@@ -45,7 +48,7 @@ impl Oracle {
         }
         let change = Change {
             session,
-            may_be_a_repeat: self.may_be_a_repeat(session, &c.head),
+            may_be_a_repeat: self.may_be_a_repeat(session, &c.head, name),
             name,
             orig,
             target: self.target(session, c.order_id.get(), orig),
@@ -71,7 +74,7 @@ impl Oracle {
         }
         let change = Change {
             session,
-            may_be_a_repeat: self.may_be_a_repeat(session, &c.head),
+            may_be_a_repeat: self.may_be_a_repeat(session, &c.head, name),
             name,
             orig,
             target: self.target(session, c.order_id.get(), orig),
@@ -89,7 +92,10 @@ impl Oracle {
     pub(crate) fn on_order_status(&mut self, c: &j::OrderStatusRequest) {
         let session = c.head.session.get() as usize - 1;
         let name = Text(c.cl_ord_id);
-        self.tell_status(session, name, self.target(session, c.order_id.get(), name), false);
+        let known = if self.is_rejected(session, name) { Text([0; 36]) } else { name };
+        let target = self.target(session, c.order_id.get(), known);
+        let name = self.name_of(session, target).filter(|_| known == Text([0; 36])).unwrap_or(name);
+        self.tell_status(session, name, target, false);
     }
 
     pub(crate) fn tell_status(&mut self, session: usize, name: Name, of: Target, again: bool) {
@@ -141,11 +147,20 @@ impl Oracle {
             session: change.session as u32 + 1,
             order_id,
             cl_ord_id: change.name,
-            orig: change.orig,
+            orig: self
+                .name_of(change.session, change.target)
+                .filter(|_| !self.was_accepted(change.session, change.orig))
+                .unwrap_or(change.orig),
             status,
             response_to: change.response_to,
             reason,
         });
+        if change.response_to == CxlRejResponseTo::Replace
+            && matches!(change.target, Target::Open(_))
+            && !self.is_used(change.session, change.name)
+        {
+            self.use_up(change.session, change.name, Ending::Rejected { order: order_id });
+        }
     }
 
     /// The generator asks this, so that books move.
@@ -154,7 +169,8 @@ impl Oracle {
     }
 
     pub(crate) fn check_replace(&self, slot: u32, c: &j::ReplaceOrder) -> Result<Terms, No> {
-        let order = self.order(slot);
+        let order = &self.with_new_terms(slot, c).ok_or(No::NotChangeable)?;
+        let kind = (order.ord_type, order.time_in_force, order.expires);
         let i = &self.instruments[order.instrument];
         if !is_changeable(order, i, c) {
             return Err(No::NotChangeable);
@@ -185,7 +201,7 @@ impl Oracle {
             // The new OrderQty is already filled, so the order ends and its other new terms do not
             // matter.
             let Order { limit, stop, filled: lots, display, .. } = *order;
-            return Ok(Terms { limit, stop, lots, display, loses_place: true });
+            return Ok(Terms { limit, stop, lots, display, loses_place: true, kind: None });
         }
         let display = check_display_qty(i, c, lots)?;
         let other_display = order.depends.other.and_then(|id| self.order(id as u32).display);
@@ -210,21 +226,38 @@ impl Oracle {
                 return Err(No::PriceThroughCollar);
             }
         }
-        let limit = price.unwrap_or_else(|| i.protected(order.side, stop));
+        let (is_market, best) =
+            (order.ord_type == OrdType::Market, self.best(order.instrument, opposite(order.side)));
+        let mut limit =
+            price.unwrap_or_else(|| i.protected(order.side, if is_market { best } else { stop }));
+        if is_market && order.side == Side::Buy {
+            limit =
+                Some(self.farthest(order.account, order.instrument, limit, lots - order.filled))
+                    .filter(|price| *price != 0)
+                    .unwrap_or(order.limit);
+        }
         let kept_price = price.is_none_or(|price| price == order.limit);
         let same = kept_price && display == order.display && stop == order.stop;
-        let loses_place = waits || is_exit || !same || lots > order.lots || i.replace_loses_place;
+        let loses_place = self.order(slot).may_rest() && !order.may_rest()
+            || waits
+            || is_exit
+            || !same
+            || lots > order.lots
+            || i.replace_loses_place;
         let limit = if loses_place {
             self.behind(order.instrument, order.side, order.conditions, limit)
                 .ok_or(No::PostOnlyWouldTrade)?
         } else {
             limit
         };
-        if i.is_too_small(if price.is_some() { limit } else { stop.unwrap_or(0) }, lots) {
+        if i.is_too_small(
+            if price.is_some() { limit } else { stop.or(best).unwrap_or(order.limit) },
+            lots,
+        ) {
             return Err(No::NotionalTooSmall);
         }
         if is_exit {
-            return Ok(Terms { limit, stop, lots, display, loses_place });
+            return Ok(Terms { limit, stop, lots, display, loses_place, kind: Some(kind) });
         }
         let other = order.depends.other.map(|other| self.order(other as u32).limit);
         let ask = Ask {
@@ -236,7 +269,43 @@ impl Oracle {
             instead_of: Some(slot),
         };
         self.check_risk(ask).map_err(reason)?;
-        Ok(Terms { limit, stop, lots, display, loses_place })
+        Ok(Terms { limit, stop, lots, display, loses_place, kind: Some(kind) })
+    }
+
+    /// The order with the type and time in force of a replace, if it may have them.
+    fn with_new_terms(&self, slot: u32, c: &j::ReplaceOrder) -> Option<Order> {
+        use TimeInForce::{Day, FillOrKill, GoodTillCancel, GoodTillDate, ImmediateOrCancel};
+        let (order, ord_type, time_in_force) =
+            (self.order(slot), c.ord_type.known()?, c.time_in_force.known()?);
+        let lasts =
+            matches!(order.time_in_force, Day | GoodTillCancel | GoodTillDate) && !order.is_quote;
+        let is_listed = order.depends.other.is_some()
+            || order.depends.entry.is_some()
+            || self.orders.values().any(|exit| exit.depends.entry == Some(order.id));
+        let may_end = lasts
+            && !is_listed
+            && order.ord_type == OrdType::Limit
+            && order.display.is_none()
+            && self.instruments[order.instrument].phase == Phase::Continuous
+            && !order.has(Conditions::POST_ONLY)
+            && !order.has(Conditions::POST_ONLY_SLIDE);
+        let type_fits = match ord_type {
+            OrdType::Market => may_end && !order.has(Conditions::ALL_OR_NONE),
+            _ => ord_type == order.ord_type,
+        };
+        let time_fits = match time_in_force {
+            _ if time_in_force == order.time_in_force => true,
+            Day | GoodTillCancel => lasts,
+            ImmediateOrCancel | FillOrKill => may_end,
+            _ => false,
+        };
+        let expires = if time_in_force == GoodTillDate { order.expires } else { 0 };
+        (type_fits && time_fits).then(|| Order {
+            ord_type,
+            time_in_force,
+            expires,
+            ..order.clone()
+        })
     }
 
     fn check_replace_blocks(&self, order: &Order) -> Result<(), No> {
@@ -274,6 +343,9 @@ impl Oracle {
         let (id, orig, session, before) = (order.id, order.name, order.session, order.part);
         if is_exit {
             order.place = Place::Exit;
+        }
+        if let Some(kind) = terms.kind {
+            (order.ord_type, order.time_in_force, order.expires) = kind;
         }
         order.name = name;
         order.limit = terms.limit;
@@ -317,7 +389,7 @@ fn is_changeable(order: &Order, i: &Instrument, c: &j::ReplaceOrder) -> bool {
     c.ord_type.known() == Some(order.ord_type)
         && c.time_in_force.known() == Some(order.time_in_force)
         && c.unsupported.known() == Some(Boolean::False)
-        && order.ord_type != OrdType::Market
+
         && stop_fits
         // A stop has no Price that could be changed.
         && (has_price(order.ord_type) || c.price.get().is_none())

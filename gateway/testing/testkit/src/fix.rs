@@ -1,11 +1,12 @@
-//! FIX 4.4 messages, written and read without I/O.
+//! FIX messages, written and read without I/O.
 //!
 //! Tests write fields as `11=a1|55=ACME|`, with `|` for SOH, and read them the same way.
 
 use std::ops::Deref;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-const BEGIN: &str = "8=FIX.4.4|9=";
+/// BeginString (8) of each version, the usual one first.
+pub const VERSIONS: [&str; 3] = ["FIX.4.4", "FIX.4.2", "FIXT.1.1"];
 /// `10=000|`
 const TRAILER_BYTES: usize = 7;
 /// Read bytes are kept until there are so many.
@@ -18,7 +19,13 @@ pub fn checksum(bytes: &[u8]) -> u8 {
 
 /// A whole message: BeginString, BodyLength and CheckSum around `body`, which begins with `35=`.
 pub fn frame(body: &str) -> Vec<u8> {
-    let mut message = format!("{BEGIN}{}|{body}", body.len()).replace('|', "\u{1}").into_bytes();
+    frame_in(VERSIONS[0], body)
+}
+
+/// The same with this BeginString.
+pub fn frame_in(version: &str, body: &str) -> Vec<u8> {
+    let mut message =
+        format!("8={version}|9={}|{body}", body.len()).replace('|', "\u{1}").into_bytes();
     let sum = checksum(&message);
     message.extend(format!("10={sum:03}\u{1}").bytes());
     message
@@ -53,20 +60,25 @@ pub struct Route {
     pub sender: String,
     /// TargetCompID (56).
     pub target: String,
+    /// BeginString (8).
+    pub version: &'static str,
 }
 
 impl Route {
     /// From a client to a venue.
     pub fn new(sender: &str, target: &str) -> Self {
-        Self { sender: sender.into(), target: target.into() }
+        Self { sender: sender.into(), target: target.into(), version: VERSIONS[0] }
     }
 
     /// A message of MsgType `kind`, sent at `now_ns`. `fields` may begin with more of the header;
     /// `NOW` in them is the time.
     pub fn message(&self, kind: &str, number: u64, now_ns: u64, fields: &str) -> Vec<u8> {
-        let (Self { sender, target }, time) = (self, timestamp(now_ns));
+        let (Self { sender, target, version }, time) = (self, timestamp(now_ns));
         let fields = fields.replace("NOW", &time);
-        frame(&format!("35={kind}|49={sender}|56={target}|34={number}|52={time}|{fields}"))
+        frame_in(
+            version,
+            &format!("35={kind}|49={sender}|56={target}|34={number}|52={time}|{fields}"),
+        )
     }
 }
 
@@ -193,15 +205,16 @@ fn message_length(bytes: &[u8]) -> Option<usize> {
         let shown = &bytes[..bytes.len().min(300)];
         panic!("the venue sent a message with {what}: {}", shown.escape_ascii())
     };
-    let begin = bytes.iter().zip(BEGIN.bytes());
-    if begin.into_iter().any(|(byte, wanted)| *byte != if wanted == b'|' { 1 } else { wanted }) {
+    let end = bytes.iter().position(|byte| *byte == 1)?;
+    let (begin, rest) = bytes.split_at_checked(end + 3)?;
+    let version = begin.strip_prefix(b"8=").and_then(|begin| begin.strip_suffix(b"\x019="));
+    if !VERSIONS.iter().any(|known| Some(known.as_bytes()) == version) {
         wrong("another BeginString");
     }
-    let rest = bytes.get(BEGIN.len()..)?;
     let digits = rest.iter().position(|byte| *byte == 1)?;
     let length = std::str::from_utf8(&rest[..digits]).ok().and_then(|text| text.parse().ok());
     let length: usize = length.unwrap_or_else(|| wrong("no BodyLength"));
-    let body_end = BEGIN.len() + digits + 1 + length;
+    let body_end = begin.len() + digits + 1 + length;
     let trailer = bytes.get(body_end..body_end + TRAILER_BYTES)?;
     if trailer != format!("10={:03}\u{1}", checksum(&bytes[..body_end])).as_bytes() {
         wrong("a wrong BodyLength or CheckSum");

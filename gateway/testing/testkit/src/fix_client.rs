@@ -46,6 +46,12 @@ impl FixClient {
         }
     }
 
+    /// The same client with this BeginString (8).
+    pub fn in_version(mut self, version: &'static str) -> Self {
+        self.route.version = version;
+        self
+    }
+
     /// SenderCompID (49).
     pub fn comp_id(&self) -> &str {
         &self.route.sender
@@ -113,6 +119,7 @@ impl FixClient {
     fn send_logon(&mut self, more: &str) {
         let (name, heartbeat_s) = (self.route.sender.clone(), self.heartbeat_s);
         let password = name.to_lowercase();
+        let more = if self.route.version == "FIXT.1.1" { &format!("1137=9|{more}") } else { more };
         self.send("A", &format!("98=0|108={heartbeat_s}|553={name}|554={password}|5026=Y|{more}"));
     }
 
@@ -223,6 +230,7 @@ impl FixClient {
     }
 
     fn check_sequence(&mut self, message: &Message) {
+        assert_eq!(message.get("8"), Some(self.route.version), "{message}");
         if message.is_resent() {
             return;
         }
