@@ -28,11 +28,11 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
         to_firm: taker,
         to_account: text::<16>(taker),
     }));
-    let revoke = command!(SessionControl {
+    let disconnect = command!(SessionControl {
         head: head,
         comp_id: text::<24>(taker),
-        action: SessionAction::Revoke
+        action: SessionAction::Disconnect
     });
-    rig.case("revoke").operate(revoke).expect::<j::AdminFinished>(1);
+    rig.case("disconnect").operate(disconnect).expect::<j::AdminFinished>(1);
     sessions::reconnect(rig, taker, logon());
 }
