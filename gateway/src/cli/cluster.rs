@@ -96,7 +96,7 @@ fn recover(data: &Path, is_confirmed: bool, out: &mut impl Write) -> anyhow::Res
             if let Some(fault) = state.fault {
                 writeln!(
                     out,
-                    "Warning: this member is quarantined ({fault:?}). Prefer another one."
+                    "Warning: this member is quarantined ({fault:?}). Compare the logs first."
                 )?;
             }
         }

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 use std::process::Command;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Touches and locks all memory of this process.
 ///
@@ -47,9 +48,12 @@ pub fn resident_bytes() -> u64 {
     pages.unwrap_or(0) * rustix::param::page_size() as u64
 }
 
+pub(crate) static IS_RESTARTING: AtomicBool = AtomicBool::new(false);
+
 /// Replaces this process by a new one with the same arguments. Its connections end.
 pub fn start_again() -> ! {
     use std::os::unix::process::CommandExt;
+    IS_RESTARTING.store(true, Ordering::SeqCst);
     // WHY: io_uring and other libraries may have opened descriptors that a new program would keep,
     // and clients would wait on connections that nobody reads.
     // SAFETY: marks descriptors above the standard ones as closed by `exec`; touches no memory.

@@ -336,12 +336,7 @@ impl<D: Disk> Replica<D> {
                 self.count_dropped();
                 continue;
             }
-            self.heard.insert(message.from, Heard { tick: self.ticks, is_connected: true });
-            if let Some(pending) =
-                self.pending.as_mut().filter(|p| !p.responsive.contains(&message.from))
-            {
-                pending.responsive.push(message.from);
-            }
+            self.note_heard(&message);
             let snapshot = message.get_snapshot().get_metadata();
             let (until, term) = (snapshot.index, snapshot.term);
             // If this host has that batch, Raft tells the leader so.
@@ -364,6 +359,21 @@ impl<D: Disk> Replica<D> {
             self.take_ready();
         }
         done
+    }
+
+    fn note_heard(&mut self, message: &Message) {
+        // A host that asks the leader for its vote does not receive from it, so it is of no use.
+        if self.node.raft.state == StateRole::Leader
+            && message.get_msg_type() == MessageType::MsgRequestPreVote
+        {
+            return;
+        }
+        self.heard.insert(message.from, Heard { tick: self.ticks, is_connected: true });
+        if let Some(pending) =
+            self.pending.as_mut().filter(|p| !p.responsive.contains(&message.from))
+        {
+            pending.responsive.push(message.from);
+        }
     }
 
     fn count_dropped(&self) {

@@ -86,6 +86,9 @@ impl<D: Disk> Replica<D> {
         if let Asked::Remove(_) = asked {
             let left: Vec<u64> = self.voters().filter(|id| *id != member.id).collect();
             let (voters, healthy) = (left.len(), left.into_iter().filter(is_healthy).count());
+            if voters == 0 {
+                return Err(format!("{name} is the last voter: there would be no quorum"));
+            }
             if healthy <= voters / 2 {
                 return Err(format!(
                     "without {name}, {healthy} of {voters} voters would be healthy, which is no \

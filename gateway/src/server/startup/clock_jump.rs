@@ -13,7 +13,7 @@ const UNUSUAL_GAP_HOURS: u64 = 5 * 24;
 /// Called after the replay, before the first batch with the time `now` is logged.
 pub(super) fn warn(engine: &Engine, now: u64) {
     let hours = now.saturating_sub(engine.now()) / NS_PER_HOUR;
-    if engine.seq() == 0 || hours == 0 {
+    if engine.sessions().is_empty() || hours == 0 {
         return;
     }
     let (orders, from) = (orders_expired_at(engine, now), engine.seq() + 1);

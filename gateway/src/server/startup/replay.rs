@@ -9,7 +9,7 @@ use crate::server::threads::{EnginePart, carry_writes};
 use anyhow::bail;
 use net::StreamTransport;
 use storage::membership::status::Fault;
-use sys::threads::clock::SteadyClock;
+use sys::threads::clock::{STEP_NS, SteadyClock};
 
 use std::io::Write;
 use std::path::Path;
@@ -86,7 +86,7 @@ impl Follower<'_> {
         out: &mut impl Write,
     ) -> anyhow::Result<bool> {
         let mut line_b = LineB::open(config, self.shared)?;
-        let mut known_leader = 0;
+        let (mut known_leader, mut ahead_ns) = (0, 0);
         // It stays awake a little: the sender of a message would pay for waking this processor.
         let mut idle = Idle::new(self.waiting.of_follower());
         while !engine.partition.is_live() {
@@ -105,7 +105,11 @@ impl Follower<'_> {
                 None => {}
             }
             // A follower has no timers, so it takes a correction of its clock at once.
-            if engine.clock.ahead_ns() != 0 && replica.leader() != replica.id() {
+            // A lasting difference is no step: the log can be ahead, and Raft's time must run on.
+            let ahead_now = engine.clock.ahead_ns();
+            if replica.leader() != replica.id()
+                && std::mem::replace(&mut ahead_ns, ahead_now).abs_diff(ahead_now) > STEP_NS
+            {
                 engine.clock = SteadyClock::default();
             }
             if replica.needs_snapshot() {

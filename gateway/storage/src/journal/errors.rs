@@ -123,7 +123,7 @@ impl std::fmt::Display for OpenError {
             Self::Missing { path } => write!(
                 f,
                 "{}: this segment is missing, and the log cannot be read without it. Nothing was \
-                 changed. Restore it from a backup, or move the data directory away and start \
+                 changed. Restore it from a backup (not in a cluster), or move the data directory away and start \
                  empty",
                 path.display()
             ),

@@ -100,8 +100,8 @@ impl fmt::Display for Fault {
                  start with an empty one"
             }
             Self::Removed => {
-                "this host was removed from its cluster, or replaced\n  fix: to rejoin, start it \
-                 with an empty data directory"
+                "this host was removed from its cluster, replaced, or left on an earlier timeline\n  \
+                 fix: to rejoin, start it with an empty data directory"
             }
         })
     }

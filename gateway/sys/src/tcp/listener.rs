@@ -35,7 +35,11 @@ pub fn listener(addr: SocketAddr, shares_port: bool) -> io::Result<(Socket, Sock
 /// # Errors
 /// An error of the kernel: the address is in use, not on this host, or not permitted.
 pub fn free_address(addr: SocketAddr) -> io::Result<SocketAddr> {
-    listener(addr, false).map(|(_, bound)| bound)
+    // It does not listen, or a client could connect and take this host for the leader.
+    let socket = Socket::new(Domain::for_address(addr), Type::STREAM, None)?;
+    socket.set_reuse_address(true)?;
+    socket.bind(&addr.into())?;
+    std::net::TcpListener::from(socket).local_addr()
 }
 
 /// The number of the next listener.

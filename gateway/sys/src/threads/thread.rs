@@ -1,6 +1,7 @@
 //! Starts threads. The work of a thread is a struct with `turn()`, defined elsewhere.
 
 use rustix::process::setpriority_process;
+use std::sync::atomic::Ordering;
 use std::thread::JoinHandle;
 
 /// `nice` of a thread that gives way. It still gets a tenth of a core that another thread always
@@ -19,5 +20,9 @@ pub fn give_way() {
 /// If the host cannot create a thread; the venue could not run then.
 pub fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> JoinHandle<()> {
     let spawned = std::thread::Builder::new().name(name.into()).spawn(work);
+    // Linux refuses new threads while another thread is in `exec`, which is about to end this one.
+    while spawned.is_err() && crate::host::IS_RESTARTING.load(Ordering::SeqCst) {
+        std::thread::park();
+    }
     spawned.unwrap_or_else(|error| panic!("cannot start the {name} thread: {error}"))
 }

@@ -114,21 +114,65 @@ fn a_host_with_another_history_stops_and_stays_stopped() {
 }
 
 #[test]
-#[ignore = "full tier: libfaketime"]
-fn a_host_with_a_wrong_clock_does_not_lead() {
+fn a_host_that_only_sends_does_not_count_as_healthy() {
+    let mut rig = Rig::founded();
+    rig.kill("c");
+    let own = format!("c = '{}'", rig.hosts["c"].stream);
+    rig.hosts["c"]
+        .files
+        .reconfigure(|config| config.replace(&own, &format!("c = '{}'", free_address())));
+    rig.start("c", "");
+    rig.await_log("c", "but it listens on port");
+    let is_cut_off = |m: &Value| {
+        m["name"] == "c" && m["address"] != rig.hosts["c"].stream && m["batchesBehind"].is_null()
+    };
+    wait_until("it is cut off", || rig.members("a").iter().any(is_cut_off));
+    rig.rejected("a", "cluster remove b", "no quorum");
+}
+
+/// The environment of a host whose clock is two days ahead.
+fn fast_clock() -> Option<Vec<(&'static str, String)>> {
     let mut libraries = std::fs::read_dir("/usr/lib")
         .unwrap()
         .map(|entry| entry.unwrap().path().join("faketime/libfaketimeMT.so.1"));
     let Some(library) = libraries.find(|path| path.exists()) else {
-        return testkit::tier::skip("no libfaketime (Debian package faketime)");
+        testkit::tier::skip("no libfaketime (Debian package faketime)");
+        return None;
     };
-    let mut rig = Rig::founded();
-    rig.kill("b");
-    rig.hosts.get_mut("b").unwrap().files.environment = vec![
+    Some(vec![
         ("LD_PRELOAD", library.display().to_string()),
         ("FAKETIME", "+2d".into()),
         ("FAKETIME_DONT_FAKE_MONOTONIC", "1".into()),
-    ];
+    ])
+}
+
+#[test]
+#[ignore = "full tier: libfaketime"]
+fn only_a_majority_advances_the_log_by_a_wrong_clock_and_elections_outlast_it() {
+    let (Some(fast), mut rig) = (fast_clock(), Rig::new()) else { return };
+    rig.hosts.get_mut("a").unwrap().files.environment = fast.clone();
+    rig.start("a", "--first-host");
+    rig.start("b", "");
+    rig.await_log("a", "the clocks of a and b differ");
+    assert_eq!(rig.leader(), None);
+    rig.hosts.get_mut("c").unwrap().files.environment = fast;
+    rig.start("c", "");
+    rig.await_voters(&["a", "b", "c"]);
+    for host in rig.hosts.values_mut() {
+        host.kill();
+        host.files.environment.clear();
+    }
+    ["b", "c"].into_iter().for_each(|name| rig.start(name, ""));
+    rig.trade();
+}
+
+#[test]
+#[ignore = "full tier: libfaketime"]
+fn a_host_with_a_wrong_clock_does_not_lead() {
+    let Some(fast) = fast_clock() else { return };
+    let mut rig = Rig::founded();
+    rig.kill("b");
+    rig.hosts.get_mut("b").unwrap().files.environment = fast;
     rig.start("b", "");
     rig.await_voters(&["a", "b", "c"]);
     rig.rejected("a", "cluster hand-over b", "clock skewed");

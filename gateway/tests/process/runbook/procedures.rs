@@ -80,4 +80,7 @@ fn one_survivor_recovers_from_a_lost_quorum() {
     rig.copy(("c", "data.old"), ("c", "data"));
     rig.start("c", "");
     rig.await_exit("c", "recovered from a lost quorum");
+    ["a", "b"].into_iter().for_each(|name| rig.kill(name));
+    rig.start("c", "");
+    rig.await_exit("c", "earlier timeline");
 }

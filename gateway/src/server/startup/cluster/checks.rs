@@ -19,7 +19,8 @@ impl Host {
     /// For the directory of a member.
     pub(super) fn check_membership(&mut self, data: &Path) -> anyhow::Result<()> {
         let statuses = if self.vote.is_some() { self.statuses() } else { Vec::new() };
-        let Some(state) = self.vote.as_mut().map(|vote| &mut vote.state) else { return Ok(()) };
+        let Some(vote) = &mut self.vote else { return Ok(()) };
+        let state = &mut vote.state;
         if let Some(own) = state
             .members
             .iter()
@@ -37,19 +38,25 @@ impl Host {
         let is_related = |status: &Status| {
             status.members.iter().any(|m| is_known(&m.id)) || own.is_some() && log_of(status) == own
         };
-        let (related, others): (Vec<_>, Vec<_>) =
+        let (related, mut others): (Vec<_>, Vec<_>) =
             statuses.iter().filter(|(_, s)| s.founder.is_none()).partition(|(_, s)| is_related(s));
         for (name, status) in &others {
             let is_later = own
                 .zip(log_of(status))
                 .is_some_and(|(own, its)| own.id == its.id && own.timeline < its.timeline);
-            ensure!(
-                !is_later && !status.removed.iter().any(is_known),
-                "host {name} has truncated the log, recovered from a lost quorum, or replaced all \
-                 members that this host knows\n  fix: {START_EMPTY}"
-            );
+            if is_later || status.removed.iter().any(is_known) {
+                // Otherwise retired directories could form a quorum while that host is down.
+                state.fault = Some(Fault::Removed);
+                vote.save()?;
+                bail!(
+                    "host {name} has truncated the log, recovered from a lost quorum, or replaced all \
+                     members that this host knows\n  fix: {START_EMPTY}"
+                );
+            }
         }
-        // One stray host must not keep the real members from starting.
+        // Hosts of an earlier timeline stop once they see this one. One stray host must not keep the
+        // real members from starting.
+        others.retain(|(_, status)| !state.removed.contains(&status.id));
         if let Some((name, _)) =
             others.first().filter(|_| others.len() > self.table.hosts.len() / 2)
         {

@@ -8,6 +8,7 @@ use super::checks::log_of;
 use crate::server::monitoring::systemd::FOUNDING;
 use anyhow::{Context, bail};
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::io::Write;
 use std::net::SocketAddr;
 use std::path::Path;
@@ -21,9 +22,11 @@ use storage::log_stream::copy::{
 };
 use storage::log_stream::lobby::Lobby;
 use storage::log_stream::subscription::{Source, Subscription, status_of};
+use storage::membership::members::Hello;
 use storage::membership::vote_file::HostState;
 use storage::membership::{Shared, Status, StoredVote};
 use sys::RealDisk;
+use sys::threads::clock::utc_now_ns;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -46,6 +49,8 @@ impl Host {
             seen: Instant::now(),
         };
         let shared = Arc::<Shared>::default();
+        shared.set_own(Hello::default()); // Reports the clock.
+
         let publish = |founder: &str| {
             shared.set_status(Status { founder: Some(founder.into()), ..Status::default() })
         };
@@ -53,7 +58,9 @@ impl Host {
         let _lobby = Lobby::open(listen, self.key.clone(), Arc::clone(&shared))
             .with_context(|| format!("log_stream.listen: cannot listen on {listen}"))?;
         let (mut knows_cluster, mut is_announced) = (is_unfinished(data)?, false);
+        let mut skewed = BTreeSet::new();
         while !stop.load(Ordering::Relaxed) {
+            let asked_ns = utc_now_ns();
             let (members, empty): (Vec<_>, Vec<_>) =
                 self.statuses().into_iter().partition(|(_, s)| s.founder.is_none());
             knows_cluster |= !members.is_empty();
@@ -63,8 +70,22 @@ impl Host {
                 support.update(&own, is_first, &empty)
             }
             publish(&support.founder);
-            let supporters =
-                empty.iter().filter(|(_, status)| status.founder.as_ref() == Some(&own)).count();
+            // The founder is the only voter at first, so nothing later would stop a wrong clock.
+            let skew_ns = self.table.clock_skew_ms * 1_000_000;
+            let agreeing = asked_ns.saturating_sub(skew_ns)..=utc_now_ns() + skew_ns;
+            let mut supporters = 0;
+            for (name, status) in
+                empty.iter().filter(|(_, status)| status.founder.as_ref() == Some(&own))
+            {
+                if status.hello.as_ref().is_none_or(|hello| agreeing.contains(&hello.time)) {
+                    supporters += 1;
+                } else if skewed.insert(name.clone()) {
+                    tracing::warn!(
+                        "cluster: the clocks of {own} and {name} differ by more than cluster.clock_skew_ms. \
+                         Founding needs a majority whose clocks agree"
+                    );
+                }
+            }
             if support.founder == own && supporters + 1 > self.table.hosts.len() / 2 {
                 return Ok(());
             }

@@ -84,6 +84,13 @@ impl Host {
             Identity::read_or_assign(&RealDisk, data, random_id())?;
             return Ok(None);
         };
+        let (address, port) = (&table.hosts[&table.name], log_stream.listen.port());
+        if !address.ends_with(&format!(":{port}")) {
+            tracing::warn!(
+                "cluster: the others will connect to this host at {address}, but it listens on port \
+                 {port}. Unless that is forwarded, correct cluster.hosts or log_stream.listen"
+            );
+        }
         let (key, durability, stall_ms) =
             (config.log_stream_key(log_stream)?, config.host.durability, config.host.stall_ms);
         let mut host = Self { table: table.clone(), key, durability, stall_ms, vote };
