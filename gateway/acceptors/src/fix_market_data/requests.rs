@@ -9,7 +9,7 @@ use crate::fix_market_data::messages::{self, ListHead, Replies};
 use crate::fix_market_data::session::{Rules, Session, SessionAction};
 use crate::fix_market_data::streams::{DEPTH_MAX, Kinds, Stream, Wants};
 use codecs::fix::decimal::{parse_int, parse_uint};
-use codecs::fix::fields::Fields;
+use codecs::fix::fields::{Fields, Level};
 use codecs::fix::inbound::DAY_SESSION;
 use codecs::fix::tables::{msg_type, tag};
 use std::collections::VecDeque;
@@ -174,11 +174,7 @@ impl Request<'_, '_> {
         let wants = self.wants(once)?;
         let mut streams: Vec<Stream> = Vec::new();
         for entry in self.fields.group(tag::NO_RELATED_SYM) {
-            let symbol = entry
-                .get(tag::SYMBOL)
-                .filter(|symbol| *symbol != b"[N/A]")
-                .or(entry.get(tag::SECURITY_ID))
-                .unwrap_or(&[]);
+            let symbol = symbol_of(&entry);
             let number = self.books.number(symbol).ok_or((b'0', &b"unknown symbol"[..]))?;
             if streams.iter().any(|stream| stream.instrument == number) {
                 continue; // A duplicate in the request.
@@ -237,7 +233,7 @@ impl Request<'_, '_> {
     fn list(&self, id: &[u8], desk: &mut Desk, session: &mut Session, out: &mut Replies) {
         desk.responses += 1;
         let response = desk.responses;
-        let symbol = self.fields.get(tag::SYMBOL).unwrap_or(&[]);
+        let symbol = symbol_of(self.fields);
         let only = match self.fields.get(tag::SECURITY_LIST_REQUEST_TYPE) {
             Some(b"4") => Ok(None),
             Some(b"0") => self.listed(symbol).map(Some).ok_or(2),
@@ -270,7 +266,7 @@ impl Request<'_, '_> {
     }
 
     fn status(&self, id: &[u8], desk: &mut Desk, session: &mut Session, out: &mut Replies) {
-        let symbol = self.fields.get(tag::SYMBOL).unwrap_or(&[]);
+        let symbol = symbol_of(self.fields);
         let number = self.books.number(symbol).ok_or(&b"unknown symbol"[..]);
         let watched = number.and_then(|number| self.watch(id, Answers::Security, &[number], desk));
         if let Err(words) = watched {
@@ -333,6 +329,13 @@ impl Request<'_, '_> {
         }));
         Ok(())
     }
+}
+
+/// Symbol (55), or else SecurityID (48).
+fn symbol_of<'a>(fields: &impl Level<'a>) -> &'a [u8] {
+    let symbol = fields.get(tag::SYMBOL);
+    let named = symbol.filter(|symbol| *symbol != b"[N/A]").or(fields.get(tag::SECURITY_ID));
+    named.or(symbol).unwrap_or_default()
 }
 
 fn unsubscribe(id: &[u8], desk: &mut Desk) -> Result<(), Refusal> {
