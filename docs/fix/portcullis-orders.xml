@@ -6,25 +6,25 @@
   <field name='BeginString' required='Y'/>
   <field name='BodyLength' required='Y'/>
   <field name='MsgType' required='Y'/>
-  <field name='MsgSeqNum' required='Y'/>
-  <field name='PossDupFlag' required='N'/>
   <field name='SenderCompID' required='Y'/>
-  <field name='SenderSubID' required='N'/>
-  <field name='SendingTime' required='Y'/>
   <field name='TargetCompID' required='Y'/>
-  <field name='TargetSubID' required='N'/>
+  <field name='OnBehalfOfCompID' required='N'/>
+  <field name='DeliverToCompID' required='N'/>
   <field name='SecureDataLen' required='N'/>
   <field name='SecureData' required='N'/>
-  <field name='PossResend' required='N'/>
-  <field name='OnBehalfOfCompID' required='N'/>
-  <field name='OnBehalfOfSubID' required='N'/>
-  <field name='OrigSendingTime' required='N'/>
-  <field name='DeliverToCompID' required='N'/>
-  <field name='DeliverToSubID' required='N'/>
+  <field name='MsgSeqNum' required='Y'/>
+  <field name='SenderSubID' required='N'/>
   <field name='SenderLocationID' required='N'/>
+  <field name='TargetSubID' required='N'/>
   <field name='TargetLocationID' required='N'/>
+  <field name='OnBehalfOfSubID' required='N'/>
   <field name='OnBehalfOfLocationID' required='N'/>
+  <field name='DeliverToSubID' required='N'/>
   <field name='DeliverToLocationID' required='N'/>
+  <field name='PossDupFlag' required='N'/>
+  <field name='PossResend' required='N'/>
+  <field name='SendingTime' required='Y'/>
+  <field name='OrigSendingTime' required='N'/>
   <field name='XmlDataLen' required='N'/>
   <field name='XmlData' required='N'/>
   <field name='MessageEncoding' required='N'/>
@@ -80,6 +80,190 @@
    <field name='BusinessRejectRefID' required='N'/>
    <field name='Text' required='N'/>
   </message>
+  <message name='NewOrderSingle' msgtype='D' msgcat='app'>
+   <field name='ClOrdID' required='Y'/>
+   <field name='Symbol' required='Y'/>
+   <field name='Side' required='Y'/>
+   <field name='TransactTime' required='Y'/>
+   <field name='OrdType' required='Y'/>
+   <field name='OrderQty' required='N'/>
+   <field name='CashOrderQty' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='Price' required='N'/>
+   <field name='StopPx' required='N'/>
+   <field name='PegOffsetValue' required='N'/>
+   <field name='PegOffsetType' required='N'/>
+   <field name='TimeInForce' required='N'/>
+   <field name='ExpireTime' required='N'/>
+   <field name='ExpireDate' required='N'/>
+   <field name='MaxFloor' required='N'/>
+   <field name='MinQty' required='N'/>
+   <field name='ExecInst' required='N'/>
+   <field name='Account' required='N'/>
+   <field name='OrderCapacity' required='N'/>
+   <field name='PositionEffect' required='N'/>
+   <field name='Currency' required='N'/>
+   <field name='SecondaryClOrdID' required='N'/>
+   <field name='ClOrdLinkID' required='N'/>
+   <group name='NoTradingSessions' required='N'>
+    <field name='TradingSessionID' required='Y'/>
+   </group>
+   <field name='Rule80A' required='N'/>
+   <field name='PegPriceType' required='N'/>
+   <field name='TriggerPriceType' required='N'/>
+   <field name='PostOnlySlide' required='N'/>
+   <field name='SelfTradePrevention' required='N'/>
+   <field name='ListID' required='N'/>
+   <group name='NoPartyIDs' required='N'>
+    <field name='PartyID' required='Y'/>
+    <field name='PartyIDSource' required='N'/>
+    <field name='PartyRole' required='N'/>
+   </group>
+  </message>
+  <message name='OrderCancelRequest' msgtype='F' msgcat='app'>
+   <field name='ClOrdID' required='Y'/>
+   <field name='OrigClOrdID' required='Y'/>
+   <field name='Symbol' required='Y'/>
+   <field name='Side' required='Y'/>
+   <field name='TransactTime' required='Y'/>
+   <field name='OrderID' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='OrderQty' required='N'/>
+  </message>
+  <message name='OrderCancelReplaceRequest' msgtype='G' msgcat='app'>
+   <field name='ClOrdID' required='Y'/>
+   <field name='OrigClOrdID' required='Y'/>
+   <field name='Symbol' required='Y'/>
+   <field name='Side' required='Y'/>
+   <field name='TransactTime' required='Y'/>
+   <field name='OrderQty' required='Y'/>
+   <field name='OrdType' required='Y'/>
+   <field name='OrderID' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='Price' required='N'/>
+   <field name='StopPx' required='N'/>
+   <field name='PegOffsetValue' required='N'/>
+   <field name='PegOffsetType' required='N'/>
+   <field name='TimeInForce' required='N'/>
+   <field name='ExpireTime' required='N'/>
+   <field name='ExpireDate' required='N'/>
+   <field name='MaxFloor' required='N'/>
+   <field name='MinQty' required='N'/>
+   <field name='ExecInst' required='N'/>
+   <field name='Account' required='N'/>
+   <field name='OrderCapacity' required='N'/>
+   <field name='PositionEffect' required='N'/>
+   <field name='Currency' required='N'/>
+   <field name='SecondaryClOrdID' required='N'/>
+   <field name='ClOrdLinkID' required='N'/>
+   <group name='NoTradingSessions' required='N'>
+    <field name='TradingSessionID' required='Y'/>
+   </group>
+   <field name='Rule80A' required='N'/>
+   <field name='PegPriceType' required='N'/>
+   <field name='TriggerPriceType' required='N'/>
+   <field name='PostOnlySlide' required='N'/>
+   <field name='SelfTradePrevention' required='N'/>
+   <field name='ListID' required='N'/>
+   <group name='NoPartyIDs' required='N'>
+    <field name='PartyID' required='Y'/>
+    <field name='PartyIDSource' required='N'/>
+    <field name='PartyRole' required='N'/>
+   </group>
+  </message>
+  <message name='OrderStatusRequest' msgtype='H' msgcat='app'>
+   <field name='ClOrdID' required='Y'/>
+   <field name='Symbol' required='Y'/>
+   <field name='Side' required='Y'/>
+   <field name='OrderID' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='OrdStatusReqID' required='N'/>
+  </message>
+  <message name='OrderMassStatusRequest' msgtype='AF' msgcat='app'>
+   <field name='MassStatusReqID' required='Y'/>
+   <field name='MassStatusReqType' required='Y'/>
+   <field name='Symbol' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='Side' required='N'/>
+   <field name='Account' required='N'/>
+   <group name='NoPartyIDs' required='N'>
+    <field name='PartyID' required='Y'/>
+    <field name='PartyIDSource' required='N'/>
+    <field name='PartyRole' required='N'/>
+   </group>
+  </message>
+  <message name='OrderMassCancelRequest' msgtype='q' msgcat='app'>
+   <field name='ClOrdID' required='Y'/>
+   <field name='TransactTime' required='Y'/>
+   <field name='MassCancelRequestType' required='Y'/>
+   <field name='Symbol' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='Side' required='N'/>
+   <field name='MassCancelScope' required='N'/>
+   <field name='MassCancelAccount' required='N'/>
+  </message>
+  <message name='NewOrderList' msgtype='E' msgcat='app'>
+   <field name='ListID' required='Y'/>
+   <field name='BidType' required='Y'/>
+   <field name='TotNoOrders' required='Y'/>
+   <field name='ContingencyType' required='N'/>
+   <field name='ListExecInstType' required='N'/>
+   <field name='LastFragment' required='N'/>
+   <group name='NoOrders' required='Y'>
+    <field name='ClOrdID' required='Y'/>
+    <field name='SecondaryClOrdID' required='N'/>
+    <field name='ListSeqNo' required='Y'/>
+    <field name='ClOrdLinkID' required='N'/>
+    <group name='NoPartyIDs' required='N'>
+     <field name='PartyID' required='Y'/>
+     <field name='PartyIDSource' required='N'/>
+     <field name='PartyRole' required='N'/>
+    </group>
+    <field name='Account' required='N'/>
+    <field name='ExecInst' required='N'/>
+    <field name='MinQty' required='N'/>
+    <field name='MaxFloor' required='N'/>
+    <group name='NoTradingSessions' required='N'>
+     <field name='TradingSessionID' required='Y'/>
+    </group>
+    <field name='Symbol' required='N'/>
+    <field name='SecurityID' required='N'/>
+    <field name='SecurityIDSource' required='N'/>
+    <field name='Side' required='Y'/>
+    <field name='TransactTime' required='N'/>
+    <field name='OrderQty' required='N'/>
+    <field name='CashOrderQty' required='N'/>
+    <field name='OrdType' required='N'/>
+    <field name='Price' required='N'/>
+    <field name='StopPx' required='N'/>
+    <field name='Currency' required='N'/>
+    <field name='TimeInForce' required='N'/>
+    <field name='ExpireDate' required='N'/>
+    <field name='ExpireTime' required='N'/>
+    <field name='OrderCapacity' required='N'/>
+    <field name='PositionEffect' required='N'/>
+    <field name='PegOffsetValue' required='N'/>
+    <field name='PegOffsetType' required='N'/>
+    <field name='Rule80A' required='N'/>
+    <field name='PegPriceType' required='N'/>
+    <field name='TriggerPriceType' required='N'/>
+    <field name='PostOnlySlide' required='N'/>
+    <field name='SelfTradePrevention' required='N'/>
+   </group>
+  </message>
+  <message name='ListCancelRequest' msgtype='K' msgcat='app'>
+   <field name='ListID' required='Y'/>
+   <field name='TransactTime' required='Y'/>
+  </message>
+  <message name='ListStatusRequest' msgtype='M' msgcat='app'>
+   <field name='ListID' required='Y'/>
+  </message>
   <message name='ExecutionReport' msgtype='8' msgcat='app'>
    <field name='OrderID' required='Y'/>
    <field name='ExecID' required='Y'/>
@@ -92,18 +276,28 @@
    <field name='AvgPx' required='Y'/>
    <field name='TransactTime' required='Y'/>
    <field name='ClOrdID' required='N'/>
+   <field name='OrigClOrdID' required='N'/>
    <field name='Account' required='N'/>
    <field name='OrderQty' required='N'/>
+   <field name='CashOrderQty' required='N'/>
    <field name='OrdType' required='N'/>
    <field name='Price' required='N'/>
    <field name='TimeInForce' required='N'/>
    <field name='StopPx' required='N'/>
+   <field name='PegOffsetValue' required='N'/>
+   <field name='PegOffsetType' required='N'/>
    <field name='MaxFloor' required='N'/>
    <field name='MinQty' required='N'/>
    <field name='ExpireTime' required='N'/>
    <field name='ExecInst' required='N'/>
-   <field name='TriggerPriceType' required='N'/>
-   <field name='PostOnlySlide' required='N'/>
+   <field name='PositionEffect' required='N'/>
+   <field name='OrderCapacity' required='N'/>
+   <field name='ListID' required='N'/>
+   <field name='SecondaryClOrdID' required='N'/>
+   <field name='ClOrdLinkID' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='WorkingIndicator' required='N'/>
    <field name='LastQty' required='N'/>
    <field name='LastPx' required='N'/>
    <field name='ExecRefID' required='N'/>
@@ -111,20 +305,19 @@
    <field name='LastLiquidityInd' required='N'/>
    <field name='Commission' required='N'/>
    <field name='CommType' required='N'/>
-   <field name='OrigClOrdID' required='N'/>
    <field name='ExecRestatementReason' required='N'/>
    <field name='Text' required='N'/>
    <field name='OrdRejReason' required='N'/>
    <field name='MassStatusReqID' required='N'/>
    <field name='OrdStatusReqID' required='N'/>
    <field name='LastRptRequested' required='N'/>
-   <field name='WorkingIndicator' required='N'/>
-   <field name='OrderCapacity' required='N'/>
    <group name='NoPartyIDs' required='N'>
-    <field name='PartyID' required='N'/>
+    <field name='PartyID' required='Y'/>
     <field name='PartyIDSource' required='N'/>
     <field name='PartyRole' required='N'/>
    </group>
+   <field name='TriggerPriceType' required='N'/>
+   <field name='PostOnlySlide' required='N'/>
    <field name='LogSeq' required='N'/>
   </message>
   <message name='OrderCancelReject' msgtype='9' msgcat='app'>
@@ -138,107 +331,130 @@
    <field name='Text' required='N'/>
    <field name='LogSeq' required='N'/>
   </message>
-  <message name='NewOrderSingle' msgtype='D' msgcat='app'>
+  <message name='OrderMassCancelReport' msgtype='r' msgcat='app'>
    <field name='ClOrdID' required='Y'/>
-   <field name='Symbol' required='Y'/>
-   <field name='Side' required='Y'/>
+   <field name='OrderID' required='Y'/>
+   <field name='MassCancelRequestType' required='Y'/>
+   <field name='MassCancelResponse' required='Y'/>
+   <field name='TotalAffectedOrders' required='Y'/>
    <field name='TransactTime' required='Y'/>
-   <field name='OrdType' required='Y'/>
-   <field name='OrderQty' required='N'/>
-   <field name='CashOrderQty' required='N'/>
-   <field name='Price' required='N'/>
-   <field name='StopPx' required='N'/>
-   <field name='PegOffsetValue' required='N'/>
-   <field name='PegOffsetType' required='N'/>
-   <field name='TimeInForce' required='N'/>
-   <field name='ExpireTime' required='N'/>
-   <field name='ExpireDate' required='N'/>
-   <field name='MaxFloor' required='N'/>
-   <field name='MinQty' required='N'/>
+   <field name='MassCancelRejectReason' required='N'/>
+   <field name='Symbol' required='N'/>
+   <field name='Side' required='N'/>
+   <field name='Text' required='N'/>
+   <field name='MassCancelScope' required='N'/>
+   <field name='MassCancelAccount' required='N'/>
+   <field name='LogSeq' required='N'/>
+  </message>
+  <message name='ListStatus' msgtype='N' msgcat='app'>
+   <field name='ListID' required='Y'/>
+   <field name='ListStatusType' required='Y'/>
+   <field name='NoRpts' required='Y'/>
+   <field name='ListOrderStatus' required='Y'/>
+   <field name='RptSeq' required='Y'/>
+   <field name='TotNoOrders' required='Y'/>
+   <field name='ListStatusText' required='N'/>
+   <field name='TransactTime' required='N'/>
+   <field name='LastFragment' required='N'/>
+   <group name='NoOrders' required='Y'>
+    <field name='ClOrdID' required='Y'/>
+    <field name='CumQty' required='Y'/>
+    <field name='OrdStatus' required='Y'/>
+    <field name='LeavesQty' required='Y'/>
+    <field name='CxlQty' required='Y'/>
+    <field name='AvgPx' required='Y'/>
+   </group>
+  </message>
+  <message name='MassQuote' msgtype='i' msgcat='app'>
+   <field name='QuoteID' required='Y'/>
+   <field name='QuoteResponseLevel' required='N'/>
+   <field name='DefBidSize' required='N'/>
+   <field name='DefOfferSize' required='N'/>
    <field name='ExecInst' required='N'/>
+   <field name='PostOnlySlide' required='N'/>
+   <field name='SelfTradePrevention' required='N'/>
    <field name='Account' required='N'/>
    <group name='NoPartyIDs' required='N'>
-    <field name='PartyID' required='N'/>
+    <field name='PartyID' required='Y'/>
     <field name='PartyIDSource' required='N'/>
     <field name='PartyRole' required='N'/>
    </group>
-   <field name='OrderCapacity' required='N'/>
+   <group name='NoQuoteSets' required='Y'>
+    <field name='QuoteSetID' required='Y'/>
+    <field name='TotNoQuoteEntries' required='Y'/>
+    <field name='LastFragment' required='N'/>
+    <group name='NoQuoteEntries' required='Y'>
+     <field name='QuoteEntryID' required='Y'/>
+     <field name='Symbol' required='N'/>
+     <field name='SecurityID' required='N'/>
+     <field name='SecurityIDSource' required='N'/>
+     <field name='BidPx' required='N'/>
+     <field name='OfferPx' required='N'/>
+     <field name='BidSize' required='N'/>
+     <field name='OfferSize' required='N'/>
+     <field name='OrdType' required='N'/>
+     <field name='Currency' required='N'/>
+    </group>
+   </group>
+  </message>
+  <message name='Quote' msgtype='S' msgcat='app'>
+   <field name='QuoteID' required='Y'/>
+   <field name='QuoteResponseLevel' required='N'/>
+   <field name='Symbol' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='BidPx' required='N'/>
+   <field name='OfferPx' required='N'/>
+   <field name='BidSize' required='N'/>
+   <field name='OfferSize' required='N'/>
+   <field name='OrdType' required='N'/>
    <field name='Currency' required='N'/>
-   <field name='TriggerPriceType' required='N'/>
+   <field name='ExecInst' required='N'/>
    <field name='PostOnlySlide' required='N'/>
    <field name='SelfTradePrevention' required='N'/>
-  </message>
-  <message name='NewOrderList' msgtype='E' msgcat='app'>
-   <field name='ListID' required='Y'/>
-   <field name='BidType' required='Y'/>
-   <field name='ContingencyType' required='Y'/>
-   <field name='TotNoOrders' required='Y'/>
-   <group name='NoOrders' required='Y'>
-    <field name='ClOrdID' required='Y'/>
-    <field name='ListSeqNo' required='Y'/>
-    <field name='Symbol' required='N'/>
-    <field name='Side' required='Y'/>
-    <field name='OrderQty' required='N'/>
-    <field name='OrdType' required='N'/>
-    <field name='Price' required='N'/>
-    <field name='StopPx' required='N'/>
-    <field name='PegOffsetValue' required='N'/>
-    <field name='PegOffsetType' required='N'/>
-    <field name='TimeInForce' required='N'/>
-    <field name='ExpireTime' required='N'/>
-    <field name='ExpireDate' required='N'/>
-    <field name='MaxFloor' required='N'/>
-    <field name='ExecInst' required='N'/>
-    <field name='Account' required='N'/>
-    <field name='OrderCapacity' required='N'/>
-    <field name='TransactTime' required='N'/>
+   <field name='Account' required='N'/>
+   <group name='NoPartyIDs' required='N'>
+    <field name='PartyID' required='Y'/>
+    <field name='PartyIDSource' required='N'/>
+    <field name='PartyRole' required='N'/>
    </group>
-   <field name='SelfTradePrevention' required='N'/>
   </message>
-  <message name='OrderCancelRequest' msgtype='F' msgcat='app'>
-   <field name='ClOrdID' required='Y'/>
-   <field name='OrigClOrdID' required='Y'/>
-   <field name='Symbol' required='Y'/>
-   <field name='Side' required='Y'/>
-   <field name='TransactTime' required='Y'/>
-   <field name='OrderID' required='N'/>
-   <field name='OrderQty' required='N'/>
+  <message name='QuoteCancel' msgtype='Z' msgcat='app'>
+   <field name='QuoteID' required='Y'/>
+   <field name='QuoteCancelType' required='Y'/>
+   <field name='QuoteResponseLevel' required='N'/>
+   <group name='NoQuoteEntries' required='N'>
+    <field name='Symbol' required='Y'/>
+    <field name='SecurityID' required='N'/>
+    <field name='SecurityIDSource' required='N'/>
+   </group>
   </message>
-  <message name='OrderCancelReplaceRequest' msgtype='G' msgcat='app'>
-   <field name='ClOrdID' required='Y'/>
-   <field name='OrigClOrdID' required='Y'/>
-   <field name='Symbol' required='Y'/>
-   <field name='Side' required='Y'/>
-   <field name='TransactTime' required='Y'/>
-   <field name='OrderQty' required='Y'/>
-   <field name='OrdType' required='Y'/>
-   <field name='Price' required='N'/>
-   <field name='StopPx' required='N'/>
-   <field name='MaxFloor' required='N'/>
-   <field name='TimeInForce' required='N'/>
-   <field name='OrderID' required='N'/>
-   <field name='Currency' required='N'/>
+  <message name='MassQuoteAcknowledgement' msgtype='b' msgcat='app'>
+   <field name='QuoteStatus' required='Y'/>
+   <field name='QuoteID' required='N'/>
+   <field name='QuoteRejectReason' required='N'/>
+   <field name='Text' required='N'/>
+   <group name='NoQuoteSets' required='N'>
+    <field name='QuoteSetID' required='Y'/>
+    <field name='TotNoQuoteEntries' required='N'/>
+    <field name='LastFragment' required='N'/>
+    <group name='NoQuoteEntries' required='N'>
+     <field name='QuoteEntryID' required='Y'/>
+     <field name='Symbol' required='N'/>
+     <field name='BidSize' required='N'/>
+     <field name='OfferSize' required='N'/>
+    </group>
+   </group>
+   <field name='LogSeq' required='N'/>
   </message>
-  <message name='OrderStatusRequest' msgtype='H' msgcat='app'>
-   <field name='ClOrdID' required='Y'/>
-   <field name='Symbol' required='Y'/>
-   <field name='Side' required='Y'/>
-   <field name='OrderID' required='N'/>
-   <field name='OrdStatusReqID' required='N'/>
-  </message>
-  <message name='OrderMassStatusRequest' msgtype='AF' msgcat='app'>
-   <field name='MassStatusReqID' required='Y'/>
-   <field name='MassStatusReqType' required='Y'/>
+  <message name='QuoteStatusReport' msgtype='AI' msgcat='app'>
+   <field name='QuoteID' required='Y'/>
+   <field name='QuoteStatus' required='N'/>
+   <field name='Text' required='N'/>
    <field name='Symbol' required='N'/>
-  </message>
-  <message name='OrderMassCancelRequest' msgtype='q' msgcat='app'>
-   <field name='ClOrdID' required='Y'/>
-   <field name='TransactTime' required='Y'/>
-   <field name='MassCancelRequestType' required='Y'/>
-   <field name='Symbol' required='N'/>
-   <field name='Side' required='N'/>
-   <field name='MassCancelScope' required='N'/>
-   <field name='MassCancelAccount' required='N'/>
+   <field name='BidSize' required='N'/>
+   <field name='OfferSize' required='N'/>
+   <field name='LogSeq' required='N'/>
   </message>
   <message name='RequestForPositions' msgtype='AN' msgcat='app'>
    <field name='PosReqID' required='Y'/>
@@ -248,6 +464,9 @@
    <field name='ClearingBusinessDate' required='Y'/>
    <field name='TransactTime' required='Y'/>
    <field name='SubscriptionRequestType' required='N'/>
+   <field name='Symbol' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
   </message>
   <message name='RequestForPositionsAck' msgtype='AO' msgcat='app'>
    <field name='PosMaintRptID' required='Y'/>
@@ -256,6 +475,7 @@
    <field name='Account' required='Y'/>
    <field name='AccountType' required='Y'/>
    <field name='PosReqID' required='N'/>
+   <field name='TotalNumPosReports' required='N'/>
    <field name='Text' required='N'/>
    <field name='LogSeq' required='N'/>
   </message>
@@ -270,12 +490,17 @@
    <field name='PriorSettlPrice' required='Y'/>
    <field name='PosReqID' required='N'/>
    <field name='PosReqType' required='N'/>
+   <field name='TotalNumPosReports' required='N'/>
    <field name='UnsolicitedIndicator' required='N'/>
    <field name='Symbol' required='N'/>
    <group name='NoPositions' required='N'>
-    <field name='PosType' required='N'/>
+    <field name='PosType' required='Y'/>
     <field name='LongQty' required='N'/>
     <field name='ShortQty' required='N'/>
+   </group>
+   <group name='NoPosAmt' required='N'>
+    <field name='PosAmtType' required='Y'/>
+    <field name='PosAmt' required='N'/>
    </group>
    <field name='LogSeq' required='N'/>
    <field name='OpenBuyQty' required='N'/>
@@ -284,8 +509,21 @@
   <message name='TradeCaptureReportRequest' msgtype='AD' msgcat='app'>
    <field name='TradeRequestID' required='Y'/>
    <field name='TradeRequestType' required='Y'/>
+   <field name='SubscriptionRequestType' required='N'/>
+   <field name='Symbol' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='Side' required='N'/>
+   <field name='ClOrdID' required='N'/>
+   <field name='OrderID' required='N'/>
+   <field name='ExecID' required='N'/>
+   <group name='NoDates' required='N'>
+    <field name='TradeDate' required='Y'/>
+    <field name='TransactTime' required='N'/>
+   </group>
+   <field name='Account' required='N'/>
    <group name='NoPartyIDs' required='N'>
-    <field name='PartyID' required='N'/>
+    <field name='PartyID' required='Y'/>
     <field name='PartyIDSource' required='N'/>
     <field name='PartyRole' required='N'/>
    </group>
@@ -297,6 +535,13 @@
    <field name='LastPx' required='Y'/>
    <field name='TradeDate' required='Y'/>
    <field name='TransactTime' required='Y'/>
+   <field name='TradeRequestID' required='N'/>
+   <field name='LastRptRequested' required='N'/>
+   <field name='UnsolicitedIndicator' required='N'/>
+   <field name='TradeReportTransType' required='N'/>
+   <field name='ExecType' required='N'/>
+   <field name='ExecID' required='N'/>
+   <field name='Symbol' required='N'/>
    <group name='NoSides' required='Y'>
     <field name='Side' required='Y'/>
     <field name='OrderID' required='Y'/>
@@ -305,10 +550,6 @@
     <field name='Commission' required='N'/>
     <field name='CommType' required='N'/>
    </group>
-   <field name='TradeRequestID' required='N'/>
-   <field name='LastRptRequested' required='N'/>
-   <field name='ExecID' required='N'/>
-   <field name='Symbol' required='N'/>
    <field name='LogSeq' required='N'/>
   </message>
   <message name='TradeCaptureReportRequestAck' msgtype='AQ' msgcat='app'>
@@ -345,25 +586,82 @@
    <field name='Text' required='N'/>
    <field name='LogSeq' required='N'/>
   </message>
-  <message name='OrderMassCancelReport' msgtype='r' msgcat='app'>
-   <field name='ClOrdID' required='Y'/>
-   <field name='OrderID' required='Y'/>
-   <field name='MassCancelRequestType' required='Y'/>
-   <field name='MassCancelResponse' required='Y'/>
-   <field name='TotalAffectedOrders' required='Y'/>
-   <field name='TransactTime' required='Y'/>
-   <field name='MassCancelRejectReason' required='N'/>
+  <message name='SecurityListRequest' msgtype='x' msgcat='app'>
+   <field name='SecurityReqID' required='Y'/>
+   <field name='SecurityListRequestType' required='Y'/>
    <field name='Symbol' required='N'/>
-   <field name='Side' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+   <field name='SubscriptionRequestType' required='N'/>
+  </message>
+  <message name='SecurityList' msgtype='y' msgcat='app'>
+   <field name='SecurityReqID' required='Y'/>
+   <field name='SecurityResponseID' required='Y'/>
+   <field name='SecurityRequestResult' required='Y'/>
+   <field name='TotNoRelatedSym' required='N'/>
+   <field name='LastFragment' required='N'/>
+   <group name='NoRelatedSym' required='N'>
+    <field name='Symbol' required='Y'/>
+    <field name='Currency' required='N'/>
+    <field name='RoundLot' required='N'/>
+    <field name='MinTradeVol' required='N'/>
+    <field name='Text' required='N'/>
+   </group>
+   <field name='LogSeq' required='N'/>
+  </message>
+  <message name='SecurityDefinitionRequest' msgtype='c' msgcat='app'>
+   <field name='SecurityReqID' required='Y'/>
+   <field name='SecurityRequestType' required='Y'/>
+   <field name='Symbol' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+  </message>
+  <message name='SecurityDefinition' msgtype='d' msgcat='app'>
+   <field name='SecurityReqID' required='Y'/>
+   <field name='SecurityResponseID' required='Y'/>
+   <field name='SecurityResponseType' required='Y'/>
+   <field name='Symbol' required='N'/>
+   <field name='Currency' required='N'/>
+   <field name='RoundLot' required='N'/>
+   <field name='MinTradeVol' required='N'/>
    <field name='Text' required='N'/>
-   <field name='MassCancelScope' required='N'/>
-   <field name='MassCancelAccount' required='N'/>
+   <field name='LogSeq' required='N'/>
+  </message>
+  <message name='SecurityStatusRequest' msgtype='e' msgcat='app'>
+   <field name='SecurityStatusReqID' required='Y'/>
+   <field name='SubscriptionRequestType' required='Y'/>
+   <field name='Symbol' required='N'/>
+   <field name='SecurityID' required='N'/>
+   <field name='SecurityIDSource' required='N'/>
+  </message>
+  <message name='SecurityStatus' msgtype='f' msgcat='app'>
+   <field name='SecurityStatusReqID' required='N'/>
+   <field name='Symbol' required='N'/>
+   <field name='TradingSessionSubID' required='N'/>
+   <field name='UnsolicitedIndicator' required='N'/>
+   <field name='SecurityTradingStatus' required='N'/>
+   <field name='Text' required='N'/>
+   <field name='LogSeq' required='N'/>
+  </message>
+  <message name='TradingSessionStatusRequest' msgtype='g' msgcat='app'>
+   <field name='TradSesReqID' required='Y'/>
+   <field name='SubscriptionRequestType' required='Y'/>
+   <field name='TradingSessionID' required='N'/>
+  </message>
+  <message name='TradingSessionStatus' msgtype='h' msgcat='app'>
+   <field name='TradingSessionID' required='Y'/>
+   <field name='TradSesStatus' required='Y'/>
+   <field name='TradSesReqID' required='N'/>
+   <field name='TradingSessionSubID' required='N'/>
+   <field name='UnsolicitedIndicator' required='N'/>
+   <field name='TradSesStatusRejReason' required='N'/>
+   <field name='Text' required='N'/>
    <field name='LogSeq' required='N'/>
   </message>
  </messages>
  <trailer>
-  <field name='Signature' required='N'/>
   <field name='SignatureLength' required='N'/>
+  <field name='Signature' required='N'/>
   <field name='CheckSum' required='Y'/>
  </trailer>
  <components/>
@@ -431,38 +729,31 @@
    <value enum='e' description='WORK_TO_TARGET_STRATEGY'/>
   </field>
   <field number='19' name='ExecRefID' type='STRING'/>
+  <field number='22' name='SecurityIDSource' type='STRING'>
+   <value enum='1' description='CUSIP'/>
+   <value enum='2' description='SEDOL'/>
+   <value enum='3' description='QUIK'/>
+   <value enum='4' description='ISIN_NUMBER'/>
+   <value enum='5' description='RIC_CODE'/>
+   <value enum='6' description='ISO_CURRENCY_CODE'/>
+   <value enum='7' description='ISO_COUNTRY_CODE'/>
+   <value enum='8' description='EXCHANGE_SYMBOL'/>
+   <value enum='9' description='CONSOLIDATED_TAPE_ASSOCIATION'/>
+   <value enum='A' description='BLOOMBERG_SYMBOL'/>
+   <value enum='B' description='WERTPAPIER'/>
+   <value enum='C' description='DUTCH'/>
+   <value enum='D' description='VALOREN'/>
+   <value enum='E' description='SICOVAM'/>
+   <value enum='F' description='BELGIAN'/>
+   <value enum='G' description='COMMON'/>
+   <value enum='H' description='CLEARING_HOUSE'/>
+   <value enum='I' description='ISDA_FPML_PRODUCT_SPECIFICATION'/>
+   <value enum='J' description='OPTIONS_PRICE_REPORTING_AUTHORITY'/>
+  </field>
   <field number='31' name='LastPx' type='PRICE'/>
   <field number='32' name='LastQty' type='QTY'/>
   <field number='34' name='MsgSeqNum' type='SEQNUM'/>
-  <field number='35' name='MsgType' type='STRING'>
-   <value enum='0' description='HEARTBEAT'/>
-   <value enum='1' description='TEST_REQUEST'/>
-   <value enum='2' description='RESEND_REQUEST'/>
-   <value enum='3' description='REJECT'/>
-   <value enum='4' description='SEQUENCE_RESET'/>
-   <value enum='5' description='LOGOUT'/>
-   <value enum='8' description='EXECUTION_REPORT'/>
-   <value enum='9' description='ORDER_CANCEL_REJECT'/>
-   <value enum='A' description='LOGON'/>
-   <value enum='AD' description='TRADE_CAPTURE_REPORT_REQUEST'/>
-   <value enum='AE' description='TRADE_CAPTURE_REPORT'/>
-   <value enum='AF' description='ORDER_MASS_STATUS_REQUEST'/>
-   <value enum='AN' description='REQUEST_FOR_POSITIONS'/>
-   <value enum='AO' description='REQUEST_FOR_POSITIONS_ACK'/>
-   <value enum='AP' description='POSITION_REPORT'/>
-   <value enum='AQ' description='TRADE_CAPTURE_REPORT_REQUEST_ACK'/>
-   <value enum='BA' description='COLLATERAL_REPORT'/>
-   <value enum='BB' description='COLLATERAL_INQUIRY'/>
-   <value enum='BG' description='COLLATERAL_INQUIRY_ACK'/>
-   <value enum='D' description='ORDER_SINGLE'/>
-   <value enum='E' description='ORDER_LIST'/>
-   <value enum='F' description='ORDER_CANCEL_REQUEST'/>
-   <value enum='G' description='ORDER_CANCEL_REPLACE_REQUEST'/>
-   <value enum='H' description='ORDER_STATUS_REQUEST'/>
-   <value enum='j' description='BUSINESS_MESSAGE_REJECT'/>
-   <value enum='q' description='ORDER_MASS_CANCEL_REQUEST'/>
-   <value enum='r' description='ORDER_MASS_CANCEL_REPORT'/>
-  </field>
+  <field number='35' name='MsgType' type='STRING'/>
   <field number='36' name='NewSeqNo' type='SEQNUM'/>
   <field number='37' name='OrderID' type='STRING'/>
   <field number='38' name='OrderQty' type='QTY'/>
@@ -505,6 +796,8 @@
   <field number='43' name='PossDupFlag' type='BOOLEAN'/>
   <field number='44' name='Price' type='PRICE'/>
   <field number='45' name='RefSeqNum' type='SEQNUM'/>
+  <field number='47' name='Rule80A' type='CHAR'/>
+  <field number='48' name='SecurityID' type='STRING'/>
   <field number='49' name='SenderCompID' type='STRING'/>
   <field number='50' name='SenderSubID' type='STRING'/>
   <field number='52' name='SendingTime' type='UTCTIMESTAMP'/>
@@ -546,6 +839,15 @@
   <field number='68' name='TotNoOrders' type='INT'/>
   <field number='73' name='NoOrders' type='NUMINGROUP'/>
   <field number='75' name='TradeDate' type='LOCALMKTDATE'/>
+  <field number='77' name='PositionEffect' type='CHAR'>
+   <value enum='C' description='CLOSE'/>
+   <value enum='F' description='FIFO'/>
+   <value enum='O' description='OPEN'/>
+   <value enum='R' description='ROLLED'/>
+  </field>
+  <field number='82' name='NoRpts' type='INT'/>
+  <field number='83' name='RptSeq' type='INT'/>
+  <field number='84' name='CxlQty' type='QTY'/>
   <field number='89' name='Signature' type='DATA'/>
   <field number='90' name='SecureDataLen' type='LENGTH'/>
   <field number='91' name='SecureData' type='DATA'/>
@@ -597,16 +899,22 @@
   <field number='112' name='TestReqID' type='STRING'/>
   <field number='115' name='OnBehalfOfCompID' type='STRING'/>
   <field number='116' name='OnBehalfOfSubID' type='STRING'/>
+  <field number='117' name='QuoteID' type='STRING'/>
   <field number='122' name='OrigSendingTime' type='UTCTIMESTAMP'/>
   <field number='123' name='GapFillFlag' type='BOOLEAN'/>
   <field number='126' name='ExpireTime' type='UTCTIMESTAMP'/>
   <field number='128' name='DeliverToCompID' type='STRING'/>
   <field number='129' name='DeliverToSubID' type='STRING'/>
+  <field number='132' name='BidPx' type='PRICE'/>
+  <field number='133' name='OfferPx' type='PRICE'/>
+  <field number='134' name='BidSize' type='QTY'/>
+  <field number='135' name='OfferSize' type='QTY'/>
   <field number='141' name='ResetSeqNumFlag' type='BOOLEAN'/>
   <field number='142' name='SenderLocationID' type='STRING'/>
   <field number='143' name='TargetLocationID' type='STRING'/>
   <field number='144' name='OnBehalfOfLocationID' type='STRING'/>
   <field number='145' name='DeliverToLocationID' type='STRING'/>
+  <field number='146' name='NoRelatedSym' type='NUMINGROUP'/>
   <field number='150' name='ExecType' type='CHAR'>
    <value enum='0' description='NEW'/>
    <value enum='3' description='DONE_FOR_DAY'/>
@@ -636,7 +944,105 @@
    <value enum='1' description='SNAPSHOT_PLUS_UPDATES'/>
    <value enum='2' description='DISABLE_PREVIOUS_SNAPSHOT_PLUS_UPDATE_REQUEST'/>
   </field>
+  <field number='293' name='DefBidSize' type='QTY'/>
+  <field number='294' name='DefOfferSize' type='QTY'/>
+  <field number='295' name='NoQuoteEntries' type='NUMINGROUP'/>
+  <field number='296' name='NoQuoteSets' type='NUMINGROUP'/>
+  <field number='297' name='QuoteStatus' type='INT'>
+   <value enum='0' description='ACCEPTED'/>
+   <value enum='1' description='CANCELED_FOR_SYMBOL'/>
+   <value enum='10' description='PENDING'/>
+   <value enum='11' description='PASS'/>
+   <value enum='12' description='LOCKED_MARKET_WARNING'/>
+   <value enum='13' description='CROSS_MARKET_WARNING'/>
+   <value enum='14' description='CANCELED_DUE_TO_LOCK_MARKET'/>
+   <value enum='15' description='CANCELED_DUE_TO_CROSS_MARKET'/>
+   <value enum='2' description='CANCELED_FOR_SECURITY_TYPE'/>
+   <value enum='3' description='CANCELED_FOR_UNDERLYING'/>
+   <value enum='4' description='CANCELED_ALL'/>
+   <value enum='5' description='REJECTED'/>
+   <value enum='6' description='REMOVED_FROM_MARKET'/>
+   <value enum='7' description='EXPIRED'/>
+   <value enum='8' description='QUERY'/>
+   <value enum='9' description='QUOTE_NOT_FOUND'/>
+  </field>
+  <field number='298' name='QuoteCancelType' type='INT'>
+   <value enum='1' description='CANCEL_FOR_SYMBOL'/>
+   <value enum='2' description='CANCEL_FOR_SECURITY_TYPE'/>
+   <value enum='3' description='CANCEL_FOR_UNDERLYING_SYMBOL'/>
+   <value enum='4' description='CANCEL_ALL_QUOTES'/>
+  </field>
+  <field number='299' name='QuoteEntryID' type='STRING'/>
+  <field number='300' name='QuoteRejectReason' type='INT'>
+   <value enum='1' description='UNKNOWN_SYMBOL'/>
+   <value enum='2' description='EXCHANGE'/>
+   <value enum='3' description='QUOTE_REQUEST_EXCEEDS_LIMIT'/>
+   <value enum='4' description='TOO_LATE_TO_ENTER'/>
+   <value enum='5' description='UNKNOWN_QUOTE'/>
+   <value enum='6' description='DUPLICATE_QUOTE'/>
+   <value enum='7' description='INVALID_BID_ASK_SPREAD'/>
+   <value enum='8' description='INVALID_PRICE'/>
+   <value enum='9' description='NOT_AUTHORIZED_TO_QUOTE_SECURITY'/>
+   <value enum='99' description='OTHER'/>
+  </field>
+  <field number='301' name='QuoteResponseLevel' type='INT'>
+   <value enum='0' description='NO_ACKNOWLEDGEMENT'/>
+   <value enum='1' description='ACKNOWLEDGE_ONLY_NEGATIVE_OR_ERRONEOUS_QUOTES'/>
+   <value enum='2' description='ACKNOWLEDGE_EACH_QUOTE_MESSAGES'/>
+  </field>
+  <field number='302' name='QuoteSetID' type='STRING'/>
+  <field number='304' name='TotNoQuoteEntries' type='INT'/>
+  <field number='320' name='SecurityReqID' type='STRING'/>
+  <field number='321' name='SecurityRequestType' type='INT'>
+   <value enum='0' description='REQUEST_SECURITY_IDENTITY_AND_SPECIFICATIONS'/>
+   <value enum='1' description='REQUEST_SECURITY_IDENTITY_FOR_THE_SPECIFICATIONS_PROVIDED'/>
+   <value enum='2' description='REQUEST_LIST_SECURITY_TYPES'/>
+   <value enum='3' description='REQUEST_LIST_SECURITIES'/>
+  </field>
+  <field number='322' name='SecurityResponseID' type='STRING'/>
+  <field number='323' name='SecurityResponseType' type='INT'>
+   <value enum='1' description='ACCEPT_SECURITY_PROPOSAL_AS_IS'/>
+   <value enum='2' description='ACCEPT_SECURITY_PROPOSAL_WITH_REVISIONS_AS_INDICATED_IN_THE_MESSAGE'/>
+   <value enum='5' description='REJECT_SECURITY_PROPOSAL'/>
+   <value enum='6' description='CAN_NOT_MATCH_SELECTION_CRITERIA'/>
+  </field>
+  <field number='324' name='SecurityStatusReqID' type='STRING'/>
   <field number='325' name='UnsolicitedIndicator' type='BOOLEAN'/>
+  <field number='326' name='SecurityTradingStatus' type='INT'>
+   <value enum='1' description='OPENING_DELAY'/>
+   <value enum='10' description='MARKET_ON_CLOSE_IMBALANCE_SELL'/>
+   <value enum='12' description='NO_MARKET_IMBALANCE'/>
+   <value enum='13' description='NO_MARKET_ON_CLOSE_IMBALANCE'/>
+   <value enum='14' description='ITS_PRE_OPENING'/>
+   <value enum='15' description='NEW_PRICE_INDICATION'/>
+   <value enum='16' description='TRADE_DISSEMINATION_TIME'/>
+   <value enum='17' description='READY_TO_TRADE'/>
+   <value enum='18' description='NOT_AVAILABLE_FOR_TRADING'/>
+   <value enum='19' description='NOT_TRADED_ON_THIS_MARKET'/>
+   <value enum='2' description='TRADING_HALT'/>
+   <value enum='20' description='UNKNOWN_OR_INVALID'/>
+   <value enum='21' description='PRE_OPEN'/>
+   <value enum='22' description='OPENING_ROTATION'/>
+   <value enum='23' description='FAST_MARKET'/>
+   <value enum='3' description='RESUME'/>
+   <value enum='4' description='NO_OPEN_NO_RESUME'/>
+   <value enum='5' description='PRICE_INDICATION'/>
+   <value enum='6' description='TRADING_RANGE_INDICATION'/>
+   <value enum='7' description='MARKET_IMBALANCE_BUY'/>
+   <value enum='8' description='MARKET_IMBALANCE_SELL'/>
+   <value enum='9' description='MARKET_ON_CLOSE_IMBALANCE_BUY'/>
+  </field>
+  <field number='335' name='TradSesReqID' type='STRING'/>
+  <field number='336' name='TradingSessionID' type='STRING'/>
+  <field number='340' name='TradSesStatus' type='INT'>
+   <value enum='0' description='UNKNOWN'/>
+   <value enum='1' description='HALTED'/>
+   <value enum='2' description='OPEN'/>
+   <value enum='3' description='CLOSED'/>
+   <value enum='4' description='PRE_OPEN'/>
+   <value enum='5' description='PRE_CLOSE'/>
+   <value enum='6' description='REQUEST_REJECTED'/>
+  </field>
   <field number='347' name='MessageEncoding' type='STRING'>
    <value enum='EUC-JP' description='EUC'/>
    <value enum='ISO-2022-JP' description='JIS'/>
@@ -692,16 +1098,43 @@
    <value enum='6' description='NOT_AUTHORIZED'/>
    <value enum='7' description='DELIVERTO_FIRM_NOT_AVAILABLE_AT_THIS_TIME'/>
   </field>
+  <field number='386' name='NoTradingSessions' type='NUMINGROUP'/>
+  <field number='393' name='TotNoRelatedSym' type='INT'/>
   <field number='394' name='BidType' type='INT'>
    <value enum='1' description='NON_DISCLOSED_STYLE'/>
    <value enum='2' description='DISCLOSED_STYLE'/>
    <value enum='3' description='NO_BIDDING_PROCESS'/>
   </field>
+  <field number='429' name='ListStatusType' type='INT'>
+   <value enum='1' description='ACK'/>
+   <value enum='2' description='RESPONSE'/>
+   <value enum='3' description='TIMED'/>
+   <value enum='4' description='EXECSTARTED'/>
+   <value enum='5' description='ALLDONE'/>
+   <value enum='6' description='ALERT'/>
+  </field>
+  <field number='431' name='ListOrderStatus' type='INT'>
+   <value enum='1' description='INBIDDINGPROCESS'/>
+   <value enum='2' description='RECEIVEDFOREXECUTION'/>
+   <value enum='3' description='EXECUTING'/>
+   <value enum='4' description='CANCELING'/>
+   <value enum='5' description='ALERT'/>
+   <value enum='6' description='ALL_DONE'/>
+   <value enum='7' description='REJECT'/>
+  </field>
   <field number='432' name='ExpireDate' type='LOCALMKTDATE'/>
+  <field number='433' name='ListExecInstType' type='CHAR'>
+   <value enum='1' description='IMMEDIATE'/>
+   <value enum='2' description='WAIT_FOR_EXECUTE_INSTRUCTION'/>
+   <value enum='3' description='EXCHANGE_SWITCH_CIV_ORDER_SELL_DRIVEN'/>
+   <value enum='4' description='EXCHANGE_SWITCH_CIV_ORDER_BUY_DRIVEN_CASH_TOP_UP'/>
+   <value enum='5' description='EXCHANGE_SWITCH_CIV_ORDER_BUY_DRIVEN_CASH_WITHDRAW'/>
+  </field>
   <field number='434' name='CxlRejResponseTo' type='CHAR'>
    <value enum='1' description='ORDER_CANCEL_REQUEST'/>
    <value enum='2' description='ORDER_CANCEL_REPLACE_REQUEST'/>
   </field>
+  <field number='444' name='ListStatusText' type='STRING'/>
   <field number='447' name='PartyIDSource' type='CHAR'>
    <value enum='1' description='KOREAN_INVESTOR_ID'/>
    <value enum='2' description='TAIWANESE_QUALIFIED_FOREIGN_INVESTOR_ID_QFII'/>
@@ -763,6 +1196,8 @@
    <value enum='9' description='FUND_MANAGER_CLIENT_ID'/>
   </field>
   <field number='453' name='NoPartyIDs' type='NUMINGROUP'/>
+  <field number='487' name='TradeReportTransType' type='INT'/>
+  <field number='526' name='SecondaryClOrdID' type='STRING'/>
   <field number='527' name='SecondaryExecID' type='STRING'/>
   <field number='528' name='OrderCapacity' type='CHAR'>
    <value enum='A' description='AGENCY'/>
@@ -808,6 +1243,27 @@
   </field>
   <field number='553' name='Username' type='STRING'/>
   <field number='554' name='Password' type='STRING'/>
+  <field number='559' name='SecurityListRequestType' type='INT'>
+   <value enum='0' description='SYMBOL'/>
+   <value enum='1' description='SECURITYTYPE_AND_OR_CFICODE'/>
+   <value enum='2' description='PRODUCT'/>
+   <value enum='3' description='TRADINGSESSIONID'/>
+   <value enum='4' description='ALL_SECURITIES'/>
+  </field>
+  <field number='560' name='SecurityRequestResult' type='INT'>
+   <value enum='0' description='VALID_REQUEST'/>
+   <value enum='1' description='INVALID_OR_UNSUPPORTED_REQUEST'/>
+   <value enum='2' description='NO_INSTRUMENTS_FOUND_THAT_MATCH_SELECTION_CRITERIA'/>
+   <value enum='3' description='NOT_AUTHORIZED_TO_RETRIEVE_INSTRUMENT_DATA'/>
+   <value enum='4' description='INSTRUMENT_DATA_TEMPORARILY_UNAVAILABLE'/>
+   <value enum='5' description='REQUEST_FOR_INSTRUMENT_DATA_NOT_SUPPORTED'/>
+  </field>
+  <field number='561' name='RoundLot' type='QTY'/>
+  <field number='562' name='MinTradeVol' type='QTY'/>
+  <field number='567' name='TradSesStatusRejReason' type='INT'>
+   <value enum='1' description='UNKNOWN_OR_INVALID_TRADINGSESSIONID'/>
+   <value enum='99' description='OTHER'/>
+  </field>
   <field number='568' name='TradeRequestID' type='STRING'/>
   <field number='569' name='TradeRequestType' type='INT'>
    <value enum='0' description='ALL_TRADES'/>
@@ -818,6 +1274,7 @@
   </field>
   <field number='570' name='PreviouslyReported' type='BOOLEAN'/>
   <field number='571' name='TradeReportID' type='STRING'/>
+  <field number='580' name='NoDates' type='NUMINGROUP'/>
   <field number='581' name='AccountType' type='INT'>
    <value enum='1' description='ACCOUNT_IS_CARRIED_ON_CUSTOMER_SIDE_OF_BOOKS'/>
    <value enum='2' description='ACCOUNT_IS_CARRIED_ON_NON_CUSTOMER_SIDE_OF_BOOKS'/>
@@ -827,6 +1284,7 @@
    <value enum='7' description='ACCOUNT_IS_HOUSE_TRADER_AND_IS_CROSS_MARGINED'/>
    <value enum='8' description='JOINT_BACKOFFICE_ACCOUNT'/>
   </field>
+  <field number='583' name='ClOrdLinkID' type='STRING'/>
   <field number='584' name='MassStatusReqID' type='STRING'/>
   <field number='585' name='MassStatusReqType' type='INT'>
    <value enum='1' description='STATUS_FOR_ORDERS_FOR_A_SECURITY'/>
@@ -838,6 +1296,7 @@
    <value enum='7' description='STATUS_FOR_ALL_ORDERS'/>
    <value enum='8' description='STATUS_FOR_ORDERS_FOR_A_PARTYID'/>
   </field>
+  <field number='625' name='TradingSessionSubID' type='STRING'/>
   <field number='627' name='NoHops' type='NUMINGROUP'/>
   <field number='628' name='HopCompID' type='STRING'/>
   <field number='629' name='HopSendingTime' type='UTCTIMESTAMP'/>
@@ -867,6 +1326,17 @@
   </field>
   <field number='704' name='LongQty' type='QTY'/>
   <field number='705' name='ShortQty' type='QTY'/>
+  <field number='707' name='PosAmtType' type='STRING'>
+   <value enum='CASH' description='CASH_AMOUNT'/>
+   <value enum='CRES' description='CASH_RESIDUAL_AMOUNT'/>
+   <value enum='FMTM' description='FINAL_MARK_TO_MARKET_AMOUNT'/>
+   <value enum='IMTM' description='INCREMENTAL_MARK_TO_MARKET_AMOUNT'/>
+   <value enum='PREM' description='PREMIUM_AMOUNT'/>
+   <value enum='SMTM' description='START_OF_DAY_MARK_TO_MARKET_AMOUNT'/>
+   <value enum='TVAR' description='TRADE_VARIATION_AMOUNT'/>
+   <value enum='VADJ' description='VALUE_ADJUSTED_AMOUNT'/>
+  </field>
+  <field number='708' name='PosAmt' type='AMT'/>
   <field number='710' name='PosReqID' type='STRING'/>
   <field number='715' name='ClearingBusinessDate' type='LOCALMKTDATE'/>
   <field number='721' name='PosMaintRptID' type='STRING'/>
@@ -876,6 +1346,7 @@
    <value enum='2' description='EXERCISES'/>
    <value enum='3' description='ASSIGNMENTS'/>
   </field>
+  <field number='727' name='TotalNumPosReports' type='INT'/>
   <field number='728' name='PosReqResult' type='INT'>
    <value enum='0' description='VALID_REQUEST'/>
    <value enum='1' description='INVALID_OR_UNSUPPORTED_REQUEST'/>
@@ -911,6 +1382,7 @@
    <value enum='1' description='COMPLETED'/>
    <value enum='2' description='REJECTED'/>
   </field>
+  <field number='753' name='NoPosAmt' type='NUMINGROUP'/>
   <field number='789' name='NextExpectedMsgSeqNum' type='SEQNUM'/>
   <field number='790' name='OrdStatusReqID' type='STRING'/>
   <field number='836' name='PegOffsetType' type='INT'>
@@ -924,6 +1396,7 @@
    <value enum='2' description='REMOVED_LIQUIDITY'/>
    <value enum='3' description='LIQUIDITY_ROUTED_OUT'/>
   </field>
+  <field number='893' name='LastFragment' type='BOOLEAN'/>
   <field number='899' name='MarginExcess' type='AMT'/>
   <field number='908' name='CollRptID' type='STRING'/>
   <field number='909' name='CollInquiryID' type='STRING'/>
@@ -942,6 +1415,9 @@
    <value enum='2' description='COMPLETED'/>
    <value enum='3' description='COMPLETED_WITH_WARNINGS'/>
    <value enum='4' description='REJECTED'/>
+  </field>
+  <field number='1094' name='PegPriceType' type='INT'>
+   <value enum='8' description='TRAILING_STOP_PEG'/>
   </field>
   <field number='1107' name='TriggerPriceType' type='CHAR'>
    <value enum='1' description='BEST_OFFER'/>
@@ -976,9 +1452,9 @@
   <field number='5029' name='MakerFee' type='PERCENTAGE'/>
   <field number='5030' name='TakerFee' type='PERCENTAGE'/>
   <field number='8013' name='CancelOnDisconnect' type='CHAR'>
-   <value enum='Y' description='YES'/>
    <value enum='L' description='NOT_AFTER_LOGOUT'/>
    <value enum='N' description='NO'/>
+   <value enum='Y' description='YES'/>
   </field>
  </fields>
 </fix>

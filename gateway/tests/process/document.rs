@@ -1,9 +1,9 @@
-//! Runs the examples of docs/fix/{messages,sessions,reasons}.md: a client sends the lines with `>`,
+//! Runs the examples of order entry in docs/fix: a client sends the lines with `>`,
 //! and the venue must answer with the lines with `<`.
 //!
 //! Each block runs alone, with CLIENT1 and a new demo venue. CLIENT1 is logged on unless the block
-//! begins with a Logon. Header fields that a line leaves out are filled in, and `…` is the current
-//! time in a sent message.
+//! begins with a Logon, whose BeginString selects the version. Header fields that a line leaves out
+//! are filled in, and `…` is the current time in a sent message.
 //!
 //! An answer must have every field of the example, with its value and in this order. Times, log
 //! sequences, BodyLength and CheckSum may differ. `…` as a value matches any value, and `…` alone
@@ -24,7 +24,18 @@ const VARY: [&str; 5] = ["52", "60", "122", "9", "10"];
 const AT_ONCE: usize = 6;
 
 /// Pages, and the least number of examples on each.
-const PAGES: [(&str, usize); 3] = [("messages.md", 13), ("sessions.md", 1), ("reasons.md", 1)];
+const PAGES: [(&str, usize); 10] = [
+    ("messages.md", 6),
+    ("orders.md", 11),
+    ("lists.md", 2),
+    ("quotes.md", 2),
+    ("accounts.md", 4),
+    ("instruments.md", 2),
+    ("versions.md", 2),
+    ("other-fields.md", 1),
+    ("sessions.md", 1),
+    ("reasons.md", 1),
+];
 
 #[test]
 fn the_examples_of_the_pages_are_true() {
@@ -48,7 +59,7 @@ fn the_examples_of_the_pages_are_true() {
 
 /// Checks BodyLength and CheckSum of a message that the page prints whole.
 fn check_frame(line: &str) {
-    let Some((_, message)) = line.split_once(' ').filter(|(_, m)| m.starts_with("8=")) else {
+    let Some((_, message)) = line.split_once(' ').filter(|(_, m)| m.contains("|9=")) else {
         return;
     };
     let (framed, sum) = message.rsplit_once("10=").expect("a CheckSum");
@@ -79,7 +90,8 @@ fn blocks(document: &str) -> Vec<&str> {
 
 fn play(story: &str) {
     let venue = Venue::start("mio", "fused", |config| config);
-    let mut client = venue.connect("CLIENT1");
+    let version = ["FIX.4.2", "FIXT.1.1"].into_iter().find(|version| story.contains(version));
+    let mut client = venue.connect("CLIENT1").in_version(version.unwrap_or("FIX.4.4"));
     let mut other = None;
     let begins = story.lines().next().unwrap_or("");
     if !begins.contains("|35=A|") && !begins.starts_with("> 35=A|") {

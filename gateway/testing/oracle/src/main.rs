@@ -4,28 +4,23 @@
 //! ```text
 //! cargo run -p fix-oracle -- tables > gateway/codecs/src/fix/dictionary/tables.rs
 //! cargo run -p fix-oracle -- versions > gateway/codecs/src/fix/versions/tables.rs
-//! cargo run -p fix-oracle -- orders > docs/fix/portcullis-orders.xml
-//! cargo run -p fix-oracle -- market-data > docs/fix/portcullis-market-data.xml
-//! cargo run -p fix-oracle -- pages # the tag tables in docs/fix/*.md, in place
+//! cargo run -p fix-oracle -- docs # the dictionaries and tag tables in docs/fix, in place
 //! ```
 //!
 //! A tool of the developers, never part of the binary. `model.rs` reads the dictionary and checks
-//! that it is plausible; this file only prints, and `quickfix.rs` what is for clients.
+//! that it is plausible; this file only prints, and `clients/` what is for clients.
 //! `tests/oracle/current.rs` proves the committed files current; `tests/oracle/differential.rs` sets our decoder
 //! against fefix's.
 
-mod markdown;
+mod clients;
 mod model;
-mod quickfix;
 mod versions;
 
 use std::fmt::Write as _;
 
-use anyhow::Context as _;
 use model::{Field, Group, Layout, Model};
 
-const USAGE: &str =
-    "usage: fix-oracle tables | versions | orders | market-data | pages | check-pages";
+const USAGE: &str = "usage: fix-oracle tables | versions | docs | check-docs";
 
 const HEAD: &str = "\
 //! FIX 4.4 as static data: tags, message types, fields, groups, messages.
@@ -45,13 +40,8 @@ fn main() -> anyhow::Result<()> {
     match wanted.as_deref() {
         Some("tables") => print!("{}", tables(&model)?),
         Some("versions") => print!("{}", versions::tables(&model)?),
-        Some(word @ ("pages" | "check-pages")) => markdown::pages(&model, word == "pages")?,
-        Some(file) => {
-            let books = [quickfix::ORDER_ENTRY, quickfix::MARKET_DATA];
-            let book = books.iter().find(|book| book.file == file).context(USAGE)?;
-            print!("{}", quickfix::dictionary(&model, book)?);
-        }
-        None => anyhow::bail!(USAGE),
+        Some(word @ ("docs" | "check-docs")) => clients::generate(word == "docs")?,
+        _ => anyhow::bail!(USAGE),
     }
     Ok(())
 }

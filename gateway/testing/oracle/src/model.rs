@@ -150,6 +150,8 @@ impl Model {
         ensure!(self.header.required == BTreeSet::from([8, 9, 34, 35, 49, 52, 56]), "header");
         ensure!(self.trailer.fields == BTreeSet::from([10, 89, 93]), "trailer");
         for (tag, field) in &self.fields {
+            let is_printable = |value: &String| value.bytes().all(|b| b.is_ascii_graphic());
+            ensure!(field.values.iter().all(is_printable), "values of {}", field.name);
             let paired = matches!(field.kind, "Length" | "Data") && ![9, 383].contains(tag);
             ensure!(paired == (field.pair != 0), "{} has no other half", field.name);
         }
@@ -204,16 +206,12 @@ fn first_field(items: &[Item], components: &Components) -> anyhow::Result<u16> {
     }
 }
 
-fn fields(dictionary: &Dictionary) -> anyhow::Result<BTreeMap<u16, Field>> {
+pub(crate) fn fields(dictionary: &Dictionary) -> anyhow::Result<BTreeMap<u16, Field>> {
     let mut fields = BTreeMap::new();
     let mut tags_by_name = HashMap::new();
     for field in dictionary.iter_fields() {
         let mut values: BTreeSet<String> =
             field.enums().into_iter().flatten().map(|value| value.value().to_owned()).collect();
-        ensure!(
-            values.iter().all(|v| v.bytes().all(|b| b.is_ascii_graphic())),
-            field.name().to_owned()
-        );
         let mut kind = kind(field.data_type().basetype()).context(field.name().to_owned())?;
         // Declared `char`, but some of the values (`99`, `10`) are longer.
         if kind == "Char" && values.iter().any(|value| value.len() > 1) {

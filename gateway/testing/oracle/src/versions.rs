@@ -1,15 +1,12 @@
 //! Prints how FIX 4.2 and 5.0 SP2 differ from FIX 4.4, for `gateway/codecs/src/fix/versions`.
 
+use crate::clients::messages::{MESSAGES, Sender, flatten};
 use crate::model::{Components, Item, Model, components, own};
 use crate::write_wrapped;
 use anyhow::Context as _;
 use fefix::Dictionary;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
-
-/// The messages that the venue sends, and the groups in them.
-const SENT: &str = "0 1 2 3 4 5 8 9 A AE AI AO AP AQ B BA BG N W X Y b d f h j r y";
-const SENT_GROUPS: [u16; 10] = [33, 73, 146, 268, 295, 296, 453, 552, 702, 753];
 
 const HEAD: &str = "\
 //! FIX 4.2 and FIXT.1.1 with FIX 5.0 SP2, as far as they differ from FIX 4.4.
@@ -34,6 +31,11 @@ fn table(
     fix44: &Model,
 ) -> anyhow::Result<()> {
     let (mut names, mut values, mut messages) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+    let sent = || MESSAGES.iter().filter(|message| message.sender != Sender::Client);
+    let mut sent_tags = BTreeSet::new();
+    for message in sent() {
+        sent_tags.extend(flatten(&message.members()?).iter().map(|member| member.tag));
+    }
     for dictionary in dictionaries {
         for field in dictionary.iter_fields() {
             let listed: BTreeSet<_> =
@@ -54,10 +56,11 @@ fn table(
         let components = components(dictionary)?;
         for message in dictionary
             .iter_messages()
-            .filter(|message| SENT.split(' ').any(|sent| sent == message.msg_type()))
+            .filter(|message| sent().any(|sent| sent.msg_type == message.msg_type()))
         {
             let items: Vec<_> = message.layout().map(|item| own(&item)).collect();
-            messages.insert(message.msg_type().to_owned(), layout(&items, &components)?);
+            messages
+                .insert(message.msg_type().to_owned(), layout(&items, &components, &sent_tags)?);
         }
     }
     writeln!(out, "\npub(super) static {name}: Table = Table {{")?;
@@ -73,7 +76,12 @@ fn table(
     Ok(writeln!(out, "    ],\n}};")?)
 }
 
-fn layout(items: &[Item], components: &Components) -> anyhow::Result<String> {
+/// Leaves out the groups that the venue never sends.
+fn layout(
+    items: &[Item],
+    components: &Components,
+    sent_tags: &BTreeSet<u16>,
+) -> anyhow::Result<String> {
     let (mut tags, mut groups) = (Vec::new(), Vec::new());
     let mut rest: Vec<_> = items.iter().rev().collect();
     while let Some(item) = rest.pop() {
@@ -81,9 +89,9 @@ fn layout(items: &[Item], components: &Components) -> anyhow::Result<String> {
             Item::Field { tag, .. } => tags.push(tag),
             Item::Component { name, .. } => rest
                 .extend(components.get(name).with_context(|| format!("no {name}"))?.iter().rev()),
-            Item::Group { count, items, .. } if SENT_GROUPS.contains(count) => {
+            Item::Group { count, items, .. } if sent_tags.contains(count) => {
                 tags.push(count);
-                groups.push(format!("({count}, {})", layout(items, components)?));
+                groups.push(format!("({count}, {})", layout(items, components, sent_tags)?));
             }
             Item::Group { .. } => {}
         }

@@ -28,26 +28,29 @@ fn the_committed_tables_are_current() {
     check("versions", "gateway/codecs/src/fix/versions/tables.rs");
 }
 
-#[test]
-fn the_committed_dictionaries_are_current() {
-    check("orders", "docs/fix/portcullis-orders.xml");
-    check("market-data", "docs/fix/portcullis-market-data.xml");
-}
-
 /// Tags of a message, and those that are required.
 type Fields = (BTreeSet<u16>, BTreeSet<u16>);
 
 #[test]
-fn the_tag_tables_of_the_pages_are_current() {
+fn the_dictionaries_and_tag_tables_are_current() {
     let checked =
-        Command::new(env!("CARGO_BIN_EXE_fix-oracle")).arg("check-pages").output().unwrap();
+        Command::new(env!("CARGO_BIN_EXE_fix-oracle")).arg("check-docs").output().unwrap();
     assert!(checked.status.success(), "{}", String::from_utf8_lossy(&checked.stderr));
 }
 
 #[test]
 fn the_dictionary_of_order_entry_has_what_the_venue_sends() {
-    let xml =
-        agree(&["messages.md", "sessions.md", "reasons.md"], "docs/fix/portcullis-orders.xml");
+    let pages = [
+        "messages.md",
+        "orders.md",
+        "lists.md",
+        "quotes.md",
+        "accounts.md",
+        "instruments.md",
+        "sessions.md",
+        "reasons.md",
+    ];
+    let xml = agree(&pages, "docs/fix/portcullis-orders.xml");
     for tag in [5018, 5019, 5020, 5021, 5022, 8013] {
         assert!(xml.contains(&format!("<field number='{tag}'")), "{tag}");
     }
@@ -61,38 +64,50 @@ fn the_dictionary_of_market_data_has_what_the_venue_sends() {
     }
 }
 
+#[test]
+fn the_dictionaries_of_other_versions_have_the_fields_of_their_examples() {
+    let read = |file: &str| std::fs::read_to_string(root().join("docs/fix").join(file)).unwrap();
+    let page = read("versions.md");
+    let (fix42, fix50) = page.split_once("## FIX 5.0 SP2").unwrap();
+    for (text, files) in [(fix42, ["FIX42"].as_slice()), (fix50, &["FIXT11", "FIX50SP2"])] {
+        let files = files.iter().map(|name| read(&format!("dictionaries/portcullis-{name}.xml")));
+        let dictionary = files.flat_map(|xml| messages(&xml)).collect();
+        assert_eq!(check_examples(text, &dictionary), ["8", "A", "D"].map(String::from).into());
+    }
+}
+
 /// The text of a dictionary, well-formed, after a comparison with the pages: every field of an
 /// example is in its message, every required one is in a whole example, and every message has an
 /// example.
 fn agree(pages: &[&str], dictionary: &str) -> String {
     let xml = std::fs::read_to_string(root().join(dictionary)).unwrap();
-    roxmltree::Document::parse(&xml).unwrap_or_else(|error| panic!("{dictionary}: {error}"));
     let dictionary = messages(&xml);
     let mut seen = BTreeSet::new();
     for page in pages {
         let text = std::fs::read_to_string(root().join("docs/fix").join(page)).unwrap();
-        for line in text.lines().filter(|line| line.starts_with("> ") || line.starts_with("< ")) {
-            let fields: Vec<(&str, &str)> =
-                line[2..].split('|').filter_map(|field| field.split_once('=')).collect();
-            let kind = fields.iter().find(|(tag, _)| *tag == "35").unwrap().1;
-            let Some((known, required)) = dictionary.get(kind) else { continue };
-            let tags: BTreeSet<u16> = fields.iter().map(|(tag, _)| tag.parse().unwrap()).collect();
-            let body: BTreeSet<u16> =
-                tags.iter().copied().filter(|tag| !HEADER.contains(tag)).collect();
-            assert!(body.is_subset(known), "{page}: {kind}: {:?}", body.difference(known));
-            if tags.contains(&10) {
-                assert!(
-                    required.is_subset(&tags),
-                    "{page}: {kind}: {:?}",
-                    required.difference(&tags)
-                );
-            }
-            seen.insert(kind.to_owned());
-        }
+        seen.extend(check_examples(&text, &dictionary));
     }
-    let all: BTreeSet<String> = dictionary.into_keys().collect();
-    assert_eq!(seen, all, "each message has an example");
+    assert_eq!(seen, dictionary.into_keys().collect(), "each message has an example");
     xml
+}
+
+/// Checks the examples of the messages that the dictionary has, and returns their MsgTypes.
+fn check_examples(text: &str, dictionary: &BTreeMap<String, Fields>) -> BTreeSet<String> {
+    let mut seen = BTreeSet::new();
+    for line in text.lines().filter(|line| line.starts_with("> ") || line.starts_with("< ")) {
+        let fields: Vec<(&str, &str)> =
+            line[2..].split('|').filter_map(|field| field.split_once('=')).collect();
+        let kind = fields.iter().find(|(tag, _)| *tag == "35").unwrap().1;
+        let Some((known, required)) = dictionary.get(kind) else { continue };
+        let tags: BTreeSet<u16> = fields.iter().map(|(tag, _)| tag.parse().unwrap()).collect();
+        let unknown = tags.difference(known).find(|tag| !HEADER.contains(tag));
+        assert_eq!(unknown, None, "not in the dictionary: {line}");
+        if tags.contains(&10) {
+            assert_eq!(required.difference(&tags).next(), None, "required: {line}");
+        }
+        seen.insert(kind.to_owned());
+    }
+    seen
 }
 
 /// Header and trailer.
@@ -100,35 +115,18 @@ const HEADER: [u16; 10] = [8, 9, 35, 49, 56, 34, 52, 43, 122, 10];
 
 /// The messages of the dictionary, those of header and trailer not among their fields.
 fn messages(xml: &str) -> BTreeMap<String, Fields> {
-    let attribute = |line: &str, name: &str| {
-        let (_, rest) = line.split_once(&format!(" {name}='"))?;
-        Some(rest.split_once('\'')?.0.to_owned())
-    };
-    let mut numbers = BTreeMap::new();
-    for line in xml.lines().filter(|line| line.contains("<field number=")) {
-        let number: u16 = attribute(line, "number").unwrap().parse().unwrap();
-        numbers.insert(attribute(line, "name").unwrap(), number);
-    }
-    let mut all: BTreeMap<String, Fields> = BTreeMap::new();
-    let mut current = None;
-    let header: Vec<u16> = vec![115, 116, 128, 129, 144, 145];
-    for line in xml.lines() {
-        if line.contains("<message ") {
-            let kind = attribute(line, "msgtype").unwrap();
-            all.insert(kind.clone(), (header.iter().copied().collect(), BTreeSet::new()));
-            current = Some(kind);
-        } else if line.contains("</message>") {
-            current = None;
-        } else if let (Some(kind), true) =
-            (&current, line.contains("<field name=") || line.contains("<group name="))
-        {
-            let tag = numbers[&attribute(line, "name").unwrap()];
-            let (tags, required) = all.get_mut(kind).unwrap();
-            tags.insert(tag);
-            if attribute(line, "required").unwrap() == "Y" {
-                required.insert(tag);
-            }
-        }
+    let document = roxmltree::Document::parse(xml).unwrap();
+    let numbers: BTreeMap<&str, u16> = document
+        .descendants()
+        .filter_map(|node| Some((node.attribute("name")?, node.attribute("number")?.parse().ok()?)))
+        .collect();
+    let tag = |node: roxmltree::Node<'_, '_>| Some(numbers[node.attribute("name")?]);
+    let mut all = BTreeMap::new();
+    for message in document.descendants().filter(|node| node.has_tag_name("message")) {
+        let known = message.descendants().skip(1).filter_map(tag).collect();
+        let required = message.children().filter(|node| node.attribute("required") == Some("Y"));
+        let kind = message.attribute("msgtype").unwrap().to_owned();
+        all.insert(kind, (known, required.filter_map(tag).collect()));
     }
     all
 }

@@ -8,7 +8,6 @@ use fefix::Dictionary;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-const REQUESTS: [&str; 6] = ["D", "F", "G", "H", "AF", "q"];
 const BEGIN: &str = "<!-- fields -->\n";
 const END: &str = "<!-- end -->\n";
 
@@ -32,11 +31,14 @@ fn the_page_says_what_becomes_of_every_field() {
 /// One row for each field that some request has and the venue does not use.
 fn table() -> String {
     let fix = Dictionary::fix44();
+    let mut requests: Vec<_> = fix.iter_messages().map(|m| m.msg_type().to_owned()).collect();
+    // `treatment` knows only the requests of order entry.
+    requests.retain(|kind| (1..=TAG_MAX).any(|tag| treatment(kind.as_bytes(), tag).is_some()));
     let mut out =
-        String::from("| tag | name | ignored in | refused in |\n| --- | --- | --- | --- |\n");
+        String::from("| tag | name | ignored in | rejected in |\n| --- | --- | --- | --- |\n");
     for tag in 1..=TAG_MAX {
         let (mut ignored, mut refused) = (BTreeMap::<String, Vec<&str>>::new(), Vec::new());
-        for request in REQUESTS {
+        for request in requests.iter().map(String::as_str) {
             match treatment(request.as_bytes(), tag) {
                 None | Some(Treatment::Followed) => {}
                 Some(Treatment::Refused) => refused.push(request),

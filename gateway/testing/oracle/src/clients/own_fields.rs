@@ -1,0 +1,53 @@
+//! The fields of the venue's messages that FIX 4.4 does not define.
+
+/// Tag, name, type, and values with their names.
+pub(super) type Own = (u16, &'static str, &'static str, &'static [(&'static str, &'static str)]);
+
+pub(super) const OWN: &[Own] = &[
+    // As in other versions of FIX.
+    (47, "Rule80A", "CHAR", &[]),
+    (1094, "PegPriceType", "INT", &[("8", "TRAILING_STOP_PEG")]),
+    (
+        1385,
+        "ContingencyType",
+        "INT",
+        &[("1", "ONE_CANCELS_THE_OTHER"), ("2", "ONE_TRIGGERS_THE_OTHER")],
+    ),
+    (
+        1107,
+        "TriggerPriceType",
+        "CHAR",
+        &[("1", "BEST_OFFER"), ("2", "LAST_TRADE"), ("3", "BEST_BID")],
+    ),
+    (5018, "PostOnlySlide", "BOOLEAN", &[]),
+    (
+        5019,
+        "SelfTradePrevention",
+        "CHAR",
+        &[
+            ("0", "SESSION_DEFAULT"),
+            ("1", "ALLOW"),
+            ("2", "CANCEL_NEWEST"),
+            ("3", "CANCEL_OLDEST"),
+            ("4", "CANCEL_BOTH"),
+            ("5", "DECREMENT"),
+        ],
+    ),
+    (
+        5020,
+        "MassCancelScope",
+        "CHAR",
+        &[("1", "SESSION"), ("2", "USER"), ("3", "ACCOUNT"), ("4", "FIRM")],
+    ),
+    (5021, "MassCancelAccount", "STRING", &[]),
+    (5022, "LogSeq", "SEQNUM", &[]),
+    (5023, "DeadManTimer", "INT", &[]),
+    (5024, "BookState", "INT", &[("2", "RECOVERING")]),
+    (5025, "BookRptSeq", "SEQNUM", &[]),
+    (5026, "VenueTags", "BOOLEAN", &[]),
+    (5027, "OpenBuyQty", "QTY", &[]),
+    (5028, "OpenSellQty", "QTY", &[]),
+    (5029, "MakerFee", "PERCENTAGE", &[]),
+    (5030, "TakerFee", "PERCENTAGE", &[]),
+    (8013, "CancelOnDisconnect", "CHAR", &[("Y", "YES"), ("L", "NOT_AFTER_LOGOUT"), ("N", "NO")]),
+];
