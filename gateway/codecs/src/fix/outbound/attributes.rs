@@ -100,7 +100,9 @@ pub(super) fn reason(
     if fault.is_empty() {
         return w.text(text_tag, otherwise);
     }
-    let (name, number) = (tag_name(tag.get()).unwrap_or("Tag"), Printed::uint(tag.get().into()));
+    // Some engines cannot read a value of 64 bytes.
+    let name = tag_name(tag.get()).filter(|name| name.len() + " (1234) ".len() + fault.len() < 64);
+    let (name, number) = (name.unwrap_or("Tag"), Printed::uint(tag.get().into()));
     let mut words = [0; 96];
     let length = join(&mut words, &[name.as_bytes(), b" (", number.as_bytes(), b") ", fault]);
     w.text(text_tag, words.get(..length).unwrap_or_default());
