@@ -4,14 +4,14 @@
 //! This file repairs nothing: sequence numbers, resends, reconnects and validation are QuickFIX's
 //! own.
 
+use crate::dictionaries::{ROOT, stock_of_quickfix};
 use quickfix::{
     Application, ApplicationCallback, ConnectionHandler, FieldMap, FileMessageStoreFactory,
     FixSocketServerKind, Group, Initiator, LogCallback, LogFactory, Message, MsgFromAppError,
     MsgToAppError, SessionId, SessionSettings, send_to_target,
 };
 use std::path::{Path, PathBuf};
-use std::process::Command;
-use std::sync::{Condvar, Mutex, MutexGuard, OnceLock};
+use std::sync::{Condvar, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -22,7 +22,7 @@ const TRANSACT_TIME: i32 = 60;
 const USERNAME: i32 = 553;
 const PASSWORD: i32 = 554;
 const VENUE_TAGS: i32 = 5026;
-/// Dictionary that QuickFIX users start with.
+/// Settings that QuickFIX users start with.
 const SETTINGS: &str = include_str!("../../../../../docs/examples/quickfix-cpp.cfg");
 /// Replaced by the time in TransactTime (60).
 const NOW: &str = "NOW";
@@ -157,9 +157,9 @@ fn readable(message: &str) -> Fix {
 /// Dictionary against which QuickFIX checks every message of the venue.
 #[derive(Clone, Copy)]
 pub enum Dictionary {
-    /// `docs/fix/portcullis-orders.xml`: only the messages, fields and values of the venue.
+    /// The published one that the settings file names for order entry.
     Venues,
-    /// `docs/fix/portcullis-market-data.xml`, for market data.
+    /// The same for market data.
     MarketData,
     /// All of FIX 4.4, for market data.
     Fix44OfMarketData,
@@ -169,6 +169,8 @@ pub enum Dictionary {
 
 pub struct Client {
     pub comp_id: String,
+    /// A settings file of docs/examples, which decides the FIX version.
+    pub example: &'static str,
     dictionary: Dictionary,
     directory: PathBuf,
     port: u16,
@@ -189,6 +191,7 @@ impl Client {
         };
         Self {
             comp_id: comp_id.to_owned(),
+            example: SETTINGS,
             dictionary,
             directory: directory.join(comp_id),
             port,
@@ -214,22 +217,26 @@ impl Client {
         self.engine = Some(engine);
     }
 
-    /// `docs/examples/quickfix-cpp.cfg`, reduced to this client's session, with its port and paths.
+    fn session(&self) -> SessionId {
+        let version = self.example.lines().find_map(|line| line.strip_prefix("BeginString="));
+        SessionId::try_new(version.unwrap(), &self.comp_id, VENUE, "").unwrap()
+    }
+
+    /// The example, reduced to this client's session, with its port and paths.
     fn settings(&self) -> String {
-        let (dictionary, is_market_data) = match self.dictionary {
-            Dictionary::Venues => (venues_dictionary("orders"), false),
-            Dictionary::MarketData => (venues_dictionary("market-data"), true),
-            Dictionary::Fix44 => (fix44_dictionary().to_owned(), false),
-            Dictionary::Fix44OfMarketData => (fix44_dictionary().to_owned(), true),
-        };
-        let own = [
+        use Dictionary::{Fix44, Fix44OfMarketData, MarketData};
+        let is_market_data = matches!(self.dictionary, MarketData | Fix44OfMarketData);
+        let mut own = vec![
             ("ReconnectInterval", "1".to_owned()),
             ("FileStorePath", self.directory.display().to_string()),
             ("SenderCompID", self.comp_id.clone()),
             ("SocketConnectPort", self.port.to_string()),
-            ("DataDictionary", dictionary.display().to_string()),
         ];
-        let mut parts = SETTINGS.split("[SESSION]\n");
+        if matches!(self.dictionary, Fix44 | Fix44OfMarketData) {
+            own.push(("DataDictionary", stock_of_quickfix("FIX-4.4")));
+        }
+        let example = self.example.replace("=docs/", &format!("={ROOT}/docs/"));
+        let mut parts = example.split("[SESSION]\n");
         let default = parts.next().expect("a default section");
         let session = parts.nth(usize::from(is_market_data)).expect("a session each");
         let mut text = String::new();
@@ -281,8 +288,7 @@ impl Client {
         for (tag, value) in fields {
             message.set_field(*tag, *value).unwrap();
         }
-        let session = SessionId::try_new("FIX.4.4", &self.comp_id, VENUE, "").unwrap();
-        send_to_target(message, &session).unwrap();
+        send_to_target(message, &self.session()).unwrap();
     }
 
     /// MarketDataRequest for ACME: `kinds` are MDEntryTypes (269).
@@ -300,8 +306,7 @@ impl Client {
         let mut group = Group::try_new(146, 55).unwrap();
         group.set_field(55, "ACME").unwrap();
         message.add_group(&group).unwrap();
-        let session = SessionId::try_new("FIX.4.4", &self.comp_id, VENUE, "").unwrap();
-        send_to_target(message, &session).unwrap();
+        send_to_target(message, &self.session()).unwrap();
     }
 
     /// NewOrderSingle: `terms` is like `buy 100 ACME @ 10.5 ioc`.
@@ -395,37 +400,4 @@ fn code(side: &str) -> &'static str {
         "sell" => "2",
         _ => panic!("{side} is no side"),
     }
-}
-
-/// A dictionary for clients: `orders` or `market-data`.
-pub fn venues_dictionary(of: &str) -> PathBuf {
-    let file = format!("../../../docs/fix/portcullis-{of}.xml");
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(file)
-}
-
-/// FIX 4.4 in QuickFIX's own format. The crate of QuickFIX does not contain this file, but that of
-/// `fefix` does, which the workspace uses anyway (gateway/testing/oracle).
-fn fix44_dictionary() -> &'static Path {
-    const INSIDE: &str = "src/fefix_core/resources/quickfix/FIX-4.4.xml";
-    static DICTIONARY: OnceLock<PathBuf> = OnceLock::new();
-    DICTIONARY.get_or_init(|| {
-        let cargo = std::env::var("CARGO").unwrap_or_else(|_| env!("CARGO").into());
-        let asked = Command::new(cargo)
-            .args(["metadata", "--format-version", "1"])
-            .current_dir(env!("CARGO_MANIFEST_DIR"))
-            .output()
-            .expect("cargo metadata");
-        let told = String::from_utf8(asked.stdout).unwrap();
-        // Each package has its `"manifest_path":"…/Cargo.toml"`.
-        told.split("\"manifest_path\":\"")
-            .filter_map(|rest| Path::new(rest.split('"').next()?).parent())
-            .filter(|folder| folder.components().any(|c| is_fefix(c.as_os_str())))
-            .map(|folder| folder.join(INSIDE))
-            .find(|file| file.exists())
-            .expect("the sources of `fefix` with FIX-4.4.xml; `cargo fetch` brings them")
-    })
-}
-
-fn is_fefix(name: &std::ffi::OsStr) -> bool {
-    name.to_str().is_some_and(|name| name.starts_with("fefix-"))
 }

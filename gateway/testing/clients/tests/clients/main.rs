@@ -1,4 +1,4 @@
-//! QuickFIX C++, QuickFIX/J and the SBE reference tool against the real program.
+//! QuickFIX C++, QuickFIX/J, Philadelphia and the SBE reference tool against the real program.
 #![allow(
     clippy::unwrap_used,
     clippy::expect_used,
@@ -8,8 +8,12 @@
 )]
 
 mod client;
+mod cluster;
+mod dictionaries;
 mod java;
 mod market_data;
 mod orders;
 mod server;
+mod validation;
+mod versions;
 mod wireshark;

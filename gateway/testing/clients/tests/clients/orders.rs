@@ -145,7 +145,7 @@ fn every_kind_of_order_is_in_the_dictionary(a: &mut Client) {
     a.send("q", &[(11, "k7"), (60, "NOW"), (530, "1"), (55, "NOBODY")]);
     a.expect("35=r|11=k7|531=0|532=1");
     a.send("q", &[(11, "k8"), (60, "NOW"), (530, "7"), (5020, "3"), (5021, "NOBODY")]);
-    a.expect("35=r|11=k8|530=7|531=0|532=99|5020=3|5021=NOBODY");
+    a.expect("35=r|11=k8|530=7|531=0|532=0|5020=3|5021=NOBODY");
 }
 
 fn what_cannot_be_is_refused(a: &mut Client) {
@@ -162,7 +162,7 @@ fn what_cannot_be_is_refused(a: &mut Client) {
     a.order("r4", "buy 1 NOSUCH @ 1");
     a.expect("35=8|150=8|39=8|11=r4|55=NOSUCH|37=NONE|103=1|58=unknown symbol");
     a.order("c1", "buy 1 ACME @ 1");
-    a.expect("35=8|150=8|39=8|11=c1|103=6");
+    a.expect("35=8|150=8|39=4|11=c1|103=6"); // With the status of the original order.
     a.order("r5", "buy 1 ACME @ 1.001");
     a.expect("35=8|150=8|39=8|11=r5|103=99|58=a price is not a positive multiple of the tick");
     // QuickFIX can send News, but the venue does not accept it.

@@ -1,7 +1,8 @@
 //! The venue with constant ports, because QuickFIX reconnects to the port that it knows.
 
 use std::path::PathBuf;
-use testkit::{Venue, free_port};
+use std::process::Command;
+use testkit::{Venue, free_port, program};
 
 /// Settings of a venue.
 #[derive(Clone, Copy, Debug)]
@@ -28,11 +29,7 @@ impl Server {
         let arguments =
             ["--transport", transport, "--placement", placement, "--durability", durability];
         let mut venue = Venue::new("quickfix", &arguments, |config| {
-            // FIX order entry, binary order entry, market data over FIX.
-            let parts: Vec<&str> = config.split("127.0.0.1:0").collect();
-            let [fix, sbe, market_data, rest] = parts[..] else { panic!("three ports: {config}") };
-            let ports = [port, 0, market_data_port].map(|port| format!("127.0.0.1:{port}"));
-            [fix, &ports[0], sbe, &ports[1], market_data, &ports[2], rest].concat()
+            with_ports(&config, [port, market_data_port])
         });
         venue.launch();
         Self { directory: venue.directory().to_owned(), venue, port, market_data_port }
@@ -60,4 +57,28 @@ impl Server {
     pub fn await_exit(&mut self) -> Option<i32> {
         self.venue.wait_for_exit()
     }
+}
+
+/// The configuration with these ports for FIX order entry and FIX market data.
+pub fn with_ports(config: &str, [orders, data]: [u16; 2]) -> String {
+    let parts: Vec<&str> = config.split("127.0.0.1:0").collect();
+    let [fix, sbe, market_data, rest] = parts[..] else { panic!("three ports: {config}") };
+    let ports = [orders, 0, data].map(|port| format!("127.0.0.1:{port}"));
+    [fix, &ports[0], sbe, &ports[1], market_data, &ports[2], rest].concat()
+}
+
+/// The configuration with less preallocated memory, which starts faster.
+pub fn with_small_limits(config: &str) -> String {
+    config
+        .replace("orders_max = 262144", "orders_max = 4096")
+        .replace("pages_max = 16384", "pages_max = 2048")
+}
+
+/// Runs `portcullis operate`. Returns its output, which is an error if the command has failed.
+pub fn operate(venue: &Venue, command: &str) -> Result<String, String> {
+    let mut operate = Command::new(program());
+    operate.args(["operate", "--data"]).arg(venue.data()).args(command.split(' '));
+    let ran = operate.output().unwrap();
+    let output = String::from_utf8([ran.stdout, ran.stderr].concat()).unwrap();
+    if ran.status.success() { Ok(output) } else { Err(output) }
 }

@@ -2,11 +2,14 @@ import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import quickfix.Application;
 import quickfix.ConfigError;
 import quickfix.DefaultMessageFactory;
 import quickfix.FileStoreFactory;
+import quickfix.Group;
 import quickfix.Initiator;
 import quickfix.Message;
 import quickfix.MessageUtils;
@@ -16,22 +19,40 @@ import quickfix.SessionID;
 import quickfix.SessionNotFound;
 import quickfix.SessionSettings;
 import quickfix.SocketInitiator;
+import quickfix.field.MDEntryType;
 import quickfix.field.MsgType;
+import quickfix.field.NoMDEntryTypes;
+import quickfix.field.NoRelatedSym;
 import quickfix.field.Password;
+import quickfix.field.SenderCompID;
+import quickfix.field.Symbol;
 import quickfix.field.TransactTime;
 import quickfix.field.Username;
 
 /**
- * An initiator with the settings file of its first argument. Each line of standard input is a message
- * for the venue, such as {@code D|11=a|55=ACME}. Each message that the application gets, and each logon
- * and logout, is a line of standard output.
+ * An initiator for each settings file among its arguments. Each line of standard input is a message
+ * for the venue, such as {@code D|11=a|55=ACME}; SenderCompID (49) selects among several files.
+ * Each received message, sent Reject, logon and logout is a line of standard output, which begins
+ * with {@code data} for a market data session.
  */
 public final class Trader implements Application {
     private static final String SOH = "\u0001";
 
     public static void main(String[] arguments) throws ConfigError, IOException, SessionNotFound {
+        List<Initiator> initiators = new ArrayList<>();
+        for (String path : arguments) {
+            initiators.add(start(path));
+        }
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            Session.sendToTarget(message(line), sessionOf(line, initiators));
+        }
+        initiators.forEach(initiator -> initiator.stop(true));
+    }
+
+    private static Initiator start(String path) throws ConfigError, IOException {
         SessionSettings settings;
-        try (FileInputStream file = new FileInputStream(arguments[0])) {
+        try (FileInputStream file = new FileInputStream(path)) {
             settings = new SessionSettings(file);
         }
         Initiator initiator =
@@ -42,24 +63,36 @@ public final class Trader implements Application {
                         new ScreenLogFactory(false, false, true),
                         new DefaultMessageFactory());
         initiator.start();
-        SessionID orders =
-                initiator.getSessions().stream().filter(Trader::isOrders).findAny().orElseThrow();
-        BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
-        for (String line = input.readLine(); line != null; line = input.readLine()) {
-            Session.sendToTarget(message(line), orders);
-        }
-        initiator.stop(true);
+        return initiator;
+    }
+
+    private static SessionID sessionOf(String line, List<Initiator> initiators) {
+        return initiators.stream()
+                .flatMap(initiator -> initiator.getSessions().stream())
+                .filter(id -> isOrders(id) != line.startsWith(MsgType.MARKET_DATA_REQUEST))
+                .filter(id -> initiators.size() == 1 || line.contains("|49=" + id.getSenderCompID()))
+                .findAny()
+                .orElseThrow();
     }
 
     private static Message message(String line) {
         List<String> fields = List.of(line.split("\\|"));
+        boolean isData = fields.get(0).equals(MsgType.MARKET_DATA_REQUEST);
         Message message = new Message();
         message.getHeader().setString(MsgType.FIELD, fields.get(0));
         for (String field : fields.subList(1, fields.size())) {
             String[] parts = field.split("=", 2);
-            message.setString(Integer.parseInt(parts[0]), parts[1]);
+            int tag = Integer.parseInt(parts[0]);
+            if (isData && (tag == Symbol.FIELD || tag == MDEntryType.FIELD)) {
+                int count = tag == Symbol.FIELD ? NoRelatedSym.FIELD : NoMDEntryTypes.FIELD;
+                Group entry = new Group(count, tag);
+                entry.setString(tag, parts[1]);
+                message.addGroup(entry);
+            } else if (tag != SenderCompID.FIELD) {
+                message.setString(tag, parts[1]);
+            }
         }
-        if (!fields.get(0).equals(MsgType.ORDER_STATUS_REQUEST)) {
+        if (!isData && !fields.get(0).equals(MsgType.ORDER_STATUS_REQUEST)) {
             message.setField(new TransactTime());
         }
         return message;
@@ -71,9 +104,7 @@ public final class Trader implements Application {
     }
 
     private static synchronized void print(SessionID session, String line) {
-        if (isOrders(session)) {
-            System.out.println(line.replace(SOH, "|"));
-        }
+        System.out.println((isOrders(session) ? "" : "data ") + line.replace(SOH, "|"));
     }
 
     @Override
@@ -81,7 +112,7 @@ public final class Trader implements Application {
 
     @Override
     public void onLogon(SessionID session) {
-        print(session, "logged on");
+        print(session, "logged on |56=" + session.getSenderCompID() + "|");
     }
 
     @Override
@@ -92,8 +123,10 @@ public final class Trader implements Application {
     @Override
     public void toAdmin(Message message, SessionID session) {
         if (MessageUtils.isLogon(message.toString())) {
-            message.setString(Username.FIELD, "CLIENT3");
-            message.setString(Password.FIELD, "client3");
+            message.setString(Username.FIELD, session.getSenderCompID());
+            message.setString(Password.FIELD, session.getSenderCompID().toLowerCase(Locale.ROOT));
+        } else if (message.toString().contains(SOH + "35=3" + SOH)) {
+            print(session, "sent " + message);
         }
     }
 

@@ -1,12 +1,16 @@
-//! QuickFIX/J with the settings file of docs/examples and the official SBE tool, both from Maven.
+//! QuickFIX/J with the settings files of docs/examples, Philadelphia and the official SBE tool.
 //! Without Java and Maven the tests do nothing but say so.
 
+mod failover;
+mod philadelphia;
+
+use crate::dictionaries::ROOT;
 use crate::server;
 
 use server::{Server, Way};
 use std::io::{BufRead, BufReader, Write};
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::OnceLock;
 use std::sync::mpsc::{Receiver, channel};
@@ -15,12 +19,11 @@ use testkit::{FixClient, Venue};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const SETTINGS: &str = include_str!("../../../../../../docs/examples/quickfix-j.cfg");
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/clients/java");
 const DAY_S: u64 = 86_400;
 
 /// The libraries of `pom.xml`, as a class path. `None`: Java, Maven or its repository is missing.
-fn libraries() -> Option<&'static str> {
+pub fn libraries() -> Option<&'static str> {
     static LIBRARIES: OnceLock<Option<String>> = OnceLock::new();
     let libraries = LIBRARIES.get_or_init(|| {
         let ran = testkit::install(&["maven", HERE]);
@@ -31,6 +34,12 @@ fn libraries() -> Option<&'static str> {
         Some(format!("{}/*", folder.display()))
     });
     libraries.as_deref()
+}
+
+/// The arguments of `java` for a program of this folder. No run gains from the optimising JIT.
+pub fn arguments(libraries: &str, program: &str) -> [String; 4] {
+    ["-XX:TieredStopAtLevel=1", "-cp", libraries, &format!("{HERE}/{program}.java")]
+        .map(String::from)
 }
 
 /// The initiator of `Trader.java`.
@@ -46,25 +55,46 @@ impl Trader {
     fn start(libraries: &str, server: &Server, clock: u64) -> Self {
         let folder = server.directory.join("quickfix-j");
         let ports = [server.port, server.market_data_port];
-        Self::with(libraries, &folder, SETTINGS, ports, clock)
+        Self::with(libraries, &folder, &[SETTINGS.into()], &[ports], clock)
     }
 
-    /// `ports`: of order entry and of market data.
-    fn with(libraries: &str, folder: &Path, settings: &str, ports: [u16; 2], clock: u64) -> Self {
-        let settings = settings
-            .replace("=9001", &format!("={}", ports[0]))
-            .replace("=9003", &format!("={}", ports[1]))
-            .replace("ReconnectInterval=5", "ReconnectInterval=1\nCheckLatency=N")
-            .replace("=store", &format!("={}/store", folder.display()))
-            .replace("=log", &format!("={}/log", folder.display()));
+    /// `hosts`: the ports of order entry and of market data of each.
+    fn with(
+        libraries: &str,
+        folder: &Path,
+        settings: &[String],
+        hosts: &[[u16; 2]],
+        clock: u64,
+    ) -> Self {
+        let addresses = |service: usize| {
+            let mut lines = vec![format!("={}", hosts[0][service])];
+            for (n, ports) in hosts.iter().enumerate().skip(1) {
+                lines.push(format!("SocketConnectHost{n}=127.0.0.1"));
+                lines.push(format!("SocketConnectPort{n}={}", ports[service]));
+            }
+            lines.join("\n")
+        };
         std::fs::create_dir_all(folder).unwrap();
-        let file: PathBuf = folder.join("settings.cfg");
-        std::fs::write(&file, settings).unwrap();
+        let files = settings.iter().enumerate().map(|(n, settings)| {
+            let settings = settings
+                .replace("=9001", &addresses(0))
+                .replace("=9003", &addresses(1))
+                .replace("ReconnectInterval=5", "ReconnectInterval=1")
+                .replace(
+                    "[default]",
+                    if clock == 0 { "[default]" } else { "[default]\nCheckLatency=N" },
+                )
+                .replace("=store", &format!("={}/store", folder.display()))
+                .replace("=log", &format!("={}/log", folder.display()));
+            let file = folder.join(format!("settings-{n}.cfg"));
+            std::fs::write(&file, settings).unwrap();
+            file
+        });
         let mut process = Command::new(if clock == 0 { "java" } else { "faketime" });
         if clock != 0 {
             process.env("DONT_FAKE_MONOTONIC", "1").args(["-f", &format!("+{clock}s"), "java"]);
         }
-        process.args(["-cp", libraries, &format!("{HERE}/Trader.java")]).arg(&file);
+        process.args(arguments(libraries, "Trader")).args(files);
         process.current_dir(ROOT).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut process = process.spawn().unwrap();
         let input = process.stdin.take().unwrap();
@@ -90,10 +120,16 @@ impl Trader {
             };
             self.story.push(line.clone());
             assert!(!line.contains("|35=3|") && !line.contains("|35=j|"), "{line}");
-            let has = |field: &str| line.contains(&format!("|{field}|"));
-            if line.starts_with(kind) && fields.split_whitespace().all(has) {
+            if matches(&line, kind, fields) {
                 return line;
             }
+        }
+    }
+
+    /// The same, but the line may be in `story` already: sessions print in any order.
+    fn expect_unordered(&mut self, kind: &str, fields: &str) {
+        if !self.story.iter().any(|line| matches(line, kind, fields)) {
+            self.expect(kind, fields);
         }
     }
 
@@ -107,6 +143,11 @@ impl Trader {
         drop(self.input);
         assert!(self.process.wait().unwrap().success());
     }
+}
+
+fn matches(line: &str, kind: &str, fields: &str) -> bool {
+    let has = |field: &str| line.contains(&format!("|{field}|"));
+    line.starts_with(kind) && fields.split_whitespace().all(has)
 }
 
 #[test]
@@ -158,7 +199,7 @@ fn quickfix_j_trades_on_whatever_happens() {
     std::thread::sleep(Duration::from_secs((midnight + 2).saturating_sub(now())));
     trader.send("F|11=f|41=e|55=ACME|54=1|38=1");
     trader.expect("application", "35=8 150=4 11=f");
-    assert!(!trader.story.iter().any(|line| line == "logged out"), "{:#?}", trader.story);
+    assert!(!trader.story.iter().any(|line| line.starts_with("logged out")), "{:#?}", trader.story);
     trader.finish();
 }
 
@@ -203,7 +244,7 @@ fn quickfix_j_trades_over_tls() {
         let address: SocketAddr = venue.tls_addresses()[place].parse().unwrap();
         address.port()
     });
-    let mut trader = Trader::with(libraries, &folder, &settings, [orders, data], 0);
+    let mut trader = Trader::with(libraries, &folder, &[settings], &[[orders, data]], 0);
     trader.expect("logged on", "");
     trader.send("D|11=a|55=ACME|54=1|38=10|40=2|44=5|59=1");
     trader.expect("application", "35=8 150=0 11=a");

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- QuickFIX/J and the official SBE tool, for the tests of this folder. -->
+<!-- QuickFIX/J, Philadelphia and the official SBE tool, for the tests of this folder. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>portcullis</groupId>
@@ -15,6 +15,11 @@
       <groupId>org.quickfixj</groupId>
       <artifactId>quickfixj-messages-fix44</artifactId>
       <version>2.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>com.paritytrading.philadelphia</groupId>
+      <artifactId>philadelphia-core</artifactId>
+      <version>2.0.0</version>
     </dependency>
     <dependency>
       <groupId>uk.co.real-logic</groupId>
