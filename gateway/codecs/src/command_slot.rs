@@ -68,7 +68,7 @@ impl Slot {
     }
 
     /// Appends another command to an `OrderBatch`.
-    pub(crate) fn embed(&mut self, command: &Self) {
+    pub fn embed(&mut self, command: &Self) {
         self.written = self.length;
         self.append(&[command.bytes()]);
     }

@@ -4,10 +4,12 @@
 //! `gateway/tests/components/fuzz`, which includes these files and generates its input from a seed.
 //! [`frame`] checks where messages begin and end, [`decode`] one message, [`connection`]
 //! (`venue.rs`) a logged-on client and the engine, [`sbe_connection`] (`sbe.rs`) the same for a
-//! binary client.
+//! binary client, and `versions.rs` for FIX 4.2 and 5.0 SP2. `message_log.rs` checks what is logged.
 
+pub mod message_log;
 pub mod sbe;
 pub mod venue;
+pub mod versions;
 
 pub use sbe::sbe_connection;
 pub use venue::connection;
@@ -151,11 +153,7 @@ pub fn is_a_message(bytes: &[u8]) {
 
 /// Adds the frame to `body`.
 pub fn framed(body: &[u8]) -> Vec<u8> {
-    let mut bytes = format!("8=FIX.4.4\x019={}\x01", body.len()).into_bytes();
-    bytes.extend_from_slice(body);
-    let sum = checksum(&bytes);
-    bytes.extend_from_slice(format!("10={sum:03}\x01").as_bytes());
-    bytes
+    versions::framed_in(sbe_schemas::types::FixVersion::Fix44, body)
 }
 
 thread_local! {
@@ -250,7 +248,8 @@ fn numbers_and_times_come_back(fields: &Fields<'_>) {
     for placed in fields.iter() {
         match field(placed.tag).map(|field| field.kind) {
             Some(Kind::Float) => {
-                let units = decimal::parse(placed.value).expect("it was accepted");
+                // A number that is not exact rejects the order, not the message.
+                let Ok(units) = decimal::parse(placed.value) else { continue };
                 let printed = decimal::Printed::decimal(units);
                 assert_eq!(decimal::parse(printed.as_bytes()), Ok(units));
             }
@@ -287,18 +286,30 @@ fn says_what_the_message_says(command: &[u8], fields: &Fields<'_>) {
     let number = plain(34).and_then(|value| decimal::parse_uint(value).ok());
     let head = engine::command::head(command).expect("a command has a head");
     assert_eq!(head.msg_seq_num.get(), number.unwrap_or(0));
+    if objection(command).is_some() {
+        return;
+    }
+    // 0 can stand for an unused field.
+    let nonzero = |units: Option<i64>| units.filter(|units| *units != 0);
     if let Ok((order, ..)) = j::NewOrder::decode(command) {
         assert_eq!(Some(text(&order.cl_ord_id)), plain(11));
-        assert_eq!(Some(order.order_qty.get()), units(38));
-        assert_eq!(order.price.get(), units(44));
-        assert_eq!(order.stop_px.get(), units(99));
-        assert_eq!(order.min_qty.get(), units(110));
-        assert_eq!(text(&order.account), plain(1).unwrap_or(b""));
+        assert_eq!(
+            nonzero(Some(order.order_qty.get())),
+            nonzero(units(38)).or(nonzero(units(152)))
+        );
+        assert_eq!(nonzero(order.price.get()), nonzero(units(44)));
+        assert_eq!(
+            nonzero(order.stop_px.get()),
+            nonzero(units(99)).or(nonzero(units(211)).map(i64::abs))
+        );
+        assert_eq!(order.min_qty.get(), nonzero(units(110)));
+        assert!(plain(1).map_or(order.account[0] == 0 || plain(453).is_some(), |account| account
+            == text(&order.account)));
     } else if let Ok((replace, ..)) = j::ReplaceOrder::decode(command) {
         assert_eq!(Some(text(&replace.cl_ord_id)), plain(11));
         assert_eq!(text(&replace.orig_cl_ord_id), plain(41).unwrap_or(b""));
         assert_eq!(Some(replace.order_qty.get()), units(38));
-        assert_eq!(replace.price.get(), units(44));
+        assert_eq!(nonzero(replace.price.get()), nonzero(units(44)));
     } else if let Ok((cancel, ..)) = j::CancelOrder::decode(command) {
         assert_eq!(Some(text(&cancel.cl_ord_id)), plain(11));
         assert_eq!(text(&cancel.orig_cl_ord_id), plain(41).unwrap_or(b""));
@@ -306,4 +317,10 @@ fn says_what_the_message_says(command: &[u8], fields: &Fields<'_>) {
         let range = [7, 16].map(|tag| decimal::parse_uint(plain(tag).expect("required")));
         assert_eq!([Ok(asked.begin_seq_no.get()), Ok(asked.end_seq_no.get())], range);
     }
+}
+
+/// The tag for which the engine will reject this order, cancel or replace.
+pub fn objection(command: &[u8]) -> Option<u16> {
+    let details = engine::command::extensions::<j::OrderDetails>(command).next()?;
+    Some(details.objection.tag.get()).filter(|tag| *tag != 0)
 }

@@ -39,7 +39,7 @@ fn succeeded(output: Output) -> String {
 }
 
 #[track_caller]
-fn operate(venue: &Venue, words: &str) {
+pub(crate) fn operate(venue: &Venue, words: &str) {
     succeeded(try_operate(venue, words));
 }
 

@@ -1,6 +1,7 @@
 //! Orders from clients: the command has what the message has, and nothing else.
 
 use crate::fix_codec::{body, framed, soh};
+use crate::fuzz::properties::objection;
 use codecs::command_slot::Slot;
 use codecs::directory::Directory;
 use codecs::fix::fields::Scanner;
@@ -68,6 +69,11 @@ fn order(more: &str) -> j::NewOrder {
     let slot = slot("D", &format!("11=A1|55=ACME|54=1|{TIME}38=10|{more}"));
     assert!(slot.is_fine(), "{more}");
     read(&slot)
+}
+
+/// The tag for which such an order is rejected.
+fn objected(more: &str) -> Option<u16> {
+    objection(slot("D", &format!("11=A1|55=ACME|54=1|{TIME}38=10|{more}")).bytes())
 }
 
 /// Verdict, 373 or 380, and 371.
@@ -147,11 +153,10 @@ fn a_stop_an_iceberg_and_a_minimum_have_their_numbers() {
     let hidden = order("40=2|44=100|111=0|");
     assert_eq!((hidden.display_qty.get(), hidden.conditions), (None, Conditions::HIDDEN));
     assert_eq!(order("40=2|44=100|110=3|").min_qty.get(), Some(3 * ONE));
-    assert_eq!(order("40=2|44=100|110=0|").min_qty.get(), Some(0), "the engine refuses it");
+    assert_eq!(order("40=2|44=100|110=0|").min_qty.get(), None);
     // This number stands for "absent" in our schemas.
     for tag in [44, 99, 110, 111] {
-        let fields = format!("11=A1|55=ACME|54=1|{TIME}38=10|40=4|{tag}=-92233720368.54775808|");
-        assert_eq!(refusal("D", &fields), (Some(Verdict::SessionReject), 5, tag));
+        assert_eq!(objected(&format!("40=4|{tag}=-92233720368.54775808|")), Some(tag));
     }
 }
 
@@ -173,8 +178,10 @@ fn exec_inst_and_the_venues_own_tags_become_conditions() {
         assert_eq!(order.unsupported.known(), Some(Boolean::False), "{more}");
     }
     for more in ["18=5|", "18=6 5|", "5018=maybe|", "388=0|", "211=1|", "152=5|"] {
-        let order = order(&format!("40=2|44=100|{more}"));
-        assert_eq!(order.unsupported.known(), Some(Boolean::True), "{more}");
+        assert_eq!(
+            objected(&format!("40=2|44=100|{more}")),
+            more.split('=').next().unwrap().parse().ok()
+        );
     }
     for (more, wanted) in [
         ("", Some(SelfTrade::SessionDefault)),
@@ -217,7 +224,7 @@ fn a_good_till_date_order_ends_at_its_time_or_with_its_day() {
 }
 
 #[test]
-fn a_replace_says_its_prices_and_quantities_anew_and_nothing_else() {
+fn a_replace_says_its_prices_and_quantities_anew() {
     let common = format!("11=A2|41=A1|55=ACME|54=2|{TIME}38=20|");
     let stop =
         slot("G", &format!("{common}40=4|44=99|99=98|111=5|18=6 G|110=1|126=20260102-10:00:00|"));
@@ -227,8 +234,7 @@ fn a_replace_says_its_prices_and_quantities_anew_and_nothing_else() {
     assert_eq!(stop.unsupported.known(), Some(Boolean::False));
     let plain: j::ReplaceOrder = read(&slot("G", &format!("{common}40=2|44=99|111=0|")));
     assert_eq!((plain.stop_px.get(), plain.display_qty.get()), (None, None));
-    let odd: j::ReplaceOrder = read(&slot("G", &format!("{common}40=2|44=99|18=5|")));
-    assert_eq!(odd.unsupported.known(), Some(Boolean::True));
+    assert_eq!(objection(slot("G", &format!("{common}40=2|44=99|18=5|")).bytes()), Some(18));
 }
 
 #[test]
@@ -291,6 +297,5 @@ fn a_customer_account_among_the_parties_is_the_account() {
     assert_eq!(of("453=1|448=DESK|447=D|452=24|"), desk);
     assert_eq!(of("1=DESK|453=2|448=FIRM|447=D|452=1|448=DESK|447=D|452=24|"), desk);
     assert_eq!(of("453=1|448=FIRM|447=D|452=1|"), [0; 16]);
-    let other = "11=A|55=ACME|54=1|60=20260102-09:30:00|38=1|40=1|1=DESK|453=1|448=X|447=D|452=24|";
-    assert_eq!(refusal("D", other), (Some(Verdict::SessionReject), 5, 448));
+    assert_eq!(objected("40=1|1=DESK|453=1|448=X|447=D|452=24|"), Some(448));
 }

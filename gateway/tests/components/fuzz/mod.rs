@@ -8,7 +8,7 @@
 mod generate;
 mod generate_sbe;
 #[path = "../../../fuzz/src/lib.rs"]
-mod properties;
+pub(crate) mod properties;
 
 use generate::Generator;
 use properties::venue::Told;
@@ -114,8 +114,14 @@ fn play(seed: u64) -> (Told, usize) {
         assert_eq!(told.messages, whole, "messages between others with a wrong CheckSum");
     }
     properties::venue::stranger(&stream.bytes);
+    properties::message_log::lines(&stream.bytes);
     for _ in 0..4 {
         properties::decode(&generator.body());
+    }
+    if seed.is_multiple_of(2) {
+        let mut generator = Generator::new(seed);
+        let pieces: Vec<_> = (0..6).map(|_| [b"m".to_vec(), generator.body()].concat()).collect();
+        properties::versions::other_versions(&pieces.join(&0));
     }
     (told, stream.bytes.len())
 }
@@ -139,6 +145,8 @@ fn corpus() -> usize {
         ("frame", properties::frame as fn(&[u8])),
         ("decode", properties::decode),
         ("connection", properties::connection),
+        ("connection", |data| properties::versions::other_versions(&data[1..])),
+        ("frame", properties::message_log::lines),
         ("sbe_connection", properties::sbe_connection),
     ] {
         for file in files(&root.join(folder)) {

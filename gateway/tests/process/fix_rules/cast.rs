@@ -113,6 +113,7 @@ pub fn config<'a>(
                 'K' => "hours = \"turn\"\n".into(),
                 _ => String::new(),
             };
+            let more = more + &case.settings_of(Of::Session(who));
             add_session(&mut text, &comp_id(n, who), firm(who), user, account, &more);
         }
     }

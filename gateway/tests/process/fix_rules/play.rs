@@ -7,9 +7,9 @@
 
 use crate::fix_rules::message::{Heard, Words};
 use crate::fix_rules::player::{Player, Wire};
-use crate::fix_rules::required::{check_required, is_remarkable};
+use crate::fix_rules::required::{attributes, check_required, is_remarkable};
 use crate::fix_rules::script::{Act, Case, Draft, Said, Wanted, Who};
-use codecs::fix::frame::{Frame, next};
+use codecs::fix::frame::{Frame, next_in};
 use std::collections::{BTreeMap, BTreeSet};
 
 const NS_PER_S: u64 = 1_000_000_000;
@@ -43,6 +43,8 @@ pub struct Play<'a, W> {
     players: Vec<Player<W>>,
     known: BTreeMap<String, String>,
     exec_ids: BTreeSet<String>,
+    /// By client and OrderID.
+    attributes: BTreeMap<(Who, String), Vec<(String, String)>>,
     symbol: String,
     venue: String,
 }
@@ -57,6 +59,7 @@ impl<'a, W: Wire> Play<'a, W> {
             players: case.cast().into_iter().map(player).collect(),
             known: BTreeMap::new(),
             exec_ids: BTreeSet::new(),
+            attributes: BTreeMap::new(),
             symbol: host.symbol(index),
             venue: host.venue().into(),
         }
@@ -156,6 +159,14 @@ impl<'a, W: Wire> Play<'a, W> {
 
     fn send<H: Host<Wire = W>>(&mut self, host: &H, who: Who, draft: &Draft) {
         let number = self.player(who).next_out;
+        if draft.kind == "A" && !self.player(who).is_on {
+            self.player(who).version = draft
+                .said
+                .iter()
+                .filter(|field| ["8", "1137"].contains(&&*field.tag))
+                .cloned()
+                .collect();
+        }
         let bytes = self.words(host).message(&draft.kind, who, number, &draft.said);
         let said = |tag: &str| draft.said.iter().find(|field| field.tag == tag);
         let value = |tag: &str| said(tag).and_then(|field| field.value.as_deref()?.parse().ok());
@@ -178,7 +189,7 @@ impl<'a, W: Wire> Play<'a, W> {
             player.begin_anew();
             player.next_out = 2;
         }
-        let is_order = matches!(draft.kind.as_str(), "D" | "E" | "F" | "G" | "H" | "q");
+        let is_order = draft.is_about_orders();
         let plain = ["8", "9", "10", "34", "49", "52", "56"].iter().all(|tag| said(tag).is_none());
         if is_order && plain {
             player.sent.insert(number, draft.clone());
@@ -242,6 +253,7 @@ impl<'a, W: Wire> Play<'a, W> {
             return Err(format!("{tag} was not expected: {heard}"));
         }
         check_required(&heard)?;
+        self.check_attributes(who, &heard)?;
         let player = self.player(who);
         player.take_note(&heard, wanted.value("34").is_some())?;
         self.note_exec_id(&heard)
@@ -274,6 +286,22 @@ impl<'a, W: Wire> Play<'a, W> {
         }
         let wanted = wanted.map_or(format!("no {tag}"), |value| format!("{tag}={value}"));
         Err(format!("not {wanted}: {heard}"))
+    }
+
+    fn check_attributes(&mut self, who: Who, heard: &Heard) -> Result<(), String> {
+        let order = (who, heard.get("37").unwrap_or_default().to_owned());
+        match (
+            heard.get("150").filter(|_| heard.kind() == "8" && !heard.is_again()),
+            self.attributes.get(&order),
+        ) {
+            (Some("0" | "5"), _) => _ = self.attributes.insert(order, attributes(heard)),
+            (None | Some("8"), _) => {}
+            (_, Some(known)) if *known != attributes(heard) => {
+                return Err(format!("the order has {known:?}: {heard}"));
+            }
+            _ => {}
+        }
+        Ok(())
     }
 
     /// An ExecID names one report, and its copy for a drop copy session (115).
@@ -336,7 +364,7 @@ impl<'a, W: Wire> Play<'a, W> {
         }
         let until = host.now_ns() + PATIENCE_NS;
         loop {
-            match next(&player.received, MESSAGE_BYTES_MAX) {
+            match next_in(player.fix_version(), &player.received, MESSAGE_BYTES_MAX) {
                 Frame::Message { len, .. } => {
                     let heard = Heard::new(&player.received[..len], &symbol)?;
                     player.received.drain(..len);
@@ -389,8 +417,9 @@ impl<'a, W: Wire> Play<'a, W> {
     fn come_back<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
         self.connect(host, who);
         let say = |kind: &str, said: Vec<Said>| Draft { kind: kind.into(), said };
-        let venue_tags = self.player(who).venue_tags.clone();
-        self.send(host, who, &say("A", venue_tags));
+        let player = self.player(who);
+        let said = [&player.venue_tags[..], &player.version].concat();
+        self.send(host, who, &say("A", said));
         let logon = self.next_of_recovery(host, who)?;
         if logon.kind() != "A" || logon.is_again() {
             return Err(format!("{logon} answers a Logon"));
@@ -594,6 +623,10 @@ impl<W: Wire, H: Host<Wire = W>> WordsOf<'_, W, H> {
     }
 
     fn message(&self, kind: &str, who: Who, number: u64, said: &[Said]) -> Vec<u8> {
-        self.with(|words| words.message(kind, who, number, said))
+        let player =
+            self.play.players.iter().find(|player| player.who == who).expect("in the cast");
+        let begin = player.version.iter().filter(|field| field.tag == "8");
+        let said: Vec<Said> = said.iter().chain(begin).cloned().collect();
+        self.with(|words| words.message(kind, who, number, &said))
     }
 }

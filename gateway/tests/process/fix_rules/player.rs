@@ -2,6 +2,7 @@
 
 use crate::fix_rules::message::Heard;
 use crate::fix_rules::script::{Draft, Said, Who};
+use codecs::fix::versions::FixVersion;
 use std::collections::{BTreeMap, VecDeque};
 
 /// Numbers further ahead do not count as the client's own.
@@ -32,6 +33,8 @@ pub struct Player<W> {
     pub is_on: bool,
     /// The script's field 5026 of its last Logon.
     pub venue_tags: Vec<Said>,
+    /// The script's fields 8 and 1137 of its last Logon.
+    pub version: Vec<Said>,
     pub stays_away: bool,
     /// It has hung up. Until the venue notices that, it refuses a new Logon.
     pub may_be_bound: bool,
@@ -60,6 +63,7 @@ impl<W: Wire> Player<W> {
             is_member: false,
             is_on: false,
             venue_tags: Vec::new(),
+            version: Vec::new(),
             stays_away: false,
             may_be_bound: false,
             heard: BTreeMap::new(),
@@ -75,6 +79,19 @@ impl<W: Wire> Player<W> {
         match &mut self.held {
             Some(held) => held.extend(bytes),
             None => self.wire.as_mut().expect("connected").write(bytes),
+        }
+    }
+
+    pub fn fix_version(&self) -> FixVersion {
+        match self
+            .version
+            .iter()
+            .find(|field| field.tag == "8")
+            .and_then(|field| field.value.as_deref())
+        {
+            Some("FIX.4.2") => FixVersion::Fix42,
+            Some("FIXT.1.1") => FixVersion::Fix50Sp2,
+            _ => FixVersion::Fix44,
         }
     }
 

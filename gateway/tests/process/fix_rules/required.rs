@@ -4,21 +4,32 @@ use crate::fix_rules::message::Heard;
 
 /// Tags that matter: a script that receives one must expect it.
 pub fn is_remarkable(heard: &Heard, tag: &str) -> bool {
-    const ALWAYS: [&str; 25] = [
-        "43", "97", "103", "102", "378", "41", "32", "31", "99", "111", "110", "126", "18", "371",
-        "141", "789", "112", "12", "115", "116", "144", "128", "129", "145", "453",
+    const ALWAYS: [&str; 20] = [
+        "43", "97", "103", "102", "378", "41", "32", "31", "371", "141", "789", "112", "12", "115",
+        "116", "144", "128", "129", "145", "453",
     ];
     // The text of a Reject only repeats its reason.
     let text = tag == "58" && matches!(heard.kind(), "8" | "5");
     let trade = heard.get("150") == Some("F") && (tag == "31" || tag == "32");
     let refused = heard.kind() == "9" && (tag == "41" || tag == "102");
-    text || (ALWAYS.contains(&tag) && !trade && !refused)
+    // Later reports repeat these: see `attributes`.
+    let term = ["99", "111", "110", "126", "18"].contains(&tag) && heard.get("150") == Some("0");
+    term || text || (ALWAYS.contains(&tag) && !trade && !refused)
+}
+
+/// What every report of an order repeats from its acceptance or its last replace.
+pub fn attributes(heard: &Heard) -> Vec<(String, String)> {
+    const TAGS: [&str; 16] = [
+        "1", "18", "22", "48", "54", "59", "66", "77", "110", "111", "126", "152", "211", "526",
+        "583", "836",
+    ];
+    TAGS.iter().filter_map(|tag| Some((tag.to_string(), heard.get(tag)?.into()))).collect()
 }
 
 /// Checks required fields of FIX 4.4 and the quantities of a report.
 pub fn check_required(heard: &Heard) -> Result<(), String> {
     let required: &[&str] = match heard.kind() {
-        "8" => &["37", "17", "150", "39", "11", "55", "54", "151", "14", "6", "60"],
+        "8" => &["37", "17", "150", "39", "55", "54", "151", "14", "6", "60"],
         "9" => &["37", "11", "41", "39", "434", "102", "60"],
         "3" => &["45", "373", "58"],
         "j" => &["45", "372", "380", "58"],
@@ -29,6 +40,13 @@ pub fn check_required(heard: &Heard) -> Result<(), String> {
         "BG" => &["909", "945", "1", "58"],
         "AE" => &["571", "570", "55", "32", "31", "75", "60", "552", "54", "37"],
         "AQ" => &["568", "569", "749", "750", "55", "58"],
+        "N" => &["66", "429", "82", "431", "83", "68", "73"],
+        "b" => &["297"],
+        "AI" => &["117", "297", "55"],
+        "y" => &["320", "322", "560"],
+        "d" => &["320", "322", "323"],
+        "f" => &["324", "55", "326"],
+        "h" => &["336", "340"],
         "2" => &["7", "16"],
         "4" => &["36"],
         "A" => &["98", "108"],

@@ -3,6 +3,7 @@
 //! ```text
 //! # A number too high: the venue asks once.            a comment; an empty line begins a new case
 //! A logs on 108=5                                      connects, sends a Logon, reads the answer
+//! A logs on 8=FIX.4.2                                  all its messages then have this BeginString
 //! A connects                                           without a Logon
 //! A > 1 34=3 112=x                                     sends a TestRequest; 8 9 35 49 56 34 52 10 are added
 //! A > 0 52! 9=+1 10=000                                … unless the line omits (`!`) or sets them
@@ -21,6 +22,7 @@
 //! 30 times A > 1 112=x                                 repeats the line
 //! ACME has collar_bps = 100                            before a case: a configuration key of its instrument,
 //! A's firm has … · A's account has … · the venue has … of a firm, of account MAIN, of [venue]
+//! A's session has …                                    of its session
 //! the timetable has time = "22:14", phase = "closed"   a line of the timetable; the case then has its own venue
 //! the venue stops · the venue is back                  an ordinary stop; the case then has its own venue
 //! ```
@@ -52,6 +54,7 @@ pub enum Of {
     Timetable,
     Instrument,
     Firm(Who),
+    Session(Who),
     /// Account MAIN of the session's firm.
     Account(Who),
 }
@@ -160,14 +163,18 @@ impl Case {
         let numbered =
             |said: &[Said]| said.iter().any(|field| field.tag == "34" || field.tag == "45");
         self.lines.iter().all(|line| match &line.act {
-            Act::LogsOn(_, said) => said.is_empty(),
-            Act::Sends(_, draft) => {
-                matches!(draft.kind.as_str(), "D" | "E" | "F" | "G" | "H" | "q")
-                    && !numbered(&draft.said)
-            }
+            Act::LogsOn(_, said) => said.iter().all(|field| ["8", "1137"].contains(&&*field.tag)),
+            Act::Sends(_, draft) => draft.is_about_orders() && !numbered(&draft.said),
             Act::Hears(_, wanted) => !numbered(&wanted.fields),
             _ => false,
         })
+    }
+}
+
+impl Draft {
+    /// Whether a client resends it on request.
+    pub fn is_about_orders(&self) -> bool {
+        ["D", "E", "F", "G", "H", "K", "M", "S", "Z", "i", "q"].contains(&self.kind.as_str())
     }
 }
 
@@ -253,6 +260,7 @@ fn setting(line: &str) -> Option<(Of, String)> {
         "the timetable" => Of::Timetable,
         "ACME" => Of::Instrument,
         _ if of.get(1..) == Some("'s firm") => Of::Firm(who()?),
+        _ if of.get(1..) == Some("'s session") => Of::Session(who()?),
         _ if of.get(1..) == Some("'s account") => Of::Account(who()?),
         _ => return None,
     };

@@ -3,6 +3,7 @@
 use crate::kill::history::{Log, Replay};
 use codecs::directory::Directory;
 use codecs::fix::outbound::{self, Envelope};
+use codecs::fix::versions::FixVersion;
 use engine::{Engine, Event, Step};
 use gateway::cli::journal::JournalFiles;
 use gateway::server::config::Config;
@@ -26,7 +27,7 @@ pub fn log(venue: &Venue, comp_ids: &[String]) -> Log {
     let mut directory = Directory::default();
     events.iter().for_each(|event| directory.learn(event));
     let mut event_assembler = EventAssembler::default();
-    for event in &events {
+    for (at, event) in events.iter().enumerate() {
         event_assembler.on_event(event, |gathered| {
             if let Assembled::Message(told) = gathered {
                 log.feed.insert(told.sequence, told.message.to_vec());
@@ -44,7 +45,14 @@ pub fn log(venue: &Venue, comp_ids: &[String]) -> Log {
                     venue_tags: true,
                 };
                 let mut buffer = [0; outbound::MESSAGE_BYTES_MAX];
-                let bytes = outbound::message(event, &envelope, &directory, &mut buffer);
+                let report = (event, event.has_details().then(|| &events[at - 1]));
+                let bytes = outbound::message_in(
+                    FixVersion::Fix44,
+                    report,
+                    &envelope,
+                    &directory,
+                    &mut buffer,
+                );
                 let text = String::from_utf8_lossy(bytes.unwrap().unwrap()).replace('\u{1}', "|");
                 log.reports.insert((session - 1, number), text);
             }

@@ -5,12 +5,15 @@ mod admission;
 mod clock;
 mod dbn;
 mod gateways;
+mod message_log;
 mod metrics;
 pub mod operator;
 mod orders;
 mod replay;
+mod resent_details;
 mod signed_logon;
 mod spread;
+mod statistics;
 mod tls;
 mod traces;
 

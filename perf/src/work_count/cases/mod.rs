@@ -35,6 +35,7 @@ use sbe_schemas::{journal as j, market_data as md, order_entry as oe};
 const SCENARIOS: &[fn(&mut Rig, Roles)] = &[
     orders::single_orders,
     orders::lists,
+    orders::batches,
     orders::many_prices,
     orders::one_price,
     orders::all_or_none,

@@ -1,6 +1,7 @@
 //! Cases of order entry and matching.
 
 use super::*;
+use codecs::command_slot::Slot;
 use sbe_schemas::types::{Allocation, ListType, SelfTrade};
 
 pub(super) fn single_orders(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
@@ -78,6 +79,28 @@ pub(super) fn lists(rig: &mut Rig, Roles { maker, taker, book, .. }: Roles) {
     let exits = [sell(book, 1, MID + 1), sell(book, 1, 1).stop(MID - 9)];
     send(rig.case("one cancels other"), ListType::OneCancelsOther, exits);
     rig.case("fills one of two").enter(taker, buy(book, 1, MID + 1)).expect::<Canceled>(1);
+}
+
+pub(super) fn batches(rig: &mut Rig, Roles { maker, book, .. }: Roles) {
+    let send = |rig: &mut Rig| {
+        let (list_id, mut batch) = (rig.cl_ord_id(), Slot::of(&j::OrderBatch::ZERO));
+        for _ in 0..2 {
+            let mut order =
+                Slot::of(&j::NewOrder { cl_ord_id: rig.cl_ord_id(), ..buy(book, 1, MID) });
+            order.extend(&j::OrderDetails { list_id, ..j::OrderDetails::ZERO });
+            batch.embed(&order);
+        }
+        rig.send_slot(maker, "OrderBatch", batch.bytes().to_vec()).expect::<Accepted>(2);
+        list_id
+    };
+    for _ in 0..rig.size.orders() {
+        send(rig);
+    }
+    let list_id = send(rig.case("two orders"));
+    rig.case("status").send(maker, command!(ListRequest { list_id: list_id }));
+    let cancel =
+        command!(ListRequest { list_id: list_id, cancels: sbe_schemas::types::Boolean::True });
+    rig.case("cancel").send(maker, cancel).expect::<Canceled>(2);
 }
 
 pub(super) fn many_prices(rig: &mut Rig, Roles { maker, taker, book, empty, .. }: Roles) {

@@ -10,6 +10,7 @@ use crate::venue::world::limits;
 use codecs::directory::Directory;
 use codecs::fix::decimal;
 use codecs::fix::outbound::{self, Envelope};
+use codecs::fix::versions::FixVersion;
 use codecs::sbe;
 use engine::{Engine, Event, Sink, Step};
 use marketdata::{Assembled, EventAssembler};
@@ -124,7 +125,7 @@ fn told(events: &[Event], clients: usize) -> (Vec<Reports>, Vec<u64>) {
     events.iter().for_each(|event| directory.learn(event));
     let mut told = vec![BTreeMap::new(); clients];
     let mut versions = vec![0; clients];
-    for event in events {
+    for (at, event) in events.iter().enumerate() {
         let client = (event.head.session.get() as usize).wrapping_sub(1);
         if event.kind() == Some(EventKind::Report) && client >= clients {
             continue; // To somebody who means harm: nobody looks at what he is told.
@@ -135,7 +136,9 @@ fn told(events: &[Event], clients: usize) -> (Vec<Reports>, Vec<u64>) {
         if event.kind() == Some(EventKind::Report) {
             let admin = event.head.flags.has(EventFlags::ADMIN);
             let key = (versions[client], event.head.number.get());
-            let before = told[client].insert(key, (as_told(event, client, &directory), admin));
+            let details = event.has_details().then(|| &events[at - 1]);
+            let before =
+                told[client].insert(key, (as_told(event, details, client, &directory), admin));
             assert!(before.is_none(), "client {client}: {key:?} twice in one log");
         }
     }
@@ -143,7 +146,7 @@ fn told(events: &[Event], clients: usize) -> (Vec<Reports>, Vec<u64>) {
 }
 
 /// Text of a report as its client first receives it.
-fn as_told(event: &Event, client: usize, directory: &Directory) -> String {
+fn as_told(event: &Event, details: Option<&Event>, client: usize, directory: &Directory) -> String {
     let mut buffer = [0; outbound::MESSAGE_BYTES_MAX];
     let Some(width) = width(client) else {
         let comp_id = comp_id(client);
@@ -154,7 +157,13 @@ fn as_told(event: &Event, client: usize, directory: &Directory) -> String {
             log_ahead_ns: 0,
             venue_tags: true,
         };
-        let bytes = outbound::message(event, &envelope, directory, &mut buffer);
+        let bytes = outbound::message_in(
+            FixVersion::Fix44,
+            (event, details),
+            &envelope,
+            directory,
+            &mut buffer,
+        );
         return text(bytes.expect("it fits").expect("a report is a message"));
     };
     let length = sbe::outbound::report(event, width, &mut buffer).expect("it fits");
