@@ -1,5 +1,6 @@
 """Assertions and waiting. Timeouts only end a run that hangs; no result depends on speed."""
 
+import os
 import time
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
@@ -15,6 +16,19 @@ class Failure(Exception):
 
 class Mismatch(Failure):
     """An interface disagrees with the model."""
+
+
+class Unsupported(Exception):
+    """This machine lacks a tool or a privilege, so the action is reported as skipped."""
+
+
+def report_skip(subject: str, reason: object, kind: str = "missing") -> None:
+    """Also appends to the file that `scripts/test` prints in its summary."""
+    line = f"SKIPPED ({kind}) lifecycle, {subject}: {reason}"
+    print(line)
+    if path := os.environ.get("PORTCULLIS_SKIPS"):
+        with open(path, "a") as file:
+            print(line, file=file)
 
 
 def require(condition: object, message: str) -> None:

@@ -1,6 +1,18 @@
 """What happens to the exchange, one module per subject. Importing a module registers its actions."""
 
-from actions import credentials, faults, funds, instruments, market, members, retries, settings
+from actions import cluster, credentials, faults, fitness, funds, instruments, market, members, retries, settings
 from actions.registry import STEPS
 
-__all__ = ["STEPS", "credentials", "faults", "funds", "instruments", "market", "members", "retries", "settings"]
+__all__ = [
+    "STEPS",
+    "cluster",
+    "credentials",
+    "faults",
+    "fitness",
+    "funds",
+    "instruments",
+    "market",
+    "members",
+    "retries",
+    "settings",
+]

@@ -1,12 +1,15 @@
 """Rotates and revokes passwords, keys and tokens. `checks/credentials.py` keeps trying the old ones."""
 
 from actions.registry import action
+from actions.trading import while_trading
 from clients import rest
 from clients.commands import Command, change, create, ledger, mass_action
 from clients.rest import ApiKey
 from clients.session import Session
 from expect import require, same, wait_for
 from model import Credential
+from rig import write_keys
+from rig.process import Process
 from world import World
 
 
@@ -69,6 +72,46 @@ def rotate_admin_key(world: World) -> None:
         world.execute(change("admin-key", name, status=status))
         same(f"the status with a key that is {status}", world.admin.call(proxy, token, "GET fees")[0], code)
     world.model.revoked += [Credential("admin-key", name, secret) for secret in (old, token)]
+
+
+@action("http", is_fault=True)
+def rotate_read_key(world: World) -> None:
+    """The manual's three steps. No host restarts, and afterwards the old key is refused."""
+    rig = world.rig
+    old, new = rig.consumer_key.read_text(), world.secret()
+    _set_read_keys(world, old, new)
+    switch_consumers(world, new)
+    _set_read_keys(world, new)
+    standby = Process(rig.directory, world.name("standby"))
+    standby.command = [rig.program, "follow", "--from", f"127.0.0.1:{rig.leader().stream}", "--data", standby.name]
+    standby.start("--key", f"text:{old}")
+    try:
+        standby.await_log("another key")
+    finally:
+        standby.stop()
+
+
+def switch_consumers(world: World, key: str) -> None:
+    """Restarts the log consumers with this key, one at a time."""
+    write_keys(world.rig.consumer_key, key)
+
+    def restart() -> None:
+        for consumer in world.rig.consumers:
+            consumer.stop(gracefully=True)
+            world.rig.heal()
+
+    while_trading(world, restart)
+
+
+def _set_read_keys(world: World, *keys: str) -> None:
+    def reload() -> None:
+        for host in world.rig.hosts:
+            host.mark_log()
+        write_keys(world.rig.read_keys, *keys)
+        for host in world.rig.hosts:
+            host.await_log(f"read-only keys in use: {len(keys)}")
+
+    while_trading(world, reload)
 
 
 def _adopt_secret(world: World, session: Session, secret: str) -> None:

@@ -1,6 +1,5 @@
-"""Kills and restarts every kind of process, and moves the leadership, with requests in flight."""
+"""Kills and restarts every kind of process, with requests in flight."""
 
-import shutil
 import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -9,7 +8,7 @@ from actions.registry import action
 from actions.retries import retry, retry_some
 from actions.trading import bid, rejected, trade, while_trading
 from clients.commands import adjust, change, ledger, mass_action
-from expect import require, wait_for
+from expect import require
 from rig.process import Process
 from world import World
 
@@ -88,35 +87,6 @@ def kill_leader_under_restrictions(world: World) -> None:
     world.execute(change("firm", str(first.firm), open_notional_max=None))
     world.execute(change("session", first.fix.name, status="active"))
     world.rig.heal()
-
-
-@action("cli", is_fault=True)
-def hand_over(world: World) -> None:
-    rig = world.rig
-    leader, successor = rig.leader(), world.random.choice(rig.followers())
-
-    def has_moved() -> bool:
-        rig.operate(successor, "cluster", "hand-over", successor.name)
-        return rig.leader() is not leader
-
-    while_trading(world, lambda: wait_for("another leader", has_moved))
-    rig.heal()
-
-
-@action("http", is_fault=True)
-def replace_follower(world: World) -> None:
-    """Removes a host, which then joins with an empty directory."""
-    rig = world.rig
-    host = world.random.choice(rig.followers())
-    host.stop()
-
-    def is_removed() -> bool:
-        rig.operate(rig.leader(), "cluster", "remove", host.name)
-        return len(rig.members(rig.leader())) == 2
-
-    wait_for(f"the removal of {host.name}", is_removed)
-    shutil.rmtree(host.data)
-    while_trading(world, rig.heal)
 
 
 def _outage(world: World, *processes: Process, gracefully: bool = False) -> None:

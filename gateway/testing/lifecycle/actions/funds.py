@@ -2,7 +2,7 @@
 
 from actions.registry import action
 from actions.trading import cross
-from clients.commands import adjust, ledger
+from clients.commands import adjust, change, ledger
 from model.amounts import ONE
 from world import World
 
@@ -33,13 +33,16 @@ def move_funds(world: World) -> None:
 
 @action()
 def hold_funds(world: World) -> None:
-    """A part stays held for the rest of the run."""
+    """A suspended account can only settle its holds. A part stays held for the rest of the run."""
     account, hold, part = world.member().account, world.name("ref-"), world.random.randint(1, 99 * ONE)
     world.execute(ledger("hold", 3 * part, "USD", hold, {"from": account}))
+    world.execute(change("account", account, status="suspended"))
+    world.execute(ledger("hold", part, "USD", world.name("ref-"), {"from": account}), "NotActive")
     from_hold = {"from": account, "hold": hold}
     world.execute(ledger("release", part, "USD", world.name("ref-"), from_hold))
     world.execute(ledger("withdrawal", part, "USD", world.name("ref-"), from_hold))
     world.execute(ledger("release", part + 1, "USD", world.name("ref-"), from_hold), "InsufficientBalance")
+    world.execute(change("account", account, status="active"))
 
 
 @action()

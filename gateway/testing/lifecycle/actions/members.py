@@ -1,5 +1,7 @@
 """Firms, accounts and sessions: onboarding, limits, permissions, suspension and closing."""
 
+import tomllib
+
 from actions.credentials import await_key
 from actions.funds import fund
 from actions.registry import action
@@ -11,8 +13,22 @@ from clients.rest import ApiKey
 from clients.sbe import SbeSession
 from expect import require, same
 from model import Credential
-from rig import FILE_PASSWORD
+from model.reference import id_of
+from rig import FILE_API_KEY, FILE_PASSWORD
 from world import Member, World
+
+
+def admit_first_member(world: World) -> None:
+    """Prepares trading from the configuration files alone, because earlier releases have no admin requests."""
+    tables = tomllib.loads(world.rig.hosts[0].file.read_text())
+    entities = world.model.reference.entities
+    entities |= {(kind, id_of(kind, fields)): fields for kind in ("instrument", "session") for fields in tables[kind]}
+    entities["fees", ""] = {"tiers": tables["fee_tier"]}
+    member = _member(world, _new_firm_number(world), FILE_PASSWORD, ApiKey(FILE_API_KEY, FILE_PASSWORD))
+    for asset, amount in tables["account"][0]["deposit"].items():
+        world.model.funds.book({"kind": "deposit", "to": member.account, "asset": asset, "amount": amount})
+    await_key(world, member.key, is_valid=True)
+    world.members.append(member)
 
 
 def open_venue(world: World) -> None:
@@ -23,7 +39,7 @@ def open_venue(world: World) -> None:
     world.admin.channel = "http"
     world.model.reference.entities = world.admin.entities()
     _sbe_session(world, "RELOADED", FILE_PASSWORD)
-    _admit(world, _new_firm_number(world), FILE_PASSWORD)
+    world.members[0].key = _create_key(world, "FIX1")
     onboard(world)
 
 
@@ -38,7 +54,11 @@ def onboard(world: World) -> Member:
     ]
     make_room(world, sessions_max=2, accounts_max=1)
     while_trading(world, lambda: [world.execute(command) for command in commands])
-    return _admit(world, firm, secret)
+    member = _member(world, firm, secret, _create_key(world, f"FIX{firm}"))
+    for asset in sorted({asset for symbol in world.symbols for asset in world.model.reference.assets_of(symbol)}):
+        fund(world, member.account, asset)
+    world.members.append(member)
+    return member
 
 
 @action()
@@ -113,6 +133,7 @@ def apply_file(world: World) -> None:
     command = apply(world.rig.directory / f"firm-{firm}.toml", {"firm": [{"number": firm}], "account": accounts})
     preview = world.admin.send(command, dry_run=True)
     same("the changes of apply", while_trading(world, lambda: world.execute(command))["changes"], preview["changes"])
+    same("`funded` of a new account", world.model.reference.entities["account", f"{firm}/X"].get("funded"), True)
     same("the changes of a second apply", world.execute(command).get("changes", []), [])
     world.execute(create("firm", number=firm), "AlreadyExists")
 
@@ -128,14 +149,13 @@ def _sbe_session(world: World, name: str, secret: str) -> SbeSession:
     return session
 
 
-def _admit(world: World, firm: int, secret: str) -> Member:
-    """Gives a firm an API key and funds, and lets it trade."""
+def _member(world: World, firm: int, secret: str, key: ApiKey) -> Member:
     fix = world.sessions[f"FIX{firm}"] = FixSession(world.rig, f"FIX{firm}", secret, world.model.trading.apply)
+    return Member(firm, f"{firm}/A{firm}", fix, _sbe_session(world, f"SBE{firm}", secret), key)
+
+
+def _create_key(world: World, session: str) -> ApiKey:
     key = ApiKey(world.name("KEY"), world.secret())
-    member = Member(firm, f"{firm}/A{firm}", fix, _sbe_session(world, f"SBE{firm}", secret), key)
-    world.execute(create("api-key", key=key.name, session=fix.name, secret=key.secret))
-    for asset in sorted({asset for symbol in world.symbols for asset in world.model.reference.assets_of(symbol)}):
-        fund(world, member.account, asset)
+    world.execute(create("api-key", key=key.name, session=session, secret=key.secret))
     await_key(world, key, is_valid=True)
-    world.members.append(member)
-    return member
+    return key

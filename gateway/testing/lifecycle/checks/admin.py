@@ -69,9 +69,10 @@ def reference_data(world: World) -> None:
 
 @check(may_lag=True)
 def drift(world: World) -> None:
-    """Ignores `pending`: after one host has reloaded its file, the others list the reverse change there."""
-    found = {host["host"]: host["problems"] for host in world.admin.query("drift", "drift")["hosts"]}
-    same("problems of the hosts' files", found, {host.name: [] for host in world.rig.hosts})
+    hosts = world.admin.query("drift", "drift")["hosts"]
+    for field in ("problems", "pending"):
+        found = {host["host"]: host[field] for host in hosts}
+        same(f"`{field}` of the hosts' files", found, {host.name: [] for host in world.rig.hosts})
 
 
 @check()

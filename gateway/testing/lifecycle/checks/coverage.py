@@ -30,5 +30,9 @@ def verify(world: World) -> None:
         for method in methods
     }
     same("routes of the admin API without an action or a check", sorted(routes - admin.routes), [])
+
+
+def verify_retention(world: World) -> None:
+    rig = world.rig
     for host in rig.hosts:
         require(rig.first_segment not in host.segments(), f"host {host.name} still has the first log segment")

@@ -25,6 +25,8 @@ class ApiKey:
 
 def call(port: int, method: str, endpoint: str, key: ApiKey | None, parameters: Json) -> tuple[int, Any]:
     """Repeats the identical request after a lost connection or a 5xx, as the manual prescribes."""
+    if "symbol" in parameters:  # The spelling that every release accepts.
+        parameters = parameters | {"symbol": parameters["symbol"].replace("-", "")}
     query, headers = urlencode(parameters), {}
     if key:
         query = urlencode(parameters | {"timestamp": time.time_ns() // 10**6, "recvWindow": 60_000})

@@ -1,13 +1,14 @@
 """Child processes with a log file each, and loopback ports for them."""
 
 import errno
+import os
 import random
 import signal
 import socket
 import subprocess
 from pathlib import Path
 
-from expect import TIMEOUT_S, require
+from expect import TIMEOUT_S, require, wait_for
 
 _reservations: list[socket.socket] = []
 
@@ -38,11 +39,26 @@ class Process:
         self.file, self.log = directory / f"{name}.conf", directory / f"{name}.log"
         self.command: list[str | Path] = []
         self.child: subprocess.Popen[bytes] | None = None
+        self._log_offset = 0
 
-    def start(self, *options: str) -> None:
+    def start(self, *options: str, environment: dict[str, str] | None = None) -> None:
+        self.mark_log()
         with self.log.open("ab") as log:
-            command = [*self.command, *options]
-            self.child = subprocess.Popen(command, cwd=self.directory, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            self.child = subprocess.Popen(
+                [*self.command, *options],
+                cwd=self.directory,
+                env=os.environ | (environment or {}),
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
+
+    def mark_log(self) -> None:
+        self._log_offset = self.log.stat().st_size if self.log.exists() else 0
+
+    def await_log(self, text: str) -> None:
+        """Waits for output since the last `start` or `mark_log`."""
+        wait_for(f"'{text}' in {self.log}", lambda: text.encode() in self.log.read_bytes()[self._log_offset :])
 
     def send_signal(self, number: signal.Signals) -> None:
         assert self.child

@@ -98,15 +98,19 @@ impl FixClient {
     /// Logs on; the number of the answer may be higher than expected, by what was missed. `false`:
     /// the venue ended the connection instead.
     pub fn try_log_on(&mut self) -> bool {
+        self.response_to_logon().is_some_and(|message| message.has("35=A"))
+    }
+
+    fn response_to_logon(&mut self) -> Option<Message> {
         self.send_logon("");
-        let Some(message) = self.read_message() else { return false };
-        self.next_in = message.seq() + 1;
-        message.has("35=A")
+        self.read_message().inspect(|message| self.next_in = message.seq() + 1)
     }
 
     /// The same, and it must succeed.
     pub fn log_on_after_gap(&mut self) {
-        assert!(self.try_log_on(), "{} is refused", self.route.sender);
+        let response = self.response_to_logon();
+        let is_logon = response.as_ref().is_some_and(|message| message.has("35=A"));
+        assert!(is_logon, "{} is refused: {response:?}", self.route.sender);
     }
 
     /// With 5026=Y: tests look at the venue's own tags, too.

@@ -359,6 +359,10 @@ impl Drop for Venue {
         }
         if std::thread::panicking() {
             eprintln!("the venue's directory is kept: {}", self.directory.display());
+            let log =
+                std::fs::read_to_string(self.directory.join("stderr.txt")).unwrap_or_default();
+            let lines: Vec<_> = log.lines().filter(|line| !line.contains(" raft: ")).collect();
+            lines.iter().rev().take(8).rev().for_each(|line| eprintln!("    {line}"));
         } else if !self.keep {
             let _ = std::fs::remove_dir_all(&self.directory);
         }

@@ -53,6 +53,12 @@ fn a_damaged_snapshot_is_neither_sent_nor_accepted() {
     rest_orders(&mut client, "kept", 100);
     let snapshots = |data: &Path| Snapshots::on(RealDisk, data).list().unwrap();
     wait_until("there is a snapshot", || !snapshots(&venue.data()).is_empty());
+    // No later snapshot may take the place of the damaged one.
+    venue.kill_9();
+    venue.reconfigure(|config| {
+        config.replace("snapshot_commands = 100", "snapshot_commands = 100000")
+    });
+    venue.launch();
     let key = SharedKey::new(KEY.as_bytes());
     let subscribe = |host: String| {
         let source = Source { hosts: vec![host], key: key.clone() };
