@@ -122,11 +122,12 @@ fn market_data_over_fix_is_given_what_it_knows() {
         ".unwrap()",
         "crate::order_entry",
         "crate::command_ring",
-        "storage::",
         "engine::",
         "f64",
     ];
     must_not_say("gateway/acceptors/src/fix_market_data", &[], &words);
+    // The statistics of the day come from the feed history.
+    must_not_say("gateway/acceptors/src/fix_market_data", &["statistics.rs"], &["storage::"]);
 }
 
 #[test]

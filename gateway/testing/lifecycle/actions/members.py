@@ -151,6 +151,7 @@ def _sbe_session(world: World, name: str, secret: str) -> SbeSession:
 
 def _member(world: World, firm: int, secret: str, key: ApiKey) -> Member:
     fix = world.sessions[f"FIX{firm}"] = FixSession(world.rig, f"FIX{firm}", secret, world.model.trading.apply)
+    fix.version, fix.sells_short = "FIX.4.4" if firm % 2 else "FIXT.1.1", firm > 1  # Firm 1 meets earlier releases.
     return Member(firm, f"{firm}/A{firm}", fix, _sbe_session(world, f"SBE{firm}", secret), key)
 
 

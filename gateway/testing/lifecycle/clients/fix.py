@@ -1,4 +1,4 @@
-"""FIX 4.4 order entry, with recovery by NextExpectedMsgSeqNum (docs/fix/sessions.md)."""
+"""FIX order entry, with recovery by NextExpectedMsgSeqNum (docs/fix/sessions.md)."""
 
 import re
 import time
@@ -23,16 +23,20 @@ def now() -> str:
 
 class FixSession(Session):
     secret_field = "password"
+    version = "FIX.4.4"
+    sells_short = False  # Such reports need a second record in the message store.
 
     def __init__(self, rig: Rig, name: str, secret: str, on_report: Callable[[Report], None]) -> None:
         super().__init__(rig, name, secret, on_report)
         self.last_request: dict[int, tuple[str, Fields]] = {}  # Only the last one can be unanswered.
         self.ahead: dict[int, Message] = {}
+        self.short_sales: set[str] = set()
 
     def _log_on(self, secret: str) -> None:
         self._connect(self.rig.leader().fix)
         self.ahead.clear()
-        self._send("A", {98: 0, 108: 3600, 554: secret, 789: self.next_in})
+        application: Fields = {1137: 9} if self.version == "FIXT.1.1" else {}
+        self._send("A", {98: 0, 108: 3600, 554: secret, 789: self.next_in, **application})
         logon = self._receive()
         require(logon[35] == "A", f"{self.name}: {logon} instead of a Logon")
         for number in range(int(logon[789]), self.next_out):
@@ -42,6 +46,9 @@ class FixSession(Session):
     def _send_order(self, terms: Terms, replaces: Terms | None) -> None:
         fields: Fields = {11: terms.cl_ord_id, 55: terms.symbol, 54: SIDES[terms.side], 60: now(), 40: 2}
         fields |= {38: decimal(terms.qty), 44: decimal(terms.price), 59: TIMES_IN_FORCE[terms.time_in_force]}
+        if self.sells_short and terms.side == "Sell":
+            fields[54] = 5
+            self.short_sales.add(terms.cl_ord_id)
         if replaces:
             fields[41] = replaces.cl_ord_id
         self._send("G" if replaces else "D", fields)
@@ -65,7 +72,7 @@ class FixSession(Session):
         fields = {35: kind, 49: self.name, 56: "PORTCULLIS", 34: number, 52: now(), **fields}
         self._trace(">", fields)
         body = "".join(f"{tag}={value}\x01" for tag, value in fields.items())
-        message = f"8=FIX.4.4\x019={len(body)}\x01{body}".encode()
+        message = f"8={self.version}\x019={len(body)}\x01{body}".encode()
         self._write(message + b"10=%03d\x01" % (sum(message) % 256))
 
     def _receive(self) -> Message:
@@ -89,6 +96,7 @@ class FixSession(Session):
             self._send("0", {112: message[112]})
         if message[35] not in "89":
             return
+        require(message[11] not in self.short_sales or message.get(54) != "2", f"no short sale: {message}")
         exec_type = message.get(150, "8")
         self.answers.setdefault(message[11], message[58] if exec_type == "8" else ACCEPTED)
         if exec_type != "I":

@@ -41,7 +41,7 @@ const REQUESTS: &[(&str, &[u16], &str)] = &[
     ("BB", &[], "BB|909=n|*"),
     ("AD", &[], "AD|568=n|569=1|*"),
     ("S", &[], "S|117=2|55=ACME|132=8|134=5|*"),
-    ("i", &[], "i|117=2|*296=1|302=s|304=1|295=1|299=e|55=ACME|132=8|133=20|"),
+    ("i", &[], "i|117=2|293=5|294=5|*296=1|302=s|304=1|295=1|299=e|55=ACME|132=8|133=20|"),
     ("S", &[296, 295], "i|117=2|296=1|302=s|304=1|295=1|299=e|55=ACME|132=8|134=5|*"),
     ("Z", &[], "Z|117=2|298=4|*"),
     ("x", &[], "x|320=n|559=0|55=ACME|*"),
@@ -51,7 +51,22 @@ const REQUESTS: &[(&str, &[u16], &str)] = &[
 ];
 
 /// Followed fields, or values of them, that change nothing in these requests.
-const WITHOUT_EFFECT: &[(&str, &str)] = &[];
+const WITHOUT_EFFECT: &[(&str, &str)] = &[
+    // Defaults.
+    ("D G S i Z AD AN BB", "18=1 18=2 40=2 59=0 263=0 301=2"),
+    // This instrument has no assets, and all open orders are bids.
+    ("D G S", "15"),
+    ("BB", "263=1"),
+    ("AF", "54=1"),
+    // They qualify a field or value that is absent.
+    ("D G", "836"),
+    ("E", "893"),
+    ("Z", "295"),
+    ("AD", "22"),
+    // Symbol names the instrument.
+    ("D G F H AF q S x c e", "22 48"),
+    ("AN", "22"),
+];
 
 /// Header and trailer, which `fix_rules/session` tests.
 const ENVELOPE: [u16; 33] = [
@@ -68,10 +83,13 @@ fn every_tag_has_an_effect_or_is_rejected_by_name_or_is_harmless() {
             groups.iter().fold(message, |layout, count| &layout.group(*count).unwrap().entry);
         let plain = transcript(FixVersion::Fix44, request, "");
         assert!(
-            !plain.contains("35=3|") && !plain.contains("35=j|") && !plain.contains("|150=8|"),
+            !plain.contains("35=3|")
+                && !plain.contains("35=j|")
+                && !plain.contains("|150=8|")
+                && !plain.contains("|297=5|"),
             "{plain}"
         );
-        for tag in tags().filter(|tag| !request.contains(&format!("|{tag}="))) {
+        for tag in tags().filter(|tag| !request.replace('*', "").contains(&format!("|{tag}="))) {
             let treated = treatment(treated_as.as_bytes(), tag);
             if !layout.fields.contains(tag) && (treated.is_none() || !groups.is_empty()) {
                 continue;
@@ -86,7 +104,7 @@ fn every_tag_has_an_effect_or_is_rejected_by_name_or_is_harmless() {
                         seen == plain
                     }
                     Some(Treatment::Followed) => {
-                        seen != plain || is_without_effect(treated_as, tag, &value)
+                        (seen == plain) == is_without_effect(treated_as, tag, &value)
                     }
                     _ => names(&seen, tag),
                 };

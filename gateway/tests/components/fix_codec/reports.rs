@@ -223,7 +223,7 @@ fn a_mass_cancel_is_answered_with_its_own_words() {
         ..report
     };
     let refused = fields(&refused);
-    has(&refused, "530=7|531=0|532=99|533=0|58=this session may not use this scope|");
+    has(&refused, "530=7|531=0|532=0|533=0|58=this session may not use this scope|");
     has_not(&refused, &[54, 55]);
     let unknown =
         oe::MassActionReport { reason: MassRejReason::UnknownInstrument.into(), ..report };

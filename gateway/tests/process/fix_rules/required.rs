@@ -61,7 +61,7 @@ pub fn check_required(heard: &Heard) -> Result<(), String> {
     if heard.kind() == "8"
         && let (Some(qty), Some(left), Some(filled)) = (whole("38"), whole("151"), whole("14"))
     {
-        let is_open = matches!(heard.get("39"), Some("0" | "1" | "2"));
+        let is_open = matches!(heard.get("39"), Some("0" | "1" | "2" | "5"));
         if left != if is_open { qty - filled } else { 0 } {
             return Err(format!("38, 14 and 151 do not fit: {heard}"));
         }

@@ -137,6 +137,9 @@ impl<'a, S: Source<'a>> Reader<S> {
                 (Some(Treatment::HarmlessWith(_)), _) => {
                     self.object(tag, FieldFault::UnsupportedValue)
                 }
+                // `instrument` reads them only if there is no Symbol (55).
+                (Some(Treatment::Followed), _)
+                    if matches!(tag, tag::SECURITY_ID | tag::SECURITY_ID_SOURCE) => {}
                 (Some(Treatment::Followed), _) => self.object(tag, FieldFault::Conflict),
                 _ => self.object(tag, FieldFault::Unsupported),
             }

@@ -112,12 +112,9 @@ impl Host {
         {
             let (sender, key) = (sender.clone(), self.key.clone());
             spawn("probe", move || {
-                drop(
-                    status_of(&address, &key)
-                        .ok()
-                        .flatten()
-                        .map(|status| sender.send((name, status))),
-                )
+                if let Ok(Some(status)) = status_of(&address, &key) {
+                    let _ = sender.send((name, status));
+                }
             });
         }
         drop(sender);
