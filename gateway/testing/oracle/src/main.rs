@@ -9,8 +9,8 @@
 //!
 //! A tool of the developers, never part of the binary. `model.rs` reads the dictionary and checks
 //! that it is plausible; this file only prints, and `clients/` what is for clients.
-//! `tests/oracle/current.rs` proves the committed files current; `tests/oracle/differential.rs` sets our decoder
-//! against fefix's.
+//! `tests/oracle/current.rs` proves the committed files current; `tests/oracle/differential.rs`
+//! sets our decoder against fefix's.
 
 mod clients;
 mod model;
