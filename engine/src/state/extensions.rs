@@ -2,8 +2,8 @@
 
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
 use crate::state::backlog::Work;
-use crate::state::backlog::save::{load_message, save_message};
 use crate::state::engine::Engine;
+use crate::state::saved_messages::{load_message, save_message};
 use crate::state::tasks::{Listing, QuoteCancel};
 use sbe_schemas::types::FixVersionCode;
 use zerocopy::IntoBytes;

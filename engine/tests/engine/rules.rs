@@ -219,7 +219,8 @@ fn a_log_of_rules_2_keeps_its_hashes() {
 fn the_state_hash_tells_rules_apart() {
     let (mut one, mut two) = (old(), old());
     send(&mut one, &j::Tick::ZERO);
-    send(&mut two, &newest_rules());
+    // The last version that no event announces.
+    send(&mut two, &j::RulesBegin { rules: 9.into(), ..j::RulesBegin::ZERO });
     assert_eq!(one.event_hash(), two.event_hash());
     assert_ne!(one.state_hash(), two.state_hash());
 }

@@ -90,7 +90,9 @@ fn every_block() -> Vec<Known> {
             Negotiate Establish SequenceHeard RetransmitRequest FinishedSending InstrumentListRequest
             QuoteCancel TradeBust RulesBegin HostChange AccountRequest QuoteProtectionDefine
             DayEndSet AdminRequest AdminData AdminCommit AdminFinished StatusSet LedgerPost
-            SessionControl SequenceSkipped Postponed Resumed Completed;
+            SessionControl SequenceSkipped Postponed Resumed Completed
+            OrderBatch ListRequest ListStatus OrderDetails ReplaceTerms DuplicateDetails LongClOrdId
+            RequestDetails LogonTerms RulesActive;
         "order-entry" order_entry:
             ExecutionReportNew ExecutionReportTrade ExecutionReportReplaced ExecutionReportCanceled ExecutionReportExpired
             ExecutionReportRejected ExecutionReportRestated MassActionReport ExecutionReportStatus StatusUnknownOrder CancelReject

@@ -157,7 +157,9 @@ impl Engine {
             // A client that does not wait for this reject names the order by the rejected ClOrdID.
             let named = self.ids.named(session, cl_ord_id);
             let known = self.ids.find(named);
+            // A possible repeat may have been executed, so its ClOrdID must not count as unused.
             if cl_ord_id[0] != 0
+                && !matches!(why, Rejection::Reason(CxlRejReason::DuplicateClOrdId))
                 && known.is_none_or(|id| self.ids.is_free_again(id))
                 && self.ids.has_room(1)
             {

@@ -11,6 +11,7 @@ use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::market::instrument::TICKS_MAX;
 use crate::state::orders::table::Order;
 use crate::state::risk::units::NOTIONAL_MAX;
+use crate::state::saved_messages::{load_message, save_message};
 use crate::state::sessions::subscriptions::Part;
 use crate::state::tasks::{
     AccountAnswer, Answer, Changes, Held, Listing, Mass, QuoteCancel, Scope,
@@ -18,7 +19,7 @@ use crate::state::tasks::{
 use crate::state::work_limits::WorkLimits;
 use sbe_schemas::header::Message;
 use sbe_schemas::types::{CancelCauseCode, PhaseCode, PhaseReasonCode, Side, SideCode};
-use zerocopy::{FromBytes, IntoBytes};
+use zerocopy::IntoBytes;
 
 type Loaded<T> = Result<T, SnapshotError>;
 
@@ -320,17 +321,4 @@ fn save_each<T>(
         save(w, item);
     }
     w.flag(false);
-}
-
-/// Without trailing zeros, so that the bytes stay the same when the message gains fields.
-pub(crate) fn save_message(w: &mut Writer<'_>, message: &[u8]) {
-    let length = message.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
-    w.count(length);
-    w.bytes(&message[..length]);
-}
-
-pub(crate) fn load_message<M: FromBytes + IntoBytes>(r: &mut Reader<'_>) -> Loaded<M> {
-    let (mut message, length) = (M::new_zeroed(), r.u32()? as usize);
-    r.known(message.as_mut_bytes().get_mut(..length))?.copy_from_slice(r.bytes(length)?);
-    Ok(message)
 }

@@ -7,11 +7,11 @@ use crate::collections::tables::grow_zeroed;
 use crate::limits::Limits;
 use crate::snapshot::wire::*;
 use crate::snapshot::{Reader, SnapshotError, Writer};
-use crate::state::backlog::save::{load_message, save_message};
 use crate::state::book::Books;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::ClOrdId;
+use crate::state::saved_messages::{load_message, save_message};
 use sbe_schemas::journal::OrderDetails;
 use std::collections::VecDeque;
 

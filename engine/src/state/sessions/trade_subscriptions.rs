@@ -1,9 +1,9 @@
 //! Subscriptions to trade capture reports. They end with the connection.
 
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
-use crate::state::backlog::save::{load_message, save_message};
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::ClOrdId;
+use crate::state::saved_messages::{load_message, save_message};
 use crate::state::sessions::subscriptions::ALL_MAX;
 use sbe_schemas::journal::RequestDetails;
 use zerocopy::IntoBytes;

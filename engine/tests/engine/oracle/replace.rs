@@ -157,6 +157,7 @@ impl Oracle {
         });
         if change.response_to == CxlRejResponseTo::Replace
             && matches!(change.target, Target::Open(_))
+            && !change.may_be_a_repeat
             && !self.is_used(change.session, change.name)
         {
             self.use_up(change.session, change.name, Ending::Rejected { order: order_id });

@@ -30,7 +30,7 @@ use crate::reference::{MarketWatch, Reference};
 use books::Books;
 use clients::Client;
 use codecs::fix::fields::Scanner;
-use codecs::fix::frame::{Frame, next_in};
+use codecs::fix::frame::{Frame, next_of};
 use codecs::fix::inbound::msg_type_of;
 use feed::tap::TapOut;
 use marketdata::{Line, SubscriberLimits};
@@ -481,7 +481,7 @@ impl FixFeed {
             let bytes = self.transport.received(id);
             self.replies.clear();
             let version = client.session.version_for(bytes);
-            let frame = next_in(version, bytes, limits.message_bytes_max);
+            let frame = next_of(version, bytes, limits.message_bytes_max);
             let (length, has_reject) = match frame {
                 Frame::Message { body, len } => (len, is_reject(body) && client.session.is_live()),
                 Frame::OtherVersion { len } | Frame::Garbled { skip: len, .. }

@@ -7,7 +7,7 @@
 pub mod lines;
 mod writer;
 
-pub use writer::{FILES, Writer};
+pub use writer::{Writer, file_in};
 
 use net::ConnId;
 use rtrb::{Consumer, Producer, RingBuffer};

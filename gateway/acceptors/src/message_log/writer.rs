@@ -7,17 +7,19 @@ use rtrb::Consumer;
 use sbe_schemas::header::text;
 use std::collections::HashMap;
 use std::fmt::Write as _;
-use std::fs::{self, File};
-use std::io::{self, Read, Write};
-use std::path::PathBuf;
+use std::io::{self, Read};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+use sys::fs::rotating::RotatingFile;
 use sys::threads::clock::utc_now_ns;
 use zerocopy::{FromZeros, IntoBytes};
 
-/// In the data directory: the older file, and the one that is written.
-pub const FILES: [&str; 2] = ["messages.1.log", "messages.log"];
+/// The message log of a data directory.
+pub fn file_in(data: &Path) -> RotatingFile {
+    RotatingFile { current: data.join("messages.log"), older: data.join("messages.1.log") }
+}
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// So many Rejects of a session are logged in each interval; further ones are counted.
 const REJECTS_MAX: u64 = 10;
@@ -35,7 +37,7 @@ struct Ring {
 /// See the top of this file.
 pub struct Writer {
     log: Arc<MessageLog>,
-    data: PathBuf,
+    file: RotatingFile,
     file_bytes_max: u64,
     rings: Vec<Ring>,
     rejects: HashMap<String, u64>,
@@ -44,10 +46,10 @@ pub struct Writer {
 
 impl Writer {
     /// Both files together take at most `bytes_max`.
-    pub fn new(log: Arc<MessageLog>, data: PathBuf, bytes_max: u64) -> Self {
+    pub fn new(log: Arc<MessageLog>, data: &Path, bytes_max: u64) -> Self {
         Self {
             log,
-            data,
+            file: file_in(data),
             file_bytes_max: bytes_max / 2,
             rings: Vec::new(),
             rejects: HashMap::new(),
@@ -102,7 +104,7 @@ impl Writer {
         if lines.is_empty() {
             return false;
         }
-        let written = self.append(&lines);
+        let written = self.file.append(&lines, self.file_bytes_max);
         if let (false, Err(error)) =
             (std::mem::replace(&mut self.is_failing, written.is_err()), written)
         {
@@ -111,24 +113,6 @@ impl Writer {
             );
         }
         true
-    }
-
-    fn append(&self, mut lines: &str) -> io::Result<()> {
-        let [older, current] = FILES.map(|name| self.data.join(name));
-        loop {
-            let mut file = File::options().create(true).append(true).open(&current)?;
-            let length = file.metadata()?.len();
-            let room = (self.file_bytes_max.saturating_sub(length) as usize).min(lines.len());
-            // A line that is longer than a file gets one of its own.
-            let end = lines[..room].rfind('\n').or(lines.find('\n').filter(|_| length == 0));
-            let (part, rest) = lines.split_at(end.map_or(0, |end| end + 1));
-            file.write_all(part.as_bytes())?;
-            if rest.is_empty() {
-                return Ok(());
-            }
-            fs::rename(&current, &older)?;
-            lines = rest;
-        }
     }
 }
 

@@ -284,7 +284,7 @@ impl Connection {
 
     fn frame<'b>(&self, bytes: &'b [u8], message_bytes_max: usize) -> Frame<'b> {
         match self.protocol {
-            WireProtocol::Fix => frame::next_in(self.version, bytes, message_bytes_max),
+            WireProtocol::Fix => frame::next_of(self.version, bytes, message_bytes_max),
             WireProtocol::Sbe(width) => match sbe::frame::next(bytes, width, message_bytes_max) {
                 sbe::frame::Frame::Message { message, len } => {
                     Frame::Message { body: message, len }

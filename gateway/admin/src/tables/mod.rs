@@ -222,7 +222,7 @@ pub struct Session {
     /// FIX: its raw messages are written to the message log.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub message_log: bool,
-    /// SBE: its quotes are cancelled when they have traded more than this price × quantity, a decimal,
+    /// Its quotes are cancelled when they have traded more than this price × quantity, a decimal,
     /// within `quote_protection_ms`.
     pub quote_protection_notional: Option<String>,
     /// Time in which that is added up, from the first trade.

@@ -16,6 +16,8 @@
 use crate::fix::SOH;
 use crate::fix::decimal::{parse_int, parse_uint};
 use crate::fix::dictionary::{self, Class, Field, Group, Kind, Layout, Message, Part, TagSet};
+use crate::fix::syntax::split_tag;
+pub use crate::fix::syntax::{Reason, Refusal};
 use crate::fix::tables::{HEADER, TAG_MAX, tag};
 use crate::fix::versions::FixVersion;
 use crate::fix::versions::inbound::{Findings, to_fix44};
@@ -24,49 +26,8 @@ use wide::u8x64;
 /// Fields per message. The longest messages that FIX 4.4 clients send to a venue have about a
 /// hundred.
 pub const FIELDS_MAX: usize = 256;
-/// Digits of the largest tag number, 65535.
-const TAG_DIGITS_MAX: usize = 5;
 /// Nesting depth of groups. A test compares this with the tables.
 pub const DEPTH_MAX: usize = 4;
-
-/// Why a message is rejected: the values of SessionRejectReason (373) that the venue uses.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[repr(u8)]
-pub enum Reason {
-    /// Not a tag number, or one that FIX 4.4 does not define.
-    InvalidTagNumber = 0,
-    /// A required field is missing.
-    RequiredTagMissing = 1,
-    /// A tag of FIX 4.4, but not of this message.
-    TagNotDefinedForThisMessageType = 2,
-    /// The tag is empty: `55=`.
-    TagSpecifiedWithoutValue = 4,
-    /// The value is not in FIX 4.4's list.
-    ValueIsIncorrect = 5,
-    /// The value does not have the format of its type.
-    IncorrectDataFormat = 6,
-    /// The MsgType does not exist in FIX 4.4.
-    InvalidMsgType = 11,
-    /// The tag occurs twice on one level.
-    TagAppearsMoreThanOnce = 13,
-    /// Fields of header, body and trailer are mixed.
-    TagSpecifiedOutOfRequiredOrder = 14,
-    /// An entry does not begin with its delimiter.
-    RepeatingGroupFieldsOutOfOrder = 15,
-    /// NumInGroup differs from the number of entries.
-    IncorrectNumInGroupCount = 16,
-    /// More than [`FIELDS_MAX`] fields.
-    Other = 99,
-}
-
-/// Content of a Reject (35=3).
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Refusal {
-    /// SessionRejectReason (373).
-    pub reason: Reason,
-    /// RefTagID (371) as written by the client; it need not be a valid tag.
-    pub tag: Option<i32>,
-}
 
 /// Position of a field in the body and in the tree of groups.
 #[derive(Clone, Copy, Default)]
@@ -404,39 +365,6 @@ impl Scanner {
     fn used(&self) -> &[Slot] {
         self.slots.get(..self.len).unwrap_or_default()
     }
-}
-
-/// The tag at the start of `bytes` and its number of digits: `11=…` is (11, 2). `None`: there is no
-/// tag.
-///
-/// One to five digits without a leading zero, at most 65535, followed by `=`. A larger number is
-/// not a tag; truncated to 16 bits, `65571=F` would replace `35=D`.
-#[inline(always)]
-pub(super) fn split_tag(bytes: &[u8]) -> Option<(u16, usize)> {
-    // The usual case: one to three digits. The shortest field is `1=x|`.
-    let digit = |byte: u8| u16::from(byte - b'0');
-    match bytes.first_chunk().copied() {
-        Some([a @ b'1'..=b'9', b @ b'0'..=b'9', b'=', _]) => {
-            return Some((digit(a) * 10 + digit(b), 2));
-        }
-        Some([a @ b'1'..=b'9', b @ b'0'..=b'9', c @ b'0'..=b'9', b'=']) => {
-            return Some((digit(a) * 100 + digit(b) * 10 + digit(c), 3));
-        }
-        Some([a @ b'1'..=b'9', b'=', ..]) => return Some((digit(a), 1)),
-        _ => {}
-    }
-    let mut tag = 0_u32;
-    for (digits, &byte) in bytes.iter().take(TAG_DIGITS_MAX + 1).enumerate() {
-        match byte {
-            b'0'..=b'9' => tag = tag * 10 + u32::from(byte - b'0'),
-            b'=' if digits > 0 => return Some((u16::try_from(tag).ok()?, digits)),
-            _ => return None,
-        }
-        if tag == 0 {
-            return None; // A leading zero.
-        }
-    }
-    None
 }
 
 /// The number before `=`, if it is not a valid tag; `None`: it is not a number either.

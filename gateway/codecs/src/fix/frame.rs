@@ -131,7 +131,7 @@ pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
 
 /// The same on a connection of any version: a message of FIX 4.4 can be the other version then.
 #[inline]
-pub fn next_in(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
+pub fn next_of(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
     if version == FixVersion::Fix44 {
         return next(bytes, message_bytes_max);
     }

@@ -25,6 +25,7 @@ pub mod fields;
 pub mod frame;
 pub mod inbound;
 pub mod outbound;
+mod syntax;
 pub mod validate;
 pub mod values;
 pub mod versions;

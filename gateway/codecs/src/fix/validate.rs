@@ -10,12 +10,10 @@
 
 use crate::fix::SOH;
 use crate::fix::decimal::{self, parse_int, parse_uint};
+use crate::fix::dictionary::borrowed::OF_OTHER_VERSIONS;
 use crate::fix::dictionary::treatment::treatment;
 use crate::fix::dictionary::{self, Field, Kind, Message, Part, Values};
 use crate::fix::fields::{Fields, Placed, Reason, Refusal};
-use crate::fix::inbound::{
-    TAG_CONTINGENCY_TYPE, TAG_PEG_PRICE_TYPE, TAG_RULE_80A, TAG_TRIGGER_PRICE_TYPE,
-};
 use crate::fix::tables::{HEADER, TRAILER, tag};
 use crate::fix::time;
 use crate::fix::versions::{FixVersion, has_value};
@@ -99,10 +97,6 @@ fn first_fault(
             Err(Refusal { reason: Reason::RequiredTagMissing, tag: Some(tag.into()) })
         })
 }
-
-/// Tags of other versions that clients of FIX 4.4 send. 1028 is ManualOrderIndicator.
-pub(super) const OF_OTHER_VERSIONS: [u16; 5] =
-    [TAG_PEG_PRICE_TYPE, TAG_CONTINGENCY_TYPE, TAG_TRIGGER_PRICE_TYPE, TAG_RULE_80A, 1028];
 
 /// `is_text`: the whole message was checked for printable text before.
 fn check_field(

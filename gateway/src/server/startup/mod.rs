@@ -237,7 +237,7 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         u64::from(config.host.message_log_mib.get()) << 20,
     );
     let (writer, stop) =
-        (message_log::Writer::new(log, data.path().into(), bytes_max), Arc::clone(&cold.stop));
+        (message_log::Writer::new(log, data.path(), bytes_max), Arc::clone(&cold.stop));
     cold.add("message log", spawn("message log", move || writer.run(&stop)));
     let _ = admin.leader.set((Arc::clone(&health), stages));
     if cluster.is_none() {

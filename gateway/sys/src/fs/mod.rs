@@ -3,4 +3,5 @@
 pub mod disk;
 pub mod file;
 pub mod reading;
+pub mod rotating;
 pub mod sim_disk;

@@ -266,7 +266,7 @@ mod tests {
 
     #[test]
     fn bytes_that_are_no_message_fail_the_test() {
-        for bytes in ["8=FIX.4.2", "8=FIX.4.4|9=5x|", "8=FIX.4.4|9=5|35=0|10=164|"] {
+        for bytes in ["8=FIX.4.3|9=", "8=FIX.4.4|9=5x|", "8=FIX.4.4|9=5|35=0|10=164|"] {
             let read = || {
                 let mut reader = Reader::default();
                 reader.push(bytes.replace('|', "\u{1}").as_bytes());

@@ -219,12 +219,15 @@ fn transcript(version: FixVersion, request: &str, field: &str) -> String {
 }
 
 fn run(version: FixVersion, requests: impl Iterator<Item = String>) -> String {
+    converse(version, &stream(version, requests)).responses.join("\n")
+}
+
+/// Adds header and frame to requests like `M|66=l|`.
+pub(super) fn stream(version: FixVersion, requests: impl Iterator<Item = String>) -> Vec<u8> {
     let message = |(number, request): (u64, String)| {
         let header = format!("|49=CLIENT1|56=PORTCULLIS|34={number}|52=20260102-09:30:00|");
         let body = request.replacen('|', &header, 1).replace("|60=T|", "|60=20260102-09:30:00|");
         framed_in(version, &soh(&format!("35={body}")))
     };
-    converse(version, &(2..).zip(requests).flat_map(message).collect::<Vec<u8>>())
-        .responses
-        .join("\n")
+    (2..).zip(requests).flat_map(message).collect()
 }

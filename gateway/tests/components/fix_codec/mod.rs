@@ -4,6 +4,7 @@
 //! orders as commands in `orders.rs`, events as messages in `reports.rs`.
 //! `gateway/testing/oracle/tests/oracle/differential.rs` compares the decoder with fefix.
 
+mod conversations;
 mod every_tag;
 mod orders;
 mod random;

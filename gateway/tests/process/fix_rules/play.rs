@@ -9,7 +9,7 @@ use crate::fix_rules::message::{Heard, Words};
 use crate::fix_rules::player::{Player, Wire};
 use crate::fix_rules::required::{attributes, check_required, is_remarkable};
 use crate::fix_rules::script::{Act, Case, Draft, Said, Wanted, Who};
-use codecs::fix::frame::{Frame, next_in};
+use codecs::fix::frame::{Frame, next_of};
 use std::collections::{BTreeMap, BTreeSet};
 
 const NS_PER_S: u64 = 1_000_000_000;
@@ -364,7 +364,7 @@ impl<'a, W: Wire> Play<'a, W> {
         }
         let until = host.now_ns() + PATIENCE_NS;
         loop {
-            match next_in(player.fix_version(), &player.received, MESSAGE_BYTES_MAX) {
+            match next_of(player.fix_version(), &player.received, MESSAGE_BYTES_MAX) {
                 Frame::Message { len, .. } => {
                     let heard = Heard::new(&player.received[..len], &symbol)?;
                     player.received.drain(..len);
@@ -561,7 +561,7 @@ impl<'a, W: Wire> Play<'a, W> {
                     match tag.as_str() {
                         "8" | "9" | "10" | "34" | "43" | "49" | "52" | "56" | "60" | "122"
                         | "45" | "126" | "5022" | "5026" => {}
-                        "17" | "37" | "527" if value != "0" && value != "NONE" => {
+                        "17" | "37" | "527" | "880" if value != "0" && value != "NONE" => {
                             let n = ids.len();
                             let n = ids.entry((tag.clone(), value.clone())).or_insert(n);
                             line.push_str(&format!(" {tag}=#{n}"));

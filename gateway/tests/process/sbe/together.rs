@@ -232,7 +232,7 @@ fn a_binary_drop_copy_of_a_fix_order_is_as_the_schema_says_whatever_was_asked_fo
     let mut copy = SbeClient::new("S0D".into(), true);
     copy.log_on(&xml, venue.sbe_address()).unwrap();
     let mut fix = venue.log_on("CLIENT1");
-    for (n, terms) in ["54=1|40=D", "54=5|40=2", "54=1|40=2|59=5"].into_iter().enumerate() {
+    for (n, terms) in ["54=1|40=D", "54=8|40=2", "54=1|40=2|59=5"].into_iter().enumerate() {
         fix.send("D", &format!("11=f{n}|55=R0|60=NOW|38=2|44=10|{terms}|"));
         fix.expect(&format!("35=8 150=8 11=f{n} {}", terms.replace('|', " ")));
         let heard = copy.receive(&xml).unwrap();

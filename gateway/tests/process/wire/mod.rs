@@ -113,7 +113,7 @@ fn hostile_bytes_get_the_documented_answer_and_disturb_nobody() {
         bad.expect("35=3 371=112 373=13");
         bad.send("1", "112=z|131072112=z|");
         bad.expect("35=3 373=0");
-        bad.send("D", "11=d|55=ACME|54=1|60=NOW|38=1|40=2|44=1.000000001|");
+        bad.send("D", "11=d|55=ACME|54=1|60=NOW|38=1|40=2|44=1.0.1|");
         bad.expect("35=3 371=44 373=6");
 
         // Half a message without an end: no answer, and no other client has to wait.

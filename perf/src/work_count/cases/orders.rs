@@ -2,6 +2,7 @@
 
 use super::*;
 use codecs::command_slot::Slot;
+use sbe_schemas::header::Message;
 use sbe_schemas::types::{Allocation, ListType, SelfTrade};
 
 pub(super) fn single_orders(rig: &mut Rig, Roles { taker, book, .. }: Roles) {

@@ -7,6 +7,7 @@
 
 #[rustfmt::skip]
 pub mod tables;
+pub(crate) mod borrowed;
 pub mod treatment;
 
 use crate::fix::tables::{FIELDS, HEADER, MESSAGES, NAMES, TAG_MAX, TRAILER};

@@ -3,7 +3,7 @@
 //! Whether the order makes sense is decided by the engine (`engine/src/rules/orders/validation.rs`).
 
 use super::reader::{NO_SYMBOL, Reader, Source};
-use super::{code, parties};
+use super::{TAG_PEG_PRICE_TYPE, TAG_RULE_80A, TAG_TRIGGER_PRICE_TYPE, code, parties};
 use crate::directory::Directory;
 use crate::fix::tables::{msg_type, tag};
 use crate::fix::time::{parse_date, parse_timestamp};
@@ -21,14 +21,6 @@ pub const TAG_POST_ONLY_SLIDE: u16 = 5018;
 /// Self-trade prevention of this order: 0 as the session, 1 allow, 2 cancel newest, 3 cancel
 /// oldest, 4 cancel both, 5 decrement. A tag of the venue's own.
 pub const TAG_SELF_TRADE: u16 = 5019;
-/// What triggers a stop: 2 the last trade (also when absent), 1 the best offer, for a buyer, 3 the best
-/// bid, for a seller. Later versions of FIX have this tag; FIX 4.4 has none for it.
-pub const TAG_TRIGGER_PRICE_TYPE: u16 = 1107;
-
-/// PegPriceType of FIX 5.0: 8, a trailing stop, has replaced ExecInst (18) a.
-pub const TAG_PEG_PRICE_TYPE: u16 = 1094;
-/// Rule80A, which OrderCapacity (528) has replaced.
-pub const TAG_RULE_80A: u16 = 47;
 
 /// TradingSessionID (336): usual names for the one session that an instrument has.
 const WHOLE_DAY: [&[u8]; 5] = [b"1", b"ALL", b"CORE", b"DAY", b"REGULAR"];

@@ -6,7 +6,7 @@
 use super::attributes::{TAG_SELF_TRADE, read_further, read_usual};
 use super::orders::check_rules;
 use super::reader::{InMessage, Reader, objection};
-use super::{Bad, Request, boolean, business, code, reject};
+use super::{Bad, Request, TAG_CONTINGENCY_TYPE, boolean, business, code, reject};
 use crate::command_slot::Slot;
 use crate::fix::decimal::parse_uint;
 use crate::fix::fields::Reason;
@@ -19,9 +19,6 @@ use sbe_schemas::types::{
     Conditions, FieldFault, ListTypeCode, Objection, SelfTrade, SelfTradeCode, Verdict,
 };
 
-/// ContingencyType: 1 one cancels the other, 2 one triggers the other. Later versions of FIX have
-/// this tag; FIX 4.4 has none for it.
-pub const TAG_CONTINGENCY_TYPE: u16 = 1385;
 /// Orders of one message: so many fit into a command with all their labels.
 const BATCH_ORDERS_MAX: usize = 12;
 
@@ -55,6 +52,8 @@ pub(super) fn new_order_list(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad
     }
     if list_type.is_some() {
         r.adopt(check_contingent(&first, orders));
+    } else if list_id[0] == 0 {
+        r.object(tag::LIST_ID, FieldFault::TooLong);
     }
     let of_list = r.finish(msg_type::NEW_ORDER_LIST);
     let of_order =

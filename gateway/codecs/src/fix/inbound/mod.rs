@@ -14,10 +14,11 @@ mod queries;
 mod quotes;
 mod reader;
 
-pub use attributes::{
-    TAG_PEG_PRICE_TYPE, TAG_POST_ONLY_SLIDE, TAG_RULE_80A, TAG_SELF_TRADE, TAG_TRIGGER_PRICE_TYPE,
+pub use crate::fix::dictionary::borrowed::{
+    TAG_CONTINGENCY_TYPE, TAG_PEG_PRICE_TYPE, TAG_RULE_80A, TAG_TRIGGER_PRICE_TYPE,
 };
-pub use lists::TAG_CONTINGENCY_TYPE;
+pub use crate::fix::syntax::{is_session_message, msg_type_of};
+pub use attributes::{TAG_POST_ONLY_SLIDE, TAG_SELF_TRADE};
 pub use parties::PARTY_ROLES;
 pub use queries::{DAY_SESSION, TAG_MASS_CANCEL_ACCOUNT, TAG_MASS_CANCEL_SCOPE};
 pub(crate) use reader::NO_SYMBOL;
@@ -125,15 +126,6 @@ impl From<Refusal> for Bad {
     fn from(Refusal { reason, tag }: Refusal) -> Self {
         Self { verdict: Verdict::SessionReject, reason: reason as u8, tag }
     }
-}
-
-/// MsgType (35), the first field of a body.
-pub fn msg_type_of(body: &[u8]) -> &[u8] {
-    let value = body.get(3..).unwrap_or(&[]);
-    if let [one, crate::fix::SOH, ..] = value {
-        return std::slice::from_ref(one);
-    }
-    value.get(..memchr::memchr(crate::fix::SOH, value).unwrap_or(value.len())).unwrap_or(&[])
 }
 
 /// Writes the command for a message into `slot`. `head` has the session, the connection and the
@@ -311,11 +303,6 @@ fn own_tags_once(fields: &Fields<'_>) -> Result<(), Bad> {
         Some(tag) => Err(reject(Reason::TagAppearsMoreThanOnce, tag)),
         None => Ok(()),
     }
-}
-
-/// Is it a session message, not an application message?
-pub fn is_session_message(kind: &[u8]) -> bool {
-    matches!(kind, [b'0'..=b'5' | b'A'])
 }
 
 fn check_rate(kind: &[u8], expected: &Expected<'_>) -> Result<(), Bad> {

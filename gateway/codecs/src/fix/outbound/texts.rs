@@ -312,10 +312,12 @@ mod tests {
         let known = |code| OrdRejReasonCode(code).known();
         check("## Order rejected\n\n", known, rejected, &[], listed);
         let known = |code| CxlRejReasonCode(code).known();
-        check("## Cancel or replace refused\n\n", known, cancel_rejected, &[], listed);
+        check("## Cancel or replace rejected\n\n", known, cancel_rejected, &[], listed);
         assert!(DOCUMENT.contains(std::str::from_utf8(CANCEL_OF_ANOTHER).unwrap()));
         let known = |code| MassRejReasonCode(code).known();
-        check("## Mass cancel refused\n\n", known, mass_cancel_refused, &[0], listed);
+        check("## Mass cancel rejected\n\n", known, mass_cancel_refused, &[0], |code| {
+            u8::from(code == 1).to_string()
+        });
         let known = |code| CancelCauseCode(code).known();
         let exec_type = |code| match CancelCauseCode(code).known() {
             Some(CancelCause::DayEnd | CancelCause::ExpireTime) => "C".into(),

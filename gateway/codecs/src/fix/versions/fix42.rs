@@ -2,7 +2,7 @@
 
 use super::inbound::Foreign;
 use super::outbound::Level;
-use crate::fix::inbound::TAG_RULE_80A;
+use crate::fix::dictionary::borrowed::TAG_RULE_80A;
 use crate::fix::tables::{msg_type, tag};
 
 const TAG_EXEC_TRANS_TYPE: u16 = 20;

@@ -3,7 +3,7 @@
 use super::inbound::Foreign;
 use super::outbound::Level;
 use super::{SP2, TAG_DEFAULT_APPL_VER_ID, TAG_DISPLAY_QTY};
-use crate::fix::inbound::TAG_PEG_PRICE_TYPE;
+use crate::fix::dictionary::borrowed::TAG_PEG_PRICE_TYPE;
 use crate::fix::outbound::instruments::phase_name;
 use crate::fix::outbound::texts::restated;
 use crate::fix::tables::{msg_type, tag};

@@ -4,12 +4,11 @@
 use super::{FixVersion, SP2, TAG_DEFAULT_APPL_VER_ID, Table, find, fix42, fix50};
 use crate::fix::SOH;
 use crate::fix::decimal::{Printed, parse_uint};
+use crate::fix::dictionary::borrowed::OF_OTHER_VERSIONS;
 use crate::fix::dictionary::treatment::treatment;
 use crate::fix::dictionary::{self, Field, Kind};
-use crate::fix::fields::{Reason, Refusal, split_tag};
-use crate::fix::inbound::{is_session_message, msg_type_of};
+use crate::fix::syntax::{Reason, Refusal, is_session_message, msg_type_of, split_tag};
 use crate::fix::tables::{HEADER, TRAILER, msg_type};
-use crate::fix::validate::OF_OTHER_VERSIONS;
 
 /// ApplVerID.
 const TAG_APPL_VER_ID: u16 = 1128;

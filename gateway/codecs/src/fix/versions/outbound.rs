@@ -3,8 +3,9 @@
 
 use super::inbound::fields;
 use super::{FixVersion, Layout, Table, body_of, fix42, fix50};
+use crate::fix::dictionary::borrowed::TAG_TRIGGER_PRICE_TYPE;
 use crate::fix::dictionary::{self, Group};
-use crate::fix::inbound::{TAG_TRIGGER_PRICE_TYPE, msg_type_of};
+use crate::fix::syntax::msg_type_of;
 use crate::fix::tables::{HEADER, msg_type, tag};
 use crate::fix::write::{Full, Writer};
 
