@@ -972,6 +972,11 @@
     <field name="leavesQty" id="4" type="Decimal8"/>
     <field name="avgPx" id="5" type="Decimal8"/>
     <field name="ordStatus" id="6" type="uint8"/>
+    <field name="side" id="7" type="uint8"/>
+    <field name="ordType" id="8" type="uint8"/>
+    <field name="timeInForce" id="9" type="uint8"/>
+    <field name="instrument" id="10" type="uint32"/>
+    <field name="price" id="11" type="Decimal8Null"/>
   </sbe:message>
   <sbe:message name="LongClOrdId" id="103" description="A ClOrdID that is rejected for its length">
     <field name="clOrdId" id="1" type="LongText"/>

@@ -14,7 +14,7 @@ pub fn lines(data: &[u8]) {
             .for_each(|bytes| printer.print(bytes, &mut line));
         line
     };
-    let line = printed(b"one", usize::MAX);
+    let line = printed(b"password", usize::MAX);
     assert!(line.bytes().all(|byte| matches!(byte, b' '..=b'~')), "{line}");
     assert_eq!(line, printed(b"an|other", 1 + data.len() % 7));
 }

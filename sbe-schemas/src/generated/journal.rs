@@ -970,7 +970,7 @@ sbe_messages! {
     }
 
     /// The order that has the ClOrdID of a rejected one.
-    pub struct DuplicateDetails = 102, 41 bytes {
+    pub struct DuplicateDetails = 102, 56 bytes {
         order_id: U64 => orderId,
         /// A price or a quantity: mantissa x 10^-8, exact.
         order_qty: Decimal8 => orderQty,
@@ -981,6 +981,12 @@ sbe_messages! {
         /// A price or a quantity: mantissa x 10^-8, exact.
         avg_px: Decimal8 => avgPx,
         ord_status: u8 => ordStatus,
+        side: u8,
+        ord_type: u8 => ordType,
+        time_in_force: u8 => timeInForce,
+        instrument: U32,
+        /// A price or a quantity that may be absent.
+        price: Decimal8Null,
     }
 
     /// A ClOrdID that is rejected for its length.

@@ -3,6 +3,7 @@
 use crate::log::event::Sink;
 use crate::rules::orders::entry::Target;
 use crate::rules::session::inbound::Inbound;
+use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::ClOrdId;
@@ -88,6 +89,8 @@ impl Engine {
             .find(self.ids.named(session, name))
             .filter(|id| !self.ids.is_free_again(*id))?;
         let s = self.status(name, &self.state_of(id)?);
+        let short =
+            self.details_of(OrderId(s.order_id.get())).map(|x| x.side).filter(|side| *side != 0);
         Some(j::DuplicateDetails {
             order_id: s.order_id,
             order_qty: s.order_qty,
@@ -95,6 +98,11 @@ impl Engine {
             leaves_qty: s.leaves_qty,
             avg_px: s.avg_px,
             ord_status: s.ord_status.0,
+            side: short.unwrap_or(s.side.0),
+            ord_type: s.ord_type.0,
+            time_in_force: s.time_in_force.0,
+            instrument: s.instrument,
+            price: s.price,
         })
     }
 

@@ -4,7 +4,7 @@ use codecs::fix::SOH;
 use codecs::fix::frame::{Frame, next};
 use std::fmt::Write as _;
 
-/// Password, NewPassword, RawData, SecureData, EncryptedPassword, EncryptedNewPassword.
+/// Password and NewPassword; then the data fields RawData, SecureData and their encrypted forms.
 const SECRETS: [&[u8]; 6] = [b"554=", b"925=", b"96=", b"91=", b"1402=", b"1404="];
 
 /// The pieces of `bytes`, each with whether it is an intact message.
@@ -41,19 +41,32 @@ pub(super) fn value_of<'a>(bytes: &'a [u8], tag: &[u8]) -> Option<&'a [u8]> {
 pub struct Printer {
     recent: [u8; 6],
     is_masking: bool,
+    /// The values of this field and the one before, read as the length of a data field.
+    lengths: [u16; 2],
+    /// Bytes of a secret data field that are still to come. They may include SOH.
+    data_left: u16,
 }
 
 impl Printer {
     /// SOH becomes `|`, a secret `***`, and `|`, `\` and all that is not printable `\xNN`.
     pub fn print(&mut self, bytes: &[u8], out: &mut String) {
         for &byte in bytes {
-            self.is_masking &= byte != SOH;
+            self.is_masking &= byte != SOH || self.data_left > 0;
+            self.data_left = self.data_left.saturating_sub(1);
             match byte {
                 _ if self.is_masking => continue,
                 SOH => out.push('|'),
                 b' '..=b'~' if !b"|\\".contains(&byte) => out.push(byte.into()),
                 _ => _ = write!(out, "\\x{byte:02x}"),
             }
+            let [this, before] = self.lengths;
+            self.lengths = match byte {
+                SOH => [0, this],
+                b'0'..=b'9' => {
+                    [this.saturating_mul(10).saturating_add((byte - b'0').into()), before]
+                }
+                _ => [0, before],
+            };
             self.recent.copy_within(1.., 0);
             self.recent[5] = byte;
             // A delimiter may be missing, but 296= and 391= are other tags.
@@ -62,7 +75,10 @@ impl Printer {
                     tag.len() > 3 || !before.last().is_some_and(u8::is_ascii_digit)
                 })
             };
-            if byte == b'=' && SECRETS.iter().any(ends_with) {
+            if byte == b'='
+                && let Some(secret) = SECRETS.iter().position(ends_with)
+            {
+                self.data_left = if secret < 2 { 0 } else { before };
                 self.is_masking = true;
                 out.push_str("***");
             }

@@ -31,7 +31,7 @@ fn it_is_switched_while_running_masks_passwords_and_outlasts_a_restart() {
     ping(&mut logged, "hidden");
     operate(&venue, "set session CLIENT1 message_log=true");
     ping(&mut other, "hidden");
-    logged.send_bytes(b"8=FIX.4.4\x019=5\x0135=A\x01554=hidden\x0158=\x1b\n\x0110=000\x01");
+    logged.send_bytes(b"8=FIX.4.4\x019=5\x0135=A\x01554=hidden\x0195=8\x0196=a\x01hidden\x0158=\x1b\n\x0110=000\x01");
     logged.order("a", "1", "1", "10");
     logged.expect("35=8");
     let text = messages_up_to(&venue, &[], "ExecType(150)=0");

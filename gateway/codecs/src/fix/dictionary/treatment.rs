@@ -117,7 +117,7 @@ const HARMLESS_WITH: &[(u16, &[&[u8]])] = &[
     (t::PROCESS_CODE, &[b"0"]),
     (t::LOCATE_REQD, &[b"N"]),
     (t::FOREX_REQ, &[b"N"]),
-    (t::SECURITY_TYPE, &[b"CS", b"FOR", b"FUT", b"NONE", b"PS", b"?"]),
+    (t::SECURITY_TYPE, &[b"CS", b"FOR", b"FUT", b"FXSPOT", b"NONE", b"PS", b"?"]),
     (t::PRICE_TYPE, &[b"2"]),
     (t::CASH_MARGIN, &[b"1"]),
     (t::DAY_BOOKING_INST, &[b"0"]),

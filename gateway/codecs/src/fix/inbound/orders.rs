@@ -5,9 +5,10 @@
 
 use super::attributes::{Further, read_further, read_usual, side};
 use super::reader::{Reader, objection};
-use super::{Bad, Request};
+use super::{Bad, Request, TAG_CONTINGENCY_TYPE};
 use crate::command_slot::Slot;
 use crate::fix::dictionary::treatment::HARMLESS_IN_CANCEL;
+use crate::fix::fields::Fields;
 use crate::fix::tables::{msg_type, tag};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
@@ -21,7 +22,7 @@ pub(super) fn new_order(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
     if read_usual(r, m.directory, false, order) {
         return Ok(());
     }
-    let Further { details, .. } = read_further(r, m.directory, order);
+    let Further { details, .. } = read_single(r, m, order);
     extend(m, &details, slot)
 }
 
@@ -48,8 +49,8 @@ pub(super) fn replace_order(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad>
     let replace: &mut j::ReplaceOrder = slot.begin(m.head);
     r.copy(tag::ORIG_CL_ORD_ID, &mut replace.orig_cl_ord_id);
     replace.order_id = r.id(tag::ORDER_ID).into();
-    let further = (!read_usual(r, m.directory, true, &mut order))
-        .then(|| read_further(r, m.directory, &mut order));
+    let further =
+        (!read_usual(r, m.directory, true, &mut order)).then(|| read_single(r, m, &mut order));
     (replace.cl_ord_id, replace.instrument) = (order.cl_ord_id, order.instrument);
     (replace.side, replace.ord_type, replace.time_in_force) =
         (order.side, order.ord_type, order.time_in_force);
@@ -71,6 +72,14 @@ pub(super) fn replace_order(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad>
         m.needs_extensions(tag::PEG_OFFSET_VALUE)?;
     }
     extend(m, &details, slot)
+}
+
+/// The further attributes of an order that is not part of a NewOrderList.
+fn read_single(r: &mut Reader<Fields<'_>>, m: &Request<'_>, order: &mut j::NewOrder) -> Further {
+    if r.get(TAG_CONTINGENCY_TYPE).is_some() {
+        r.object(TAG_CONTINGENCY_TYPE, FieldFault::Unsupported);
+    }
+    read_further(r, m.directory, order)
 }
 
 fn terms_of(order: &j::NewOrder, stated: Conditions) -> j::ReplaceTerms {

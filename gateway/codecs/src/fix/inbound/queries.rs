@@ -64,6 +64,9 @@ pub(super) fn mass_cancel(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
     if !(1..=4).contains(&owner) {
         r.object(TAG_MASS_CANCEL_SCOPE, UnsupportedValue);
     }
+    if owner != 3 && r.peek(TAG_MASS_CANCEL_ACCOUNT).is_some() {
+        r.object(TAG_MASS_CANCEL_ACCOUNT, FieldFault::Conflict);
+    }
     slot.set(&j::MassAction {
         head: *m.head,
         cl_ord_id: r.text(tag::CL_ORD_ID),

@@ -191,10 +191,12 @@ impl<'a, S: Source<'a>> Reader<S> {
         self.decimal(tag).filter(|units| *units != 0)
     }
 
-    /// An OrderID or ExecID; 0: absent. The venue's are numbers, so any other text names nothing.
+    /// An OrderID or ExecID; 0: absent or `NONE`. Any other text that is no number names nothing.
     #[inline(always)]
     pub(super) fn id(&mut self, tag: u16) -> u64 {
-        self.get(tag).map_or(0, |value| parse_uint(value).unwrap_or(u64::MAX))
+        self.get(tag)
+            .filter(|value| *value != b"NONE")
+            .map_or(0, |value| parse_uint(value).unwrap_or(u64::MAX))
     }
 
     /// The instrument that Symbol (55) or else SecurityID (48) names; 0: unknown; `None`: neither is

@@ -11,15 +11,28 @@ use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
     Conditions, CxlRejReason, CxlRejResponseTo, EventFlags, FieldFault, Objection, OrdRejReason,
+    OrdTypeCode,
 };
 
 /// Side (54) of a report about no order.
 const UNDISCLOSED: u8 = b'7';
 
-/// If another order has the ClOrdID, the report has that order's state.
+/// If another order has the ClOrdID, the report has that order's terms and state.
 pub(super) fn rejected(w: &mut Writer<'_>, m: &oe::ExecutionReportRejected, c: &Context<'_>) {
-    let none = j::DuplicateDetails { order_qty: m.order_qty, ord_status: b'8', ..Message::ZERO };
-    let (details, order, symbol) = (c.order(), c.get().unwrap_or(&none), text(&m.symbol));
+    let none = j::DuplicateDetails {
+        order_qty: m.order_qty,
+        ord_status: b'8',
+        side: m.side.0,
+        ord_type: m.ord_type.0,
+        time_in_force: m.time_in_force.0,
+        price: m.price,
+        ..Message::ZERO
+    };
+    let (details, order) = (c.order(), c.get().unwrap_or(&none));
+    let symbol = match order.instrument.get() {
+        0 => text(&m.symbol),
+        number => c.directory.symbol(number),
+    };
     let (cl_ord_id, objection) = name_and_objection(&m.cl_ord_id, c);
     order_id(w, order.order_id.get());
     w.uint(tag::EXEC_ID, m.exec_id.get());
@@ -29,17 +42,20 @@ pub(super) fn rejected(w: &mut Writer<'_>, m: &oe::ExecutionReportRejected, c: &
     w.text(tag::ACCOUNT, text(&m.account));
     w.text(tag::SYMBOL, if symbol.is_empty() { NO_SYMBOL } else { symbol });
     // A copy of an SBE order can have codes that FIX lacks, and an order of a list no OrdType.
-    w.char(tag::SIDE, listed_char(tag::SIDE, side(m.side.0, details)).unwrap_or(UNDISCLOSED));
+    w.char(tag::SIDE, listed_char(tag::SIDE, side(order.side, details)).unwrap_or(UNDISCLOSED));
     if !details.is_some_and(|x| x.conditions.has(Conditions::BY_AMOUNT)) {
         w.decimal(tag::ORDER_QTY, order.order_qty.get());
     }
-    w.text(tag::ORD_TYPE, listed_char(tag::ORD_TYPE, ord_type(m.ord_type, details)).as_slice());
-    if let Some(price) = m.price.get() {
+    w.text(
+        tag::ORD_TYPE,
+        listed_char(tag::ORD_TYPE, ord_type(OrdTypeCode(order.ord_type), details)).as_slice(),
+    );
+    if let Some(price) = order.price.get() {
         w.decimal(tag::PRICE, price);
     }
     w.text(
         tag::TIME_IN_FORCE,
-        listed_char(tag::TIME_IN_FORCE, char_of(m.time_in_force.0)).as_slice(),
+        listed_char(tag::TIME_IN_FORCE, char_of(order.time_in_force)).as_slice(),
     );
     w.decimal(tag::LEAVES_QTY, order.leaves_qty.get());
     w.decimal(tag::CUM_QTY, order.cum_qty.get());

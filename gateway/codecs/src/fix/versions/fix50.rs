@@ -12,6 +12,11 @@ use sbe_schemas::types::{Phase, RestateCause};
 const TAG_MIN_PRICE_INCREMENT: u16 = 969;
 const TAG_AGGRESSOR_INDICATOR: u16 = 1057;
 const TAG_MASS_ACTION_REPORT_ID: u16 = 1369;
+const TAG_TRIGGER_PRICE: u16 = 1102;
+
+/// Tags with the same meaning.
+pub(super) const SYNONYMS: [[u16; 2]; 2] =
+    [[tag::MAX_FLOOR, TAG_DISPLAY_QTY], [tag::STOP_PX, TAG_TRIGGER_PRICE]];
 /// TradingSessionSubID (625).
 const PHASES: [(Phase, &[u8]); 7] = [
     (Phase::PreOpen, b"1"),
@@ -23,10 +28,12 @@ const PHASES: [(Phase, &[u8]); 7] = [
     (Phase::Halted, b"7"),
 ];
 
-pub(super) fn foreign(tag: u16, value: &[u8]) -> Foreign {
+pub(super) fn foreign(kind: &[u8], tag: u16, value: &[u8]) -> Foreign {
     match (tag, value) {
         (TAG_DISPLAY_QTY, _) => Foreign::Becomes(tag::MAX_FLOOR),
-        (1102, _) => Foreign::Becomes(tag::STOP_PX), // TriggerPrice.
+        (TAG_TRIGGER_PRICE, _) => Foreign::Becomes(tag::STOP_PX),
+        // Ignoring an account would cancel more than was meant.
+        (tag::PARTY_ROLE, b"24") if kind == msg_type::ORDER_MASS_CANCEL_REQUEST => Foreign::Unsupported,
         // DisplayWhen, DisplayMethod, TriggerType and TriggerAction, as the venue works anyway.
         (1083, b"2") | (1084 | 1101, b"1") | (1100, b"4")
         // Parties that name the sender of a request, and regulatory timestamps and notes.

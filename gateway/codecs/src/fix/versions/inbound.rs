@@ -3,12 +3,12 @@
 
 use super::{FixVersion, SP2, TAG_DEFAULT_APPL_VER_ID, Table, find, fix42, fix50};
 use crate::fix::SOH;
-use crate::fix::decimal::{Printed, parse_uint};
+use crate::fix::decimal::{Printed, parse, parse_uint};
 use crate::fix::dictionary::borrowed::OF_OTHER_VERSIONS;
 use crate::fix::dictionary::treatment::treatment;
 use crate::fix::dictionary::{self, Field, Kind};
 use crate::fix::syntax::{Reason, Refusal, is_session_message, msg_type_of, split_tag};
-use crate::fix::tables::{HEADER, TRAILER, msg_type};
+use crate::fix::tables::{HEADER, TRAILER, msg_type, tag::CL_ORD_ID};
 
 /// ApplVerID.
 const TAG_APPL_VER_ID: u16 = 1128;
@@ -44,7 +44,22 @@ pub(crate) fn to_fix44(version: FixVersion, body: &[u8], out: &mut Vec<u8>) -> F
     };
     let refusal = |reason, tag: u16| Some(Refusal { reason, tag: Some(tag.into()) });
     let mut lacks_version = is_fixt && kind == msg_type::LOGON;
+    let mut synonyms = [None; 2];
     for (tag, value, field) in fields(body) {
+        if (kind, tag) == (msg_type::NEW_ORDER_LIST, CL_ORD_ID) {
+            synonyms = [None; 2];
+        }
+        // An order may have both tags of a pair if their values are equal.
+        if is_fixt
+            && let Some((_, seen)) =
+                fix50::SYNONYMS.iter().zip(&mut synonyms).find(|(pair, _)| pair.contains(&tag))
+            && let Some((_, other)) = seen.replace((tag, value)).filter(|(other, _)| *other != tag)
+        {
+            findings.unsupported =
+                findings.unsupported.or((parse(other) != parse(value)).then_some(tag));
+            continue;
+        }
+
         if is_fixt && matches!(tag, TAG_APPL_VER_ID | TAG_DEFAULT_APPL_VER_ID) {
             lacks_version &= tag != TAG_DEFAULT_APPL_VER_ID;
             if value != SP2 {
@@ -53,7 +68,7 @@ pub(crate) fn to_fix44(version: FixVersion, body: &[u8], out: &mut Vec<u8>) -> F
         } else if !is_foreign(tag) {
             out.extend_from_slice(field);
         } else {
-            match if is_fixt { fix50::foreign(tag, value) } else { fix42::foreign(tag) } {
+            match if is_fixt { fix50::foreign(kind, tag, value) } else { fix42::foreign(tag) } {
                 Foreign::Harmless => {}
                 Foreign::Becomes(tag) => {
                     [Printed::uint(tag.into()).as_bytes(), b"=", value, &[SOH]]
