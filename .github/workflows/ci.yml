@@ -30,6 +30,21 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
 
+  # The fixtures were written on x86-64, and must replay to the same bytes and hashes.
+  aarch64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 60
+    container: rust:1.95-bookworm
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: Swatinem/rust-cache@98c8021b550208e191a6a3145459bfc9fb29c4c0 # v2.8.0
+      - name: Replay the logs of every rules version
+        run: cargo test --locked --package engine --test engine -- 'fixtures::'
+      - name: Open the data directories of earlier versions
+        run: cargo test --locked --package gateway --test process -- 'upgrades::'
+      - name: Run the event ring and the doorbell under weak memory ordering
+        run: cargo test --locked --package sys --lib -- 'threads::'
+
   minimum-rust:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

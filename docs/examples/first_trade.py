@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A first trade over FIX: two sessions of the demo venue buy and sell one share of ACME.
 
-    python3 docs/examples/first_trade.py [PORT]
+    python3 docs/examples/first_trade.py [PORT [HOST]]
 
 Needs nothing but Python. The Logon resets the sequence numbers (141=Y), so it can run any number of times;
 a real client keeps its numbers instead.
@@ -12,6 +12,7 @@ import sys
 from datetime import datetime, timezone
 
 PORT = int(sys.argv[1]) if len(sys.argv) > 1 else 9001
+HOST = sys.argv[2] if len(sys.argv) > 2 else "127.0.0.1"
 
 
 def now():
@@ -30,7 +31,7 @@ class Session:
 
     def __init__(self, name):
         self.name, self.number, self.received = name, 1, b""
-        self.socket = socket.create_connection(("127.0.0.1", PORT), timeout=20)
+        self.socket = socket.create_connection((HOST, PORT), timeout=20)
         self.send("A", [(98, 0), (108, 30), (141, "Y"), (553, name), (554, name.lower())])
         self.expect("A")
 

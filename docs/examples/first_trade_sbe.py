@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A first trade in binary: two clients of the demo venue buy and sell one share of ACME.
 
-    python3 docs/examples/first_trade_sbe.py [PORT]
+    python3 docs/examples/first_trade_sbe.py [PORT [HOST]]
 
 It needs nothing but Python: messages are written and read by what the published schema says, not by generated code.
 The rules are docs/wire/sbe.md.
@@ -17,6 +17,7 @@ import xml.etree.ElementTree as ElementTree
 from pathlib import Path
 
 PORT = int(sys.argv[1]) if len(sys.argv) > 1 else 9002
+HOST = sys.argv[2] if len(sys.argv) > 2 else "127.0.0.1"
 SCHEMA = Path(__file__).parents[2] / "sbe-schemas/schemas/order-entry.xml"
 PACK = {"char": "c", "uint8": "B", "uint16": "H", "uint32": "I", "uint64": "Q", "int8": "b", "int64": "q"}
 ENCODING = 0xEB50
@@ -85,7 +86,7 @@ class Schema:
 class Client:
     def __init__(self, schema, name, key):
         self.schema, self.name, self.key, self.number = schema, name, key.encode(), 0
-        self.socket = socket.create_connection(("127.0.0.1", PORT), timeout=10)
+        self.socket = socket.create_connection((HOST, PORT), timeout=10)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         version = time.time_ns()
         self.enter("Negotiate", versionId=version)

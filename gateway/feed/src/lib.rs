@@ -17,3 +17,4 @@ pub mod relay;
 pub mod replay;
 pub mod tap;
 pub mod unicast;
+pub mod unicast_port;

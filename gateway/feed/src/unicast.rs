@@ -22,6 +22,12 @@ pub trait Datagrams {
     fn receive(&mut self, buffer: &mut [u8]) -> Option<(usize, SocketAddr)>;
     /// Sends the packet at once, or drops it.
     fn send(&mut self, packet: &[u8], to: SocketAddr);
+    /// Sends a packet of the live feed, with the next [`Self::flush`] at the latest.
+    fn publish(&mut self, packet: &[u8], to: SocketAddr) {
+        self.send(packet, to);
+    }
+    /// Sends what was published.
+    fn flush(&mut self) {}
 }
 
 impl Datagrams for UnicastSocket {
@@ -57,7 +63,7 @@ impl Fanout {
         self.fixed.len() + self.leased.len()
     }
 
-    /// Sends a packet to every address.
+    /// Publishes a packet to every address. The caller flushes `datagrams`.
     pub fn send(&mut self, packet: &[u8], datagrams: &mut impl Datagrams) {
         let all = self.subscribers();
         self.first = (self.first + 1) % all.max(1);
@@ -65,7 +71,7 @@ impl Fanout {
             let leased = |n: usize| self.leased.get(n).map(|(address, _)| address);
             let address = self.fixed.get(n).or_else(|| leased(n - self.fixed.len()));
             if let Some(address) = address {
-                datagrams.send(packet, *address);
+                datagrams.publish(packet, *address);
             }
         }
     }

@@ -1,10 +1,11 @@
 //! Non-blocking network transports of the hot threads. They move bytes and know no protocol.
 //!
-//! Connections: `stream/transport.rs` is the trait; io_uring, mio and a simulator implement it, and
-//! `stream/tls/` adds TLS to any of them. Datagrams: `multicast/datagram.rs` is the trait of the
-//! feed's transports, which use sockets (`burst.rs`) or bypass the kernel's stack (`af_xdp.rs`).
+//! Connections: `stream/transport.rs` is the trait; io_uring, mio, AF_XDP and a simulator implement
+//! it, and `stream/tls/` adds TLS to any of them. Datagrams: `multicast/datagram.rs` is the trait
+//! of the feed's transports, which use sockets (`burst.rs`) or AF_XDP (`af_xdp.rs`).
 
 pub mod multicast;
+mod socket_option;
 pub mod stream;
 
 pub use stream::transport::{
@@ -17,12 +18,15 @@ use stream::{mio, uring};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum TransportKind {
     /// io_uring if the host allows it, otherwise mio. io_uring needs fewer system calls under load.
+    /// mio with a preloaded network stack.
     #[default]
     Auto,
     /// io_uring; an error if the host does not allow it.
     Uring,
     /// Non-blocking sockets and epoll.
     Mio,
+    /// A user-space TCP stack over AF_XDP; an error without the privileges.
+    Xdp,
 }
 
 /// A transport on the heap, ready to be moved to its thread.
@@ -40,8 +44,13 @@ pub fn open(
     kind: TransportKind,
     limits: TransportLimits,
 ) -> std::io::Result<(BoxedTransport, Option<String>)> {
+    let stack = sys::preload::network_stack();
+    let preloaded = stack.map(|stack| format!("{stack} is preloaded"));
     let fallback = match kind {
+        // io_uring would bypass the stack, and miss the connections that it accepts.
+        TransportKind::Auto if preloaded.is_some() => preloaded,
         TransportKind::Mio => None,
+        TransportKind::Xdp => return Ok((Box::new(stream::xdp::XdpTransport::new(limits)?), None)),
         TransportKind::Uring | TransportKind::Auto => match uring::probe() {
             Ok(()) => return Ok((Box::new(uring::UringTransport::new(limits)?), None)),
             Err(missing @ uring::ProbeError::Unsupported { .. }) if kind == TransportKind::Auto => {

@@ -3,7 +3,7 @@
 //! It asks the operator's socket, as `portcullis operate` does. Times and rates are those of the
 //! last interval.
 
-use acceptors::order_entry::stage_times::STAGES;
+use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
 use app::operator::request;
 use serde_json::Value;
 use std::fmt::Write as _;
@@ -86,7 +86,8 @@ fn draw(before: &Seen, now: &Seen) -> String {
     let _ = writeln!(out, "{}\n", health(&now.status["rows"][0]));
 
     let _ = writeln!(out, "{:<18}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs");
-    for stage in STAGES {
+    let receive = now.timings["timings"].get(RECEIVE_STAGE).map(|_| RECEIVE_STAGE);
+    for stage in receive.into_iter().chain(STAGES) {
         let times = recent(&before.timings, &now.timings, stage);
         let [p50, p99] = [0.5, 0.99].map(|share| longest_of(&times, share));
         let count: u64 = times.iter().map(|(_, count)| count).sum();

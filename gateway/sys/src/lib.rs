@@ -10,6 +10,7 @@
 //! | [`local`] | Unix sockets |
 //! | [`huge`] | an allocator that uses huge pages |
 //! | [`memory`] | how much more this process can allocate |
+//! | [`preload`] | detection of Onload, XLIO and VMA |
 //! | [`host`] | limits, memory and restart of this process |
 
 pub mod fs;
@@ -17,6 +18,7 @@ pub mod host;
 pub mod huge;
 pub mod local;
 pub mod memory;
+pub mod preload;
 pub mod tcp;
 pub mod threads;
 

@@ -1,6 +1,6 @@
 //! Unix sockets for the operator of this host. File permissions decide who may connect.
 
-use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use crate::threads::poll;
 use std::fs::{self, File, Permissions};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::os::fd::AsRawFd;
@@ -35,10 +35,7 @@ impl LocalListener {
 
     /// Waits until a connection arrives, at most for `timeout`.
     pub fn wait(&self, timeout: Duration) {
-        let _ = poll(
-            &mut [PollFd::new(&self.0, PollFlags::IN)],
-            Timespec::try_from(timeout).ok().as_ref(),
-        );
+        let _ = poll::wait(&mut [poll::readable(&self.0)], Some(timeout));
     }
 
     /// The next connection, with `timeout` for each line. `None`: none has arrived, or it was closed.

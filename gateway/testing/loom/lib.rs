@@ -5,3 +5,5 @@
 pub mod doorbell;
 #[path = "../../sys/src/threads/event_ring.rs"]
 pub mod event_ring;
+#[path = "../../sys/src/threads/poll.rs"]
+pub mod poll;

@@ -268,6 +268,9 @@ impl Gateway {
 
     /// Runs one turn at time `now`. Returns the amount of work done.
     pub fn turn(&mut self, now: u64) -> usize {
+        if let Some(stages) = &mut self.stages {
+            stages.begin_turn(now);
+        }
         self.blocked = false;
         if now.saturating_sub(self.last_turn) > STALL_NS {
             for client in self.clients.iter_mut().flatten() {
@@ -336,7 +339,12 @@ impl Gateway {
                 NetEvent::Accepted { conn, peer, listener } => {
                     self.on_accepted(now, conn, peer.ip(), listener);
                 }
-                NetEvent::Readable { conn } => self.enqueue(conn),
+                NetEvent::Readable { conn } => {
+                    if let Some(stages) = &self.stages {
+                        stages.on_read(|| self.transport.take_arrival_ns(conn));
+                    }
+                    self.enqueue(conn);
+                }
                 NetEvent::Writable { conn } => self.pump(now, conn),
                 NetEvent::Closed { conn, why } => {
                     if let Some(client) = self.client(conn) {

@@ -3,7 +3,8 @@
 //! ```text
 //! bytes read ── to engine ──► batch ── commit, match ──► report ── write ──► given to the kernel
 //! ```
-//! The first two moments are in every report; they are equal if gateway and engine share a thread.
+//! The first two moments are in every report. With receive timestamps, the stage `receive`
+//! precedes them: the time that bytes waited in the network stack.
 //! The gateway reads the clock twice more in a turn that writes reports, however many they are, so
 //! an order pays for six additions. `portcullis operate timings` prints the result.
 
@@ -11,9 +12,12 @@ use crate::order_entry::traces::Tracer;
 use engine::Event;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use sys::threads::stopwatch::Stopwatch;
 
 /// Names of the stages, in order.
 pub const STAGES: [&str; 3] = ["to_engine", "commit_and_match", "write"];
+/// The stage before [`STAGES`], if it is recorded. It counts reads, not requests.
+pub const RECEIVE_STAGE: &str = "receive";
 
 /// Buckets for each doubling: a time is at most 1/8 shorter than what is printed.
 const PER_DOUBLING: usize = 8;
@@ -39,6 +43,10 @@ pub struct Distribution {
 }
 
 impl Times {
+    fn new() -> Self {
+        Self { buckets: [const { AtomicU64::new(0) }; BUCKETS], sum_ns: AtomicU64::new(0) }
+    }
+
     fn record(&self, ns: u64, count: u64) {
         let ns = ns | 1;
         let doublings = ns.ilog2() as usize;
@@ -116,14 +124,21 @@ fn end_of(bucket: usize) -> u64 {
 }
 
 /// The times of all stages since the start, as one gateway writes them.
-pub struct StageTimes([Times; STAGES.len()]);
+pub struct StageTimes {
+    stages: [Times; STAGES.len()],
+    receive: Option<Times>,
+}
 
 impl Default for StageTimes {
     fn default() -> Self {
-        Self([(); STAGES.len()].map(|()| Times {
-            buckets: [const { AtomicU64::new(0) }; BUCKETS],
-            sum_ns: AtomicU64::new(0),
-        }))
+        Self { stages: STAGES.map(|_| Times::new()), receive: None }
+    }
+}
+
+impl StageTimes {
+    /// Also records [`RECEIVE_STAGE`].
+    pub fn with_receive() -> Self {
+        Self { receive: Some(Times::new()), ..Self::default() }
     }
 }
 
@@ -133,8 +148,11 @@ pub struct StageReader(pub Vec<Arc<StageTimes>>);
 
 impl StageReader {
     fn stages(&self) -> impl Iterator<Item = (&'static str, Counts)> {
-        let counts = |at: usize| Counts::of(self.0.iter().map(move |times| &times.0[at]));
-        STAGES.into_iter().enumerate().map(move |(at, name)| (name, counts(at)))
+        let counts = |at: usize| Counts::of(self.0.iter().map(move |times| &times.stages[at]));
+        let mut receives = self.0.iter().filter_map(|times| times.receive.as_ref()).peekable();
+        let receive = receives.peek().is_some().then(|| (RECEIVE_STAGE, Counts::of(receives)));
+        let others = STAGES.into_iter().enumerate().map(move |(at, name)| (name, counts(at)));
+        receive.into_iter().chain(others)
     }
 
     /// For each stage the number of requests, p50, p99 and the longest time, nanoseconds, and how
@@ -168,16 +186,35 @@ pub struct StageClock {
     /// When this turn began to write reports; 0: it has none yet.
     begun: u64,
     reports: u64,
+    /// The time at which this turn began, and a stopwatch since then; `None`: `now_ns` is read.
+    turn: Option<(u64, Stopwatch)>,
 }
 
 impl StageClock {
     /// `now_ns` is the host's clock, UTC.
     pub fn new(times: Arc<StageTimes>, now_ns: fn() -> u64) -> Self {
-        Self { times, now_ns, log_ahead_ns: 0, tracer: None, begun: 0, reports: 0 }
+        Self { times, now_ns, log_ahead_ns: 0, tracer: None, begun: 0, reports: 0, turn: None }
     }
 
     fn now(&self) -> u64 {
-        (self.now_ns)().saturating_add_signed(self.log_ahead_ns)
+        match self.turn {
+            Some((start, stopwatch)) => start.saturating_add(stopwatch.elapsed_ns()),
+            None => (self.now_ns)().saturating_add_signed(self.log_ahead_ns),
+        }
+    }
+
+    /// A turn begins at `now`, in the log's time.
+    pub fn begin_turn(&mut self, now: u64) {
+        self.turn = Stopwatch::start().map(|stopwatch| (now, stopwatch));
+    }
+
+    /// The gateway has read bytes. `arrival_ns` gives their receive timestamp, UTC.
+    pub fn on_read(&self, arrival_ns: impl FnOnce() -> Option<u64>) {
+        if let Some(receive) = &self.times.receive
+            && let Some(arrival_ns) = arrival_ns()
+        {
+            receive.record((self.now_ns)().saturating_sub(arrival_ns), 1);
+        }
     }
 
     /// A report is about to be written.
@@ -189,7 +226,7 @@ impl StageClock {
         if self.begun == 0 {
             self.begun = self.now();
         }
-        let [to_engine, commit, _] = &self.times.0;
+        let [to_engine, commit, _] = &self.times.stages;
         to_engine.record(batch.saturating_sub(received), 1);
         commit.record(self.begun.saturating_sub(batch), 1);
         self.reports += 1;
@@ -202,7 +239,7 @@ impl StageClock {
     pub fn end_turn(&mut self) {
         if self.reports > 0 {
             let now = self.now();
-            self.times.0[2].record(now.saturating_sub(self.begun), self.reports);
+            self.times.stages[2].record(now.saturating_sub(self.begun), self.reports);
             if let Some(tracer) = &mut self.tracer {
                 tracer.end_turn(now, self.log_ahead_ns);
             }
@@ -220,8 +257,8 @@ mod tests {
     fn a_time_is_printed_at_most_an_eighth_too_long() {
         for ns in (0..60).flat_map(|n| [1 << n, (1 << n) + (1 << n) / 3, (2 << n) - 1]) {
             let times = StageTimes::default();
-            times.0[0].record(ns, 3);
-            let (count, [told]) = Counts::of(times.0[..1].iter()).read([0.5]);
+            times.stages[0].record(ns, 3);
+            let (count, [told]) = Counts::of(times.stages[..1].iter()).read([0.5]);
             assert!(count == 3 && told >= ns && told - ns <= ns / 8 + 2, "{ns}: {told}");
         }
     }

@@ -52,6 +52,7 @@ impl<D: Disk, U: Datagrams> FeedService<D, U> {
             self.viewer.views.on_packet(Line::Snapshot, packet, now);
             done += 1;
         }
+        self.udp.datagrams().flush();
         done += self.viewer.turn(&mut self.supply, now, utc);
         self.supply.is_whole = self.viewer.next.is_some();
         self.fanout.expire(now);

@@ -8,11 +8,11 @@
 //! RLIMIT_MEMLOCK.
 
 use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
-use crate::multicast::frame::{HEADERS_BYTES, Headers, Mac, sum};
-use crate::multicast::interfaces::{Address, Entry, entries};
+use crate::multicast::frame::{HEADERS_BYTES, Headers, sum};
+use crate::multicast::interfaces::Interface;
 use std::fmt;
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
+use std::net::Ipv4Addr;
 use std::os::fd::AsRawFd;
 use xdp::nic::NicIndex;
 use xdp::slab::{Slab, StackSlab};
@@ -67,7 +67,7 @@ impl fmt::Display for XdpRefused {
 
 impl std::error::Error for XdpRefused {}
 
-fn kernel(what: &'static str) -> impl Fn(&dyn fmt::Display) -> XdpRefused {
+pub(super) fn kernel(what: &'static str) -> impl Fn(&dyn fmt::Display) -> XdpRefused {
     move |error| XdpRefused::Kernel { what, error: error.to_string() }
 }
 
@@ -96,7 +96,7 @@ impl XdpSender {
     pub fn open(route: &DatagramRoute, queue: u32) -> Result<Self, XdpRefused> {
         let interface = Interface::with(route.interface)?;
         let needed = route.packet_bytes_max + IP_UDP_BYTES;
-        let mtu = mtu_of(route).map_err(|error| kernel("the interface's MTU")(&error))?;
+        let mtu = interface.mtu().map_err(|error| kernel("the interface's MTU")(&error))?;
         if needed > mtu || HEADERS_BYTES + route.packet_bytes_max > FRAME_BYTES {
             return Err(XdpRefused::Mtu { mtu: mtu.min(FRAME_BYTES), needed });
         }
@@ -138,6 +138,25 @@ impl XdpSender {
             dropped: 0,
             name: format!("AF_XDP on {}, queue {queue}", interface.name),
         })
+    }
+
+    /// Like `send`, to the destination of `headers` instead of the groups.
+    pub(super) fn send_with(&mut self, headers: &Headers, packet: &[u8]) {
+        self.enqueue(&headers.of(packet.len(), sum(packet)), packet);
+    }
+
+    fn enqueue(&mut self, headers: &[u8], packet: &[u8]) {
+        if self.memory.allocatable() == 0 {
+            self.kick();
+            self.completed.dequeue(&mut self.memory, FRAMES as usize);
+        }
+        match Self::push(&mut self.memory, &mut self.tx, headers, packet) {
+            Some(()) => self.waiting += 1,
+            None => self.dropped += 1,
+        }
+        if self.waiting >= CALL_FRAMES {
+            self.kick();
+        }
     }
 
     /// Appends a frame. `None`: there is no room.
@@ -196,18 +215,7 @@ impl DatagramTransport for XdpSender {
     fn send(&mut self, packet: &[u8]) {
         let payload_sum = sum(packet);
         for n in 0..self.used {
-            if self.memory.allocatable() == 0 {
-                self.kick();
-            }
-            let Some(group) = self.groups.get(n) else { return };
-            let headers = group.of(packet.len(), payload_sum);
-            match Self::push(&mut self.memory, &mut self.tx, &headers, packet) {
-                Some(()) => self.waiting += 1,
-                None => self.dropped += 1,
-            }
-        }
-        if self.waiting >= CALL_FRAMES {
-            self.kick();
+            self.enqueue(&self.groups[n].of(packet.len(), payload_sum), packet);
         }
     }
 
@@ -236,41 +244,6 @@ struct Told<E>(E);
 impl<E: fmt::Debug> fmt::Display for Told<E> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.0)
-    }
-}
-
-/// MTU of the interface of `route`.
-fn mtu_of(route: &DatagramRoute) -> io::Result<usize> {
-    let socket = UdpSocket::bind(SocketAddr::from((route.interface, 0)))?;
-    socket2::SockRef::from(&socket).set_multicast_if_v4(&route.interface)?;
-    let group = route.groups.first().ok_or(io::ErrorKind::InvalidInput)?;
-    socket.connect(group)?;
-    Ok(rustix::net::sockopt::ip_mtu(&socket)? as usize)
-}
-
-/// An Ethernet interface.
-struct Interface {
-    name: String,
-    index: u32,
-    mac: Mac,
-}
-
-impl Interface {
-    /// Finds the interface that is up and has this address.
-    fn with(address: Ipv4Addr) -> Result<Self, XdpRefused> {
-        let entries = entries().map_err(|error| kernel("interfaces of this host")(&error))?;
-        let has_it = |entry: &&Entry| entry.is_up && entry.address == Address::Ipv4(address);
-        let named = entries.iter().find(has_it).ok_or(XdpRefused::NoInterface(address))?;
-        let name = named.name.clone();
-        let link =
-            entries.iter().filter(|entry| entry.name == name).find_map(|entry| match entry {
-                Entry { address: Address::Ethernet { index, mac }, .. } => Some((*index, *mac)),
-                _ => None,
-            });
-        match link {
-            Some((index, mac)) => Ok(Self { name, index, mac }),
-            None => Err(XdpRefused::NoEthernet(name)),
-        }
     }
 }
 

@@ -38,6 +38,11 @@ impl SocketSender {
     /// Enables bursts of packets with equal length.
     #[must_use]
     pub fn in_bursts(self) -> Self {
+        // Such a stack ignores UDP_SEGMENT, and would send a burst as one datagram.
+        if let Some(stack) = sys::preload::network_stack() {
+            tracing::warn!("{stack} is preloaded: packets are sent one by one");
+            return self;
+        }
         Self { cuts: true, ..self }
     }
 

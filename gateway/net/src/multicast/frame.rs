@@ -14,9 +14,9 @@ const UDP_BYTES: usize = 8;
 const UDP: u8 = 17;
 
 /// An Ethernet address.
-pub(super) type Mac = [u8; 6];
+pub(crate) type Mac = [u8; 6];
 
-/// The headers of datagrams to one group.
+/// The headers of datagrams to one destination.
 #[derive(Clone, Debug)]
 pub(super) struct Headers {
     bytes: [u8; HEADERS_BYTES],
@@ -29,9 +29,19 @@ pub(super) struct Headers {
 impl Headers {
     /// `source` and `mac` are the addresses of the interface. Both ports are that of the group.
     pub(super) fn new(mac: Mac, source: Ipv4Addr, group: SocketAddrV4, ttl: u8) -> Self {
+        let source = SocketAddrV4::new(source, group.port());
+        Self::between((mac, source), (mac_of_group(*group.ip()), group), ttl)
+    }
+
+    /// For any destination, which is reached through `next_hop`.
+    pub(super) fn between(
+        (mac, source): (Mac, SocketAddrV4),
+        (next_hop, destination): (Mac, SocketAddrV4),
+        ttl: u8,
+    ) -> Self {
         let mut bytes = [0; HEADERS_BYTES];
         let (ethernet, rest) = bytes.split_at_mut(ETHERNET_BYTES);
-        ethernet[..6].copy_from_slice(&mac_of_group(*group.ip()));
+        ethernet[..6].copy_from_slice(&next_hop);
         ethernet[6..12].copy_from_slice(&mac);
         ethernet[12..].copy_from_slice(&0x0800_u16.to_be_bytes());
         let (ip, udp) = rest.split_at_mut(IP_BYTES);
@@ -39,10 +49,10 @@ impl Headers {
         ip[6] = 0x40; // Don't fragment; so nothing needs an identification.
         ip[8] = ttl;
         ip[9] = UDP;
-        ip[12..16].copy_from_slice(&source.octets());
-        ip[16..].copy_from_slice(&group.ip().octets());
-        udp[..2].copy_from_slice(&group.port().to_be_bytes());
-        udp[2..4].copy_from_slice(&group.port().to_be_bytes());
+        ip[12..16].copy_from_slice(&source.ip().octets());
+        ip[16..].copy_from_slice(&destination.ip().octets());
+        udp[..2].copy_from_slice(&source.port().to_be_bytes());
+        udp[2..4].copy_from_slice(&destination.port().to_be_bytes());
         let addresses = sum(&ip[12..]);
         let (ip_sum, udp_sum) = (sum(ip), addresses + u64::from(UDP) + sum(udp));
         Self { bytes, ip_sum, udp_sum }

@@ -3,6 +3,79 @@
 use std::ffi::CStr;
 use std::io;
 use std::net::Ipv4Addr;
+use std::os::fd::AsRawFd;
+
+use socket2::{Domain, Socket, Type};
+
+use crate::multicast::af_xdp::{XdpRefused, kernel};
+use crate::multicast::frame::Mac;
+
+const ETHTOOL_GCHANNELS: u32 = 0x3C;
+
+/// An Ethernet interface.
+pub(crate) struct Interface {
+    pub(crate) name: String,
+    pub(crate) index: u32,
+    pub(crate) mac: Mac,
+}
+
+impl Interface {
+    /// Finds the interface that is up and has this address.
+    pub(crate) fn with(address: Ipv4Addr) -> Result<Self, XdpRefused> {
+        let entries = entries().map_err(|error| kernel("interfaces of this host")(&error))?;
+        let has_it = |entry: &&Entry| entry.is_up && entry.address == Address::Ipv4(address);
+        let named = entries.iter().find(has_it).ok_or(XdpRefused::NoInterface(address))?;
+        let name = named.name.clone();
+        let link =
+            entries.iter().filter(|entry| entry.name == name).find_map(|entry| match entry {
+                Entry { address: Address::Ethernet { index, mac }, .. } => Some((*index, *mac)),
+                _ => None,
+            });
+        match link {
+            Some((index, mac)) => Ok(Self { name, index, mac }),
+            None => Err(XdpRefused::NoEthernet(name)),
+        }
+    }
+
+    pub(crate) fn mtu(&self) -> io::Result<usize> {
+        let empty = libc::__c_anonymous_ifr_ifru { ifru_mtu: 0 };
+        // WHY: the answer is in a union.
+        // SAFETY: this request follows no pointer, and sets this field.
+        Ok(unsafe { self.ioctl(libc::SIOCGIFMTU, empty)?.ifr_ifru.ifru_mtu } as usize)
+    }
+
+    /// Number of receive queues; 1 if the driver does not report it.
+    pub(crate) fn receive_queues(&self) -> io::Result<u32> {
+        let mut channels = [ETHTOOL_GCHANNELS, 0, 0, 0, 0, 0, 0, 0, 0];
+        let data = libc::__c_anonymous_ifr_ifru { ifru_data: channels.as_mut_ptr().cast() };
+        // WHY: sysfs may show another network namespace.
+        // SAFETY: `channels` has the layout of `struct ethtool_channels`, and outlives the call.
+        let result = unsafe { self.ioctl(libc::SIOCETHTOOL, data) };
+        let [.., receive, _transmit, _other, combined] = channels;
+        match result {
+            Err(error) if error.raw_os_error() != Some(libc::EOPNOTSUPP) => Err(error),
+            _ => Ok((receive + combined).max(1)),
+        }
+    }
+
+    /// # Safety
+    /// A pointer in `argument` must be valid for `request`, which must take a `struct ifreq`.
+    unsafe fn ioctl(
+        &self,
+        request: libc::c_ulong,
+        argument: libc::__c_anonymous_ifr_ifru,
+    ) -> io::Result<libc::ifreq> {
+        let socket = Socket::new(Domain::IPV4, Type::DGRAM, None)?;
+        let name = |at| self.name.as_bytes().get(at).map_or(0, |byte: &u8| *byte as _);
+        let mut data = libc::ifreq { ifr_name: std::array::from_fn(name), ifr_ifru: argument };
+        // WHY: no crate that is here makes these requests.
+        // SAFETY: guaranteed by the caller.
+        match unsafe { libc::ioctl(socket.as_raw_fd(), request as _, &raw mut data) } {
+            0 => Ok(data),
+            _ => Err(io::Error::last_os_error()),
+        }
+    }
+}
 
 /// One entry of the kernel's list: an interface with one of its addresses.
 #[derive(Clone, Debug, PartialEq, Eq)]

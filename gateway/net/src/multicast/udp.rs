@@ -11,10 +11,9 @@ use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use rustix::net::sockopt::{
-    Ipv4PathMtuDiscovery, set_ip_mtu_discover, set_socket_recv_buffer_size_force,
-};
+use crate::socket_option;
 use socket2::{Domain, MsgHdr, Protocol, Socket, Type};
+use sys::threads::poll;
 
 /// Default timeout of [`MulticastReceiver::receive`].
 const READ_TIMEOUT: Duration = Duration::from_millis(100);
@@ -47,7 +46,7 @@ impl MulticastSender {
         socket.set_multicast_if_v4(&interface)?;
         socket.set_multicast_ttl_v4(u32::from(ttl))?;
         socket.set_multicast_loop_v4(loopback)?;
-        set_ip_mtu_discover(&socket, Ipv4PathMtuDiscovery::DO)?;
+        forbid_fragments(&socket)?;
         // Packets can then be sent without an address. The route is still looked up for each,
         // because Linux does not cache it for connected multicast sockets.
         socket.connect(&group.into())?;
@@ -163,7 +162,8 @@ impl MulticastReceiver {
     /// # Errors
     /// An error of the kernel.
     pub fn set_receive_buffer(&self, bytes: usize) -> io::Result<()> {
-        match set_socket_recv_buffer_size_force(&self.socket, bytes) {
+        let forced = i32::try_from(bytes).unwrap_or(i32::MAX);
+        match socket_option::set(&self.socket, libc::SOL_SOCKET, libc::SO_RCVBUFFORCE, forced) {
             Ok(()) => Ok(()),
             Err(_) => self.socket.set_recv_buffer_size(bytes),
         }
@@ -205,7 +205,7 @@ impl UnicastSocket {
         let socket = std::net::UdpSocket::bind(address)?;
         socket.set_nonblocking(true)?;
         if address.is_ipv4() {
-            set_ip_mtu_discover(&socket, Ipv4PathMtuDiscovery::DO)?;
+            forbid_fragments(&socket)?;
         }
         Ok(Self { socket, dropped: AtomicU64::new(0) })
     }
@@ -235,12 +235,7 @@ impl UnicastSocket {
     /// # Errors
     /// An error of the kernel.
     pub fn wait(&self, timeout: Duration) -> io::Result<()> {
-        use rustix::event::{PollFd, PollFlags, Timespec, poll};
-        let timeout = Timespec::try_from(timeout).ok();
-        match poll(&mut [PollFd::new(&self.socket, PollFlags::IN)], timeout.as_ref()) {
-            Ok(_) | Err(rustix::io::Errno::INTR) => Ok(()),
-            Err(error) => Err(error.into()),
-        }
+        poll::wait(&mut [poll::readable(&self.socket)], Some(timeout)).map(drop)
     }
 
     /// Sends one packet, or drops and counts it.
@@ -262,6 +257,10 @@ fn must_be_multicast(group: SocketAddrV4) -> io::Result<()> {
     }
     let text = format!("{} is not a multicast group (224.0.0.0 to 239.255.255.255)", group.ip());
     Err(io::Error::new(io::ErrorKind::InvalidInput, text))
+}
+
+fn forbid_fragments(socket: impl std::os::fd::AsFd) -> io::Result<()> {
+    socket_option::set(socket, libc::IPPROTO_IP, libc::IP_MTU_DISCOVER, libc::IP_PMTUDISC_DO)
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 //! whether reading or writing may still succeed, until the kernel returns `WouldBlock`. Table and
 //! buffers: `connections.rs`. Contract: `transport.rs`.
 
+use std::collections::VecDeque;
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, SocketAddr};
 use std::os::fd::AsRawFd;
@@ -12,15 +13,17 @@ use std::time::Duration;
 
 use mio::net::{TcpListener, TcpStream};
 use mio::unix::SourceFd;
-use mio::{Events, Interest, Poll, Token, Waker};
+use mio::{Events, Interest, Poll, Token};
 
+use crate::stream::busy_poll;
 use crate::stream::connections::{CLOSED, Connections, Phase, READABLE, WRITABLE};
+use crate::stream::timestamps::TimestampSource;
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
 };
 use sys::tcp;
 use sys::threads::clock;
-use sys::threads::doorbell::{Doorbell, Sleeper};
+use sys::threads::doorbell::{Doorbell, Sleeper, WAKE_TOKEN};
 
 /// Socket events per system call.
 const SOCKET_EVENTS_MAX: usize = 1024;
@@ -31,7 +34,7 @@ const STEPS_MAX: usize = 64;
 const ACCEPT_RETRY_NS: u64 = 10_000_000;
 
 // Tokens of connections are their slots, which are u16 and cannot collide with these.
-const BELL: Token = Token(1 << 20);
+const BELL: Token = WAKE_TOKEN;
 const WATCHED: Token = Token(BELL.0 + 1);
 const LISTENER_0: usize = 1 << 21;
 
@@ -43,6 +46,7 @@ struct Io {
     may_write: bool,
     /// `errno` of a failed write. Reported when reading ends, after everything received before.
     write_error: Option<i32>,
+    arrival_ns: Option<u64>,
 }
 
 struct Listener {
@@ -53,15 +57,19 @@ struct Listener {
 
 /// The transport; see the top of this file.
 pub struct MioTransport {
+    /// Dropped before `poll`, which it offers to the replication sockets.
+    sleeper: Sleeper,
     poll: Poll,
     sockets: Events,
     listeners: Vec<Listener>,
     /// The listener that accepts first in the next poll.
     first: usize,
     connections: Connections<Io>,
-    sleeper: Sleeper,
     /// Waits for the other descriptor that wakes this thread.
     awaits_watched: bool,
+    timestamps: Option<TimestampSource>,
+    /// Slots whose receive queues are polled in rotation; `None`: busy polling is off.
+    busy_polled: Option<VecDeque<u16>>,
 }
 
 impl MioTransport {
@@ -71,7 +79,7 @@ impl MioTransport {
     /// Out of descriptors or memory.
     pub fn new(limits: TransportLimits) -> io::Result<Self> {
         let poll = Poll::new()?;
-        let sleeper = Sleeper::in_poll(Waker::new(poll.registry(), BELL)?);
+        let sleeper = Sleeper::sharing(&poll)?;
         Ok(Self {
             poll,
             sockets: Events::with_capacity(SOCKET_EVENTS_MAX),
@@ -80,6 +88,8 @@ impl MioTransport {
             connections: Connections::new(limits),
             sleeper,
             awaits_watched: false,
+            timestamps: None,
+            busy_polled: None,
         })
     }
 
@@ -87,6 +97,12 @@ impl MioTransport {
         let number = tcp::listener_number(self.listeners.len())?;
         let (socket, bound) = tcp::listener(addr, shares_port)?;
         socket.set_nonblocking(true)?;
+        if let Some(source) = self.timestamps {
+            source.enable(&socket)?;
+        }
+        if self.busy_polled.is_some() {
+            busy_poll::enable(&socket)?;
+        }
         let mut socket = TcpListener::from_std(socket.into());
         let token = Token(LISTENER_0 + usize::from(number));
         self.poll.registry().register(&mut socket, token, Interest::READABLE)?;
@@ -171,6 +187,11 @@ impl MioTransport {
         let io = Io { may_read: true, may_write: true, ..Io::default() };
         let Some(slot) = self.connections.exposure(listener, peer, io) else { return };
         let stream = self.connections.at(slot).io.stream.insert(stream);
+        if let Some(slots) = &mut self.busy_polled
+            && busy_poll::has_queue(&*stream)
+        {
+            slots.push_back(slot);
+        }
         let interest = Interest::READABLE | Interest::WRITABLE;
         if let Err(error) = self.poll.registry().register(stream, Token(slot.into()), interest) {
             // The kernel has no memory for this peer, so it cannot be served.
@@ -200,6 +221,9 @@ impl MioTransport {
                     let _ = stream.shutdown(Shutdown::Both);
                 }
                 self.connections.release(slot);
+                if let Some(slots) = &mut self.busy_polled {
+                    slots.retain(|other| *other != slot);
+                }
             }
         }
         self.connections.touched_done(count);
@@ -211,7 +235,15 @@ impl MioTransport {
         while conn.io.may_read && conn.ended.is_none() && !conn.receive.is_full() {
             let Some(stream) = &mut conn.io.stream else { break };
             // Room for at least one typical read, so that the buffer is not moved for a few bytes.
-            match stream.read(conn.receive.room(4096)) {
+            let room = conn.receive.room(4096);
+            let read = match self.timestamps {
+                None => stream.read(room),
+                Some(source) => source.read(&*stream, room).map(|(bytes, arrival_ns)| {
+                    conn.io.arrival_ns = arrival_ns;
+                    bytes
+                }),
+            };
+            match read {
                 Ok(0) => {
                     let failed = conn.io.write_error.map(CloseReason::of_errno);
                     conn.ended = Some(failed.unwrap_or(CloseReason::Eof));
@@ -390,6 +422,36 @@ impl StreamTransport for MioTransport {
             self.ask(Duration::from_nanos(until_ns.saturating_sub(now_ns)));
             self.sleeper.cancel();
         }
+    }
+
+    fn enable_busy_poll(&mut self) -> io::Result<()> {
+        // A preloaded stack polls the card in every `epoll_wait`.
+        if sys::preload::network_stack().is_none() {
+            busy_poll::probe()?;
+            self.busy_polled = Some(VecDeque::with_capacity(self.connections.len().into()));
+        }
+        Ok(())
+    }
+
+    fn busy_poll(&mut self) {
+        let Some(slots) = &mut self.busy_polled else { return };
+        let Some(slot) = slots.pop_front() else { return };
+        slots.push_back(slot);
+        let conn = self.connections.at(slot);
+        if conn.phase == Phase::Open && conn.ended.is_none() {
+            conn.io.may_read = true;
+            self.read(slot);
+        }
+    }
+
+    fn enable_timestamps(&mut self, source: TimestampSource) -> io::Result<()> {
+        self.timestamps = Some(source);
+        Ok(())
+    }
+
+    fn take_arrival_ns(&mut self, conn: ConnId) -> Option<u64> {
+        let slot = self.connections.find(conn)?;
+        self.connections.at(slot).io.arrival_ns.take()
     }
 
     fn doorbell(&self) -> Doorbell {

@@ -1,9 +1,12 @@
-//! Byte streams over TCP: one trait, three back ends, and TLS over any of them.
+//! Byte streams over TCP: one trait, four back ends, and TLS over any of them.
 
 pub(crate) mod buffers;
+mod busy_poll;
 pub(crate) mod connections;
 pub mod mio;
 pub mod sim;
+pub mod timestamps;
 pub mod tls;
 pub mod transport;
 pub mod uring;
+pub mod xdp;

@@ -3,13 +3,14 @@
 //!
 //! The caller polls for events and then reads bytes, so there are no callbacks and no re-entrancy.
 //! The transport owns the buffers, which are allocated once at startup; a full buffer is the only
-//! form of back-pressure. Implementations: `stream/uring/mod.rs`, `mio.rs`, and `sim.rs` for tests.
-//! `gateway/tests/components/transport` checks all three against this contract.
+//! form of back-pressure. Implementations: `uring/`, `mio.rs`, `xdp/`, and `sim.rs` for tests.
+//! `gateway/tests/components/transport` checks them all against this contract.
 
 use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use crate::stream::timestamps::TimestampSource;
 use sys::fs::disk::{DiskWrite, DiskWritten};
 use sys::fs::file::RealFile;
 use sys::threads::doorbell::Doorbell;
@@ -155,7 +156,7 @@ pub struct TransportStats {
 /// An old id (closed by the caller, or its slot reused) is harmless everywhere: it has no bytes and
 /// no room. TCP_NODELAY is set.
 pub trait StreamTransport {
-    /// `"uring"`, `"mio"` or `"sim"`.
+    /// `"uring"`, `"mio"`, `"xdp"` or `"sim"`.
     fn name(&self) -> &'static str;
 
     /// Starts to accept at `addr`. Returns the actual address, so port 0 is allowed. Listeners are
@@ -215,6 +216,30 @@ pub trait StreamTransport {
 
     /// The counters.
     fn stats(&self) -> TransportStats;
+
+    /// Prepares [`Self::busy_poll`]. Call it before `listen`.
+    ///
+    /// # Errors
+    /// The kernel or the transport does not support it. Packets then arrive by interrupt.
+    fn enable_busy_poll(&mut self) -> io::Result<()> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    /// Takes the place of `wait` on a thread that never sleeps: polls the network card briefly.
+    fn busy_poll(&mut self) {}
+
+    /// Records when bytes arrive, for [`Self::take_arrival_ns`]. Call it before `listen`.
+    ///
+    /// # Errors
+    /// The transport does not support it.
+    fn enable_timestamps(&mut self, _source: TimestampSource) -> io::Result<()> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    /// The timestamp of the latest read, UTC. Each is returned once.
+    fn take_arrival_ns(&mut self, _conn: ConnId) -> Option<u64> {
+        None
+    }
 
     /// Whether this transport also writes files to the device.
     fn writes_files(&self) -> bool {

@@ -27,6 +27,10 @@ pub trait Facts {
     fn output_of(&self, program: &str, words: &[&str]) -> Option<String>;
     /// Whether io_uring may be used, or why not.
     fn io_uring(&self) -> Result<(), String>;
+    /// The error bound of the UTC clock, or why it is unknown. `None`: it is not synchronised.
+    fn clock_error_us_max(&self) -> Result<Option<u64>, String> {
+        Err("the kernel reports no value".into())
+    }
 }
 
 /// This host.
@@ -72,6 +76,10 @@ impl Facts for ThisHost {
 
     fn io_uring(&self) -> Result<(), String> {
         uring::probe().map_err(|error| error.to_string())
+    }
+
+    fn clock_error_us_max(&self) -> Result<Option<u64>, String> {
+        sys::threads::clock::utc_error_us_max().map_err(|error| error.to_string())
     }
 }
 

@@ -1,6 +1,6 @@
 //! Prints the responses of `portcullis operate` for people.
 
-use acceptors::order_entry::stage_times::STAGES;
+use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
 use admin::audit::AuditEntry;
 use admin::response::{Change, Drift, Page};
 use admin::words::type_of;
@@ -170,8 +170,8 @@ pub(super) fn fields(kind: Kind) {
 /// A row for each stage, in the order in which a request passes them.
 fn print_timings(stages: &Fields) {
     println!("{:<18}{:>12}{:>10}{:>10}{:>10}", "", "requests", "p50 µs", "p99 µs", "max µs");
-    for name in STAGES {
-        let stage = &stages[name];
+    for name in [RECEIVE_STAGE].into_iter().chain(STAGES) {
+        let Some(stage) = stages.get(name) else { continue };
         let us = |key: &str| stage[key].as_f64().unwrap_or_default() / 1000.0;
         let (p50, p99, longest) = (us("p50_ns"), us("p99_ns"), us("max_ns"));
         let name = name.replace('_', " ");

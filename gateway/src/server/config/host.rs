@@ -34,6 +34,12 @@ pub struct Host {
     pub transport: Transport,
     /// Placement of the hot threads.
     pub placement: Placement,
+    /// What hot threads do without work.
+    #[serde(default)]
+    pub waiting: WaitingMode,
+    /// Who records when the packets of order entry arrive.
+    #[serde(default)]
+    pub receive_timestamps: ReceiveTimestamps,
     /// Gateways for order entry, each on its own thread; more than one need `split`.
     #[serde(default = "gateways")]
     pub gateways: u16,
@@ -163,6 +169,8 @@ pub enum Transport {
     Uring,
     /// Sockets and epoll.
     Mio,
+    /// A user-space TCP stack over AF_XDP; experimental, and needs privileges.
+    Xdp,
 }
 
 impl From<Transport> for TransportKind {
@@ -171,6 +179,7 @@ impl From<Transport> for TransportKind {
             Transport::Auto => Self::Auto,
             Transport::Uring => Self::Uring,
             Transport::Mio => Self::Mio,
+            Transport::Xdp => Self::Xdp,
         }
     }
 }
@@ -185,6 +194,30 @@ pub enum Placement {
     Fused,
     /// The engine runs on a dedicated thread.
     Split,
+}
+
+/// What hot threads do without work.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum WaitingMode {
+    /// Spin or yield briefly, then sleep.
+    #[default]
+    Auto,
+    /// Never sleep, and poll the network card.
+    Poll,
+}
+
+/// Who records when packets arrive.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ReceiveTimestamps {
+    /// Nobody.
+    #[default]
+    Off,
+    /// The kernel.
+    Software,
+    /// The network card.
+    Hardware,
 }
 
 /// `[fix]`

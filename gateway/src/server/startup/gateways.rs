@@ -3,7 +3,7 @@
 
 use super::{ColdThreads, pin};
 use crate::server::administration::Service;
-use crate::server::config::Config;
+use crate::server::config::{Config, ReceiveTimestamps, Transport, WaitingMode};
 use crate::server::monitoring::traces::TraceSender;
 use crate::server::threads::{Flags, run_gateway};
 use acceptors::admission::Admission;
@@ -11,12 +11,13 @@ use acceptors::auth::AuthClient;
 use acceptors::back_pressure::Health;
 use acceptors::command_ring::CommandSender;
 use acceptors::order_entry::connected::Connected;
-use acceptors::order_entry::stage_times::{StageClock, StageReader};
+use acceptors::order_entry::stage_times::{StageClock, StageReader, StageTimes};
 use acceptors::order_entry::traces::Tracer;
 use acceptors::order_entry::{Gateway, Settings};
 use anyhow::{Context, anyhow};
 use engine::Event;
 use net::BoxedTransport;
+use net::stream::timestamps::TimestampSource;
 use net::stream::tls::TlsTransport;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -38,6 +39,7 @@ pub(super) struct Ends {
 
 /// A transport for one gateway, and why it is not io_uring.
 pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport, Option<String>)> {
+    config.check_xdp()?;
     let limits = config.transport_limits();
     let (mut transport, fallback) = net::open(config.host.transport.into(), limits)
         .context("cannot open a transport; try --transport mio")?;
@@ -47,7 +49,35 @@ pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport,
     {
         transport = Box::new(TlsTransport::new(transport, limits, first as u8, certificates));
     }
+    configure_receiving(config, &mut transport)?;
     Ok((transport, fallback))
+}
+
+/// Applies `host.waiting` and `host.receive_timestamps`.
+fn configure_receiving(config: &Config, transport: &mut BoxedTransport) -> anyhow::Result<()> {
+    let name = transport.name();
+    if let Some(stack) = sys::preload::network_stack()
+        && name == "uring"
+    {
+        tracing::warn!("{stack} is preloaded, but io_uring bypasses it: use --transport mio");
+    }
+    if config.host.waiting == WaitingMode::Poll
+        && let Err(error) = transport.enable_busy_poll()
+    {
+        tracing::warn!(
+            "host.waiting: {name} cannot poll the network card ({error}). Hot threads spin, and \
+             packets arrive by interrupt"
+        );
+    }
+    let source = match config.host.receive_timestamps {
+        ReceiveTimestamps::Off => return Ok(()),
+        ReceiveTimestamps::Software => TimestampSource::Software,
+        ReceiveTimestamps::Hardware => TimestampSource::Hardware,
+    };
+    transport.enable_timestamps(source).map_err(|error| {
+        let fix = "remove the key, or use the transport uring or mio";
+        config.error("host.receive_timestamps", format!("transport {name}: {error}"), fix).into()
+    })
 }
 
 /// Listens with all transports. Returns the address of each listener.
@@ -68,11 +98,11 @@ pub(super) fn listen(
     };
     let listen = |(key, wanted, _): (&str, SocketAddr, _)| {
         listen_at(wanted).map_err(|error| {
-            anyhow!(
-                "{}: {key}: cannot listen on {wanted}: {error}\n  fix: stop the program that uses \
-                 it, or choose another address",
-                config.file
-            )
+            let fix = match config.host.transport {
+                Transport::Xdp => "", // Its errors name their own.
+                _ => "\n  fix: stop the program that uses it, or choose another address",
+            };
+            anyhow!("{}: {key}: cannot listen on {wanted}: {error}{fix}", config.file)
         })
     };
     config.listeners().into_iter().map(listen).collect()
@@ -125,7 +155,10 @@ pub(super) fn time_stages(
 ) -> StageReader {
     let mut all = StageReader::default();
     for gateway in gateways.iter_mut().filter(|_| config.host.stage_times) {
-        let times = Arc::default();
+        let times = Arc::new(match config.host.receive_timestamps {
+            ReceiveTimestamps::Off => StageTimes::default(),
+            _ => StageTimes::with_receive(),
+        });
         let mut clock = StageClock::new(Arc::clone(&times), clock::utc_now_ns);
         all.0.push(times);
         if let Some(collector) = config.host.traces() {

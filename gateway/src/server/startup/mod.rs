@@ -18,6 +18,7 @@ mod gateways;
 mod line_b;
 mod log_stream;
 pub mod open_feed;
+mod placement;
 mod replay;
 mod replay_service;
 mod shadow_thread;
@@ -51,6 +52,7 @@ use log_stream::open_log_stream;
 use marketdata::packer::Packer;
 use marketdata::snapshot::SnapshotCycle;
 use net::BoxedTransport;
+use placement::{pin, place};
 use replay::{Follower, replay};
 use replay_service::{Service, open_replay, spawn_service};
 use shadow_thread::{Doorbells, SnapshotFeed, spawn_shadow_engine};
@@ -71,7 +73,6 @@ use storage::truncation::ensure_finished;
 use sys::fs::file::DataDir;
 use sys::host::{keep_files_private, raise_open_files};
 use sys::threads::clock::{self, SteadyClock};
-use sys::threads::cpu;
 use sys::threads::event_ring::{EventReader, event_ring};
 use sys::threads::idle::Waiting;
 use sys::threads::thread::spawn;
@@ -139,7 +140,8 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
     // 1. State: load the newest snapshot and replay the log after it until this process leads.
     let limits = config.engine_limits(hash_seed());
     let mut host = Host::open(config)?;
-    let waiting = Waiting::for_cores(host.cores);
+    let waiting = placement::waiting(config, host.cores);
+    placement::calibrate_stopwatch(config);
     let recovery = recover(config, &data, limits, cluster, &host)?;
     let Recovery { log, recovered, readers, cluster, shadow, outboxes, links, snapshot_seq } =
         recovery;
@@ -179,7 +181,8 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
         Arc::clone(&cold.stop),
     );
     cold.add("shadow engine", shadow_thread);
-    let ring = writes_journal.then_some(&mut *host.transports[0]);
+    // With fused placement, the engine's doorbell is that of the transport.
+    let ring = (host.placement != Placement::Split).then_some(&mut *host.transports[0]);
     match &cluster {
         None => replay(&mut engine, ring, &admin)?,
         Some(shared) => {
@@ -189,6 +192,7 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
             if config.host.lock_memory {
                 lock_memory(config)?;
             }
+            pin(placement::follower_core(config, host.placement))?;
             let (data, stop) = (data.path(), &flags.stop);
             let follower = Follower { data, shared, stop, waiting, admin: &admin };
             if !follower.follow(&mut engine, ring, &host.engine_sleeper, config, out)? {
@@ -473,14 +477,17 @@ struct Host {
 
 impl Host {
     fn open(config: &Config) -> anyhow::Result<Self> {
-        let cores = cpu::allowed_cores().context("cannot read the cores of this process")?.len();
+        let cores = placement::count_cores(config)?;
         let placement = place(config, cores)?;
         let (transport, fallback) = open_transport(config)?;
         let mut transports = vec![transport];
         for _ in 1..config.host.gateways {
             transports.push(open_transport(config)?.0);
         }
-        let engine_sleeper = Sleeper::new().context("cannot create a doorbell (eventfd)")?;
+        // A preloaded stack must see the wait for the replication sockets.
+        let is_preloaded = sys::preload::network_stack().is_some();
+        let sleeper = if is_preloaded { Sleeper::with_epoll() } else { Sleeper::new() };
+        let engine_sleeper = sleeper.context("cannot create a doorbell (eventfd)")?;
         Ok(Self { cores, placement, transports, fallback, engine_sleeper })
     }
 
@@ -627,23 +634,6 @@ fn run_on_threads(
     });
     run_split(edge, (thread, further_gateways), clock, waiting, flags);
     take.recv().context("the engine thread has ended")
-}
-
-fn place(config: &Config, cores: usize) -> anyhow::Result<Placement> {
-    let placement = match config.host.placement {
-        Placement::Auto if cores <= 2 && config.host.gateways == 1 => Placement::Fused,
-        Placement::Auto => Placement::Split,
-        chosen => chosen,
-    };
-    config.check_placement(placement)?;
-    Ok(placement)
-}
-
-fn pin(core: Option<usize>) -> anyhow::Result<()> {
-    match core {
-        None => Ok(()),
-        Some(core) => cpu::pin(core).with_context(|| format!("cannot pin a thread to core {core}")),
-    }
 }
 
 /// Key of the ClOrdID hash table, unknown to clients. No state depends on it.

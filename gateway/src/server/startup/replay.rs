@@ -25,7 +25,7 @@ use sys::threads::idle::{Idle, Waiting};
 /// Longest sleep of a follower; bounds how late it notices that the leader is silent.
 const FOLLOWER_SLEEP: Duration = Duration::from_millis(5);
 
-/// Replays the log and becomes the leader. `ring`: the transport that also writes the journal.
+/// Replays the log and becomes the leader. `ring`: the transport of the engine's thread.
 ///
 /// # Errors
 /// The configuration cannot be applied to the state of the log.

@@ -5,16 +5,16 @@ use crate::server::config::Config;
 use crate::server::startup::CHANNEL_INCREMENTAL;
 use acceptors::reference::Reference;
 use anyhow::anyhow;
-use feed::channels::OutLines;
+use feed::channels::{FeedTransport, OutLines};
 use feed::replay::service::{FeedService, Viewer};
 use feed::replay::source::Supply;
 use feed::replay::tcp;
 use feed::replay::udp::UdpReplay;
 use feed::tap::tap;
 use feed::unicast::Fanout;
+use feed::unicast_port::UnicastPort;
 use marketdata::SubscriberLimits;
 use marketdata::views::Views;
-use net::multicast::udp::UnicastSocket;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -36,7 +36,7 @@ const SERVICE_SLEEP: Duration = Duration::from_millis(1);
 /// A connection without a request is closed after this time.
 const REPLAY_IDLE_NS: u64 = 30_000_000_000;
 
-pub(super) type Service = FeedService<RealDisk, UnicastSocket>;
+pub(super) type Service = FeedService<RealDisk, UnicastPort>;
 
 /// Opens the service, if the configuration has an address for it, and taps both channels.
 ///
@@ -66,7 +66,18 @@ pub(super) fn open_replay(
     };
     let (mut transport, _) = net::open(net::TransportKind::Mio, limits).map_err(refused)?;
     let address = transport.listen(wanted).map_err(refused)?;
-    let datagrams = UnicastSocket::bind(address).map_err(refused)?;
+    let mut datagrams = UnicastPort::bind(address).map_err(refused)?;
+    let has_unicast = !feed.unicast.is_empty() || feed.unicast_leases_max > 0;
+    if has_unicast && feed.transport == FeedTransport::Xdp {
+        // A queue takes one socket, and that of the lines belongs to another thread.
+        let queue = feed.xdp_queue.saturating_add(1);
+        match datagrams.use_xdp(feed.interface, queue) {
+            Ok(()) => tracing::info!("unicast by AF_XDP on queue {queue}"),
+            Err(why) => {
+                tracing::warn!("AF_XDP is refused on queue {queue} ({why}): unicast uses a socket");
+            }
+        }
+    }
     let settings = tcp::Settings {
         channel: CHANNEL_INCREMENTAL,
         epoch: feed.epoch,

@@ -12,7 +12,7 @@
 //! one thread.
 
 use super::noise_crypto::{AwsLcResolver, TAG_BYTES};
-use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use crate::threads::poll;
 use sha2::{Digest, Sha256};
 use snow::{Builder, HandshakeState, StatelessTransportState};
 use socket2::SockRef;
@@ -94,8 +94,7 @@ impl EncryptedListener {
 
     /// The next connection, if one arrives within `timeout`. Nothing is known about the peer yet.
     pub fn accept(&self, timeout: Duration) -> Option<(Unproven, SocketAddr)> {
-        let timeout = Timespec::try_from(timeout).ok();
-        let ready = poll(&mut [PollFd::new(&self.0, PollFlags::IN)], timeout.as_ref());
+        let ready = poll::wait(&mut [poll::readable(&self.0)], Some(timeout));
         let accepted = self.0.accept().ok();
         if accepted.is_none() && ready.is_ok_and(|count| count > 0) {
             // Without descriptors, the next attempt would fail at once as well.
@@ -198,7 +197,8 @@ fn builder<'k>(pattern: &str, secret: &'k [u8; 32]) -> io::Result<Builder<'k>> {
 /// Both ends of a connection whose handshake is complete.
 fn ends(stream: TcpStream, noise: HandshakeState) -> io::Result<(Sender, Receiver)> {
     let cipher = Arc::new(noise.into_stateless_transport_mode().map_err(io::Error::other)?);
-    let (to_peer, of_peer) = (stream.try_clone()?, Arc::clone(&cipher));
+    let stream = Arc::new(stream);
+    let (to_peer, of_peer) = (Arc::clone(&stream), Arc::clone(&cipher));
     let sender = Sender { stream: to_peer, cipher, records: 0, waiting: Vec::new() };
     Ok((sender, Receiver::new(stream, of_peer)))
 }
@@ -225,7 +225,8 @@ fn other_key() -> io::Error {
 
 /// Sends messages.
 pub struct Sender {
-    stream: TcpStream,
+    /// Shared and not duplicated: a preloaded stack may not know a duplicate descriptor.
+    stream: Arc<TcpStream>,
     cipher: Arc<StatelessTransportState>,
     /// Records sealed so far; each has its own nonce.
     records: u64,
@@ -273,7 +274,7 @@ impl Sender {
     /// # Errors
     /// The connection has ended, or the peer does not read.
     pub fn flush(&mut self) -> io::Result<()> {
-        let sent = self.stream.write_all(&self.waiting);
+        let sent = (&*self.stream).write_all(&self.waiting);
         self.waiting.clear();
         sent
     }
@@ -319,26 +320,26 @@ impl Sender {
     /// For a thread that waits for the end of the connection while others use it.
     ///
     /// # Errors
-    /// Out of descriptors.
+    /// None.
     pub fn end(&self) -> io::Result<End> {
-        self.stream.try_clone().map(End)
+        Ok(End(Arc::clone(&self.stream)))
     }
 }
 
 /// The end of a connection.
-pub struct End(TcpStream);
+pub struct End(Arc<TcpStream>);
 
 impl End {
     /// Waits until either side has closed the connection, or it was lost.
     pub fn wait(&self) {
-        let mut connection = [PollFd::new(&self.0, PollFlags::RDHUP)];
-        while poll(&mut connection, None) == Err(rustix::io::Errno::INTR) {}
+        let mut connection = [libc::pollfd { events: libc::POLLRDHUP, ..poll::readable(&self.0) }];
+        while matches!(poll::wait(&mut connection, None), Ok(0)) {}
     }
 }
 
 /// Receives messages.
 pub struct Receiver {
-    stream: TcpStream,
+    stream: Arc<TcpStream>,
     cipher: Arc<StatelessTransportState>,
     /// Records opened so far.
     records: u64,
@@ -353,7 +354,7 @@ pub struct Receiver {
 }
 
 impl Receiver {
-    fn new(stream: TcpStream, cipher: Arc<StatelessTransportState>) -> Self {
+    fn new(stream: Arc<TcpStream>, cipher: Arc<StatelessTransportState>) -> Self {
         let bytes = vec![0; 2 * (SEALED_BYTES_MAX + RECORD_HEAD_BYTES)];
         Self {
             stream,
@@ -454,7 +455,7 @@ impl Receiver {
     fn read_now(&mut self) -> io::Result<bool> {
         self.bytes.copy_within(self.begin..self.end, 0);
         (self.begin, self.end) = (0, self.end - self.begin);
-        match self.stream.read(&mut self.bytes[self.end..]) {
+        match (&*self.stream).read(&mut self.bytes[self.end..]) {
             Ok(0) => Err(ErrorKind::UnexpectedEof.into()),
             Ok(bytes) => {
                 self.end += bytes;

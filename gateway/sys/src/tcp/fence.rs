@@ -5,7 +5,8 @@ use std::mem::{size_of, zeroed};
 /// Shuts down this process's listeners on these ports, and their connections.
 pub fn shut_down_ports(ports: &[u16]) {
     let entries = std::fs::read_dir("/proc/self/fd").into_iter().flatten().flatten();
-    let is_socket = |target: std::path::PathBuf| target.to_string_lossy().starts_with("socket:");
+    // Anything but a file: the sockets of a preloaded stack need not be named `socket:`.
+    let is_socket = |target: std::path::PathBuf| target.is_relative();
     let sockets = entries.filter(|entry| entry.path().read_link().is_ok_and(is_socket));
     for descriptor in sockets.filter_map(|entry| entry.file_name().to_str()?.parse().ok()) {
         // WHY: only the stuck thread has handles of these sockets.

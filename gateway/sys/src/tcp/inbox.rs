@@ -1,24 +1,19 @@
 //! Messages of several encrypted connections, for one thread that never waits for them.
 
 use crate::tcp::encrypted::Receiver;
+use crate::tcp::readiness::Readiness;
 use crate::threads::doorbell::Doorbell;
-use rustix::event::Timespec;
-use rustix::event::epoll::{self, CreateFlags, Event, EventData, EventFlags};
 use std::collections::HashMap;
 use std::io;
-use std::os::fd::OwnedFd;
-
-/// Connections that are read in one call.
-const READY_MAX: usize = 8;
 
 /// A set of connections that are polled together.
 pub struct Inbox<P> {
-    epoll: OwnedFd,
+    readiness: Readiness,
     /// By a number that no other connection had, with the peer as the caller calls it.
     connections: HashMap<u64, (P, Receiver)>,
     added: u64,
-    /// Connections up to this number have been read at least once.
-    polled: u64,
+    /// Connections to read next.
+    ready: Vec<u64>,
 }
 
 impl<P: Copy> Inbox<P> {
@@ -27,9 +22,8 @@ impl<P: Copy> Inbox<P> {
     /// # Errors
     /// Out of descriptors.
     pub fn new(bell: &Doorbell) -> io::Result<Self> {
-        let epoll = epoll::create(CreateFlags::CLOEXEC)?;
-        bell.watch(epoll.try_clone()?);
-        Ok(Self { epoll, connections: HashMap::new(), added: 0, polled: 0 })
+        let readiness = Readiness::new(bell)?;
+        Ok(Self { readiness, connections: HashMap::new(), added: 0, ready: Vec::new() })
     }
 
     /// Reads this connection from now on.
@@ -39,27 +33,24 @@ impl<P: Copy> Inbox<P> {
     pub fn add(&mut self, peer: P, receiver: Receiver) -> io::Result<()> {
         receiver.never_wait()?;
         self.added += 1;
-        let number = EventData::new_u64(self.added);
-        epoll::add(&self.epoll, receiver.socket(), number, EventFlags::IN)?;
+        self.readiness.add(receiver.socket(), self.added)?;
         self.connections.insert(self.added, (peer, receiver));
+        // A new connection may have messages in its buffer, which epoll does not report.
+        self.ready.push(self.added);
+        self.ready.reserve(self.connections.len());
         Ok(())
     }
 
     /// Calls `take` with each message that has arrived, and with the error that ends a connection.
     pub fn read(&mut self, mut take: impl FnMut(P, io::Result<&[u8]>)) {
-        let nothing = Event { flags: EventFlags::empty(), data: EventData::new_u64(0) };
-        let mut ready = [nothing; READY_MAX];
-        // An interrupted look is repeated in the next turn.
-        let count = epoll::wait(&self.epoll, &mut ready, Some(&Timespec::default())).unwrap_or(0);
-        // A new connection may have messages in its buffer, which epoll does not report.
-        let new = std::mem::replace(&mut self.polled, self.added) + 1..=self.added;
-        for number in new.chain(ready[..count].iter().map(|event| event.data.u64())) {
+        self.readiness.collect(&mut self.ready);
+        for number in self.ready.drain(..) {
             let Some((peer, receiver)) = self.connections.get_mut(&number) else { continue };
             let peer = *peer;
             if let Err(error) = receiver.receive_some(|message| take(peer, Ok(message))) {
                 take(peer, Err(error));
                 // Whoever sends on this connection may keep its socket open.
-                let _ = epoll::delete(&self.epoll, receiver.socket());
+                self.readiness.remove(receiver.socket(), number);
                 receiver.close();
                 self.connections.remove(&number);
             }

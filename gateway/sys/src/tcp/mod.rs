@@ -7,5 +7,6 @@ pub mod fence;
 pub mod inbox;
 mod listener;
 mod noise_crypto;
+mod readiness;
 
 pub use listener::{free_address, listener, listener_number};

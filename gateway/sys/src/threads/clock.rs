@@ -25,6 +25,25 @@ pub fn monotonic_ns() -> u64 {
     as_ns(clock_gettime(ClockId::Monotonic))
 }
 
+/// The error bound of the UTC clock in microseconds, as the time daemon has told the kernel.
+/// `None`: the clock is not synchronised.
+///
+/// # Errors
+/// The call is not permitted.
+pub fn utc_error_us_max() -> std::io::Result<Option<u64>> {
+    // WHY: rustix has no adjtimex.
+    // SAFETY: `timex` is valid as zeros, and with `modes` 0 the call only fills it in.
+    let (state, timex) = unsafe {
+        let mut timex: libc::timex = std::mem::zeroed();
+        (libc::adjtimex(&raw mut timex), timex)
+    };
+    match state {
+        -1 => Err(std::io::Error::last_os_error()),
+        libc::TIME_ERROR => Ok(None),
+        _ => Ok(u64::try_from(timex.maxerror).ok()),
+    }
+}
+
 /// The same, with the time in which the host was suspended.
 fn since_boot_ns() -> u64 {
     as_ns(clock_gettime(ClockId::Boottime))

@@ -3,10 +3,16 @@
 //! The affinity mask counts, not the number of cores in the machine. Isolated cores are read from
 //! `/sys`, because libraries hide them. Placement is decided elsewhere.
 
+use std::cell::Cell;
 use std::fmt;
 use std::io;
 
-use rustix::thread::{CpuSet, sched_getaffinity};
+use rustix::thread::{CpuSet, sched_getaffinity, sched_setaffinity};
+
+thread_local! {
+    /// The mask that this thread had before it was pinned.
+    static UNPINNED: Cell<Option<CpuSet>> = const { Cell::new(None) };
+}
 
 /// Why a thread could not be pinned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,6 +73,7 @@ pub fn isolated_cores() -> io::Result<Vec<usize>> {
 /// # Errors
 /// See [`PinError`]. The thread may then run on the same cores as before.
 pub fn pin(core: usize) -> Result<(), PinError> {
+    UNPINNED.set(UNPINNED.get().or_else(|| sched_getaffinity(None).ok()));
     // The set in the system call is an array of MAX_CPU bits.
     if core >= CpuSet::MAX_CPU
         || !core_affinity::set_for_current(core_affinity::CoreId { id: core })
@@ -77,6 +84,23 @@ pub fn pin(core: usize) -> Result<(), PinError> {
         Ok(cores) if cores == [core] => Ok(()),
         Ok(cores) => Err(PinError::Mismatch { core, cores_allowed: cores.len() }),
         Err(_) => Err(PinError::Refused { core }),
+    }
+}
+
+/// Gives the calling thread the cores that it had before [`pin`].
+pub fn unpin() {
+    restore(UNPINNED.take());
+}
+
+/// The mask for a thread that the calling one starts; `None`: the inherited one.
+pub(super) fn unpinned_mask() -> Option<CpuSet> {
+    UNPINNED.get()
+}
+
+pub(super) fn restore(mask: Option<CpuSet>) {
+    if let Some(mask) = mask {
+        // Fails only if the cpuset has lost all of these cores, which leaves the current ones.
+        let _ = sched_setaffinity(None, &mask);
     }
 }
 

@@ -10,12 +10,18 @@
 //! `wait` sleeps on the same word, so one doorbell wakes a thread for sockets and rings.
 
 use std::io;
-use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
-use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::os::fd::{AsFd, AsRawFd, BorrowedFd, OwnedFd, RawFd};
+use std::sync::atomic::{AtomicI32, AtomicU32, Ordering};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
-use rustix::event::{EventfdFlags, PollFd, PollFlags, Timespec};
+use rustix::event::EventfdFlags;
+
+use super::poll;
+
+/// Token of the events in a thread's epoll that only end its sleep.
+pub const WAKE_TOKEN: mio::Token = mio::Token(1 << 20);
+const NO_EPOLL: RawFd = -1;
 
 const AWAKE: u32 = 0;
 const ASLEEP: u32 = 1;
@@ -31,6 +37,8 @@ struct Shared {
     wake: Wake,
     /// Ends a sleep while it is readable.
     watched: OnceLock<OwnedFd>,
+    /// The epoll in which the thread sleeps. Not a duplicate, which a preloaded stack may not know.
+    epoll: AtomicI32,
 }
 
 /// What the thread sleeps on.
@@ -38,6 +46,8 @@ enum Wake {
     Eventfd(OwnedFd),
     /// An eventfd as well, but one for which only its `mio::Poll` can wait.
     Poll(mio::Waker),
+    /// The same with a poll that no transport owns. Only the sleeping thread takes the lock.
+    OwnPoll(mio::Waker, Mutex<(mio::Poll, mio::Events)>),
 }
 
 /// The producer's side: rings when there is work. One per producer.
@@ -57,11 +67,16 @@ impl Doorbell {
         if self.0.state.0.swap(RUNG, Ordering::AcqRel) == ASLEEP {
             let woken = match &self.0.wake {
                 Wake::Eventfd(fd) => rustix::io::write(fd, &1u64.to_ne_bytes()).is_ok(),
-                Wake::Poll(waker) => waker.wake().is_ok(),
+                Wake::Poll(waker) | Wake::OwnPoll(waker, _) => waker.wake().is_ok(),
             };
             // The descriptor is valid, and its counter is far below 2^64 - 2.
             assert!(woken, "an eventfd refused a write");
         }
+    }
+
+    /// The epoll in which the thread sleeps, if it has one. Sockets are added with [`WAKE_TOKEN`].
+    pub fn epoll(&self) -> Option<RawFd> {
+        Some(self.0.epoll.load(Ordering::Acquire)).filter(|fd| *fd != NO_EPOLL)
     }
 
     /// From now on the thread also wakes when `readable` can be read. One descriptor per thread.
@@ -88,11 +103,36 @@ impl Sleeper {
         Self::on(Wake::Poll(waker))
     }
 
+    /// The same, and [`Doorbell::epoll`] offers `poll` to others. Drop the sleeper before the poll.
+    ///
+    /// # Errors
+    /// Out of descriptors.
+    pub fn sharing(poll: &mio::Poll) -> io::Result<Self> {
+        let sleeper = Self::in_poll(mio::Waker::new(poll.registry(), WAKE_TOKEN)?);
+        sleeper.0.epoll.store(poll.as_raw_fd(), Ordering::Release);
+        Ok(sleeper)
+    }
+
+    /// A sleeper with an epoll of its own, which [`Doorbell::epoll`] offers in place of
+    /// [`Doorbell::watch`]. Its timeouts are rounded up to milliseconds.
+    ///
+    /// # Errors
+    /// Out of descriptors.
+    pub fn with_epoll() -> io::Result<Self> {
+        let poll = mio::Poll::new()?;
+        let (waker, fd) = (mio::Waker::new(poll.registry(), WAKE_TOKEN)?, poll.as_raw_fd());
+        let events = mio::Events::with_capacity(8);
+        let sleeper = Self::on(Wake::OwnPoll(waker, Mutex::new((poll, events))));
+        sleeper.0.epoll.store(fd, Ordering::Release);
+        Ok(sleeper)
+    }
+
     fn on(wake: Wake) -> Self {
         Self(Arc::new(Shared {
             state: State(AtomicU32::new(AWAKE)),
             wake,
             watched: OnceLock::new(),
+            epoll: AtomicI32::new(NO_EPOLL),
         }))
     }
 
@@ -122,15 +162,20 @@ impl Sleeper {
     /// Sleeps until the bell rings or `timeout`. Call it only after `announce` has returned `true`.
     /// Returns whether the bell rang.
     pub fn wait(&self, timeout: Duration) -> bool {
-        let timeout = Timespec::try_from(timeout).ok();
+        if let Wake::OwnPoll(_, own) = &self.0.wake {
+            let (poll, events) = &mut *own.lock().unwrap_or_else(PoisonError::into_inner);
+            // An interrupted sleep counts as a short one.
+            let _ = poll.poll(events, Some(timeout));
+            self.cancel();
+            return self.0.state.0.load(Ordering::Acquire) == RUNG;
+        }
         let fd = self.fd();
-        let one = |fd| PollFd::from_borrowed_fd(fd, PollFlags::IN);
         let watched = self.watched();
-        let mut fds = [one(fd), one(watched.unwrap_or(fd))];
+        let mut fds = [fd, watched.unwrap_or(fd)].map(poll::readable);
         let used = if watched.is_some() { 2 } else { 1 };
         // An interrupted sleep counts as a short one.
-        let _ = rustix::event::poll(&mut fds[..used], timeout.as_ref());
-        let woken = fds[0].revents().contains(PollFlags::IN);
+        let _ = poll::wait(&mut fds[..used], Some(timeout));
+        let woken = fds[0].revents & libc::POLLIN != 0;
         if woken {
             let _ = rustix::io::read(fd, &mut [0u8; 8]);
         }
@@ -147,8 +192,14 @@ impl Sleeper {
     pub fn fd(&self) -> BorrowedFd<'_> {
         match &self.0.wake {
             Wake::Eventfd(fd) => fd.as_fd(),
-            Wake::Poll(_) => panic!("this sleeper sleeps in its poll"),
+            Wake::Poll(_) | Wake::OwnPoll(..) => panic!("this sleeper sleeps in its poll"),
         }
+    }
+}
+
+impl Drop for Sleeper {
+    fn drop(&mut self) {
+        self.0.epoll.store(NO_EPOLL, Ordering::Release);
     }
 }
 
@@ -161,8 +212,8 @@ mod tests {
     fn a_ring_while_awake_writes_nothing_and_forbids_the_next_sleep() {
         let sleeper = Sleeper::new().unwrap();
         sleeper.doorbell().ring();
-        let mut fds = [PollFd::from_borrowed_fd(sleeper.fd(), PollFlags::IN)];
-        assert_eq!(rustix::event::poll(&mut fds, Some(&Timespec::default())).unwrap(), 0);
+        let mut fds = [poll::readable(sleeper.fd())];
+        assert_eq!(poll::wait(&mut fds, Some(Duration::ZERO)).unwrap(), 0);
         assert!(!sleeper.announce());
         assert!(sleeper.announce());
     }

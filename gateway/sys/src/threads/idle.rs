@@ -19,6 +19,9 @@ pub struct Waiting {
 }
 
 impl Waiting {
+    /// Never sleeps.
+    pub const POLL: Self = Self { spins: u32::MAX, yields: 0 };
+
     /// Depends on the cores that this process may use. With one or two, spinning threads would
     /// starve each other, and sleeping at once would add a CPU wake-up to every order.
     pub fn for_cores(cores: usize) -> Self {
@@ -32,7 +35,7 @@ impl Waiting {
     /// sooner than this processor would wake. If they are on this machine, one of them would get the
     /// core with each yield, and keep it for longer than a majority takes to answer.
     pub fn of_leader(self, cores: usize) -> Self {
-        if cores == 2 { Self { spins: 50, yields: 0 } } else { self }
+        if cores == 2 && self != Self::POLL { Self { spins: 50, yields: 0 } } else { self }
     }
 
     /// The same for a host that follows. On cores that it shares with other hosts, they would wait
@@ -43,6 +46,9 @@ impl Waiting {
 
     /// Text for the start-up lines.
     pub fn describe(self) -> String {
+        if self == Self::POLL {
+            return "busy polling".into();
+        }
         format!("spin {}, yield {}, then block", self.spins, self.yields)
     }
 }
@@ -61,6 +67,11 @@ impl Idle {
         Self { waiting, turns: 0, worked_ns: 0 }
     }
 
+    /// Whether the thread never sleeps.
+    pub fn is_polling(&self) -> bool {
+        self.waiting == Waiting::POLL
+    }
+
     /// Records a turn with work: more work is likely to follow soon.
     pub fn worked(&mut self, now_ns: u64) {
         (self.turns, self.worked_ns) = (0, now_ns);
@@ -75,7 +86,7 @@ impl Idle {
             std::thread::yield_now();
             return false;
         }
-        self.turns += 1;
+        self.turns = self.turns.saturating_add(1);
         if self.turns <= self.waiting.spins {
             std::hint::spin_loop();
             return false;

@@ -6,4 +6,6 @@ pub mod doorbell;
 pub mod event_ring;
 mod event_sink;
 pub mod idle;
+pub mod poll;
+pub mod stopwatch;
 pub mod thread;

@@ -1,5 +1,6 @@
 //! Starts threads. The work of a thread is a struct with `turn()`, defined elsewhere.
 
+use super::cpu;
 use rustix::process::setpriority_process;
 use std::sync::atomic::Ordering;
 use std::thread::JoinHandle;
@@ -14,12 +15,16 @@ pub fn give_way() {
     let _ = setpriority_process(None, NICE);
 }
 
-/// Spawns a named thread.
+/// Spawns a named thread. It does not inherit the core of a pinned caller.
 ///
 /// # Panics
 /// If the host cannot create a thread; the venue could not run then.
 pub fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> JoinHandle<()> {
-    let spawned = std::thread::Builder::new().name(name.into()).spawn(work);
+    let mask = cpu::unpinned_mask();
+    let spawned = std::thread::Builder::new().name(name.into()).spawn(move || {
+        cpu::restore(mask);
+        work();
+    });
     // Linux refuses new threads while another thread is in `exec`, which is about to end this one.
     while spawned.is_err() && crate::host::IS_RESTARTING.load(Ordering::SeqCst) {
         std::thread::park();

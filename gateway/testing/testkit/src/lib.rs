@@ -18,6 +18,7 @@ mod ports;
 mod python;
 pub mod tier;
 mod venue;
+mod veth;
 
 pub use fix_client::FixClient;
 pub use fixtures::unpack_fixture;
@@ -26,6 +27,7 @@ pub use listener::{Listener, is_live, orders};
 pub use ports::{free_address, free_port};
 pub use python::python;
 pub use venue::{MATRIX, Venue, built, matrix, placed, program, scratch};
+pub use veth::Veth;
 
 use std::time::{Duration, Instant};
 

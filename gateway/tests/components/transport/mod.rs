@@ -1,4 +1,4 @@
-//! One conformance suite for every `StreamTransport`: io_uring, mio and the simulator.
+//! One conformance suite for every `StreamTransport`: io_uring, mio, AF_XDP and the simulator.
 //!
 //! Each case is a function over a rig (a transport and the clients outside it, `rigs.rs`), run
 //! once per back end and for several seeds of the simulator. Everything is on one thread: clients
@@ -8,7 +8,9 @@
 mod bench;
 mod real;
 mod rigs;
+mod timestamps;
 mod tls;
+mod xdp;
 
 use std::time::{Duration, Instant};
 
@@ -36,6 +38,12 @@ macro_rules! conformance {
         }
         mod mio {
             $(#[test] fn $case() { super::$case(crate::transport::rigs::mio); })*
+        }
+        mod af_xdp {
+            $(#[test] #[ignore = "full tier: root, network namespaces"] fn $case() {
+                let Some(veth) = testkit::Veth::new() else { return };
+                super::$case(crate::transport::xdp::plain(&veth));
+            })*
         }
         mod sim {
             $(#[test] fn $case() {
@@ -78,6 +86,12 @@ macro_rules! conformance_over_tls {
                 if crate::transport::rigs::uring_available() {
                     super::$case(crate::transport::tls::over(net::TransportKind::Uring));
                 }
+            })*
+        }
+        mod tls_on_xdp {
+            $(#[test] #[ignore = "full tier: root, network namespaces"] fn $case() {
+                let Some(veth) = testkit::Veth::new() else { return };
+                super::$case(crate::transport::xdp::with_tls(&veth));
             })*
         }
         mod tls_on_mio {
@@ -535,9 +549,10 @@ fn stalled_readers_do_not_starve_the_others<R: Rig>(open: impl FnOnce(TransportL
     });
     bench.assert_echoes(&mut lively, lively_conn, &patterned(99, 0..300_000));
     // And the stalled ones get every byte once they are read again.
-    for (number, (_, conn)) in stalled.iter().enumerate() {
+    for (number, (client, conn)) in stalled.iter_mut().enumerate() {
         let mut came = Vec::new();
         bench.until("what was held back", |bench| {
+            bench.rig.send(client, &[]); // A TLS client may still hold encrypted bytes.
             came.extend(bench.server_takes(*conn));
             came.len() >= sent[number]
         });

@@ -14,7 +14,7 @@ use crate::transport::bench::Bench;
 use crate::transport::{limits, queue_until_stuck, rigs, send_until_stuck};
 
 /// The back ends that other threads and real time exist for.
-fn real_kinds() -> impl Iterator<Item = TransportKind> {
+pub(super) fn real_kinds() -> impl Iterator<Item = TransportKind> {
     let uring = rigs::uring_available().then_some(TransportKind::Uring);
     uring.into_iter().chain([TransportKind::Mio])
 }

@@ -58,6 +58,15 @@ pub(crate) fn mio(limits: TransportLimits) -> SocketRig {
     SocketRig::open(TransportKind::Mio, limits)
 }
 
+/// A back end with receive timestamps, which change how it reads.
+pub(crate) fn timestamped(kind: TransportKind) -> impl FnOnce(TransportLimits) -> SocketRig {
+    move |limits| {
+        let (mut transport, _) = net::open(kind, limits).unwrap();
+        transport.enable_timestamps(net::stream::timestamps::TimestampSource::Software).unwrap();
+        SocketRig::on(transport)
+    }
+}
+
 pub(crate) fn sim(seed: u64) -> impl FnOnce(TransportLimits) -> SimRig {
     move |limits| {
         eprintln!("simulated with seed {seed}");
@@ -68,7 +77,7 @@ pub(crate) fn sim(seed: u64) -> impl FnOnce(TransportLimits) -> SimRig {
     }
 }
 
-/// Either real back end on loopback.
+/// A real back end.
 pub(crate) struct SocketRig {
     transport: BoxedTransport,
     address: SocketAddr,
@@ -81,8 +90,12 @@ impl SocketRig {
         Self::on(transport)
     }
 
-    fn on(mut transport: BoxedTransport) -> Self {
-        let address = transport.listen("127.0.0.1:0".parse().unwrap()).unwrap();
+    fn on(transport: BoxedTransport) -> Self {
+        Self::at(transport, "127.0.0.1:0".parse().unwrap())
+    }
+
+    pub(crate) fn at(mut transport: BoxedTransport, address: SocketAddr) -> Self {
+        let address = transport.listen(address).unwrap();
         assert_ne!(address.port(), 0);
         Self { transport, address }
     }
@@ -97,7 +110,7 @@ impl Rig for SocketRig {
     }
 
     fn connect(&mut self) -> Option<TcpStream> {
-        let client = TcpStream::connect_timeout(&self.address, Duration::from_secs(5)).ok()?;
+        let client = super::xdp::connect(&mut *self.transport, self.address)?;
         client.set_nonblocking(true).unwrap();
         client.set_nodelay(true).unwrap();
         Some(client)

@@ -29,6 +29,13 @@ pub(crate) struct TlsClient {
 
 /// TLS over each back end.
 pub(crate) fn over(kind: TransportKind) -> impl FnOnce(TransportLimits) -> TlsRig {
+    over_at(kind, "127.0.0.1:0".parse().unwrap())
+}
+
+pub(crate) fn over_at(
+    kind: TransportKind,
+    at: SocketAddr,
+) -> impl FnOnce(TransportLimits) -> TlsRig {
     move |limits| {
         let own = rcgen::generate_simple_self_signed(["venue".to_owned()]).unwrap();
         let folder = scratch("tls");
@@ -42,7 +49,7 @@ pub(crate) fn over(kind: TransportKind) -> impl FnOnce(TransportLimits) -> TlsRi
         let (inner, fallback) = net::open(kind, limits).unwrap();
         assert_eq!(fallback, None);
         let mut transport = TlsTransport::new(inner, limits, 0, certificates);
-        let address = transport.listen("127.0.0.1:0".parse().unwrap()).unwrap();
+        let address = transport.listen(at).unwrap();
         let mut roots = RootCertStore::empty();
         roots.add(own.cert.der().clone()).unwrap();
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
@@ -88,7 +95,7 @@ impl Rig for TlsRig {
     }
 
     fn connect(&mut self) -> Option<TlsClient> {
-        let socket = TcpStream::connect_timeout(&self.address, Duration::from_secs(5)).ok()?;
+        let socket = super::xdp::connect(&mut self.transport, self.address)?;
         socket.set_nonblocking(true).unwrap();
         socket.set_nodelay(true).unwrap();
         let name = ServerName::try_from("venue").unwrap();

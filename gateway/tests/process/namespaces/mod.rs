@@ -6,8 +6,10 @@
 //!
 //! Needs root, `ip` and `nft`.
 
+mod busy_poll;
 mod cluster;
 mod xdp;
+mod xdp_orders;
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::path::PathBuf;

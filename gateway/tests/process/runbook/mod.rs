@@ -1,6 +1,8 @@
 //! The procedures of docs/cluster.md, and the mistakes that it says are caught, on real processes.
 
 mod mistakes;
+mod pinning;
+mod preload;
 mod procedures;
 
 use serde_json::Value;
@@ -187,6 +189,14 @@ impl Rig {
 
     fn leader(&self) -> Option<&'static str> {
         self.hosts.keys().copied().find(|name| self.operate(name, "status")["ok"] == true)
+    }
+
+    /// Makes this host the leader, also if a loaded machine causes an election meanwhile.
+    fn hand_over(&self, name: &str) {
+        wait_until("the host leads", || {
+            self.operate(name, &format!("cluster hand-over {name}"));
+            self.operate(name, "status")["ok"] == true
+        });
     }
 
     /// The leader accepts another order, and has all earlier ones.

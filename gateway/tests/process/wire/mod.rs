@@ -14,6 +14,7 @@ mod resent_details;
 mod signed_logon;
 mod spread;
 mod statistics;
+mod timings;
 mod tls;
 mod traces;
 

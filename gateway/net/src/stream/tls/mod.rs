@@ -14,6 +14,7 @@ mod handshakes;
 mod session;
 
 use crate::BoxedTransport;
+use crate::stream::timestamps::TimestampSource;
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
 };
@@ -383,6 +384,24 @@ impl StreamTransport for TlsTransport {
 
     fn stats(&self) -> TransportStats {
         self.inner.stats()
+    }
+
+    fn enable_busy_poll(&mut self) -> io::Result<()> {
+        self.inner.enable_busy_poll()
+    }
+
+    fn busy_poll(&mut self) {
+        if self.events.is_empty() {
+            self.inner.busy_poll();
+        }
+    }
+
+    fn enable_timestamps(&mut self, source: TimestampSource) -> io::Result<()> {
+        self.inner.enable_timestamps(source)
+    }
+
+    fn take_arrival_ns(&mut self, conn: ConnId) -> Option<u64> {
+        self.inner.take_arrival_ns(conn)
     }
 
     fn writes_files(&self) -> bool {

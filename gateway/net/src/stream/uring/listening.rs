@@ -12,6 +12,7 @@ use io_uring::opcode;
 use io_uring::types::{CancelBuilder, Fd};
 use socket2::Socket;
 
+use crate::stream::busy_poll;
 use crate::stream::uring::{Io, Operation, UringTransport};
 use sys::tcp;
 use sys::threads::clock;
@@ -39,6 +40,9 @@ impl UringTransport {
     ) -> io::Result<SocketAddr> {
         tcp::listener_number(self.listeners.len())?;
         let (socket, bound) = tcp::listener(addr, shares_port)?;
+        if let Some(source) = self.timestamps {
+            source.enable(&socket)?;
+        }
         let socket = Some(socket);
         self.listeners.push(Listener { socket, accepting: 0, stopped: false, retry_at_ns: 0 });
         Ok(bound)
@@ -117,6 +121,7 @@ impl UringTransport {
             self.connections.stats.accept_errors += 1;
             return;
         };
+        self.has_napi_queue |= self.is_napi_registered && busy_poll::has_queue(&socket);
         let io = Io { socket: Some(socket), ..Io::default() };
         self.connections.exposure(number as u8, peer, io);
     }

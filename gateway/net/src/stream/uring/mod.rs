@@ -22,11 +22,12 @@ use std::os::fd::AsRawFd;
 use std::time::Duration;
 
 use io_uring::squeue::Entry;
-use io_uring::types::{Fd, SubmitArgs, Timespec};
+use io_uring::types::{Fd, Napi, SubmitArgs, Timespec};
 use io_uring::{IoUring, cqueue, opcode};
 use socket2::Socket;
 
 use crate::stream::connections::{CLOSED, Connections, Phase, READABLE, WRITABLE};
+use crate::stream::timestamps::TimestampSource;
 use crate::stream::transport::{
     Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
 };
@@ -45,8 +46,12 @@ mod listening;
 mod operation;
 mod provided;
 mod setup;
+mod timestamped;
 
 pub use setup::{ProbeError, probe};
+
+/// Longest stay in the kernel for busy polling. Any completion, or the doorbell, ends it earlier.
+const BUSY_POLL_US: u32 = 200;
 
 #[derive(Default)]
 struct Io {
@@ -61,6 +66,7 @@ struct Io {
     backlog: Backlog,
     /// `errno` of a failed send. Reported when receiving ends, after everything received before.
     send_error: Option<i32>,
+    arrival_ns: Option<u64>,
 }
 
 impl Io {
@@ -85,6 +91,10 @@ pub struct UringTransport {
     enabled: bool,
     /// Operations without their last completion.
     in_flight: usize,
+    timestamps: Option<TimestampSource>,
+    is_napi_registered: bool,
+    /// A connection has come from a receive queue that can be polled. Without one, a wait sleeps.
+    has_napi_queue: bool,
 }
 
 impl UringTransport {
@@ -121,6 +131,9 @@ impl UringTransport {
             awaits_watched: false,
             enabled: false,
             in_flight: 0,
+            timestamps: None,
+            is_napi_registered: false,
+            has_napi_queue: false,
         })
     }
 
@@ -264,7 +277,10 @@ impl UringTransport {
                 return;
             }
             // Without a length, a receive takes at most one buffer, which is the intended limit.
-            let receive = opcode::RecvMulti::new(fd, provided::GROUP).build();
+            let receive = match self.timestamps {
+                None => opcode::RecvMulti::new(fd, provided::GROUP).build(),
+                Some(_) => timestamped::receive(fd),
+            };
             self.connections.at(slot).io.receiving = self.start(slot, Operation::Receive, receive);
         }
     }
@@ -320,10 +336,16 @@ impl UringTransport {
         }
     }
 
-    fn on_receive(&mut self, slot: u16, result: i32, buffer: Option<u16>, more: bool) {
+    fn on_receive(&mut self, slot: u16, mut result: i32, buffer: Option<u16>, more: bool) {
         let conn = self.connections.at(slot);
         conn.io.receiving = more;
         if let Some(buffer) = buffer {
+            if let Some(source) = self.timestamps
+                && result > 0
+            {
+                conn.io.arrival_ns = timestamped::arrival_ns(source, self.provided.header(buffer));
+                result -= timestamped::HEADER_BYTES as i32;
+            }
             let bytes = usize::try_from(result).unwrap_or(0);
             let open = conn.phase == Phase::Open;
             if open && bytes > 0 {
@@ -485,6 +507,31 @@ impl StreamTransport for UringTransport {
 
     fn stats(&self) -> TransportStats {
         self.connections.stats
+    }
+
+    fn enable_busy_poll(&mut self) -> io::Result<()> {
+        let mut napi = Napi::new().set_busy_poll_timeout(BUSY_POLL_US).set_prefer_busy_poll(true);
+        self.ring.submitter().register_napi(&mut napi)?;
+        self.is_napi_registered = true;
+        Ok(())
+    }
+
+    fn busy_poll(&mut self) {
+        if self.has_napi_queue {
+            self.wait(Duration::from_micros(BUSY_POLL_US.into()));
+        }
+    }
+
+    fn enable_timestamps(&mut self, source: TimestampSource) -> io::Result<()> {
+        assert!(self.listeners.is_empty(), "receives without a header may be in flight");
+        self.timestamps = Some(source);
+        self.provided.header_bytes = timestamped::HEADER_BYTES;
+        Ok(())
+    }
+
+    fn take_arrival_ns(&mut self, conn: ConnId) -> Option<u64> {
+        let slot = self.connections.find(conn)?;
+        self.connections.at(slot).io.arrival_ns.take()
     }
 
     fn writes_files(&self) -> bool {

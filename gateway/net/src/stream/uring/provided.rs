@@ -77,6 +77,8 @@ pub(super) struct Provided {
     /// Offered to the kernel, or just filled by it.
     offered: u16,
     offered_max: u16,
+    /// What the kernel writes before the received bytes in each buffer.
+    pub(super) header_bytes: usize,
 }
 
 impl Provided {
@@ -94,6 +96,7 @@ impl Provided {
             spare: (0..buffers).rev().collect(),
             offered: 0,
             offered_max: offered,
+            header_bytes: 0,
         };
         let address = provided.ring.start.as_ptr() as u64;
         // WHY: the kernel offers no safe way to share memory.
@@ -104,8 +107,17 @@ impl Provided {
         Ok(provided)
     }
 
-    /// The first `bytes` of `buffer`, as written by the kernel.
+    /// The first received `bytes` of `buffer`.
     pub(super) fn bytes(&self, buffer: u16, bytes: usize) -> &[u8] {
+        &self.prefix(buffer, self.header_bytes + bytes)[self.header_bytes..]
+    }
+
+    pub(super) fn header(&self, buffer: u16) -> &[u8] {
+        self.prefix(buffer, self.header_bytes)
+    }
+
+    /// The first `bytes` of `buffer`, as written by the kernel.
+    fn prefix(&self, buffer: u16, bytes: usize) -> &[u8] {
         assert!(usize::from(buffer) < self.filled.len() && bytes <= BUFFER_BYTES);
         // WHY: the kernel wrote here; a slice over the whole mapping would alias what it still
         // writes to other buffers.

@@ -35,6 +35,7 @@ pub(in crate::server) fn start(
             {
                 shared.has_lost_lead.store(true, Ordering::Release);
                 shut_down_ports(ports);
+                net::stream::xdp::disconnect_all();
                 is_fenced = true;
             }
         }

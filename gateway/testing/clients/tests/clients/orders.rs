@@ -12,6 +12,7 @@ use crate::wireshark;
 use client::{Client, Dictionary, Fix, History};
 use server::{Server, Way};
 use std::collections::{HashMap, HashSet};
+use testkit::Veth;
 
 /// Resting orders of each client when the venue is killed.
 const RESTING: usize = 150;
@@ -40,6 +41,36 @@ fn mio_fused() {
 #[test]
 fn mio_split() {
     the_whole_story("mio", "split", "process", ["CLIENT7", "CLIENT8"]);
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn xdp_with_lost_frames() {
+    let Some(veth) = Veth::new() else { return };
+    veth.lose_segments(97);
+    let mut server = Server::start_with_xdp(veth);
+    let kernel_segments = |server: &Server| server.veth.as_ref().unwrap().kernel_segments();
+    let [mut a, mut b] = [1, 2].map(|n| {
+        let (name, directory) = (format!("CLIENT{n}"), &server.directory);
+        let mut client = Client::new(&name, Dictionary::Venues, directory, server.port);
+        client.comp_id = format!("XDP{n}");
+        client.example = client.example.replace("127.0.0.1", Veth::SERVER).leak();
+        client.log_on();
+        client
+    });
+    they_trade(&mut a, &mut b);
+    cancels_and_replaces_do_what_they_say(&mut a, &mut b);
+    what_was_missed_comes_again_when_asked_for(&mut a, &mut b);
+    assert_eq!(kernel_segments(&server), 0);
+    // While the venue is down, the kernel refuses its clients.
+    a_killed_venue_comes_back_with_every_acknowledged_order(&mut server, &a, &b);
+    let while_down = kernel_segments(&server);
+    a.order("last", "buy 1 ACME @ 1");
+    await_acknowledged(&a, ["last".to_owned()].into_iter());
+    assert_eq!(kernel_segments(&server), while_down);
+    assert!(server.veth.as_ref().unwrap().lost_segments().iter().all(|lost| *lost > 1));
+    a_venue_that_stops_says_goodbye(&mut server, &a, &b);
+    [&a, &b].into_iter().for_each(nobody_had_anything_to_object);
 }
 
 /// QuickFIX identifies sessions by their CompIDs within a process, so each run has its own two.

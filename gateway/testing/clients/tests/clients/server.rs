@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 use std::process::Command;
-use testkit::{Venue, free_port, program};
+use testkit::{Venue, Veth, free_port, program};
 
 /// Settings of a venue.
 #[derive(Clone, Copy, Debug)]
@@ -19,6 +19,8 @@ pub struct Server {
     pub port: u16,
     /// Port of market data.
     pub market_data_port: u16,
+    /// Between venue and clients; `None`: they use loopback.
+    pub veth: Option<Veth>,
 }
 
 impl Server {
@@ -32,7 +34,21 @@ impl Server {
             with_ports(&config, [port, market_data_port])
         });
         venue.launch();
-        Self { directory: venue.directory().to_owned(), venue, port, market_data_port }
+        Self { directory: venue.directory().to_owned(), venue, port, market_data_port, veth: None }
+    }
+
+    /// Starts it with `--transport xdp`, and with the sessions CLIENTn renamed to XDPn.
+    pub fn start_with_xdp(veth: Veth) -> Self {
+        let [port, market_data_port] = [9001, 9003];
+        let arguments = ["--transport", "xdp", "--durability", "process"];
+        let mut venue = Venue::new("quickfix", &arguments, |config| {
+            with_ports(&config, [port, market_data_port])
+                .replace("127.0.0.1:", &format!("{}:", Veth::SERVER))
+                .replace("comp_id = \"CLIENT", "comp_id = \"XDP")
+        });
+        veth.on_server(|| venue.launch());
+        let directory = venue.directory().to_owned();
+        Self { directory, venue, port, market_data_port, veth: Some(veth) }
     }
 
     pub fn venue(&self) -> &Venue {
@@ -45,7 +61,10 @@ impl Server {
 
     /// Starts it again with the same data and ports.
     pub fn restart(&mut self) {
-        self.venue.launch();
+        match &self.veth {
+            Some(veth) => veth.on_server(|| self.venue.launch()),
+            None => self.venue.launch(),
+        }
     }
 
     /// Sends SIGTERM.

@@ -1,0 +1,92 @@
+//! Unicast datagrams by AF_XDP, beside a socket that sends what this cannot.
+//!
+//! Next hops come from the kernel (`next_hops.rs`), which maintains only those that it uses itself.
+//! So one packet per second and destination is left to the socket. Allocates and reads files: not
+//! for a hot thread.
+
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
+use std::time::{Duration, Instant};
+
+use crate::multicast::af_xdp::{XdpRefused, XdpSender};
+use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
+use crate::multicast::frame::Headers;
+use crate::multicast::interfaces::Interface;
+use crate::multicast::next_hops::NextHops;
+
+const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+const TTL: u8 = 64;
+
+/// The sender; see the top of this file.
+pub struct XdpUnicast {
+    sender: XdpSender,
+    interface: Interface,
+    source: SocketAddrV4,
+    next_hops: NextHops,
+    refreshed: Instant,
+    /// The destinations since the last refresh; `None`: the next hop is unknown.
+    headers: HashMap<SocketAddrV4, Option<Headers>>,
+}
+
+impl XdpUnicast {
+    /// Sends from `source` on `queue` of the interface with the address `interface`.
+    ///
+    /// # Errors
+    /// See [`XdpRefused`].
+    pub fn open(
+        interface: Ipv4Addr,
+        queue: u32,
+        source: SocketAddrV4,
+        packet_bytes_max: usize,
+    ) -> Result<Self, XdpRefused> {
+        let route = DatagramRoute { groups: Vec::new(), interface, ttl: TTL, packet_bytes_max };
+        let sender = XdpSender::open(&route, queue)?;
+        let interface = Interface::with(interface)?;
+        let next_hops = NextHops::read(&interface.name)
+            .map_err(|error| XdpRefused::Kernel { what: "routes", error: error.to_string() })?;
+        let (refreshed, headers) = (Instant::now(), HashMap::new());
+        Ok(Self { sender, interface, source, next_hops, refreshed, headers })
+    }
+
+    /// Queues a packet for the next [`Self::flush`]. `false`: the socket must send it.
+    pub fn send(&mut self, packet: &[u8], to: SocketAddr) -> bool {
+        let SocketAddr::V4(to) = to else { return false };
+        if self.refreshed.elapsed() >= REFRESH_INTERVAL {
+            self.refresh();
+        }
+        match self.headers.entry(to) {
+            Entry::Occupied(known) => {
+                let Some(headers) = known.get() else { return false };
+                self.sender.send_with(headers, packet);
+                true
+            }
+            Entry::Vacant(first) => {
+                let from = (self.interface.mac, self.source);
+                let headers = |next_hop| Headers::between(from, (next_hop, to), TTL);
+                first.insert(self.next_hops.to(*to.ip()).map(headers));
+                false
+            }
+        }
+    }
+
+    fn refresh(&mut self) {
+        self.flush(); // The socket's packets must not overtake queued ones.
+        self.next_hops = NextHops::read(&self.interface.name).unwrap_or_else(|error| {
+            tracing::warn!("cannot read the routes ({error}): unicast uses a socket for a second");
+            NextHops::default()
+        });
+        self.headers.clear();
+        self.refreshed = Instant::now();
+    }
+
+    /// Sends the queued packets.
+    pub fn flush(&mut self) {
+        self.sender.flush();
+    }
+
+    /// Number of queued packets that were not sent.
+    pub fn dropped(&self) -> u64 {
+        self.sender.dropped()
+    }
+}

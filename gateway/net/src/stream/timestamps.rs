@@ -1,0 +1,81 @@
+//! Receive timestamps of TCP sockets. Source: Linux, Documentation/networking/timestamping.rst.
+
+use crate::socket_option;
+use std::io;
+use std::os::fd::{AsFd, AsRawFd};
+
+/// The control message: a header, then the software, an unused and the hardware time.
+pub(super) const CONTROL_BYTES: usize = 64;
+const _: () = assert!(size_of::<libc::cmsghdr>() == 16 && size_of::<libc::timespec>() == 16);
+const NS_PER_S: i64 = 1_000_000_000;
+
+/// Who records when a packet arrives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TimestampSource {
+    /// The kernel, when it takes the packet from the driver.
+    Software,
+    /// The network card, whose clock must be synchronised with the host's.
+    Hardware,
+}
+
+impl TimestampSource {
+    /// Requests timestamps. Accepted sockets inherit this from their listener.
+    pub(super) fn enable(self, socket: impl AsFd) -> io::Result<()> {
+        let mut flags = libc::SOF_TIMESTAMPING_RX_SOFTWARE | libc::SOF_TIMESTAMPING_SOFTWARE;
+        if self == Self::Hardware {
+            flags |= libc::SOF_TIMESTAMPING_RX_HARDWARE | libc::SOF_TIMESTAMPING_RAW_HARDWARE;
+        }
+        socket_option::set(socket, libc::SOL_SOCKET, libc::SO_TIMESTAMPING, flags.cast_signed())
+    }
+
+    /// Reads into `buffer`. Returns the number of bytes, and when the last of them arrived.
+    pub(super) fn read(
+        self,
+        socket: impl AsFd,
+        buffer: &mut [u8],
+    ) -> io::Result<(usize, Option<u64>)> {
+        #[repr(align(8))]
+        struct Control([u8; CONTROL_BYTES]);
+        let mut control = Control([0; CONTROL_BYTES]);
+        let mut data = libc::iovec { iov_base: buffer.as_mut_ptr().cast(), iov_len: buffer.len() };
+        let mut header = message_header();
+        (header.msg_iov, header.msg_iovlen) = (&raw mut data, 1);
+        header.msg_control = control.0.as_mut_ptr().cast();
+        // WHY: the standard library reads no control messages.
+        // SAFETY: `header` points to `buffer` and `control` with their lengths.
+        let bytes = unsafe { libc::recvmsg(socket.as_fd().as_raw_fd(), &raw mut header, 0) };
+        let bytes = usize::try_from(bytes).map_err(|_| io::Error::last_os_error())?;
+        Ok((bytes, self.parse(&control.0)))
+    }
+
+    /// The arrival time in a control message, UTC. `None`: it has none from this source.
+    pub fn parse(self, control: &[u8]) -> Option<u64> {
+        let int = |at: usize| Some(i32::from_ne_bytes(*control.get(at..)?.first_chunk()?));
+        let long = |at: usize| Some(i64::from_ne_bytes(*control.get(at..)?.first_chunk()?));
+        let time = |at: usize| {
+            long(at)?.checked_mul(NS_PER_S)?.checked_add(long(at + 8)?).filter(|ns| *ns > 0)
+        };
+        if (int(8)?, int(12)?) != (libc::SOL_SOCKET, libc::SCM_TIMESTAMPING) {
+            return None;
+        }
+        let ns = match (self, time(16)) {
+            (Self::Software, software) => software?,
+            (Self::Hardware, None) => time(48)?,
+            // With PTP the card keeps TAI, which is whole seconds ahead of UTC.
+            (Self::Hardware, Some(software)) => {
+                let ahead = (time(48)? - software).checked_add(NS_PER_S / 2)?;
+                software.checked_add(ahead.rem_euclid(NS_PER_S) - NS_PER_S / 2)?
+            }
+        };
+        u64::try_from(ns).ok()
+    }
+}
+
+/// A header without buffers that asks for the control message.
+pub(super) const fn message_header() -> libc::msghdr {
+    // WHY: some C libraries have private padding fields.
+    // SAFETY: integers and raw pointers are valid as zeros.
+    let mut header: libc::msghdr = unsafe { std::mem::zeroed() };
+    header.msg_controllen = CONTROL_BYTES as _;
+    header
+}

@@ -1,0 +1,119 @@
+//! Resets a transport's connections from any thread, also while its own thread is stuck.
+//!
+//! The kernel does not know these connections, so it cannot close them when a leader steps down.
+//! The stack therefore publishes their addresses and sequence numbers in atomics. Fencing sends
+//! resets through a raw socket and detaches the XDP program; then the kernel refuses every segment.
+
+use std::io;
+use std::net::{Ipv4Addr, SocketAddrV4};
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicI32, AtomicU64};
+use std::sync::{Arc, Mutex, Once, PoisonError, Weak};
+use std::time::Duration;
+
+use smoltcp::wire::{TCP_HEADER_LEN, TcpPacket, TcpSeqNumber};
+use socket2::{Domain, Protocol, Socket, Type};
+
+use super::device::FlowKey;
+use super::program::Attachment;
+
+/// Longest wait for room in the raw socket, for each reset.
+const SEND_TIMEOUT: Duration = Duration::from_millis(1);
+
+static FENCES: Mutex<Vec<Weak<Fence>>> = Mutex::new(Vec::new());
+
+/// Resets the connections of every XDP transport in this process, and refuses new ones for good.
+pub fn disconnect_all() {
+    let fences = FENCES.lock().unwrap_or_else(PoisonError::into_inner);
+    fences.iter().filter_map(Weak::upgrade).for_each(|fence| fence.disconnect());
+}
+
+/// What a reset of one connection needs. Stale values only yield a reset that the peer ignores.
+#[derive(Default)]
+pub(super) struct FlowRecord {
+    /// Peer address, peer port and local port; 0: no connection.
+    key: AtomicU64,
+    sent: AtomicI32,
+    acknowledged: AtomicI32,
+}
+
+impl FlowRecord {
+    pub(super) fn set_key(&self, key: Option<FlowKey>) {
+        let pack = |FlowKey { peer, port }| {
+            u64::from(peer.ip().to_bits()) << 32 | u64::from(peer.port()) << 16 | u64::from(port)
+        };
+        self.key.store(key.map_or(0, pack), Relaxed);
+    }
+
+    fn key(&self) -> Option<FlowKey> {
+        let key = self.key.load(Relaxed);
+        let peer = SocketAddrV4::new(Ipv4Addr::from_bits((key >> 32) as u32), (key >> 16) as u16);
+        (key != 0).then_some(FlowKey { peer, port: key as u16 })
+    }
+
+    pub(super) fn on_sent(&self, next: TcpSeqNumber) {
+        self.sent.store(next.0, Relaxed);
+    }
+
+    pub(super) fn on_acknowledged(&self, next: TcpSeqNumber) {
+        self.acknowledged.store(next.0, Relaxed);
+    }
+}
+
+/// The part of a stack that other threads can reach.
+pub(super) struct Fence {
+    pub(super) address: Ipv4Addr,
+    pub(super) attachment: Attachment,
+    pub(super) records: Box<[FlowRecord]>,
+    disconnected: Once,
+}
+
+impl Fence {
+    pub(super) fn register(address: Ipv4Addr, attachment: Attachment, flows: usize) -> Arc<Self> {
+        let records = (0..flows).map(|_| FlowRecord::default()).collect();
+        let fence = Arc::new(Self { address, attachment, records, disconnected: Once::new() });
+        let mut fences = FENCES.lock().unwrap_or_else(PoisonError::into_inner);
+        fences.retain(|fence| fence.strong_count() > 0);
+        fences.push(Arc::downgrade(&fence));
+        fence
+    }
+
+    pub(super) fn disconnect(&self) {
+        self.disconnected.call_once(|| {
+            // Before, because detaching takes some links down for a moment; and after, for clients
+            // that have reconnected in between.
+            let results = [self.reset_all(), self.attachment.detach(), self.reset_all()];
+            if let Some(error) = results.into_iter().find_map(Result::err) {
+                tracing::warn!("cannot reset all AF_XDP connections ({error}): some will time out");
+            }
+        });
+    }
+
+    fn reset_all(&self) -> io::Result<()> {
+        let socket = Socket::new(Domain::IPV4, Type::RAW, Some(Protocol::TCP))?;
+        socket.bind(&SocketAddrV4::new(self.address, 0).into())?;
+        socket.set_write_timeout(Some(SEND_TIMEOUT))?;
+        let mut result = Ok(());
+        for record in &self.records {
+            let Some(key) = record.key() else { continue };
+            // A peer accepts only the number that it expects next. If that is between these two,
+            // it sends a challenge ACK (RFC 5961), which the kernel answers with the exact reset.
+            for next in [&record.sent, &record.acknowledged] {
+                let reset = self.reset(key, TcpSeqNumber(next.load(Relaxed)));
+                result = result.and(socket.send_to(&reset, &key.peer.into()).map(drop));
+            }
+        }
+        result
+    }
+
+    fn reset(&self, key: FlowKey, next: TcpSeqNumber) -> [u8; TCP_HEADER_LEN] {
+        let mut segment = TcpPacket::new_unchecked([0; TCP_HEADER_LEN]);
+        segment.set_src_port(key.port);
+        segment.set_dst_port(key.peer.port());
+        segment.set_seq_number(next);
+        segment.set_header_len(TCP_HEADER_LEN as u8);
+        segment.set_rst(true);
+        segment.fill_checksum(&self.address.into(), &(*key.peer.ip()).into());
+        segment.into_inner()
+    }
+}

@@ -1,0 +1,221 @@
+//! Transport that bypasses the kernel's TCP: smoltcp over AF_XDP. Setup and limits: docs/xdp.md.
+//!
+//! ```text
+//! interface ─► program.rs ─► queue.rs ◄─► device.rs ◄─► stack.rs ◄─► streams.rs ◄─► caller
+//!                  └─► kernel: all other traffic        flows.rs
+//! ```
+//! The first listener selects the interface, so a cluster node does not touch it until it leads.
+//! TCP advances only while the caller polls; `fence.rs` disconnects clients if it does not.
+//! Contract: `stream/transport.rs`.
+
+mod device;
+mod error;
+mod fence;
+mod flows;
+mod program;
+mod queue;
+mod stack;
+mod streams;
+
+use std::io;
+use std::net::{SocketAddr, SocketAddrV4};
+use std::os::fd::AsRawFd;
+use std::time::{Duration, Instant};
+
+use socket2::{Domain, Socket, Type};
+use sys::threads::doorbell::{Doorbell, Sleeper};
+use sys::threads::{clock, poll};
+
+use crate::multicast::interfaces::Interface;
+use crate::stream::transport::{
+    Close, ConnId, NetEvent, StreamTransport, TransportLimits, TransportStats,
+};
+use error::{explain, unusable_address};
+pub use fence::disconnect_all;
+use queue::Queue;
+use stack::Stack;
+use streams::Streams;
+
+/// How long dropping the transport waits for acknowledgements: enough for one retransmission.
+const DRAIN_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// The transport; see the top of this file.
+pub struct XdpTransport {
+    /// `None` before the first listener.
+    stack: Option<Stack>,
+    streams: Streams,
+    /// Kernel sockets that keep other programs off the ports. They do not listen.
+    reservations: Vec<Socket>,
+    sleeper: Sleeper,
+    /// What a wait polls; kept for its capacity.
+    descriptors: Vec<libc::pollfd>,
+}
+
+impl XdpTransport {
+    /// Checks that this process may use XDP. Does not listen yet.
+    ///
+    /// # Errors
+    /// A capability or kernel feature is missing; the message names the remedy.
+    pub fn new(limits: TransportLimits) -> io::Result<Self> {
+        Stack::probe()?;
+        Ok(Self {
+            stack: None,
+            streams: Streams::new(limits),
+            reservations: Vec::new(),
+            sleeper: Sleeper::new()?,
+            descriptors: Vec::new(),
+        })
+    }
+
+    fn receive(&mut self, now_ns: u64) {
+        let Some(stack) = &mut self.stack else { return };
+        stack.receive(now_ns, |slot| self.streams.touch(slot));
+        self.streams.expire(now_ns);
+        streams::accept(&mut self.streams, &mut stack.tcp, now_ns);
+    }
+
+    fn send(&mut self, now_ns: u64) {
+        let Some(stack) = &mut self.stack else { return };
+        streams::settle(&mut self.streams, &mut stack.tcp.flows, now_ns);
+        self.streams.stats.enters += stack.send(now_ns);
+    }
+
+    /// Blocks until a frame, the doorbell, a watched descriptor or the timeout.
+    fn sleep(&mut self, timeout: Duration) {
+        let bell = self.sleeper.fd();
+        let own = [bell].into_iter().chain(self.sleeper.watched()).map(|fd| fd.as_raw_fd());
+        let queues = self.stack.iter().flat_map(|stack| &stack.queues).map(Queue::descriptor);
+        let readable = |fd| libc::pollfd { fd, events: libc::POLLIN, revents: 0 };
+        self.descriptors.clear();
+        self.descriptors.extend(own.chain(queues).map(readable));
+        self.streams.stats.enters += 1;
+        // An interrupted sleep counts as a short one.
+        let _ = poll::wait(&mut self.descriptors, Some(timeout));
+        if self.descriptors[0].revents & libc::POLLIN != 0 {
+            let _ = rustix::io::read(bell, &mut [0; 8]); // Cannot fail while it is readable.
+        }
+    }
+}
+
+/// Binds a kernel socket to `address`, and returns it with its port.
+fn reserve_port(address: SocketAddrV4) -> io::Result<(Socket, u16)> {
+    let socket = Socket::new(Domain::IPV4, Type::STREAM, None)?;
+    // Ignore connections in TIME_WAIT, but share the port with no later socket.
+    socket.set_reuse_address(true)?;
+    socket.bind(&address.into())?;
+    socket.set_reuse_address(false)?;
+    let bound = socket.local_addr()?.as_socket().ok_or(io::ErrorKind::InvalidInput)?;
+    Ok((socket, bound.port()))
+}
+
+impl StreamTransport for XdpTransport {
+    fn name(&self) -> &'static str {
+        "xdp"
+    }
+
+    fn listen(&mut self, addr: SocketAddr) -> io::Result<SocketAddr> {
+        sys::tcp::listener_number(self.reservations.len())?;
+        let SocketAddr::V4(mut address) = addr else {
+            return Err(unusable_address("IPv6 is not supported"));
+        };
+        let interface = Interface::with(*address.ip()).map_err(unusable_address)?;
+        let (reservation, port) =
+            reserve_port(address).map_err(|error| explain("reserve the port", &error))?;
+        address.set_port(port);
+        match &mut self.stack {
+            Some(stack) => stack.listen(address)?,
+            None => {
+                let stack = Stack::open(&interface, address, self.streams.len())?;
+                self.descriptors.reserve(stack.queues.len() + 2);
+                self.stack = Some(stack);
+            }
+        }
+        self.reservations.push(reservation);
+        Ok(address.into())
+    }
+
+    fn poll(&mut self, events: &mut Vec<NetEvent>) -> usize {
+        events.clear();
+        let now_ns = clock::monotonic_ns();
+        self.receive(now_ns);
+        self.send(now_ns);
+        self.streams.take_events(events)
+    }
+
+    fn received(&self, conn: ConnId) -> &[u8] {
+        self.streams.received(conn)
+    }
+
+    fn consume(&mut self, conn: ConnId, bytes: usize) {
+        self.streams.consume(conn, bytes);
+    }
+
+    fn reserve(&mut self, conn: ConnId, bytes: usize) -> Option<&mut [u8]> {
+        self.streams.reserve(conn, bytes)
+    }
+
+    fn commit(&mut self, conn: ConnId, bytes: usize) {
+        self.streams.commit(conn, bytes);
+    }
+
+    fn flush(&mut self) {
+        if self.streams.touched() > 0 {
+            self.send(clock::monotonic_ns());
+        }
+    }
+
+    fn queued_bytes(&self, conn: ConnId) -> usize {
+        self.streams.queued_bytes(conn)
+    }
+
+    fn close(&mut self, conn: ConnId, how: Close) {
+        self.streams.close(conn, how, clock::monotonic_ns());
+    }
+
+    fn stop_listening(&mut self) {
+        if let Some(stack) = &mut self.stack {
+            stack.tcp.is_listening = false;
+        }
+    }
+
+    fn wait(&mut self, timeout: Duration) {
+        let now_ns = clock::monotonic_ns();
+        self.receive(now_ns);
+        self.send(now_ns);
+        let mut until_ns = self.streams.expire(now_ns).unwrap_or(u64::MAX);
+        if let Some(stack) = &self.stack {
+            if !stack.tcp.flows.accept_queue.is_empty() && !self.streams.lets_wait() {
+                return;
+            }
+            until_ns = until_ns.min(stack.next_timer_ns(now_ns));
+        }
+        if !self.streams.has_events() && self.sleeper.announce() {
+            self.sleep(timeout.min(Duration::from_nanos(until_ns.saturating_sub(now_ns))));
+            self.sleeper.cancel();
+        }
+    }
+
+    fn doorbell(&self) -> Doorbell {
+        self.sleeper.doorbell()
+    }
+
+    fn stats(&self) -> TransportStats {
+        let accept_errors = self.stack.as_ref().map_or(0, |stack| stack.tcp.accept_errors);
+        TransportStats { accept_errors, ..self.streams.stats }
+    }
+}
+
+impl Drop for XdpTransport {
+    /// Delivers the last bytes and ends the connections, as the kernel does for closed sockets.
+    fn drop(&mut self) {
+        self.stop_listening();
+        self.flush();
+        let started = Instant::now();
+        while let Some(stack) = &mut self.stack {
+            if !stack.tcp.flows.has_unacknowledged_bytes() || started.elapsed() > DRAIN_TIMEOUT {
+                return stack.tcp.fence.disconnect();
+            }
+            self.wait(Duration::from_millis(1));
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! The XDP program: redirects TCP segments for the listeners to the AF_XDP socket of their queue,
+//! and passes every other frame to the kernel.
+//!
+//! It is assembled here, so the build needs no BPF compiler. A BPF link attaches it, so the kernel
+//! removes it when the process exits. Sources: bpf(2), `linux/bpf.h`.
+
+use std::io;
+use std::net::Ipv4Addr;
+use std::os::fd::{AsRawFd, FromRawFd, OwnedFd, RawFd};
+
+// Commands of bpf(2), and their arguments.
+const MAP_CREATE: i32 = 0;
+const MAP_UPDATE_ELEM: i32 = 2;
+const PROG_LOAD: i32 = 5;
+const LINK_CREATE: i32 = 28;
+const LINK_UPDATE: i32 = 29;
+const LINK_DETACH: i32 = 34;
+const MAP_TYPE_XSKMAP: u32 = 17;
+const PROG_TYPE_XDP: u32 = 6;
+const ATTACH_XDP: u32 = 37;
+
+// Opcodes, and their operands.
+const LOAD_8: u8 = 0x71;
+const LOAD_16: u8 = 0x69;
+const LOAD_32: u8 = 0x61;
+const LOAD_WIDE_CONSTANT: u8 = 0x18;
+const MOVE: u8 = 0xB7;
+const MOVE_REGISTER: u8 = 0xBF;
+const ADD: u8 = 0x07;
+const IF_ABOVE_REGISTER: u8 = 0x2D;
+const IF_EQUAL: u8 = 0x16;
+const IF_NOT_EQUAL: u8 = 0x56;
+const IF_ANY_BIT: u8 = 0x46;
+const CALL: u8 = 0x85;
+const EXIT: u8 = 0x95;
+const PSEUDO_MAP_FD: u8 = 1;
+const REDIRECT_MAP: i32 = 51;
+const XDP_PASS: i32 = 2;
+
+// The order of registers in an instruction, and of the halves of a pointer.
+const _: () = assert!(cfg!(target_endian = "little"));
+
+/// The AF_XDP socket of each queue.
+pub(super) struct SocketMap(OwnedFd);
+
+impl SocketMap {
+    pub(super) fn new(queues: u32) -> io::Result<Self> {
+        // WHY: libc has no wrapper of bpf(2).
+        // SAFETY: the attributes have no pointers, and the command returns a descriptor.
+        unsafe { create(MAP_CREATE, &[[MAP_TYPE_XSKMAP, 4], [4, queues]]) }.map(Self)
+    }
+
+    pub(super) fn insert(&self, queue: u32, socket: RawFd) -> io::Result<()> {
+        let attributes = [[number(&self.0), 0], pointer(&queue), pointer(&socket)];
+        // WHY: as above.
+        // SAFETY: key and value have the four bytes that the map was created with.
+        unsafe { bpf(MAP_UPDATE_ELEM, &attributes) }.map(drop)
+    }
+}
+
+/// A program that the kernel has verified.
+pub(super) struct Program(OwnedFd);
+
+impl Program {
+    pub(super) fn load(map: &SocketMap, address: Ipv4Addr, ports: &[u16]) -> io::Result<Self> {
+        let code = assemble(map.0.as_raw_fd(), address, ports);
+        let kind = [PROG_TYPE_XDP, code.len() as u32];
+        let attributes = [kind, pointer(code.as_ptr()), pointer(c"Apache-2.0 OR MIT".as_ptr())];
+        // WHY: as above.
+        // SAFETY: the code and the licence outlive the call, which returns a descriptor.
+        unsafe { create(PROG_LOAD, &attributes) }.map(Self)
+    }
+
+    /// Attaches in driver mode, or in generic mode if the driver has no XDP support.
+    pub(super) fn attach(&self, interface: u32) -> io::Result<Attachment> {
+        let attributes = [[number(&self.0), interface], [ATTACH_XDP, 0]];
+        // WHY: as above.
+        // SAFETY: the attributes have no pointers, and the command returns a descriptor.
+        unsafe { create(LINK_CREATE, &attributes) }.map(Attachment)
+    }
+}
+
+/// Keeps a program on an interface.
+pub(super) struct Attachment(OwnedFd);
+
+impl Attachment {
+    /// Replaces the program atomically.
+    pub(super) fn replace(&self, program: &Program) -> io::Result<()> {
+        // WHY: as above.
+        // SAFETY: the attributes have no pointers.
+        unsafe { bpf(LINK_UPDATE, &[[number(&self.0), number(&program.0)]]) }.map(drop)
+    }
+
+    /// Returns all traffic to the kernel.
+    pub(super) fn detach(&self) -> io::Result<()> {
+        // WHY: as above.
+        // SAFETY: the attributes have no pointers.
+        unsafe { bpf(LINK_DETACH, &[[number(&self.0), 0]]) }.map(drop)
+    }
+}
+
+/// `struct bpf_insn`
+#[repr(C)]
+struct Instruction {
+    opcode: u8,
+    registers: u8,
+    offset: i16,
+    constant: i32,
+}
+
+fn op(opcode: u8, destination: u8, source: u8, offset: i16, constant: i32) -> Instruction {
+    Instruction { opcode, registers: source << 4 | destination, offset, constant }
+}
+
+fn assemble(map: RawFd, address: Ipv4Addr, ports: &[u16]) -> Vec<Instruction> {
+    let on_wire = |value: u16| i32::from(value.to_be());
+    let mut code = vec![
+        op(MOVE, 0, 0, 0, XDP_PASS),
+        op(LOAD_32, 2, 1, 0, 0), // xdp_md.data
+        op(LOAD_32, 3, 1, 4, 0), // xdp_md.data_end
+        op(MOVE_REGISTER, 4, 2, 0, 0),
+        op(ADD, 4, 0, 0, 38), // The end of the destination port.
+        op(IF_ABOVE_REGISTER, 4, 3, 0, 0),
+    ];
+    let for_kernel = [
+        (LOAD_16, 12, IF_NOT_EQUAL, on_wire(0x0800)), // Not IPv4.
+        (LOAD_8, 14, IF_NOT_EQUAL, 0x45),             // IP options.
+        (LOAD_16, 20, IF_ANY_BIT, on_wire(0x3FFF)),   // A fragment.
+        (LOAD_8, 23, IF_NOT_EQUAL, libc::IPPROTO_TCP),
+        (LOAD_32, 30, IF_NOT_EQUAL, i32::from_ne_bytes(address.octets())),
+    ];
+    for (load, offset, condition, value) in for_kernel {
+        code.extend([op(load, 4, 2, offset, 0), op(condition, 4, 0, 0, value)]);
+    }
+    code.push(op(LOAD_16, 4, 2, 36, 0));
+    code.extend(ports.iter().map(|port| op(IF_EQUAL, 4, 0, 0, on_wire(*port))));
+    // A matching port jumps over the first exit; all other jumps lead to it.
+    for (instruction, to_exit) in code.iter_mut().rev().zip(0..) {
+        match instruction.opcode {
+            IF_EQUAL => instruction.offset = to_exit + 1,
+            IF_ABOVE_REGISTER | IF_NOT_EQUAL | IF_ANY_BIT => instruction.offset = to_exit,
+            _ => {}
+        }
+    }
+    code.extend([
+        op(EXIT, 0, 0, 0, 0),
+        op(LOAD_32, 2, 1, 16, 0), // xdp_md.rx_queue_index
+        op(LOAD_WIDE_CONSTANT, 1, PSEUDO_MAP_FD, 0, map),
+        op(0, 0, 0, 0, 0),
+        op(MOVE, 3, 0, 0, XDP_PASS), // For a queue without a socket.
+        op(CALL, 0, 0, 0, REDIRECT_MAP),
+        op(EXIT, 0, 0, 0, 0),
+    ]);
+    code
+}
+
+fn number(descriptor: &OwnedFd) -> u32 {
+    descriptor.as_raw_fd() as u32
+}
+
+fn pointer<T>(to: *const T) -> [u32; 2] {
+    let address = to.expose_provenance() as u64;
+    [address as u32, (address >> 32) as u32]
+}
+
+/// Calls bpf(2) with the first fields of `union bpf_attr`; the kernel takes the rest as zero.
+///
+/// # Safety
+/// Pointers among the attributes must be valid for the command.
+unsafe fn bpf(command: i32, attributes: &[[u32; 2]]) -> io::Result<RawFd> {
+    let bytes = size_of_val(attributes);
+    // WHY: as above.
+    // SAFETY: the commands of this file only read the attributes, and at most `bytes` of them.
+    match unsafe { libc::syscall(libc::SYS_bpf, command, attributes.as_ptr(), bytes) } {
+        -1 => Err(io::Error::last_os_error()),
+        result => Ok(result as RawFd),
+    }
+}
+
+/// # Safety
+/// As for [`bpf`], and the command must return a new descriptor.
+unsafe fn create(command: i32, attributes: &[[u32; 2]]) -> io::Result<OwnedFd> {
+    // WHY: the descriptor must be closed with its owner.
+    // SAFETY: guaranteed by the caller.
+    unsafe { Ok(OwnedFd::from_raw_fd(bpf(command, attributes)?)) }
+}

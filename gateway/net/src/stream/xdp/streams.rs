@@ -1,0 +1,113 @@
+//! Connects the stack's flows to the transport's connections: accepts, copies bytes, raises events
+//! and closes. It sends no frames; `stack.rs` does that for the flows that are scheduled here.
+
+use smoltcp::socket::tcp::{RecvError, Socket};
+
+use super::flows::{FlowId, Flows, Stage};
+use super::stack::Tcp;
+use crate::stream::connections::{CLOSED, Connections, Phase, READABLE, WRITABLE};
+use crate::stream::transport::CloseReason;
+
+pub(super) type Streams = Connections<FlowId>;
+
+/// Gives slots to the flows in the accept queue.
+pub(super) fn accept(streams: &mut Streams, tcp: &mut Tcp, now_ns: u64) {
+    while let Some(&id) = tcp.flows.accept_queue.front() {
+        if tcp.is_listening && streams.lets_wait() {
+            return streams.make_room();
+        }
+        tcp.flows.accept_queue.pop_front();
+        let key = tcp.flows.at(id).key.expect("an ended flow leaves the queue");
+        let listener = tcp.ports.iter().position(|port| *port == key.port);
+        let listener = listener.filter(|_| tcp.is_listening);
+        match listener.and_then(|listener| streams.exposure(listener as u8, key.peer.into(), id)) {
+            Some(slot) => tcp.flows.at(id).stage = Stage::Accepted { slot },
+            None => tcp.flows.close(id, now_ns),
+        }
+    }
+}
+
+/// Processes every connection that has received a segment, or that the caller has used.
+pub(super) fn settle(streams: &mut Streams, flows: &mut Flows, now_ns: u64) {
+    let count = streams.touched();
+    for index in 0..count {
+        let slot = streams.touched_at(index);
+        let id = streams.at(slot).io;
+        let socket = flows.at(id).socket();
+        match streams.at(slot).phase {
+            Phase::Free => continue,
+            Phase::Open => {
+                write(streams, slot, socket);
+                read(streams, slot, socket);
+            }
+            Phase::Draining { .. } | Phase::Lingering { .. } => wind_down(streams, slot, socket),
+            Phase::Dying => {}
+        }
+        flows.schedule(id);
+        if streams.at(slot).phase == Phase::Dying {
+            flows.close(id, now_ns);
+            streams.release(slot);
+        }
+    }
+    streams.touched_done(count);
+}
+
+fn read(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
+    let conn = streams.at(slot);
+    if conn.ended.is_some() {
+        return;
+    }
+    let mut received = 0;
+    while conn.ended.is_none() && !conn.receive.is_full() {
+        let waiting = socket.recv_queue();
+        match socket.recv_slice(conn.receive.room(waiting)) {
+            Ok(0) => break,
+            Ok(bytes) => {
+                conn.receive.filled(bytes);
+                received += bytes as u64;
+            }
+            Err(RecvError::Finished) => conn.ended = Some(CloseReason::Eof),
+            Err(RecvError::InvalidState) => conn.ended = Some(CloseReason::Reset),
+        }
+    }
+    let (has_ended, is_paused) = (conn.ended.is_some(), conn.receive.is_full());
+    if received > 0 {
+        streams.stats.bytes_in += received;
+        streams.stats.reads_paused += u64::from(is_paused);
+        streams.raise(slot, READABLE);
+    }
+    if has_ended {
+        streams.raise(slot, CLOSED);
+    }
+}
+
+fn write(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
+    while streams.at(slot).send.queued_bytes() > 0 {
+        let buffer = &mut streams.at(slot).send;
+        let offered = buffer.next().len();
+        let taken = match socket.send_slice(buffer.next()) {
+            Ok(0) => return,
+            Ok(taken) => taken,
+            Err(_) => return buffer.break_off(), // `read` reports the reset.
+        };
+        if buffer.sent(taken) {
+            streams.raise(slot, WRITABLE);
+        }
+        streams.stats.bytes_out += taken as u64;
+        streams.stats.short_sends += u64::from(taken < offered);
+    }
+}
+
+/// One step of `Close::Flushed`: sends the rest and a FIN, and discards input until the peer's FIN.
+fn wind_down(streams: &mut Streams, slot: u16, socket: &mut Socket<'_>) {
+    write(streams, slot, socket);
+    while socket.recv(|bytes| (bytes.len(), !bytes.is_empty())) == Ok(true) {}
+    let conn = streams.at(slot);
+    if let (Phase::Draining { deadline_ns }, 0) = (conn.phase, conn.send.queued_bytes()) {
+        socket.close();
+        conn.phase = Phase::Lingering { deadline_ns };
+    }
+    if matches!(conn.phase, Phase::Lingering { .. }) && !socket.may_recv() {
+        conn.phase = Phase::Dying;
+    }
+}

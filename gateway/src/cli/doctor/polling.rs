@@ -1,0 +1,80 @@
+//! Busy polling. What enables it depends on the transport, so this check reads the venue's file.
+
+use crate::cli::doctor::Finding;
+use crate::cli::doctor::facts::Facts;
+use crate::cli::doctor::system::{TUNE, isolated, number, process_file};
+use crate::server::config::WaitingMode;
+use serde::Deserialize;
+
+const WHAT: &str = "busy polling";
+/// First kernel with NAPI for io_uring.
+const URING_KERNEL_MIN: (u32, u32) = (6, 9);
+/// First kernel in which `SO_BUSY_POLL` needs no privilege.
+const SOCKET_KERNEL_MIN: (u32, u32) = (6, 4);
+
+/// The keys of `[host]` that matter here. The rest of the file may name unreadable secrets.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct HostSettings {
+    transport: Option<String>,
+    waiting: WaitingMode,
+}
+
+impl HostSettings {
+    pub(super) fn parse(config: &str) -> Result<Self, toml::de::Error> {
+        #[derive(Deserialize)]
+        struct File {
+            host: HostSettings,
+        }
+        toml::from_str(config).map(|file: File| file.host)
+    }
+}
+
+pub(super) fn look(facts: &impl Facts, host: &HostSettings) -> Finding {
+    let stack = sys::preload::network_stack_in(&process_file(facts, "maps"));
+    let polls = host.waiting == WaitingMode::Poll;
+    match (host.transport.as_deref().unwrap_or("auto"), stack) {
+        ("auto" | "mio", Some(stack)) if polls => Finding::pass(WHAT, format!("on, by {stack}")),
+        ("auto" | "mio", Some(stack)) => {
+            Finding::unknown(WHAT, format!("depends on the settings of {stack}"))
+        }
+        ("uring", _) => with_uring(facts, polls),
+        ("auto", None) if facts.io_uring().is_ok() => with_uring(facts, polls),
+        ("auto" | "mio", None) => with_mio(facts, polls),
+        (other, _) => Finding::unknown(WHAT, format!("not checked for the transport {other}")),
+    }
+}
+
+fn with_uring(facts: &impl Facts, polls: bool) -> Finding {
+    if !polls && isolated(facts).0.is_empty() {
+        Finding::pass(WHAT, "off with uring; no core is isolated for it")
+    } else if kernel(facts) < Some(URING_KERNEL_MIN) {
+        let fix = "Linux 6.9 or newer, or host.transport = \"mio\"";
+        Finding::warn(WHAT, "off: uring cannot poll on this kernel", fix)
+    } else if polls {
+        Finding::pass(WHAT, "on with uring")
+    } else {
+        Finding::warn(WHAT, "off: uring ignores net.core.busy_poll", "host.waiting = \"poll\"")
+    }
+}
+
+fn with_mio(facts: &impl Facts, polls: bool) -> Finding {
+    let of = |key: &str| number(facts, &format!("/proc/sys/net/core/{key}"));
+    let (Some(read_us), Some(poll_us)) = (of("busy_read"), of("busy_poll")) else {
+        return Finding::unknown(WHAT, "the kernel reports no value");
+    };
+    if polls && (read_us > 0 || kernel(facts) >= Some(SOCKET_KERNEL_MIN)) {
+        Finding::pass(WHAT, "on with mio")
+    } else if read_us > 0 && poll_us > 0 {
+        Finding::pass(WHAT, format!("on with mio, for {poll_us} us before a thread sleeps"))
+    } else {
+        Finding::warn(WHAT, "off with mio: every packet waits for an interrupt", TUNE)
+    }
+}
+
+/// Major and minor version.
+fn kernel(facts: &impl Facts) -> Option<(u32, u32)> {
+    let release = facts.file("/proc/sys/kernel/osrelease")?;
+    let mut numbers = release.split(['.', '-']).map_while(|part| part.parse().ok());
+    numbers.next().zip(numbers.next())
+}

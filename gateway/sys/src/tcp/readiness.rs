@@ -1,0 +1,96 @@
+//! Tells which of a few sockets can be read, and wakes their thread for them.
+//!
+//! A thread has at most one epoll, because preloaded stacks do not accelerate nested ones. All
+//! calls go through the C library. Used by `inbox.rs`.
+
+use crate::threads::doorbell::{Doorbell, WAKE_TOKEN};
+use crate::threads::poll;
+use std::io;
+use std::os::fd::{AsRawFd, BorrowedFd, FromRawFd, OwnedFd, RawFd};
+use std::time::Duration;
+
+/// Sockets that an own epoll reports in one call.
+const READY_MAX: usize = 8;
+
+/// A set of sockets, each with a key.
+pub(super) enum Readiness {
+    /// The thread sleeps on io_uring or an eventfd, and watches this epoll.
+    OwnEpoll(OwnedFd),
+    /// The sockets are in the thread's epoll. Reading that would consume the events of its owner,
+    /// so they are checked with `ppoll`.
+    SharedEpoll { bell: Doorbell, sockets: Vec<libc::pollfd>, keys: Vec<u64> },
+}
+
+impl Readiness {
+    pub(super) fn new(bell: &Doorbell) -> io::Result<Self> {
+        if bell.epoll().is_some() {
+            let bell = bell.clone();
+            return Ok(Self::SharedEpoll { bell, sockets: Vec::new(), keys: Vec::new() });
+        }
+        // WHY: mio has no level-triggered epoll.
+        // SAFETY: the descriptor is new, checked, and has no other owner.
+        let epoll =
+            unsafe { OwnedFd::from_raw_fd(checked(libc::epoll_create1(libc::EPOLL_CLOEXEC))?) };
+        bell.watch(epoll.try_clone()?);
+        Ok(Self::OwnEpoll(epoll))
+    }
+
+    pub(super) fn add(&mut self, socket: BorrowedFd<'_>, key: u64) -> io::Result<()> {
+        self.control(libc::EPOLL_CTL_ADD, socket, key)?;
+        if let Self::SharedEpoll { sockets, keys, .. } = self {
+            sockets.push(poll::readable(socket));
+            keys.push(key);
+        }
+        Ok(())
+    }
+
+    pub(super) fn remove(&mut self, socket: BorrowedFd<'_>, key: u64) {
+        // Fails only if the epoll is closed.
+        let _ = self.control(libc::EPOLL_CTL_DEL, socket, key);
+        if let Self::SharedEpoll { sockets, keys, .. } = self {
+            sockets.retain(|entry| entry.fd != socket.as_raw_fd());
+            keys.retain(|other| *other != key);
+        }
+    }
+
+    /// Appends the keys of readable sockets. Never blocks; after an error it appends none.
+    pub(super) fn collect(&mut self, ready: &mut Vec<u64>) {
+        match self {
+            Self::OwnEpoll(epoll) => {
+                let mut events = [libc::epoll_event { events: 0, u64: 0 }; READY_MAX];
+                // WHY: as in `new`.
+                // SAFETY: `events` has READY_MAX elements.
+                let count = unsafe {
+                    libc::epoll_wait(epoll.as_raw_fd(), events.as_mut_ptr(), READY_MAX as i32, 0)
+                };
+                let events = &events[..usize::try_from(count).unwrap_or(0)];
+                ready.extend(events.iter().map(|event| event.u64));
+            }
+            Self::SharedEpoll { sockets, keys, .. } => {
+                if matches!(poll::wait(sockets, Some(Duration::ZERO)), Ok(1..)) {
+                    let all = sockets.iter().zip(keys);
+                    ready.extend(all.filter(|(entry, _)| entry.revents != 0).map(|(_, key)| *key));
+                }
+            }
+        }
+    }
+
+    fn control(&self, operation: i32, socket: BorrowedFd<'_>, key: u64) -> io::Result<()> {
+        let (epoll, token): (RawFd, u64) = match self {
+            Self::OwnEpoll(epoll) => (epoll.as_raw_fd(), key),
+            Self::SharedEpoll { bell, .. } => {
+                (bell.epoll().ok_or(io::ErrorKind::BrokenPipe)?, WAKE_TOKEN.0 as u64)
+            }
+        };
+        let mut event = libc::epoll_event { events: libc::EPOLLIN as u32, u64: token };
+        // WHY: as in `new`.
+        // SAFETY: the call reads only `event`.
+        let result =
+            unsafe { libc::epoll_ctl(epoll, operation, socket.as_raw_fd(), &raw mut event) };
+        checked(result).map(drop)
+    }
+}
+
+fn checked(result: i32) -> io::Result<i32> {
+    if result < 0 { Err(io::Error::last_os_error()) } else { Ok(result) }
+}

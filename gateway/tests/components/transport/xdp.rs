@@ -1,0 +1,121 @@
+//! The rigs of the AF_XDP transport on a veth pair, and the cases that only it has.
+
+use std::io::{ErrorKind, Write};
+use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
+use std::time::{Duration, Instant};
+
+use net::{StreamTransport, TransportKind, TransportLimits};
+use socket2::{Domain, Protocol, Socket, Type};
+use testkit::{PATIENCE, Veth, allocations, patterned};
+
+use crate::transport::bench::Bench;
+use crate::transport::limits;
+use crate::transport::rigs::{Rig, SocketRig};
+use crate::transport::tls::{self, TlsRig};
+
+fn any_port() -> SocketAddr {
+    SocketAddr::new(Veth::SERVER.parse().unwrap(), 0)
+}
+
+pub(crate) fn plain(veth: &Veth) -> impl FnOnce(TransportLimits) -> SocketRig {
+    |limits| {
+        let (transport, _) = net::open(TransportKind::Xdp, limits).unwrap();
+        veth.on_server(|| SocketRig::at(transport, any_port()))
+    }
+}
+
+pub(crate) fn with_tls(veth: &Veth) -> impl FnOnce(TransportLimits) -> TlsRig {
+    |limits| veth.on_server(|| tls::over_at(TransportKind::Xdp, any_port())(limits))
+}
+
+/// Connects to any real transport. That of AF_XDP must run to answer the SYN.
+pub(crate) fn connect(transport: &mut dyn StreamTransport, to: SocketAddr) -> Option<TcpStream> {
+    if to.ip().is_loopback() {
+        return TcpStream::connect_timeout(&to, Duration::from_secs(5)).ok();
+    }
+    let socket = Socket::new(Domain::IPV4, Type::STREAM, None).unwrap();
+    socket.set_nonblocking(true).unwrap();
+    let started = Instant::now();
+    loop {
+        match socket.connect(&to.into()) {
+            Ok(()) => return Some(socket.into()),
+            Err(error) if error.kind() == ErrorKind::ConnectionRefused => return None,
+            Err(error) => assert!(started.elapsed() < PATIENCE, "{error}"),
+        }
+        transport.wait(Duration::from_millis(1));
+    }
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn lost_segments_are_retransmitted_without_the_kernel() {
+    let Some(veth) = Veth::new() else { return };
+    let mut bench = Bench::new(plain(&veth), limits(8));
+    veth.lose_segments(23);
+    let (mut client, conn) = bench.connect();
+    bench.assert_echoes(&mut client, conn, &patterned(1, 0..100_000));
+    // Single segments, whose loss only a timer can detect.
+    (0..25).for_each(|n| bench.assert_echoes(&mut client, conn, &[n]));
+    assert!(veth.lost_segments().iter().all(|lost| *lost > 2));
+    assert_eq!(veth.kernel_segments(), 0);
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn other_ports_and_protocols_reach_the_kernel() {
+    let Some(veth) = Veth::new() else { return };
+    let mut bench = Bench::new(plain(&veth), limits(8));
+    let taken = bench.connect().0.peer_addr().unwrap();
+    let (tcp, udp) = veth.on_server(|| {
+        assert_eq!(TcpListener::bind(taken).unwrap_err().kind(), ErrorKind::AddrInUse);
+        (TcpListener::bind(any_port()).unwrap(), UdpSocket::bind(taken).unwrap())
+    });
+    TcpStream::connect_timeout(&tcp.local_addr().unwrap(), PATIENCE).unwrap();
+    UdpSocket::bind((Veth::CLIENT, 0)).unwrap().send_to(b"hello", taken).unwrap();
+    udp.set_read_timeout(Some(PATIENCE)).unwrap();
+    assert_eq!(udp.recv(&mut [0; 8]).unwrap(), 5);
+    assert!(veth.kernel_segments() > 0);
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn malformed_segments_are_counted_and_disturb_no_connection() {
+    let Some(veth) = Veth::new() else { return };
+    let mut bench = Bench::new(plain(&veth), limits(8));
+    let (mut client, conn) = bench.connect();
+    let server = client.peer_addr().unwrap();
+    let raw = Socket::new(Domain::IPV4, Type::RAW, Some(Protocol::TCP)).unwrap();
+    for n in 0..2000 {
+        let mut segment = patterned(n as u64, 0..4 + n % 80);
+        segment[2..4].copy_from_slice(&server.port().to_be_bytes());
+        raw.send_to(&segment, &server.into()).unwrap();
+        bench.transport().wait(Duration::ZERO);
+    }
+    bench.assert_echoes(&mut client, conn, b"undisturbed");
+    bench.until("failed handshakes", |bench| bench.transport().stats().accept_errors > 0);
+    bench.connect();
+    assert_eq!(bench.transport().stats().accepted, 2);
+}
+
+#[test]
+#[ignore = "full tier: root, network namespaces"]
+fn connecting_echoing_and_closing_allocate_nothing() {
+    let Some(veth) = Veth::new() else { return };
+    let (mut rig, mut events) = (plain(&veth)(limits(8)), Vec::with_capacity(1));
+    let started = Instant::now();
+    let mut serve_one = || {
+        let mut client = rig.connect().unwrap();
+        client.write_all(b"?").unwrap();
+        let transport = rig.transport();
+        while client.peek(&mut [0]).is_err() {
+            assert!(started.elapsed() < PATIENCE);
+            transport.poll(&mut events);
+            if let [net::NetEvent::Readable { conn }] = events[..] {
+                transport.reserve(conn, 1).unwrap().fill(b'!');
+                transport.commit(conn, 1);
+                transport.close(conn, net::Close::Flushed);
+            }
+        }
+    };
+    assert_eq!(allocations::during(|| (0..400).for_each(|_| serve_one())), 0);
+}
