@@ -465,7 +465,10 @@ fn wanted() -> Vec<String> {
     all.extend(refused.map(|reason| ack(&format!("{reason:?}"))));
     all.extend(Phase::ALL.map(|phase| format!("{phase:?} {:?}", PhaseReason::Operator)));
     all.extend(Phase::ALL.map(|phase| format!("{phase:?} {:?}", PhaseReason::Schedule)));
-    all.extend(AdminResult::ALL.map(|result| format!("AdminAnswer {result:?}")));
+    // `admin.rs` tests the results of requests and of the ledger.
+    let results =
+        AdminResult::ALL.into_iter().take_while(|result| *result != AdminResult::UnknownSession);
+    all.extend(results.map(|result| format!("AdminAnswer {result:?}")));
     all.push("VolatilityAuction PriceBand".into());
     all.push("Continuous AuctionEnd".into());
     // `bounded.rs` tests the size limits, and no definition here conflicts with open orders.

@@ -51,10 +51,13 @@ fn a_crash_after_any_command_loses_nothing_and_changes_nothing() {
         return; // A tenth of the seeds misses the rarest events.
     }
     // The clients must have caused every kind of event, except those that need other order types or
-    // the operator: `agree.rs` covers them.
+    // the operator: `agree.rs` and the fixtures cover them.
     let elsewhere = [
         j::LeadLost::TEMPLATE_ID,
         j::AdminAnswer::TEMPLATE_ID,
+        j::AdminFinished::TEMPLATE_ID,
+        j::SequenceSkipped::TEMPLATE_ID,
+        j::ListStatus::TEMPLATE_ID,
         oe::ExecutionReportRestated::TEMPLATE_ID,
         oe::MassActionReport::TEMPLATE_ID,
         oe::ExecutionReportTradeBust::TEMPLATE_ID,

@@ -138,6 +138,7 @@ impl Engine {
         sink: &mut dyn Sink,
     ) {
         let has_entry = list_type == Some(ListType::OneTriggersOther);
+        let exceeds_book = checked[0].as_ref().is_some_and(|entry| entry.exceeds_book);
         let mut slots = [Slot::NONE; LIST_ORDERS_MAX];
         for ((at, new), checked) in orders.iter().enumerate().zip(checked.into_iter().flatten()) {
             let role = if has_entry && at == 0 { ListRole::Entry } else { ListRole::Exit };
@@ -154,7 +155,11 @@ impl Engine {
         }
         slots.iter().for_each(|slot| self.report_new(*slot, 0, sink));
         self.tasks_mut().arriving = slots.get(1).copied().filter(|_| !has_entry);
-        self.arrive(slots[0], 0, sink);
+        if exceeds_book {
+            self.take_whole_book(slots[0], sink);
+        } else {
+            self.arrive(slots[0], 0, sink);
+        }
     }
 
     // --- One cancels the other ------------------------------------------------------------------

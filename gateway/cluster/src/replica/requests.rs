@@ -14,6 +14,8 @@ const TRANSFERS_MAX: u8 = 3;
 pub(super) struct Pending {
     asked: Asked,
     since: u64,
+    /// The last committed batch when it arrived. An older response can still have been in transit.
+    committed: u64,
     /// Transfers of leadership so far. Raft gives each up after an election timeout.
     transfers: u8,
     /// Hosts that have responded since.
@@ -34,6 +36,7 @@ impl<D: Disk> Replica<D> {
                     self.pending = Some(Pending {
                         asked,
                         since: self.ticks,
+                        committed: self.committed,
                         transfers: 0,
                         responsive: vec![self.id()],
                     });
@@ -67,7 +70,10 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    fn try_request(&mut self, Pending { asked, responsive, .. }: &Pending) -> Result<(), String> {
+    fn try_request(
+        &mut self,
+        Pending { asked, responsive, committed, .. }: &Pending,
+    ) -> Result<(), String> {
         let (Asked::Remove(name) | Asked::HandOver(name)) = asked;
         let named = self
             .members()
@@ -82,7 +88,9 @@ impl<D: Disk> Replica<D> {
         if self.node.raft.has_pending_conf() || self.node.raft.lead_transferee.is_some() {
             return Err("another change is under way; try again".into());
         }
-        let is_healthy = |id: &u64| responsive.contains(id) && self.is_current(*id);
+        let is_healthy = |id: &u64| {
+            responsive.contains(id) && self.is_current(*id) && self.matched(*id) >= *committed
+        };
         if let Asked::Remove(_) = asked {
             let left: Vec<u64> = self.voters().filter(|id| *id != member.id).collect();
             let (voters, healthy) = (left.len(), left.into_iter().filter(is_healthy).count());

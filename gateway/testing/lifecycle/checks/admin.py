@@ -70,8 +70,9 @@ def reference_data(world: World) -> None:
 @check(may_lag=True)
 def drift(world: World) -> None:
     hosts = world.admin.query("drift", "drift")["hosts"]
+    reloaded = "ran on another host"  # `reload-secrets` and `add-instruments` go to one host.
     for field in ("problems", "pending"):
-        found = {host["host"]: host[field] for host in hosts}
+        found = {host["host"]: [entry for entry in host[field] if reloaded not in entry] for host in hosts}
         same(f"`{field}` of the hosts' files", found, {host.name: [] for host in world.rig.hosts})
 
 

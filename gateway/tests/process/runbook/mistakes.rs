@@ -127,6 +127,7 @@ fn a_host_that_only_sends_does_not_count_as_healthy() {
         m["name"] == "c" && m["address"] != rig.hosts["c"].stream && m["batchesBehind"].is_null()
     };
     wait_until("it is cut off", || rig.members("a").iter().any(is_cut_off));
+    rig.trade();
     rig.rejected("a", "cluster remove b", "no quorum");
 }
 

@@ -101,13 +101,13 @@ impl Config {
             let problem = format!("{} cores for {} gateways", cores.len(), host.gateways);
             return Err(self.error("host.gateway_core", problem, "name one core for each gateway"));
         }
-        self.check_xdp()?;
-        if host.gateways == 1 {
-            return Ok(()); // The start may be told another placement than the file's.
-        }
         if host.receive_timestamps != super::ReceiveTimestamps::Off && !host.stage_times {
             let fix = "remove stage_times or receive_timestamps";
             return Err(self.error("host.receive_timestamps", "nothing would record them", fix));
+        }
+        self.check_xdp()?;
+        if host.gateways == 1 {
+            return Ok(()); // The start may be told another placement than the file's.
         }
         self.check_placement(host.placement)
     }
