@@ -2,10 +2,11 @@
 //! It has the same form and the same numbers, with gaps for the reports without details.
 
 use super::packed::{BLOCK_HEAD, BLOCK_MESSAGES, Packed};
-use super::{Found, Messages, OutboxId, Outboxes, Run, Segment};
+use super::{Access, Found, Messages, OutboxId, Outboxes, Run, Segment};
 use engine::Event;
 use std::io;
 use sys::Disk;
+use zerocopy::FromZeros;
 
 impl<D: Disk> Outboxes<D> {
     /// Adds the details of the last report in run `at`. Their run ends with that one.
@@ -32,6 +33,34 @@ impl<D: Disk> Outboxes<D> {
         }
         self.append(at + 1, details);
         Ok(())
+    }
+
+    /// Whether the newest report up to `number` that needs details has them. It looks back two
+    /// blocks, so that a start does not grow with the outbox.
+    pub(super) fn has_recent_details(&self, id: OutboxId, number: u64) -> io::Result<bool> {
+        let (segment, mut event) = (self.locate(id, number)?.0, Event::new_zeroed());
+        let first = number.saturating_sub(2 * BLOCK_MESSAGES).max(segment.skipped_to).max(1);
+        let (Some(mut reports), mut newest) = (self.messages(id, first)?, None) else {
+            return Ok(false);
+        };
+        for _ in first..=number {
+            if reports.read(&mut event)? == Found::Message
+                && event.has_details()
+                && event.head.number.get() <= number
+            {
+                newest = Some(event.head.number.get());
+            }
+        }
+        let (Some(newest), segment) = (newest, Segment { is_details: true, ..segment }) else {
+            return Ok(true);
+        };
+        match self.disk.open(&self.path_of(segment), Access::Read) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+            opened => {
+                Ok(Messages::in_segment(opened?, segment, newest).read(&mut event)?
+                    == Found::Message)
+            }
+        }
     }
 
     /// Puts their details before the `count` reports that [`Self::read`] has read into `events`.

@@ -220,7 +220,8 @@ impl<D: Disk> Outboxes<D> {
     /// An error of the kernel. A missing file is not an error.
     pub fn has(&self, id: OutboxId, number: u64) -> io::Result<bool> {
         let Some(mut messages) = self.messages(id, number)? else { return Ok(false) };
-        Ok(messages.read(&mut Event::new_zeroed())? == Found::Message)
+        Ok(messages.read(&mut Event::new_zeroed())? == Found::Message
+            && self.has_recent_details(id, number)?)
     }
 
     /// The written messages from `number` to the end of its segment; `None`: there is no file.
