@@ -29,7 +29,7 @@ pub enum Reason {
     RepeatingGroupFieldsOutOfOrder = 15,
     /// NumInGroup differs from the number of entries.
     IncorrectNumInGroupCount = 16,
-    /// More than [`FIELDS_MAX`] fields.
+    /// More than [`FIELDS_MAX`](crate::fix::fields::FIELDS_MAX) fields.
     Other = 99,
 }
 

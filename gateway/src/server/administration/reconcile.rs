@@ -240,6 +240,25 @@ impl Service {
         *file = Arc::new(file.reloaded(kind, tables));
     }
 
+    /// Whether this host's file differs from the log only by what other hosts have reloaded.
+    fn lacks_only_reloads(self: &Arc<Self>) -> bool {
+        if self.is_applied(&self.file()) {
+            return true;
+        }
+        let (Ok((_, sessions)), Ok((_, instruments))) =
+            (self.read_again(Kind::Session), self.read_again(Kind::Instrument))
+        else {
+            return false;
+        };
+        let file =
+            self.file().reloaded(Kind::Session, &sessions).reloaded(Kind::Instrument, &instruments);
+        let agrees = self.on_engine(move |service, engine| {
+            let store = service.store();
+            Plan::new(file.merge(&store, engine), &store, engine, &service.host).changes.is_empty()
+        });
+        agrees.is_ok_and(|agrees| agrees)
+    }
+
     pub(super) fn own_drift(self: &Arc<Self>) -> HostDrift {
         let mut drift = HostDrift {
             host: self.name().into(),
@@ -251,7 +270,7 @@ impl Service {
             Plan::new(service.file().merge(&store, engine), &store, engine, &service.host)
         });
         match plan {
-            Ok(plan) if self.is_applied(&self.file()) && !plan.changes.is_empty() => {
+            Ok(plan) if !plan.changes.is_empty() && self.lacks_only_reloads() => {
                 let note = "it was loaded before `reload-secrets` or `add-instruments` ran on another host";
                 drift.problems.push(format!("{note}. Update it, and run the same command here"));
             }

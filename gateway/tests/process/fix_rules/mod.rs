@@ -270,6 +270,6 @@ fn leave_at(n: usize, case: &Case, line: usize) -> Result<(), String> {
     (0..line).try_for_each(|_| play.step(&host))?;
     host.crash(0);
     play.recover(&host)?;
-    play.take_all()?;
+    play.take_all(&host)?;
     play.farewell(&host)
 }

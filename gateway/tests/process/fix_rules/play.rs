@@ -406,12 +406,28 @@ impl<'a, W: Wire> Play<'a, W> {
         Ok(())
     }
 
-    /// Accepts every message that a recovery has brought.
-    pub fn take_all(&mut self) -> Result<(), String> {
-        self.players.iter_mut().try_for_each(|player| {
+    /// Accepts every message that a recovery has brought. An order that one client resends can
+    /// trade with a client that has already recovered.
+    pub fn take_all<H: Host<Wire = W>>(&mut self, host: &H) -> Result<(), String> {
+        for player in &mut self.players {
             let pending = std::mem::take(&mut player.pending);
-            pending.iter().try_for_each(|heard| player.take_note(heard, false))
-        })
+            pending.iter().try_for_each(|heard| player.take_note(heard, false))?;
+        }
+        for who in self.present() {
+            self.send(host, who, &Draft { kind: "1".into(), said: vec![field("112", "drained")] });
+            loop {
+                let heard = self.next_message(host, who)?.ok_or("the connection has ended")?;
+                self.player(who).take_note(&heard, false)?;
+                if heard.get("112") == Some("drained") {
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn present(&self) -> Vec<Who> {
+        self.players.iter().filter(|s| s.is_on && !s.stays_away).map(|s| s.who).collect()
     }
 
     fn come_back<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
@@ -504,9 +520,8 @@ impl<'a, W: Wire> Play<'a, W> {
 
     /// Each session gets an answer, requests everything again, compares, and logs out.
     pub fn farewell<H: Host<Wire = W>>(&mut self, host: &H) -> Result<(), String> {
-        let who: Vec<Who> =
-            self.players.iter().filter(|s| s.is_on && !s.stays_away).map(|s| s.who).collect();
-        who.into_iter()
+        self.present()
+            .into_iter()
             .try_for_each(|who| self.leave(host, who))
             .map_err(|error| self.describe(&format!("farewell: {error}")))
     }

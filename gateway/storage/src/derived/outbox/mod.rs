@@ -312,7 +312,8 @@ impl<D: Disk> Outboxes<D> {
     /// # Errors
     /// An error of the kernel, or a damaged message.
     pub fn read(&mut self, id: OutboxId, number: u64, into: &mut [Event]) -> io::Result<usize> {
-        self.write_runs();
+        // After a failed write, the missing messages would look like damage.
+        self.flush()?;
         let (segment, later) = self.locate(id, number)?;
         let end = match later.first() {
             _ if number <= segment.skipped_to => segment.skipped_to + 1,

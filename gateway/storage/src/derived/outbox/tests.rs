@@ -56,6 +56,18 @@ fn assert_has(outboxes: &mut Outboxes<SimDisk>, id: OutboxId, from: u64, to: u64
 }
 
 #[test]
+fn a_read_after_a_failed_write_reports_that_failure() {
+    let disk = SimDisk::new(1);
+    let mut outboxes = on(&disk);
+    put(&mut outboxes, ID, 1..=3);
+    outboxes.flush().unwrap();
+    put(&mut outboxes, ID, 4..=200);
+    disk.set_space(0);
+    let error = outboxes.read(ID, 4, &mut [Event::new_zeroed(); 4]).unwrap_err();
+    assert_eq!(error.kind(), io::ErrorKind::StorageFull, "{error}");
+}
+
+#[test]
 fn messages_come_back_as_they_were_whenever_they_are_written_and_read() {
     for seed in 0..40 {
         let (disk, mut dice) = (SimDisk::new(seed), Dice(seed));
