@@ -2,7 +2,11 @@
 // ExecutionReport Canceled. No book, no checks. scripts/perf-rival generates its codecs (package
 // `rival`), builds and runs it.
 //
-//   Acceptor PORT DIR [log]    with `log` Artio keeps every message in its archive
+//   Acceptor PORT DIR AERON_DIR fused|split [log]
+//
+// With `split`, Artio's engine and library each poll on their own thread. With `fused` they share
+// one, for machines that lack a core for each. With `log`, Artio keeps every message in its archive.
+// The media driver and the archive are not on a request's path, so they sleep when idle.
 import io.aeron.CommonContext;
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
@@ -14,6 +18,7 @@ import java.io.File;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import rival.builder.ExecutionReportEncoder;
 import rival.decoder.NewOrderSingleDecoder;
@@ -33,6 +38,9 @@ import uk.co.real_logic.artio.session.Session;
 import uk.co.real_logic.artio.util.MutableAsciiBuffer;
 
 public final class Acceptor implements SessionHandler {
+    /** Messages that the library and the engine take in one poll. */
+    private static final int FRAGMENTS_MAX = 256;
+
     private final NewOrderSingleDecoder order = new NewOrderSingleDecoder();
     private final OrderCancelRequestDecoder cancel = new OrderCancelRequestDecoder();
     private final ExecutionReportEncoder report = new ExecutionReportEncoder();
@@ -87,13 +95,14 @@ public final class Acceptor implements SessionHandler {
     public void onSessionStart(Session session) {}
 
     public static void main(String[] words) throws Exception {
-        boolean logs = words.length > 2;
+        boolean logs = words.length > 4;
         String directory = words[1];
-        String aeron = directory + "/aeron";
+        String aeron = words[2];
+        EngineIdleStrategy engineIdle = new EngineIdleStrategy();
         MediaDriver.Context driver = new MediaDriver.Context()
                 .aeronDirectoryName(aeron)
                 .threadingMode(ThreadingMode.SHARED)
-                .sharedIdleStrategy(new YieldingIdleStrategy())
+                .sharedIdleStrategy(new SleepingMillisIdleStrategy(1))
                 .dirDeleteOnStart(true);
         EngineConfiguration engine = new EngineConfiguration()
                 .bindTo("127.0.0.1", Integer.parseInt(words[0]))
@@ -101,11 +110,13 @@ public final class Acceptor implements SessionHandler {
                 .logFileDir(directory + "/logs")
                 .logInboundMessages(logs)
                 .logOutboundMessages(logs)
+                .outboundLibraryFragmentLimit(FRAGMENTS_MAX)
                 .deleteLogFileDirOnStart(true)
                 .initialAcceptedSessionOwner(InitialAcceptedSessionOwner.SOLE_LIBRARY)
-                .framerIdleStrategy(new YieldingIdleStrategy())
+                .framerIdleStrategy(engineIdle)
                 .archiverIdleStrategy(new YieldingIdleStrategy())
                 .scheduler(new LowResourceEngineScheduler());
+        engine.monitoringFile(aeron + "-engine-counters");
         engine.aeronContext().aeronDirectoryName(aeron);
         engine.aeronArchiveContext()
                 .aeronDirectoryName(aeron)
@@ -116,7 +127,7 @@ public final class Acceptor implements SessionHandler {
                     .aeronDirectoryName(aeron)
                     .archiveDir(new File(directory + "/archive"))
                     .threadingMode(ArchiveThreadingMode.SHARED)
-                    .idleStrategySupplier(YieldingIdleStrategy::new)
+                    .idleStrategySupplier(() -> new SleepingMillisIdleStrategy(1))
                     .deleteArchiveOnStart(true)
                     .controlChannel("aeron:udp?endpoint=127.0.0.1:8010")
                     .replicationChannel("aeron:udp?endpoint=127.0.0.1:0"));
@@ -128,6 +139,7 @@ public final class Acceptor implements SessionHandler {
                 .sessionAcquireHandler((session, info) -> new Acceptor())
                 .sessionExistsHandler(new AcquiringSessionExistsHandler(true))
                 .libraryAeronChannels(List.of(CommonContext.IPC_CHANNEL));
+        configuration.monitoringFile(aeron + "-library-counters");
         configuration.aeronContext().aeronDirectoryName(aeron);
         FixLibrary library = FixLibrary.connect(configuration);
         IdleStrategy idle = new YieldingIdleStrategy();
@@ -135,8 +147,34 @@ public final class Acceptor implements SessionHandler {
             idle.idle(library.poll(1));
         }
         System.out.println("ready");
-        while (true) {
-            idle.idle(library.poll(10));
+        if (words[3].equals("fused")) {
+            engineIdle.library = library;
+            Thread.currentThread().join();
         }
+        while (true) {
+            idle.idle(library.poll(FRAGMENTS_MAX));
+        }
+    }
+
+    /** Runs after each duty cycle of the engine: polls the library, if set, and yields if both are idle. */
+    private static final class EngineIdleStrategy implements IdleStrategy {
+        volatile FixLibrary library;
+
+        @Override
+        public void idle(int engineWork) {
+            FixLibrary fused = library;
+            int libraryWork = fused == null ? 0 : fused.poll(FRAGMENTS_MAX);
+            if (engineWork + libraryWork == 0) {
+                Thread.yield();
+            }
+        }
+
+        @Override
+        public void idle() {
+            Thread.yield();
+        }
+
+        @Override
+        public void reset() {}
     }
 }

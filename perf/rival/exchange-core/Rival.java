@@ -1,11 +1,15 @@
 // exchange-core on a flow of `portcullis-perf flow`. scripts/perf-rival builds and runs it.
 //
-//   Rival book FLOW    its matching engine and order book alone, on one thread
-//   Rival pipe FLOW    the whole pipeline: risk checks, matching, results; a thread for each
+//   Rival FLOW
 //
-// Each line on standard input starts a repetition with empty books. The answer is one line:
-// nanoseconds an operation, then the checksums of the trades after the measured segment and after
-// the sweep, which equal those of `portcullis-perf match`.
+// Each line on standard input starts a repetition with empty books, and names what to measure:
+//
+//   book                 the matching engine and order book alone, on one thread, without balances
+//   yielding, blocking   the whole pipeline with that wait strategy: grouping, risk checks with
+//                        balances, matching and results, each on its own thread
+//
+// The answer is one line: nanoseconds an operation, then the checksums of the trades after the
+// measured segment and after the sweep, which equal those of `portcullis-perf match`.
 import exchange.core2.core.ExchangeApi;
 import exchange.core2.core.ExchangeCore;
 import exchange.core2.core.common.CoreSymbolSpecification;
@@ -245,12 +249,12 @@ public final class Rival {
         api.submitCommandAsync(ApiNop.builder().build()).join();
     }
 
-    private String pipe() throws Exception {
+    private String pipe(CoreWaitStrategy waitStrategy) throws Exception {
         PerformanceConfiguration performance = PerformanceConfiguration.throughputPerformanceBuilder()
                 .matchingEnginesNum(1)
                 .riskEnginesNum(1)
                 .threadFactory(Thread::new)
-                .waitStrategy(CoreWaitStrategy.YIELDING)
+                .waitStrategy(waitStrategy)
                 .build();
         ExchangeCore core = ExchangeCore.builder()
                 .resultsConsumer((command, sequence) -> {
@@ -303,12 +307,17 @@ public final class Rival {
     }
 
     public static void main(String[] words) throws Exception {
-        Rival rival = new Rival(Path.of(words[1]));
+        Rival rival = new Rival(Path.of(words[0]));
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in));
-        while (in.readLine() != null) {
+        for (String mode; (mode = in.readLine()) != null; ) {
             rival.checksum = 0;
             System.gc();
-            System.out.println(words[0].equals("pipe") ? rival.pipe() : rival.book());
+            System.out.println(switch (mode) {
+                case "book" -> rival.book();
+                case "yielding" -> rival.pipe(CoreWaitStrategy.YIELDING);
+                case "blocking" -> rival.pipe(CoreWaitStrategy.BLOCKING);
+                default -> throw new IllegalArgumentException("unknown mode: " + mode);
+            });
         }
     }
 }

@@ -1,0 +1,142 @@
+// A closed-loop client for the cluster of Member.java. One thread sends, receives and runs the
+// client's media driver. scripts/perf-rival builds and runs it.
+//
+//   Client AERON_DIR INGRESS_ENDPOINTS ORDER ACKNOWLEDGEMENT CANCEL CONFIRMATION
+//
+// The last four are message lengths in bytes. As in `portcullis-perf load`, the response to an
+// order triggers a cancel, and the response to a cancel the next order. Each line on standard input,
+// `DEPTH WARMUP_SECONDS SECONDS`, starts a run, whose result is one line of JSON.
+import io.aeron.Aeron;
+import io.aeron.cluster.client.AeronCluster;
+import io.aeron.cluster.client.EgressListener;
+import io.aeron.logbuffer.Header;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
+public final class Client implements EgressListener {
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    /** Offset of the request's step: 0 for an order, 1 for a cancel. */
+    private static final int STEP_OFFSET = Member.RESPONSE_LENGTH_OFFSET + Integer.BYTES;
+
+    private final UnsafeBuffer request = new UnsafeBuffer(ByteBuffer.allocateDirect(Member.MESSAGE_BYTES_MAX));
+    private final Histogram latency = new Histogram(TIMEOUT_NS, 3);
+    /** Lengths of the request and the response of each step. */
+    private final int[] lengths;
+    /** Requests of each step that are waiting to be sent. */
+    private final int[] due = new int[2];
+    private final AgentInvoker driver;
+    private final AgentInvoker conductor;
+    private final AeronCluster cluster;
+    private int inFlight;
+    private long measureFromNs;
+    private long lastResponseNs;
+    private boolean leaderChanged;
+
+    private Client(String directory, String endpoints, int[] lengths) {
+        this.lengths = lengths;
+        driver = Member.launchDriver(directory);
+        Aeron aeron = Aeron.connect(new Aeron.Context()
+                .aeronDirectoryName(directory)
+                .useConductorAgentInvoker(true)
+                .driverAgentInvoker(driver)
+                .awaitingIdleStrategy(new YieldingIdleStrategy()));
+        conductor = aeron.conductorAgentInvoker();
+        cluster = AeronCluster.connect(new AeronCluster.Context()
+                .aeron(aeron)
+                .agentInvoker(driver)
+                .egressListener(this)
+                .messageTimeoutNs(TIMEOUT_NS)
+                .isIngressExclusive(true)
+                .ingressChannel("aeron:udp")
+                .ingressEndpoints(endpoints)
+                .egressChannel(Member.ANY_PORT));
+    }
+
+    private String run(int depth, double warmupSeconds, double seconds) {
+        latency.reset();
+        due[0] = depth;
+        due[1] = 0;
+        measureFromNs = System.nanoTime() + (long) (warmupSeconds * 1e9);
+        long endNs = measureFromNs + (long) (seconds * 1e9);
+        while (System.nanoTime() < endNs) {
+            send(0);
+            send(1);
+            poll();
+        }
+        while (inFlight > 0) {
+            if (System.nanoTime() > endNs + TIMEOUT_NS) {
+                throw new IllegalStateException(inFlight + " requests got no response");
+            }
+            poll();
+        }
+        return String.format(
+                "{\"leader\": %d, \"answered\": %d, \"answered_per_s\": %d, "
+                        + "\"latency\": {\"p50_ns\": %d, \"p99_ns\": %d, \"p99_9_ns\": %d, \"max_ns\": %d}}",
+                cluster.leaderMemberId(),
+                latency.getTotalCount(),
+                (long) (latency.getTotalCount() * 1e9 / (lastResponseNs - measureFromNs)),
+                latency.getValueAtPercentile(50),
+                latency.getValueAtPercentile(99),
+                latency.getValueAtPercentile(99.9),
+                latency.getMaxValue());
+    }
+
+    private void send(int step) {
+        request.putInt(Member.RESPONSE_LENGTH_OFFSET, lengths[2 * step + 1]);
+        request.putInt(STEP_OFFSET, step);
+        while (due[step] > 0) {
+            request.putLong(0, System.nanoTime());
+            if (cluster.offer(request, 0, lengths[2 * step]) < 0) {
+                return;
+            }
+            due[step]--;
+            inFlight++;
+        }
+    }
+
+    private void poll() {
+        if (driver.invoke() + conductor.invoke() + cluster.pollEgress() == 0) {
+            Thread.yield();
+        }
+        if (leaderChanged || cluster.isClosed()) {
+            throw new IllegalStateException("the leader changed, or it closed the session");
+        }
+    }
+
+    @Override
+    public void onMessage(long session, long time, DirectBuffer response, int offset, int length, Header header) {
+        long sentNs = response.getLong(offset);
+        if (sentNs >= measureFromNs) {
+            lastResponseNs = System.nanoTime();
+            latency.recordValue(lastResponseNs - sentNs);
+        }
+        due[1 - response.getInt(offset + STEP_OFFSET)]++;
+        inFlight--;
+    }
+
+    @Override
+    public void onNewLeader(long session, long term, int leader, String endpoints) {
+        leaderChanged = true;
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        int[] lengths = Arrays.stream(arguments, 2, 6).mapToInt(Integer::parseInt).toArray();
+        Client client = new Client(arguments[0], arguments[1], lengths);
+        System.out.println("ready");
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
+        for (String line; (line = input.readLine()) != null; ) {
+            String[] fields = line.split(" ");
+            int depth = Integer.parseInt(fields[0]);
+            System.out.println(client.run(depth, Double.parseDouble(fields[1]), Double.parseDouble(fields[2])));
+        }
+    }
+}

@@ -1,0 +1,94 @@
+"""The engine beside exchange-core, on the same flows of orders and with balances on both sides."""
+
+import json
+import os
+import statistics
+
+from . import rivals, tables
+from .bench import Bench
+from .processes import Child, fail, run, spawn
+
+# Nanoseconds per operation in each round: by flow, then by engine.
+Results = dict[str, dict[str, list[float]]]
+
+# Options of `portcullis-perf flow`.
+FLOWS = {
+    "10 000 orders": "--seed 1 --live 10000 --depth 20",
+    "1 000 000 orders": "--seed 2 --live 1000000 --depth 200",
+    "100 000 orders, 100 symbols": "--seed 3 --live 100000 --depth 20 --symbols 100",
+}
+OPERATIONS = 2_000_000
+# Minimal engines; see perf/src/matching/floor_layer.rs.
+FLOORS = ("sessions", "limits", "names", "floor")
+# Keys in the results, and the modes of perf/rival/exchange-core/Rival.java.
+PIPELINES = {"rival pipe": "yielding", "rival pipe, blocking": "blocking"}
+BOOK = {"rival book": "book"}
+# Grouping, risk checks, matching and results. The thread that submits commands is its client.
+PIPELINE_THREADS = 4
+
+
+def measure(bench: Bench, *, parts: bool) -> Results:
+    """With `parts`, also both order books and the floors, none of which has balances."""
+    layers = ["engine", *(["book", *FLOORS] if parts else [])]
+    modes = PIPELINES | (BOOK if parts else {})
+    flow = bench.scratch / "orders.flow"
+    results: Results = {}
+    for name, options in FLOWS.items():
+        run([bench.perf, "flow", flow, *options.split(), "--ops", str(OPERATIONS)])
+        times = results[name] = {key: [] for key in [*layers, *modes]}
+        checksums = set()
+        with spawn("exchange-core", [*rivals.java("exchange-core", "6g"), "Rival", flow]) as rival:
+            # The pipelines share their code, so each replays the whole flow once to warm up the JIT.
+            for mode in [*modes.values(), *(BOOK.values() if parts else [])]:
+                replay(rival, mode)
+            for _ in bench.each_round(f"engines, {name}"):
+                for layer in layers:
+                    funded = ["--funded"] if layer == "engine" else []
+                    command = [str(bench.perf), "match", str(flow), "--layer", layer, *funded, "--reps", "1", "--json"]
+                    ours = json.loads(run(command))
+                    times[layer].append(ours["ns_per_op_median"])
+                    checksums.add((ours["tape"], ours["book"]))
+                for key, mode in modes.items():
+                    ns, checksum = replay(rival, mode)
+                    times[key].append(ns)
+                    checksums.add(checksum)
+                if len(checksums) > 1:
+                    fail(
+                        f"the engines' trades differ on the flow of {name}: {sorted(checksums)}",
+                        "make perf/rival/exchange-core/Rival.java follow the rules in perf/src/workload/flow",
+                    )
+    return results
+
+
+def replay(rival: Child, mode: str) -> tuple[float, tuple[str, str]]:
+    """Nanoseconds per operation, and the checksums of the trades and the final books."""
+    ns, tape, book = rival.ask(mode).split()
+    return float(ns), (tape, book)
+
+
+def report(bench: Bench, results: Results) -> str:
+    cores = len(os.sched_getaffinity(0))  # --cores does not apply to the engines.
+    threads = f"1 / {PIPELINE_THREADS}{tables.oversubscription_mark(PIPELINE_THREADS, cores)}"
+
+    def row(name: str) -> list[str]:
+        engine, *pipelines = (statistics.median(results[name][key]) for key in ["engine", *PIPELINES])
+        return [name, threads, *map(tables.figure, [engine, *pipelines]), f"{min(pipelines) / engine:.2f}"]
+
+    header = ["flow", "busy threads, portcullis / exchange-core", "portcullis, ns/op"]
+    header += [*(f"exchange-core {mode}, ns/op" for mode in PIPELINES.values()), "throughput ratio"]
+    table = tables.table(header, map(row, results))
+    notes = tables.paragraph(
+        f"{bench.method()} of {tables.figure(OPERATIONS)} operations, with balances on both sides.",
+        "The ratio compares portcullis with the faster wait strategy of",
+        f"exchange-core {rivals.version('exchange-core')}.",
+        tables.oversubscription_note(table, cores),
+    )
+    return f"{table}\n\n{notes}"
+
+
+def report_parts(results: Results) -> str:
+    # Our layer `book` is left out: it resolves order IDs outside the timer, exchange-core's book inside it.
+    keys = [*BOOK, *FLOORS]
+    rows = ([name, *(tables.figure(statistics.median(times[key])) for key in keys)] for name, times in results.items())
+    table = tables.table(["flow", "exchange-core's book", *FLOORS], rows)
+    return f"{table}\n\nNanoseconds per operation, on one thread and without balances."

@@ -1,0 +1,169 @@
+"""portcullis beside other FIX servers, with the same client and the same orders and cancels."""
+
+import json
+import socket
+import statistics
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from tempfile import TemporaryDirectory
+
+from . import rivals, tables
+from .bench import Bench, Result
+from .processes import Command, fail, free_ports, progress, run, spawn, warn
+
+# By server name: for each round, the result at each depth.
+Results = dict[str, list[dict[int, Result]]]
+
+DEPTH = 256
+QUICKFIX_FIX = "apt-get install g++ libquickfix-dev"
+
+
+@dataclass(frozen=True)
+class Launch:
+    """What a server's command line is made from."""
+
+    bench: Bench
+    port: str
+    data: str
+    shared_memory: str
+
+
+@dataclass(frozen=True)
+class Server:
+    name: str
+    survives: str
+    # portcullis has a durability level, and the load generator starts it. The others have a command.
+    durability: str = ""
+    command: Callable[[Launch], Command] | None = None
+    # Its directory in perf/rival, if it runs in a JVM.
+    java: str = ""
+
+
+def philadelphia(launch: Launch) -> Command:
+    return [*rivals.java("philadelphia", "512m"), "Acceptor", launch.port]
+
+
+def artio(launch: Launch, *options: str) -> Command:
+    # `split` needs a core each for the engine, the library, the client and the background threads.
+    placement = "split" if launch.bench.cores >= 4 else "fused"
+    arguments = [launch.port, launch.data, f"{launch.shared_memory}/aeron", placement, *options]
+    # Like the other rivals, it does not validate messages against a dictionary.
+    return [*rivals.java("artio", "512m"), "-Dfix.codecs.no_validation=true", "Acceptor", *arguments]
+
+
+def quickfixj(launch: Launch, *options: str) -> Command:
+    return [*rivals.java("quickfixj", "4g"), "Acceptor", launch.port, *options]
+
+
+def quickfix(launch: Launch, *options: str) -> Command:
+    return [rivals.build_quickfix("acceptor"), launch.port, "threaded", *options]
+
+
+SERVERS = {
+    "portcullis": Server("portcullis, process", "`kill -9`", durability="process"),
+    "portcullis-disk": Server("portcullis, disk", "power loss", durability="disk"),
+    "philadelphia": Server("Philadelphia", "nothing", command=philadelphia, java="philadelphia"),
+    "artio": Server("Artio", "nothing", command=artio, java="artio"),
+    "artio-log": Server("Artio with its log", "`kill -9`", command=lambda at: artio(at, "log"), java="artio"),
+    "quickfixj": Server("QuickFIX/J, memory", "nothing", command=quickfixj, java="quickfixj"),
+    "quickfixj-files": Server(
+        "QuickFIX/J, files", "`kill -9`", command=lambda at: quickfixj(at, at.data), java="quickfixj"
+    ),
+    "quickfix": Server("QuickFIX C++, memory", "nothing", command=quickfix),
+    "quickfix-files": Server("QuickFIX C++, files", "`kill -9`", command=lambda at: quickfix(at, "store", at.data)),
+    "floor": Server("floor", "nothing", command=lambda at: [at.bench.perf, "answers", at.port]),
+}
+NEED_QUICKFIX = {"quickfix", "quickfix-files"}
+
+
+def select(keys: Sequence[str] | None) -> list[Server]:
+    """The named servers, or all that can be built here."""
+    chosen = list(keys or SERVERS)
+    if NEED_QUICKFIX.intersection(chosen) and not rivals.QUICKFIX_HEADER.exists():
+        if keys:
+            fail("QuickFIX C++ is not installed", QUICKFIX_FIX)
+        warn(f"not measured: QuickFIX C++, which is not installed ({QUICKFIX_FIX})")
+        chosen = [key for key in chosen if key not in NEED_QUICKFIX]
+    return [SERVERS[key] for key in chosen]
+
+
+def measure(bench: Bench, servers: Sequence[Server], depth: int = DEPTH) -> Results:
+    """Every round starts each server anew, and runs it with 1, 64 and `depth` requests in flight."""
+    seconds = {1: bench.seconds / 2, 64: bench.seconds / 2} | {depth: bench.seconds}
+    results: Results = {server.name: [] for server in servers}
+    for number in bench.each_round("FIX servers"):
+        for server in servers:
+            progress(f"FIX servers: round {number + 1} of {bench.rounds}, {server.name}")
+            with running(bench, server, depth) as target:
+                runs = {each: bench.load([*target, "--depth", str(each)], seconds=s) for each, s in seconds.items()}
+            results[server.name].append(runs)
+    return results
+
+
+@contextmanager
+def running(bench: Bench, server: Server, depth: int) -> Iterator[Command]:
+    """Starts and warms up a server. Yields the load generator's options for it."""
+    if server.command is None:
+        yield bench.new_venue(server.durability)
+        return
+    [port] = free_ports(1, socket.SOCK_STREAM)
+    with TemporaryDirectory(dir=bench.scratch) as data, rivals.aeron_directory() as shared_memory:
+        command = server.command(Launch(bench, str(port), data, shared_memory))
+        with spawn(server.name, [*bench.taskset, *command]) as child:
+            child.wait_until_ready()
+            target = ["--connect", f"127.0.0.1:{port}", "--pid", str(child.pid)]
+
+            def both_depths() -> None:
+                bench.load([*target, "--depth", str(depth)], seconds=0.3)
+                bench.load([*target, "--depth", "1"], seconds=0.05)
+
+            if server.java:
+                rivals.warm_up(server.name, [child.pid], both_depths)
+            yield target
+
+
+def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int = DEPTH) -> str:
+    def row(server: Server) -> list[str]:
+        single, pipelined, full = ([runs[each] for runs in results[server.name]] for each in (1, 64, depth))
+        threads = tables.busy_threads(full)
+        return [
+            server.name,
+            server.survives,
+            f"{threads}{tables.oversubscription_mark(threads, bench.cores)}",
+            tables.figure(tables.latency_us(single, "p50")),
+            tables.figure(tables.latency_us(single, "p99")),
+            tables.figure(tables.latency_us(pipelined, "p99")),
+            tables.figure(tables.rate(full)),
+            tables.cpu_us(full),
+        ]
+
+    header = ["server", "survives", "busy threads", "p50 µs, 1 in flight", "p99 µs, 1 in flight"]
+    header += ["p99 µs, 64 in flight", f"requests/s, {depth} in flight", "CPU µs per request"]
+    table = tables.table(header, map(row, servers))
+    titles = {"philadelphia": "Philadelphia", "artio": "Artio", "quickfixj": "QuickFIX/J"}
+    measured = {server.java for server in servers}
+    versions = ", ".join(f"{title} {rivals.version(name)}" for name, title in titles.items() if name in measured)
+    notes = tables.paragraph(
+        f"{bench.method()} of {bench.seconds:g} s for throughput and {bench.seconds / 2:g} s for latency.",
+        versions and f"Versions: {versions}.",
+        "" if rivals.QUICKFIX_HEADER.exists() else "QuickFIX C++ was not measured, because it was not installed.",
+        tables.BUSY_DEFINITION,
+        tables.oversubscription_note(table, bench.cores),
+    )
+    return f"{table}\n\n{notes}"
+
+
+def compare_codecs(bench: Bench) -> str:
+    """Decoding an order and encoding a report, in portcullis and in QuickFIX C++."""
+    codec = rivals.build_quickfix("codec")
+    ours, theirs = [], []
+    for _ in bench.each_round("codecs"):
+        ours.append(json.loads(run([bench.perf, "codec", "--json"])))
+        theirs.append(json.loads(run([codec, rivals.DICTIONARY])))
+    times = {
+        "portcullis": [[result[part]["median_ns"] for result in ours] for part in ("decode", "encode")],
+        "QuickFIX C++": [[result[part] for result in theirs] for part in ("read_ns", "write_ns")],
+    }
+    rows = ([name, *(tables.figure(statistics.median(part)) for part in parts)] for name, parts in times.items())
+    return tables.table(["codec", "decode and validate an order, ns", "encode a report, ns"], rows)

@@ -1,0 +1,41 @@
+"""The generated blocks of a Markdown page, each between two marker lines."""
+
+import re
+from collections.abc import Iterable
+from pathlib import Path
+
+from .processes import fail
+
+END = "<!-- end -->"
+
+
+def check(page: Path, names: Iterable[str]) -> None:
+    text = read(page)
+    for name in names:
+        locate(page, text, name)
+
+
+def replace(page: Path, name: str, content: str) -> None:
+    """Reads the page again, so that edits made during the measurement are kept."""
+    text = read(page)
+    start, end = locate(page, text, name)
+    page.write_text(f"{text[:start]}\n\n{content}\n\n{text[end:]}", encoding="utf-8")
+
+
+def read(page: Path) -> str:
+    try:
+        return page.read_text(encoding="utf-8")
+    except OSError as error:
+        fail(f"cannot read {page}: {error.strerror}", "give --page an existing Markdown file")
+
+
+def locate(page: Path, text: str, name: str) -> tuple[int, int]:
+    """The offsets of a block's content."""
+    marker = f"<!-- generated: {name} -->"
+    starts = [found.end() for found in re.finditer(f"^{re.escape(marker)}$", text, re.MULTILINE)]
+    if len(starts) != 1:
+        fail(f"{page} has {len(starts)} lines `{marker}`", f"give it exactly one, followed by a line `{END}`")
+    following = re.compile(r"^<!-- (end|generated: .*) -->$", re.MULTILINE).search(text, starts[0])
+    if following is None or following[0] != END:
+        fail(f"the block `{name}` of {page} has no end marker", f"add a line `{END}` after `{marker}`")
+    return starts[0], following.start()

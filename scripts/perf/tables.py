@@ -1,0 +1,62 @@
+"""Markdown tables and the figures in them."""
+
+import statistics
+import textwrap
+from collections.abc import Iterable, Sequence
+
+from .bench import Result
+from .rivals import is_jit_compiler
+
+# A thread counts as busy if it uses this share of its process's CPU time.
+BUSY_SHARE = 0.05
+BUSY_DEFINITION = f"A thread counts as busy if it uses at least {BUSY_SHARE * 100:.0f} % of its process's CPU time."
+
+
+def table(header: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    return "\n".join(f"| {' | '.join(row)} |" for row in [header, ["---"] * len(header), *rows])
+
+
+def paragraph(*sentences: str) -> str:
+    return textwrap.fill(" ".join(filter(None, sentences)), 120, break_long_words=False, break_on_hyphens=False)
+
+
+def figure(value: float) -> str:
+    """Three significant digits. Thousands are separated from 10 000 on."""
+    rounded = float(f"{value:.3g}")
+    return f"{rounded:,.0f}".replace(",", " ") if rounded >= 10_000 else f"{rounded:.0f}"
+
+
+def rate(rounds: Sequence[Result]) -> float:
+    return float(statistics.median(result["answered_per_s"] for result in rounds))
+
+
+def latency_us(rounds: Sequence[Result], percentile: str) -> float:
+    return float(statistics.median(result["latency"][f"{percentile}_ns"] for result in rounds)) / 1000
+
+
+def rate_and_latency(rounds: Sequence[Result]) -> list[str]:
+    """Cells for requests/s, p50 and p99."""
+    return [figure(rate(rounds)), figure(latency_us(rounds, "p50")), figure(latency_us(rounds, "p99"))]
+
+
+def cpu_us(rounds: Sequence[Result]) -> str:
+    return f"{statistics.median(result['venue_cpu_ns_per_request'] for result in rounds) / 1000:.1f}"
+
+
+def busy_threads(rounds: Sequence[Result]) -> int:
+    def count(threads: dict[str, int]) -> int:
+        times = [ns for name, ns in threads.items() if not is_jit_compiler(name)]
+        return sum(ns >= BUSY_SHARE * sum(times) for ns in times)
+
+    return statistics.median_high(count(result["venue_cpu_ns_per_request_by_thread"]) for result in rounds)
+
+
+def oversubscription_mark(threads: int, cores: int) -> str:
+    """Marks a server whose busy threads, plus one of the client, outnumber the cores."""
+    return " †" if threads + 1 > cores else ""
+
+
+def oversubscription_note(table_text: str, cores: int) -> str:
+    if "†" not in table_text:
+        return ""
+    return f"† With the client's thread, more busy threads than cores ({cores}); more cores may improve the result."
