@@ -1,5 +1,5 @@
-//! The fast path of plain orders: limit and market orders without special terms, of their session's
-//! own account, in continuous trading. Nearly every order is one, and all of this code fits the
+//! The fast path of plain orders: limit, post-only and market orders of their session's own
+//! account, in continuous trading. Nearly every order is one, and all of this code fits the
 //! processor's cache for instructions. With the slow path beside it, it would not.
 //!
 //! What the other files do in many general steps is here a single one for each command, with values
@@ -12,6 +12,7 @@ mod replace;
 
 use crate::log::event::{Sink, write_message};
 use crate::rules::orders::reports::{avg_px, publish_report};
+use crate::rules::orders::validation::{is_through_collar, post_only_price};
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, opposite};
@@ -20,11 +21,12 @@ use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::cl_ord_ids::{ClOrdId, Meaning, Named};
 use crate::state::orders::table::Order;
 use crate::state::risk::exposure::Exposure;
+use crate::state::sessions::permissions::terms_of;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
     Boolean, CancelCause, Conditions, Decimal8, Decimal8Null, EventFlags, OrdStatus, OrdType,
-    Phase, SelfTrade, SideCode, TimeInForce,
+    Phase, SelfTrade, Side, SideCode, TimeInForce,
 };
 
 /// A plain order that passes all checks but those of its account.
@@ -35,6 +37,16 @@ struct Plain {
     ord_type: OrdType,
     time_in_force: TimeInForce,
     self_trade: SelfTrade,
+}
+
+/// Where and how a new or replaced order would enter its book.
+struct Placement {
+    instrument: InstrumentIndex,
+    side: Side,
+    ord_type: OrdType,
+    time_in_force: TimeInForce,
+    conditions: Conditions,
+    ticks: u32,
 }
 
 impl Engine {
@@ -80,12 +92,17 @@ impl Engine {
             side,
             ord_type,
             time_in_force,
+            conditions: new.conditions,
             self_trade,
             capacity: new.capacity,
             parties: new.parties,
             ..Order::BLANK
         };
         self.orders.insert(slot, order, &mut owner.orders);
+        if new.conditions != Conditions::EMPTY {
+            self.post_plain(name.session, slot, new, sink);
+            return true;
+        }
 
         let exec_id = self.next_exec_id();
         let event = sink.slot();
@@ -130,6 +147,15 @@ impl Engine {
         true
     }
 
+    /// Confirms a post-only order and puts it into its book.
+    #[inline(never)]
+    fn post_plain(&mut self, at: SessionIndex, slot: Slot, new: &j::NewOrder, sink: &mut dyn Sink) {
+        self.note_details(at, slot, None);
+        self.report_new(slot, 0, sink);
+        let price = new.price.get().expect("a post-only order has a limit");
+        self.rest_plain(slot, Decimal8::new(price), new.order_qty, sink);
+    }
+
     /// Puts an order into its book. `price` and `open` quantity are those of the order.
     #[inline(never)]
     fn rest_plain(&mut self, slot: Slot, price: Decimal8, open: Decimal8, sink: &mut dyn Sink) {
@@ -169,7 +195,6 @@ impl Engine {
             && instrument == order.instrument.number()
             && side == order.side.into()
             && order.is_plain()
-            && !self.details.has(slot)
             && self.ids.has_room(1)
             && self.ids.find(name).is_none();
         is_right.then_some((name, slot))
@@ -195,9 +220,10 @@ impl Engine {
         self.leave_plain(slot, (price, Decimal8::new(open)), sink);
 
         let exec_id = self.next_exec_id();
+        let flags = self.attach_order(at, slot, sink);
         self.third_party = self.third_parties.of(slot);
         let event = sink.slot();
-        self.begin_report(event, at, EventFlags::EMPTY);
+        self.begin_report(event, at, flags);
         let (order, session) = (self.orders.get(slot), &self.sessions[at]);
         write_message!(
             event,
@@ -225,6 +251,9 @@ impl Engine {
             }
         );
         publish_report!(self, ExecutionReportCanceled, event, at, sink);
+        if self.details.has(slot) {
+            self.finish_details(slot);
+        }
         self.forget_plain(slot, OrdStatus::Canceled, avg_px);
         true
     }
@@ -232,8 +261,7 @@ impl Engine {
     #[inline(always)]
     fn plain(&self, at: SessionIndex, new: &j::NewOrder) -> Option<Plain> {
         let time_in_force = new.time_in_force.known()?;
-        let has_terms = new.conditions != Conditions::EMPTY
-            || new.stop_px != Decimal8Null::NULL
+        let has_terms = new.stop_px != Decimal8Null::NULL
             || new.display_qty != Decimal8Null::NULL
             || new.min_qty != Decimal8Null::NULL
             || new.expire_time.get() != 0
@@ -246,7 +274,7 @@ impl Engine {
         let own = session.own?;
         let owner = self.owners.get(own);
         let is_own = new.account == [0; 16] || new.account == owner.name;
-        if !is_own || !session.is_free() {
+        if !is_own || session.blocked().is_some() {
             return None;
         }
         let self_trade = match new.self_trade.known()? {
@@ -272,8 +300,16 @@ impl Engine {
         };
         let qty = new.order_qty.get();
         let lots = i.lots(qty)?;
-        if i.phase != Phase::Continuous || qty > i.quantity_max || i.bands.collar_bps != 0 {
+        if i.phase != Phase::Continuous || qty > i.quantity_max {
             return None;
+        }
+        let conditions = new.conditions;
+        if self.has_price_or_permission_checks(at, instrument, conditions) {
+            let (instrument, ticks) = (InstrumentIndex(instrument), ticks as u32);
+            let order = Placement { instrument, side, ord_type, time_in_force, conditions, ticks };
+            if !self.passes_price_and_permission_checks(at, &order) {
+                return None;
+            }
         }
         if i.notional_min != 0
             && (ord_type == OrdType::Market || i.is_too_small(ticks as u32, lots))
@@ -286,6 +322,37 @@ impl Engine {
         let exposure = self.risk.exposure(owner.account, instrument, side, ticks, lots);
         let ticks = ticks as u32;
         has_room.then_some(Plain { own, exposure, ticks, ord_type, time_in_force, self_trade })
+    }
+
+    #[inline(always)]
+    fn has_price_or_permission_checks(
+        &self,
+        at: SessionIndex,
+        instrument: u32,
+        conditions: Conditions,
+    ) -> bool {
+        conditions != Conditions::EMPTY
+            || self.sessions[at].restricted.any()
+            || self.instruments[InstrumentIndex(instrument)].bands.collar_bps != 0
+    }
+
+    /// Permissions, the price collar and post-only. Any other condition fails.
+    #[inline(never)]
+    fn passes_price_and_permission_checks(&self, at: SessionIndex, order: &Placement) -> bool {
+        let Placement { instrument, side, ord_type, time_in_force, conditions, ticks } = *order;
+        let (i, is_limit) = (&self.instruments[instrument], ord_type == OrdType::Limit);
+        let best = self.books.best_of(instrument.0, opposite(side));
+        let posts = || {
+            conditions == Conditions::POST_ONLY
+                && is_limit
+                && time_in_force != TimeInForce::ImmediateOrCancel
+                && post_only_price(i, side, ticks, conditions, best).is_some()
+        };
+        let terms = terms_of(ord_type, time_in_force, conditions, false, false);
+        (conditions == Conditions::EMPTY || posts())
+            && !(is_limit && is_through_collar(i, side, Some(ticks), best))
+            && (!self.sessions[at].restricted.any()
+                || self.permitted(at, instrument, terms).is_ok())
     }
 }
 

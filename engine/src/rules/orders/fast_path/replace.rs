@@ -1,5 +1,6 @@
 //! The fast path of a replace that moves a plain order to another place in its book.
 
+use super::Placement;
 use crate::log::command::TIME_IN_FORCE_OF_ORDER;
 use crate::log::event::Sink;
 use crate::rules::session::inbound::Inbound;
@@ -10,7 +11,7 @@ use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::End;
 use crate::state::orders::table::Order;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Boolean, Decimal8, Decimal8Null, OrdType, Phase};
+use sbe_schemas::types::{Boolean, Conditions, Decimal8, Decimal8Null, OrdType, Phase};
 
 /// The new price and quantity of an order.
 struct Terms {
@@ -45,6 +46,7 @@ impl Engine {
         let order = self.orders.get(slot);
         let Some(Terms { ticks, lots }) = self.plain_terms(at, order, r) else { return false };
         let (instrument, side, filled) = (order.instrument, order.side, order.filled_lots);
+        let is_post_only = order.conditions != Conditions::EMPTY;
         let old = self.exposure_of(order);
         let (at_price, open) = (i64::from(ticks), lots - filled);
         let new = self.risk.exposure(old.account, instrument.0, side, at_price, open);
@@ -55,6 +57,9 @@ impl Engine {
             return false;
         }
 
+        if self.details.has(slot) {
+            self.replace_details(at, slot, m);
+        }
         self.leave_plain(slot, was, sink);
         let id = self.ids.insert(name, self.books.id(slot));
         let order = self.orders.get_mut(slot);
@@ -65,7 +70,7 @@ impl Engine {
         self.ids.finish(old_name, End::Used { successor: id }, row);
         self.report_replaced(slot, r.orig_cl_ord_id, sink);
 
-        if self.books.may_trade(instrument.0, side, ticks) {
+        if !is_post_only && self.books.may_trade(instrument.0, side, ticks) {
             self.trade_with_book(slot, false, 0, sink);
         } else {
             self.rest_plain(slot, price, shown, sink);
@@ -90,8 +95,8 @@ impl Engine {
             && r.unsupported == Boolean::False.into()
             && r.stop_px == Decimal8Null::NULL
             && r.display_qty == Decimal8Null::NULL;
-        let is_open = i.phase == Phase::Continuous && i.bands.collar_bps == 0;
-        if !(is_same_time && is_limit && is_open && self.sessions[at].is_free()) {
+        let is_open = i.phase == Phase::Continuous && self.sessions[at].blocked().is_none();
+        if !(is_same_time && is_limit && is_open) {
             return None;
         }
         let ticks = i.ticks(r.price.get()?).filter(|ticks| *ticks <= i.ticks_max.into())? as u32;
@@ -102,6 +107,13 @@ impl Engine {
             ticks != order.ticks && i.bands.static_bps != 0 && i.is_outside_band(ticks);
         if !loses_place || lots <= order.filled_lots || is_outside || i.is_too_small(ticks, lots) {
             return None;
+        }
+        let Order { instrument, side, ord_type, time_in_force, conditions, .. } = *order;
+        if self.has_price_or_permission_checks(at, instrument.0, conditions) {
+            let moved = Placement { instrument, side, ord_type, time_in_force, conditions, ticks };
+            if !self.passes_price_and_permission_checks(at, &moved) {
+                return None;
+            }
         }
         let has_room =
             self.books.has_unreserved_price(order.instrument.0, Kind::Shown, order.side, ticks);
