@@ -26,6 +26,7 @@ pub mod frame;
 pub mod inbound;
 pub mod outbound;
 mod syntax;
+mod template;
 pub mod validate;
 pub mod values;
 pub mod versions;

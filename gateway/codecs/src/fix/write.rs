@@ -13,8 +13,9 @@
 //! per field. Only printable ASCII is written: [`Writer::text`] replaces everything else.
 
 use crate::fix::SOH;
-use crate::fix::decimal::{Printed, write_decimal, write_uint};
+use crate::fix::decimal::{Printed, decimal_digits, uint_digits};
 use crate::fix::frame::checksum;
+use crate::fix::template::{Room, Template};
 use crate::fix::time::{Precision, Stamp};
 use crate::fix::versions::{FixVersion, start_of};
 use wide::u8x64;
@@ -44,6 +45,22 @@ static LABELS: [[u8; 4]; 1000] = {
 /// Of a tag below 1000.
 const fn digits_of(tag: usize) -> usize {
     1 + (tag >= 10) as usize + (tag >= 100) as usize
+}
+
+#[inline(always)]
+pub(super) fn printable(byte: u8) -> u8 {
+    if matches!(byte, b' '..=b'~') { byte } else { b'?' }
+}
+
+/// Bytes before the first NUL.
+#[inline(always)]
+pub(super) fn text_length<const N: usize>(value: &[u8; N]) -> usize {
+    const { assert!(N < 64) };
+    let mut bytes = [0; 64];
+    for (place, byte) in bytes.iter_mut().zip(value) {
+        *place = *byte;
+    }
+    u8x64::new(bytes).simd_eq(u8x64::splat(0)).to_bitmask().trailing_zeros() as usize
 }
 
 /// The buffer is too small for the message.
@@ -92,7 +109,7 @@ impl<'a> Writer<'a> {
         match room {
             Some(room) if !self.full => {
                 for (place, byte) in room.iter_mut().zip(value) {
-                    *place = if matches!(byte, b' '..=b'~') { *byte } else { b'?' };
+                    *place = printable(*byte);
                 }
                 self.len += value.len();
             }
@@ -104,12 +121,7 @@ impl<'a> Writer<'a> {
     /// Writes text that is padded with NUL, as [`Self::text`] does.
     #[inline]
     pub fn padded<const N: usize>(&mut self, tag: u16, value: &[u8; N]) {
-        const { assert!(N < 64) };
-        let mut bytes = [0; 64];
-        for (place, byte) in bytes.iter_mut().zip(value) {
-            *place = *byte;
-        }
-        let length = u8x64::new(bytes).simd_eq(u8x64::splat(0)).to_bitmask().trailing_zeros();
+        let length = text_length(value);
         if length == 0 {
             return;
         }
@@ -118,9 +130,9 @@ impl<'a> Writer<'a> {
             Some(room) if !self.full => {
                 // All N at once; what follows overwrites what is too much.
                 for (place, byte) in room.iter_mut().zip(value) {
-                    *place = if matches!(byte, b' '..=b'~') { *byte } else { b'?' };
+                    *place = printable(*byte);
                 }
-                self.len += length as usize;
+                self.len += length;
             }
             _ => self.full = true,
         }
@@ -130,7 +142,7 @@ impl<'a> Writer<'a> {
     /// Writes an unsigned number.
     pub fn uint(&mut self, tag: u16, value: u64) {
         self.push_tag(tag);
-        self.push_with(|out| write_uint(out, value));
+        self.push_block(|out| uint_digits(out, value));
         self.push_byte(SOH);
     }
 
@@ -140,21 +152,21 @@ impl<'a> Writer<'a> {
         if value < 0 {
             self.push_byte(b'-');
         }
-        self.push_with(|out| write_uint(out, value.unsigned_abs()));
+        self.push_block(|out| uint_digits(out, value.unsigned_abs()));
         self.push_byte(SOH);
     }
 
     /// Writes a decimal, given in units of 10⁻⁸, in its shortest form.
     pub fn decimal(&mut self, tag: u16, units: i64) {
         self.push_tag(tag);
-        self.push_with(|out| write_decimal(out, units));
+        self.push_block(|out| decimal_digits(out, units));
         self.push_byte(SOH);
     }
 
     /// Writes one character.
     pub fn char(&mut self, tag: u16, value: u8) {
         self.push_tag(tag);
-        self.push_byte(if matches!(value, b' '..=b'~') { value } else { b'?' });
+        self.push_byte(printable(value));
         self.push_byte(SOH);
     }
 
@@ -229,12 +241,26 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Appends what `write` writes; it returns the length.
-    #[inline]
-    fn push_with(&mut self, write: impl FnOnce(&mut [u8]) -> Option<usize>) {
-        match write(self.buffer.get_mut(self.len..).unwrap_or_default()) {
-            Some(len) if !self.full => self.len += len,
-            _ => self.full = true,
+    /// Writes a fixed run of fields.
+    #[inline(always)]
+    pub(super) fn template(&mut self, write: impl FnOnce(&mut Template<'_>)) {
+        self.push_block(|room: &mut Room| {
+            let mut template = Template::new(room);
+            write(&mut template);
+            template.finish()
+        });
+    }
+
+    /// Appends what `write` writes; it returns the length. Near the end of the buffer it writes to
+    /// the stack.
+    #[inline(always)]
+    fn push_block<const N: usize>(&mut self, write: impl FnOnce(&mut [u8; N]) -> usize) {
+        let mut spare = None;
+        let in_place = self.buffer.get_mut(self.len..).and_then(<[u8]>::first_chunk_mut);
+        let length = write(in_place.unwrap_or_else(|| spare.insert([0; N])));
+        match &spare {
+            Some(spare) => self.push(spare.get(..length).unwrap_or_default()),
+            None => self.len += length,
         }
     }
 

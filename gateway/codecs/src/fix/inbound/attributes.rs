@@ -116,7 +116,8 @@ fn labels<'a>(r: &mut Reader<impl Source<'a>>) -> j::OrderDetails {
     }
 }
 
-/// Beside a Symbol (55), SecurityID (48) only must not be another symbol of the venue.
+/// Beside a Symbol (55), SecurityID (48) only must not name another instrument of the venue. Without
+/// SecurityIDSource (22), a number there may be the client's own.
 fn security_id<'a>(
     r: &mut Reader<impl Source<'a>>,
     directory: &Directory,
@@ -130,9 +131,11 @@ fn security_id<'a>(
         details.id_source = source;
         details.notation =
             if id == text(&order.symbol) { Notation::SYMBOL_AS_ID } else { Notation::NUMBER_AS_ID };
-    } else if order.instrument.get() != 0
-        && ![0, order.instrument.get()].contains(&directory.instrument(id))
-    {
+        return;
+    }
+    let named = r.symbol_by_id(directory).filter(|_| source != 0).unwrap_or(id);
+    let own = order.instrument.get();
+    if own != 0 && ![0, own].contains(&directory.instrument(named)) {
         r.object(tag::SECURITY_ID, Conflict);
     }
 }

@@ -90,6 +90,12 @@ impl<'a> Context<'a> {
         self.get()
     }
 
+    /// Whether the report rejects a request whose ClOrdID another order has.
+    #[inline]
+    fn is_duplicate(&self) -> bool {
+        self.get::<j::DuplicateDetails>().is_some()
+    }
+
     fn request(&self) -> &'a j::RequestDetails {
         self.get().unwrap_or(&j::RequestDetails::ZERO)
     }

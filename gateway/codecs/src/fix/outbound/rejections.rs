@@ -17,7 +17,8 @@ use sbe_schemas::types::{
 /// Side (54) of a report about no order.
 const UNDISCLOSED: u8 = b'7';
 
-/// If another order has the ClOrdID, the report has that order's terms and state.
+/// If another order has the ClOrdID, the report has that order's terms and state, and nothing of
+/// the request that a client could take for a change of that order.
 pub(super) fn rejected(w: &mut Writer<'_>, m: &oe::ExecutionReportRejected, c: &Context<'_>) {
     let none = j::DuplicateDetails {
         order_qty: m.order_qty,
@@ -39,7 +40,9 @@ pub(super) fn rejected(w: &mut Writer<'_>, m: &oe::ExecutionReportRejected, c: &
     w.char(tag::EXEC_TYPE, b'8');
     w.char(tag::ORD_STATUS, order.ord_status);
     w.text(tag::CL_ORD_ID, cl_ord_id);
-    w.text(tag::ACCOUNT, text(&m.account));
+    if !c.is_duplicate() {
+        w.text(tag::ACCOUNT, text(&m.account));
+    }
     w.text(tag::SYMBOL, if symbol.is_empty() { NO_SYMBOL } else { symbol });
     // A copy of an SBE order can have codes that FIX lacks, and an order of a list no OrdType.
     w.char(tag::SIDE, listed_char(tag::SIDE, side(order.side, details)).unwrap_or(UNDISCLOSED));

@@ -75,7 +75,7 @@ pub(super) fn report(
     } else if let Some(m) = event.get::<oe::InstrumentInfo>() {
         return instruments::answer(w, m, event, c);
     }
-    if let Some(order) = order {
+    if let Some(order) = order.filter(|_| !c.is_duplicate()) {
         parties(w, order);
     }
 }
@@ -190,23 +190,25 @@ macro_rules! common_of {
 
 fn common(w: &mut Writer<'_>, c: &Common<'_>) {
     let details = c.context.order();
-    w.uint(tag::ORDER_ID, c.order_id);
-    w.uint(tag::EXEC_ID, c.exec_id);
-    w.char(tag::EXEC_TYPE, c.exec_type);
-    w.char(tag::ORD_STATUS, c.ord_status.0);
-    w.padded(tag::CL_ORD_ID, c.cl_ord_id);
-    w.padded(tag::ACCOUNT, c.account);
-    w.padded(tag::SYMBOL, &c.symbol);
-    w.char(tag::SIDE, side(c.side, details));
-    w.decimal(tag::ORDER_QTY, c.order_qty);
-    w.char(tag::ORD_TYPE, ord_type(c.ord_type, details));
-    if let Some(price) = c.price.get() {
-        w.decimal(tag::PRICE, price);
-    }
-    w.char(tag::TIME_IN_FORCE, char_of(c.time_in_force));
-    w.decimal(tag::LEAVES_QTY, c.leaves_qty);
-    w.decimal(tag::CUM_QTY, c.cum_qty);
-    w.decimal(tag::AVG_PX, c.avg_px);
+    w.template(|t| {
+        t.uint::<{ tag::ORDER_ID }>(c.order_id);
+        t.uint::<{ tag::EXEC_ID }>(c.exec_id);
+        t.char::<{ tag::EXEC_TYPE }>(c.exec_type);
+        t.char::<{ tag::ORD_STATUS }>(c.ord_status.0);
+        t.padded::<{ tag::CL_ORD_ID }, _>(c.cl_ord_id);
+        t.padded::<{ tag::ACCOUNT }, _>(c.account);
+        t.padded::<{ tag::SYMBOL }, _>(&c.symbol);
+        t.char::<{ tag::SIDE }>(side(c.side, details));
+        t.decimal::<{ tag::ORDER_QTY }>(c.order_qty);
+        t.char::<{ tag::ORD_TYPE }>(ord_type(c.ord_type, details));
+        if let Some(price) = c.price.get() {
+            t.decimal::<{ tag::PRICE }>(price);
+        }
+        t.char::<{ tag::TIME_IN_FORCE }>(char_of(c.time_in_force));
+        t.decimal::<{ tag::LEAVES_QTY }>(c.leaves_qty);
+        t.decimal::<{ tag::CUM_QTY }>(c.cum_qty);
+        t.decimal::<{ tag::AVG_PX }>(c.avg_px);
+    });
     w.timestamp(tag::TRANSACT_TIME, c.context.time, Precision::Millis);
     if let Some(details) = details {
         attributes::write(w, details, (text(&c.symbol), c.instrument), c.leaves_qty != 0);
@@ -243,13 +245,15 @@ fn optional(w: &mut Writer<'_>, tag: u16, decimal: Decimal8Null) {
 
 fn trade(w: &mut Writer<'_>, m: &oe::ExecutionReportTrade, c: &Context<'_>) {
     common(w, &common_of!(m, b'F', c));
-    w.decimal(tag::LAST_QTY, m.last_qty.get());
-    w.decimal(tag::LAST_PX, m.last_px.get());
-    w.uint(tag::SECONDARY_EXEC_ID, m.trade_id.get());
-    // LastLiquidityInd: 1 added, 2 removed; absent in an auction, where neither applies.
-    if m.auction == 0 {
-        w.uint(tag::LAST_LIQUIDITY_IND, u64::from(m.aggressor) + 1);
-    }
+    w.template(|t| {
+        t.decimal::<{ tag::LAST_QTY }>(m.last_qty.get());
+        t.decimal::<{ tag::LAST_PX }>(m.last_px.get());
+        t.uint::<{ tag::SECONDARY_EXEC_ID }>(m.trade_id.get());
+        // LastLiquidityInd: 1 added, 2 removed; absent in an auction, where neither applies.
+        if m.auction == 0 {
+            t.uint::<{ tag::LAST_LIQUIDITY_IND }>(u64::from(m.aggressor) + 1);
+        }
+    });
     if m.fee.get() != 0 {
         w.decimal(tag::COMMISSION, m.fee.get());
         w.char(tag::COMM_TYPE, ABSOLUTE);

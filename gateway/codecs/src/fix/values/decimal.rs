@@ -135,80 +135,96 @@ fn push_digit(value: u64, digit: u8) -> Result<u64, NumberError> {
         .ok_or(NumberError::Inexact)
 }
 
-/// Writes an integer to the start of `out`; returns its length. `None`: there is no room.
+/// Room for any number. Digits are stored eight at a time, so bytes after the number may change.
+pub(crate) const NUMBER_BYTES: usize = 24;
+
+const EIGHT_DIGITS: u64 = 100_000_000;
+const _: () = assert!(ONE.unsigned_abs() == EIGHT_DIGITS);
+const ZEROS: u64 = u64::from_le_bytes([b'0'; 8]);
+
+/// Writes an integer to the start of `out`; returns its length.
 #[inline]
-pub(crate) fn write_uint(out: &mut [u8], value: u64) -> Option<usize> {
-    let digits = value.checked_ilog10().map_or(1, |power| power as usize + 1);
-    fill(out.get_mut(..digits)?, value);
-    Some(digits)
+pub(crate) fn uint_digits(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
+    uint_at(out, 0, value)
 }
 
-/// Writes a decimal, given in units of 10⁻⁸, in its shortest form.
+/// Writes a decimal, given in units of 10⁻⁸, in its shortest form; returns its length.
 #[inline]
-pub(crate) fn write_decimal(out: &mut [u8], units: i64) -> Option<usize> {
-    let (one, magnitude) = (ONE.unsigned_abs(), units.unsigned_abs());
-    let (whole, mut fraction) = (magnitude / one, magnitude % one);
-    let mut len = 0;
-    if units < 0 {
-        *out.first_mut()? = b'-';
-        len = 1;
-    }
-    len += write_uint(out.get_mut(len..)?, whole)?;
+pub(crate) fn decimal_digits(out: &mut [u8; NUMBER_BYTES], units: i64) -> usize {
+    let (whole, fraction) =
+        (units.unsigned_abs() / EIGHT_DIGITS, units.unsigned_abs() % EIGHT_DIGITS);
+    store(out, 0, b'-'.into());
+    let point = uint_at(out, usize::from(units < 0), whole);
     if fraction == 0 {
-        return Some(len);
+        return point;
     }
-    let mut decimals = DECIMALS;
-    for (zeros, power) in [(4, 10_000), (2, 100), (1, 10)] {
-        if fraction % power == 0 {
-            fraction /= power;
-            decimals -= zeros;
-        }
-    }
-    let (point, rest) = out.get_mut(len..)?.split_first_mut()?;
-    *point = b'.';
-    fill(rest.get_mut(..decimals)?, fraction);
-    Some(len + 1 + decimals)
+    let digits = spread(fraction);
+    store(out, point, b'.'.into());
+    store(out, point + 1, digits | ZEROS);
+    point + 1 + DECIMALS - digits.leading_zeros() as usize / 8
 }
 
-/// Fills `out` with the last digits of `value`, two at a time, because the divisions take most of
-/// the time.
-#[inline]
-fn fill(out: &mut [u8], mut value: u64) {
-    let (first, pairs) = out.as_rchunks_mut();
-    for pair in pairs.iter_mut().rev() {
-        let two = (value % 100) as u8;
-        *pair = [b'0' + two / 10, b'0' + two % 10];
-        value /= 100;
+/// Returns the offset after the last digit.
+#[inline(always)]
+fn uint_at(out: &mut [u8; NUMBER_BYTES], at: usize, value: u64) -> usize {
+    if value < 10 {
+        store(out, at, value | ZEROS);
+        return at + 1;
     }
-    if let [first] = first {
-        *first = b'0' + (value % 10) as u8;
+    long_uint_at(out, at, value)
+}
+
+fn long_uint_at(out: &mut [u8; NUMBER_BYTES], at: usize, value: u64) -> usize {
+    if value >= EIGHT_DIGITS {
+        let at = uint_at(out, at, value / EIGHT_DIGITS);
+        store(out, at, spread(value % EIGHT_DIGITS) | ZEROS);
+        return at + 8;
+    }
+    let digits = spread(value);
+    let zeros = digits.trailing_zeros() / 8;
+    store(out, at, (digits | ZEROS) >> (8 * zeros));
+    at + 8 - zeros as usize
+}
+
+/// The eight digits of a value below 10⁸, one per byte, the first in the lowest. It halves the
+/// groups of digits three times; each multiplication and shift divides all groups at once.
+#[inline(always)]
+fn spread(value: u64) -> u64 {
+    let fours = (value / 10_000) | ((value % 10_000) << 32);
+    let hundreds = ((fours * 10_486) >> 20) & 0x7F_0000_007F;
+    let twos = hundreds | ((fours - 100 * hundreds) << 16);
+    let tens = ((twos * 103) >> 10) & 0x000F_000F_000F_000F;
+    tens | ((twos - 10 * tens) << 8)
+}
+
+#[inline(always)]
+fn store(out: &mut [u8; NUMBER_BYTES], at: usize, bytes: u64) {
+    if let Some(place) = out.get_mut(at..).and_then(<[u8]>::first_chunk_mut) {
+        *place = bytes.to_le_bytes();
     }
 }
 
 /// A number as text, on the stack.
 #[derive(Clone, Copy, Debug)]
 pub struct Printed {
-    bytes: [u8; Printed::BYTES],
+    bytes: [u8; NUMBER_BYTES],
     len: usize,
 }
 
 impl Printed {
-    /// Room for the twenty digits of a `u64`, a point and a minus.
-    const BYTES: usize = 24;
-
     /// An unsigned integer.
     pub fn uint(value: u64) -> Self {
-        Self::of(|out| write_uint(out, value))
+        Self::of(|out| uint_digits(out, value))
     }
 
     /// A decimal, given in units of 10⁻⁸, in its shortest form.
     pub fn decimal(units: i64) -> Self {
-        Self::of(|out| write_decimal(out, units))
+        Self::of(|out| decimal_digits(out, units))
     }
 
-    fn of(write: impl FnOnce(&mut [u8]) -> Option<usize>) -> Self {
-        let mut bytes = [0; Self::BYTES];
-        let len = write(&mut bytes).unwrap_or(0);
+    fn of(write: impl FnOnce(&mut [u8; NUMBER_BYTES]) -> usize) -> Self {
+        let mut bytes = [0; NUMBER_BYTES];
+        let len = write(&mut bytes);
         Self { bytes, len }
     }
 
@@ -221,6 +237,23 @@ impl Printed {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn numbers_print_as_the_standard_library_prints_them() {
+        let near_powers = (0..20).flat_map(|power| (0..3).map(move |n| 10_u64.pow(power) + n - 1));
+        let both_halves = (0..10_000).map(|n| n * 10_001);
+        let scattered = (0..20_000_u64).map(|n| n.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> (n % 64));
+        for value in near_powers.chain(both_halves).chain(scattered).chain([u64::MAX, 1 << 63]) {
+            assert_eq!(Printed::uint(value).as_bytes(), value.to_string().as_bytes());
+            let units = value as i64;
+            let (sign, magnitude) = (if units < 0 { "-" } else { "" }, units.unsigned_abs());
+            let text =
+                format!("{sign}{}.{:08}", magnitude / EIGHT_DIGITS, magnitude % EIGHT_DIGITS);
+            let shortest = text.trim_end_matches('0').trim_end_matches('.');
+            assert_eq!(Printed::decimal(units).as_bytes(), shortest.as_bytes());
+            assert_eq!(parse(shortest.as_bytes()), Ok(units));
+        }
+    }
 
     #[test]
     fn decimals_are_exact_or_refused() {
@@ -293,23 +326,5 @@ mod tests {
         }
         assert_eq!(Printed::uint(u64::MAX).as_bytes(), b"18446744073709551615");
         assert_eq!(Printed::uint(0).as_bytes(), b"0");
-    }
-    #[test]
-    fn numbers_of_every_length_are_printed_as_rust_prints_them_and_fit_exactly() {
-        let powers = (0..20).map(|power| 10_u64.pow(power));
-        for value in powers.flat_map(|power| [power - 1, power, power + 1, power.saturating_mul(7)])
-        {
-            let wanted = value.to_string();
-            assert_eq!(Printed::uint(value).as_bytes(), wanted.as_bytes());
-            assert_eq!(write_uint(&mut vec![0; wanted.len() - 1], value), None, "{value}");
-            let Ok(units) = i64::try_from(value) else { continue };
-            for units in [units, -units] {
-                let printed = Printed::decimal(units);
-                assert_eq!(parse(printed.as_bytes()), Ok(units));
-                let room = printed.as_bytes().len();
-                assert_eq!(write_decimal(&mut vec![0; room], units), Some(room));
-                assert_eq!(write_decimal(&mut vec![0; room - 1], units), None, "{units}");
-            }
-        }
     }
 }
