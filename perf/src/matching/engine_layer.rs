@@ -38,6 +38,8 @@ pub(super) const LOT: i64 = 100_000_000;
 const QTY_MAX: i64 = u32::MAX as i64 * LOT;
 /// Value of every risk limit: all limits are checked, and none is ever reached.
 const NEVER: Decimal8 = Decimal8::new(i64::MAX);
+/// Base and quote of every instrument, if accounts are funded.
+const ASSETS: [[u8; 8]; 2] = [*b"BASE\0\0\0\0", *b"QUOTE\0\0\0"];
 const HEARTBEAT_S: u32 = 3600;
 /// 2026-01-05, 09:00 UTC; the day ends at midnight.
 const MORNING: u64 = (20_458 * 24 + 9) * 3600 * 1_000_000_000;
@@ -52,6 +54,7 @@ const NAME_DIGITS: usize = 10;
 pub(super) struct Script {
     header: Header,
     sessions: u16,
+    funded: bool,
     limits: Limits,
     /// By id: the session that entered the order, from 0.
     owners: Vec<u16>,
@@ -96,12 +99,19 @@ impl Layer for EngineLayer {
             orders_max: plan.most.orders + SPARE,
             pages_max: plan.most.prices + SPARE,
             accounts_max: usize::from(sessions),
-            assets_max: 1,
+            assets_max: ASSETS.len(),
             finished_kept: (FINISHED_KEPT / u32::from(sessions)).min(4096),
             parked_max: 64,
             hash_seed: 0x9E37_79B9_7F4A_7C15,
         };
-        Ok(Script { header, sessions, limits, owners, replaced: plan.replaced })
+        Ok(Script {
+            header,
+            sessions,
+            funded: plan.funded,
+            limits,
+            owners,
+            replaced: plan.replaced,
+        })
     }
 
     fn new(script: &Script) -> anyhow::Result<Self> {
@@ -163,23 +173,33 @@ impl EngineLayer {
             replaces: 0,
             log,
         };
-        layer.open(&script.header, script.sessions)?;
+        layer.open(script)?;
         Ok(layer)
     }
 
     /// Defines the venue and logs all sessions on.
-    fn open(&mut self, header: &Header, sessions: u16) -> anyhow::Result<()> {
+    fn open(&mut self, script: &Script) -> anyhow::Result<()> {
+        let Script { header, sessions, funded, .. } = *script;
         self.send(&j::TermStarted { term: 1.into(), ..j::TermStarted::ZERO })?;
         let rules = u32::from(engine::log::RULES_VERSION).into();
         self.send(&j::RulesBegin { rules, ..j::RulesBegin::ZERO })?;
         self.send(&venue())?;
         for session in 1..=u32::from(sessions) {
             self.send(&firm(session))?;
-            self.send(&account(session))?;
+            let funded = if funded { Boolean::True } else { Boolean::False }.into();
+            self.send(&j::AccountDefine { funded, ..account(session) })?;
             self.send(&session_of(session))?;
         }
         for symbol in 0..header.symbols {
-            self.send(&instrument(symbol, header.max_price))?;
+            let [base, quote] = if funded { ASSETS } else { Default::default() };
+            self.send(&j::InstrumentDefine {
+                base,
+                quote,
+                ..instrument(symbol, header.max_price)
+            })?;
+        }
+        for session in (1..=u32::from(sessions)).filter(|_| funded) {
+            ASSETS.into_iter().try_for_each(|asset| self.send(&deposit(session, asset)))?;
         }
         self.send(&j::TermReady { ..j::TermReady::ZERO })?;
         let already = self.ring.logons;
@@ -457,6 +477,12 @@ pub(super) fn account(session: u32) -> j::AccountDefine {
         funded: Boolean::False.into(),
         ..j::AccountDefine::ZERO
     }
+}
+
+/// More than any flow needs.
+fn deposit(session: u32, asset: [u8; 8]) -> j::Transfer {
+    let (account, amount) = (account_text(session), Decimal8::new(i64::MAX / 2));
+    j::Transfer { account, firm: session.into(), asset, amount, ..j::Transfer::ZERO }
 }
 
 fn session_of(session: u32) -> j::SessionDefine {

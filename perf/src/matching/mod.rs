@@ -78,6 +78,10 @@ pub(crate) struct MatchArgs {
     /// Number of sessions. A workload has 1000 accounts, so any further sessions are idle.
     #[arg(long, value_name = "N", default_value_t = SESSIONS, value_parser = clap::value_parser!(u16).range(1..=10_000))]
     sessions: u16,
+    /// Fund all accounts: every order reserves funds, and every trade moves them. Only for the layer
+    /// `engine`.
+    #[arg(long)]
+    funded: bool,
     /// Add a repetition that times each operation. Results include the timer overhead, which is
     /// also reported.
     #[arg(long)]
@@ -113,6 +117,10 @@ enum LayerName {
 /// # Errors
 /// The file is not a valid flow, or the trades differ from the reference.
 pub(crate) fn run(args: &MatchArgs) -> anyhow::Result<String> {
+    ensure!(
+        !args.funded || args.layer == LayerName::Engine,
+        "only the layer `engine` has balances\n  fix: omit --funded or --layer"
+    );
     let flow = Flow::read(&args.flow)?;
     let report = match args.layer {
         LayerName::Engine => measure::<EngineLayer>(args, &flow)?,
@@ -152,6 +160,7 @@ trait Layer: Sized {
 struct Plan {
     segments: Segments,
     sessions: u16,
+    funded: bool,
     /// The largest size of the books.
     most: Size,
     /// For each replace, in order, how to send it to an engine.
@@ -200,7 +209,7 @@ fn measure<L: Layer>(args: &MatchArgs, flow: &Flow) -> anyhow::Result<MatchRepor
     ensure!(!segments.measured.is_empty(), "{}: nothing to measure in it", args.flow.display());
     let progress = Progress::new(args.json);
     progress.show("reference");
-    let plan = Plan { sessions: args.sessions, ..plan(flow, &segments) };
+    let plan = Plan { sessions: args.sessions, funded: args.funded, ..plan(flow, &segments) };
     let (checksums, most) = (plan.checksums, plan.most);
     progress.show("script");
     let script = L::script(flow, plan)?;
@@ -304,7 +313,14 @@ fn plan(flow: &Flow, segments: &Segments) -> Plan {
     reference.play(&flow.ops[segments.sweep.clone()]);
     let Reference { most, replaced, tape: book, .. } = reference;
     let checksums = Checksums { tape, book };
-    Plan { segments: segments.clone(), sessions: SESSIONS, most, replaced, checksums }
+    Plan {
+        segments: segments.clone(),
+        sessions: SESSIONS,
+        funded: false,
+        most,
+        replaced,
+        checksums,
+    }
 }
 
 /// The reference's books, and the data that an engine needs beyond the flow.

@@ -63,6 +63,7 @@ fn in_the_open_loop_all_that_is_due_is_asked_and_answered_once() {
     for (words, second) in [
         ("--rate 400 --sessions 3", "cancel"),
         ("--rate 400 --sessions 7 --mix trade", "trade"),
+        ("--rate 400 --sessions 7 --mix trade --funded", "trade"),
         ("--rate 400 --sessions 2 --mix limit-cancel", "cancel"),
         ("--rate 400 --sessions 5 --mix trade --protocol sbe", "trade"),
         ("--rate 400 --sessions 2 --mix limit-cancel --protocol sbe", "cancel"),

@@ -92,6 +92,10 @@ pub(crate) struct LoadArgs {
     /// instruments for limit-cancel.
     #[arg(long, value_name = "SYMBOL,…", value_delimiter = ',')]
     symbols: Option<Vec<String>>,
+    /// Trade ETH-USD, for which the demo's accounts are funded: every order reserves funds, and
+    /// every trade moves them.
+    #[arg(long, conflicts_with = "symbols")]
+    funded: bool,
     /// Open loop: total requests per second across all sessions.
     #[arg(long, value_name = "R", value_parser = clap::value_parser!(u64).range(1..=RATE_MAX), conflicts_with = "depth")]
     rate: Option<u64>,
@@ -295,6 +299,7 @@ impl LoadArgs {
         let demo = if self.protocol == Protocol::Fix { "CLIENT" } else { "BINARY" };
         let usual = if self.venue.start { venue::SESSION } else { demo };
         let symbols: &[&str] = match self.mix {
+            _ if self.funded => &["ETH-USD"],
             Mix::LimitCancel => &["ACME", "BTC-USD", "ETH-USD"],
             _ => &["ACME"],
         };
