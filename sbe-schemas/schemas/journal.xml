@@ -73,7 +73,7 @@
       <type name="received" primitiveType="uint64" description="When a gateway had the bytes that caused it; 0: no client did"/>
     </composite>
 
-    <composite name="BatchHeader" description="In front of every batch in the log; the batch starts on 4 KiB">
+    <composite name="BatchHeader" description="In front of every batch in the log; the batch starts on a sector of 512 bytes">
       <type name="magic" primitiveType="uint32" description="0x42475250, PRGB"/>
       <type name="version" primitiveType="uint16" description="Of this layout"/>
       <type name="rulesVersion" primitiveType="uint16" description="Newest rules that a program must know to apply it"/>
@@ -86,7 +86,7 @@
       <type name="length" primitiveType="uint32" description="Bytes of commands that follow"/>
       <type name="crc" primitiveType="uint32" description="CRC32C of header (this field zero) and commands"/>
       <type name="chain" primitiveType="uint32" description="crc of the batch before"/>
-      <type name="position" primitiveType="uint32" description="Where in the log it begins, in blocks of 4 KiB; wraps"/>
+      <type name="position" primitiveType="uint32" description="Where in the log it begins, in sectors (version 2: in pages of 4 KiB); wraps"/>
     </composite>
 
     <enum name="Verdict" encodingType="uint8" description="What the gateway's checks of a message say">

@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 10;
+pub const RULES_VERSION: u16 = 11;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -160,4 +160,9 @@ conditions! {
     replaces_time_in_force: 10,
     /// An order by amount is not filled if the book cannot take the amount.
     cancels_unspent_amounts: 10,
+
+    /// A batch is padded to a sector of 512 bytes instead of a page of 4 KiB.
+    pads_batches_to_sectors: 11,
+    /// The report of a replace shows an active order of a one-cancels-other pair as working.
+    reports_replaced_pairs_as_working: 11,
 }

@@ -3,7 +3,6 @@
 
 use crate::back_pressure::GATEWAYS_MAX;
 use engine::command::{CommandBuffer, GRANULE_BYTES, head, slot_bytes};
-use engine::log::{BATCH_ALIGN, HEADER_BYTES};
 use engine::{Event, Inputs, Sink};
 use sbe_schemas::header::Message;
 use sbe_schemas::{journal as j, market_data as md};
@@ -14,14 +13,8 @@ use sys::threads::event_ring::EventWriter;
 /// milliseconds.
 const RING_GRANULES: usize = 4096;
 
-/// Commands taken from one ring in a turn. Bounds how long the other rings wait. With the header of
-/// their batch, so many orders fill eight pages of the log; one more would begin a ninth.
+/// Commands taken from one ring in a turn. Bounds how long the other rings wait.
 pub(super) const RING_COMMANDS_MAX: usize = 170;
-const _: () = {
-    let order_bytes = slot_bytes::<j::NewOrder>();
-    let (batch, pages) = (HEADER_BYTES + RING_COMMANDS_MAX * order_bytes, 8 * BATCH_ALIGN);
-    assert!(batch <= pages && batch + order_bytes > pages);
-};
 
 type Granule = [u8; GRANULE_BYTES];
 

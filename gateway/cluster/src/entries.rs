@@ -12,7 +12,7 @@
 use crate::conf_change::{self, conf_change, conf_state};
 use bytes::Bytes;
 use engine::CommandBuffer;
-use engine::log::{BATCH_ALIGN, BatchRef, Tail};
+use engine::log::{BATCH_ALIGN, BatchRef, Tail, encoded_bytes_under};
 use protobuf::Message as _;
 use raft::eraftpb::{Entry, EntryType, HardState, Snapshot};
 use raft::{GetEntriesContext, RaftState, Storage, StorageError};
@@ -48,7 +48,7 @@ pub(super) struct Entries {
     slots: VecDeque<Slot>,
     bytes: usize,
     kept_bytes: usize,
-    blocks_per_segment: u64,
+    segment_sectors: u64,
     pub(super) hard_state: HardState,
     pub(super) members: Vec<Member>,
     /// Last batch that the engine has applied.
@@ -64,10 +64,10 @@ impl Entries {
         hard_state: HardState,
         members: Vec<Member>,
     ) -> Self {
-        let blocks_per_segment = segment_bytes / BATCH_ALIGN as u64;
+        let segment_sectors = segment_bytes / BATCH_ALIGN as u64;
         let (slots, applied) = (VecDeque::new(), before.0);
         let bytes = 0;
-        Self { before, slots, bytes, kept_bytes, blocks_per_segment, hard_state, members, applied }
+        Self { before, slots, bytes, kept_bytes, segment_sectors, hard_state, members, applied }
     }
 
     /// Number of the last batch.
@@ -94,8 +94,8 @@ impl Entries {
 
     /// The position at which a batch of `bytes` follows on `tail`: not across the end of a segment.
     pub(super) fn place(&self, mut tail: Tail, bytes: usize) -> Tail {
-        let (blocks, segment) = ((bytes / BATCH_ALIGN) as u64, self.blocks_per_segment);
-        if tail.position % segment + blocks > segment {
+        let (sectors, segment) = ((bytes / BATCH_ALIGN) as u64, self.segment_sectors);
+        if tail.position % segment + sectors > segment {
             tail.position = (tail.position / segment + 1) * segment;
         }
         tail
@@ -108,7 +108,7 @@ impl Entries {
         let bytes = match commands_of(&entry) {
             None => entry.data.clone(),
             Some(commands) => {
-                let mut end = self.place(before, engine::log::encoded_bytes(&commands));
+                let mut end = self.place(before, encoded_bytes_under(1, &commands));
                 end.encode_unpadded(1, &commands, entry.term, before.time, 0).into()
             }
         };

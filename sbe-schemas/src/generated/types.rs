@@ -820,7 +820,7 @@ sbe_blocks! {
         static_high: Decimal8Null => staticHigh,
     }
 
-    /// In front of every batch in the log; the batch starts on 4 KiB.
+    /// In front of every batch in the log; the batch starts on a sector of 512 bytes.
     pub struct BatchHeader: 64 bytes {
         /// 0x42475250, PRGB.
         magic: U32,
@@ -842,7 +842,7 @@ sbe_blocks! {
         crc: U32,
         /// crc of the batch before.
         chain: U32,
-        /// Where in the log it begins, in blocks of 4 KiB; wraps.
+        /// Where in the log it begins, in sectors (version 2: in pages of 4 KiB); wraps.
         position: U32,
     }
 

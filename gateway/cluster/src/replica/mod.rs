@@ -25,7 +25,7 @@ use crate::entries::Entries;
 use crate::network::{Arrived, Network};
 use crate::old_batches::OldBatches;
 use anyhow::Context;
-use engine::log::encoded_bytes;
+use engine::log::encoded_bytes_under;
 use engine::snapshot::Header;
 use engine::{AppendError, CommandBuffer, Log, LogEvent};
 use loading::{Loaded, load};
@@ -543,7 +543,8 @@ impl<D: Disk> Log for Replica<D> {
             return Err(AppendError::Full);
         }
         let durable_seq = store.end_of(self.committed).next_seq - 1;
-        let mut tail = store.place(store.end_of(store.last()), encoded_bytes(commands));
+        let bytes = encoded_bytes_under(self.rules, commands);
+        let mut tail = store.place(store.end_of(store.last()), bytes);
         let batch = tail.encode_unpadded(self.rules, commands, raft.term, time, durable_seq);
         // Refused while leadership is handed over.
         let proposed = self.node.propose(Vec::new(), batch);

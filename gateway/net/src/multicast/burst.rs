@@ -1,17 +1,14 @@
-//! Datagrams by UDP sockets, one per group. Packets are sent one by one or in bursts: neighbouring
-//! packets of equal length are passed to the kernel in one call (UDP_SEGMENT), and the kernel or
-//! the network card cuts them apart. Tools that watch loopback or veth (tcpdump, nft) see the burst
-//! before it is cut, so bursts must be configured.
+//! Datagrams by UDP sockets, one per group. Packets wait until `flush`, and one system call sends
+//! them all (`sendmmsg`).
 //!
-//! In a burst, a packet waits for the next one at most until `flush`. If the kernel refuses to cut
-//! bursts, packets are sent one by one from then on, and one warning is logged.
+//! In bursts, neighbouring packets of equal length also pass the network stack as one (UDP_SEGMENT),
+//! and the kernel or the network card cuts them apart. Tools that watch loopback or veth (tcpdump,
+//! nft) see the burst before it is cut, so bursts must be configured. If the kernel refuses them,
+//! they are switched off, and one warning is logged.
 
 use crate::multicast::datagram::{DatagramRoute, DatagramTransport};
-use crate::multicast::udp::MulticastSender;
+use crate::multicast::udp::{MulticastSender, PACKETS_MAX};
 use std::io;
-
-/// Packets in one burst. The kernel allows 64 packets and 64 KiB.
-const BURST_PACKETS_MAX: usize = 32;
 
 /// The sender; see the top of this file.
 pub struct SocketSender {
@@ -53,10 +50,9 @@ impl SocketSender {
     }
 
     fn send_burst(&mut self) {
-        let Burst { bytes, segment, .. } = &self.burst;
         for group in &self.groups[..self.used] {
             if self.cuts {
-                match group.send_segments(bytes, *segment) {
+                match group.send_segments(&self.burst.bytes, self.burst.ends[0]) {
                     Ok(()) => continue,
                     // A link that is down fails like any packet, and comes back.
                     Err(error) if !is_refusal(&error) => {}
@@ -68,27 +64,25 @@ impl SocketSender {
                     }
                 }
             }
-            bytes.chunks(*segment).for_each(|packet| {
-                let _ = group.send(packet);
-            });
+            group.send_all(self.burst.packets());
         }
     }
 }
 
 impl DatagramTransport for SocketSender {
     fn send(&mut self, packet: &[u8]) {
-        if !self.cuts || !self.burst.could_hold(packet) {
+        if !self.burst.could_hold(packet) {
             self.flush();
             return Self::send_each(&self.groups[..self.used], packet);
         }
-        if !self.burst.takes(packet) {
+        if self.burst.ends.len() == PACKETS_MAX || self.cuts && !self.burst.is_segment(packet) {
             self.flush();
         }
         self.burst.push(packet);
     }
 
     fn flush(&mut self) {
-        match self.burst.packets {
+        match self.burst.ends.len() {
             0 => return,
             1 => Self::send_each(&self.groups[..self.used], &self.burst.bytes),
             _ => self.send_burst(),
@@ -119,18 +113,18 @@ fn is_refusal(error: &io::Error) -> bool {
     error.raw_os_error().is_some_and(|code| refusals.contains(&code))
 }
 
-/// Consecutive packets of `segment` bytes; only the last may be shorter.
+/// Packets that wait to be sent.
 struct Burst {
     bytes: Vec<u8>,
-    segment: usize,
-    packets: usize,
+    /// Offset after each packet.
+    ends: Vec<usize>,
     packet_bytes_max: usize,
 }
 
 impl Burst {
     fn new(packet_bytes_max: usize) -> Self {
-        let bytes = Vec::with_capacity(BURST_PACKETS_MAX * packet_bytes_max);
-        Self { bytes, segment: 0, packets: 0, packet_bytes_max }
+        let bytes = Vec::with_capacity(PACKETS_MAX * packet_bytes_max);
+        Self { bytes, ends: Vec::with_capacity(PACKETS_MAX), packet_bytes_max }
     }
 
     /// Whether the packet has an allowed length. An empty one cannot be part of a burst.
@@ -138,25 +132,26 @@ impl Burst {
         (1..=self.packet_bytes_max).contains(&packet.len())
     }
 
-    /// Whether the packet can be the next one of this burst.
-    fn takes(&self, packet: &[u8]) -> bool {
-        let is_open = self.bytes.len() == self.segment * self.packets;
-        self.packets == 0
-            || is_open && packet.len() <= self.segment && self.packets < BURST_PACKETS_MAX
+    /// Whether all packets would have one length with this one. Only the last may be shorter.
+    fn is_segment(&self, packet: &[u8]) -> bool {
+        self.ends.first().is_none_or(|segment| {
+            self.bytes.len() == segment * self.ends.len() && packet.len() <= *segment
+        })
     }
 
     fn push(&mut self, packet: &[u8]) {
-        assert!(self.takes(packet) && self.could_hold(packet), "its room is taken once");
-        if self.packets == 0 {
-            self.segment = packet.len();
-        }
         self.bytes.extend_from_slice(packet);
-        self.packets += 1;
+        self.ends.push(self.bytes.len());
+    }
+
+    fn packets(&self) -> impl ExactSizeIterator<Item = &[u8]> {
+        let mut start = 0;
+        self.ends.iter().map(move |end| &self.bytes[std::mem::replace(&mut start, *end)..*end])
     }
 
     fn clear(&mut self) {
         self.bytes.clear();
-        self.packets = 0;
+        self.ends.clear();
     }
 }
 

@@ -8,6 +8,7 @@
 use std::io::{self, IoSlice};
 use std::mem::MaybeUninit;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
+use std::os::fd::AsRawFd;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -17,6 +18,9 @@ use sys::threads::poll;
 
 /// Default timeout of [`MulticastReceiver::receive`].
 const READ_TIMEOUT: Duration = Duration::from_millis(100);
+
+/// Packets in one system call. With UDP_SEGMENT the kernel allows 64 packets and 64 KiB.
+pub(super) const PACKETS_MAX: usize = 32;
 
 /// Sends packets to one multicast group.
 pub struct MulticastSender {
@@ -62,6 +66,36 @@ impl MulticastSender {
         let Err(error) = self.socket.send(packet) else { return Ok(()) };
         self.dropped.fetch_add(1, Ordering::Relaxed);
         if is_no_room(&error) { Ok(()) } else { Err(error) }
+    }
+
+    /// Sends up to [`PACKETS_MAX`] packets with one call. A packet that cannot be sent is dropped
+    /// and counted.
+    pub(super) fn send_all<'a>(&self, packets: impl ExactSizeIterator<Item = &'a [u8]>) {
+        let count = packets.len();
+        assert!(count <= PACKETS_MAX);
+        let mut buffers = [IoSlice::new(&[]); PACKETS_MAX];
+        buffers.iter_mut().zip(packets).for_each(|(buffer, packet)| *buffer = IoSlice::new(packet));
+        // WHY: the struct has private padding on some targets.
+        // SAFETY: all zeros are a valid header: no address, no buffers, no control data.
+        let mut headers: [libc::mmsghdr; PACKETS_MAX] = unsafe { std::mem::zeroed() };
+        for (header, buffer) in headers.iter_mut().zip(&mut buffers) {
+            header.msg_hdr.msg_iov = std::ptr::from_mut(buffer).cast();
+            header.msg_hdr.msg_iovlen = 1;
+        }
+        let mut done = 0;
+        while done < count {
+            let rest = &mut headers[done..count];
+            // WHY: socket2 has no sendmmsg, and a preloaded stack sees only calls of libc.
+            // SAFETY: each header points to one `IoSlice`, which has the layout of an `iovec`.
+            // They and their bytes outlive the call.
+            let sent = unsafe {
+                libc::sendmmsg(self.socket.as_raw_fd(), rest.as_mut_ptr(), rest.len() as u32, 0)
+            };
+            if sent <= 0 {
+                self.dropped.fetch_add(1, Ordering::Relaxed);
+            }
+            done += sent.max(1) as usize;
+        }
     }
 
     /// Sends several packets of `segment` bytes with one call; the last may be shorter. The kernel

@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 use storage::derived::shadow_engine::{ShadowEngine, Stop};
 use storage::journal::{Durability, JournalReader};
 use sys::Sleeper;
+use sys::threads::background::{Bursts, pause_point};
 use sys::threads::thread::{give_way, spawn};
 
 /// Longest interval at which the shadow engine polls for batches while it is not behind. On a core
@@ -63,16 +64,18 @@ pub(super) fn spawn_shadow_engine(
         give_way();
         let mut packets: VecDeque<Vec<u8>> = VecDeque::new();
         let (mut feed, mut next) = (None, Instant::now());
-        let mut pause = SLEEP_MAX;
+        let (mut pause, mut bursts, mut is_behind) = (SLEEP_MAX, Bursts::default(), false);
         loop {
             if feed.is_none() {
                 feed = to_come.try_recv().ok();
             }
             if let Some(feed) = &mut feed {
+                bursts.begin_turn(is_behind);
                 feed.monitor.look();
             }
             questions.try_iter().for_each(|question| question.answer(shadow_engine.engine()));
             let done = shadow_engine.turn().unwrap_or_else(|stop| fail(&stop));
+            is_behind = done.is_behind();
             if done.pieces > 0 {
                 doorbells.gateways.iter().for_each(sys::Doorbell::ring);
             }
@@ -81,7 +84,10 @@ pub(super) fn spawn_shadow_engine(
                 if packets.is_empty() && knows && Instant::now() >= next {
                     next = Instant::now() + every;
                     let engine = shadow_engine.engine();
-                    feed.cycle.run(engine, |packet| packets.push_back(packet.to_vec()));
+                    feed.cycle.run(engine, |packet| {
+                        packets.push_back(packet.to_vec());
+                        pause_point();
+                    });
                 }
                 for packet in packets.drain(..packets.len().min(SNAPSHOT_BURST)) {
                     feed.lines.send(&packet);
@@ -91,7 +97,7 @@ pub(super) fn spawn_shadow_engine(
             if done.is_nothing() && stop.load(Ordering::Acquire) {
                 return;
             }
-            if !done.is_behind() && doorbells.own.announce() {
+            if !is_behind && doorbells.own.announce() {
                 let delays_orders = feed.is_some() && durability != Durability::Disk;
                 let pause_min = if delays_orders { SLEEP_MIN } else { SLEEP_MAX };
                 pause = pause_after(pause, done.commands as u32).max(pause_min);

@@ -22,6 +22,7 @@ use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use sys::threads::background::pause_point;
 use sys::{Disk, Doorbell, RealDisk};
 use zerocopy::FromZeros;
 
@@ -30,6 +31,8 @@ pub const PIECE_MESSAGES: usize = 64;
 /// After this many commands a turn begins no further batch. The messages of a turn are written
 /// together, and requests for old messages do not wait long.
 const TURN_COMMANDS_MAX: usize = 1024;
+/// Events between two looks at the clock: about ten microseconds of work.
+const PAUSE_POINT_EVENTS: u64 = 32;
 
 /// A request of a gateway for messages `from` to `to`, of which it gets at most one piece.
 #[derive(Clone, Copy, Debug)]
@@ -227,6 +230,9 @@ impl<D: Disk> Sink for ToFiles<'_, D> {
 
     fn publish(&mut self) {
         *self.events += 1;
+        if self.events.is_multiple_of(PAUSE_POINT_EVENTS) {
+            pause_point();
+        }
         match self.slot.kind() {
             Some(EventKind::Report) => {
                 self.counts.add(&self.slot);
@@ -264,7 +270,7 @@ pub struct ShadowEngine<S, D: Disk = RealDisk> {
     kept_feed_seq: u64,
     /// Generation of each session in that snapshot.
     kept_generations: Vec<u32>,
-    /// Position of the log at that snapshot, in blocks.
+    /// Position of the log at that snapshot, in sectors.
     kept_position: u64,
     events_since_kept: u64,
     interval: SnapshotInterval,
@@ -367,8 +373,8 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
 
     fn is_snapshot_due(&self) -> bool {
         let (every, commands) = (self.keeping.every_commands, self.engine.seq() - self.kept_seq);
-        let blocks = self.source.tail().position.saturating_sub(self.kept_position);
-        let log_bytes = blocks * BATCH_ALIGN as u64;
+        let sectors = self.source.tail().position.saturating_sub(self.kept_position);
+        let log_bytes = sectors * BATCH_ALIGN as u64;
         every != 0
             && (commands >= every || self.interval.is_reached(self.events_since_kept, log_bytes))
     }

@@ -5,11 +5,12 @@
 //! it, renames it and syncs the directory. Two snapshots are kept, and the log from the older one
 //! on. So a damaged newest snapshot costs only time. For cold threads only.
 
-use engine::log::Tail;
+use engine::log::{PAGE_SECTORS, Tail};
 use engine::snapshot::{Header, SnapshotError};
 use engine::{Engine, Limits};
 use std::io;
 use std::path::{Path, PathBuf};
+use sys::threads::background::pause_point;
 use sys::{Access, Disk, DiskFile, RealDisk};
 use zerocopy::little_endian::{U16, U32, U64};
 use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout, Unaligned};
@@ -17,7 +18,10 @@ use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout, Unaligned};
 /// `PRSF`.
 pub const FILE_MAGIC: u32 = 0x4653_5250;
 /// Version of the file's header.
-pub const FILE_VERSION: u16 = 1;
+pub const FILE_VERSION: u16 = 2;
+/// Counts the position in pages. Written whenever it can, since hosts of an earlier release copy
+/// snapshots.
+const FILE_VERSION_PAGED: u16 = 1;
 /// Snapshots that are kept.
 const KEPT: usize = 2;
 /// Bytes written in one call.
@@ -45,7 +49,7 @@ pub struct FileHeader {
     pub term: U64,
     /// Time of the last batch included.
     pub time: U64,
-    /// Position at which the log continues, in blocks of 4 KiB.
+    /// Position at which the log continues, in sectors; version 1: in pages.
     pub position: U64,
     /// Bytes after this header.
     pub length: U64,
@@ -278,16 +282,20 @@ pub fn restore(limits: Limits, bytes: &[u8]) -> Result<Engine, SnapshotError> {
 impl FileHeader {
     fn new(tail: Tail, batch: Option<u64>, length: u64) -> Self {
         let batch = batch.unwrap_or(0);
+        let (version, position) = match tail.position % PAGE_SECTORS {
+            0 => (FILE_VERSION_PAGED, tail.position / PAGE_SECTORS),
+            _ => (FILE_VERSION, tail.position),
+        };
         let mut header = Self {
             magic: FILE_MAGIC.into(),
-            version: FILE_VERSION.into(),
+            version: version.into(),
             batch_high: ((batch >> 32) as u16).into(),
             partition: tail.partition.into(),
             chain: tail.chain.into(),
             next_seq: tail.next_seq.into(),
             term: tail.term.into(),
             time: tail.time.into(),
-            position: tail.position.into(),
+            position: position.into(),
             length: length.into(),
             crc: 0.into(),
             batch_low: (batch as u32).into(),
@@ -305,7 +313,7 @@ impl FileHeader {
         if header.magic.get() != FILE_MAGIC {
             return Err(Unusable::File("it is not a snapshot file"));
         }
-        if header.version.get() != FILE_VERSION {
+        if !(FILE_VERSION_PAGED..=FILE_VERSION).contains(&header.version.get()) {
             return Err(Unusable::File("it was written by another version of this program"));
         }
         if header.sum() != header.crc.get() {
@@ -329,13 +337,14 @@ impl FileHeader {
     }
 
     fn tail(&self) -> Tail {
+        let unit = if self.version.get() == FILE_VERSION_PAGED { PAGE_SECTORS } else { 1 };
         Tail {
             partition: self.partition.get(),
             next_seq: self.next_seq.get(),
             chain: self.chain.get(),
             term: self.term.get(),
             time: self.time.get(),
-            position: self.position.get(),
+            position: self.position.get().saturating_mul(unit),
         }
     }
 }
@@ -361,6 +370,7 @@ impl<'a, F: DiskFile> Chunks<'a, F> {
     }
 
     fn put(&mut self, mut bytes: &[u8]) {
+        pause_point();
         while !bytes.is_empty() && self.error.is_none() {
             let (now, later) = bytes.split_at(bytes.len().min(CHUNK_BYTES - self.waiting.len()));
             self.waiting.extend_from_slice(now);
@@ -436,6 +446,16 @@ mod tests {
         assert_eq!(needed, [0, 3, 5]);
         assert_eq!(snapshots.list().unwrap().len(), 2);
         assert_eq!(newest(&snapshots), (Some(9), Vec::new()));
+    }
+
+    #[test]
+    fn a_position_on_a_page_is_stored_as_earlier_programs_read_it() {
+        for (position, stored) in [(24, (1, 3)), (25, (2, 25))] {
+            let tail = Tail { position, ..Tail::genesis(7) };
+            let header = FileHeader::new(tail, None, 0);
+            assert_eq!((header.version.get(), header.position.get()), stored);
+            assert_eq!(FileHeader::read(header.as_bytes()).unwrap().tail(), tail);
+        }
     }
 
     #[test]

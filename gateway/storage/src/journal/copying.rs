@@ -87,12 +87,12 @@ impl<D: Disk> Journal<D> {
     /// are.
     pub fn replicate(&mut self, next_seq: u64) {
         self.is_replicated = true;
-        self.committed_seq.store(next_seq, Ordering::Release);
+        self.commit_point.next_seq.store(next_seq, Ordering::Release);
     }
 
     /// Lets readers go on up to `next_seq`.
     pub fn commit_to(&self, next_seq: u64) {
-        self.committed_seq.store(next_seq, Ordering::Release);
+        self.commit_point.next_seq.store(next_seq, Ordering::Release);
     }
 
     /// Whether every appended batch has been written.
@@ -107,7 +107,7 @@ impl<D: Disk> Journal<D> {
     /// If a write is in progress, or a segment cannot be opened again.
     pub fn rewind(&mut self, to: Tail) {
         assert!(self.is_written(), "journal: rewound during a write");
-        assert!(to.next_seq >= self.committed_seq.load(Ordering::Acquire));
+        assert!(to.next_seq >= self.commit_point.next_seq.load(Ordering::Acquire));
         self.release_all();
         let (disk, access) = (&self.disk, access(self.durability));
         let rewound = self.segments.rewind(to.position, |path| disk.open(path, access));

@@ -35,22 +35,29 @@ pub use walk::{Found, Walk};
 
 use engine::log::{BATCH_ENCODED_MAX, BatchRef, Tail, encoded_bytes};
 use engine::{AppendError, CommandBuffer, Log, LogEvent};
+use reader::CommitPoint;
 use segments::Segments;
 use std::collections::VecDeque;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use sys::threads::signal::Signal;
 use sys::threads::thread;
 use sys::{Access, Blocks, Disk, DiskFile, DiskWrite, DiskWritten, Doorbell, RealDisk};
 use writer::WritingThread;
 
 /// Size of a segment.
 pub const SEGMENT_BYTES: u64 = 64 << 20;
+/// The longest batch must fit.
+const SEGMENT_BYTES_MIN: u64 = BATCH_ENCODED_MAX.next_power_of_two() as u64;
 /// Size of a group, the largest amount written to the device at once.
 pub const GROUP_BYTES: usize = 2 * BATCH_ENCODED_MAX;
 /// One is being filled, one written, and one returned by `poll`.
 const GROUPS: usize = 3;
+/// Readers are woken in this turn after a commit. By then its reports have been sent, so the system
+/// call does not delay them.
+const ANNOUNCING_TURN: u8 = 3;
 
 /// When a batch counts as committed.
 #[derive(
@@ -97,7 +104,7 @@ impl Settings {
 
     /// Whether a venue can have segments of this size.
     pub fn is_segment_size(bytes: u64) -> bool {
-        bytes.is_power_of_two() && (1 << 20..=SEGMENT_BYTES).contains(&bytes)
+        bytes.is_power_of_two() && (SEGMENT_BYTES_MIN..=SEGMENT_BYTES).contains(&bytes)
     }
 
     /// Gives an empty copy the segment size of its source. Positions depend on it.
@@ -195,8 +202,11 @@ pub struct Journal<D: Disk = RealDisk> {
     committed: VecDeque<Group>,
     idle: Vec<Blocks>,
     thread: Option<WritingThread<D::File>>,
-    /// Sequence after the last committed command; readers stop here.
-    committed_seq: Arc<AtomicU64>,
+    commit_point: Arc<CommitPoint>,
+    /// The commit point of which waiting readers know.
+    announced_seq: u64,
+    /// Turns since it has moved beyond that.
+    unannounced_turns: u8,
     durable_seq: u64,
     /// A batch counts as committed when a majority of hosts has it, not when this one has.
     is_replicated: bool,
@@ -245,7 +255,12 @@ impl<D: Disk> Journal<D> {
             committed: VecDeque::with_capacity(GROUPS),
             idle: (0..GROUPS).map(|_| Blocks::zeroed(GROUP_BYTES)).collect(),
             thread: None,
-            committed_seq: Arc::new(AtomicU64::new(tail.next_seq)),
+            commit_point: Arc::new(CommitPoint {
+                next_seq: AtomicU64::new(tail.next_seq),
+                moved: Signal::default(),
+            }),
+            announced_seq: tail.next_seq,
+            unannounced_turns: 0,
             durable_seq: tail.next_seq - 1,
             is_replicated: false,
         };
@@ -306,7 +321,7 @@ impl<D: Disk> Journal<D> {
         Some(match (self.durability, self.segments.current().is_direct()) {
             (Durability::Disk, true) => "O_DIRECT and RWF_DSYNC",
             (Durability::Disk, false) => {
-                "the kernel's cache and a sync, as this file system has no O_DIRECT"
+                "the kernel's cache and a sync, as there is no O_DIRECT for 512-byte sectors here"
             }
             (Durability::Process | Durability::None, _) => "pwrite",
         })
@@ -320,7 +335,7 @@ impl<D: Disk> Journal<D> {
     /// Opens readers while the journal itself is on another thread.
     pub fn readers(&self) -> JournalReaders<D> {
         let (disk, layout) = (self.disk.clone(), self.layout.clone());
-        JournalReaders::new(disk, layout, self.durability, Arc::clone(&self.committed_seq))
+        JournalReaders::new(disk, layout, self.durability, Arc::clone(&self.commit_point))
     }
 
     /// Writes everything to the device: the last step of a planned stop.
@@ -379,7 +394,7 @@ impl<D: Disk> Journal<D> {
     fn commit(&mut self, group: Group) {
         self.durable_seq = group.end_seq - 1;
         if !self.is_replicated {
-            self.committed_seq.store(group.end_seq, Ordering::Release);
+            self.commit_point.next_seq.store(group.end_seq, Ordering::Release);
         }
         self.committed.push_back(group);
     }
@@ -495,11 +510,21 @@ impl<D: Disk> Log for Journal<D> {
         {
             thread.write(write);
         }
+        self.announce();
         done
     }
 }
 
 impl<D: Disk> Journal<D> {
+    fn announce(&mut self) {
+        let next_seq = self.commit_point.next_seq.load(Ordering::Relaxed);
+        self.unannounced_turns += u8::from(next_seq != self.announced_seq);
+        if self.unannounced_turns == ANNOUNCING_TURN {
+            (self.announced_seq, self.unannounced_turns) = (next_seq, 0);
+            self.commit_point.moved.notify();
+        }
+    }
+
     /// Advances the start by one step.
     fn start_on(&mut self) {
         let walk = match std::mem::replace(&mut self.start, Start::Leading) {

@@ -8,7 +8,16 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+use sys::threads::signal::Signal;
 use sys::{Access, Disk, RealDisk};
+
+/// How far readers may read.
+pub(super) struct CommitPoint {
+    /// Sequence after the last committed command.
+    pub(super) next_seq: AtomicU64,
+    pub(super) moved: Signal,
+}
 
 /// Opens readers of a journal, on any thread.
 #[derive(Clone)]
@@ -16,7 +25,7 @@ pub struct JournalReaders<D: Disk = RealDisk> {
     disk: D,
     layout: Layout,
     durability: Durability,
-    committed_seq: Arc<AtomicU64>,
+    committed: Arc<CommitPoint>,
 }
 
 impl<D: Disk> JournalReaders<D> {
@@ -24,9 +33,9 @@ impl<D: Disk> JournalReaders<D> {
         disk: D,
         layout: Layout,
         durability: Durability,
-        committed_seq: Arc<AtomicU64>,
+        committed: Arc<CommitPoint>,
     ) -> Self {
-        Self { disk, layout, durability, committed_seq }
+        Self { disk, layout, durability, committed }
     }
 
     /// A reader whose first batch is the one at `tail`.
@@ -41,7 +50,7 @@ impl<D: Disk> JournalReaders<D> {
         let walk = Walk::new(self.disk.clone(), self.layout.clone(), access, tail);
         JournalReader {
             walk,
-            committed_seq: Arc::clone(&self.committed_seq),
+            committed: Arc::clone(&self.committed),
             final_seq: 0,
             at_batch: false,
         }
@@ -49,7 +58,7 @@ impl<D: Disk> JournalReaders<D> {
 
     /// Sequence after the last committed command.
     pub fn committed_seq(&self) -> u64 {
-        self.committed_seq.load(Ordering::Acquire)
+        self.committed.next_seq.load(Ordering::Acquire)
     }
 
     /// Size of a segment.
@@ -70,8 +79,8 @@ impl<D: Disk> JournalReaders<D> {
     /// An error of the file system.
     pub fn leads_to(&self, tail: Tail) -> io::Result<bool> {
         let number = self.layout.number(tail.position);
-        let blocks = (BATCH_ENCODED_MAX / BATCH_ALIGN) as u64;
-        let from = tail.position.saturating_sub(blocks).max(self.layout.start(number));
+        let sectors = (BATCH_ENCODED_MAX / BATCH_ALIGN) as u64;
+        let from = tail.position.saturating_sub(sectors).max(self.layout.start(number));
         if from == tail.position {
             return Ok(true);
         }
@@ -104,7 +113,7 @@ impl<D: Disk> JournalReaders<D> {
 /// Reads a journal, but only committed batches. For cold threads only.
 pub struct JournalReader<D: Disk = RealDisk> {
     walk: Walk<D>,
-    committed_seq: Arc<AtomicU64>,
+    committed: Arc<CommitPoint>,
     /// What the walk has read ahead is final below this sequence. Later batches were not committed
     /// then, and another leader may have replaced them since.
     final_seq: u64,
@@ -122,7 +131,7 @@ impl<D: Disk> JournalReader<D> {
             self.walk.advance();
         }
         if self.walk.tail.next_seq >= self.final_seq {
-            let committed_seq = self.committed_seq.load(Ordering::Acquire);
+            let committed_seq = self.committed.next_seq.load(Ordering::Acquire);
             if self.walk.tail.next_seq >= committed_seq {
                 return Ok(None);
             }
@@ -141,6 +150,12 @@ impl<D: Disk> JournalReader<D> {
             }
         }
         Ok(Some(self.walk.batch()))
+    }
+
+    /// Sleeps until the journal announces a further batch, or `timeout`. It may return early.
+    pub fn wait(&self, timeout: Duration) {
+        let CommitPoint { next_seq, moved } = &*self.committed;
+        moved.wait(timeout, || next_seq.load(Ordering::Acquire) > self.tail().next_seq);
     }
 
     /// Position after the last returned batch.

@@ -11,13 +11,15 @@
 use crate::journal::segments::Layout;
 use crate::journal::walk::{Found, Walk};
 use crate::journal::{Durability, OpenError, Settings};
-use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, BATCH_MAGIC, BatchError, BatchRef, Rules, Tail};
+use engine::log::{
+    BATCH_ALIGN, BATCH_ENCODED_MAX, BatchError, BatchRef, Rules, Tail, is_written_at,
+};
 use sbe_schemas::types::BatchHeader;
 use std::collections::VecDeque;
 use std::io;
 use std::path::Path;
 use sys::{Access, Blocks, Disk, DiskFile};
-use zerocopy::FromBytes;
+use zerocopy::{FromBytes, IntoBytes};
 
 /// Result of the recovery.
 #[derive(Clone, Copy, Debug, Default)]
@@ -125,9 +127,7 @@ fn first_seq<D: Disk>(disk: &D, layout: &Layout, number: u64) -> io::Result<Opti
     let mut block = Blocks::zeroed(BATCH_ALIGN);
     let have = disk.open(&layout.path(number), Access::Read)?.read_at(&mut block, 0)?;
     let header = BatchHeader::ref_from_prefix(&block[..have]).ok();
-    let at_home = |header: &&BatchHeader| {
-        header.magic.get() == BATCH_MAGIC && header.position.get() == layout.start(number) as u32
-    };
+    let at_home = |header: &&BatchHeader| is_written_at(header, layout.start(number));
     Ok(header.map(|(header, _)| header).filter(at_home).map(|header| header.first_seq.get()))
 }
 
@@ -182,7 +182,7 @@ pub fn judge<D: Disk>(
     let mut walk = Walk::new(disk.clone(), layout.clone(), Access::ReadDirect, tail);
     if tail == begin
         && let Ok(batch) = BatchRef::parse(walk.raw().map_err(io)?)
-        && batch.header.position.get() == tail.position as u32
+        && is_written_at(batch.header, tail.position)
         && batch.header.partition.get() != tail.partition
     {
         let seen = batch.header.partition.get();
@@ -192,13 +192,11 @@ pub fn judge<D: Disk>(
     let was_in_flight = |term: u64, first_seq: u64| term >= tail.term && first_seq >= tail.next_seq;
     let mut torn_end = tail.position;
     if let Ok((header, _)) = BatchHeader::ref_from_prefix(walk.raw().map_err(io)?)
-        && header.magic.get() == BATCH_MAGIC
-        && header.position.get() == tail.position as u32
+        && is_written_at(header, tail.position)
         && was_in_flight(header.term.get(), header.first_seq.get())
     {
-        let bytes =
-            (size_of::<BatchHeader>() + header.length.get() as usize).min(BATCH_ENCODED_MAX);
-        torn_end += bytes.div_ceil(BATCH_ALIGN) as u64;
+        let bytes = BatchRef::encoded_length(header.as_bytes()).min(BATCH_ENCODED_MAX);
+        torn_end += (bytes / BATCH_ALIGN) as u64;
     }
     let last = numbers.last().copied().unwrap_or(number);
     let proof = walk.search(last, |batch, position| {

@@ -2,10 +2,9 @@
 //!
 //! A segment is complete, named and on the device *before* anything is written to it. The
 //! [`SegmentAllocator`] runs on a cold thread and always has two segments ready, so appending
-//! creates no file, allocates no block and waits for neither. A new segment is filled with zeros.
-//! With `disk` the zeros go to the device: syncing a file that only has its size set must also
-//! write its block map, which takes half as long again. Otherwise they are only in the kernel's
-//! cache: a batch then finds its page there, which halves the time. Segments below the older
+//! creates no file, allocates no block and waits for neither. With `disk` a new segment is filled
+//! with zeros: a synchronous write to a block that is only reserved must also write the block map,
+//! which takes half as long again. Otherwise its blocks are only reserved. Segments below the older
 //! snapshot are reused under a new number, with their old bytes. Every batch has its position
 //! in the log (engine/src/log/batch.rs), so old bytes are never taken for data.
 
@@ -37,7 +36,7 @@ pub struct Layout {
 impl Layout {
     /// Layout of the journal in the data directory `data`.
     pub fn new(data: &Path, segment_bytes: u64) -> Self {
-        assert!(segment_bytes.is_multiple_of(BATCH_ALIGN as u64), "segments are whole blocks");
+        assert!(segment_bytes.is_multiple_of(BATCH_ALIGN as u64), "segments are whole sectors");
         Self { directory: data.join("journal"), segment_bytes }
     }
 
@@ -55,23 +54,23 @@ impl Layout {
         Ok(numbers)
     }
 
-    fn segment_blocks(&self) -> u64 {
+    fn segment_sectors(&self) -> u64 {
         self.segment_bytes / BATCH_ALIGN as u64
     }
 
     /// The segment that has a position.
     pub fn number(&self, position: u64) -> u64 {
-        position / self.segment_blocks()
+        position / self.segment_sectors()
     }
 
     /// Bytes from the start of its segment to a position.
     pub fn offset(&self, position: u64) -> u64 {
-        position % self.segment_blocks() * BATCH_ALIGN as u64
+        position % self.segment_sectors() * BATCH_ALIGN as u64
     }
 
     /// Position at which segment `number` begins.
     pub fn start(&self, number: u64) -> u64 {
-        number * self.segment_blocks()
+        number * self.segment_sectors()
     }
 }
 
@@ -322,7 +321,8 @@ impl<D: Disk> SegmentAllocator<D> {
             file = self.disk.open(&path, access(self.durability))?;
         }
         if self.is_replicated {
-            file.sync()?; // The kernel must not write old bytes later, as in `create_clean`.
+            // The kernel locks the pages that it writes back, and an append would wait for them.
+            file.sync()?;
         }
         self.waiting.retain(|waiting| *waiting != number);
         self.old.push_back(number);
@@ -337,8 +337,7 @@ impl<D: Disk> SegmentAllocator<D> {
         let bytes = self.layout.segment_bytes;
         match self.durability {
             Durability::Disk => self.disk.create_written(&spare, bytes)?,
-            _ if self.is_replicated => self.disk.create_clean(&spare, bytes)?,
-            Durability::Process | Durability::None => self.disk.create_cached(&spare, bytes)?,
+            Durability::Process | Durability::None => self.disk.create_clean(&spare, bytes)?,
         }
         self.disk.rename(&spare, path)
     }

@@ -5,8 +5,9 @@
 
 use crate::journal::own;
 use crate::journal::segments::Layout;
-use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, BatchError, BatchRef, Tail};
+use engine::log::{BATCH_ALIGN, BATCH_ENCODED_MAX, BatchError, BatchRef, Tail, is_written_at};
 use std::io;
+use sys::fs::disk::DISK_BLOCK;
 use sys::{Access, Blocks, Disk, DiskFile};
 
 /// Bytes per read while reading ahead; at most a segment.
@@ -47,7 +48,7 @@ impl<D: Disk> Walk<D> {
         let segment = usize::try_from(layout.segment_bytes).unwrap_or(WINDOW);
         let window = Blocks::zeroed(segment.clamp(BATCH_ENCODED_MAX, WINDOW));
         let from = tail.position;
-        Self { disk, layout, access, tail, file: None, window, from, have: 0, reach: BATCH_ALIGN }
+        Self { disk, layout, access, tail, file: None, window, from, have: 0, reach: DISK_BLOCK }
     }
 
     /// Looks for a batch at the tail.
@@ -79,7 +80,7 @@ impl<D: Disk> Walk<D> {
     /// Forgets what was read ahead. Little more than the next batch can be new, so the next read is
     /// short.
     pub fn forget_ahead(&mut self) {
-        (self.have, self.reach) = (0, BATCH_ALIGN / 2);
+        (self.have, self.reach) = (0, DISK_BLOCK / 2);
     }
 
     /// Moves past the batch.
@@ -111,7 +112,7 @@ impl<D: Disk> Walk<D> {
                 position = self.layout.start(self.layout.number(position) + 1);
                 continue;
             }
-            let at_home = |batch: &BatchRef<'_>| batch.header.position.get() == position as u32;
+            let at_home = |batch: &BatchRef<'_>| is_written_at(batch.header, position);
             match BatchRef::parse(bytes).ok().filter(at_home) {
                 Some(batch) if is_it(&batch, position) => return Ok(true),
                 Some(batch) => position += (batch.encoded_bytes() / BATCH_ALIGN) as u64,
@@ -144,7 +145,7 @@ impl<D: Disk> Walk<D> {
                 return Ok(Err(error));
             }
             // The window may have been read before the batch was written.
-            (self.have, self.reach) = (0, BATCH_ALIGN / 2);
+            (self.have, self.reach) = (0, DISK_BLOCK / 2);
         }
     }
 
@@ -158,15 +159,14 @@ impl<D: Disk> Walk<D> {
 
     /// Bytes of the window from `position` on.
     fn bytes(&self, position: u64) -> &[u8] {
-        let blocks =
-            position.checked_sub(self.from).and_then(|blocks| usize::try_from(blocks).ok());
-        let offset = blocks.and_then(|blocks| blocks.checked_mul(BATCH_ALIGN));
+        let sectors = position.checked_sub(self.from).and_then(|n| usize::try_from(n).ok());
+        let offset = sectors.and_then(|sectors| sectors.checked_mul(BATCH_ALIGN));
         offset.and_then(|offset| self.window[..self.have].get(offset..)).unwrap_or(&[])
     }
 
     /// Reads the window at `position`.
     fn fill(&mut self, position: u64) -> io::Result<()> {
-        self.reach = (self.reach * 2).clamp(BATCH_ALIGN, self.window.len());
+        self.reach = (self.reach * 2).clamp(DISK_BLOCK, self.window.len());
         (self.from, self.have) = (position, 0);
         let number = self.layout.number(position);
         if self.file.as_ref().is_none_or(|(open, _)| *open != number) {

@@ -9,7 +9,7 @@
 use crate::identity::Identity;
 use crate::membership::status::Status;
 use engine::Limits;
-use engine::log::{BatchRef, Tail};
+use engine::log::{BatchRef, PAGE_SECTORS, Tail};
 use serde::{Deserialize, Serialize};
 
 /// First byte of the message with which a cluster member introduces itself.
@@ -75,19 +75,26 @@ pub struct Position {
     chain: u32,
     term: u64,
     time: u64,
+    /// In pages, as earlier programs count.
     position: u64,
+    /// Sectors after that page.
+    #[serde(default)]
+    sector: u8,
 }
 
 impl From<Tail> for Position {
     fn from(tail: Tail) -> Self {
         let Tail { partition, next_seq, chain, term, time, position } = tail;
-        Self { partition, next_seq, chain, term, time, position }
+        let (position, sector) = (position / PAGE_SECTORS, (position % PAGE_SECTORS) as u8);
+        Self { partition, next_seq, chain, term, time, position, sector }
     }
 }
 
 impl From<Position> for Tail {
     fn from(of: Position) -> Self {
-        let Position { partition, next_seq, chain, term, time, position } = of;
+        let Position { partition, next_seq, chain, term, time, position, sector } = of;
+        // A peer can send any number. No batch is at the largest position.
+        let position = position.saturating_mul(PAGE_SECTORS).saturating_add(sector.into());
         Self { partition, next_seq, chain, term, time, position }
     }
 }

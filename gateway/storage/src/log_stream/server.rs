@@ -33,6 +33,11 @@ const POLL: Duration = Duration::from_millis(1);
 const LOOK_FOR_STOP: Duration = Duration::from_millis(50);
 /// Interval at which a follower learns how far the venue is.
 const COMMITTED_EVERY: Duration = Duration::from_millis(250);
+/// Shortest time between two wake-ups of a follower's thread. Each costs the hot thread a system
+/// call, so under load the batches of this time are sent together.
+const WAKE_INTERVAL: Duration = Duration::from_micros(250);
+/// Longest wait for a batch, after which the thread checks for a stop.
+const WAIT_MAX: Duration = Duration::from_millis(50);
 /// Time in which a follower must send its request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// Time that followers have to receive the end of the log in a planned stop.
@@ -304,7 +309,7 @@ fn follow(
     to_follower: &mut ToFollower,
     (sent, stop): (&AtomicU64, &AtomicBool),
 ) -> io::Result<()> {
-    let (mut reported, mut is_current) = (Instant::now(), false);
+    let (mut reported, mut woken, mut is_current) = (Instant::now(), Instant::now(), false);
     loop {
         // Read first: a batch that is committed before `stop` is set is still sent.
         let stopping = stop.load(Ordering::Acquire);
@@ -331,7 +336,9 @@ fn follow(
             return Ok(());
         }
         if has_all {
-            std::thread::sleep(POLL);
+            std::thread::sleep(WAKE_INTERVAL.saturating_sub(woken.elapsed()));
+            reader.wait(WAIT_MAX);
+            woken = Instant::now();
         }
     }
 }

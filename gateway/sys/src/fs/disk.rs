@@ -8,8 +8,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout};
 
-/// Writes that bypass the kernel's cache need offsets and lengths that are multiples of this.
+/// Alignment of the memory for reads and writes that bypass the kernel's cache.
 pub const DISK_BLOCK: usize = 4096;
+
+/// Their offsets and lengths are multiples of this. Devices with larger sectors use the cache.
+pub const DISK_SECTOR: usize = 512;
 
 /// Purpose for which a file is opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,13 +22,13 @@ pub enum Access {
     /// Reading a file while it is being written, without read-ahead. Read-ahead would fill the page
     /// cache with preallocated zeros, which can block the core for milliseconds.
     Follow,
-    /// Reading past the kernel's cache if the file system supports it: whole blocks only.
+    /// Reading past the kernel's cache if the file system supports it: whole sectors only.
     ReadDirect,
     /// Reading and writing.
     Write,
     /// Reading and writing; creates the file if it does not exist.
     WriteOrCreate,
-    /// Writing past the kernel's cache if the file system supports it: whole blocks only.
+    /// Writing past the kernel's cache if the file system supports it: whole sectors only.
     WriteDirect,
 }
 
@@ -67,20 +70,20 @@ pub trait Disk: Clone + Send + 'static {
     /// An error of the kernel.
     fn create_written(&self, path: &Path, bytes: u64) -> io::Result<()>;
 
-    /// As `create`, but all zeros are in the kernel's cache, not necessarily on the device, so
-    /// later writes need neither blocks nor pages. `bytes` is a multiple of the block size.
-    ///
-    /// # Errors
-    /// An error of the kernel.
-    fn create_cached(&self, path: &Path, bytes: u64) -> io::Result<()>;
-
-    /// As `create_cached`, but the kernel need not write the zeros to the device. It locks the pages
-    /// that it writes, and on a busy disk a later write would wait for them. On an idle disk a later
-    /// write takes longer than after `create_cached`.
+    /// As `create`, but the blocks are reserved without being written, so later writes cannot run
+    /// out of space. `bytes` is a multiple of the block size.
     ///
     /// # Errors
     /// An error of the kernel.
     fn create_clean(&self, path: &Path, bytes: u64) -> io::Result<()>;
+
+    /// Earlier name of [`Self::create_clean`].
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn create_cached(&self, path: &Path, bytes: u64) -> io::Result<()> {
+        self.create_clean(path, bytes)
+    }
 
     /// Renames a file within its directory, replacing an existing one. Durable after
     /// [`Self::sync_dir`].

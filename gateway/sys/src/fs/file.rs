@@ -6,9 +6,9 @@
 //! The direct route commits a batch in a single device write. Files are not memory-mapped: write
 //! faults cost more CPU time than `pwrite`, and a disk error would arrive as SIGBUS.
 
-use crate::fs::disk::{Access, Blocks, DISK_BLOCK, Disk, DiskFile};
+use crate::fs::disk::{Access, Blocks, DISK_BLOCK, DISK_SECTOR, Disk, DiskFile};
 use crate::fs::reading::read_at;
-use rustix::fs::{Advice, FallocateFlags};
+use rustix::fs::{Advice, AtFlags, FallocateFlags, StatxFlags};
 use rustix::io::{Errno, ReadWriteFlags};
 use std::fs::{File, OpenOptions};
 use std::io;
@@ -115,26 +115,14 @@ impl Disk for RealDisk {
         file.file.sync_all()
     }
 
-    fn create_cached(&self, path: &Path, bytes: u64) -> io::Result<()> {
-        self.create(path, bytes)?;
-        // In small steps. After larger writes the kernel caches the file in larger pages, and a
-        // later write of 4 KiB checks every block of its page.
-        self.open(path, Access::Write)?.write_zeros(bytes, 64 << 10)
-    }
-
     fn create_clean(&self, path: &Path, bytes: u64) -> io::Result<()> {
         self.create(path, bytes)?;
         let file = self.open(path, Access::Write)?;
         match rustix::fs::fallocate(&file.file, FallocateFlags::empty(), 0, bytes) {
             // The file system has no such call.
-            Err(Errno::OPNOTSUPP | Errno::NOSYS) => file.write_zeros(bytes, DISK_BLOCK)?,
-            allocated => allocated?,
+            Err(Errno::OPNOTSUPP | Errno::NOSYS) => file.write_zeros(bytes, DISK_BLOCK),
+            allocated => Ok(allocated?),
         }
-        // Without this advice the kernel caches many blocks as one page. A write would then wait
-        // while the kernel writes an earlier one in the same page.
-        rustix::fs::fadvise(&file.file, 0, None, Advice::Random)?;
-        let mut blocks = Blocks::zeroed(64 << 10);
-        (0..bytes).step_by(blocks.len()).try_for_each(|at| file.read_at(&mut blocks, at).map(drop))
     }
 
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
@@ -155,15 +143,20 @@ impl Disk for RealDisk {
     }
 }
 
-/// Opens a file for direct access; `None`: the file system does not support it. Some report that at
-/// `open`, others only with the first access.
+/// Opens a file for direct access to single sectors; `None`: that is not supported. File systems
+/// report it at `open`, through `statx` (since Linux 6.1), or only with the first access.
 fn open_direct(mut options: OpenOptions, path: &Path) -> io::Result<Option<File>> {
     let refused = |error: &io::Error| error.raw_os_error() == Some(libc::EINVAL);
     let file = match options.custom_flags(libc::O_DIRECT).open(path) {
         Err(error) if refused(&error) => return Ok(None),
         opened => opened?,
     };
-    match file.read_at(&mut Blocks::zeroed(DISK_BLOCK), 0) {
+    // A read of a hole succeeds with any alignment, so the read alone is not enough.
+    let status = rustix::fs::statx(&file, "", AtFlags::EMPTY_PATH, StatxFlags::DIOALIGN);
+    if status.is_ok_and(|status| status.stx_dio_offset_align as usize > DISK_SECTOR) {
+        return Ok(None);
+    }
+    match file.read_at(&mut Blocks::zeroed(DISK_BLOCK)[..DISK_SECTOR], 0) {
         Err(error) if refused(&error) => Ok(None),
         Err(error) => Err(error),
         Ok(_) => Ok(Some(file)),
@@ -254,7 +247,7 @@ mod tests {
     fn a_prepared_file_has_its_size_and_only_zeros() {
         const BYTES: u64 = 3 << 16;
         let path = std::env::temp_dir().join(format!("prepared-{}", std::process::id()));
-        for prepare in [Disk::create_written, Disk::create_cached, Disk::create_clean] {
+        for prepare in [Disk::create_written, Disk::create_clean] {
             prepare(&RealDisk, &path, BYTES).unwrap();
             assert_eq!(read(&path).unwrap(), vec![0; BYTES as usize]);
             // The next file replaces this one, with what was written.

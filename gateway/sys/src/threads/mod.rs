@@ -1,5 +1,6 @@
 //! Threads, and the channels between them.
 
+pub mod background;
 pub mod clock;
 pub mod cpu;
 pub mod doorbell;
@@ -7,5 +8,6 @@ pub mod event_ring;
 mod event_sink;
 pub mod idle;
 pub mod poll;
+pub mod signal;
 pub mod stopwatch;
 pub mod thread;

@@ -65,7 +65,7 @@ impl Rig {
                 config
                     .replacen("127.0.0.1:0", &fix, 1)
                     .replace("orders_max = 262144", "orders_max = 1000")
-                    .replace("\n[host]", "\n[host]\nsegment_kib = 1024")
+                    .replace("\n[host]", "\n[host]\nsegment_kib = 128")
             });
             Host { files, fix, stream: String::new(), process: None }
         };

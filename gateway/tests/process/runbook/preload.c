@@ -98,6 +98,11 @@ ssize_t sendmsg(int fd, const struct msghdr *message, int flags) {
     return NEXT(sendmsg)(fd, message, flags);
 }
 
+int sendmmsg(int fd, struct mmsghdr *messages, unsigned length, int flags) {
+    count(SEND);
+    return NEXT(sendmmsg)(fd, messages, length, flags);
+}
+
 int epoll_ctl(int epoll, int operation, int fd, struct epoll_event *event) {
     require(!is_epoll(fd), "an epoll inside an epoll");
     count(EPOLL_CTL);

@@ -152,12 +152,12 @@ fn rot_and_loss_are_found_there_as_well_and_matter_from_the_snapshot_on() {
     // The first segment is before the newest snapshot: only a start does not need it.
     let (first, newest) = (segment(&venue, numbers[0]), ["--from-snapshot", "newest"]);
     let first_seq = verify(&venue).1["firstSeq"].as_u64().unwrap();
-    flip(&first, 5 * 4096 + 100);
+    flip(&first, 5 * 512 + 100);
     let (code, told) = verify(&venue);
-    assert_eq!((code, &told["end"]["kind"], &told["end"]["at"]), (1, &"rot".into(), &20480.into()));
+    assert_eq!((code, &told["end"]["kind"], &told["end"]["at"]), (1, &"rot".into(), &2560.into()));
     assert_eq!(told["start"], json!({ "fromSeq": seq_of(&paths[1]), "refused": false }), "{told}");
     assert_eq!(replay(&venue, &newest).1["stateHash"], live[0]);
-    flip(&first, 5 * 4096 + 100);
+    flip(&first, 5 * 512 + 100);
     // The first batch of all: the lost one has no number of its own.
     flip(&first, 100);
     let (code, told) = verify(&venue);
@@ -167,7 +167,7 @@ fn rot_and_loss_are_found_there_as_well_and_matter_from_the_snapshot_on() {
     // After the newest snapshot.
     let (code, told) = verify(&venue);
     assert_eq!(code, 0, "{told}");
-    let behind = told["end"]["at"].as_u64().unwrap() - 2 * 4096 + 100;
+    let behind = told["end"]["at"].as_u64().unwrap() - 2 * 512 + 100;
     flip(Path::new(told["end"]["file"].as_str().unwrap()), behind as usize);
     let (code, told) = verify(&venue);
     assert_eq!((code, &told["start"]["refused"]), (1, &true.into()), "{told}");
@@ -265,7 +265,7 @@ fn what_a_snapshot_counts_on_in_an_outbox_is_asked_for() {
 fn newer_rules_are_refused_by_a_replay_and_by_a_start() {
     let mut venue = traded("tools-rules");
     let end = verify(&venue).1["end"].clone();
-    let (path, at) = (end["file"].as_str().unwrap(), end["at"].as_u64().unwrap() as usize - 4096);
+    let (path, at) = (end["file"].as_str().unwrap(), end["at"].as_u64().unwrap() as usize - 512);
     let mut bytes = fs::read(path).unwrap();
     // docs/wire/journal.md: the rules at 6, the length at 48, the CRC at 52.
     let length = u32::from_le_bytes(bytes[at + 48..at + 52].try_into().unwrap()) as usize;

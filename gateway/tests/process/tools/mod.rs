@@ -193,7 +193,7 @@ fn a_torn_end_is_no_damage_and_rot_is() {
     let venue = traded("tools-rot");
     let commands = venue.journal_json("verify", &[]).1[0]["commands"].as_u64().unwrap();
     // The last batch is truncated: the log is shorter and valid.
-    let last = end(&venue) - 4096;
+    let last = end(&venue) - 512;
     flip(&venue, last + 100);
     let (code, lines) = venue.journal_json("verify", &[]);
     assert_eq!((code, &lines[0]["end"]["kind"]), (0, &"torn".into()), "{}", lines[0]);
@@ -201,10 +201,10 @@ fn a_torn_end_is_no_damage_and_rot_is() {
     assert_eq!(lines[0]["end"]["at"], last);
     flip(&venue, last + 100);
     // A batch in the middle is damaged: every tool names file, offset and sequence.
-    flip(&venue, last - 4096 + 100);
+    flip(&venue, last - 512 + 100);
     let (code, lines) = venue.journal_json("verify", &[]);
     assert_eq!((code, &lines[0]["end"]["kind"]), (1, &"rot".into()), "{}", lines[0]);
-    assert_eq!(lines[0]["end"]["at"], last - 4096);
+    assert_eq!(lines[0]["end"]["at"], last - 512);
     assert_eq!(lines[0]["end"]["seq"], commands - 1);
     assert!(lines[0]["end"]["file"].as_str().unwrap().ends_with(".log"));
     for what in ["dump", "stats", "replay"] {
@@ -212,7 +212,7 @@ fn a_torn_end_is_no_damage_and_rot_is() {
     }
     let said = String::from_utf8(venue.journal("verify", &[]).stdout).unwrap();
     assert!(said.contains("DAMAGED") && said.contains("operating.md"), "{said}");
-    flip(&venue, last - 4096 + 100);
+    flip(&venue, last - 512 + 100);
     // The first batch is damaged: nothing can be read.
     flip(&venue, 100);
     let (code, lines) = venue.journal_json("verify", &[]);
@@ -228,8 +228,8 @@ fn what_verify_calls_damaged_a_start_refuses_and_nothing_else() {
     let (mut dice, mut verdicts) = (Dice(1), [0, 0, 0]);
     for n in 0..16 {
         // In a header, among commands or in the padding, and often in the last batch.
-        let block = if n % 4 == 0 { used / 4096 - 1 } else { dice.below(used / 4096) };
-        let at = 4096 * block + [dice.below(64), 64 + dice.below(100), dice.below(4096)][n % 3];
+        let block = if n % 4 == 0 { used / 512 - 1 } else { dice.below(used / 512) };
+        let at = 512 * block + [dice.below(64), 64 + dice.below(100), dice.below(512)][n % 3];
         flip(&venue, at);
         let (code, lines) = venue.journal_json("verify", &[]);
         let (said, torn) = (&lines[0], lines[0]["end"]["kind"] == "torn");

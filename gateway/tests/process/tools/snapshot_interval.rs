@@ -3,28 +3,28 @@
 use super::truncate::{rest_orders, stop};
 use testkit::Venue;
 
-/// Snapshots on disk after 300 orders, each in its own batch of 4 KiB.
-fn snapshots_with(settings: &str) -> usize {
+/// Snapshots on disk after these orders, each in its own batch of 512 bytes.
+fn snapshots_with(orders: usize, settings: &str) -> usize {
     let mut venue = Venue::new("snapshot-interval", &["--durability", "process"], |config| {
         config.replace("snapshot_commands = 1000000", settings)
     });
     venue.launch();
-    rest_orders(&mut venue.log_on("CLIENT1"), "a", 300);
+    rest_orders(&mut venue.log_on("CLIENT1"), "a", orders);
     stop(&mut venue);
     std::fs::read_dir(venue.data().join("snapshots")).map_or(0, Iterator::count)
 }
 
 #[test]
 fn events_and_log_bytes_each_make_a_snapshot_due() {
-    assert_eq!(snapshots_with("snapshot_events = 600"), 1);
-    assert_eq!(snapshots_with("snapshot_log_mib = 1"), 1);
+    assert_eq!(snapshots_with(300, "snapshot_events = 600"), 1);
+    assert_eq!(snapshots_with(2400, "snapshot_log_mib = 1"), 1);
 }
 
 #[test]
 fn zero_disables_one_limit_or_all_snapshots() {
-    assert_eq!(snapshots_with("snapshot_events = 0\nsnapshot_log_mib = 0"), 0);
+    assert_eq!(snapshots_with(2400, "snapshot_events = 0\nsnapshot_log_mib = 0"), 0);
     assert_eq!(
-        snapshots_with("snapshot_commands = 0\nsnapshot_events = 1\nsnapshot_log_mib = 1"),
+        snapshots_with(2400, "snapshot_commands = 0\nsnapshot_events = 1\nsnapshot_log_mib = 1"),
         0
     );
 }

@@ -10,6 +10,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use storage::journal::{Found, Layout, OpenError, Walk, check_files, judge};
 use sys::Access;
+use sys::fs::disk::DISK_BLOCK;
 use sys::fs::file::RealDisk;
 use sys::fs::reading::Reading;
 
@@ -138,8 +139,8 @@ impl JournalFiles {
         let segment = self.segment(self.layout.number(position))?;
         let batch = self.walk.batch();
         let (at, bytes) = (self.layout.offset(position) as usize, batch.encoded_bytes());
-        let blocks = position - self.begun.position;
-        let read = blocks * BATCH_ALIGN as u64 + bytes as u64;
+        let sectors = position - self.begun.position;
+        let read = sectors * BATCH_ALIGN as u64 + bytes as u64;
         Ok(Some((Place { segment, at, bytes, read }, batch)))
     }
 
@@ -278,7 +279,7 @@ fn walk_from(layout: &Layout, tail: Tail) -> Walk<RealDisk> {
 /// Size of the log's segments. It never changes within a log; a truncated copy is smaller.
 fn segment_bytes(layout: &Layout, numbers: &[u64]) -> io::Result<u64> {
     let largest = lengths(layout, numbers)?.into_iter().max().unwrap_or(0);
-    Ok(largest.next_multiple_of(BATCH_ALIGN as u64).max(BATCH_ALIGN as u64))
+    Ok(largest.max(1).next_multiple_of(DISK_BLOCK as u64))
 }
 
 /// Total size of the segments that still exist.

@@ -202,7 +202,7 @@ impl Config {
             return Err(self.error(
                 "host.segment_kib",
                 "out of range",
-                "use a power of two from 1024 to 65536",
+                "use a power of two from 128 to 65536",
             ));
         }
         let limits = &self.limits;

@@ -21,6 +21,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::io;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use sys::threads::background::pause_point;
 use sys::{Access, Disk, DiskFile, RealDisk};
 use zerocopy::{FromZeros, IntoBytes};
 
@@ -397,6 +398,7 @@ impl<D: Disk> Outboxes<D> {
             bytes.extend_from_slice(&END);
         }
         let segment = run.segment;
+        pause_point();
         self.dirty.insert(segment);
         let result = self.file(segment).and_then(|file| file.write_at(&bytes, from));
         if let Err(error) = result {

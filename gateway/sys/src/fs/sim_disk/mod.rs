@@ -189,10 +189,6 @@ impl Disk for SimDisk {
         file.sync()
     }
 
-    fn create_cached(&self, path: &Path, bytes: u64) -> io::Result<()> {
-        self.create(path, bytes) // There is no cache here to be filled.
-    }
-
     fn create_clean(&self, path: &Path, bytes: u64) -> io::Result<()> {
         self.create(path, bytes)
     }

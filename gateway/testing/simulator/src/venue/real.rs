@@ -8,6 +8,7 @@
 use crate::venue::history::{Batch, History, Start};
 use crate::venue::world::{Begun, Store, Verdict, limits};
 use engine::fake_log::Dice;
+use engine::log::BATCH_ALIGN;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use storage::derived::shadow_engine::DerivedStores;
@@ -19,8 +20,8 @@ use sys::{Disk, DiskFile, DiskWritten};
 const BLOCK: u64 = 4096;
 /// Bytes before the output of `Engine::save` in a snapshot file.
 const SNAPSHOT_HEADER_BYTES: usize = 64;
-/// Small, so that segments are soon reused; the longest batch fits.
-const SEGMENT_BYTES: u64 = 20 * BLOCK;
+/// Small, so that segments are soon reused; the longest batch of a run fits.
+const SEGMENT_BYTES: u64 = 4 * BLOCK;
 /// Feed messages in one file of the history.
 const FEED_FILE_MESSAGES: u64 = 40;
 
@@ -333,11 +334,11 @@ const REFUSALS: [&str; 5] = [
 
 /// Highest durable sequence that any intact batch has recorded.
 fn proven_seq(disk: &SimDisk, history: &History) -> u64 {
-    let blocks = SEGMENT_BYTES / BLOCK;
+    let sectors = SEGMENT_BYTES / BATCH_ALIGN as u64;
     let is_there = |batch: &&Batch| {
         let position = u64::from(batch.read().header.position.get());
-        let path = format!("data/journal/{:012}.log", position / blocks);
-        let offset = (position % blocks * BLOCK) as usize;
+        let path = format!("data/journal/{:012}.log", position / sectors);
+        let offset = (position % sectors) as usize * BATCH_ALIGN;
         let file = disk.contents(Path::new(&path));
         file.is_some_and(|file| file[offset..].starts_with(&batch.bytes))
     };

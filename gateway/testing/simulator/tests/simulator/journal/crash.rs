@@ -171,9 +171,9 @@ fn reopened(disk: &SimDisk, seed: u64) -> Result<Journal<SimDisk>, OpenError> {
 /// Position of a batch: its segment, and the offset of its header there.
 fn place(batch: &Told) -> (PathBuf, u64) {
     let position = u64::from(u32::from_le_bytes(batch[60..64].try_into().unwrap()));
-    let blocks = super::world::SMALL_SEGMENT / 4096;
-    let name = format!("{:012}.log", position / blocks);
-    (data().join("journal").join(name), position % blocks * 4096)
+    let sectors = super::world::SMALL_SEGMENT / 512;
+    let name = format!("{:012}.log", position / sectors);
+    (data().join("journal").join(name), position % sectors * 512)
 }
 
 fn first_seq(batch: &Told) -> u64 {

@@ -155,7 +155,7 @@ fn a_torn_last_batch_is_cut_and_said() {
         lead(&mut journal);
         (0..3).for_each(|n| append(&mut journal, 3, n));
     }
-    flip(&first_segment(&path), 2 * 4096 + 70);
+    flip(&first_segment(&path), 2 * 512 + 70);
     let mut journal = open(&path, Durability::Process);
     assert_eq!(journal.recovered().commands, 6);
     assert!(journal.recovered().torn_bytes > 0);
@@ -174,7 +174,7 @@ fn rot_in_what_was_acknowledged_is_refused_and_changes_nothing() {
         lead(&mut journal);
         (0..3).for_each(|n| append(&mut journal, 3, n));
     }
-    flip(&first_segment(&path), 4096 + 70);
+    flip(&first_segment(&path), 512 + 70);
     let before = fs::read(first_segment(&path)).unwrap();
     let Err(OpenError::Rot { seq, .. }) = try_open(&path, Durability::Process) else {
         panic!("rot was not seen");

@@ -2,7 +2,7 @@
 //! log is not changed.
 
 use super::world::{SMALL_SEGMENT, data, tail_after};
-use engine::log::{BATCH_VERSION, Tail};
+use engine::log::{BATCH_VERSION, BATCH_VERSION_PAGED, Tail};
 use engine::{AppendError, CommandBuffer, Log, LogEvent};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::Tick;
@@ -161,7 +161,7 @@ fn a_disk_that_takes_no_writes() {
 
 #[test]
 fn an_older_and_a_newer_version() {
-    for (version, word) in [(BATCH_VERSION - 1, "older"), (BATCH_VERSION + 1, "newer")] {
+    for (version, word) in [(BATCH_VERSION_PAGED - 1, "older"), (BATCH_VERSION + 1, "newer")] {
         let (disk, _) = log();
         let file = disk.open(&segment(1), Access::Write).unwrap();
         file.write_durable_at(&version.to_le_bytes(), 4).unwrap();

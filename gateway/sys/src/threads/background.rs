@@ -1,0 +1,71 @@
+//! Keeps a background thread from delaying orders on a core that it shares with a hot thread.
+//!
+//! Once the scheduler has picked a thread, it runs until it blocks or a timer tick ends its time
+//! slice, which takes milliseconds even at low priority. So such a thread works in short bursts and
+//! yields in between. While it falls behind, its bursts grow.
+
+use std::cell::Cell;
+use std::time::{Duration, Instant};
+
+const BURST_MIN: Duration = Duration::from_micros(50);
+/// Turns that must end behind for the bursts to double.
+const TURNS_PER_DOUBLING: u32 = 4;
+/// After this many doublings, a burst is longer than a time slice.
+const DOUBLINGS_MAX: u32 = 7;
+
+thread_local! {
+    /// End and length of the current burst; `None`: this thread never yields.
+    static BURST: Cell<Option<(Instant, Duration)>> = const { Cell::new(None) };
+}
+
+/// Sets the length of the calling thread's bursts.
+#[derive(Debug, Default)]
+pub struct Bursts {
+    /// Rises with each turn that ends behind, and falls with each other one.
+    pressure: u32,
+}
+
+impl Bursts {
+    /// Begins the first burst of a turn. `is_behind`: the previous turn has left work undone.
+    pub fn begin_turn(&mut self, is_behind: bool) {
+        self.pressure = match is_behind {
+            true => (self.pressure + 1).min(DOUBLINGS_MAX * TURNS_PER_DOUBLING),
+            false => self.pressure.saturating_sub(1),
+        };
+        begin_burst(self.length());
+    }
+
+    fn length(&self) -> Duration {
+        BURST_MIN * (1 << (self.pressure / TURNS_PER_DOUBLING))
+    }
+}
+
+/// Yields if the calling thread works in bursts and the current one is over.
+pub fn pause_point() {
+    if let Some((end, length)) = BURST.get()
+        && Instant::now() >= end
+    {
+        std::thread::yield_now();
+        begin_burst(length);
+    }
+}
+
+fn begin_burst(length: Duration) {
+    BURST.set(Some((Instant::now() + length, length)));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bursts_grow_while_the_thread_is_behind_and_shrink_again() {
+        let mut bursts = Bursts::default();
+        let mut after = |turns, is_behind| {
+            (0..turns).for_each(|_| bursts.begin_turn(is_behind));
+            bursts.length().as_micros()
+        };
+        assert_eq!([after(3, true), after(1, true), after(1000, true)], [50, 100, 6400]);
+        assert_eq!([after(1, false), after(24, false)], [3200, 50]);
+    }
+}
