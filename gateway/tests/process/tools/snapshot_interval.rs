@@ -4,7 +4,7 @@ use super::truncate::{rest_orders, stop};
 use testkit::Venue;
 
 /// Snapshots on disk after these orders, each in its own batch of 512 bytes.
-fn snapshots_with(orders: usize, settings: &str) -> usize {
+fn snapshots_with(orders: u32, settings: &str) -> usize {
     let mut venue = Venue::new("snapshot-interval", &["--durability", "process"], |config| {
         config.replace("snapshot_commands = 1000000", settings)
     });
