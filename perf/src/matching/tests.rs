@@ -86,20 +86,22 @@ fn naive(flow: &Flow, ops_max: u64) -> Checksums {
 
 fn args(layer: LayerName, ops: u64) -> MatchArgs {
     let (flow, reps, sessions) = (PathBuf::from("x.flow"), 2, SESSIONS);
-    MatchArgs { flow, layer, reps, ops, sessions, latency: true, json: true }
+    MatchArgs { flow, layer, reps, ops, sessions, funded: false, latency: true, json: true }
 }
 
 /// All layers must agree with the simple matcher. Returns its checksums.
 fn check_all(flow: &Flow, ops: u64) -> Checksums {
     let wanted = naive(flow, ops);
     let engine = measure::<EngineLayer>(&args(LayerName::Engine, ops), flow).unwrap();
+    let funded = MatchArgs { funded: true, ..args(LayerName::Engine, ops) };
+    let funded = measure::<EngineLayer>(&funded, flow).unwrap();
     let book = measure::<BookLayer>(&args(LayerName::Book, ops), flow).unwrap();
     let floor = measure::<FloorLayer<NOTHING>>(&args(LayerName::Floor, ops), flow).unwrap();
     let names = measure::<FloorLayer<NAMES>>(&args(LayerName::Names, ops), flow).unwrap();
     let limits = measure::<FloorLayer<LIMITS>>(&args(LayerName::Limits, ops), flow).unwrap();
     let sessions =
         measure::<FloorLayer<SESSION_STATE>>(&args(LayerName::Sessions, ops), flow).unwrap();
-    for report in [&engine, &book, &floor, &names, &limits, &sessions] {
+    for report in [&engine, &funded, &book, &floor, &names, &limits, &sessions] {
         assert_eq!(report.checksums, wanted, "{:?}", report.layer);
         assert_eq!(report.run_ns.len(), 2);
         assert_eq!(report.ops, flow.header.measured.min(ops));

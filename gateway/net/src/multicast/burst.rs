@@ -252,18 +252,17 @@ mod tests {
     }
 
     #[test]
-    fn a_burst_is_full_when_its_room_is() {
+    fn only_the_last_packet_of_a_burst_may_be_shorter() {
         let mut burst = Burst::new(10);
-        for _ in 0..BURST_PACKETS_MAX {
-            assert!(burst.takes(&[0; 10]));
+        for _ in 0..3 {
+            assert!(burst.is_segment(&[0; 10]));
             burst.push(&[0; 10]);
         }
-        assert!(!burst.takes(&[0; 10]));
         burst.clear();
         burst.push(&[0; 10]);
-        assert!(!burst.takes(&[0; 11]), "longer than the first");
+        assert!(!burst.is_segment(&[0; 11]), "longer than the first");
         burst.push(&[0; 9]);
-        assert!(!burst.takes(&[0; 9]), "only the last may be shorter");
+        assert!(!burst.is_segment(&[0; 9]), "only the last may be shorter");
         assert!(!burst.could_hold(&[]) && !burst.could_hold(&[0; 11]));
     }
 }
