@@ -314,7 +314,7 @@ fn beside_segments_that_are_used_again_nothing_is_called_damaged() {
         std::thread::sleep(Duration::from_millis(1));
     }
     let mut last = 0;
-    while last < 1500 {
+    while last < 2400 {
         assert!(!writer.is_finished(), "it writes");
         for what in ["verify", "stats", "dump", "replay"] {
             let output = venue.journal(what, &["--json"]);

@@ -20,7 +20,8 @@ use sys::fs::sim_disk::{SimDisk, SimWrite};
 use sys::{Access, Disk, DiskFile};
 use zerocopy::{FromZeros, IntoBytes};
 
-const SEGMENT_BYTES: u64 = 20 * 4096;
+/// Small, so that segments are soon reused; the longest batch of a run fits.
+const SEGMENT_BYTES: u64 = 6 * 4096;
 const RING: usize = 256;
 /// Little, so that hosts that were away need the log stream.
 const KEPT_BYTES: usize = 40_000;

@@ -1,7 +1,7 @@
 //! Every reason not to start, or to stop. The message names the file and the remedy, and a refused
 //! log is not changed.
 
-use super::world::{SMALL_SEGMENT, data, tail_after};
+use super::world::{data, tail_after};
 use engine::log::{BATCH_VERSION, BATCH_VERSION_PAGED, Tail};
 use engine::{AppendError, CommandBuffer, Log, LogEvent};
 use sbe_schemas::header::Message;
@@ -11,8 +11,11 @@ use storage::journal::{Begin, Durability, Journal, OpenError, SegmentAllocator, 
 use sys::fs::sim_disk::{Fault, SimDisk};
 use sys::{Access, Disk, DiskFile};
 
+/// Five batches of `append`.
+const SEGMENT_BYTES: u64 = 5 * 26 * 512;
+
 fn settings(partition: u32) -> Settings {
-    Settings { partition, durability: Durability::Disk, segment_bytes: SMALL_SEGMENT }
+    Settings { partition, durability: Durability::Disk, segment_bytes: SEGMENT_BYTES }
 }
 
 fn segment(number: u64) -> PathBuf {
@@ -37,7 +40,7 @@ fn lead(disk: &SimDisk, begin: Option<Tail>) -> (Journal<SimDisk>, SegmentAlloca
     }
 }
 
-/// Appends a batch of 4 blocks and writes it to the device. Returns the tail after it; `None`:
+/// Appends a batch of 26 sectors and writes it to the device. Returns the tail after it; `None`:
 /// there is no segment.
 fn append(journal: &mut Journal<SimDisk>) -> Option<Tail> {
     let mut commands = CommandBuffer::new();
@@ -209,7 +212,7 @@ fn a_write_that_fails_stops_the_process() {
 fn a_full_disk_stops_the_process_and_loses_nothing() {
     let disk = SimDisk::new(1);
     let (mut journal, mut segment_allocator) = lead(&disk, None);
-    disk.set_space(2 * SMALL_SEGMENT);
+    disk.set_space(2 * SEGMENT_BYTES);
     let mut last = None;
     let stopped = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
         loop {
