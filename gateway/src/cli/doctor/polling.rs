@@ -16,7 +16,7 @@ const SOCKET_KERNEL_MIN: (u32, u32) = (6, 4);
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub(super) struct HostSettings {
-    transport: Option<String>,
+    pub(super) transport: Option<String>,
     waiting: WaitingMode,
 }
 
@@ -59,11 +59,14 @@ fn with_uring(facts: &impl Facts, polls: bool) -> Finding {
 }
 
 fn with_mio(facts: &impl Facts, polls: bool) -> Finding {
+    if polls && kernel(facts) >= Some(SOCKET_KERNEL_MIN) {
+        return Finding::pass(WHAT, "on with mio");
+    }
     let of = |key: &str| number(facts, &format!("/proc/sys/net/core/{key}"));
     let (Some(read_us), Some(poll_us)) = (of("busy_read"), of("busy_poll")) else {
         return Finding::unknown(WHAT, "the kernel reports no value");
     };
-    if polls && (read_us > 0 || kernel(facts) >= Some(SOCKET_KERNEL_MIN)) {
+    if polls && read_us > 0 {
         Finding::pass(WHAT, "on with mio")
     } else if read_us > 0 && poll_us > 0 {
         Finding::pass(WHAT, format!("on with mio, for {poll_us} us before a thread sleeps"))

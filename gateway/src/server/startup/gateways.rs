@@ -41,8 +41,11 @@ pub(super) struct Ends {
 pub(super) fn open_transport(config: &Config) -> anyhow::Result<(BoxedTransport, Option<String>)> {
     config.check_xdp()?;
     let limits = config.transport_limits();
-    let (mut transport, fallback) = net::open(config.host.transport.into(), limits)
-        .context("cannot open a transport; try --transport mio")?;
+    let (mut transport, fallback) =
+        net::open(config.host.transport.into(), limits).context(match config.host.transport {
+            Transport::Xdp => "transport xdp", // Its errors name the remedy.
+            _ => "cannot open a transport; try --transport mio",
+        })?;
     let listeners = config.listeners();
     if let Some(first) = listeners.iter().position(|(key, ..)| key.starts_with("tls"))
         && let Some(certificates) = config.certificates()?

@@ -14,6 +14,7 @@ pub(super) fn explain(step: &str, error: &io::Error) -> io::Error {
         }
         Some(libc::EBUSY | libc::EEXIST) => "stop the other user of XDP, or use another interface",
         Some(libc::EADDRINUSE) => "stop the program that uses it, or choose another port",
+        Some(libc::ERANGE) => "set an MTU of at most 3498; on veth, at both ends",
         _ => "check the driver's limits on MTU and queues with XDP; see `dmesg` and docs/xdp.md",
     };
     io::Error::new(error.kind(), format!("cannot {step}: {error}\n  fix: {fix}"))

@@ -80,6 +80,8 @@ pub struct JournalFiles {
     at_batch: bool,
     /// A batch has been returned.
     any: bool,
+    /// The log has grown while its end was being judged.
+    is_growing: bool,
     end: Option<End>,
 }
 
@@ -109,6 +111,7 @@ impl JournalFiles {
                 walk,
                 at_batch,
                 any,
+                is_growing: false,
                 end,
             });
         }
@@ -120,7 +123,7 @@ impl JournalFiles {
     pub fn begin_at(&mut self, tail: Tail) {
         self.begun = tail;
         self.walk = walk_from(&self.layout, tail);
-        (self.at_batch, self.any, self.end) = (false, false, None);
+        (self.at_batch, self.any, self.is_growing, self.end) = (false, false, false, None);
     }
 
     /// The next batch; `None`: the log ends here, see [`Self::end`].
@@ -214,8 +217,14 @@ impl JournalFiles {
             // Other batches are read before this one is read again: whatever they confirm was
             // written by then.
             let listed = self.list()?;
+            // Judging reads the unused segments, and the venue would be ahead again by then.
+            if self.is_growing && check_files(&self.layout, &listed, self.walk.tail).is_ok() {
+                self.end = Some(End::Clean);
+                return Ok(false);
+            }
             let end = self.judge(why)?;
             if self.walk.find()? == Found::Batch {
+                self.is_growing = true;
                 return Ok(true);
             }
             // A listing taken while segments were renamed proves nothing about lost ones.

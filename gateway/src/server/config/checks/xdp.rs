@@ -1,6 +1,6 @@
 //! What `host.transport = "xdp"` requires of the other keys.
 
-use crate::server::config::{Config, ConfigError, Transport};
+use crate::server::config::{Config, ConfigError, ReceiveTimestamps, Transport};
 
 impl Config {
     /// Also called at startup, because options override the file. It does not look at interfaces: a
@@ -12,6 +12,10 @@ impl Config {
         if self.host.gateways > 1 {
             let fix = "use one gateway, or another transport";
             return Err(self.error("host.gateways", "transport xdp supports one gateway", fix));
+        }
+        if self.host.receive_timestamps != ReceiveTimestamps::Off {
+            let fix = "remove it, or use the transport uring or mio";
+            return Err(self.error("host.receive_timestamps", "transport xdp has none", fix));
         }
         for (key, address, _) in self.listeners() {
             let ip = address.ip();
