@@ -92,9 +92,6 @@ impl Followers {
 
 impl Drop for Followers {
     fn drop(&mut self) {
-        for host in &mut self.0 {
-            let _ = host.kill();
-            let _ = host.wait();
-        }
+        self.0.iter_mut().for_each(super::venue::end);
     }
 }

@@ -13,11 +13,13 @@ use anyhow::{Context, bail, ensure};
 use argon2::password_hash::PasswordHasher;
 use argon2::{Algorithm, Argon2, Params, Version};
 use clap::Args;
+use rustix::process::{Pid, Signal, kill_process};
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader};
 use std::net::{SocketAddr, SocketAddrV4};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
 
 /// Prefix of its session names.
 pub(crate) const SESSION: &str = "SESSION";
@@ -25,6 +27,7 @@ pub(crate) const SESSION: &str = "SESSION";
 const ACCOUNTS: usize = 8;
 /// Sessions and connections that the demo configuration adds.
 const DEMO_SESSIONS: usize = 64;
+const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Options for starting a temporary venue.
 #[derive(Args, Clone, Debug)]
@@ -259,12 +262,26 @@ impl Venue {
 
 impl Drop for Venue {
     fn drop(&mut self) {
+        end(&mut self.child);
         // Before their data.
         drop(std::mem::take(&mut self.followers));
-        let _ = self.child.kill();
-        let _ = self.child.wait();
         let _ = std::fs::remove_dir_all(&self.directory);
     }
+}
+
+/// Kills a server. In a training run of `scripts/build-pgo` it first gets time to exit, since only
+/// then it writes its profile.
+pub(super) fn end(server: &mut Child) {
+    let is_running = |server: &mut Child| matches!(server.try_wait(), Ok(None));
+    if std::env::var_os("LLVM_PROFILE_FILE").is_some() && is_running(server) {
+        let _ = kill_process(Pid::from_child(server), Signal::TERM);
+        let since = Instant::now();
+        while is_running(server) && since.elapsed() < EXIT_TIMEOUT {
+            std::thread::sleep(Duration::from_millis(10));
+        }
+    }
+    let _ = server.kill();
+    let _ = server.wait();
 }
 
 /// The word after `label` in the venue's output, or the one `skip` words later.

@@ -5,9 +5,8 @@
 //! write. No engine polls such a journal. Who reads it follows its files (`reader.rs`).
 
 use crate::journal::segments::access;
-use crate::journal::{Durability, Journal, Start};
-use engine::log::{BatchRef, HEADER_BYTES, Tail};
-use engine::{Log, LogEvent};
+use crate::journal::{Durability, GROUP_BYTES, Group, Journal, Start};
+use engine::log::{BATCH_ALIGN, BatchRef, HEADER_BYTES, Tail};
 use std::sync::atomic::Ordering;
 use sys::Disk;
 use zerocopy::IntoBytes;
@@ -15,7 +14,7 @@ use zerocopy::IntoBytes;
 /// Why a batch was not appended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CopyError {
-    /// Too much is not written yet: call [`Journal::turn`](Log::turn) and offer it again.
+    /// Too much is not written yet: call [`Journal::turn`](engine::Log::turn) and offer it again.
     Full,
     /// The batch does not continue this log: the two hosts have different ones.
     OtherLog,
@@ -49,7 +48,14 @@ impl<D: Disk> Journal<D> {
         let durable_seq = batch.header.durable_seq.get();
         let proves =
             self.filling.as_ref().is_some_and(|g| g.bytes > 0 && durable_seq >= g.first_seq);
-        if proves || !self.has_room(batch.encoded_bytes()) {
+        // Another leader's batch may fit after all, and belongs where the zeros are.
+        if proves || self.is_sealed && !self.is_written() {
+            return Err(CopyError::Full);
+        }
+        if !self.segments.holds(self.tail.position, batch.encoded_bytes()) && !self.seal() {
+            return Err(CopyError::Full);
+        }
+        if !self.has_room(batch.encoded_bytes()) {
             return Err(CopyError::Full);
         }
         if !self.tail.continues(batch) {
@@ -67,6 +73,7 @@ impl<D: Disk> Journal<D> {
         commands[batch.bytes.len()..].fill(0);
         group.bytes += batch.encoded_bytes();
         self.tail.advance(batch);
+        self.is_sealed = false;
         group.end_seq = self.tail.next_seq;
         if self.durability != Durability::Disk {
             self.write_through();
@@ -74,11 +81,33 @@ impl<D: Disk> Journal<D> {
         Ok(())
     }
 
+    /// Overwrites the sector at the tail, before the log leaves the rest of its segment unused. A
+    /// shorter batch of a deposed leader may be there, and readers would take it for the next one.
+    /// `false`: there is no room for the write yet.
+    fn seal(&mut self) -> bool {
+        let offset = self.layout.offset(self.tail.position);
+        if self.is_sealed || offset == 0 {
+            return true;
+        }
+        let has_room = |group: &&mut Group| group.bytes + BATCH_ALIGN <= GROUP_BYTES;
+        let Some(group) = self.filling.as_mut().filter(has_room) else { return false };
+        if group.bytes == 0 {
+            let next_seq = self.tail.next_seq;
+            (group.offset, group.first_seq, group.end_seq) = (offset, next_seq, next_seq);
+        }
+        group.buffer[group.bytes..][..BATCH_ALIGN].fill(0);
+        group.bytes += BATCH_ALIGN;
+        self.is_sealed = true;
+        if self.durability != Durability::Disk {
+            self.write_through();
+        }
+        true
+    }
+
     /// Frees the memory of written batches.
     fn release_all(&mut self) {
-        while let LogEvent::Committed(_) = self.poll() {
-            self.release();
-        }
+        self.idle.extend(self.committed.drain(..).map(|group| group.buffer));
+        self.fill_next();
     }
 
     // ----- replication -----
@@ -114,6 +143,6 @@ impl<D: Disk> Journal<D> {
         if let Err(error) = rewound {
             panic!("journal: {}: {error}", self.layout.directory.display());
         }
-        (self.tail, self.durable_seq) = (to, to.next_seq - 1);
+        (self.tail, self.durable_seq, self.is_sealed) = (to, to.next_seq - 1, false);
     }
 }

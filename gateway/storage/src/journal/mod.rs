@@ -210,6 +210,8 @@ pub struct Journal<D: Disk = RealDisk> {
     durable_seq: u64,
     /// A batch counts as committed when a majority of hosts has it, not when this one has.
     is_replicated: bool,
+    /// The sector at the tail has been overwritten with zeros (`copying.rs`).
+    is_sealed: bool,
 }
 
 impl<D: Disk> Journal<D> {
@@ -263,6 +265,7 @@ impl<D: Disk> Journal<D> {
             unannounced_turns: 0,
             durable_seq: tail.next_seq - 1,
             is_replicated: false,
+            is_sealed: false,
         };
         journal.fill_next();
         Ok(journal)

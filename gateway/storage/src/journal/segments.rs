@@ -94,6 +94,8 @@ pub(super) struct Segments<F> {
     layout: Layout,
     current: Option<Fresh<F>>,
     ready: Receiver<Fresh<F>>,
+    /// Number of the first segment in that channel.
+    first_allocated: u64,
     /// Segments after the current one that were used before the log was rewound.
     returned: VecDeque<Fresh<F>>,
     shared: Arc<Shared>,
@@ -148,16 +150,17 @@ impl<F: DiskFile> Segments<F> {
         open: impl Fn(&Path) -> io::Result<F>,
     ) -> io::Result<()> {
         let number = self.layout.number(position);
+        // Nothing was written since a start at the end of a segment.
+        if self.current.is_none() && number < self.first_allocated {
+            let last = self.first_allocated - 1;
+            self.current = Some(Fresh { number: last, file: open(&self.layout.path(last))? });
+        }
         while let Some(current) = self.current.take_if(|current| current.number > number) {
             let before = current.number - 1;
             let file = open(&self.layout.path(before))?;
             self.returned.push_front(current);
             self.current = Some(Fresh { number: before, file });
             self.known.retain(|(known, _)| *known <= before);
-        }
-        // Nothing was written since a start at the end of a segment.
-        if self.current.is_none() && self.layout.offset(position) > 0 {
-            self.current = Some(Fresh { number, file: open(&self.layout.path(number))? });
         }
         Ok(())
     }
@@ -239,6 +242,7 @@ pub(super) fn open<D: Disk>(
             layout: layout.clone(),
             current,
             ready: take,
+            first_allocated: next,
             returned: VecDeque::new(),
             shared,
             known,

@@ -22,6 +22,7 @@ use zerocopy::{FromZeros, IntoBytes};
 
 /// Small, so that segments are soon reused; the longest batch of a run fits.
 const SEGMENT_BYTES: u64 = 6 * 4096;
+const BATCH_COMMANDS_MAX: usize = 128;
 const RING: usize = 256;
 /// Little, so that hosts that were away need the log stream.
 const KEPT_BYTES: usize = 40_000;
@@ -86,7 +87,7 @@ pub struct Offers(pub Vec<u32>);
 impl Inputs for Offers {
     fn take(&mut self, batch: &mut CommandBuffer) -> usize {
         let mut taken = 0;
-        for ticket in &self.0 {
+        for ticket in self.0.iter().take(BATCH_COMMANDS_MAX) {
             let head = CommandHead {
                 gateway: 1.into(),
                 conn_generation: (*ticket).into(),

@@ -97,9 +97,9 @@ fn a_removal_that_would_cost_the_quorum_is_rejected() {
 
 #[test]
 fn a_follower_that_was_restored_from_a_backup_rejoins_as_a_new_member() {
-    let ended = run(|seed| quiet_with(Incident::RestoredBackup, seed), cases(10));
+    let ended = run(|seed| quiet_with(Incident::RestoredBackup, seed), 10);
     // Only a heartbeat reveals it here, and only while it lacks a batch that it has acknowledged.
-    assert!(ended.replaced > setting("CLUSTER_RUNS", cases(10)) / 2);
+    assert!(ended.replaced > setting("CLUSTER_RUNS", 10) / 2, "{ended:?}");
 }
 
 #[test]

@@ -2,12 +2,14 @@
 //! log is not changed.
 
 use super::world::{data, tail_after};
-use engine::log::{BATCH_VERSION, BATCH_VERSION_PAGED, Tail};
+use engine::log::{BATCH_VERSION, BATCH_VERSION_PAGED, BatchRef, RULES_VERSION, Tail};
 use engine::{AppendError, CommandBuffer, Log, LogEvent};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::Tick;
 use std::path::PathBuf;
-use storage::journal::{Begin, Durability, Journal, OpenError, SegmentAllocator, Settings};
+use storage::journal::{
+    Begin, CopyError, Durability, Journal, OpenError, SegmentAllocator, Settings,
+};
 use sys::fs::sim_disk::{Fault, SimDisk};
 use sys::{Access, Disk, DiskFile};
 
@@ -264,4 +266,39 @@ fn leftovers_of_an_earlier_log_in_the_same_directory_prove_nothing() {
     assert!(!old.is_empty(), "segments that were ready");
     let (error, _) = refused(&disk, None);
     assert!(matches!(error, OpenError::BeginsLater { .. }), "it may not begin in the middle");
+}
+
+#[test]
+fn a_replaced_batch_is_not_read_when_its_successor_begins_the_next_segment() {
+    let disk = SimDisk::new(1);
+    let (mut journal, mut segment_allocator) = lead(&disk, None);
+    journal.begin_copying();
+    journal.replicate(1);
+    let mut copy = |journal: &mut Journal<SimDisk>, mut tail: Tail, term, ticks| {
+        let mut commands = CommandBuffer::new();
+        (0..ticks).for_each(|_| assert!(commands.push(&Tick::ZERO)));
+        let bytes = tail.encode_unpadded(RULES_VERSION, &commands, term, 1, 0);
+        let batch = BatchRef::parse(&bytes).unwrap();
+        loop {
+            segment_allocator.turn().unwrap();
+            let appended = journal.append_copy(&batch);
+            if let Some(write) = journal.next_write() {
+                journal.on_written(write.run());
+            }
+            match appended {
+                Err(CopyError::Full) => {}
+                other => break other.map(|()| tail).unwrap(),
+            }
+        }
+    };
+    let fork = copy(&mut journal, Tail::genesis(1), 1, 900);
+    copy(&mut journal, fork, 2, 1);
+    journal.rewind(fork);
+    let next_segment = Tail { position: SEGMENT_BYTES / 512, ..fork };
+    let end = copy(&mut journal, next_segment, 3, 200);
+    journal.commit_to(end.next_seq);
+    let mut reader = journal.reader(Some(fork));
+    assert_eq!(reader.next_batch().unwrap().unwrap().header.term.get(), 3);
+    disk.crash();
+    assert_eq!(open(&disk, None).unwrap().recovered().commands, 1100);
 }
