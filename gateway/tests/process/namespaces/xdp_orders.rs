@@ -153,6 +153,9 @@ fn settings_that_xdp_cannot_serve_are_refused() {
     assert!(error.contains("fix.listen: transport xdp cannot listen on 127.0.0.1"), "{error}");
     let error = venue(9001, &["--transport", "xdp", "--gateways", "2"]).start_another();
     assert!(error.contains("transport xdp supports one gateway"), "{error}");
+    let timestamps = |config: String| config.replace("# receive_timestamps", "receive_timestamps");
+    let error = Venue::new("xdp", &["--transport", "xdp"], timestamps).start_another();
+    assert!(error.contains("host.receive_timestamps: transport xdp has none"), "{error}");
 }
 
 #[test]

@@ -113,6 +113,8 @@ fn verify_dump_stats_and_replay_tell_one_story() {
     assert_eq!((code, &stats["commands"]), (0, &commands.into()));
     assert_eq!(stats["messages"]["NewOrder"]["commands"], 21);
     assert_eq!(stats["batches"], verified["batches"]);
+    let padding = stats["bytes"]["padding"].as_u64().unwrap();
+    assert!(padding < 512 * stats["batches"].as_u64().unwrap(), "less than a sector each: {stats}");
 
     let runs: Vec<_> = (0..2)
         .map(|_| venue.journal_json("replay", &["--check-outboxes", "--every", "5"]))

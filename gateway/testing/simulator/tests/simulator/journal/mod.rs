@@ -148,6 +148,28 @@ fn a_log_longer_than_a_segment_goes_on_in_the_next() {
 }
 
 #[test]
+fn a_commit_wakes_a_waiting_reader() {
+    let path = directory("wake");
+    let mut journal = open(&path, Durability::Process);
+    lead(&mut journal);
+    let mut reader = journal.reader(None);
+    let reading = std::thread::spawn(move || {
+        while reader.next_batch().unwrap().is_none() {
+            reader.wait(10 * PATIENCE);
+        }
+    });
+    std::thread::sleep(Duration::from_millis(50));
+    append(&mut journal, 1, 1);
+    testkit::wait_until("the reader has the batch", || {
+        journal.turn(0);
+        reading.is_finished()
+    });
+    reading.join().unwrap();
+    drop(journal);
+    remove(&path);
+}
+
+#[test]
 fn a_torn_last_batch_is_cut_and_said() {
     let path = directory("torn");
     {
