@@ -95,6 +95,8 @@ pub(crate) struct Service {
     host: Config,
     /// As loaded at startup, plus what `reload-secrets` and `add-instruments` have read since.
     file: Mutex<Arc<HostFile>>,
+    /// Such commands that the log may have, but `file` does not yet.
+    reloads_under_way: AtomicUsize,
     file_keys: Mutex<FileKeys>,
     secrets_key: Option<SecretsKey>,
     store: RwLock<Store>,
@@ -132,6 +134,7 @@ impl Service {
         Arc::new(Self {
             host,
             file: Mutex::new(Arc::new(file)),
+            reloads_under_way: AtomicUsize::new(0),
             file_keys: Mutex::new(file_keys),
             secrets_key,
             store: RwLock::default(),

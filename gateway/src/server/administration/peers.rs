@@ -107,7 +107,7 @@ impl Service {
 
     fn report(&self) -> Report {
         Report {
-            file_digest: self.file().digest.clone(),
+            file_digest: self.settled_file().map(|file| file.digest.clone()).unwrap_or_default(),
             secrets_keys: self.secrets_key.iter().flat_map(SecretsKey::ids).collect(),
             allocated: Bytes::of_tables(&self.host.engine_limits(0)),
             available: Bytes::available(),

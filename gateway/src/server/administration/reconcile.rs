@@ -4,6 +4,7 @@
 //! failover changes nothing. The first file of a log is the leader's.
 
 use super::commands::Header;
+use super::draft::Draft;
 use super::file::HostFile;
 use super::plan::Plan;
 use super::routing::author;
@@ -163,19 +164,31 @@ impl Service {
     /// The digest, not the baseline, says whether a file is new: files that predate a
     /// `reload-secrets` must not undo it.
     fn merge_if_agreed(self: &Arc<Self>) -> Handled<()> {
-        let file = self.file();
-        if !self.has_requests() || self.is_applied(&file) {
+        if !self.has_requests() || self.is_applied(&self.file()) {
             return Ok(());
         }
         let is_first = self.on_engine(|service, _| service.store().file_digest.is_none())?;
-        if self.is_applied(&file) || !is_first && !self.voters_have(&file.digest) {
+        let agreed = || {
+            let file = self.settled_file().filter(|file| !self.is_applied(file))?;
+            (is_first || self.voters_have(&file.digest)).then_some(file)
+        };
+        // The baseline must be older than the agreement. The first check only saves its copy.
+        let Some(baseline) = agreed().map(|_| Arc::new(self.store().baseline.clone())) else {
             return Ok(());
-        }
+        };
+        let Some(file) = agreed() else { return Ok(()) };
         // The dry run keeps a file that is rejected again and again out of the audit trail.
         for dry_run in [true, false] {
             let (header, file) = (self.merge_header(&file), Arc::clone(&file));
-            let response =
-                self.change(header, dry_run, move |_, store, engine| file.merge(store, engine))?;
+            let baseline = Arc::clone(&baseline);
+            let response = self.change(header, dry_run, move |_, store, engine| {
+                // Otherwise a reload came in between, and the next turn decides again.
+                if store.baseline == *baseline {
+                    file.merge(store, engine)
+                } else {
+                    Draft::default()
+                }
+            })?;
             if !response.ok {
                 return Err(response.into());
             }
@@ -235,9 +248,26 @@ impl Service {
         Ok(value)
     }
 
-    pub(super) fn remember_reloaded(&self, kind: Kind, tables: &[Fields]) {
-        let mut file = lock(&self.file);
-        *file = Arc::new(file.reloaded(kind, tables));
+    /// Executes a reload, and adds its tables to this host's file if it succeeds.
+    pub(super) fn remember_reload(
+        &self,
+        kind: Kind,
+        tables: &[Fields],
+        execute: impl FnOnce() -> Handled<Value>,
+    ) -> Handled<Value> {
+        self.reloads_under_way.fetch_add(1, Ordering::SeqCst);
+        let response = execute();
+        if response.as_ref().is_ok_and(|response| response["ok"] == true) {
+            let mut file = lock(&self.file);
+            *file = Arc::new(file.reloaded(kind, tables));
+        }
+        self.reloads_under_way.fetch_sub(1, Ordering::SeqCst);
+        response
+    }
+
+    /// This host's file; `None` during a reload, which a merge of the file would undo.
+    pub(super) fn settled_file(&self) -> Option<Arc<HostFile>> {
+        (self.reloads_under_way.load(Ordering::SeqCst) == 0).then(|| self.file())
     }
 
     /// Whether this host's file differs from the log only by what other hosts have reloaded.

@@ -80,12 +80,11 @@ impl Service {
             }
         }
         let routed = Routed { request, host: self.name().into(), tables };
-        let response = self.send_to_leader(&routed)?;
-        let is_applied = response["ok"] == true && !routed.request.dry_run;
-        if let Some((kind, tables)) = routed.tables.filter(|_| is_applied) {
-            self.remember_reloaded(kind, &tables);
-        }
-        Ok(response)
+        let Some((kind, tables)) = routed.tables.as_ref().filter(|_| !routed.request.dry_run)
+        else {
+            return self.send_to_leader(&routed);
+        };
+        self.remember_reload(*kind, tables, || self.send_to_leader(&routed))
     }
 
     /// Retries across an election. The request id makes that safe.

@@ -74,3 +74,16 @@ fn check_reports_the_errors_of_tables_and_of_the_engine_together() {
         response["mistakes"].as_array().unwrap().iter().map(|error| &error["key"]).collect();
     assert_eq!(keys, ["fee_tier[0].maker_ppm", "limits.assets_max", "instrument ACME"]);
 }
+
+/// Each reload makes a merge of the whole file due, which then races with the next reload.
+#[test]
+fn a_merge_never_undoes_a_reload() {
+    let venue = start();
+    for number in 0..20 {
+        let table = format!("[[instrument]]\nsymbol = 'NEW{number}'\ntick = '1'\nlot = '1'");
+        venue.reconfigure(|config| format!("{config}\n{table}\nquantity_max = '10'\n"));
+        done(&venue, "add-instruments");
+    }
+    let audit = response(&venue, "audit").to_string();
+    assert!(audit.contains("NEW19") && !audit.contains("closed"), "{audit}");
+}
