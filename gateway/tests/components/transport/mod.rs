@@ -263,9 +263,10 @@ fn a_client_that_does_not_read_fills_the_out_buffer_and_nothing_is_lost<R: Rig>(
     let mut queued = queue_until_stuck(&mut bench, slow_conn, 7);
     let waiting = bench.transport().queued_bytes(slow_conn);
     assert!((4096..=8192).contains(&waiting), "{waiting} queued");
+    // Before the echoes: on a busy machine, the peer's kernel may still make room during them.
+    let writable = bench.told[&slow_conn].writable;
     bench.assert_echoes(&mut lively, lively_conn, &patterned(8, 0..100_000));
 
-    let writable = bench.told[&slow_conn].writable;
     let mut came = Vec::new();
     bench.until("Writable", |bench| {
         bench.rig.recv(&mut slow, &mut came);
