@@ -89,7 +89,7 @@ fn a_bucket_brings_back_the_exchange() {
 #[test]
 fn a_log_without_its_beginning_comes_back_as_well() {
     let mut venue = venue_with(|demo| {
-        demo.replace("snapshot_commands = 1000000", "snapshot_commands = 5000")
+        demo.replace("snapshot_commands = 1000000", "snapshot_commands = 500\nsegment_kib = 256")
             .replace("durability = \"disk\"", "durability = \"process\"")
     });
     let mut members = Members::of(&venue);

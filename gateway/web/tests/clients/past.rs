@@ -9,7 +9,7 @@ use testkit::{Venue, built, wait_until};
 fn old_trades_orders_and_candles_are_still_there() {
     let recorder = built("records", "portcullis-records");
     let venue = Venue::start("auto", "auto", |demo| {
-        demo.replace("snapshot_commands = 1000000", "snapshot_commands = 5000")
+        demo.replace("snapshot_commands = 1000000", "snapshot_commands = 500\nsegment_kib = 256")
             .replace("durability = \"disk\"", "durability = \"process\"")
             + &format!("\n[log_stream]\nlisten = \"127.0.0.1:0\"\nkey = \"{LOG_KEY}\"\n")
     });
