@@ -12,7 +12,7 @@
 use crate::conf_change::{self, conf_change, conf_state};
 use bytes::Bytes;
 use engine::CommandBuffer;
-use engine::log::{BATCH_ALIGN, BatchRef, Tail, encoded_bytes_under};
+use engine::log::{BatchRef, Tail, encoded_bytes_under};
 use protobuf::Message as _;
 use raft::eraftpb::{Entry, EntryType, HardState, Snapshot};
 use raft::{GetEntriesContext, RaftState, Storage, StorageError};
@@ -48,7 +48,7 @@ pub(super) struct Entries {
     slots: VecDeque<Slot>,
     bytes: usize,
     kept_bytes: usize,
-    segment_sectors: u64,
+    segment_bytes: u64,
     pub(super) hard_state: HardState,
     pub(super) members: Vec<Member>,
     /// Last batch that the engine has applied.
@@ -64,10 +64,9 @@ impl Entries {
         hard_state: HardState,
         members: Vec<Member>,
     ) -> Self {
-        let segment_sectors = segment_bytes / BATCH_ALIGN as u64;
         let (slots, applied) = (VecDeque::new(), before.0);
         let bytes = 0;
-        Self { before, slots, bytes, kept_bytes, segment_sectors, hard_state, members, applied }
+        Self { before, slots, bytes, kept_bytes, segment_bytes, hard_state, members, applied }
     }
 
     /// Number of the last batch.
@@ -93,12 +92,8 @@ impl Entries {
     }
 
     /// The position at which a batch of `bytes` follows on `tail`: not across the end of a segment.
-    pub(super) fn place(&self, mut tail: Tail, bytes: usize) -> Tail {
-        let (sectors, segment) = ((bytes / BATCH_ALIGN) as u64, self.segment_sectors);
-        if tail.position % segment + sectors > segment {
-            tail.position = (tail.position / segment + 1) * segment;
-        }
-        tail
+    pub(super) fn place(&self, tail: Tail, bytes: usize) -> Tail {
+        tail.placed(bytes, self.segment_bytes)
     }
 
     /// Adds an entry after the last one. `is_own`: this host has encoded its batch.

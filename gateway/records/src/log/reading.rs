@@ -36,7 +36,6 @@ pub struct Reading {
     /// `None` until the first batch of a log that begins at its first command.
     engine: Option<Engine>,
     reader: JournalReader,
-    tail: Tail,
     snapshots: Snapshots,
     kept_seq: u64,
     known: Known,
@@ -97,7 +96,6 @@ impl Reading {
         Ok(Self {
             engine,
             reader: readers.at(tail),
-            tail,
             snapshots,
             kept_seq: tail.next_seq - 1,
             known: Known::default(),
@@ -116,7 +114,7 @@ impl Reading {
 
     /// Time of the last batch, nanoseconds since 1970.
     pub fn time(&self) -> u64 {
-        self.tail.time
+        self.reader.tail().time
     }
 
     /// The log before this sequence is needed neither for another start, nor if the store comes back
@@ -173,8 +171,7 @@ impl Reading {
                 }
             }
         }
-        self.tail.advance(&batch);
-        let last = self.tail.next_seq - 1;
+        let last = batch.end_seq() - 1;
         if to.wants.batches && last > position {
             to.batches.extend(batch.header.as_bytes());
             to.batches.extend(batch.bytes);
@@ -193,11 +190,11 @@ impl Reading {
         let Some(engine) = &self.engine else { return Ok(()) };
         let is_due = engine.seq() >= self.kept_seq + SNAPSHOT_COMMANDS
             || self.events_since_snapshot >= SNAPSHOT_EVENTS;
-        if !is_due || self.tail.time < self.kept_time + SNAPSHOT_NS {
+        if !is_due || self.reader.tail().time < self.kept_time + SNAPSHOT_NS {
             return Ok(());
         }
-        self.snapshots.write(self.tail, None, engine)?;
-        (self.kept_seq, self.kept_time) = (engine.seq(), self.tail.time);
+        self.snapshots.write(self.reader.tail(), None, engine)?;
+        (self.kept_seq, self.kept_time) = (engine.seq(), self.reader.tail().time);
         self.events_since_snapshot = 0;
         Ok(())
     }

@@ -4,7 +4,7 @@ use crate::derived::snapshots;
 use crate::log_stream::messages::{Committed, Message, Refusal, StartAt};
 use crate::log_stream::subscription::{Source, StreamError, Subscription};
 use engine::Engine;
-use engine::log::{BatchRef, RULES_VERSION, Rules, Tail};
+use engine::log::{BATCH_ALIGN, BatchRef, RULES_VERSION, Rules, Tail};
 use std::hash::{BuildHasher, RandomState};
 use std::time::{Duration, Instant};
 
@@ -110,8 +110,16 @@ impl Batches {
             return Ok(Update::Nothing);
         };
         let host = subscription.host().to_owned();
+        let segment_bytes = subscription.begin().segment_bytes;
+        if segment_bytes < BATCH_ALIGN as u64 {
+            return Err(StreamError::damaged(&host, "its log has no valid segment size"));
+        }
         match subscription.next(wait)? {
-            Some(Message::Batch(batch)) if tail.continues(&batch) => {
+            Some(Message::Batch(batch)) => {
+                let placed = tail.placed(batch.encoded_bytes(), segment_bytes);
+                if !placed.continues(&batch) {
+                    return Err(StreamError::damaged(&host, "a batch is missing"));
+                }
                 let rules = batch.header.rules_version.get();
                 if Rules::new(rules).needs_newer_program() {
                     return Err(StreamError::damaged(
@@ -122,11 +130,11 @@ impl Batches {
                         ),
                     ));
                 }
+                *tail = placed;
                 tail.advance(&batch);
                 take(Next::Batch(batch));
                 Ok(Update::Applied { next_seq: tail.next_seq, time: tail.time })
             }
-            Some(Message::Batch(_)) => Err(StreamError::damaged(&host, "a batch is missing")),
             Some(Message::Committed(committed)) => {
                 self.committed = Some(committed);
                 Ok(Update::Nothing)

@@ -178,6 +178,28 @@ impl Seen {
 }
 
 #[test]
+fn a_follower_continues_where_a_batch_skips_the_end_of_a_segment() {
+    let mut source = venue("skipping", "process", 0);
+    source.reconfigure(|config| config.replace("\n[host]", "\n[host]\nsegment_kib = 128"));
+    source.launch();
+    let mut client = source.log_on("CLIENT1");
+    // Batches of many sectors, which rarely fill a segment exactly.
+    for round in 0..40 {
+        source.signal("STOP");
+        (0..100).for_each(|n| client.order(&format!("{round}-{n}"), "1", "1", "10"));
+        source.signal("CONT");
+        client.expect_skipping(&format!("35=8 150=0 11={round}-99"));
+    }
+    let (hosts, key) = (vec![source.log_stream().to_owned()], SharedKey::new(KEY.as_bytes()));
+    let mut follower = Follower::new(Source { hosts, key }, StartAt::Before { seq: 1 });
+    let mut seen = Seen::default();
+    while follower.lag() != Some(0) {
+        seen.next(&mut follower).unwrap();
+    }
+    assert!(follower.engine().unwrap().seq() > 4000);
+}
+
+#[test]
 fn a_follower_sees_every_event_once_while_the_venue_is_killed() {
     let address = format!("127.0.0.1:{}", free_port());
     let mut source = venue_at("source", &address, "process", 0);
