@@ -59,6 +59,8 @@ fn connections_without_a_logon_keep_no_client_out() {
     for (transport, placement) in one_gateway {
         let venue = venue(transport, placement);
         let mut pending = connect_without_logon(&[venue.address(), venue.sbe_address()]);
+        // Connections still in the SBE listener's backlog would count as newer than the clients.
+        expect_open(&pending, CONNECTIONS_MAX + usize::from(PENDING_LOGONS_SPARE));
         let mut a = venue.log_on("CLIENT1");
         let mut b = venue.log_on("CLIENT2");
         trade(&mut a, &mut b, "1");
