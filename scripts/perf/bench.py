@@ -53,7 +53,8 @@ class Bench:
         timing = ["--warmup", str(WARM_UP_S), "--seconds", str(seconds or self.seconds)]
         result: Result = json.loads(run([*prefix, *self.taskset, self.perf, "load", *options, *timing, "--json"]))
         if result["lost"] and result["rate"] is None:
-            fail(f"{result['lost']} requests got no response in a closed loop", "see the server's messages above")
+            command = " ".join(map(str, ["portcullis-perf load", *options]))
+            fail(f"{result['lost']} requests of `{command}` got no response", "see the server's messages above")
         return result
 
     def new_venue(self, durability: str) -> Command:
