@@ -471,8 +471,12 @@ fn piece<D: Disk>(
         std::cmp::Ordering::Equal => session.next_out - 1,
         std::cmp::Ordering::Greater => u64::MAX,
     };
-    let wanted = (request.to.min(written) + 1).saturating_sub(request.from);
-    let wanted = usize::try_from(wanted).unwrap_or(usize::MAX).min(PIECE_MESSAGES);
+    // Only whole pieces, so that what a client receives does not depend on this engine's lag.
+    let last = request.to.min(request.from.saturating_add(PIECE_MESSAGES as u64 - 1));
+    if written < last {
+        return Ok(None);
+    }
+    let wanted = (last + 1).saturating_sub(request.from) as usize;
     let into = &mut piece.messages[..wanted];
     let count = outboxes.read(request.id, request.from, into)?;
     piece.count = outboxes.insert_details(request.id, &mut piece.messages, count)?;
