@@ -23,11 +23,17 @@
       <type name="mantissa" primitiveType="int64" presence="optional" nullValue="-9223372036854775808"/>
       <type name="exponent" primitiveType="int8" presence="constant">-8</type>
     </composite>
+    <composite name="WideDecimal8" description="An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact">
+      <type name="low" primitiveType="uint64"/>
+      <type name="high" primitiveType="int64"/>
+    </composite>
+    <type name="AssetName" primitiveType="char" length="24" description="Full name of an asset, NUL padded"/>
     <type name="CompId" primitiveType="char" length="24" description="CompID of a client, NUL padded"/>
     <type name="Symbol" primitiveType="char" length="16" description="Symbol (55), NUL padded"/>
     <type name="ClOrdId" primitiveType="char" length="36" description="ClOrdID (11), 1 to 36 printable bytes, NUL padded"/>
     <type name="Account" primitiveType="char" length="16" description="Account (1), NUL padded; empty: the session's own"/>
     <type name="Asset" primitiveType="char" length="8" description="Currency or other asset, NUL padded; empty: none"/>
+    <type name="FeeName" primitiveType="char" length="16" description="A fee plan or fee group, NUL padded; empty: the default"/>
     <type name="TestReqId" primitiveType="char" length="64" description="TestReqID (112), NUL padded"/>
     <type name="MsgType" primitiveType="char" length="8" description="MsgType (35), NUL padded"/>
     <type name="AdminText" primitiveType="char" length="64" description="A request id or author, NUL padded"/>
@@ -54,7 +60,7 @@
       <type name="connGeneration" primitiveType="uint32"/>
       <type name="msgSeqNum" primitiveType="uint64" description="MsgSeqNum (34) as received"/>
       <type name="received" primitiveType="uint64" description="When the gateway had the bytes: data, never order"/>
-      <type name="reserved" primitiveType="uint32" description="Session for which this one sends the request; 0: for itself. Readers of the log know it by this name"/>
+      <type name="reserved" primitiveType="uint32" description="Session for which this one sends the request; 0: for itself; 2^31 + n: the customer with account number n. Readers of the log know it by this name"/>
     </composite>
 
     <composite name="EventHead" description="The 56 bytes in front of every event; with the SBE message that follows it is a slot of the event ring, and what an outbox keeps">
@@ -248,6 +254,7 @@
       <validValue name="ReferenceReused" description="The reference was booked with other content">20</validValue>
       <validValue name="UnknownHold" description="The account has no such hold in this asset">21</validValue>
       <validValue name="Forbidden" description="The role of the author does not permit it">22</validValue>
+      <validValue name="InDebt" description="The account has a negative balance">23</validValue>
     </enum>
     <enum name="EntityKind" encodingType="uint8" description="What a StatusSet names">
       <validValue name="Instrument">0</validValue>
@@ -343,6 +350,7 @@
       <choice name="Admin" description="Replaced by a gap fill when resent">0</choice>
       <choice name="PossResend" description="97=Y: the state of an order, told again">1</choice>
       <choice name="SingleStatus" description="FIX clients only: massStatusReqId is the OrdStatusReqID (790) of a request for one order">2</choice>
+      <choice name="FeeInBase" description="The fee of this trade is in the base asset">3</choice>
     </set>
     <set name="PartyRoles" encodingType="uint8" description="Parties that an order names, by PartyRole (452)">
       <choice name="ExecutingFirm" description="452=1">0</choice>
@@ -429,6 +437,7 @@
     <field name="trailingStopsMax" id="15" type="uint32" description="Since rules 8: open trailing stops; 0: 100000"/>
     <field name="reservePercent" id="16" type="uint32" description="Since rules 8: share of orders, price pages and trailing stops that is kept for accounts that hold few"/>
     <field name="sliceSteps" id="17" type="uint32" description="Since rules 8: steps of long work in one slice; 0: 512"/>
+    <field name="tradesKept" id="18" type="uint32" description="Since rules 12: trades that can be busted and requested; 0: 16384"/>
   </sbe:message>
   <sbe:message name="InstrumentDefine" id="3" description="A new instrument, or other rules for a known one">
     <field name="head" id="1" type="CommandHead"/>
@@ -470,6 +479,7 @@
     <field name="dropCopy" id="11" type="Boolean" description="It enters nothing, and is told what its firm's other sessions are told of their orders"/>
     <field name="hours" id="12" type="uint32" description="1 to 16: it may be logged on in these hours only; 0: always"/>
     <field name="keepOnLogout" id="13" type="Boolean" description="cancelOnDisconnect does not hold after a Logout of the client"/>
+    <field name="customers" id="14" type="Boolean" description="Since rules 12: it carries the orders of its firm's customers, and stores no messages"/>
   </sbe:message>
 
   <sbe:message name="Tick" id="5" description="Advances time. Since rules 8 it also runs one slice of unfinished work">
@@ -493,6 +503,8 @@
     <field name="openNotionalMax" id="5" type="Decimal8"/>
     <field name="positionMax" id="6" type="Decimal8"/>
     <field name="funded" id="7" type="Boolean" description="Orders need balances of the assets they spend"/>
+    <field name="feePlan" id="8" type="FeeName" description="Since rules 12"/>
+    <field name="isPrivate" id="9" type="Boolean" description="Since rules 12: only its own sessions and API keys can use it"/>
   </sbe:message>
   <sbe:message name="ScheduleDefine" id="9" description="One line of the timetable: every day at this time, or once, this phase">
     <field name="head" id="1" type="CommandHead"/>
@@ -563,6 +575,9 @@
     <field name="volumeMin" id="3" type="Decimal8" description="Traded notional of the last 30 days"/>
     <field name="makerPpm" id="4" type="int32" description="Millionths of the notional; negative: a rebate"/>
     <field name="takerPpm" id="5" type="int32"/>
+    <field name="plan" id="6" type="FeeName" description="Since rules 12: applies to the accounts with this plan"/>
+    <field name="feeGroup" id="7" type="FeeName" description="Since rules 12: applies to the instruments of this group"/>
+    <field name="removes" id="8" type="Boolean" description="Since rules 12: removes all tiers of this plan and group"/>
   </sbe:message>
   <sbe:message name="PhaseSet" id="22" description="Operator: another phase now">
     <field name="head" id="1" type="CommandHead"/>
@@ -581,6 +596,7 @@
     <field name="asset" id="4" type="Asset"/>
     <field name="amount" id="5" type="Decimal8"/>
     <field name="initial" id="6" type="Boolean" description="What the account begins with in this asset: counts once"/>
+    <field name="wideAmount" id="7" type="WideDecimal8" description="Since rules 12: the amount, if amount is 0"/>
   </sbe:message>
 
   <sbe:message name="PermissionsDefine" id="25" description="What a session, or all sessions of a firm, may enter; where nothing is defined, everything">
@@ -660,6 +676,7 @@
     <field name="fromFirm" id="8" type="uint32" description="0 without a debited account"/>
     <field name="toFirm" id="9" type="uint32" description="0 without a credited account"/>
     <field name="kind" id="10" type="LedgerKind"/>
+    <field name="wideAmount" id="11" type="WideDecimal8" description="Since rules 12: the amount, if amount is 0"/>
   </sbe:message>
   <sbe:message name="SessionControl" id="47" description="Operator: disconnects a session">
     <field name="head" id="1" type="CommandHead"/>
@@ -1001,5 +1018,42 @@
   </sbe:message>
   <sbe:message name="LogonTerms" id="105" description="Of a Logon that is not of FIX 4.4">
     <field name="version" id="1" type="FixVersion"/>
+  </sbe:message>
+
+  <!-- 120-139: further operator commands -->
+  <sbe:message name="AssetDefine" id="120" description="Creates an asset, or changes its valuation rate">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="name" id="2" type="AssetName"/>
+    <field name="rate" id="3" type="Decimal8" description="Value of one unit in the valuation currency; 0: none"/>
+  </sbe:message>
+  <sbe:message name="InstrumentTerms" id="121" description="Fees, position limit and lowest price of an instrument">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="symbol" id="2" type="Symbol"/>
+    <field name="feeGroup" id="3" type="FeeName"/>
+    <field name="positionMax" id="4" type="WideDecimal8" description="Of each account; 0: no limit"/>
+    <field name="priceMin" id="5" type="Decimal8" description="Lowest price, if it is above one tick; otherwise 0"/>
+    <field name="feeInReceived" id="6" type="Boolean" description="Buyers pay their fee in the base asset"/>
+  </sbe:message>
+  <sbe:message name="TickBandDefine" id="122" description="One band of an instrument's tick table">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="symbol" id="2" type="Symbol"/>
+    <field name="fromPrice" id="3" type="Decimal8"/>
+    <field name="tickSize" id="4" type="Decimal8" description="0: no band"/>
+    <field name="band" id="5" type="uint8" description="From 0, by rising price. Removes this band and all later ones first"/>
+  </sbe:message>
+  <sbe:message name="PositionLimitDefine" id="123" description="Position limit of an account or firm in one instrument">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="symbol" id="2" type="Symbol"/>
+    <field name="account" id="3" type="Account" description="Empty: the firm"/>
+    <field name="positionMax" id="4" type="WideDecimal8" description="Negative: removes the limit"/>
+    <field name="firm" id="5" type="uint32"/>
+  </sbe:message>
+  <sbe:message name="PositionAdjust" id="124" description="Changes a position without a trade. Balances stay">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="account" id="2" type="Account"/>
+    <field name="quantity" id="3" type="WideDecimal8" description="Added to the position"/>
+    <field name="firm" id="4" type="uint32"/>
+    <field name="instrument" id="5" type="uint32"/>
+    <field name="settles" id="6" type="Boolean" description="Sets the position to 0 first"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -6,8 +6,9 @@
      Version 1: quotes, busts, assets in InstrumentInfo. Version 2: accounts, all terms of an order in its status,
      if-touched orders. Version 3: order lists. Version 4: stops by quote, accounts told when they change, lowest
      prices. Version 5: the iceberg slice limit. Version 6: work limits. Version 7: disconnects by the operator.
+     Version 8: wide amounts, long asset names, fees in the base asset.
      Earlier versions are kept in published/. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="7"
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="order_entry" id="1" version="8"
     semanticVersion="1.0" byteOrder="littleEndian" description="Order entry">
   <types>
     <composite name="messageHeader" description="In front of every message">
@@ -33,6 +34,11 @@
     <type name="Asset" primitiveType="char" length="8" description="What balances are of, NUL padded"/>
     <type name="Account" primitiveType="char" length="16" description="Account (1), NUL padded"/>
     <type name="MsgType" primitiveType="char" length="8" description="MsgType (35), NUL padded"/>
+    <composite name="WideDecimal8" description="An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact">
+      <type name="low" primitiveType="uint64"/>
+      <type name="high" primitiveType="int64"/>
+    </composite>
+    <type name="AssetName" primitiveType="char" length="24" description="Full name of an asset, NUL padded"/>
     <type name="CompId" primitiveType="char" length="24" description="CompID of a client, NUL padded"/>
     <type name="Time" primitiveType="uint64" description="Nanoseconds since 1970-01-01 UTC"/>
     <type name="Signature" primitiveType="uint8" length="64" description="HMAC-SHA-256 (32 bytes, then zeros) or Ed25519 over the message up to here, its header included"/>
@@ -51,6 +57,7 @@
       <choice name="Admin" description="Replaced by a gap fill when resent">0</choice>
       <choice name="PossResend" description="97=Y: the state of an order, told again">1</choice>
       <choice name="SingleStatus" description="FIX clients only: massStatusReqId is the OrdStatusReqID (790) of a request for one order">2</choice>
+      <choice name="FeeInBase" description="The fee of this trade is in the base asset">3</choice>
     </set>
     <enum name="Boolean" encodingType="uint8">
       <validValue name="False">0</validValue>
@@ -215,6 +222,7 @@
       <validValue name="TooManySlices" description="OrderQty divided by DisplayQty exceeds the venue's iceberg slice limit">139</validValue>
       <validValue name="NotionalTooSmall" description="Price x quantity is below the instrument's minimum">140</validValue>
       <validValue name="CapacityReserved" description="The venue is nearly full, and the rest is reserved for accounts that hold less">141</validValue>
+      <validValue name="PriceBelowMin" sinceVersion="8" description="The price is below the instrument's lowest">142</validValue>
     </enum>
     <enum name="CxlRejReason" encodingType="uint8" description="CxlRejReason (102)">
       <validValue name="TooLateToCancel">0</validValue>
@@ -248,6 +256,7 @@
       <validValue name="TooManySlices" description="The order, or the other order of its list, would exceed the venue's iceberg slice limit">125</validValue>
       <validValue name="NotionalTooSmall" description="Price x quantity is below the instrument's minimum">126</validValue>
       <validValue name="CapacityReserved" description="The venue is nearly full, and the rest is reserved for accounts that hold less">127</validValue>
+      <validValue name="PriceBelowMin" sinceVersion="8" description="The price is below the instrument's lowest">128</validValue>
     </enum>
     <enum name="CxlRejResponseTo" encodingType="char" description="CxlRejResponseTo (434)">
       <validValue name="Cancel">1</validValue>
@@ -306,6 +315,7 @@
       <validValue name="Changed" description="Told because it has changed since the last report">3</validValue>
       <validValue name="Unsubscribed" description="Changes are not told any more">4</validValue>
       <validValue name="TooManySubscriptions" description="Changes will not be told">5</validValue>
+      <validValue name="Incomplete" sinceVersion="8" description="Earlier trades of the requested time are no longer kept">6</validValue>
     </enum>
     <set name="PartyRoles" encodingType="uint8" description="Parties that an order names, by PartyRole (452)">
       <choice name="ExecutingFirm" description="452=1">0</choice>
@@ -553,7 +563,7 @@
     <field name="ordStatus" id="18" type="OrdStatus"/>
     <field name="aggressor" id="19" type="uint8" description="1: this order took, 0: it was resting"/>
     <field name="auction" id="20" type="uint8" description="1: uncrossed"/>
-    <field name="fee" id="21" type="Decimal8" description="Commission (12), in the quote asset; negative: a rebate"/>
+    <field name="fee" id="21" type="Decimal8" description="Commission (12), in the quote asset unless the head has FeeInBase; negative: a rebate"/>
     <field name="copyOf" id="22" type="uint32" description="On a drop copy: the session that was told; 0: this is no copy"/>
     <field name="capacity" id="23" type="uint8" description="OrderCapacity (528), an ASCII letter; 0: not said"/>
     <field name="parties" id="24" type="PartyRoles" description="Those that the order named"/>
@@ -728,6 +738,8 @@
     <field name="baseAsset" id="10" type="Asset" sinceVersion="1" description="What is bought and sold; empty: not held in accounts"/>
     <field name="quote" id="11" type="Asset" sinceVersion="1" description="What it is paid with; empty: as above"/>
     <field name="priceMin" id="12" type="Decimal8" sinceVersion="4" description="Lowest price; 0 or below for spreads and the like"/>
+    <field name="baseName" id="13" type="AssetName" sinceVersion="8"/>
+    <field name="quoteName" id="14" type="AssetName" sinceVersion="8"/>
   </sbe:message>
   <sbe:message name="QuoteAck" id="53" sinceVersion="1" description="One for each entry of a MassQuote, before what its orders do; one for a QuoteCancel, after it">
     <field name="head" id="99" type="ReportHead"/>
@@ -762,7 +774,7 @@
     <field name="ordStatus" id="18" type="OrdStatus"/>
     <field name="aggressor" id="19" type="uint8" description="1: this order took, 0: it was resting"/>
     <field name="auction" id="20" type="uint8" description="1: uncrossed"/>
-    <field name="fee" id="21" type="Decimal8" description="Commission (12), in the quote asset; negative: a rebate"/>
+    <field name="fee" id="21" type="Decimal8" description="Commission (12), in the quote asset unless the head has FeeInBase; negative: a rebate"/>
     <field name="copyOf" id="22" type="uint32" description="On a drop copy: the session that was told; 0: this is no copy"/>
     <field name="capacity" id="23" type="uint8" description="OrderCapacity (528), an ASCII letter; 0: not said"/>
     <field name="parties" id="24" type="PartyRoles" description="Those that the order named"/>
@@ -803,6 +815,9 @@
     <field name="lastPx" id="7" type="Decimal8" description="Of the last trade, else the reference price; 0: neither"/>
     <field name="result" id="8" type="AccountResult"/>
     <field name="isLast" id="9" type="Boolean" description="True: the last of them"/>
+    <field name="widePosition" id="10" type="WideDecimal8" sinceVersion="8" description="The same as position, which is -2^63 if the value does not fit it"/>
+    <field name="wideOpenBuyQty" id="11" type="WideDecimal8" sinceVersion="8" description="The same as openBuyQty, which is -2^63 if the value does not fit it"/>
+    <field name="wideOpenSellQty" id="12" type="WideDecimal8" sinceVersion="8" description="The same as openSellQty, which is -2^63 if the value does not fit it"/>
   </sbe:message>
   <sbe:message name="BalanceReport" id="57" sinceVersion="2" description="One answer to an AccountRequest for balances: an asset that the account has">
     <field name="head" id="99" type="ReportHead"/>
@@ -815,6 +830,9 @@
     <field name="takerPpm" id="7" type="int64" description="Fee of arriving orders"/>
     <field name="result" id="8" type="AccountResult"/>
     <field name="isLast" id="9" type="Boolean" description="True: the last of them"/>
+    <field name="wideBalance" id="10" type="WideDecimal8" sinceVersion="8" description="The same as balance, which is -2^63 if the value does not fit it"/>
+    <field name="wideReserved" id="11" type="WideDecimal8" sinceVersion="8" description="The same as reserved, which is -2^63 if the value does not fit it"/>
+    <field name="assetName" id="12" type="AssetName" sinceVersion="8" description="If it has more than 8 characters, asset is a unique abbreviation"/>
   </sbe:message>
   <sbe:message name="TradeReport" id="58" sinceVersion="3" description="One answer to an AccountRequest for trades: one side of a trade of the current trading day">
     <field name="head" id="99" type="ReportHead"/>
@@ -827,7 +845,7 @@
     <field name="clOrdId" id="7" type="ClOrdId" description="As in that report"/>
     <field name="lastPx" id="8" type="Decimal8"/>
     <field name="lastQty" id="9" type="Decimal8"/>
-    <field name="fee" id="10" type="Decimal8" description="In the quote asset; negative: a rebate"/>
+    <field name="fee" id="10" type="Decimal8" description="In the quote asset unless the head has FeeInBase; negative: a rebate"/>
     <field name="time" id="11" type="uint64" description="Nanoseconds since 1970-01-01 UTC"/>
     <field name="side" id="12" type="Side"/>
     <field name="aggressor" id="13" type="uint8" description="1: this order arrived, the other one rested"/>

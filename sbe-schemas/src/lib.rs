@@ -8,6 +8,7 @@
 #![no_std]
 #![forbid(unsafe_code)]
 
+pub mod amount;
 mod generated;
 pub mod header;
 #[doc(hidden)]
@@ -15,6 +16,7 @@ pub mod macros;
 pub mod show;
 pub mod tail;
 
+pub use amount::{Amount, AmountError};
 pub use generated::{journal, market_data, order_entry, types};
 
 /// The report of an expired order has the same fields as that of a cancelled one.

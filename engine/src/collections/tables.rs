@@ -1,5 +1,5 @@
-//! Two containers with a fixed size: [`Table`] maps names to indices, [`Grid`] is a dense array
-//! over two kinds of indices. Neither is iterated in hash order.
+//! [`Table`] maps names to indices, [`Grid`] is a dense array over two kinds of indices. Neither is
+//! iterated in hash order.
 
 use std::ops::{Index, IndexMut};
 use zerocopy::{FromZeros, Immutable, IntoBytes};
@@ -26,15 +26,17 @@ pub(crate) fn grow_zeroed<T: FromZeros + IntoBytes + Immutable + Copy>(
 /// Hash table with open addressing from a hash to an index. At least half of it is free, and
 /// nothing is removed.
 pub struct Table {
+    /// Index + 1; 0: free.
     slots: Vec<u32>,
+    is_empty: bool,
+    /// The entries from before the table grew.
+    earlier: Option<Box<Self>>,
 }
 
 impl Table {
-    const FREE: u32 = u32::MAX;
-
     /// Allocates room for `entries_max`.
     pub fn new(entries_max: usize) -> Self {
-        Self { slots: vec![Self::FREE; (entries_max * 2).next_power_of_two()] }
+        Self { slots: zeroed((entries_max * 2).next_power_of_two()), is_empty: true, earlier: None }
     }
 
     /// Largest number of entries.
@@ -42,29 +44,40 @@ impl Table {
         self.slots.len() / 2
     }
 
+    /// Makes room for `entries_max`. No entry moves, so this takes no time.
+    pub(crate) fn grow(&mut self, entries_max: usize) {
+        if entries_max > self.room() {
+            let old = std::mem::replace(self, Self::new(entries_max));
+            self.earlier = if old.is_empty { old.earlier } else { Some(Box::new(old)) };
+        }
+    }
+
     /// The index inserted under `hash` for which `is_it` is true.
     pub fn find(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Option<u32> {
-        let mut slot = hash as usize & (self.slots.len() - 1);
-        while self.slots[slot] != Self::FREE {
-            if is_it(self.slots[slot]) {
-                return Some(self.slots[slot]);
+        let mut table = self;
+        loop {
+            let mut slot = hash as usize & (table.slots.len() - 1);
+            while let Some(at) = table.slots[slot].checked_sub(1) {
+                if is_it(at) {
+                    return Some(at);
+                }
+                slot = (slot + 1) & (table.slots.len() - 1);
             }
-            slot = (slot + 1) & (self.slots.len() - 1);
+            table = table.earlier.as_ref()?;
         }
-        None
     }
 
     /// Inserts an index under its hash. Needs room.
     pub fn insert(&mut self, hash: u64, at: u32) {
         let mut slot = hash as usize & (self.slots.len() - 1);
-        while self.slots[slot] != Self::FREE {
+        while self.slots[slot] != 0 {
             slot = (slot + 1) & (self.slots.len() - 1);
         }
-        self.slots[slot] = at;
+        (self.slots[slot], self.is_empty) = (at + 1, false);
     }
 }
 
-/// A dense array: accounts or firms × instruments or assets.
+/// A dense array of rows × columns.
 pub struct Grid<T> {
     columns: usize,
     cells: Vec<T>,
@@ -118,6 +131,10 @@ mod tests {
         for at in 0..3 {
             table.insert(7, at);
         }
+        table.grow(100);
+        table.grow(1000);
+        table.insert(7, 4);
+        assert_eq!(table.find(7, |at| at == 4), Some(4));
         assert_eq!(table.find(7, |at| at == 2), Some(2));
         assert_eq!(table.find(7, |at| at == 3), None);
         assert_eq!(Table::new(0).find(7, |_| true), None);

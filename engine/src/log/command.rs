@@ -35,9 +35,17 @@ pub fn head(command: &[u8]) -> Option<&CommandHead> {
     CommandHead::ref_from_prefix(command.get(HEADER_BYTES..)?).ok().map(|(head, _)| head)
 }
 
-/// Number of the session for which the command's session sends it; 0: for itself.
+/// Number of the session for which the command's session sends it; 0: for itself, or for a customer.
 pub fn sent_for(head: &CommandHead) -> u32 {
-    head.reserved.get()
+    if customer_of(head).is_some() { 0 } else { head.reserved.get() }
+}
+
+/// In the place of [`sent_for`]: the other bits are the number of a customer's account.
+pub const FOR_CUSTOMER: u32 = 1 << 31;
+
+/// Index of the account for whose customer the command's session sends it.
+pub fn customer_of(head: &CommandHead) -> Option<u32> {
+    head.reserved.get().checked_sub(FOR_CUSTOMER + 1)
 }
 
 /// Offset in its slot of the first message that extends a command; 0: there is none.

@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 11;
+pub const RULES_VERSION: u16 = 12;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -165,4 +165,17 @@ conditions! {
     pads_batches_to_sectors: 11,
     /// The report of a replace shows an active order of a one-cancels-other pair as working.
     reports_replaced_pairs_as_working: 11,
+
+    /// Snapshots and the state hash have only the balances, positions and volumes in use.
+    has_sparse_accounts: 12,
+    /// Customer sessions and private accounts exist, and an account in debt cannot withdraw.
+    has_customers: 12,
+    /// Reports and ledger entries have wide amounts and full asset names.
+    has_wide_amounts: 12,
+    /// Tick tables and 2^48 prices exist. Open lots are limited per book, not per order.
+    has_tick_tables: 12,
+    /// Valuation rates, fee plans, and position limits by instrument exist.
+    values_assets: 12,
+    /// The number of kept trades is a setting, and an incomplete list of trades says so.
+    sets_trades_kept: 12,
 }

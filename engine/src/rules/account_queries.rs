@@ -11,12 +11,13 @@ use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::Work;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
-use crate::state::market::trades::{Kept, TRADES_KEPT};
+use crate::state::market::trades::Kept;
 use crate::state::risk::balances::Balance;
 use crate::state::risk::changes::Before;
 use crate::state::sessions::subscriptions::{Part, Subscription};
 use crate::state::sessions::trade_subscriptions::TradeSubscription;
 pub(crate) use crate::state::tasks::AccountAnswer;
+use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
@@ -25,6 +26,9 @@ use sbe_schemas::types::{
 };
 
 const TAG_TRADE_REQUEST_ID: u16 = 568;
+
+const WIDE_POSITION_AT: usize = std::mem::offset_of!(oe::PositionReport, wide_position);
+const WIDE_BALANCE_AT: usize = std::mem::offset_of!(oe::BalanceReport, wide_balance);
 
 /// SubscriptionRequestType (263): whether the client is also told of changes.
 enum Subscribing {
@@ -182,11 +186,16 @@ impl Engine {
             Part::Positions => self.instruments.len() as u32,
             Part::Balances => self.risk.money().assets_len(),
             // Both sides of each trade that is kept.
-            Part::Trades => answer.last_trade.min(TRADES_KEPT as u64) as u32 * 2,
+            Part::Trades => {
+                (answer.last_trade + 1 - self.trades.oldest(answer.last_trade)) as u32 * 2
+            }
         };
         for _ in 0..SCAN_MAX {
             let at = match answer.part {
                 Part::Positions => self.positions_from(&answer, answer.next).next().unwrap_or(all),
+                Part::Balances if self.rules.has_sparse_accounts() => {
+                    self.risk.money().first_asset_from(answer.account, answer.next).unwrap_or(all)
+                }
                 Part::Balances | Part::Trades => answer.next,
             };
             if at >= all {
@@ -212,17 +221,21 @@ impl Engine {
             .get()
             .checked_sub(1)
             .map_or((0, u32::MAX), |only| (only, only));
-        let from = move |at| {
-            self.lookups.used_instruments.first_from(answer.account, at).filter(|at| *at <= highest)
-        };
-        std::iter::successors(from(first.max(lowest)), move |at| from(at + 1))
-            .filter(|at| self.has_row(answer, *at))
+        let positions = self.risk.positions_from(answer.account, first.max(lowest));
+        positions.map(|(at, _)| at).take_while(move |at| *at <= highest)
     }
 
     fn finish_account_answer(&mut self, answer: &AccountAnswer, sink: &mut dyn Sink) {
         self.tasks_mut().account = None;
+        let since = self.day_began().max(answer.details.from_time.get());
+        let is_incomplete = answer.part == Part::Trades
+            && self.rules.sets_trades_kept()
+            && self.trades.may_lack(since, self.trade_id);
         if let Some(last) = answer.held {
-            return self.report_row(answer, last, AccountResult::Found, true, sink);
+            self.report_row(answer, last, AccountResult::Found, !is_incomplete, sink);
+            if !is_incomplete {
+                return;
+            }
         }
         let (request_id, account) = (answer.request, self.risk.accounts().get(answer.account).name);
         let asked = j::AccountRequest { request_id, account, ..j::AccountRequest::ZERO };
@@ -230,14 +243,18 @@ impl Engine {
             answer.session,
             (&asked, &answer.details),
             answer.part,
-            AccountResult::Nothing,
+            if is_incomplete { AccountResult::Incomplete } else { AccountResult::Nothing },
             sink,
         );
     }
 
+    fn day_began(&self) -> u64 {
+        self.day_ends.saturating_sub(NS_PER_DAY)
+    }
+
     /// One side of one of the last trades, oldest first; the buyer is first.
     fn side_of_trade(&self, answer: &AccountAnswer, at: u32) -> Option<(&Kept, usize)> {
-        let oldest = answer.last_trade.saturating_sub(TRADES_KEPT as u64) + 1;
+        let oldest = self.trades.oldest(answer.last_trade);
         let kept = self.trades.get(oldest + u64::from(at / 2))?;
         Some((kept, at as usize % 2))
     }
@@ -253,8 +270,7 @@ impl Engine {
             }
             Part::Balances => risk.money().balance(account, at) != Balance::default(),
             Part::Trades => self.side_of_trade(answer, at).is_some_and(|(kept, side)| {
-                let day_began = self.day_ends.saturating_sub(NS_PER_DAY);
-                kept.time >= day_began
+                kept.time >= self.day_began()
                     && self.is_captured(
                         (kept, side),
                         answer.session,
@@ -274,8 +290,8 @@ impl Engine {
         sink: &mut dyn Sink,
     ) {
         let AccountAnswer { session, request, account, part, .. } = *answer;
-        let known = self.risk.accounts().get(account);
-        let (name, rates) = (known.name, known.rates);
+        let (name, rates) =
+            (self.risk.accounts().get(account).name, self.risk.rates(account, None));
         // Positions can come and go between two slices. Only the last report may reach the total.
         let sent = answer.details.sent.get() + 1;
         let total = if is_last { sent } else { answer.details.total.get().max(sent + 1) };
@@ -283,15 +299,21 @@ impl Engine {
         match part {
             Part::Positions => {
                 let i = &self.instruments[InstrumentIndex(at)];
-                let qty = |lots| Decimal8::new(i.total_qty(lots));
+                let open = |side| self.risk.open_lots(account, at, side);
+                let [net, buying, selling] =
+                    [self.risk.position(account, at), open(Side::Buy), open(Side::Sell)]
+                        .map(|lots| i.amount(lots));
                 let last = if i.last != 0 { i.last } else { i.reference };
                 let report = oe::PositionReport {
                     request_id: request,
                     account: name,
                     instrument: InstrumentIndex(at).number().into(),
-                    position: qty(self.risk.position(account, at)),
-                    open_buy_qty: qty(self.risk.open_lots(account, at, Side::Buy)),
-                    open_sell_qty: qty(self.risk.open_lots(account, at, Side::Sell)),
+                    position: self.narrow(net),
+                    open_buy_qty: self.narrow(buying),
+                    open_sell_qty: self.narrow(selling),
+                    wide_position: net.wide(),
+                    wide_open_buy_qty: buying.wide(),
+                    wide_open_sell_qty: selling.wide(),
                     last_px: Decimal8::new(if last == 0 { 0 } else { i.price(last) }),
                     result: result.into(),
                     is_last: is_last.into(),
@@ -304,32 +326,37 @@ impl Engine {
                     ),
                     _ => EventFlags::EMPTY,
                 };
-                self.reply(session, &report, flags, sink);
+                self.reply_amounts(session, (&report, WIDE_POSITION_AT), flags, sink);
             }
             Part::Balances => {
                 let Balance { total, reserved, endowed: _ } =
                     self.risk.money().balance(account, at);
+                let [total, reserved] = [total, reserved].map(Amount::from_mantissa);
                 let report = oe::BalanceReport {
                     request_id: request,
                     account: name,
                     asset: self.risk.money().asset_name(at),
-                    balance: Decimal8::new(clamped(total)),
-                    reserved: Decimal8::new(clamped(reserved)),
+                    balance: self.narrow(total),
+                    reserved: self.narrow(reserved),
+                    wide_balance: total.wide(),
+                    wide_reserved: reserved.wide(),
+                    asset_name: self.risk.money().full_name(at),
                     maker_ppm: i64::from(rates.maker_ppm).into(),
                     taker_ppm: i64::from(rates.taker_ppm).into(),
                     result: result.into(),
                     is_last: is_last.into(),
                 };
-                self.reply(session, &report, EventFlags::EMPTY, sink);
+                self.reply_amounts(session, (&report, WIDE_BALANCE_AT), EventFlags::EMPTY, sink);
             }
             Part::Trades => {
                 let trade = self.side_of_trade(answer, at).expect("it was found before");
+                let flags = trade.0.flags(trade.1);
                 let report = oe::TradeReport {
                     result: result.into(),
                     is_last: is_last.into(),
                     ..self.trade_report(trade, session, request)
                 };
-                self.reply(session, &report, EventFlags::EMPTY, sink);
+                self.reply(session, &report, flags, sink);
             }
         }
     }
@@ -355,7 +382,7 @@ impl Engine {
                     is_last,
                     ..oe::PositionReport::ZERO
                 };
-                self.reply(session, &none, flags, sink);
+                self.reply_amounts(session, (&none, WIDE_POSITION_AT), flags, sink);
             }
             Part::Balances => {
                 let none = oe::BalanceReport {
@@ -365,7 +392,7 @@ impl Engine {
                     is_last,
                     ..oe::BalanceReport::ZERO
                 };
-                self.reply(session, &none, flags, sink);
+                self.reply_amounts(session, (&none, WIDE_BALANCE_AT), flags, sink);
             }
             Part::Trades => {
                 let none = oe::TradeReport {
@@ -379,9 +406,14 @@ impl Engine {
             }
         }
     }
-}
 
-/// An amount as a wire decimal; one that does not fit becomes the largest of its sign.
-fn clamped(amount: i128) -> i64 {
-    i64::try_from(amount).unwrap_or(if amount < 0 { i64::MIN } else { i64::MAX })
+    /// An amount for a 64-bit field. Earlier rules clamped one that does not fit.
+    pub(crate) fn narrow(&self, amount: Amount) -> Decimal8 {
+        let is_clamped = !self.rules.has_wide_amounts() && amount > Amount::ZERO;
+        amount.narrow().unwrap_or(if is_clamped {
+            Decimal8::new(i64::MAX)
+        } else {
+            Amount::NOT_NARROW
+        })
+    }
 }

@@ -6,7 +6,7 @@
 //! functions that are not inlined, because the code of an order must fit the processor's cache.
 
 use crate::collections::hash::{mix, mix_event};
-use crate::log::event::{Addressed, CONTROL, Conn, DETAILS, Event, HEAD_BYTES, Sink};
+use crate::log::event::{Addressed, CONTROL, Conn, DETAILS, Event, HEAD_BYTES, Sink, UNSTORED};
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use sbe_schemas::header::Message;
@@ -18,6 +18,10 @@ use zerocopy::IntoBytes;
 /// The running hash has the number and length of every event, and all bytes of those whose number
 /// is a multiple of this. Every byte of every event would take a tenth of the engine's time.
 const WHOLE_EVERY: u64 = 16;
+
+/// Versions of the order entry schema that added account reports, and `priceMin`.
+const ACCOUNTS_VERSION: u16 = 2;
+const PRICE_MIN_VERSION: u16 = 4;
 
 impl Engine {
     /// Sends a numbered message to the connection to which the session is bound.
@@ -50,7 +54,7 @@ impl Engine {
         }
         let s = &self.sessions[session];
         let head = EventHead {
-            flags: DETAILS,
+            flags: if s.serves_customers { DETAILS.with(UNSTORED) } else { DETAILS },
             session: session.number().into(),
             number: s.next_out.into(),
             generation: s.generation.into(),
@@ -113,7 +117,7 @@ impl Engine {
         sink.publish();
     }
 
-    /// Reports an instrument. Under earlier rules the message ends before `priceMin`.
+    /// Reports an instrument. Under earlier rules the message ends before `priceMin` or `baseName`.
     pub(crate) fn report_instrument(
         &mut self,
         session: SessionIndex,
@@ -126,6 +130,27 @@ impl Engine {
         event.set_message(info);
         if !self.rules.reports_price_min() {
             event.shorten(offset_of!(oe::InstrumentInfo, price_min) as u16, oe::VERSION);
+        } else if !self.rules.has_wide_amounts() {
+            event.shorten(offset_of!(oe::InstrumentInfo, base_name) as u16, PRICE_MIN_VERSION);
+        }
+        self.end_event(event);
+        sink.publish();
+    }
+
+    /// Answers with a position or balance. Under earlier rules the report ends at `wide_at`.
+    pub(crate) fn reply_amounts<M: Message>(
+        &mut self,
+        session: SessionIndex,
+        (report, wide_at): (&M, usize),
+        flags: EventFlags,
+        sink: &mut dyn Sink,
+    ) {
+        self.third_party = self.asked_for;
+        let event = sink.slot();
+        self.begin_report(event, session, flags);
+        event.set_message(report);
+        if !self.rules.has_wide_amounts() {
+            event.shorten(wide_at as u16, ACCOUNTS_VERSION);
         }
         self.end_event(event);
         sink.publish();
@@ -189,6 +214,8 @@ impl Engine {
         };
         if let Some(bound) = &s.bound {
             event.head.address(bound.conn);
+        } else if s.serves_customers {
+            event.head.flags = flags.with(UNSTORED);
         }
         s.next_out += 1;
         s.last_out = self.now;

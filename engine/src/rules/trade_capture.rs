@@ -89,7 +89,7 @@ impl Engine {
                 self.report(
                     s.session,
                     &self.trade_report(trade, s.session, s.request.request_id),
-                    flags,
+                    flags.with(kept.flags(side)),
                     sink,
                 );
             }

@@ -1,8 +1,9 @@
-//! What rules 10 add to a snapshot and to the state hash (docs/wire/snapshot.md).
+//! What rules 10 and 12 add to a snapshot and to the state hash (docs/wire/snapshot.md).
 
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
 use crate::state::backlog::Work;
 use crate::state::engine::Engine;
+use crate::state::indices::SessionIndex;
 use crate::state::saved_messages::{load_message, save_message};
 use crate::state::tasks::{Listing, QuoteCancel};
 use sbe_schemas::types::FixVersionCode;
@@ -25,6 +26,33 @@ impl Engine {
                 _ => {}
             }
         }
+    }
+
+    pub(crate) fn save_customers(&self, w: &mut Writer<'_>) {
+        self.sessions.iter().for_each(|session| w.flag(session.serves_customers));
+        let names = self.ids.names_in(|session| self.sessions[session].serves_customers);
+        names.for_each(|id| w.u32(self.ids.customer_of(id)));
+    }
+
+    pub(crate) fn load_customers(
+        &mut self,
+        r: &mut Reader<'_>,
+        counts: &Counts,
+    ) -> Result<(), SnapshotError> {
+        for at in (0..self.sessions.len() as u32).map(SessionIndex) {
+            self.sessions[at].serves_customers = r.flag()?;
+            if self.sessions[at].serves_customers {
+                self.index_session(at, true);
+            }
+        }
+        let names = self.ids.names_in(|session| self.sessions[session].serves_customers);
+        for id in names.collect::<Vec<_>>() {
+            self.ids.assign_customer(id, r.index_below(counts.accounts)?);
+        }
+        for (at, session) in (0..).zip(&self.sessions).filter(|(_, s)| s.serves_customers) {
+            self.ids.rehash_row(SessionIndex(at), &session.finished);
+        }
+        Ok(())
     }
 
     pub(crate) fn load_extensions(

@@ -20,6 +20,7 @@ pub(crate) enum SessionGroup {
     User(u32),
     Firm(u32),
     DropCopies(u32),
+    Customers(u32),
 }
 
 /// The phase change that ends an order.
@@ -38,8 +39,6 @@ pub(crate) struct Lookups {
     pub(crate) orders: OrdersByInstrument,
     /// Slots of the orders that end with a phase.
     pub(crate) auction_orders: Groups<(InstrumentIndex, EndsWith)>,
-    /// By account: instruments in which it may have a position or open orders.
-    pub(crate) used_instruments: BitGrid,
     /// By session: bid and offer of each instrument, where it may have a quote.
     pub(crate) quoted_sides: BitGrid,
 }
@@ -53,7 +52,6 @@ impl Lookups {
             owners: Groups::default(),
             orders: OrdersByInstrument::new(seed),
             auction_orders: Groups::default(),
-            used_instruments: BitGrid::default(),
             quoted_sides: BitGrid::default(),
         }
     }
@@ -65,8 +63,7 @@ impl Lookups {
         self.owners.reserve(4 * owners_max(limits));
         self.orders.resize(limits);
         self.auction_orders.reserve(limits.orders_max);
-        self.used_instruments.grow(limits.accounts_max, limits.instruments_max);
-        self.quoted_sides.grow(limits.sessions_max, 2 * limits.instruments_max);
+        self.quoted_sides.grow(limits.sessions_max, limits.orders_max);
     }
 }
 
@@ -90,6 +87,9 @@ impl Engine {
         if s.is_drop_copy {
             lookups.sessions.set(SessionGroup::DropCopies(s.firm), at.0, is_member);
         }
+        if s.serves_customers {
+            lookups.sessions.set(SessionGroup::Customers(s.firm), at.0, is_member);
+        }
         let mut from = 0;
         while let Some(owner) = lookups.owners.member_from(Scope::Session(at), from) {
             lookups.owners.set(Scope::User(s.user), owner, is_member);
@@ -99,6 +99,7 @@ impl Engine {
 
     pub(crate) fn index_owner(&mut self, owner: u32) {
         let Owner { session, account, .. } = *self.owners.get(owner);
+        self.lookups.orders.add_owner(owner);
         let user = Scope::User(self.sessions[session].user);
         let firm = Scope::Firm(self.risk.accounts().get(account).firm);
         for scope in [Scope::Session(session), user, Scope::Account(account), firm] {
@@ -115,9 +116,7 @@ impl Engine {
 
     #[inline(never)]
     fn index_order_of_other_instrument(&mut self, owner: u32, at: InstrumentIndex, slot: Slot) {
-        if self.lookups.orders.select(owner, at) {
-            self.lookups.used_instruments.set(self.owners.get(owner).account, at.0, true);
-        }
+        self.lookups.orders.select(owner, at);
         self.lookups.orders.push_to_current(owner, at, slot);
     }
 
@@ -143,13 +142,6 @@ impl Engine {
         for at in (0..self.instruments.len() as u32).map(InstrumentIndex) {
             self.lookups.symbols.insert(self.instruments[at].symbol, at);
             self.schedule_instrument(at);
-        }
-        for account in 0..self.risk.accounts().count() {
-            for at in (0..self.instruments.len() as u32)
-                .filter(|at| self.risk.position(account, *at) != 0)
-            {
-                self.lookups.used_instruments.set(account, at, true);
-            }
         }
         (0..self.sessions.len() as u32).for_each(|at| self.schedule_session(SessionIndex(at)));
         for owner in 0..self.owners.all().len() as u32 {

@@ -74,7 +74,8 @@ fn a_failover_after_any_run_leaves_catalog_and_engine_in_agreement() {
             assert_eq!(rig.engine.admin().catalog.get(&[firm]).is_some(), is_defined);
         }
         assert_eq!(request(&mut rig, "a", 1, &steps), (R::Done, false));
-        let stored = rig.engine.admin().catalog.changes_since(0).map(|entry| entry.value.to_vec());
+        let stored =
+            rig.engine.admin().catalog.changes_since(0).map(|entry| entry.value().to_vec());
         assert!(stored.eq(firms.clone().map(value)));
         rig.check_replay();
     }

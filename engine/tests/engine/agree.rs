@@ -413,7 +413,7 @@ fn book_state(engine: &Engine, at: usize) -> Book {
         let kinds = [Kind::Shown, Kind::Hidden, Kind::Whole];
         kinds.map(|kind| books.walk(at as u32, kind, side).map(resting).collect())
     };
-    let some = |ticks: u32| (ticks != 0).then_some(i64::from(ticks));
+    let some = |ticks: i64| (ticks != 0).then_some(ticks);
     Book {
         phase: Some(i.phase),
         reference: some(i.reference),

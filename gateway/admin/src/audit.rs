@@ -6,7 +6,7 @@
 use crate::entity::Fields;
 use crate::response::{Change, Problem, is_default};
 use engine::state::admin::requests::{Observed, Request};
-use sbe_schemas::show::Decimal;
+use sbe_schemas::Amount;
 use sbe_schemas::types::PhaseCode;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -21,6 +21,28 @@ pub enum Note {
     Change(Change),
     /// A reason for the rejection.
     Problem(Problem),
+}
+
+/// First byte of a compressed list of changes. No JSON begins with it.
+const PACKED: u8 = 0;
+
+impl Note {
+    /// Changes in one note.
+    pub const PACKED_MAX: usize = 32;
+
+    /// An upper bound of the changes in a stored note.
+    pub fn changes_max(note: &[u8]) -> usize {
+        if note.first() == Some(&PACKED) { Self::PACKED_MAX } else { 1 }
+    }
+
+    /// Several changes as one note: JSON, compressed with Snappy.
+    ///
+    /// # Panics
+    /// If they exceed 4 GiB.
+    pub fn pack(changes: &[Change]) -> Vec<u8> {
+        let json = serde_json::to_vec(changes).expect("keys are strings");
+        [vec![PACKED], snap::raw::Encoder::new().compress_vec(&json).expect("it is small")].concat()
+    }
 }
 
 /// One admin request.
@@ -85,6 +107,12 @@ impl AuditEntry {
             problems: Vec::new(),
         };
         for note in &request.notes {
+            if let [PACKED, packed @ ..] = &note[..] {
+                let json = snap::raw::Decoder::new().decompress_vec(packed);
+                let json = json.map_err(serde::de::Error::custom)?;
+                entry.changes.extend(serde_json::from_slice::<Vec<Change>>(&json)?);
+                continue;
+            }
             match serde_json::from_slice(note)? {
                 Note::Command(name, arguments) => {
                     (entry.command, entry.arguments) = (name, arguments)
@@ -104,6 +132,7 @@ fn value_change((subject, values): &(Observed, [i128; 2])) -> ValueChange {
     let (name, [before, after]) = match subject {
         Observed::FromBalance => ("from_balance", values.map(decimal)),
         Observed::ToBalance => ("to_balance", values.map(decimal)),
+        Observed::Position => ("position", values.map(decimal)),
         Observed::Held => ("held", values.map(decimal)),
         Observed::Fees => ("fees", values.map(decimal)),
         Observed::ReferencePrice => ("reference_price", values.map(decimal)),
@@ -116,7 +145,7 @@ fn value_change((subject, values): &(Observed, [i128; 2])) -> ValueChange {
 
 /// An amount in units of 10^-8, as text.
 pub fn decimal(mantissa: i128) -> String {
-    Decimal { mantissa, exponent: -8 }.to_string()
+    Amount::from_mantissa(mantissa).to_string()
 }
 
 /// A time of the log in RFC 3339.

@@ -6,6 +6,7 @@
 //! | [`entity`] | their kinds and ids, and their keys in the engine's catalog |
 //! | [`request`], [`response`] | commands and queries, and their results |
 //! | [`words`] | the syntax of `portcullis operate` |
+//! | [`import`] | CSV and `exchangeInfo` files |
 //! | [`audit`] | the audit trail |
 //! | [`secrets`] | hashing and encryption of credentials |
 //! | [`client`] | sends a request to a venue |
@@ -17,6 +18,7 @@
 pub mod audit;
 pub mod client;
 pub mod entity;
+pub mod import;
 pub mod request;
 pub mod response;
 pub mod secrets;

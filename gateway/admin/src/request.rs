@@ -69,6 +69,10 @@ pub enum Command {
     Set(Key, Fields),
     /// Creates or replaces every entity in these tables, which are laid out as in a TOML file.
     Apply(Fields),
+    /// Creates the entities in these tables or changes the given fields, and raises the limits to fit.
+    Import(Fields),
+    /// Adjusts a position, or settles positions.
+    Position(SetPosition),
     /// Books a ledger entry.
     Ledger(LedgerEntry),
     /// Credits an account, without a reference.
@@ -98,7 +102,7 @@ impl Command {
     /// The least role that may send it.
     pub fn role(&self) -> Role {
         let is_operational = |field: &String| {
-            ["open_orders_max", "open_notional_max", "position_max", "holidays"]
+            ["open_orders_max", "open_notional_max", "position_max", "position_limits", "holidays"]
                 .contains(&field.as_str())
         };
         match self {
@@ -108,8 +112,10 @@ impl Command {
                 Kind::Asset => Role::Treasury,
                 _ => Role::Administrator,
             },
-            Self::Apply(_) => Role::Administrator,
-            Self::Ledger(_) | Self::Deposit(_) | Self::Withdraw(_) => Role::Treasury,
+            Self::Apply(_) | Self::Import(_) => Role::Administrator,
+            Self::Ledger(_) | Self::Deposit(_) | Self::Withdraw(_) | Self::Position(_) => {
+                Role::Treasury
+            }
             Self::Phase(_)
             | Self::Reference(_)
             | Self::MassAction(_)
@@ -205,6 +211,20 @@ pub struct Funds {
     pub asset: String,
     /// `FIRM/NAME`
     pub account: String,
+}
+
+/// Changes positions without a trade. Balances stay as they are.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetPosition {
+    /// Symbol, or `*` for all instruments.
+    pub instrument: String,
+    /// `FIRM/NAME`; absent: all accounts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account: Option<String>,
+    /// A decimal that is added to one position; absent: the positions are settled, and become 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub adjust_by: Option<String>,
 }
 
 /// Sets a trading phase.

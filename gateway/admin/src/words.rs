@@ -3,7 +3,7 @@
 use crate::entity::{Fields, Key, Kind};
 use crate::request::{
     Action, Bust, Command, Disconnect, Funds, LedgerEntry, MassAction, Operation, Paging, Query,
-    Scope, SetPhase, SetReferencePrice, SetSequence,
+    Scope, SetPhase, SetPosition, SetReferencePrice, SetSequence,
 };
 use anyhow::{Context, anyhow, bail, ensure};
 use serde::de::DeserializeOwned;
@@ -50,6 +50,7 @@ pub fn operation(words: &[&str]) -> anyhow::Result<Operation> {
         ["suspend", rest @ ..] => set_status(rest, "suspended")?,
         ["close", rest @ ..] => set_status(rest, "closed")?,
         ["ledger", rest @ ..] => Command::Ledger(ledger(rest)?),
+        ["position", rest @ ..] => Command::Position(position(rest)?),
         ["disconnect", session] => Command::Disconnect(Disconnect { session: (*session).into() }),
         ["sequence", session, rest @ ..] => {
             let [next_in, next_out] =
@@ -148,6 +149,19 @@ fn ledger(words: &[&str]) -> anyhow::Result<LedgerEntry> {
     })
 }
 
+fn position(words: &[&str]) -> anyhow::Result<SetPosition> {
+    let (symbol, account, quantity) = match *words {
+        ["settle", symbol] => (symbol, None, None),
+        ["settle", symbol, account] => (symbol, Some(account), None),
+        ["adjust", symbol, account, quantity] => (symbol, Some(account), Some(quantity)),
+        _ => bail!(
+            "write: position settle SYMBOL|* [FIRM/NAME], or position adjust SYMBOL FIRM/NAME QUANTITY"
+        ),
+    };
+    let adjust_by = quantity.map(|quantity| quantity.trim_start_matches('+').into());
+    Ok(SetPosition { instrument: symbol.into(), account: account.map(Into::into), adjust_by })
+}
+
 fn set_status(words: &[&str], status: &str) -> anyhow::Result<Command> {
     let key = only_key(words)?;
     ensure!(key.kind.has_status(), "{} has no status; change it with `set`", key.kind.name());
@@ -186,7 +200,7 @@ fn only_key(words: &[&str]) -> anyhow::Result<Key> {
 }
 
 /// `FIELD=VALUE` words. An empty value restores the default.
-fn fields(kind: Kind, words: &[impl AsRef<str>]) -> anyhow::Result<Fields> {
+pub(crate) fn fields(kind: Kind, words: &[impl AsRef<str>]) -> anyhow::Result<Fields> {
     let (properties, mut fields) = (kind.properties(), Fields::new());
     for word in words {
         let (name, text) = word
@@ -209,7 +223,7 @@ pub fn type_of(schema: &Value) -> &str {
     schema["type"].as_str().or(schema["type"][0].as_str()).unwrap_or("string")
 }
 
-fn value(schema: &Value, text: &str) -> Option<Value> {
+pub(crate) fn value(schema: &Value, text: &str) -> Option<Value> {
     match type_of(schema) {
         _ if text.is_empty() => Some(Value::Null),
         "string" => Some(text.into()),
@@ -249,7 +263,11 @@ fn options<'w, const N: usize>(
     Ok(values)
 }
 
-fn paging(words: &[&str]) -> anyhow::Result<Paging> {
+/// Parses `after=` and `limit=`.
+///
+/// # Errors
+/// Another word.
+pub fn paging(words: &[&str]) -> anyhow::Result<Paging> {
     let [after, limit] = options(words, ["after", "limit"])?;
     Ok(Paging { after: after.map(str::to_owned), limit: limit.map(number).transpose()? })
 }

@@ -1,6 +1,6 @@
 //! Reads the tables again, for programs that answer questions about the past.
 
-use crate::facts::tables::{Kind, Table};
+use crate::facts::tables::{FEE_ASSET, Kind, Table};
 use crate::facts::{Row, Value};
 use anyhow::Context;
 use postgres::{Client, NoTls, SimpleQueryMessage};
@@ -36,8 +36,14 @@ impl History {
             None => Database::at(&self.place).with_context(|| "the records cannot be read")?,
         };
         let names: Vec<&str> = table.columns.iter().map(|column| column.name).collect();
-        let sql = format!("SELECT {} FROM {} {rest}", names.join(", "), table.name);
-        let rows = database.ask(table, &sql)?;
+        let select = |names: &str| format!("SELECT {names} FROM {} {rest}", table.name);
+        let rows = match database.ask(table, &select(&names.join(", "))) {
+            // The recorder may be upgraded later than its readers.
+            Err(_) if names.contains(&FEE_ASSET) => {
+                database.ask(table, &select(&names.join(", ").replace(FEE_ASSET, "NULL")))?
+            }
+            rows => rows?,
+        };
         self.open = Some(database);
         Ok(rows)
     }
@@ -56,9 +62,11 @@ impl Database {
         match self {
             Self::Sqlite(connection) => {
                 let mut statement = connection.prepare_cached(sql)?;
-                let columns = table.columns.len();
                 let rows = statement.query_map([], |row| {
-                    (0..columns).map(|at| Ok(of_sqlite(row.get_ref(at)?))).collect()
+                    let columns = table.columns.iter().enumerate();
+                    columns
+                        .map(|(at, column)| Ok(of_sqlite(row.get_ref(at)?, column.kind)))
+                        .collect()
                 })?;
                 Ok(rows.collect::<rusqlite::Result<_>>()?)
             }
@@ -78,11 +86,12 @@ impl Database {
     }
 }
 
-fn of_sqlite(value: ValueRef<'_>) -> Value {
-    match value {
-        ValueRef::Integer(number) => Value::Int(number.into()),
-        ValueRef::Text(text) => Value::Text(String::from_utf8_lossy(text).into_owned()),
-        _ => Value::Null,
+fn of_sqlite(value: ValueRef<'_>, kind: Kind) -> Value {
+    match (value, kind) {
+        (ValueRef::Text(text), Kind::Text) => {
+            Value::Text(String::from_utf8_lossy(text).into_owned())
+        }
+        _ => crate::stores::sql::sqlite::number(value).map_or(Value::Null, Value::Int),
     }
 }
 

@@ -50,16 +50,21 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
 
 fn print_valid(config: &Config, changes: Option<&[Change]>, as_json: bool) {
     let (instruments, sessions) = (config.instrument.len(), config.session.len());
+    let warnings = config.warnings();
     if as_json {
         let file = &config.file;
         let mut told =
             json!({"ok": true, "file": file, "instruments": instruments, "sessions": sessions});
+        if !warnings.is_empty() {
+            told["warnings"] = json!(warnings);
+        }
         if let Some(changes) = changes {
             told["calendar"] = json!(changes);
         }
         println!("{told}");
         return;
     }
+    warnings.iter().for_each(|warning| eprintln!("{}: warning: {warning}", config.file));
     println!("{}: valid: {instruments} instruments, {sessions} sessions", config.file);
     for Change { time, local, phase, instrument } in changes.unwrap_or_default() {
         let phase = json!(phase);

@@ -93,11 +93,10 @@ impl Operator {
             ("log-level", level) => host::log_level(level),
             ("show", words) => {
                 let words = words.to_owned();
-                let (table, seq) = self.asker.with(COMMAND_TIMEOUT, move |e| {
-                    (show::table(&words, e, show::ROWS_MAX), e.seq())
-                })?;
-                let mut table =
-                    show::response(table.map_err(anyhow::Error::msg)?, 0..show::ROWS_MAX, seq);
+                let table = self
+                    .asker
+                    .with(COMMAND_TIMEOUT, move |e| show::table(&words, e, 0..show::ROWS_MAX))?;
+                let mut table = serde_json::json!(table.map_err(anyhow::Error::msg)?);
                 table["ok"] = true.into();
                 table
             }

@@ -67,8 +67,8 @@ fn map(bytes: usize) -> *mut u8 {
 
 // WHY: the trait is how Rust programs choose their allocator.
 // SAFETY: large layouts are mapped and unmapped whole, by the same rule in both directions; all
-// others are passed on unchanged. What is large before or after `realloc` is allocated, copied and
-// freed.
+// others are passed on unchanged. A large layout that grows is remapped over a new mapping; what else
+// is large before or after `realloc` is allocated, copied and freed.
 unsafe impl GlobalAlloc for HugePages {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         if is_large(layout) {
@@ -108,10 +108,18 @@ unsafe impl GlobalAlloc for HugePages {
                 return System.realloc(memory, layout, size);
             }
             let moved = self.alloc(other);
-            if !moved.is_null() {
-                moved.copy_from_nonoverlapping(memory, size.min(layout.size()));
-                self.dealloc(memory, layout);
+            if moved.is_null() {
+                return moved;
             }
+            if is_large(layout) && size > layout.size() {
+                // Moving the pages of a table takes microseconds; a copy would stall its thread.
+                let [old, new] = [layout, other].map(|it| it.size().next_multiple_of(HUGE_BYTES));
+                let over_moved = libc::MREMAP_MAYMOVE | libc::MREMAP_FIXED;
+                let mapped = libc::mremap(memory.cast(), old, new, over_moved, moved);
+                return if mapped == libc::MAP_FAILED { null_mut() } else { moved };
+            }
+            moved.copy_from_nonoverlapping(memory, size.min(layout.size()));
+            self.dealloc(memory, layout);
             moved
         }
     }

@@ -5,10 +5,7 @@ pub const ONE: i128 = 100_000_000;
 
 /// Text of a mantissa of 10⁻⁸.
 pub fn text(mantissa: impl Into<i128>) -> String {
-    let mantissa = mantissa.into();
-    let (whole, part) =
-        (mantissa.unsigned_abs() / 100_000_000, mantissa.unsigned_abs() % 100_000_000);
-    format!("{}{whole}.{part:08}", if mantissa < 0 { "-" } else { "" })
+    format!("{:#}", sbe_schemas::Amount::from_mantissa(mantissa.into()))
 }
 
 /// Text of a product of two mantissas, without what is smaller than 10⁻⁸.

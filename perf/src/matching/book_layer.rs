@@ -154,7 +154,7 @@ struct BookUnderTest {
 impl BookUnderTest {
     fn new(sizes: Sizes) -> Self {
         let mut books = Books::new(sizes.orders_max, sizes.pages_max, sizes.symbols as usize);
-        (0..sizes.symbols).for_each(|_| books.add_book(sizes.ticks_max, None));
+        (0..sizes.symbols).for_each(|_| books.add_book(sizes.ticks_max.into(), None));
         Self { books }
     }
 
@@ -162,7 +162,7 @@ impl BookUnderTest {
     fn look_ahead(&self, ops: &[BookOp], at: usize) {
         let slot = |op: &BookOp| Slot(op.order.0 as u32);
         let level =
-            |op: &BookOp| self.books.level_if_there(u32::from(op.symbol), op.side, op.price);
+            |op: &BookOp| self.books.level_if_there(u32::from(op.symbol), op.side, op.price.into());
         if let Some(op) = ops.get(at + 3 * AHEAD) {
             self.books.prefetch(slot(op));
             level(op).inspect(|level| self.books.prefetch_level(*level));
@@ -199,7 +199,7 @@ impl BookUnderTest {
         let ticks = match (op.kind, op.side) {
             (Kind::Market, Side::Buy) => self.books.book(at).ticks_max(),
             (Kind::Market, Side::Sell) => 1,
-            _ => op.price,
+            _ => op.price.into(),
         };
         let lots = i64::from(op.qty);
         let (allow, scope) = (SelfTrade::Allow, SelfTradeScope::Account);
@@ -209,7 +209,7 @@ impl BookUnderTest {
         {
             taker.lots -= matched.lots;
             let maker = self.books.owner(matched.maker);
-            let (price, qty) = (matched.ticks, matched.lots as u32);
+            let (price, qty) = (matched.ticks as u32, matched.lots as u32);
             trades.push(Trade { maker, taker: op.taker, price, qty });
             if self.books.fill(matched.maker, matched.lots) == Left::Nothing {
                 self.books.give_back(matched.maker);

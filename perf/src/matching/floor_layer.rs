@@ -72,7 +72,7 @@ pub(super) struct Request {
 struct Known {
     id: u32,
     lots: u32,
-    ticks: u32,
+    ticks: i64,
     side: Side,
     session: SessionIndex,
     name: ClOrdId,
@@ -133,7 +133,7 @@ impl<const KEEPS: u8> Layer for FloorLayer<KEEPS> {
 
     fn new(script: &Script) -> anyhow::Result<Self> {
         let mut books = Books::new(script.orders, script.pages, script.symbols as usize);
-        (0..script.symbols).for_each(|_| books.add_book(script.ticks_max, None));
+        (0..script.symbols).for_each(|_| books.add_book(script.ticks_max.into(), None));
         let kept = if KEEPS >= NAMES { NAMES_KEPT } else { 0 };
         let names_max = script.orders + (SESSIONS * kept) as usize;
         let nobody = SessionIndex(0);
@@ -283,7 +283,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
             let level = if self.is_cached() {
                 None
             } else {
-                self.books.level_if_there(op.symbol.into(), op.side, op.price)
+                self.books.level_if_there(op.symbol.into(), op.side, op.price.into())
             };
             level.inspect(|level| self.books.prefetch_level(*level));
             into.push(Ahead { name, old_name, level, entry: None, order: None });
@@ -407,7 +407,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
         let ticks = match (op.kind, op.side) {
             (Kind::Market, Side::Buy) => self.books.book(at).ticks_max(),
             (Kind::Market, Side::Sell) => 1,
-            _ => op.price,
+            _ => op.price.into(),
         };
         if KEEPS >= LIMITS {
             let order = self.risk.exposure(session.0, at, op.side, ticks.into(), op.qty.into());
@@ -473,7 +473,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
     }
 
     /// Trades with the orders within the limit. Returns the lots that are left.
-    fn trade(&mut self, op: &Op, ticks: u32, taker: &Known) -> i64 {
+    fn trade(&mut self, op: &Op, ticks: i64, taker: &Known) -> i64 {
         let (at, lots) = (u32::from(op.symbol), i64::from(op.qty));
         let (allow, scope) = (SelfTrade::Allow, SelfTradeScope::Account);
         let mut matching = self.books.taker(at, op.side, ticks, lots, 0, allow, scope);
@@ -482,7 +482,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
         {
             matching.lots -= matched.lots;
             let maker = self.known[matched.maker.0 as usize];
-            let (price, qty) = (matched.ticks, matched.lots as u32);
+            let (price, qty) = (matched.ticks as u32, matched.lots as u32);
             self.trades.push(Trade { maker: maker.id, taker: taker.id, price, qty });
             self.report_trade(at, price, qty, matched.maker, [&maker, taker]);
             self.sum(&maker, matched.lots);

@@ -17,7 +17,7 @@ sbe_messages! {
     }
 
     /// What holds for the whole partition.
-    pub struct VenueDefine = 2, 108 bytes {
+    pub struct VenueDefine = 2, 112 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// Nanoseconds after midnight UTC at which DAY orders expire.
@@ -48,6 +48,8 @@ sbe_messages! {
         reserve_percent: U32 => reservePercent,
         /// Since rules 8: steps of long work in one slice; 0: 512.
         slice_steps: U32 => sliceSteps,
+        /// Since rules 12: trades that can be busted and requested; 0: 16384.
+        trades_kept: U32 => tradesKept,
     }
 
     /// A new instrument, or other rules for a known one.
@@ -102,7 +104,7 @@ sbe_messages! {
     }
 
     /// SessionDefine.
-    pub struct SessionDefine = 4, 102 bytes {
+    pub struct SessionDefine = 4, 103 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// CompID of a client, NUL padded.
@@ -126,6 +128,8 @@ sbe_messages! {
         hours: U32,
         /// cancelOnDisconnect does not hold after a Logout of the client.
         keep_on_logout: BooleanCode => keepOnLogout,
+        /// Since rules 12: it carries the orders of its firm's customers, and stores no messages.
+        customers: BooleanCode,
     }
 
     /// Advances time. Since rules 8 it also runs one slice of unfinished work.
@@ -153,7 +157,7 @@ sbe_messages! {
     }
 
     /// An account of a firm, and its limits; 0: no limit.
-    pub struct AccountDefine = 8, 81 bytes {
+    pub struct AccountDefine = 8, 98 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// Account (1), NUL padded; empty: the session's own.
@@ -166,6 +170,10 @@ sbe_messages! {
         position_max: Decimal8 => positionMax,
         /// Orders need balances of the assets they spend.
         funded: BooleanCode,
+        /// Since rules 12.
+        fee_plan: [u8; 16] as text => feePlan,
+        /// Since rules 12: only its own sessions and API keys can use it.
+        is_private: BooleanCode => isPrivate,
     }
 
     /// One line of the timetable: every day at this time, or once, this phase.
@@ -286,7 +294,7 @@ sbe_messages! {
     }
 
     /// One tier of the fees; an account is in the highest whose volume it has reached.
-    pub struct FeesDefine = 21, 60 bytes {
+    pub struct FeesDefine = 21, 93 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// 0 to 7; tier 0 begins at 0.
@@ -296,6 +304,12 @@ sbe_messages! {
         /// Millionths of the notional; negative: a rebate.
         maker_ppm: I32 => makerPpm,
         taker_ppm: I32 => takerPpm,
+        /// Since rules 12: applies to the accounts with this plan.
+        plan: [u8; 16] as text,
+        /// Since rules 12: applies to the instruments of this group.
+        fee_group: [u8; 16] as text => feeGroup,
+        /// Since rules 12: removes all tiers of this plan and group.
+        removes: BooleanCode,
     }
 
     /// Operator: another phase now.
@@ -318,7 +332,7 @@ sbe_messages! {
     }
 
     /// Operator: a deposit (above 0) or withdrawal (below 0).
-    pub struct Transfer = 24, 77 bytes {
+    pub struct Transfer = 24, 93 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// Account (1), NUL padded; empty: the session's own.
@@ -330,6 +344,8 @@ sbe_messages! {
         amount: Decimal8,
         /// What the account begins with in this asset: counts once.
         initial: BooleanCode,
+        /// Since rules 12: the amount, if amount is 0.
+        wide_amount: WideDecimal8 as block => wideAmount,
     }
 
     /// What a session, or all sessions of a firm, may enter; where nothing is defined, everything.
@@ -463,7 +479,7 @@ sbe_messages! {
     }
 
     /// Operator: books a ledger entry, once per reference.
-    pub struct LedgerPost = 46, 353 bytes {
+    pub struct LedgerPost = 46, 369 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// NUL padded.
@@ -484,6 +500,8 @@ sbe_messages! {
         to_firm: U32 => toFirm,
         /// Kind of a ledger entry.
         kind: LedgerKindCode,
+        /// Since rules 12: the amount, if amount is 0.
+        wide_amount: WideDecimal8 as block => wideAmount,
     }
 
     /// Operator: disconnects a session.
@@ -1031,6 +1049,73 @@ sbe_messages! {
     pub struct LogonTerms = 105, 1 bytes {
         /// Version of the messages of a FIX session.
         version: FixVersionCode,
+    }
+
+    /// Creates an asset, or changes its valuation rate.
+    pub struct AssetDefine = 120, 72 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Full name of an asset, NUL padded.
+        name: [u8; 24] as text,
+        /// Value of one unit in the valuation currency; 0: none.
+        rate: Decimal8,
+    }
+
+    /// Fees, position limit and lowest price of an instrument.
+    pub struct InstrumentTerms = 121, 97 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Symbol (55), NUL padded.
+        symbol: [u8; 16] as text,
+        /// A fee plan or fee group, NUL padded; empty: the default.
+        fee_group: [u8; 16] as text => feeGroup,
+        /// Of each account; 0: no limit.
+        position_max: WideDecimal8 as block => positionMax,
+        /// Lowest price, if it is above one tick; otherwise 0.
+        price_min: Decimal8 => priceMin,
+        /// Buyers pay their fee in the base asset.
+        fee_in_received: BooleanCode => feeInReceived,
+    }
+
+    /// One band of an instrument's tick table.
+    pub struct TickBandDefine = 122, 73 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Symbol (55), NUL padded.
+        symbol: [u8; 16] as text,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        from_price: Decimal8 => fromPrice,
+        /// 0: no band.
+        tick_size: Decimal8 => tickSize,
+        /// From 0, by rising price. Removes this band and all later ones first.
+        band: u8,
+    }
+
+    /// Position limit of an account or firm in one instrument.
+    pub struct PositionLimitDefine = 123, 92 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Symbol (55), NUL padded.
+        symbol: [u8; 16] as text,
+        /// Empty: the firm.
+        account: [u8; 16] as text,
+        /// Negative: removes the limit.
+        position_max: WideDecimal8 as block => positionMax,
+        firm: U32,
+    }
+
+    /// Changes a position without a trade. Balances stay.
+    pub struct PositionAdjust = 124, 81 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Account (1), NUL padded; empty: the session's own.
+        account: [u8; 16] as text,
+        /// Added to the position.
+        quantity: WideDecimal8 as block,
+        firm: U32,
+        instrument: U32,
+        /// Sets the position to 0 first.
+        settles: BooleanCode,
     }
 }
 

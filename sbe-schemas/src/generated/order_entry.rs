@@ -378,7 +378,7 @@ sbe_messages! {
         aggressor: u8,
         /// 1: uncrossed.
         auction: u8,
-        /// Commission (12), in the quote asset; negative: a rebate.
+        /// Commission (12), in the quote asset unless the head has FeeInBase; negative: a rebate.
         fee: Decimal8,
         /// On a drop copy: the session that was told; 0: this is no copy.
         copy_of: U32 => copyOf,
@@ -655,7 +655,7 @@ sbe_messages! {
     }
 
     /// One answer to an InstrumentListRequest.
-    pub struct InstrumentInfo = 52, 86 bytes, version 4, head 33 {
+    pub struct InstrumentInfo = 52, 134 bytes, version 8, head 33 {
         request_id: U64 => requestId,
         /// 0: there is none such.
         instrument: U32,
@@ -679,6 +679,10 @@ sbe_messages! {
         quote: [u8; 8] as text,
         /// Lowest price; 0 or below for spreads and the like.
         price_min: Decimal8 => priceMin,
+        /// Full name of an asset, NUL padded.
+        base_name: [u8; 24] as text => baseName,
+        /// Full name of an asset, NUL padded.
+        quote_name: [u8; 24] as text => quoteName,
     }
 
     /// One for each entry of a MassQuote, before what its orders do; one for a QuoteCancel, after
@@ -740,7 +744,7 @@ sbe_messages! {
         aggressor: u8,
         /// 1: uncrossed.
         auction: u8,
-        /// Commission (12), in the quote asset; negative: a rebate.
+        /// Commission (12), in the quote asset unless the head has FeeInBase; negative: a rebate.
         fee: Decimal8,
         /// On a drop copy: the session that was told; 0: this is no copy.
         copy_of: U32 => copyOf,
@@ -794,7 +798,7 @@ sbe_messages! {
 
     /// One answer to an AccountRequest for positions: an instrument in which the account has a
     /// position or open orders.
-    pub struct PositionReport = 56, 90 bytes, version 2, head 33 {
+    pub struct PositionReport = 56, 138 bytes, version 8, head 33 {
         /// ClOrdID (11), NUL padded.
         request_id: [u8; 36] as text => requestId,
         /// Account (1), NUL padded.
@@ -813,10 +817,16 @@ sbe_messages! {
         result: AccountResultCode,
         /// True: the last of them.
         is_last: BooleanCode => isLast,
+        /// The same as position, which is -2^63 if the value does not fit it.
+        wide_position: WideDecimal8 as block => widePosition,
+        /// The same as openBuyQty, which is -2^63 if the value does not fit it.
+        wide_open_buy_qty: WideDecimal8 as block => wideOpenBuyQty,
+        /// The same as openSellQty, which is -2^63 if the value does not fit it.
+        wide_open_sell_qty: WideDecimal8 as block => wideOpenSellQty,
     }
 
     /// One answer to an AccountRequest for balances: an asset that the account has.
-    pub struct BalanceReport = 57, 94 bytes, version 2, head 33 {
+    pub struct BalanceReport = 57, 150 bytes, version 8, head 33 {
         /// ClOrdID (11), NUL padded.
         request_id: [u8; 36] as text => requestId,
         /// Account (1), NUL padded.
@@ -835,6 +845,12 @@ sbe_messages! {
         result: AccountResultCode,
         /// True: the last of them.
         is_last: BooleanCode => isLast,
+        /// The same as balance, which is -2^63 if the value does not fit it.
+        wide_balance: WideDecimal8 as block => wideBalance,
+        /// The same as reserved, which is -2^63 if the value does not fit it.
+        wide_reserved: WideDecimal8 as block => wideReserved,
+        /// If it has more than 8 characters, asset is a unique abbreviation.
+        asset_name: [u8; 24] as text => assetName,
     }
 
     /// One answer to an AccountRequest for trades: one side of a trade of the current trading day.
@@ -855,7 +871,7 @@ sbe_messages! {
         last_px: Decimal8 => lastPx,
         /// A price or a quantity: mantissa x 10^-8, exact.
         last_qty: Decimal8 => lastQty,
-        /// In the quote asset; negative: a rebate.
+        /// In the quote asset unless the head has FeeInBase; negative: a rebate.
         fee: Decimal8,
         /// Nanoseconds since 1970-01-01 UTC.
         time: U64,

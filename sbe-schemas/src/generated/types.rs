@@ -48,6 +48,8 @@ sbe_enums! {
         Unsubscribed = 4,
         /// Changes will not be told.
         TooManySubscriptions = 5,
+        /// Earlier trades of the requested time are no longer kept. Since version 8.
+        Incomplete = 6,
     }
 
     /// Which quotes get a QuoteAck.
@@ -94,6 +96,8 @@ sbe_enums! {
         UnknownHold = 21,
         /// The role of the author does not permit it.
         Forbidden = 22,
+        /// The account has a negative balance.
+        InDebt = 23,
     }
 
     /// How a price shares out what trades there.
@@ -222,6 +226,8 @@ sbe_enums! {
         NotionalTooSmall = 126,
         /// The venue is nearly full, and the rest is reserved for accounts that hold less.
         CapacityReserved = 127,
+        /// The price is below the instrument's lowest. Since version 8.
+        PriceBelowMin = 128,
     }
 
     /// CxlRejResponseTo (434).
@@ -504,6 +510,8 @@ sbe_enums! {
         NotionalTooSmall = 140,
         /// The venue is nearly full, and the rest is reserved for accounts that hold less.
         CapacityReserved = 141,
+        /// The price is below the instrument's lowest. Since version 8.
+        PriceBelowMin = 142,
     }
 
     /// OrdStatus (39).
@@ -734,6 +742,8 @@ sbe_sets! {
         /// FIX clients only: massStatusReqId is the OrdStatusReqID (790) of a request for one
         /// order.
         SINGLE_STATUS = 2 => SingleStatus,
+        /// The fee of this trade is in the base asset.
+        FEE_IN_BASE = 3 => FeeInBase,
     }
 
     /// Of a message of the incremental channel.
@@ -866,8 +876,8 @@ sbe_blocks! {
         msg_seq_num: U64 => msgSeqNum,
         /// When the gateway had the bytes: data, never order.
         received: U64,
-        /// Session for which this one sends the request; 0: for itself. Readers of the log know it
-        /// by this name.
+        /// Session for which this one sends the request; 0: for itself; 2^31 + n: the customer
+        /// with account number n. Readers of the log know it by this name.
         reserved: U32,
     }
 
@@ -995,6 +1005,12 @@ sbe_blocks! {
         comp_id: [u8; 24] as text => compId,
         sub_id: [u8; 24] as text => subId,
         location_id: [u8; 24] as text => locationId,
+    }
+
+    /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
+    pub struct WideDecimal8: 16 bytes {
+        low: U64,
+        high: I64,
     }
 }
 

@@ -54,6 +54,12 @@ impl Engine {
         if !settles_hold && !self.may_move(asset, from, to) {
             return Err(AdminResult::NotActive);
         }
+        if !settles_hold && from.is_some_and(|from| self.is_in_debt(from)) {
+            return Err(AdminResult::InDebt);
+        }
+        if kind == LedgerKind::Deposit && !self.risk.money().can_take(asset, amount) {
+            return Err(AdminResult::OutOfRange);
+        }
         let available = match from {
             _ if !hold.is_empty() => {
                 let is_its_hold =
@@ -86,7 +92,7 @@ impl Engine {
         let to = account(post.to_firm.get(), &post.to_account)?;
         let asset = self.risk.money().find_asset(&post.asset).ok_or(AdminResult::UnknownAsset)?;
         let kind = post.kind.known().ok_or(AdminResult::OutOfRange)?;
-        let (amount, hold) = (i128::from(post.amount.get()), text(&post.hold));
+        let (amount, hold) = (post.exact_amount().mantissa(), text(&post.hold));
         let is_complete = match (kind, from, to) {
             (LedgerKind::Deposit, None, Some(_))
             | (LedgerKind::Hold, Some(_), None)
@@ -100,6 +106,10 @@ impl Engine {
             return Err(AdminResult::OutOfRange);
         }
         Ok(Posting { kind, asset, amount, from, to, hold: hold.into() })
+    }
+
+    fn is_in_debt(&self, account: u32) -> bool {
+        self.rules.has_customers() && self.risk.money().is_in_debt(account)
     }
 
     /// A suspension freezes funds. What is closed can only be emptied.
@@ -129,13 +139,16 @@ impl Engine {
         else {
             return self.risk.transfer(transfer);
         };
-        let amount = i128::from(transfer.amount.get());
+        let amount = transfer.exact_amount().mantissa();
         let (subject, from, to) = match amount {
             ..0 => (Observed::FromBalance, account, None),
             _ => (Observed::ToBalance, None, account),
         };
         if !self.may_move(asset, from, to) {
             return AdminResult::NotActive;
+        }
+        if from.is_some_and(|from| self.is_in_debt(from)) {
+            return AdminResult::InDebt;
         }
         let before = self.risk.money().balance(at, asset).total;
         let result = self.risk.transfer(transfer);

@@ -3,12 +3,14 @@
 //! Each step of a request yields one `AdminAnswer`, and the last one an `AdminFinished`. The steps of
 //! a duplicate, and those after a failed one, are skipped. `log/admin_request.rs` has the encoding.
 //!
-//! Next: `validation.rs` (definitions), `ledger.rs`, `status.rs`, `sessions.rs`, `preview.rs`.
+//! Next: `validation.rs` (definitions), `ledger.rs`, `status.rs`, `terms.rs`, `sessions.rs`,
+//! `preview.rs`.
 
 mod ledger;
 mod preview;
 mod sessions;
 mod status;
+mod terms;
 pub mod validation;
 
 use crate::log::admin_request::{DATA_AT, next_entry};
@@ -49,16 +51,22 @@ impl Engine {
     }
 
     fn apply_step(&mut self, m: Inbound<'_>, sink: &mut dyn Sink) -> Option<AdminResult> {
-        if let Err(error) = Validator::new(self).check(m.bytes) {
+        if let Err(error) = Validator::under(self, self.rules).check(m.bytes) {
             return Some(error.result());
         }
         let done = |result: Result<(), AdminResult>| result.err().unwrap_or(AdminResult::Done);
         Some(match m.template {
             j::AdminCommit::TEMPLATE_ID => self.commit_data(m.get()),
             j::StatusSet::TEMPLATE_ID => done(self.on_status_set(m.get())),
-            j::LedgerPost::TEMPLATE_ID => done(self.on_ledger_post(m.get())),
-            j::Transfer::TEMPLATE_ID => self.on_transfer(m.get()),
+            j::LedgerPost::TEMPLATE_ID => done(self.on_ledger_post(&m.read())),
+            j::Transfer::TEMPLATE_ID => self.on_transfer(&m.read()),
             j::SessionControl::TEMPLATE_ID => done(self.on_session_control(m.get(), sink)),
+            _ if !self.rules.values_assets() => return None,
+            j::AssetDefine::TEMPLATE_ID => self.on_asset(m.get()),
+            j::InstrumentTerms::TEMPLATE_ID => done(self.on_instrument_terms(m.get())),
+            j::TickBandDefine::TEMPLATE_ID => done(self.on_tick_band(m.get())),
+            j::PositionLimitDefine::TEMPLATE_ID => done(self.on_position_limit(m.get())),
+            j::PositionAdjust::TEMPLATE_ID => done(self.on_position_adjust(m.get())),
             _ => return None,
         })
     }

@@ -16,7 +16,7 @@ impl Engine {
         let count = |m: Inbound<'_>| match m.template {
             j::MassAction::TEMPLATE_ID => self.count_in_scope(m.get()),
             j::InstrumentDefine::TEMPLATE_ID => self.count_misfits(m.get()),
-            j::VenueDefine::TEMPLATE_ID => Some(self.count_oversized_icebergs(m.get())),
+            j::VenueDefine::TEMPLATE_ID => Some(self.count_oversized_icebergs(&m.read())),
             _ => None,
         };
         Inbound::of(command).and_then(count).unwrap_or(0)

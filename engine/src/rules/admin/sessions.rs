@@ -111,7 +111,11 @@ impl Engine {
         let is_other_protocol =
             self.rules.has_admin_requests() && is_binary != self.is_binary(session);
         let is_stale = self.admin.revoked.get(&session.0).is_some_and(|at| self.received <= *at);
-        let refuses = is_logon && (is_stale || is_other_protocol || !self.is_enabled(session));
+        let refuses = is_logon
+            && (is_stale
+                || is_other_protocol
+                || self.sessions[session].serves_customers
+                || !self.is_enabled(session));
         if refuses {
             self.control(
                 session,

@@ -10,13 +10,15 @@ use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
-use crate::state::market::instrument::{Instrument, TICKS_MAX};
+use crate::state::market::instrument::{Instrument, NARROW_TICKS_MAX, TICKS_MAX};
 use crate::state::market::steps::Steps;
+use crate::state::risk::assets::asset_code;
+use crate::state::risk::units::BOOK_LOTS_MAX;
 use crate::state::sessions::session::firm_of;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, EntityKind};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Reference data that does not fit the state.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -95,6 +97,17 @@ pub enum ReferenceDataError {
     },
     /// `funded` would change while the account has open orders.
     AccountHasOrders,
+    /// The tick table or the asset of the fees would change, or the lowest price would rise, while
+    /// the instrument has open orders.
+    InstrumentHasOrders {
+        /// Symbol.
+        symbol: String,
+    },
+    /// The code of a long asset name is that of another asset.
+    AssetCodeTaken {
+        /// The name.
+        asset: String,
+    },
 }
 
 impl ReferenceDataError {
@@ -103,7 +116,9 @@ impl ReferenceDataError {
             Self::InstrumentChanged { .. }
             | Self::PositionNotWhole { .. }
             | Self::LimitBelowUse { .. }
+            | Self::InstrumentHasOrders { .. }
             | Self::AccountHasOrders => AdminResult::InUse,
+            Self::AssetCodeTaken { .. } => AdminResult::AlreadyExists,
             Self::QuantityTooLarge { .. }
             | Self::NegativePrices { .. }
             | Self::NotPayable { .. }
@@ -123,6 +138,7 @@ type Checked = Result<(), ReferenceDataError>;
 /// Checks commands in order, each as if the earlier ones had been applied. Changes nothing.
 pub struct Validator<'a> {
     engine: &'a Engine,
+    rules: Rules,
     limits: Limits,
     /// See [`largest_orders`]; only a finer lot or more orders need them.
     largest: Option<Vec<i64>>,
@@ -130,6 +146,7 @@ pub struct Validator<'a> {
     instruments: usize,
     sessions: usize,
     assets: BTreeSet<[u8; 8]>,
+    long_names: BTreeMap<[u8; 8], Vec<u8>>,
     firms: BTreeSet<u32>,
     accounts: BTreeSet<(u32, [u8; 16])>,
 }
@@ -137,13 +154,19 @@ pub struct Validator<'a> {
 impl<'a> Validator<'a> {
     /// For the next commands of this engine.
     pub fn new(engine: &'a Engine) -> Self {
+        Self::under(engine, Rules::NEWEST)
+    }
+
+    pub(crate) fn under(engine: &'a Engine, rules: Rules) -> Self {
         Self {
             engine,
+            rules,
             limits: engine.limits,
             largest: None,
             instruments: 0,
             sessions: 0,
             assets: BTreeSet::new(),
+            long_names: BTreeMap::new(),
             firms: BTreeSet::new(),
             accounts: BTreeSet::new(),
         }
@@ -161,11 +184,22 @@ impl<'a> Validator<'a> {
     pub fn check(&mut self, command: &[u8]) -> Checked {
         let Some(m) = Inbound::of(command) else { return Ok(()) };
         match m.template {
-            j::VenueDefine::TEMPLATE_ID => self.venue(m.get()),
+            j::VenueDefine::TEMPLATE_ID => self.venue(&m.read()),
             j::InstrumentDefine::TEMPLATE_ID => self.instrument(m.get()),
             j::FirmDefine::TEMPLATE_ID => self.add_firm(m.get::<j::FirmDefine>().firm.get()),
-            j::AccountDefine::TEMPLATE_ID => self.account(m.get()),
-            j::SessionDefine::TEMPLATE_ID => self.session(m.get()),
+            j::AccountDefine::TEMPLATE_ID => self.account(&m.read()),
+            j::SessionDefine::TEMPLATE_ID => self.session(&m.read()),
+            j::AssetDefine::TEMPLATE_ID => self.asset(text(&m.get::<j::AssetDefine>().name)),
+            j::InstrumentTerms::TEMPLATE_ID => {
+                let terms = m.get::<j::InstrumentTerms>();
+                self.without_orders(&terms.symbol, |at| {
+                    self.engine.changes_terms_of_orders(at, terms)
+                })
+            }
+            j::TickBandDefine::TEMPLATE_ID => {
+                let symbol = &m.get::<j::TickBandDefine>().symbol;
+                self.without_orders(symbol, |at| self.engine.risk.has_open_orders(at.0))
+            }
             j::StatusSet::TEMPLATE_ID => {
                 let set = m.get::<j::StatusSet>();
                 let asset = fill_text(text(&set.name))
@@ -214,7 +248,7 @@ impl<'a> Validator<'a> {
                 wanted => *size = wanted,
             }
         }
-        if self.limits.orders_max > before.orders_max {
+        if self.limits.orders_max > before.orders_max && !self.rules.has_tick_tables() {
             for (at, i) in engine.instruments.iter().enumerate() {
                 let lots = i.quantity_max.max(self.largest_order(at)) / i.lot_size;
                 if lots.checked_mul(self.limits.orders_max as i64).is_none() {
@@ -235,15 +269,32 @@ impl<'a> Validator<'a> {
         let engine = self.engine;
         let known = engine.find_instrument(&define.symbol);
         let finer = known.filter(|at| define.lot_size.get() < engine.instruments[*at].lot_size);
+        let finer = finer.filter(|_| !self.rules.has_tick_tables());
         let largest = finer.map_or(0, |at| self.largest_order(at.place()));
         self.instruments += usize::from(known.is_none());
-        check_instrument(engine, Rules::NEWEST, define, largest, self.limits.orders_max)?;
+        check_instrument(engine, self.rules, define, largest, self.limits.orders_max)?;
         let assets = self.add_asset(define.base).and(self.add_asset(define.quote));
         let max = self.limits.instruments_max;
         if engine.instruments.len() + self.instruments > max {
             return Err(ReferenceDataError::TooManyInstruments { max });
         }
         assets
+    }
+
+    fn without_orders(&self, symbol: &[u8; 16], has: impl Fn(InstrumentIndex) -> bool) -> Checked {
+        match self.engine.find_instrument(symbol).is_some_and(has) {
+            true => Err(ReferenceDataError::InstrumentHasOrders { symbol: name_of(symbol) }),
+            false => Ok(()),
+        }
+    }
+
+    fn asset(&mut self, name: &[u8]) -> Checked {
+        let (money, code) = (self.engine.risk.money(), asset_code(name).unwrap_or_default());
+        let first = self.long_names.entry(code).or_insert_with(|| name.into());
+        if first != name || money.find_asset(&code) != money.find_named(name) {
+            return Err(ReferenceDataError::AssetCodeTaken { asset: name_of(name) });
+        }
+        self.add_asset(code)
     }
 
     fn add_asset(&mut self, name: [u8; 8]) -> Checked {
@@ -291,6 +342,9 @@ impl<'a> Validator<'a> {
             return Err(ReferenceDataError::TooManySessions { max });
         }
         let firm = firm_of(known.map_or(count as u32 - 1, |at| at.0), define);
+        if define.customers == Boolean::True.into() {
+            return self.add_firm(firm);
+        }
         self.add_firm(firm).and(self.add_account(firm, define.account))
     }
 }
@@ -304,10 +358,14 @@ pub(crate) fn check_instrument(
     orders_max: usize,
 ) -> Checked {
     let symbol = || name_of(&wanted.symbol);
-    if !countable(wanted, open_max, orders_max) {
+    let is_countable = match rules.has_tick_tables() {
+        true => has_countable_book(engine, wanted),
+        false => countable(wanted, open_max, orders_max),
+    };
+    if !is_countable {
         return Err(ReferenceDataError::QuantityTooLarge { symbol: symbol() });
     }
-    if !has_prices(wanted) {
+    if !has_prices(wanted, rules) {
         return Err(ReferenceDataError::PricesOutOfRange { symbol: symbol() });
     }
     if !rules.rounds_settlement() && wanted.base != [0; 8] && !is_payable(wanted) {
@@ -348,17 +406,28 @@ fn countable(wanted: &j::InstrumentDefine, open_max: i64, orders_max: usize) -> 
     i64::try_from(orders_max).is_ok_and(|orders| lots.checked_mul(orders).is_some())
 }
 
-fn has_prices(wanted: &j::InstrumentDefine) -> bool {
+/// Whether the open orders of an instrument stay within the limit of a book in its new lots.
+fn has_countable_book(engine: &Engine, wanted: &j::InstrumentDefine) -> bool {
+    let lot = wanted.lot_size.get().max(1);
+    let known = engine.find_instrument(&wanted.symbol);
+    known.filter(|at| lot < engine.instruments[*at].lot_size).is_none_or(|at| {
+        let open = engine.instruments[at].amount(engine.risk.open_lots_in(at.0));
+        open.mantissa() / i128::from(lot) <= BOOK_LOTS_MAX.into()
+    })
+}
+
+fn has_prices(wanted: &j::InstrumentDefine, rules: Rules) -> bool {
+    let ticks_max = if rules.has_tick_tables() { TICKS_MAX } else { NARROW_TICKS_MAX.into() };
     let (tick, lot) = (wanted.tick_size.get(), wanted.lot_size.get());
     tick > 0
         && lot > 0
         && (wanted.price_max.get() / tick).saturating_add(wanted.ticks_below.get().into())
-            <= i64::from(TICKS_MAX)
+            <= ticks_max
         && wanted.notional_max.get() >= 0
         && tick
-            .checked_mul(Instrument::ticks_max_of(wanted).max(wanted.ticks_below.get()).into())
+            .checked_mul(Instrument::ticks_max_of(wanted).max(wanted.ticks_below.get().into()))
             .is_some()
-        && wanted.reference_price.get() / tick <= i64::from(Instrument::new(wanted).ticks_max)
+        && wanted.reference_price.get() / tick <= Instrument::new(wanted).ticks_max
 }
 
 fn is_payable(wanted: &j::InstrumentDefine) -> bool {

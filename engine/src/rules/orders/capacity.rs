@@ -8,6 +8,7 @@ use crate::state::book::Kind;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::orders::table::Order;
+use crate::state::units::Ticks;
 use crate::state::work_limits::unreserved;
 use sbe_schemas::types::{CxlRejReason, OrdRejReason, Side, TimeInForce};
 
@@ -35,7 +36,7 @@ impl Engine {
         &self,
         account: u32,
         order: &Order,
-        ticks: u32,
+        ticks: Ticks,
     ) -> Result<(), NoRoom> {
         let check =
             |kind, side, ticks| self.check_page(account, order.instrument, kind, side, ticks);
@@ -55,7 +56,7 @@ impl Engine {
         at: InstrumentIndex,
         kind: Kind,
         side: Side,
-        ticks: u32,
+        ticks: Ticks,
     ) -> Result<(), NoRoom> {
         if self.books.has_unreserved_price(at.0, kind, side, ticks) {
             return Ok(());

@@ -14,6 +14,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::table::has_trigger;
 use crate::state::tasks::Scope;
+use crate::state::units::Ticks;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Conditions, Decimal8Null, MassActionType, OrdRejReason, Phase, Side};
@@ -298,8 +299,10 @@ impl Engine {
     }
 
     /// [`Path::limit`] of a request. `None`: it will not be matched.
-    fn matching_limit(&self, at: InstrumentIndex, price: Decimal8Null) -> Option<Option<u32>> {
+    fn matching_limit(&self, at: InstrumentIndex, price: Decimal8Null) -> Option<Option<Ticks>> {
         let i = self.instruments.get(at.place()).filter(|i| i.phase == Phase::Continuous)?;
-        price.get().map_or(Some(None), |price| u32::try_from(i.ticks(price)?).ok().map(Some))
+        price.get().map_or(Some(None), |price| {
+            i.ticks(price).filter(|ticks| *ticks <= i.ticks_max.max(u32::MAX.into())).map(Some)
+        })
     }
 }

@@ -14,6 +14,7 @@ use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::lists::ListRole;
 use crate::state::orders::table::{Order, Owner};
 use crate::state::tasks::{Answer, Held, Scope};
+use crate::state::units::Ticks;
 use sbe_schemas::types::{CancelCause, OrdStatus, SelfTrade, SelfTradeScope, Side, TimeInForce};
 
 /// Live orders that one step looks at.
@@ -38,7 +39,7 @@ pub(super) struct Path {
     pub(super) instrument: InstrumentIndex,
     pub(super) side: Side,
     /// `None`: any price.
-    pub(super) limit: Option<u32>,
+    pub(super) limit: Option<Ticks>,
     /// `None`: everything within the limit.
     pub(super) lots: Option<i64>,
     /// Orders that it does not trade with.
@@ -47,7 +48,7 @@ pub(super) struct Path {
 
 impl Path {
     /// Everything that an order of this side could trade with.
-    pub(super) fn up_to(instrument: InstrumentIndex, side: Side, limit: Option<u32>) -> Self {
+    pub(super) fn up_to(instrument: InstrumentIndex, side: Side, limit: Option<Ticks>) -> Self {
         Self { instrument, side, limit, lots: None, own: None }
     }
 
@@ -103,7 +104,7 @@ impl Engine {
     pub(super) fn dead_order_for(
         &mut self,
         order: &Order,
-        limit: Option<u32>,
+        limit: Option<Ticks>,
         lots: i64,
     ) -> Option<DeadOrder> {
         let Owner { session, account, .. } = *self.owners.get(order.owner);

@@ -221,7 +221,7 @@ impl Engine {
                 j::InstrumentDefine::TEMPLATE_ID => j::InstrumentDefine::read(m.bytes)
                     .is_ok_and(|d| self.find_instrument(&d.symbol).is_some()),
                 j::SessionDefine::TEMPLATE_ID => {
-                    self.find_session(&m.get::<j::SessionDefine>().comp_id).is_some()
+                    self.find_session(&m.read::<j::SessionDefine>().comp_id).is_some()
                 }
                 // These must not overtake an overdue timer of the same subject.
                 j::DayEndSet::TEMPLATE_ID => self.day_ends <= self.now,

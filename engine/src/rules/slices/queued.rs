@@ -5,6 +5,7 @@
 
 use super::admission::{Class, Hold};
 use crate::log::command::COMMAND_BYTES_MAX;
+use crate::log::command::{customer_of, head};
 use crate::log::event::{CONTROL, Conn, Sink};
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::queue::Queued;
@@ -106,11 +107,17 @@ impl Engine {
         loop {
             let (position, queued) = self.backlog.requests.first_from(next).filter(|_| left > 0)?;
             next = position + 1;
+            let (session, command) = (queued.session(), self.backlog.requests.command(&queued));
+            if self.sessions[session].serves_customers {
+                let account =
+                    head(command).and_then(customer_of).expect("it takes no other requests");
+                self.ids.select_customer(session, account);
+            }
             if let Some(hold) = self.hold_of(&queued) {
                 self.skip(&queued, hold);
                 continue;
             }
-            let (session, command) = (queued.session(), self.backlog.requests.command(&queued));
+            let command = self.backlog.requests.command(&queued);
             let copy = &mut copy[..command.len()];
             copy.copy_from_slice(command);
             let m = Inbound::of(copy).expect("it was read before");

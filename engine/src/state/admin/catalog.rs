@@ -4,28 +4,86 @@
 //! a reader keeps a copy current with [`Catalog::changes_since`] alone.
 
 use crate::snapshot::{Reader, SnapshotError, Writer};
-use std::collections::BTreeMap;
+use std::borrow::Borrow;
+use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Unbounded};
 use std::sync::Arc;
 
-/// A key with its current value. Cheap to clone.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Entry {
+/// Bytes before the key: the versions of the first and last write, and the length of the key.
+const HEAD_BYTES: usize = 20;
+
+/// A key with its current value, in one allocation that copies share. Compares by its key.
+#[derive(Clone, Debug)]
+pub struct Entry(Arc<[u8]>);
+
+impl Entry {
+    /// `created` and `version` are those of the first and the last write.
+    pub fn new(key: &[u8], value: &[u8], created: u64, version: u64) -> Self {
+        let length = (key.len() as u32).to_le_bytes();
+        Self(
+            [&created.to_le_bytes()[..], &version.to_le_bytes(), &length, key, value]
+                .concat()
+                .into(),
+        )
+    }
+
     /// The key.
-    pub key: Arc<[u8]>,
+    pub fn key(&self) -> &[u8] {
+        &self.0[HEAD_BYTES..][..u32::from_le_bytes(self.field(16)) as usize]
+    }
+
     /// The value.
-    pub value: Arc<[u8]>,
+    pub fn value(&self) -> &[u8] {
+        &self.0[HEAD_BYTES + self.key().len()..]
+    }
+
     /// Version of the first write to this key.
-    pub created: u64,
+    pub fn created(&self) -> u64 {
+        u64::from_le_bytes(self.field(0))
+    }
+
     /// Version of the last write.
-    pub version: u64,
+    pub fn version(&self) -> u64 {
+        u64::from_le_bytes(self.field(8))
+    }
+
+    fn field<const N: usize>(&self, at: usize) -> [u8; N] {
+        *self.0[at..].first_chunk().expect("an entry has a head")
+    }
 }
+
+impl Borrow<[u8]> for Entry {
+    fn borrow(&self) -> &[u8] {
+        self.key()
+    }
+}
+
+impl Ord for Entry {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.key().cmp(other.key())
+    }
+}
+
+impl PartialOrd for Entry {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl PartialEq for Entry {
+    fn eq(&self, other: &Self) -> bool {
+        self.key() == other.key()
+    }
+}
+
+impl Eq for Entry {}
 
 /// All entries.
 #[derive(Default)]
 pub struct Catalog {
     by_version: BTreeMap<u64, Entry>,
-    versions: BTreeMap<Arc<[u8]>, u64>,
+    by_key: BTreeSet<Entry>,
 }
 
 impl Catalog {
@@ -36,7 +94,12 @@ impl Catalog {
 
     /// The entry with this key.
     pub fn get(&self, key: &[u8]) -> Option<&Entry> {
-        self.by_version.get(self.versions.get(key)?)
+        self.by_key.get(key)
+    }
+
+    /// All entries by key.
+    pub fn entries(&self) -> &BTreeSet<Entry> {
+        &self.by_key
     }
 
     /// The entries written after `version`, oldest first.
@@ -45,34 +108,31 @@ impl Catalog {
     }
 
     pub(crate) fn put(&mut self, key: &[u8], value: &[u8]) {
-        let (version, value) = (self.version() + 1, value.into());
-        let entry = match self.versions.get(key).and_then(|old| self.by_version.remove(old)) {
-            Some(old) => Entry { value, version, ..old },
-            None => Entry { key: key.into(), value, created: version, version },
-        };
-        self.insert(entry);
-    }
-
-    fn insert(&mut self, entry: Entry) {
-        self.versions.insert(Arc::clone(&entry.key), entry.version);
-        self.by_version.insert(entry.version, entry);
+        let version = self.version() + 1;
+        let entry = Entry::new(key, value, self.get(key).map_or(version, Entry::created), version);
+        if let Some(old) = self.by_key.replace(entry.clone()) {
+            self.by_version.remove(&old.version());
+        }
+        self.by_version.insert(version, entry);
     }
 
     pub(super) fn save(&self, w: &mut Writer<'_>) {
         w.count(self.by_version.len());
-        for Entry { key, value, created, version } in self.by_version.values() {
-            w.blob(key);
-            w.blob(value);
-            w.u64(*created);
-            w.u64(*version);
+        for entry in self.by_version.values() {
+            w.blob(entry.key());
+            w.blob(entry.value());
+            w.u64(entry.created());
+            w.u64(entry.version());
         }
     }
 
     pub(super) fn load(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
-        for _ in 0..r.u32()? {
-            let (key, value) = (r.blob()?.into(), r.blob()?.into());
-            self.insert(Entry { key, value, created: r.u64()?, version: r.u64()? });
-        }
+        let entries =
+            (0..r.u32()?).map(|_| Ok(Entry::new(r.blob()?, r.blob()?, r.u64()?, r.u64()?)));
+        let entries: Vec<Entry> = entries.collect::<Result<_, _>>()?;
+        // Trees that are built at once have full nodes.
+        self.by_version = entries.iter().map(|entry| (entry.version(), entry.clone())).collect();
+        self.by_key = entries.into_iter().collect();
         Ok(())
     }
 }

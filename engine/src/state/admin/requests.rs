@@ -55,10 +55,12 @@ pub enum Observed {
     NextIn,
     /// Next sequence number sent to a client.
     NextOut,
+    /// Position of an account.
+    Position,
 }
 
 impl Observed {
-    const ALL: [Self; 8] = [
+    const ALL: [Self; 9] = [
         Self::FromBalance,
         Self::ToBalance,
         Self::Held,
@@ -67,6 +69,7 @@ impl Observed {
         Self::ReferencePrice,
         Self::NextIn,
         Self::NextOut,
+        Self::Position,
     ];
 }
 

@@ -8,9 +8,7 @@ use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
-use crate::state::market::instrument::TICKS_MAX;
 use crate::state::orders::table::Order;
-use crate::state::risk::units::NOTIONAL_MAX;
 use crate::state::saved_messages::{load_message, save_message};
 use crate::state::sessions::subscriptions::Part;
 use crate::state::tasks::{
@@ -29,7 +27,11 @@ impl Engine {
         self.books.page_accounts().for_each(|account| w.u32(account));
         let instruments = || (0..self.instruments.len() as u32).map(InstrumentIndex);
         let stops = instruments().flat_map(|at| self.trailing.waiting.all(at));
-        save_each(w, stops, |w, stop| words(w, &[stop.slot.0, stop.stop_ticks, stop.reference]));
+        save_each(w, stops, |w, stop| {
+            w.u32(stop.slot.0);
+            w.ticks(stop.stop_ticks);
+            w.ticks(stop.reference);
+        });
 
         words(w, &[self.days_over as u32, self.ids.day()]);
         let live = (0..self.books.used_slots()).map(Slot).filter(|slot| self.books.lives(*slot));
@@ -68,14 +70,13 @@ impl Engine {
 
     pub(crate) fn load_bounded_work(&mut self, r: &mut Reader<'_>, counts: &Counts) -> Loaded<()> {
         self.venue.work = WorkLimits::load(r)?;
-        self.risk.notional_ceiling = NOTIONAL_MAX;
         self.books.set_reserve(self.venue.work.reserve_percent);
         self.books.load_page_accounts(r, counts)?;
         while r.flag()? {
-            let (slot, stop_ticks, reference) = (self.load_slot(r)?, r.u32()?, r.u32()?);
+            let (slot, stop_ticks, reference) = (self.load_slot(r)?, r.ticks()?, r.ticks()?);
             let order = Order { stop_ticks, reference, ..*self.orders.get(slot) };
             let is_new = self.is_grouped(&order) && self.trailing.waiting.get(&order).is_none();
-            r.check(is_new && stop_ticks.max(reference) <= TICKS_MAX, "a wrong trailing stop")?;
+            r.check(is_new, "a wrong trailing stop")?;
             self.trailing.waiting.insert(slot, &order);
             self.books.book_mut(order.instrument.0).has_trailing_stops = true;
         }

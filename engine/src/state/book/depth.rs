@@ -2,8 +2,10 @@
 //!
 //! Whole pages are added up by their sums, and no queue is read. Next: `dry_run.rs`.
 
-use super::ladder::PAGE_PRICES;
+use super::ladder::{PAGE_PRICES, bit_of};
 use super::{Books, Kind, ladder_id, opposite, place};
+use crate::state::book::ladder::Rank;
+use crate::state::units::Ticks;
 use sbe_schemas::types::Side;
 
 /// What an amount of money buys.
@@ -19,15 +21,15 @@ pub struct Bought {
 pub(super) struct Reach {
     pub(super) book: u32,
     pub(super) side: Side,
-    pub(super) best: u32,
+    pub(super) best: Rank,
     /// Above 0.
-    pub(super) worst: u32,
+    pub(super) worst: Rank,
 }
 
 impl Books {
     /// Open lots of shown and hidden orders that an order of `side` with this limit can reach
     /// within the band, counted until `enough`.
-    pub fn reachable(&self, at: u32, side: Side, ticks: u32, enough: i64) -> i64 {
+    pub fn reachable(&self, at: u32, side: Side, ticks: Ticks, enough: i64) -> i64 {
         let limit = self.rank(at, Kind::Shown, opposite(side), ticks);
         let reach = self.reach(at, side, limit);
         [Kind::Shown, Kind::Hidden].into_iter().fold(0, |lots, kind| {
@@ -46,10 +48,10 @@ impl Books {
         &self,
         at: u32,
         side: Side,
-        ticks: u32,
+        ticks: Ticks,
         lots: i64,
         passes: bool,
-    ) -> Option<u32> {
+    ) -> Option<Ticks> {
         const KINDS: [Kind; 3] = [Kind::Shown, Kind::Hidden, Kind::Whole];
         let (book, other) = (&self.books[at as usize], opposite(side));
         let reach = self.reach(at, side, self.rank(at, Kind::Shown, other, ticks));
@@ -71,7 +73,7 @@ impl Books {
 
     /// What `payable` (ticks × lots) buys or must be sold for it now, within `limit` and the band.
     /// `None`: not even one lot.
-    pub fn affordable(&self, at: u32, side: Side, limit: u32, payable: i128) -> Option<Bought> {
+    pub fn affordable(&self, at: u32, side: Side, limit: Ticks, payable: i128) -> Option<Bought> {
         self.affordable_within(at, side, limit, payable, u64::MAX).map(|(bought, _)| bought)
     }
 
@@ -81,7 +83,7 @@ impl Books {
         &self,
         at: u32,
         side: Side,
-        limit: u32,
+        limit: Ticks,
         payable: i128,
         prices_max: u64,
     ) -> Option<(Bought, bool)> {
@@ -111,7 +113,7 @@ impl Books {
     }
 
     /// The reach of an order of `side` whose limit has this rank.
-    pub(super) fn reach(&self, at: u32, side: Side, limit: u32) -> Reach {
+    pub(super) fn reach(&self, at: u32, side: Side, limit: Rank) -> Reach {
         let book = &self.books[at as usize];
         let (best, worst) = match side {
             Side::Buy => (book.top - book.low, book.top - book.high),
@@ -121,19 +123,19 @@ impl Books {
     }
 
     /// The best rank in use below `rank`; 0: none.
-    pub(super) fn rank_below(&self, reach: Reach, kind: Kind, rank: u32) -> u32 {
+    pub(super) fn rank_below(&self, reach: Reach, kind: Kind, rank: Rank) -> Rank {
         let best = self.books[reach.book as usize].best[place(kind, reach.side)];
         let ladder = &self.ladders[ladder_id(reach.book, kind, reach.side) as usize];
         if best < rank { best } else { ladder.next_below(&self.pages, rank) }
     }
 
     /// The level of a rank. If its page is not in use, it is an empty level of page 0.
-    pub(super) fn level_in(&self, reach: Reach, kind: Kind, rank: u32) -> u32 {
-        self.ladders[ladder_id(reach.book, kind, reach.side) as usize].level_at(rank)
+    pub(super) fn level_in(&self, reach: Reach, kind: Kind, rank: Rank) -> u32 {
+        self.ladders[ladder_id(reach.book, kind, reach.side) as usize].level_at(&self.pages, rank)
     }
 
     /// The best rank up to which shown and hidden orders have `enough` lots.
-    fn rank_with(&self, reach: Reach, enough: i64) -> Option<u32> {
+    fn rank_with(&self, reach: Reach, enough: i64) -> Option<Rank> {
         let first = |kind| self.rank_below(reach, kind, reach.best + 1);
         let (mut shown, mut hidden) = (first(Kind::Shown), first(Kind::Hidden));
         // Ranks from `counted` up are done.
@@ -142,9 +144,12 @@ impl Books {
             let rank = shown.max(hidden);
             let a = self.level_in(reach, Kind::Shown, rank);
             let b = if hidden == 0 { 0 } else { self.level_in(reach, Kind::Hidden, rank) };
-            let page = rank - rank % PAGE_PRICES;
+            let page = rank - Rank::from(bit_of(rank));
             let with_page = open.saturating_add(self.pages.page_lots(a) + self.pages.page_lots(b));
-            if page + PAGE_PRICES <= counted && page.max(1) >= reach.worst && with_page < enough {
+            if page + Rank::from(PAGE_PRICES) <= counted
+                && page.max(1) >= reach.worst
+                && with_page < enough
+            {
                 (open, counted) = (with_page, page);
             } else {
                 open = open.saturating_add(self.pages.level(a).lots + self.pages.level(b).lots);

@@ -6,7 +6,9 @@
 use super::depth::Reach;
 use super::next_match::smallest_sharing;
 use super::{Books, Kind, Taker, ladder_id, opposite};
+use crate::state::book::ladder::Rank;
 use crate::state::book::slot::Slot;
+use crate::state::units::Ticks;
 use sbe_schemas::types::SelfTrade;
 
 /// Orders that [`Books::before_own`] looks at.
@@ -108,10 +110,11 @@ impl Books {
 
     /// Lots that the taker trades at this price before it meets an order of its owner, the first of
     /// which rests there as `kind`. Counts up to `enough`, and no more orders than a fixed number.
-    pub fn before_own(&self, taker: &Taker, ticks: u32, kind: Kind, enough: i64) -> i64 {
+    pub fn before_own(&self, taker: &Taker, ticks: Ticks, kind: Kind, enough: i64) -> i64 {
         let (at, side) = (taker.book, opposite(taker.side));
         let rank = self.rank(at, Kind::Shown, side, ticks);
-        let level = |kind| self.ladders[ladder_id(at, kind, side) as usize].level_at(rank);
+        let level =
+            |kind| self.ladders[ladder_id(at, kind, side) as usize].level_at(&self.pages, rank);
         let shown = self.pages.level(level(Kind::Shown)).lots;
         match kind {
             // With pro-rata shares it is met together with the others.
@@ -141,8 +144,8 @@ impl Books {
     }
 
     /// Rank and kind of the queues within reach, in priority order. Some are empty.
-    fn queues(&self, reach: Reach, kinds: &[Kind]) -> impl Iterator<Item = (u32, Kind)> {
-        let below = move |rank: &u32| {
+    fn queues(&self, reach: Reach, kinds: &[Kind]) -> impl Iterator<Item = (Rank, Kind)> {
+        let below = move |rank: &Rank| {
             let next = kinds.iter().map(|kind| self.rank_below(reach, *kind, *rank)).max();
             next.filter(|next| *next >= reach.worst)
         };

@@ -3,12 +3,14 @@
 //! A page counts against the account that opened it, until it is empty. The rule that uses these
 //! counts is in `rules/orders/capacity.rs`.
 
-use super::ladder::PAGE_PRICES;
+use super::ladder::bit_of;
 use super::save::places;
 use super::{Books, Kind, ladder_id, place};
 use crate::log::Rules;
 use crate::snapshot::{Counts, Reader, SnapshotError};
+use crate::state::book::ladder::Rank;
 use crate::state::book::slot::Slot;
+use crate::state::units::Ticks;
 use crate::state::work_limits::unreserved;
 use sbe_schemas::types::Side;
 
@@ -26,9 +28,16 @@ impl Books {
 
     /// Whether any account may use this price.
     #[inline]
-    pub(crate) fn has_unreserved_price(&self, at: u32, kind: Kind, side: Side, ticks: u32) -> bool {
+    pub(crate) fn has_unreserved_price(
+        &self,
+        at: u32,
+        kind: Kind,
+        side: Side,
+        ticks: Ticks,
+    ) -> bool {
         let ladder = &self.ladders[ladder_id(at, kind, side) as usize];
-        ladder.has_page(self.rank(at, kind, side, ticks)) || self.pages.used() < self.unreserved.1
+        self.pages.used() < self.unreserved.1
+            || ladder.has_page(&self.pages, self.rank(at, kind, side, ticks))
     }
 
     pub(crate) fn pages_of(&self, account: u32) -> u32 {
@@ -37,8 +46,8 @@ impl Books {
 
     /// Takes the page of a rank for an order, and returns its level.
     #[cold]
-    pub(super) fn open_page(&mut self, slot: Slot, ladder: u32, rank: u32) -> u32 {
-        let level = self.ladders[ladder as usize].level(&mut self.pages, ladder, rank);
+    pub(super) fn open_page(&mut self, slot: Slot, ladder: u32, rank: Rank) -> u32 {
+        let level = self.ladders[ladder as usize].level(&mut self.pages, rank);
         if let Some(owner) = self.owners.get(self.owner(slot) as usize) {
             self.pages.charge(level, owner.account);
         }
@@ -75,10 +84,11 @@ impl Books {
         let ladders = books.flat_map(|book| places(Rules::NEWEST).map(move |place| (book, place)));
         ladders.flat_map(move |((at, book), (kind, side))| {
             let ladder = &self.ladders[ladder_id(at, kind, side) as usize];
-            let next =
-                move |rank: &u32| Some(ladder.next_below(&self.pages, rank - rank % PAGE_PRICES));
+            let next = move |rank: &Rank| {
+                Some(ladder.next_below(&self.pages, rank - Rank::from(bit_of(*rank))))
+            };
             let ranks = std::iter::successors(Some(book.best[place(kind, side)]), next);
-            ranks.take_while(|rank| *rank != 0).map(|rank| ladder.level_at(rank))
+            ranks.take_while(|rank| *rank != 0).map(|rank| ladder.level_at(&self.pages, rank))
         })
     }
 }

@@ -7,6 +7,7 @@ use crate::state::orders::cl_ord_ids::Outcome;
 use crate::state::orders::table::Order;
 use crate::state::orders::trailing::Distance;
 use crate::state::risk::exposure::LOTS_MAX;
+use crate::state::units::Ticks;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::Side;
 
@@ -43,30 +44,31 @@ impl Steps {
         (to.last, to.reference, to.traded, to.phase) = (last, reference, traded, from.phase);
         (to.volatility_ends, to.indicative_due) = (from.volatility_ends, from.indicative_due);
         (to.indicative, to.bands_told) = (indicative, from.bands_told);
+        to.tick_table = from.tick_table;
         Some(steps)
     }
 
     /// A price that may be none. `None`: it does not exist any more.
-    fn ticks(&self, ticks: u32) -> Option<u32> {
+    fn ticks(&self, ticks: Ticks) -> Option<Ticks> {
         if ticks == 0 {
             return Some(0);
         }
         let ticks = self.to.ticks(self.from.price(ticks))?;
-        u32::try_from(ticks).ok().filter(|ticks| *ticks <= self.to.ticks_max)
+        Some(ticks).filter(|ticks| *ticks <= self.to.ticks_max)
     }
 
     /// The next price that exists, below if there are two. 0 stays 0.
-    fn nearest(&self, ticks: u32) -> u32 {
+    fn nearest(&self, ticks: Ticks) -> Ticks {
         if ticks == 0 {
             return 0;
         }
         let below = i64::from(self.to.ticks_below);
         let floor = self.from.price(ticks).div_euclid(self.to.tick_size).saturating_add(below);
-        floor.clamp(1, i64::from(self.to.ticks_max)) as u32
+        floor.clamp(1, self.to.ticks_max)
     }
 
     /// The limit of a market order, which costs no more than before.
-    fn limit(&self, side: Side, ticks: u32) -> Option<u32> {
+    fn limit(&self, side: Side, ticks: Ticks) -> Option<Ticks> {
         let floor = self.nearest(ticks);
         let (before, after) = (self.from.price(ticks), self.to.price(floor));
         match side {
@@ -89,8 +91,8 @@ impl Steps {
         if is_bps || distance == Distance::NONE {
             return Some(distance);
         }
-        let ticks = self.to.ticks_between(i64::from(ticks) * self.from.tick_size)?;
-        (ticks <= i64::from(self.to.ticks_max)).then(|| Distance::ticks(ticks as u32))
+        let ticks = self.to.ticks_between(ticks * self.from.tick_size)?;
+        (ticks <= self.to.ticks_max).then(|| Distance::ticks(ticks))
     }
 
     /// An open order, without its place. `None`: one of its prices or quantities does not exist any

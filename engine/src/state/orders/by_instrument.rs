@@ -2,7 +2,7 @@
 //!
 //! Lists are found through a hash table and exist only while they have orders, so memory does not
 //! grow with owners × instruments. An owner's *current* list, the one it used last, needs no lookup
-//! and is kept even if empty. Used by `rules/orders/mass_actions.rs`.
+//! and the first owners keep it even if it is empty. Used by `rules/orders/mass_actions.rs`.
 
 use crate::collections::bit_grid::BitGrid;
 use crate::collections::hash::mix;
@@ -15,6 +15,9 @@ use zerocopy::{FromZeros, Immutable, IntoBytes};
 
 /// Out of range in every table.
 const NONE: u32 = u32::MAX;
+
+/// Owners that keep an empty list. Sessions are defined before most customers trade.
+const KEEPERS_MAX: usize = 1 << 16;
 
 #[derive(Clone, Copy, FromZeros, IntoBytes, Immutable)]
 #[repr(C)]
@@ -54,17 +57,18 @@ impl OrdersByInstrument {
 
     pub(crate) fn resize(&mut self, limits: &Limits) {
         grow_zeroed(&mut self.links, limits.orders_max);
-        self.current.resize(owners_max(limits).max(self.current.len()), NONE);
-        self.owners.grow(limits.instruments_max, self.current.len());
-        let lists_max = (self.links.len() + self.current.len())
-            .min(self.current.len() * limits.instruments_max);
+        let owners = owners_max(limits).max(self.current.len());
+        self.current.reserve_exact(owners - self.current.len());
+        let lists_max =
+            (self.links.len() + owners.min(KEEPERS_MAX)).min(owners * limits.instruments_max);
+        self.owners.grow(limits.instruments_max, lists_max);
         self.lists.reserve_exact(lists_max.saturating_sub(self.lists.len()));
-        if self.index.is_too_small_for(lists_max) {
-            self.index = HashIndex::new(lists_max);
-            for (at, list) in (0..).zip(&self.lists).filter(|(_, list)| list.owner != NONE) {
-                self.index.insert(self.hash(list.owner, list.instrument), at);
-            }
-        }
+        self.index.grow(lists_max, self.lists.is_empty());
+    }
+
+    /// Owners are added in the order of their indices.
+    pub(crate) fn add_owner(&mut self, owner: u32) {
+        self.current.resize(owner as usize + 1, NONE);
     }
 
     /// Appends an order to its owner's current list. `false`: that is of another instrument.
@@ -83,16 +87,15 @@ impl OrdersByInstrument {
         true
     }
 
-    /// Makes the list of another instrument the current one. `true`: it is new.
+    /// Makes the list of another instrument the current one.
     #[inline(always)]
-    pub(crate) fn select(&mut self, owner: u32, instrument: InstrumentIndex) -> bool {
+    pub(crate) fn select(&mut self, owner: u32, instrument: InstrumentIndex) {
         let previous = self.current[owner as usize];
         if self.lists.get(previous as usize).is_some_and(|list| list.first == NONE) {
             self.release(previous);
         }
         let known = self.find(owner, instrument);
         self.current[owner as usize] = known.unwrap_or_else(|| self.create(owner, instrument));
-        known.is_none()
     }
 
     #[inline(always)]
@@ -109,7 +112,8 @@ impl OrdersByInstrument {
         }
         let shortened = &mut self.lists[list as usize];
         shortened.last = before;
-        if before == NONE && self.current[shortened.owner as usize] != list {
+        let owner = shortened.owner as usize;
+        if before == NONE && (self.current[owner] != list || owner >= KEEPERS_MAX) {
             self.release(list);
         }
     }
@@ -127,8 +131,7 @@ impl OrdersByInstrument {
                 return Some(owner);
             }
             // Only a current list can be empty. Without it, the next search is shorter.
-            let empty = std::mem::replace(&mut self.current[owner as usize], NONE);
-            self.release(empty);
+            self.release(self.current[owner as usize]);
         }
     }
 
@@ -168,6 +171,9 @@ impl OrdersByInstrument {
         let list = self.lists[at as usize];
         self.index.remove(self.hash(list.owner, list.instrument), at);
         self.owners.set(list.instrument.0, list.owner, false);
+        if self.current[list.owner as usize] == at {
+            self.current[list.owner as usize] = NONE;
+        }
         let first = std::mem::replace(&mut self.free, at);
         self.lists[at as usize] = List { owner: NONE, first, ..list };
     }

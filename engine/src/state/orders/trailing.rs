@@ -13,35 +13,39 @@ use crate::state::book::Books;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::orders::table::{Orders, Owners};
 use crate::state::orders::trailing_groups::TrailingGroups;
+use crate::state::units::Ticks;
 
 /// Trailing stops of a partition before rules 8, which have a setting.
 pub const TRAILING_MAX: usize = 10_000;
 
 /// Distance between StopPx and reference.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Distance(u32);
+pub struct Distance(Ticks);
 
-/// The distance is in basis points, not in ticks.
-const BPS: u32 = 1 << 31;
+/// Flag: the distance is in basis points, not in ticks.
+const BPS: Ticks = 1 << 62;
+
+/// The same in a snapshot.
+const SAVED_BPS: u32 = 1 << 31;
 
 impl Distance {
     /// The StopPx does not move.
     pub const NONE: Self = Self(0);
 
     /// A distance in ticks.
-    pub const fn ticks(ticks: u32) -> Self {
+    pub const fn ticks(ticks: Ticks) -> Self {
         assert!(ticks < BPS);
         Self(ticks)
     }
 
     /// A distance in basis points.
     pub const fn bps(bps: u32) -> Self {
-        assert!(bps < BPS);
-        Self(bps | BPS)
+        assert!(bps < SAVED_BPS);
+        Self(bps as Ticks | BPS)
     }
 
     /// Ticks, or basis points and `true`.
-    pub const fn value(self) -> (u32, bool) {
+    pub const fn value(self) -> (Ticks, bool) {
         (self.0 & !BPS, self.0 & BPS != 0)
     }
 }
@@ -57,7 +61,7 @@ pub(crate) struct Trailing {
     count: usize,
     by_account: Vec<u32>,
     /// By instrument, for earlier rules: trades within this range move no order.
-    pub(crate) settled: Vec<Option<(u32, u32)>>,
+    pub(crate) settled: Vec<Option<(Ticks, Ticks)>>,
 }
 
 impl Trailing {
@@ -109,8 +113,11 @@ impl Trailing {
         for slot in self.ids().map(|id| Slot(id.0 as u32)) {
             let order = orders.get(slot);
             w.u32(slot.0);
-            w.u32(order.distance.0);
-            w.u32(order.reference);
+            match order.distance.value() {
+                (bps, true) => w.u32(bps as u32 | SAVED_BPS),
+                (ticks, false) => w.ticks(ticks),
+            }
+            w.ticks(order.reference);
         }
     }
 
@@ -123,7 +130,12 @@ impl Trailing {
         books: &Books,
     ) -> Result<(), SnapshotError> {
         for _ in 0..r.u32()? {
-            let (slot, distance, reference) = (Slot(r.u32()?), Distance(r.u32()?), r.u32()?);
+            let (slot, saved) = (Slot(r.u32()?), r.u32()?);
+            let distance = match saved ^ SAVED_BPS {
+                bps @ 0..10_000 => Distance::bps(bps),
+                _ => Distance(r.rest_of_ticks(saved)?),
+            };
+            let reference = r.ticks()?;
             let fine = books.lives(slot) && distance != Distance::NONE && reference != 0;
             r.check(fine && orders.get(slot).distance == Distance::NONE, "a wrong trailing stop")?;
             let order = orders.get_mut(slot);

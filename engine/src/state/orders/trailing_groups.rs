@@ -10,31 +10,31 @@ use crate::limits::Limits;
 use crate::state::book::slot::Slot;
 use crate::state::indices::InstrumentIndex;
 use crate::state::orders::table::Order;
+use crate::state::units::Ticks;
 use sbe_schemas::types::Side;
 
 /// Ticks of sellers, and negated ticks of buyers: on both sides a StopPx only rises.
-type Height = i32;
+type Height = Ticks;
 
-fn height(side: Side, ticks: u32) -> Height {
-    if side == Side::Sell { ticks as Height } else { -(ticks as Height) }
+fn height(side: Side, ticks: Ticks) -> Height {
+    if side == Side::Sell { ticks } else { -ticks }
 }
 
 /// A StopPx with its distances from the market, or the nearest of each over several orders.
 #[derive(Clone, Copy)]
 struct Trail {
     stop: Height,
-    /// `u32::MAX`: none.
-    ticks: u32,
+    /// `Ticks::MAX` and `u32::MAX`: none.
+    ticks: Ticks,
     bps: u32,
 }
 
 impl Trail {
     fn follow(&mut self, price: Height) {
-        let price = i64::from(price);
         // A share is rounded towards the market.
         let share = (self.bps != u32::MAX).then(|| price.abs() * i64::from(self.bps) / 10_000);
-        let distance = share.unwrap_or(i64::MAX).min(self.ticks.into());
-        self.stop = (price - distance).max(self.stop.into()) as Height;
+        let distance = share.unwrap_or(i64::MAX).min(self.ticks);
+        self.stop = price.saturating_sub(distance).max(self.stop);
     }
 }
 
@@ -60,8 +60,8 @@ impl Entry {
     fn stop(&self) -> TrailingStop {
         TrailingStop {
             slot: self.slot,
-            stop_ticks: self.own.stop.unsigned_abs(),
-            reference: self.reference.unsigned_abs(),
+            stop_ticks: self.own.stop.abs(),
+            reference: self.reference.abs(),
         }
     }
 }
@@ -93,8 +93,8 @@ impl Item for Entry {
 #[derive(Clone, Copy)]
 pub(crate) struct TrailingStop {
     pub(crate) slot: Slot,
-    pub(crate) stop_ticks: u32,
-    pub(crate) reference: u32,
+    pub(crate) stop_ticks: Ticks,
+    pub(crate) reference: Ticks,
 }
 
 #[derive(Default)]
@@ -121,7 +121,7 @@ impl TrailingGroups {
     /// Adds an order as the youngest of its group.
     pub(crate) fn insert(&mut self, slot: Slot, order: &Order) {
         let (ticks, bps) = match order.distance.value() {
-            (bps, true) => (u32::MAX, bps),
+            (bps, true) => (Ticks::MAX, bps as u32),
             (ticks, false) => (ticks, u32::MAX),
         };
         let own = Trail { stop: height(order.side, order.stop_ticks), ticks, bps };
@@ -149,16 +149,16 @@ impl TrailingGroups {
     }
 
     /// Lets a group follow a trade.
-    pub(crate) fn follow(&mut self, at: InstrumentIndex, side: Side, ticks: u32) {
+    pub(crate) fn follow(&mut self, at: InstrumentIndex, side: Side, ticks: Ticks) {
         if let Some(root) = self.forest.root_mut(self.trees[group(at, side)]) {
             root.follow(height(side, ticks));
         }
     }
 
     /// The StopPx that the market would reach first.
-    pub(crate) fn nearest(&self, at: InstrumentIndex, side: Side) -> Option<u32> {
+    pub(crate) fn nearest(&self, at: InstrumentIndex, side: Side) -> Option<Ticks> {
         let (root, _) = self.forest.root(self.trees[group(at, side)])?;
-        Some(root.subtree.stop.unsigned_abs())
+        Some(root.subtree.stop.abs())
     }
 
     /// The oldest order with that StopPx.

@@ -173,8 +173,10 @@ impl Entry {
             w.decimal(tag::MD_ENTRY_PX, price);
         }
         if let Some(qty) = self.qty {
-            // A level above 92 billion units does not fit the field. No real book has one.
-            w.decimal(tag::MD_ENTRY_SIZE, i64::try_from(qty).unwrap_or(i64::MAX));
+            match i64::try_from(qty) {
+                Ok(qty) => w.decimal(tag::MD_ENTRY_SIZE, qty),
+                Err(_) => w.amount(tag::MD_ENTRY_SIZE, sbe_schemas::Amount::from_mantissa(qty)),
+            }
         }
         if self.time != 0 {
             let stamp = Stamp::new(self.time, Precision::Millis);

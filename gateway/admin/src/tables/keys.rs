@@ -10,7 +10,9 @@ use serde::{Deserialize, Serialize};
 pub struct ApiKey {
     /// The key that clients send in `X-MBX-APIKEY`.
     pub key: String,
-    /// CompID of the session for which it acts; required while the key is active.
+    /// The customer for whom it acts: an account, `FIRM/NAME`.
+    pub account: Option<String>,
+    /// CompID of the session for which it acts, instead of `account`.
     pub session: Option<String>,
     /// HMAC secret of at least 16 characters. Stored encrypted, and never returned.
     pub secret: Option<String>,

@@ -5,10 +5,12 @@
 mod keys;
 mod settings;
 mod terms;
+mod tick_table;
 
 pub use keys::{AdminKey, ApiKey, Role};
 pub use settings::{Fees, Hours, LimitsTable, Reset, Schedule, Venue};
 pub use terms::{Condition, OrderType, TimeInForce};
+pub use tick_table::tick_bands;
 
 use sbe_schemas::types;
 use schemars::JsonSchema;
@@ -41,8 +43,10 @@ impl Status {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Asset {
-    /// Name of at most 8 characters.
+    /// Name of at most 24 characters.
     pub name: String,
+    /// Value of one unit in the currency of fee tiers and notional limits, a decimal.
+    pub rate: Option<String>,
     /// Lifecycle state; absent: active.
     pub status: Option<Status>,
 }
@@ -55,13 +59,15 @@ pub struct Instrument {
     pub symbol: String,
     /// Smallest price step, a decimal.
     pub tick: String,
+    /// Coarser steps by price: `us-equities`, `mifid2-1` to `mifid2-6`, or `FROM:TICK` pairs.
+    pub tick_table: Option<String>,
     /// Smallest quantity step, a decimal.
     pub lot: String,
     /// Largest OrderQty (38), a decimal.
     pub quantity_max: String,
-    /// Highest price, a decimal; absent: 2^24 ticks.
+    /// Highest price, a decimal; absent: 2^24 ticks, or 2^40 with a tick table.
     pub price_max: Option<String>,
-    /// Lowest price, a decimal of 0 or below; absent: one tick.
+    /// Lowest price, a decimal that may be 0 or below; absent: one tick.
     pub price_min: Option<String>,
     /// Largest price × quantity of an order, a decimal; absent: no limit.
     pub notional_max: Option<String>,
@@ -71,6 +77,12 @@ pub struct Instrument {
     pub base: Option<String>,
     /// Asset in which the price is paid.
     pub quote: Option<String>,
+    /// Selects its fee tiers.
+    pub fee_group: Option<String>,
+    /// Asset in which fees are charged; absent: the quote asset.
+    pub fee_asset: Option<FeeAsset>,
+    /// Largest long or short position of each account, including open orders, a decimal.
+    pub position_max: Option<String>,
     /// First reference price of price bands and auctions, a decimal.
     pub reference_price: Option<String>,
     /// Width of the price band around the reference price, in 1/10000; 0: none.
@@ -114,6 +126,16 @@ pub struct Instrument {
     pub groups: Vec<String>,
     /// Lifecycle state; absent: active.
     pub status: Option<Status>,
+}
+
+/// Asset in which fees are charged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum FeeAsset {
+    /// The quote asset, for both sides.
+    Quote,
+    /// The base asset for the buyer, and the quote asset for the seller.
+    Received,
 }
 
 /// How orders at one price share a trade.
@@ -206,6 +228,9 @@ pub struct Session {
     /// none of its own.
     #[serde(default)]
     pub acts_for_others: bool,
+    /// The session carries the orders of its firm's customers. Their first API key creates it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub customers: bool,
     /// Cancel all open orders when the connection is lost.
     #[serde(default)]
     pub cancel_on_disconnect: bool,
@@ -242,6 +267,11 @@ pub struct Session {
     pub conditions: Option<Vec<Condition>>,
     /// Lifecycle state; absent: active.
     pub status: Option<Status>,
+}
+
+/// CompID of the session that carries the orders of a firm's customers.
+pub fn customer_session(firm: u32) -> String {
+    format!("CUSTOMERS-{firm}")
 }
 
 const fn one_second_ms() -> u32 {
@@ -296,6 +326,9 @@ pub struct Firm {
     pub open_notional_max: Option<String>,
     /// Largest long or short position per instrument, including open orders, a decimal.
     pub position_max: Option<String>,
+    /// Position limits by symbol, which replace `position_max` in these instruments.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub position_limits: BTreeMap<String, String>,
     /// Permitted symbols; absent together with `instrument_groups`: all.
     pub instruments: Option<Vec<String>>,
     /// Permitted groups of instruments, in addition to `instruments`.
@@ -325,6 +358,13 @@ pub struct Account {
     pub open_notional_max: Option<String>,
     /// As for a firm.
     pub position_max: Option<String>,
+    /// Position limits by symbol, which replace `position_max` in these instruments.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub position_limits: BTreeMap<String, String>,
+    /// Selects its fee tiers.
+    pub fee_plan: Option<String>,
+    /// Every session of the firm can use it. Absent: true in a host's file; commands set false.
+    pub shared: Option<bool>,
     /// Orders are accepted only if the balance covers them. Absent: so for a new account with a
     /// deposit; a known one stays as it is.
     pub funded: Option<bool>,
@@ -339,7 +379,11 @@ pub struct Account {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FeeTier {
-    /// Notional traded in 30 days, a decimal; absent in the first tier.
+    /// Applies to the accounts with this `fee_plan`; absent: to the others.
+    pub plan: Option<String>,
+    /// Applies to the instruments with this `fee_group`; absent: to the others.
+    pub fee_group: Option<String>,
+    /// Notional traded in 30 days, valued at the rates of the assets, a decimal; absent in the first tier.
     pub volume_min: Option<String>,
     /// Fee of the resting order, millionths of the notional; negative: a rebate.
     pub maker_ppm: i32,

@@ -2,6 +2,7 @@
 
 use super::{FeeTier, ScheduleLine, Weekday};
 use engine::Limits;
+use engine::state::market::trades::TRADES_KEPT;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -72,6 +73,9 @@ pub struct LimitsTable {
     pub reserve_percent: u32,
     /// Steps of long work before other requests get their turn.
     pub slice_steps: u32,
+    /// Newest trades, which can be busted and requested.
+    #[serde(skip_serializing_if = "is_default_trades_kept")]
+    pub trades_kept: u32,
     /// Slots of the event ring, a power of two.
     /// The default (512 KiB) fits in the CPU cache; a ring that does not lowers throughput.
     #[serde(skip_serializing)]
@@ -94,9 +98,15 @@ impl Default for LimitsTable {
             trailing_stops_max: engine::limits::TRAILING_STOPS_DEFAULT,
             reserve_percent: 10,
             slice_steps: engine::limits::SLICE_STEPS_DEFAULT,
+            trades_kept: TRADES_KEPT as u32,
             event_slots: 2048,
         }
     }
+}
+
+/// Files of earlier versions keep their digest.
+fn is_default_trades_kept(count: &u32) -> bool {
+    *count as usize == TRADES_KEPT
 }
 
 /// `[[hours]]`

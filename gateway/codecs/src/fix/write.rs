@@ -18,6 +18,7 @@ use crate::fix::frame::checksum;
 use crate::fix::template::{Room, Template};
 use crate::fix::time::{Precision, Stamp};
 use crate::fix::versions::{FixVersion, start_of};
+use sbe_schemas::Amount;
 use wide::u8x64;
 
 /// Reserved digits of BodyLength.
@@ -161,6 +162,15 @@ impl<'a> Writer<'a> {
         self.push_tag(tag);
         self.push_block(|out| decimal_digits(out, units));
         self.push_byte(SOH);
+    }
+
+    /// Writes an amount of any size in its shortest form.
+    pub fn amount(&mut self, tag: u16, amount: Amount) {
+        use std::io::Write;
+        let mut digits = std::io::Cursor::new([0; 48]);
+        // 39 digits, a sign and a point always fit.
+        let _ = write!(digits, "{amount}");
+        self.text(tag, digits.get_ref().get(..digits.position() as usize).unwrap_or_default());
     }
 
     /// Writes one character.

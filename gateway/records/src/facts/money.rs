@@ -6,7 +6,7 @@ use engine::Engine;
 use sbe_schemas::header::text;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{LedgerKind, Side};
+use sbe_schemas::types::{EventFlags, LedgerKind, Side};
 
 /// The account that has the collected fees.
 pub const FEES: i64 = 0;
@@ -40,12 +40,13 @@ struct Moved {
     price: i64,
     qty: i64,
     fee: i64,
+    is_fee_in_base: bool,
     trade_id: u64,
 }
 
 /// The side of a trade that a report is about.
 macro_rules! moved {
-    ($engine:expr, $m:expr) => {
+    ($engine:expr, $m:expr, $flags:expr) => {
         number_of($engine, $m.firm.get(), &$m.account).zip($m.side.known()).map(
             |(account, side)| Moved {
                 account,
@@ -54,10 +55,25 @@ macro_rules! moved {
                 price: $m.last_px.get(),
                 qty: $m.last_qty.get(),
                 fee: $m.fee.get(),
+                is_fee_in_base: $flags.has(EventFlags::FEE_IN_BASE),
                 trade_id: $m.trade_id.get(),
             },
         )
     };
+}
+
+impl Moved {
+    /// `None`: the instrument has no assets.
+    fn fee_asset<'a>(&self, engine: &'a Engine) -> Option<&'a [u8]> {
+        let [base, quote] = assets_of(engine, self.instrument - 1);
+        Some(if self.is_fee_in_base { base } else { quote }).filter(|name| !name.is_empty())
+    }
+}
+
+/// The full names of an instrument's base and quote; empty: it has none.
+pub(crate) fn assets_of(engine: &Engine, at: u32) -> [&[u8]; 2] {
+    let pair = engine.risk().instrument(at);
+    [&pair.base, &pair.quote].map(|code| engine.risk().money().name_for(code))
 }
 
 impl Ledger {
@@ -66,7 +82,7 @@ impl Ledger {
         &mut self,
         to: &mut Changes,
         at: Moment,
-        (account, asset): (i64, &[u8; 8]),
+        (account, asset): (i64, &[u8]),
         amount: i128,
         (cause, trade_id): (&str, Option<u64>),
     ) {
@@ -77,6 +93,7 @@ impl Ledger {
             (self.seq, self.entries) = (at.seq, 0);
         }
         self.entries += 1;
+        let asset = Value::from(String::from_utf8_lossy(text(asset)).into_owned());
         let trade_id = trade_id.map_or(Value::Null, Value::from);
         to.add(
             &LEDGER,
@@ -85,13 +102,13 @@ impl Ledger {
                 self.entries.into(),
                 at.time.into(),
                 account.into(),
-                asset.into(),
+                asset.clone(),
                 amount.into(),
                 cause.to_owned().into(),
                 trade_id,
             ],
         );
-        to.add(&BALANCES, vec![account.into(), asset.into(), amount.into()]);
+        to.add(&BALANCES, vec![account.into(), asset, amount.into()]);
     }
 
     /// A deposit, or a withdrawal below 0.
@@ -99,7 +116,7 @@ impl Ledger {
         &mut self,
         to: &mut Changes,
         at: Moment,
-        (account, asset): (i64, &[u8; 8]),
+        (account, asset): (i64, &[u8]),
         amount: i128,
     ) {
         let cause = (if amount > 0 { "deposit" } else { "withdrawal" }, None);
@@ -128,7 +145,7 @@ impl Ledger {
             LedgerKind::Hold => ("hold", None),
             LedgerKind::Release => ("release", None),
         };
-        let (asset, amount) = (&post.asset, posting.amount);
+        let (asset, amount) = (&engine.risk().money().full_name(posting.asset), posting.amount);
         let hold = if posting.hold.is_empty() { Value::Null } else { (&post.hold).into() };
         to.add(
             &BOOKINGS,
@@ -155,7 +172,7 @@ impl Ledger {
         &mut self,
         to: &mut Changes,
         at: Moment,
-        (account, asset): (i64, &[u8; 8]),
+        (account, asset): (i64, &[u8]),
         amount: i128,
     ) {
         self.move_money(to, at, (account, asset), amount, ("opening", None));
@@ -167,9 +184,9 @@ impl Ledger {
         to: &mut Changes,
         at: Moment,
         engine: &Engine,
-        m: &oe::ExecutionReportTrade,
+        (m, flags): (&oe::ExecutionReportTrade, EventFlags),
     ) {
-        let Some(moved) = moved!(engine, m) else { return };
+        let Some(moved) = moved!(engine, m, flags) else { return };
         let Moved { instrument, side, price, qty, trade_id, .. } = moved;
         to.add(
             &FILLS,
@@ -186,6 +203,9 @@ impl Ledger {
                 moved.fee.into(),
                 u64::from(m.aggressor).into(),
                 u64::from(m.auction).into(),
+                moved
+                    .fee_asset(engine)
+                    .map_or(Value::Null, |name| String::from_utf8_lossy(name).into_owned().into()),
             ],
         );
         self.settle(to, at, engine, &moved, 1);
@@ -200,9 +220,9 @@ impl Ledger {
         to: &mut Changes,
         at: Moment,
         engine: &Engine,
-        m: &oe::ExecutionReportTradeBust,
+        (m, flags): (&oe::ExecutionReportTradeBust, EventFlags),
     ) {
-        let Some(moved) = moved!(engine, m) else { return };
+        let Some(moved) = moved!(engine, m, flags) else { return };
         if moved.side == Side::Buy {
             to.add(&BUSTS, vec![moved.trade_id.into(), at.seq.into(), at.time.into()]);
         }
@@ -215,20 +235,18 @@ impl Ledger {
         let (qty, price) = (i128::from(m.qty), i128::from(m.price));
         let bought = sign * if m.side == Side::Buy { qty } else { -qty };
         to.add(&POSITIONS, vec![m.account.into(), m.instrument.into(), bought.into()]);
-        let money = engine.risk().instrument(m.instrument - 1);
-        if text(&money.base).is_empty() {
-            return;
-        }
+        let Some(fee_asset) = m.fee_asset(engine) else { return };
+        let [base, quote] = assets_of(engine, m.instrument - 1);
         // Rounded down, like the venue.
         let paid = sign * (price * qty / ONE);
         let paid = if m.side == Side::Buy { -paid } else { paid };
         let fee = sign * i128::from(m.fee);
         let trade = Some(m.trade_id);
         let causes = if sign > 0 { ["trade", "fee"] } else { ["bust", "fee of a bust"] };
-        self.move_money(to, at, (m.account, &money.base), bought, (causes[0], trade));
-        self.move_money(to, at, (m.account, &money.quote), paid, (causes[0], trade));
-        self.move_money(to, at, (m.account, &money.quote), -fee, (causes[1], trade));
-        self.move_money(to, at, (FEES, &money.quote), fee, (causes[1], trade));
+        self.move_money(to, at, (m.account, base), bought, (causes[0], trade));
+        self.move_money(to, at, (m.account, quote), paid, (causes[0], trade));
+        self.move_money(to, at, (m.account, fee_asset), -fee, (causes[1], trade));
+        self.move_money(to, at, (FEES, fee_asset), fee, (causes[1], trade));
     }
 }
 

@@ -133,7 +133,7 @@ pub fn open(to: &mut Changes, at: Moment, engine: &Engine) {
     for (session, _) in (0..).map(SessionIndex).zip(engine.sessions()) {
         for (order, cl_ord_id) in engine.orders_of(session) {
             let i = &engine.instruments()[order.instrument.0 as usize];
-            let price = |ticks: u32| (ticks != 0).then(|| i.price(ticks));
+            let price = |ticks: i64| (ticks != 0).then(|| i.price(ticks));
             let average = match order.filled_lots {
                 0 => 0,
                 lots => i.paid(order.notional, lots) / i128::from(lots),

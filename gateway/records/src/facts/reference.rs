@@ -1,6 +1,6 @@
 //! Instruments, accounts and sessions, auctions, and what the operator did.
 
-use crate::facts::money::Moment;
+use crate::facts::money::{Moment, assets_of};
 use crate::facts::tables::{ACCOUNTS, AUCTIONS, INSTRUMENTS, OPERATOR_ACTIONS, SESSIONS};
 use crate::facts::{Changes, Value};
 use engine::{Engine, Event};
@@ -23,11 +23,22 @@ impl Known {
         if is_defined {
             *self = Self::default();
         }
+        self.add_new(to, engine, |_, _| {});
+    }
+
+    /// Adds everything that is new. `on_chunk` may remove rows, to bound memory.
+    pub(crate) fn add_new(
+        &mut self,
+        to: &mut Changes,
+        engine: &Engine,
+        mut on_chunk: impl FnMut(&mut Changes, &Engine),
+    ) {
         for at in self.instruments..engine.instruments().len() {
             instrument(to, engine, at as u32 + 1);
         }
         for at in self.accounts..engine.risk().accounts().count() {
             account(to, engine, at);
+            on_chunk(to, engine);
         }
         for at in self.sessions..engine.sessions().len() {
             session(to, engine, at);
@@ -97,13 +108,15 @@ pub fn published(event: &Event) -> Option<u32> {
 pub fn instrument(to: &mut Changes, engine: &Engine, number: u32) {
     let at = number - 1;
     let (i, money) = (&engine.instruments()[at as usize], engine.risk().instrument(at));
+    let [base, quote] =
+        assets_of(engine, at).map(|name| String::from_utf8_lossy(name).into_owned());
     to.add(
         &INSTRUMENTS,
         vec![
             number.into(),
             (&i.symbol).into(),
-            (&money.base).into(),
-            (&money.quote).into(),
+            base.into(),
+            quote.into(),
             money.tick_size.into(),
             money.lot_size.into(),
             format!("{:?}", i.phase).into(),

@@ -1,13 +1,16 @@
 //! The tables, once for all databases. `stores/sql/mod.rs` writes their SQL.
 
 use crate::facts::{Row, Value};
-use sbe_schemas::show::Decimal;
+use sbe_schemas::Amount;
 
 use Kind::{Number, Sum, Text};
 use Merge::{Add, First, Greatest, Key, Last, Least};
 
 /// End of the names of columns with amounts of 10^-8.
-const AMOUNT: &str = "_e8";
+pub(crate) const AMOUNT: &str = "_e8";
+
+/// A column that rows of earlier versions lack.
+pub(crate) const FEE_ASSET: &str = "fee_asset";
 
 /// A table.
 #[derive(Debug)]
@@ -73,10 +76,12 @@ impl Table {
                 Value::Null => serde_json::Value::Null,
                 Value::Text(text) => text.clone().into(),
                 Value::Int(mantissa) if name.ends_with(AMOUNT) => {
-                    Decimal { mantissa: *mantissa, exponent: -8 }.to_string().into()
+                    Amount::from_mantissa(*mantissa).to_string().into()
                 }
                 Value::Int(number) if name.ends_with("_id") => number.to_string().into(),
-                Value::Int(number) => i64::try_from(*number).unwrap_or(i64::MAX).into(),
+                Value::Int(number) => {
+                    i64::try_from(*number).map_or_else(|_| number.to_string().into(), Into::into)
+                }
             };
             (name.strip_suffix(AMOUNT).unwrap_or(name).to_owned(), value)
         });
@@ -87,7 +92,9 @@ impl Table {
     pub fn row(&self, object: &serde_json::Value) -> Option<Row> {
         let cell = |column: &Column| {
             let name = column.name;
-            let value = object.get(name.strip_suffix(AMOUNT).unwrap_or(name))?;
+            let Some(value) = object.get(name.strip_suffix(AMOUNT).unwrap_or(name)) else {
+                return (name == FEE_ASSET).then_some(Value::Null);
+            };
             Some(match value.as_str() {
                 _ if value.is_null() => Value::Null,
                 Some(text) if name.ends_with(AMOUNT) => Value::Int(mantissa(text)?),
@@ -123,7 +130,7 @@ impl Table {
     }
 }
 
-/// Units of 10^-8 in a decimal.
+/// Units of 10^-8 in a decimal. A sum may be above [`Amount::MAX`], which is a limit of input.
 fn mantissa(text: &str) -> Option<i128> {
     let (whole, part) = text.split_once('.').unwrap_or((text, ""));
     format!("{whole}{part:0<8}").parse().ok().filter(|_| part.len() <= 8)
@@ -235,6 +242,7 @@ pub static FILLS: Table = Table {
         column("fee_e8", Number, First),
         column("is_taker", Number, First),
         column("is_auction", Number, First),
+        column(FEE_ASSET, Text, First),
     ],
     by_day: true,
 };

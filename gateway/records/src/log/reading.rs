@@ -142,7 +142,7 @@ impl Reading {
         mut on_chunk: impl FnMut(&mut Changes, &Engine),
     ) -> anyhow::Result<Option<u64>> {
         if std::mem::take(&mut self.opens) {
-            self.open(to);
+            self.open(to, &mut on_chunk);
         }
         let Some(batch) = self.reader.next_batch()? else { return Ok(None) };
         let limits = || limits_of_log(&batch, 0);
@@ -152,6 +152,7 @@ impl Reading {
             ledger: &mut self.ledger,
             position,
             transfer: None,
+            adjusted: None,
             is_repeated: false,
             auctions: HashSet::new(),
         };
@@ -177,7 +178,7 @@ impl Reading {
             to.batches.extend(batch.bytes);
         }
         if last > position {
-            self.known.update(to, engine, false);
+            self.known.add_new(to, engine, on_chunk);
         }
         Ok(Some(last))
     }
@@ -200,35 +201,39 @@ impl Reading {
     }
 
     /// The state that a log begins with which has no beginning.
-    fn open(&mut self, to: &mut Changes) {
+    fn open(&mut self, to: &mut Changes, mut on_chunk: impl FnMut(&mut Changes, &Engine)) {
         let Some(engine) = &self.engine else { return };
         let at = Moment { seq: engine.seq(), time: engine.now() };
         let (risk, money) = (engine.risk(), engine.risk().money());
         for asset in 0..money.assets_len() {
-            let name = money.asset_name(asset);
+            let name = money.full_name(asset);
             self.ledger.opening(to, at, (FEES, &name), money.fees(asset));
-            for account in 0..risk.accounts().count() {
-                let total = money.balance(account, asset).total;
-                self.ledger.opening(to, at, (i64::from(account) + 1, &name), total);
-            }
             self.ledger.opening(to, at, (OUTSIDE, &name), -money.deposited(asset));
         }
-        orders::open(to, at, engine);
-        let finished =
-            engine.admin().requests.after(0).filter(|r| r.result != AdminResult::InProgress);
-        finished.for_each(|request| audit::request(to, request));
         for account in 0..risk.accounts().count() {
-            for (instrument, i) in (0..).zip(engine.instruments()) {
-                let lots = risk.position(account, instrument);
-                if lots != 0 {
-                    let qty = i128::from(lots) * i128::from(i.lot_size);
-                    to.add(
-                        &POSITIONS,
-                        vec![(i64::from(account) + 1).into(), (instrument + 1).into(), qty.into()],
-                    );
-                }
+            let number = i64::from(account) + 1;
+            for (asset, balance) in money.balances_of(account) {
+                self.ledger.opening(to, at, (number, &money.full_name(asset)), balance.total);
             }
+            for (instrument, position) in risk.positions_from(account, 0) {
+                add_position(to, engine, (account, instrument), position.net);
+            }
+            on_chunk(to, engine);
         }
+        orders::open(to, at, engine);
+        for request in
+            engine.admin().requests.after(0).filter(|r| r.result != AdminResult::InProgress)
+        {
+            audit::request(to, request);
+            on_chunk(to, engine);
+        }
+    }
+}
+
+fn add_position(to: &mut Changes, engine: &Engine, (account, instrument): (u32, u32), lots: i64) {
+    if lots != 0 {
+        let quantity = engine.instruments()[instrument as usize].amount(lots).mantissa();
+        to.add(&POSITIONS, vec![(account + 1).into(), (instrument + 1).into(), quantity.into()]);
     }
 }
 
@@ -269,6 +274,8 @@ struct Rows<'a> {
     position: u64,
     /// The transfer being applied, and the deposits of its asset before it.
     transfer: Option<(j::Transfer, i128)>,
+    /// Account and instrument of the position being adjusted, and its lots before.
+    adjusted: Option<((u32, u32), i64)>,
     /// The command being applied is a retry, or was skipped.
     is_repeated: bool,
     /// Sequence and instrument of the batch's auctions: the key of their table.
@@ -278,8 +285,12 @@ struct Rows<'a> {
 impl Rows<'_> {
     fn begin_command(&mut self, engine: &Engine, command: &[u8]) {
         self.is_repeated = false;
-        let transfer = j::Transfer::decode(command).ok();
-        self.transfer = transfer.map(|(m, ..)| (*m, deposited(engine, &m.asset)));
+        let transfer = j::Transfer::read(command).ok();
+        self.transfer = transfer.map(|m| (m, deposited(engine, &m.asset)));
+        let adjust = j::PositionAdjust::read(command).ok();
+        let adjusted = adjust.and_then(|m| engine.check_position_adjust(&m).ok());
+        self.adjusted = adjusted
+            .map(|(account, at, _)| ((account, at.0), engine.risk().position(account, at.0)));
     }
 
     fn end_command(&mut self, engine: &Engine, at: Moment, command: &[u8]) {
@@ -287,7 +298,11 @@ impl Rows<'_> {
             && let Some(account) = number_of(engine, transfer.firm.get(), &transfer.account)
         {
             let amount = deposited(engine, &transfer.asset) - before;
-            self.ledger.transfer(self.to, at, (account, &transfer.asset), amount);
+            let asset = engine.risk().money().name_for(&transfer.asset);
+            self.ledger.transfer(self.to, at, (account, asset), amount);
+        }
+        if let Some((of, before)) = self.adjusted {
+            add_position(self.to, engine, of, engine.risk().position(of.0, of.1) - before);
         }
         if is_of_operator(command) && !self.is_repeated {
             operator_action(self.to, at, command);
@@ -311,11 +326,11 @@ impl Rows<'_> {
             }
             if let Some(m) = event.get::<oe::ExecutionReportTrade>() {
                 if m.copy_of.get() == 0 {
-                    self.ledger.fill(self.to, at, engine, m);
+                    self.ledger.fill(self.to, at, engine, (m, event.head.flags));
                 }
             } else if let Some(m) = event.get::<oe::ExecutionReportTradeBust>() {
                 if m.copy_of.get() == 0 {
-                    self.ledger.bust(self.to, at, engine, m);
+                    self.ledger.bust(self.to, at, engine, (m, event.head.flags));
                 }
             } else if let Some(m) = event.get::<md::AuctionResult>() {
                 // Overdue phase changes can uncross a book twice in a row; the second finds nothing.

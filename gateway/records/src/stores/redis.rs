@@ -10,8 +10,8 @@ use engine::Engine;
 use engine::instrument::Instrument;
 use engine::state::book::Kind;
 use redis::{Client, Connection, RedisError, Script};
+use sbe_schemas::Amount;
 use sbe_schemas::header::text;
-use sbe_schemas::show::Decimal;
 use sbe_schemas::types::Side;
 use serde_json::json;
 use std::collections::HashMap;
@@ -61,7 +61,7 @@ impl From<RedisError> for Failure {
 }
 
 fn decimal(mantissa: i64) -> String {
-    Decimal { mantissa: mantissa.into(), exponent: -8 }.to_string()
+    Amount::from_mantissa(mantissa.into()).to_string()
 }
 
 /// The best public levels: price and quantity.
@@ -70,7 +70,7 @@ fn levels(engine: &Engine, at: u32, i: &Instrument, side: Side) -> Vec<[String; 
     if engine.book(at as usize).is_none_or(|book| book.orders == 0) {
         return Vec::new();
     }
-    let mut levels: Vec<(u32, i64)> = Vec::new();
+    let mut levels: Vec<(i64, i64)> = Vec::new();
     for slot in engine.books().walk(at, Kind::Shown, side) {
         let (ticks, lots) = (engine.order(slot).ticks, engine.books().shown_lots(slot));
         let is_full = levels.len() == LEVELS;
@@ -80,7 +80,7 @@ fn levels(engine: &Engine, at: u32, i: &Instrument, side: Side) -> Vec<[String; 
             _ => levels.push((ticks, lots)),
         }
     }
-    let level = |(ticks, lots)| [decimal(i.price(ticks)), decimal(i.total_qty(lots))];
+    let level = |(ticks, lots)| [decimal(i.price(ticks)), i.amount(lots).to_string()];
     levels.into_iter().map(level).collect()
 }
 

@@ -159,3 +159,42 @@ pub fn hashes(data: &Path) -> [Value; 2] {
     assert!(output.status.success() && last["stateHash"].is_string(), "{text}");
     ["stateHash", "eventHash"].map(|name| last[name].clone())
 }
+
+/// 70/A buys 150 billion of an asset with a long name from 70/B, which has 10^20, and pays 0.1 % of
+/// them as its fee. Then its position is settled.
+pub fn trade_large_amounts(venue: &Venue) {
+    let operate = |words: &str| {
+        let mut command = Command::new(testkit::program());
+        let output = command
+            .args(["operate", "--data"])
+            .arg(venue.data())
+            .args(words.split(' '))
+            .output()
+            .unwrap();
+        assert!(output.status.success(), "{words}: {output:?}");
+    };
+    operate("set limits instruments_max=100 assets_max=100 sessions_max=100 accounts_max=100");
+    operate("set fees tiers=[{maker_ppm=1000,taker_ppm=1000}]");
+    operate(
+        "create instrument DOGE base=1000000BABYDOGE quote=USD tick=0.00000001 lot=1 quantity_max=90000000000 fee_asset=received",
+    );
+    operate("create firm 70");
+    let mut clients = [("A", "2000000 USD"), ("B", "100000000000000000000 1000000BABYDOGE")].map(
+        |(name, funds)| {
+            operate(&format!("create account 70/{name}"));
+            operate(&format!("ledger deposit {funds} to=70/{name} reference=large-{name}"));
+            operate(&format!(
+                "create session {name} firm=70 account={name} password=text:{}",
+                name.to_lowercase()
+            ));
+            venue.log_on(name)
+        },
+    );
+    for (n, side) in (0..3).flat_map(|n| [(n, 1), (n, 2)]) {
+        let client = &mut clients[side - 1];
+        client
+            .send("D", &format!("11={n}|55=DOGE|54={side}|60=NOW|38=50000000000|40=2|44=0.00001|"));
+        client.expect_skipping(&format!("35=8 150=0 11={n}"));
+    }
+    operate("position settle DOGE 70/A");
+}

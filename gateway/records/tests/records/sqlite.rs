@@ -2,7 +2,7 @@
 
 use crate::large_batches::check_uncross;
 use crate::load::{crossed_auction, set_phase};
-use crate::recorder::{Members, Recorder, balances, from_fixture, venue};
+use crate::recorder::{Members, Recorder, balances, from_fixture, trade_large_amounts, venue};
 use rusqlite::Connection;
 use std::process::Command;
 use testkit::wait_until;
@@ -102,6 +102,44 @@ fn a_database_of_e73eab6_is_continued() {
     wait_for(&recorder, "SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 8);
     wait_for(&recorder, "SELECT COUNT(*) FROM orders", 8);
     wait_for(&recorder, "SELECT COUNT(*) FROM set_aside", 0);
+}
+
+#[test]
+fn large_amounts_are_exact_in_a_migrated_database() {
+    let (venue, mut recorder) =
+        from_fixture("records-e73eab6", "sqlite", "sqlite = \"HERE/records.db\"");
+    let connection = Connection::open(recorder.directory.join("records.db")).unwrap();
+    connection.execute_batch("CREATE VIEW own AS SELECT * FROM volume_by_member").unwrap();
+    recorder.start();
+    trade_large_amounts(&venue);
+    wait_for(
+        &recorder,
+        "SELECT COUNT(*) FROM positions WHERE quantity_e8 = '-15000000000000000000'",
+        1,
+    );
+    wait_for(
+        &recorder,
+        "SELECT COUNT(*) FROM operator_actions WHERE command = 'PositionAdjust'",
+        1,
+    );
+    let sql = "SELECT a.name || ' ' || asset || ' ' || amount_e8 FROM balances \
+               JOIN accounts a USING (account) WHERE a.firm = 70 AND asset <> 'USD' ORDER BY 1";
+    let mut statement = connection.prepare(sql).unwrap();
+    let rows: Vec<String> = statement.query_map([], |row| row.get(0)).unwrap().flatten().collect();
+    let expected = [
+        "A 1000000BABYDOGE 14985000000000000000",
+        "B 1000000BABYDOGE 9999999985000000000000000000",
+    ];
+    assert_eq!(rows, expected);
+    let of_a = "JOIN accounts a USING (account) WHERE a.firm = 70 AND a.name = 'A'";
+    wait_for(&recorder, &format!("SELECT quantity_e8 FROM positions {of_a}"), 0);
+    wait_for(
+        &recorder,
+        &format!("SELECT COUNT(*) FROM fills {of_a} AND fee_asset = '1000000BABYDOGE'"),
+        3,
+    );
+    wait_for(&recorder, "SELECT CAST(volume AS INTEGER) FROM own WHERE firm = 70", 300_000_000_000);
+    wait_for(&recorder, "SELECT CAST(fees AS INTEGER) FROM own WHERE firm = 70", 3000);
 }
 
 #[test]

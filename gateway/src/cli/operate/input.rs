@@ -64,7 +64,7 @@ fn tables(file: &Path) -> anyhow::Result<Fields> {
     Ok(tables)
 }
 
-fn read_secrets(fields: &mut Fields) -> anyhow::Result<()> {
+pub(super) fn read_secrets(fields: &mut Fields) -> anyhow::Result<()> {
     for name in ["password", "password_hash", "hmac_key", "secret", "token"] {
         let Some(Value::String(place)) = fields.get_mut(name) else { continue };
         if place == REDACTED || name == "password_hash" && !is_place(place) {

@@ -1,5 +1,6 @@
 //! `portcullis operate`: sends an admin request to any host of a venue and prints the response.
 
+mod import;
 mod input;
 mod print;
 
@@ -56,6 +57,10 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
         }
         return Ok(ExitCode::SUCCESS);
     }
+    if let ["import", words @ ..] = &words[..] {
+        end_with_reader();
+        return Ok(import::run(args, words));
+    }
     let operation = match input::operation(&words) {
         Ok(operation) => operation,
         Err(error) => {
@@ -65,12 +70,9 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
             ));
         }
     };
-    let user = ["SUDO_USER", "USER", "LOGNAME"].iter().find_map(|name| std::env::var(name).ok());
-    let caller =
-        Caller::Local(format!("user:{}", user.unwrap_or_else(|| sys::host::user_id().to_string())));
     let request = Request {
         dry_run: args.dry_run,
-        ..Request::new(args.request_id.clone(), caller, operation)
+        ..Request::new(args.request_id.clone(), caller(), operation)
     };
     let response = admin::client::local(&args.data, &request);
     end_with_reader();
@@ -83,6 +85,11 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
         print::response(&request.operation, &response)?
     }
     Ok(ExitCode::SUCCESS)
+}
+
+fn caller() -> Caller {
+    let user = ["SUDO_USER", "USER", "LOGNAME"].iter().find_map(|name| std::env::var(name).ok());
+    Caller::Local(format!("user:{}", user.unwrap_or_else(|| sys::host::user_id().to_string())))
 }
 
 fn fail(args: &OperateArgs, response: &Value) -> ExitCode {

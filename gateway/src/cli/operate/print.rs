@@ -203,8 +203,8 @@ fn print_table(columns: &[Value], answer: &Value) {
     };
     print(&mut names.iter().copied());
     rows.iter().for_each(|row| print(&mut row.iter().map(String::as_str)));
-    if answer["more"] == true {
-        println!("… and more: name a session or an account");
+    if let Some(next) = answer["next"].as_str() {
+        println!("… and more: add after={next}");
     }
 }
 

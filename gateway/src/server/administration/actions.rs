@@ -7,11 +7,12 @@ use admin::request::{
     Action, Funds, LedgerEntry, LedgerKind, MassAction, Scope, SetSequence, Side,
 };
 use anyhow::{Context, bail, ensure};
-use codecs::fix::decimal;
 use engine::log::admin_request::Change;
+use engine::state::risk::assets::{NAME_BYTES_MAX, asset_code};
+use sbe_schemas::Amount;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{self, Decimal8, MassActionScope, MassActionType, SessionAction};
+use sbe_schemas::types::{self, MassActionScope, MassActionType, SessionAction};
 use zerocopy::little_endian::U32;
 
 /// The kinds of ledger entries in the API and in the log.
@@ -38,12 +39,11 @@ pub(crate) fn encode(command: &Command, names: &Names) -> anyhow::Result<Change>
             step.push(&j::PhaseSet { instrument, phase: set.phase.known().into(), ..Message::ZERO })
         }
         Command::Reference(set) => {
-            let price = decimal::parse(set.price.as_bytes())
-                .ok()
-                .with_context(|| format!("{} is not a price", set.price))?;
+            let price = decimal(&set.price)?.narrow();
+            let price = price.with_context(|| format!("{} is not a price", set.price))?;
             step.push(&j::ReferencePriceSet {
                 instrument: names.instrument(&set.instrument)?,
-                price: Decimal8::new(price),
+                price,
                 ..Message::ZERO
             })
         }
@@ -67,7 +67,11 @@ pub(crate) fn encode(command: &Command, names: &Names) -> anyhow::Result<Change>
                 ..session_control(session, SessionAction::SetSequence, names)?
             })
         }
-        Command::Create(..) | Command::Set(..) | Command::Apply(_) => {
+        Command::Create(..)
+        | Command::Set(..)
+        | Command::Apply(_)
+        | Command::Import(_)
+        | Command::Position(_) => {
             unreachable!("they are planned")
         }
     };
@@ -92,11 +96,13 @@ pub(super) fn ledger_post(entry: &LedgerEntry) -> anyhow::Result<j::LedgerPost> 
         (optional(&entry.from)?, optional(&entry.to)?);
     let (_, kind) =
         LEDGER_KINDS.into_iter().find(|(kind, _)| *kind == entry.kind).expect("all are listed");
+    let (amount, wide_amount) = amount(&entry.amount)?.split();
     Ok(j::LedgerPost {
         reference: padded(&entry.reference, "a reference")?,
         hold: entry.hold.as_deref().map_or(Ok([0; 128]), |hold| padded(hold, "a reference"))?,
-        asset: padded(&entry.asset, "an asset")?,
-        amount: Decimal8::new(amount(&entry.amount)?),
+        asset: asset(&entry.asset)?,
+        amount,
+        wide_amount,
         from_account,
         to_account,
         from_firm,
@@ -106,14 +112,16 @@ pub(super) fn ledger_post(entry: &LedgerEntry) -> anyhow::Result<j::LedgerPost> 
     })
 }
 
-fn transfer(funds: &Funds, sign: i64) -> anyhow::Result<j::Transfer> {
-    let amount = Decimal8::new(sign * amount(&funds.amount)?);
+fn transfer(funds: &Funds, sign: i128) -> anyhow::Result<j::Transfer> {
+    let (amount, wide_amount) =
+        Amount::from_mantissa(sign * amount(&funds.amount)?.mantissa()).split();
     let (firm, account) = account(&funds.account)?;
     Ok(j::Transfer {
         account,
         firm,
-        asset: padded(&funds.asset, "an asset")?,
+        asset: asset(&funds.asset)?,
         amount,
+        wide_amount,
         ..Message::ZERO
     })
 }
@@ -164,7 +172,7 @@ fn session_control(
 }
 
 impl Names {
-    fn instrument(&self, symbol: &str) -> anyhow::Result<U32> {
+    pub(super) fn instrument(&self, symbol: &str) -> anyhow::Result<U32> {
         self.instruments
             .get(symbol)
             .map(|number| U32::new(*number))
@@ -191,12 +199,22 @@ fn number(word: &str) -> anyhow::Result<U32> {
     word.parse().ok().map(U32::new).with_context(|| format!("{word} is not a number"))
 }
 
-fn amount(word: &str) -> anyhow::Result<i64> {
-    let units = decimal::parse(word.as_bytes()).ok().filter(|units| *units > 0);
-    units.with_context(|| format!("{word} is not a positive amount such as 1000.5, with at most 8 places and below 92 billion"))
+fn decimal(word: &str) -> anyhow::Result<Amount> {
+    word.parse().map_err(|error| anyhow::anyhow!("{word} {error}"))
 }
 
-fn account(word: &str) -> anyhow::Result<(U32, [u8; 16])> {
+fn amount(word: &str) -> anyhow::Result<Amount> {
+    let amount = decimal(word)?;
+    ensure!(amount > Amount::ZERO, "{word} is not a positive amount such as 1000.5");
+    Ok(amount)
+}
+
+fn asset(name: &str) -> anyhow::Result<[u8; 8]> {
+    padded::<NAME_BYTES_MAX>(name, "an asset")?;
+    Ok(asset_code(name.as_bytes()).expect("the name was checked"))
+}
+
+pub(super) fn account(word: &str) -> anyhow::Result<(U32, [u8; 16])> {
     let (firm, name) = word.split_once('/').context("an account is FIRM/NAME, as in 1/MAIN")?;
     ensure!(number(firm)? != 0, "there is no firm 0");
     Ok((number(firm)?, fill_text(name.as_bytes()).context("an account has at most 16 characters")?))

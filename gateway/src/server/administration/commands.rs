@@ -6,9 +6,10 @@ use super::draft::Draft;
 use super::plan::Plan;
 use super::queries::{CHANGES_MAX, audit_entry};
 use super::store::{Store, document};
-use super::{Handled, Service, lock};
+use super::{Handled, Service, lock, positions};
 use admin::audit::Note;
 use admin::entity::{fields_of, redacted};
+use admin::request::SetPosition;
 use admin::secrets::{fingerprint, random_id, sha256};
 use admin::tables::Role;
 use admin::{Command, Fields, Key, Problem, Request, Response};
@@ -86,8 +87,10 @@ impl Service {
         }
         let problems = Protector::protect(&mut command, self.secrets_key.as_ref(), &request.id);
         let header = Header::new(&request.id, author, describe(&command), &command)?;
-        if !matches!(command, Command::Create(..) | Command::Set(..) | Command::Apply(_)) {
-            return self.act(request, header, command);
+        match command {
+            Command::Create(..) | Command::Set(..) | Command::Apply(_) | Command::Import(_) => {}
+            Command::Position(set) => return self.set_positions(header, request.dry_run, set),
+            action => return self.act(request, header, action),
         }
         self.change(header, request.dry_run, move |service, store, _| {
             let mut draft = Draft::default();
@@ -97,6 +100,7 @@ impl Service {
                 Command::Set(key, fields) => draft.set(store, key, fields),
                 Command::Apply(tables) => draft
                     .apply(store, tables, |key, new, old| service.is_same_secret(key, new, old)),
+                Command::Import(tables) => draft.import(store, tables),
                 _ => unreachable!("it is an action"),
             }
 
@@ -147,6 +151,30 @@ impl Service {
         if response.result == "Invalid" { self.with_details(response) } else { Ok(response) }
     }
 
+    fn set_positions(
+        self: &Arc<Self>,
+        header: Header,
+        dry_run: bool,
+        set: SetPosition,
+    ) -> Handled<Response> {
+        if !self.has_requests() {
+            return Err(Response::unavailable(UPGRADE_FIRST).into());
+        }
+        let planned = self.on_engine(move |service, engine| {
+            positions::plan(&set, &service.store().names, engine)
+        })?;
+        match planned {
+            Ok(_) if dry_run => Ok(Response::of(AdminResult::Done)),
+            Ok(step) => self.log(header, vec![step]),
+            Err(error) if dry_run => Ok(Response::rejected(AdminResult::Invalid, error)),
+            Err(error) => {
+                let step =
+                    rejection(AdminResult::Invalid, vec![Problem::new("position", error, "")]);
+                self.with_details(self.log(header, vec![step])?)
+            }
+        }
+    }
+
     /// During a rolling upgrade, the commands of earlier versions work as they did there.
     fn act_without_id(
         &self,
@@ -156,7 +184,10 @@ impl Service {
     ) -> Handled<Response> {
         let is_unsafe_retry =
             request.is_id_given && matches!(command, Command::Deposit(_) | Command::Withdraw(_));
+        let is_wide =
+            |slot| j::Transfer::read(slot).is_ok_and(|it| it.exact_amount().narrow().is_none());
         if is_unsafe_retry
+            || step.commands().any(is_wide)
             || matches!(command, Command::Ledger(_) | Command::Disconnect(_) | Command::Sequence(_))
         {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
@@ -330,6 +361,7 @@ fn describe(command: &Command) -> (String, Fields) {
         Command::Create(kind, fields) => ("create".into(), entity(&Key::of(*kind, fields), fields)),
         Command::Set(key, fields) => ("set".into(), entity(key, fields)),
         Command::Apply(_) => ("apply".into(), Fields::new()),
+        Command::Import(_) => ("import".into(), Fields::new()),
         action => {
             let (name, arguments) =
                 fields_of(action).into_iter().next().expect("serde tags a variant");

@@ -29,7 +29,7 @@ impl<'a> Protector<'a> {
         match command {
             Command::Create(kind, fields) => protector.entity(&Key::of(*kind, fields), fields),
             Command::Set(key, fields) => protector.entity(key, fields),
-            Command::Apply(tables) => {
+            Command::Apply(tables) | Command::Import(tables) => {
                 for kind in [Kind::Session, Kind::ApiKey, Kind::AdminKey] {
                     entities_mut(tables, kind)
                         .for_each(|fields| protector.entity(&Key::of(kind, fields), fields));

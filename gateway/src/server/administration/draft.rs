@@ -44,6 +44,8 @@ pub(super) struct Draft {
     pub(super) rejection: Option<AdminResult>,
     /// It comes from a host's file.
     pub(super) is_of_file: bool,
+    /// It raises the limits that it would exceed.
+    pub(super) makes_room: bool,
     /// The new baseline of these entities.
     pub(super) baseline: Vec<(Key, Document)>,
     /// Set if it applies a whole host file.
@@ -72,7 +74,8 @@ impl Draft {
         }
     }
 
-    /// Replaces whole entities. They keep status, credential and `funded` unless the tables set them.
+    /// Replaces whole entities. They keep status, credential, `funded` and `shared` unless the
+    /// tables set them.
     pub(super) fn apply(
         &mut self,
         store: &Store,
@@ -88,10 +91,11 @@ impl Draft {
             }
             let mut kept = store.get(&key).unwrap_or_else(|| defaults(kind));
             kept.retain(|name, _| {
-                ["status", "funded"].iter().chain(&CREDENTIALS).any(|kept| kept == name)
+                ["status", "funded", "shared"].iter().chain(&CREDENTIALS).any(|kept| kept == name)
             });
             // A copy of a host's file must not bring back a credential that was replaced since.
-            let of_file = store.baseline.get(&key).map(super::store::fields).unwrap_or_default();
+            let of_file =
+                store.baseline.get(&key).map(|it| super::store::fields(it)).unwrap_or_default();
             for name in CREDENTIALS {
                 let is_of_file = fields
                     .get(name)
@@ -107,6 +111,39 @@ impl Draft {
                 }
             }
             self.patch(store, key, kept, &fields);
+        }
+    }
+
+    /// Creates entities, or changes the given fields.
+    pub(super) fn import(&mut self, store: &Store, tables: &Fields) {
+        self.makes_room = true;
+        let assets =
+            store.range(Kind::Asset, "").map(|(name, _)| (name.to_ascii_uppercase(), name));
+        let (assets, mut seen): (BTreeMap<_, _>, _) = (assets.collect(), BTreeSet::new());
+        // The asset is in the name of a column, whose case has no meaning.
+        let spelled = |(name, amount): (String, Value)| match assets.get(&name.to_ascii_uppercase())
+        {
+            Some(known) if !store.has(&Key::new(Kind::Asset, &name)) => ((*known).into(), amount),
+            _ => (name, amount),
+        };
+        for (kind, mut fields) in self.entities_in(tables) {
+            let key = Key::of(kind, &fields);
+            let mut is_unique = seen.insert(key.clone());
+            if let Some(Value::Object(deposits)) = fields.get_mut("deposit") {
+                let count = deposits.len();
+                *deposits = std::mem::take(deposits).into_iter().map(spelled).collect();
+                is_unique &= deposits.len() == count;
+            }
+            if is_unique {
+                let base = store.get(&key).unwrap_or_else(|| defaults(kind));
+                self.patch(store, key, base, &fields);
+            } else {
+                self.problems.push(Problem::new(
+                    key,
+                    "it or a deposit is defined twice",
+                    "remove one",
+                ));
+            }
         }
     }
 
@@ -184,7 +221,8 @@ impl Draft {
 
 /// Where a new entity of a command differs from one of a host's file.
 fn defaults(kind: Kind) -> Fields {
-    Fields::from_iter((kind == Kind::Account).then(|| ("funded".into(), true.into())))
+    let of_account = [("funded".into(), true.into()), ("shared".into(), false.into())];
+    of_account.into_iter().filter(|_| kind == Kind::Account).collect()
 }
 
 /// A null removes a field, and a new credential replaces that of any other type.

@@ -139,7 +139,8 @@ impl HostFile {
 }
 
 fn merge_entity(draft: &mut Draft, store: &Store, key: &Key, wanted: &Fields) {
-    let patch = difference(&store.baseline.get(key).map(fields).unwrap_or_default(), wanted);
+    let patch =
+        difference(&store.baseline.get(key).map(|it| fields(it)).unwrap_or_default(), wanted);
     if !patch.is_empty() {
         draft.patch(store, key.clone(), store.get(key).unwrap_or_default(), &patch);
         draft.baseline.push((key.clone(), document(wanted)));

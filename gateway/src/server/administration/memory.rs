@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 /// The engine and its shadow.
 const ENGINES: u64 = 2;
 
+/// A trade that is kept for busts.
+const TRADE_BYTES: u64 = 400;
+
 /// Memory of one engine, or what a host has left.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
 pub(super) struct Bytes {
@@ -19,23 +22,21 @@ pub(super) struct Bytes {
 
 impl Bytes {
     pub(super) fn of_tables(limits: &Limits) -> Self {
-        let Limits {
-            sessions_max,
-            instruments_max,
-            orders_max,
-            pages_max,
-            accounts_max,
-            assets_max,
-            ..
-        } = *limits;
-        let [sessions, instruments, orders, pages, accounts, assets] =
-            [sessions_max, instruments_max, orders_max, pages_max, accounts_max, assets_max]
-                .map(|size| size as u128);
+        let [sessions, instruments, orders, pages, accounts, assets] = [
+            limits.sessions_max,
+            limits.instruments_max,
+            limits.orders_max,
+            limits.pages_max,
+            limits.accounts_max,
+            limits.assets_max,
+        ]
+        .map(|size| size as u128);
         let memory = orders * 700
             + pages * 1100
             + instruments * 4096
-            + accounts * (2048 + instruments * 129 + assets * 48)
-            + sessions * (4096 + instruments * 17);
+            + accounts * 700
+            + assets * 128
+            + sessions * 4096;
         let address_space = memory + sessions * u128::from(limits.finished_kept) * 172;
         let [memory, address_space] =
             [memory, address_space].map(|bytes| bytes.min(1 << 60) as u64);
@@ -55,8 +56,8 @@ impl Bytes {
 pub(super) struct Growth {
     /// The tables before and after.
     tables: [Bytes; 2],
-    /// Address space of price ladders.
-    ladders: u64,
+    /// Added room for trades.
+    trades: u64,
 }
 
 impl Growth {
@@ -65,30 +66,28 @@ impl Growth {
         self.tables = [before, &after.covering(before)].map(Bytes::of_tables);
     }
 
-    /// An instrument's number of prices changes.
-    pub(super) fn add_prices(&mut self, before: u32, after: u32) {
-        if after != before {
-            self.ladders += u64::from(after) * 43 / 64;
-        }
+    /// The number of kept trades changes.
+    pub(super) fn set_trades_kept(&mut self, before: u32, after: u32) {
+        self.trades = if after > before { u64::from(after) * TRADE_BYTES } else { 0 };
     }
 
     pub(super) fn is_none(&self) -> bool {
-        self.ladders == 0 && self.tables[0].memory == self.tables[1].memory
+        self.trades == 0 && self.tables[0].memory == self.tables[1].memory
     }
 
     /// What a host lacks that has allocated `at_startup` for each engine, and has `available` left.
     pub(super) fn shortage(&self, at_startup: Bytes, available: Bytes) -> Option<String> {
-        let check = |name: &str, part: fn(Bytes) -> u64, ladders: u64| {
+        let check = |name: &str, part: fn(Bytes) -> u64| {
             let (before, after) =
                 (part(self.tables[0]).max(part(at_startup)), part(self.tables[1]));
             // The old tables exist until they have been copied.
             let tables = if after > before { ENGINES * after - before } else { 0 };
-            let (needed, left) = (tables + ENGINES * ladders, part(available));
+            let (needed, left) = (tables + ENGINES * self.trades, part(available));
             (needed > left).then(|| {
                 format!("needs {} MiB more {name}, and has {} MiB", needed >> 20, left >> 20)
             })
         };
-        check("memory", |bytes| bytes.memory, 0)
-            .or_else(|| check("address space", |bytes| bytes.address_space, self.ladders))
+        check("memory", |bytes| bytes.memory)
+            .or_else(|| check("address space", |bytes| bytes.address_space))
     }
 }

@@ -22,6 +22,7 @@ mod link;
 mod memory;
 mod peers;
 mod plan;
+mod positions;
 mod publish;
 mod queries;
 mod reconcile;
@@ -112,7 +113,7 @@ pub(crate) struct Service {
     listed: OnceLock<Vec<String>>,
     /// Set once this host leads.
     pub(crate) leader: OnceLock<(Arc<Health>, StageReader)>,
-    /// False while a host of the cluster has a version without admin requests.
+    /// False while a host of the cluster has an earlier version.
     has_requests: AtomicBool,
     /// Reads must see at least this sequence.
     confirmed: AtomicU64,
@@ -219,6 +220,11 @@ impl Service {
         });
         Ok(result.map_err(Response::unavailable)?)
     }
+}
+
+/// Whether every host can apply all that this version plans.
+fn can_plan_under(rules: engine::Rules) -> bool {
+    rules.has_customers()
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

@@ -20,7 +20,7 @@ use std::sync::atomic::Ordering;
 impl Service {
     /// Catches up with an engine. One that is behind changes nothing.
     pub(super) fn follow(&self, engine: &Engine) {
-        self.has_requests.fetch_or(engine.active_rules().has_admin_requests(), Ordering::AcqRel);
+        self.has_requests.fetch_or(super::can_plan_under(engine.active_rules()), Ordering::AcqRel);
         if self.store().is_current(engine) {
             return;
         }

@@ -5,7 +5,7 @@ use super::draft::not_found;
 use super::store::{Store, fields, name_of};
 use super::{Handled, Service};
 use crate::server::operator::show;
-use admin::audit::{AuditEntry, decimal, timestamp};
+use admin::audit::{AuditEntry, Note, decimal, timestamp};
 use admin::entity::{CREDENTIALS, redacted, status_of};
 use admin::request::{LedgerEntry, LedgerKind, PAGE_MAX, Paging};
 use admin::response::{Booking, Page};
@@ -19,6 +19,9 @@ use std::sync::Arc;
 
 /// Changes in one response, which must fit a message of the log stream.
 pub(super) const CHANGES_MAX: usize = 20_000;
+
+/// An export is one response, which the leader builds in memory.
+const EXPORT_MAX: usize = 250_000;
 
 const PAGE_DEFAULT: usize = 100;
 
@@ -46,7 +49,12 @@ impl Service {
                 Response::data(list(&self.store(), kind, paging.after.as_deref(), limit(&paging)?))
             }
             Query::Export => {
-                self.read(|_| ())?;
+                if self.read(|engine| engine.admin().catalog.entries().len())? > EXPORT_MAX {
+                    let error = format!(
+                        "the venue has more than {EXPORT_MAX} entities; page through `list`"
+                    );
+                    return Ok(Response::rejected(AdminResult::Invalid, error));
+                }
                 Response::data(export(&self.store()))
             }
             Query::Audit(paging) => {
@@ -72,13 +80,19 @@ impl Service {
 
     /// These rows of a table of the trading state.
     pub(super) fn show(self: &Arc<Self>, words: String, rows: Range<usize>) -> Handled<Value> {
-        let (table, seq) =
-            self.read(move |engine| (show::table(&words, engine, rows.end), engine.seq()))?;
-        Ok(show::response(
-            table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?,
-            rows,
-            seq,
-        ))
+        let table = self.read(move |engine| show::table(&words, engine, rows))?;
+        Ok(json!(table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?))
+    }
+
+    /// `show` with a line of words, which may end in `after=` and `limit=`.
+    pub(super) fn show_words(self: &Arc<Self>, line: &str) -> Handled<Value> {
+        let is_option = |word: &&str| word.starts_with("after=") || word.starts_with("limit=");
+        let (options, words): (Vec<_>, Vec<_>) = line.split_whitespace().partition(is_option);
+        let paging = admin::words::paging(&options);
+        let paging = paging.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
+        let (first, count) =
+            (position(&paging)? as usize, limit_of(&paging, show::ROWS_MAX, show::ROWS_MAX)?);
+        self.show(words.join(" "), first..first + count)
     }
 
     fn read<T: Send + 'static>(
@@ -93,10 +107,13 @@ impl Service {
 }
 
 fn limit(paging: &Paging) -> Handled<usize> {
-    let limit =
-        Some(paging.limit.unwrap_or(PAGE_DEFAULT)).filter(|limit| (1..=PAGE_MAX).contains(limit));
+    limit_of(paging, PAGE_DEFAULT, PAGE_MAX)
+}
+
+fn limit_of(paging: &Paging, default: usize, max: usize) -> Handled<usize> {
+    let limit = Some(paging.limit.unwrap_or(default)).filter(|limit| (1..=max).contains(limit));
     limit.ok_or_else(|| {
-        Response::rejected(AdminResult::Invalid, format!("limit must be 1 to {PAGE_MAX}")).into()
+        Response::rejected(AdminResult::Invalid, format!("limit must be 1 to {max}")).into()
     })
 }
 
@@ -119,11 +136,9 @@ fn shown(kind: Kind, mut fields: Fields) -> Fields {
 }
 
 fn list(store: &Store, kind: Kind, after: Option<&str>, limit: usize) -> Page<Fields> {
-    let mut rest = store
-        .range(kind, after.unwrap_or(""))
-        .skip_while(|(key, _)| Some(key.id.as_str()) == after);
+    let mut rest = store.range(kind, after.unwrap_or("")).skip_while(|(id, _)| Some(*id) == after);
     let page: Vec<_> = rest.by_ref().take(limit).collect();
-    let next = rest.next().and(page.last()).map(|(key, _)| key.id.clone());
+    let next = rest.next().and(page.last()).map(|(id, _)| (*id).to_owned());
     Page { items: page.iter().map(|(_, document)| shown(kind, fields(document))).collect(), next }
 }
 
@@ -149,7 +164,7 @@ fn export(store: &Store) -> Fields {
 fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     let (mut items, mut notes) = (Vec::<Request>::new(), 0);
     for request in engine.admin().requests.after(after) {
-        notes += request.notes.len();
+        notes += request.notes.iter().map(|note| Note::changes_max(note)).sum::<usize>();
         if items.len() == limit
             || notes > CHANGES_MAX && !items.is_empty()
             || request.result == AdminResult::InProgress
@@ -181,7 +196,7 @@ fn booking(engine: &Engine, reference: String) -> Option<Booking> {
     let entry = LedgerEntry {
         reference,
         kind,
-        asset: name_of(&engine.risk().money().asset_name(posting.asset)),
+        asset: name_of(&engine.risk().money().full_name(posting.asset)),
         amount: decimal(posting.amount),
         from: posting.from.map(account),
         to: posting.to.map(account),

@@ -48,7 +48,7 @@ impl Service {
     ) -> anyhow::Result<()> {
         let engine = partition.engine();
         self.follow(engine);
-        self.has_requests.fetch_or(rules.has_admin_requests(), Ordering::AcqRel);
+        self.has_requests.fetch_or(super::can_plan_under(rules), Ordering::AcqRel);
         let store = self.store();
         let runs = if is_alone { self.merge_alone(&store, engine, rules)? } else { Vec::new() };
         // No client gets in before these runs have been applied, so their result is published now.
@@ -71,7 +71,7 @@ impl Service {
         engine: &Engine,
         rules: Rules,
     ) -> anyhow::Result<Vec<Vec<u8>>> {
-        if !rules.has_admin_requests() {
+        if !super::can_plan_under(rules) {
             ensure!(!engine.sessions().is_empty(), "a new cluster needs this version on all hosts");
             return Ok(Vec::new());
         }
@@ -318,7 +318,7 @@ impl Service {
             Err(response) => drift.problems.extend(response.error),
         }
         let store = self.store();
-        let overridden = |(key, baseline): (&Key, _)| {
+        let overridden = |(key, baseline): (&Key, &super::store::Document)| {
             Some(Change::between(key, Some(&fields(baseline)), &store.get(key)?))
         };
         drift.overridden = store

@@ -4,7 +4,7 @@ use super::commands::UPGRADE_FIRST;
 use super::peers::Message;
 use super::store::{fields, typed};
 use super::{Handled, Service};
-use crate::server::operator::{cluster, host, show};
+use crate::server::operator::{cluster, host};
 use admin::client::{self, Failure};
 use admin::entity::status_of;
 use admin::secrets::token_hash;
@@ -165,7 +165,7 @@ impl Service {
             (Operation::Words(line), None) => {
                 match line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), "")) {
                     ("show", words) => {
-                        let mut table = self.show(words.into(), 0..show::ROWS_MAX)?;
+                        let mut table = self.show_words(words)?;
                         table["ok"] = true.into();
                         return Ok(table);
                     }

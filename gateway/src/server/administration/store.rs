@@ -11,6 +11,7 @@ use engine::state::admin::catalog::Entry;
 use sbe_schemas::header::text;
 use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ops::Bound::{Included, Unbounded};
 use std::sync::Arc;
 
 /// Prefix of the catalog keys that hold the entities of the last applied host file.
@@ -26,7 +27,7 @@ pub(super) fn document(value: &impl serde::Serialize) -> Document {
     serde_json::to_vec(value).expect("keys are strings").into()
 }
 
-pub(super) fn fields(document: &Document) -> Fields {
+pub(super) fn fields(document: &[u8]) -> Fields {
     serde_json::from_slice(document).expect("a leader wrote it")
 }
 
@@ -70,8 +71,8 @@ impl Names {
 #[derive(Clone, Default)]
 pub(super) struct Store {
     version: u64,
-    /// Each entity with the version of its creation.
-    entities: BTreeMap<Key, (u64, Document)>,
+    /// They share their memory with those of an engine.
+    entries: BTreeSet<Entry>,
     pub(super) baseline: BTreeMap<Key, Document>,
     /// `None`: no file has been applied yet, as in a log of an earlier version.
     pub(super) file_digest: Option<String>,
@@ -92,22 +93,28 @@ impl Store {
             && self.names.sessions.len() >= engine.sessions().len()
     }
 
-    /// Takes what is new in `engine`, and returns the entities that changed.
+    /// Takes what is new in `engine`, and returns the entities that changed, except for customers.
     pub(super) fn update(&mut self, engine: &Engine) -> Vec<Key> {
         self.names.update(engine);
+        let (catalog, is_first) = (&engine.admin().catalog, self.version == 0);
+        if is_first {
+            self.entries = catalog.entries().clone();
+        }
         let mut changed = Vec::new();
-        for Entry { key, value, created, version } in
-            engine.admin().catalog.changes_since(self.version)
-        {
-            self.version = *version;
-            if let Some(key) = Key::from_catalog(key) {
-                self.insert(key.clone(), *created, Arc::clone(value));
+        for entry in catalog.changes_since(self.version) {
+            self.version = entry.version();
+            let old = if is_first { None } else { self.entries.replace(entry.clone()) };
+            let (key, value) = (entry.key(), entry.value());
+            if is_of_customer(key) {
+                continue;
+            } else if let Some(key) = Key::from_catalog(key) {
+                self.index(key.clone(), old, &fields(value));
                 changed.push(key);
             } else if let Some(key) =
                 key.strip_prefix(BASELINE.as_bytes()).and_then(Key::from_catalog)
             {
-                self.baseline.insert(key, Arc::clone(value));
-            } else if **key == *FILE_DIGEST.as_bytes() {
+                self.baseline.insert(key, value.into());
+            } else if key == FILE_DIGEST.as_bytes() {
                 self.file_digest = Some(name_of(value));
             }
         }
@@ -118,8 +125,11 @@ impl Store {
     pub(super) fn with<'a>(&self, entities: impl Iterator<Item = (&'a Key, &'a Fields)>) -> Self {
         let mut copy = self.clone();
         for (version, (key, fields)) in (self.version + 1..).zip(entities) {
-            let created = self.entities.get(key).map_or(version, |(created, _)| *created);
-            copy.insert(key.clone(), created, document(fields));
+            let created = self.entry(key).map_or(version, Entry::created);
+            let entry =
+                Entry::new(key.in_catalog().as_bytes(), &document(fields), created, version);
+            let old = copy.entries.replace(entry);
+            copy.index(key.clone(), old, fields);
             if key.kind == Kind::Instrument {
                 let next = copy.names.instruments.len() as u32 + 1;
                 copy.names.instruments.entry(key.id.clone()).or_insert(next);
@@ -128,20 +138,18 @@ impl Store {
         copy
     }
 
-    fn insert(&mut self, key: Key, created: u64, document: Document) {
-        let new = fields(&document);
-        let old = self.entities.insert(key.clone(), (created, document));
+    fn index(&mut self, key: Key, old: Option<Entry>, new: &Fields) {
         if key.kind == Kind::Instrument {
-            self.instruments.insert(key.id.clone(), typed(key.kind, &new));
+            self.instruments.insert(key.id.clone(), typed(key.kind, new));
         } else if key.kind == Kind::Session {
             let member = |fields: &Fields| (firm_of(fields), key.id.clone());
-            if let Some(old) = old.map(|(_, old)| member(&fields(&old))) {
+            if let Some(old) = old.map(|old| member(&fields(old.value()))) {
                 self.members.remove(&old);
                 self.drop_copies.remove(&old);
             }
-            self.members.insert(member(&new));
-            if is_drop_copy(&new) {
-                self.drop_copies.insert(member(&new));
+            self.members.insert(member(new));
+            if is_drop_copy(new) {
+                self.drop_copies.insert(member(new));
             }
         }
         if new.contains_key("instrument_groups") {
@@ -151,37 +159,52 @@ impl Store {
         }
     }
 
+    fn entry(&self, key: &Key) -> Option<&Entry> {
+        self.entries.get(key.in_catalog().as_bytes())
+    }
+
     pub(super) fn has(&self, key: &Key) -> bool {
-        self.entities.contains_key(key)
+        self.entry(key).is_some()
     }
 
     pub(super) fn get(&self, key: &Key) -> Option<Fields> {
-        self.entities.get(key).map(|(_, document)| fields(document))
+        self.entry(key).map(|entry| fields(entry.value()))
     }
 
+    /// All entities, except for customers.
     pub(super) fn keys(&self) -> Vec<Key> {
-        self.entities.keys().cloned().collect()
+        let kinds = Kind::ALL.iter().filter(|kind| !matches!(kind, Kind::Account | Kind::ApiKey));
+        kinds.flat_map(|kind| self.range(*kind, "").map(|(id, _)| Key::new(*kind, id))).collect()
     }
 
-    /// The entities of a kind from this id on, ordered by id.
+    fn entries_from(
+        &self,
+        kind: Kind,
+        from: &str,
+    ) -> impl Iterator<Item = (&str, &Entry)> + use<'_> {
+        let first = Key::new(kind, from).in_catalog();
+        self.entries.range::<[u8], _>((Included(first.as_bytes()), Unbounded)).map_while(
+            move |entry| {
+                let id = entry.key().strip_prefix(kind.name().as_bytes())?.strip_prefix(b"/")?;
+                Some((str::from_utf8(id).expect("a leader wrote it"), entry))
+            },
+        )
+    }
+
+    /// Id and document of the entities of a kind from this id on, ordered by id.
     pub(super) fn range(
         &self,
         kind: Kind,
         from: &str,
-    ) -> impl Iterator<Item = (&Key, &Document)> + use<'_> {
-        let entities = self
-            .entities
-            .range(Key::new(kind, from)..)
-            .take_while(move |(key, _)| key.kind == kind);
-        entities.map(|(key, (_, document))| (key, document))
+    ) -> impl Iterator<Item = (&str, &[u8])> + use<'_> {
+        self.entries_from(kind, from).map(|(id, entry)| (id, entry.value()))
     }
 
     /// The entities of a kind, oldest first.
-    pub(super) fn in_order(&self, kind: Kind) -> Vec<(&Key, Fields)> {
-        let mut all: Vec<_> =
-            self.range(kind, "").map(|(key, document)| (key, fields(document))).collect();
-        all.sort_by_cached_key(|(key, _)| self.entities[key].0);
-        all
+    pub(super) fn in_order(&self, kind: Kind) -> Vec<(Key, Fields)> {
+        let mut all: Vec<_> = self.entries_from(kind, "").collect();
+        all.sort_by_key(|(_, entry)| entry.created());
+        all.iter().map(|(id, entry)| (Key::new(kind, id), fields(entry.value()))).collect()
     }
 
     /// The instruments that are not closed, by number.
@@ -208,6 +231,11 @@ impl Store {
         }
         settings
     }
+}
+
+/// Accounts and API keys can be millions, and no index needs their fields.
+fn is_of_customer(catalog_key: &[u8]) -> bool {
+    catalog_key.starts_with(b"account/") || catalog_key.starts_with(b"api-key/")
 }
 
 /// Replaces one venue-wide setting. Hours keep their position, which is their row in the engine.

@@ -56,6 +56,9 @@ pub struct Host {
     /// Growth of the log after which a snapshot is due earlier; 0: no limit.
     #[serde(default = "snapshot_log_mib")]
     pub snapshot_log_mib: u64,
+    /// Newest messages of each session that can be resent; 0: all.
+    #[serde(default = "messages_kept")]
+    pub messages_kept: u64,
     /// Below this much free disk space, new orders are refused and cancels are accepted.
     #[serde(default = "disk_reserve_mib")]
     pub disk_reserve_mib: u64,
@@ -108,6 +111,10 @@ fn snapshot_commands() -> u64 {
 
 fn snapshot_events() -> u64 {
     SnapshotInterval::DEFAULT.events
+}
+
+fn messages_kept() -> u64 {
+    storage::derived::outbox::MESSAGES_KEPT_DEFAULT
 }
 
 fn snapshot_log_mib() -> u64 {

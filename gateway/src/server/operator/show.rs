@@ -6,7 +6,9 @@
 use anyhow::Context;
 use engine::book::Kind;
 use engine::state::indices::SessionIndex;
+use engine::state::risk::Blocked;
 use engine::state::risk::accounts::{Account, RiskLimits};
+use engine::state::risk::exposure::Position;
 use engine::state::sessions::session::OWN_FIRM;
 use engine::{Engine, orders::Order};
 use sbe_schemas::header::{fill_text, text};
@@ -70,72 +72,78 @@ impl Asker {
 }
 
 /// Columns and rows.
-pub(crate) type Table = (&'static [&'static str], Vec<Vec<Value>>);
+type Table = (&'static [&'static str], Vec<Vec<Value>>);
 
-/// The first `rows_max` rows of a table, and at least one more if there are more.
-pub(crate) fn table(words: &str, engine: &Engine, rows_max: usize) -> Result<Table, String> {
-    let words: Vec<&str> = words.split_whitespace().collect();
-    match words[..] {
-        ["instruments"] => Ok(instruments(engine, rows_max)),
-        ["sessions"] => Ok(sessions(engine, rows_max)),
-        ["fees"] => Ok(fees(engine)),
-        ["firms"] => Ok(firms(engine)),
-        ["accounts"] => Ok(accounts(engine, rows_max)),
-        ["balances"] => Ok(balances(engine, rows_max, None)),
-        ["positions"] => Ok(positions(engine, rows_max, None)),
-        ["orders"] => Ok(orders(engine, rows_max, |_, _| true)),
-        ["balances", whose] => {
-            account(engine, whose).map(|at| balances(engine, rows_max, Some(at)))
-        }
-        ["positions", whose] => {
-            account(engine, whose).map(|at| positions(engine, rows_max, Some(at)))
-        }
-        ["orders", whose] if whose.contains('/') => {
-            account(engine, whose).map(|at| orders(engine, rows_max, |_, account| account == at))
-        }
-        ["orders", name] => {
-            session(engine, name).map(|at| orders(engine, rows_max, |owner, _| owner == at))
-        }
-        _ => Err(format!("\"show {}\" is not a command: {FIX}", words.join(" "))),
+/// The rows of a page, and one more if there is one. Rows before it are not formatted.
+struct Page(Range<usize>);
+
+impl Page {
+    fn of<T>(
+        &self,
+        all: impl Iterator<Item = T>,
+        row: impl Fn(T) -> Vec<Value>,
+    ) -> Vec<Vec<Value>> {
+        all.skip(self.0.start).take(self.0.len() + 1).map(row).collect()
     }
 }
 
-/// These rows of a table, as an `admin::response::Table`.
-pub(crate) fn response((columns, rows): Table, wanted: Range<usize>, sequence: u64) -> Value {
-    let more = rows.len() > wanted.end;
+/// These rows of a table.
+pub(crate) fn table(
+    words: &str,
+    engine: &Engine,
+    wanted: Range<usize>,
+) -> Result<admin::response::Table, String> {
+    let (words, page): (Vec<&str>, _) = (words.split_whitespace().collect(), &Page(wanted.clone()));
+    let everyone = 0..engine.risk().accounts().count();
+    let only = |whose| account(engine, whose).map(|at| at..at + 1);
+    let of_session = |at| engine.orders_of(at).map(move |(order, id)| (at, order, &id[..]));
+    let (columns, mut rows) = match words[..] {
+        ["instruments"] => instruments(engine, page),
+        ["sessions"] => sessions(engine, page),
+        ["fees"] => fees(engine, page),
+        ["firms"] => firms(engine, page),
+        ["accounts"] => accounts(engine, page, everyone),
+        ["balances"] => balances(engine, page, everyone),
+        ["positions"] => positions(engine, page, everyone),
+        ["orders"] => {
+            let sessions = (0..engine.sessions().len() as u32).map(SessionIndex);
+            orders(engine, page, sessions.flat_map(of_session))
+        }
+        ["accounts", whose] => accounts(engine, page, only(whose)?),
+        ["balances", whose] => balances(engine, page, only(whose)?),
+        ["positions", whose] => positions(engine, page, only(whose)?),
+        ["orders", whose] if whose.contains('/') => {
+            let own = engine.orders_of_account(account(engine, whose)?);
+            orders(engine, page, own.map(|(at, order, id)| (at, order, &id[..])))
+        }
+        ["orders", name] => orders(engine, page, of_session(session(engine, name)?)),
+        _ => return Err(format!("\"show {}\" is not a command: {FIX}", words.join(" "))),
+    };
+    let more = rows.len() > wanted.len();
+    rows.truncate(wanted.len());
     let columns: Vec<String> = columns.iter().map(|column| (*column).to_owned()).collect();
-    let rows = rows
-        .into_iter()
-        .take(wanted.end)
-        .skip(wanted.start)
-        .map(|row| columns.iter().cloned().zip(row).collect())
-        .collect();
-    json!(admin::response::Table {
-        columns,
-        rows,
-        more,
-        next: more.then(|| wanted.end.to_string()),
-        sequence
-    })
+    let rows = rows.into_iter().map(|row| columns.iter().cloned().zip(row).collect()).collect();
+    let next = more.then(|| wanted.end.to_string());
+    Ok(admin::response::Table { columns, rows, more, next, sequence: engine.seq() })
 }
 
 /// Fees that can be paid out, and deposits minus withdrawals.
-fn fees(engine: &Engine) -> Table {
+fn fees(engine: &Engine, page: &Page) -> Table {
     let money = engine.risk().money();
     let row = |at| {
         vec![
-            name(&money.asset_name(at)),
+            name(&money.full_name(at)),
             json!(decimal(money.fees(at))),
             json!(decimal(money.deposited(at))),
         ]
     };
-    (&["asset", "fees", "netDeposits"], (0..money.assets_len()).map(row).collect())
+    (&["asset", "fees", "netDeposits"], page.of(0..money.assets_len(), row))
 }
 
-fn instruments(engine: &Engine, rows_max: usize) -> Table {
+fn instruments(engine: &Engine, page: &Page) -> Table {
     let row = |at: usize| {
         let i = &engine.instruments()[at];
-        let price = |ticks: u32| (ticks != 0).then(|| decimal(i.price(ticks).into()));
+        let price = |ticks: i64| (ticks != 0).then(|| decimal(i.price(ticks).into()));
         let best = |side| engine.books().best(at as u32, Kind::Shown, side).and_then(price);
         vec![
             name(&i.symbol),
@@ -148,10 +156,10 @@ fn instruments(engine: &Engine, rows_max: usize) -> Table {
         ]
     };
     let columns = &["symbol", "phase", "bid", "offer", "last", "reference", "shownOrders"];
-    (columns, (0..engine.instruments().len()).take(rows_max + 1).map(row).collect())
+    (columns, page.of(0..engine.instruments().len(), row))
 }
 
-fn sessions(engine: &Engine, rows_max: usize) -> Table {
+fn sessions(engine: &Engine, page: &Page) -> Table {
     let row = |(at, s): (u32, &engine::state::sessions::session::Session)| {
         let silent = engine.now().saturating_sub(s.last_heard()) / 1_000_000_000;
         vec![
@@ -177,29 +185,31 @@ fn sessions(engine: &Engine, rows_max: usize) -> Table {
         "openOrders",
         "blocked",
     ];
-    (columns, (0..).zip(engine.sessions()).take(rows_max + 1).map(row).collect())
+    (columns, page.of((0..).zip(engine.sessions()), row))
 }
 
-fn firms(engine: &Engine) -> Table {
-    let configured = engine.risk().accounts().firms().iter().filter(|f| f.number & OWN_FIRM == 0);
-    let row = |f: &engine::state::risk::accounts::Firm| {
+fn firms(engine: &Engine, page: &Page) -> Table {
+    let configured =
+        (0..).zip(engine.risk().accounts().firms()).filter(|(_, f)| f.number & OWN_FIRM == 0);
+    let row = |(at, f): (u32, &engine::state::risk::accounts::Firm)| {
         let mut row = vec![firm(f.number)];
-        row.extend(used(&f.party));
+        row.extend(used(&f.party, engine.risk().open_value(Blocked::Firm(at))));
         row
     };
     (
         &["firm", "openOrders", "ordersMax", "notional", "notionalMax", "positionMax", "blocked"],
-        configured.map(row).collect(),
+        page.of(configured, row),
     )
 }
 
-fn accounts(engine: &Engine, rows_max: usize) -> Table {
+fn accounts(engine: &Engine, page: &Page, chosen: Range<u32>) -> Table {
     let row = |at: u32| {
         let account = engine.risk().accounts().get(at);
         let mut row = owner(engine, account);
         row.push(json!(account.funded));
-        row.extend(used(&account.party));
-        row.extend([json!(account.rates.maker_ppm), json!(account.rates.taker_ppm)]);
+        row.extend(used(&account.party, engine.risk().open_value(Blocked::Account(at))));
+        let rates = engine.risk().rates(at, None);
+        row.extend([json!(rates.maker_ppm), json!(rates.taker_ppm)]);
         row
     };
     let columns = &[
@@ -215,76 +225,63 @@ fn accounts(engine: &Engine, rows_max: usize) -> Table {
         "makerPpm",
         "takerPpm",
     ];
-    (columns, (0..engine.risk().accounts().count()).take(rows_max + 1).map(row).collect())
+    (columns, page.of(chosen, row))
 }
 
 /// What a firm or account has open, its limits, and whether it is blocked.
-fn used(party: &engine::state::risk::accounts::Party) -> [Value; 6] {
+fn used(party: &engine::state::risk::accounts::Party, open_value: i128) -> [Value; 6] {
     let limits = &party.limits;
     let limit = |max: i128, exponent| (max != i128::MAX).then(|| scaled(max, exponent));
     let orders_max = limits.open_orders_max;
     [
         json!(party.open_orders),
         json!((orders_max != RiskLimits::NONE.open_orders_max).then_some(orders_max)),
-        json!(scaled(party.open_notional, -16)),
+        json!(scaled(open_value, -16)),
         json!(limit(limits.open_notional_max, -16)),
         json!(limit(limits.position_max, -8)),
         json!(party.blocks.any()),
     ]
 }
 
-fn balances(engine: &Engine, rows_max: usize, only: Option<u32>) -> Table {
+fn balances(engine: &Engine, page: &Page, chosen: Range<u32>) -> Table {
     let money = engine.risk().money();
-    let mut rows = Vec::new();
-    for at in chosen(engine, only) {
-        if rows.len() > rows_max {
-            break;
-        }
-        for asset in 0..money.assets_len() {
-            let balance = money.balance(at, asset);
-            if balance.total != 0 || balance.reserved != 0 {
-                let mut row = owner(engine, engine.risk().accounts().get(at));
-                row.push(name(&money.asset_name(asset)));
-                row.extend([balance.total, balance.reserved].map(|units| json!(decimal(units))));
-                rows.push(row);
-            }
-        }
-    }
+    let all = chosen.flat_map(|at| money.balances_of(at).map(move |(asset, it)| (at, asset, it)));
+    let rows =
+        page.of(all.filter(|(.., it)| it.total != 0 || it.reserved != 0), |(at, asset, it)| {
+            let mut row = owner(engine, engine.risk().accounts().get(at));
+            row.push(name(&money.full_name(asset)));
+            row.extend([it.total, it.reserved].map(|units| json!(decimal(units))));
+            row
+        });
     (&["firm", "account", "asset", "balance", "reserved"], rows)
 }
 
-fn positions(engine: &Engine, rows_max: usize, only: Option<u32>) -> Table {
+fn positions(engine: &Engine, page: &Page, chosen: Range<u32>) -> Table {
     let risk = engine.risk();
-    let mut rows = Vec::new();
-    for at in chosen(engine, only) {
-        if rows.len() > rows_max {
-            break;
-        }
-        for (instrument, i) in (0..).zip(engine.instruments()) {
-            let open = [Side::Buy, Side::Sell].map(|side| risk.open_lots(at, instrument, side));
-            let net = risk.position(at, instrument);
-            if (net, open) != (0, [0; 2]) {
-                let mut row = owner(engine, risk.accounts().get(at));
-                row.push(name(&i.symbol));
-                let qty = |lots: i64| json!(decimal(i128::from(lots) * i128::from(i.lot_size)));
-                row.extend([net, open[0], open[1]].map(qty));
-                rows.push(row);
-            }
-        }
-    }
+    let all = chosen.flat_map(|at| {
+        let lots = move |(i, it): (u32, Position)| {
+            (at, i, [it.net, it.open(Side::Buy), it.open(Side::Sell)])
+        };
+        risk.positions_from(at, 0).map(lots)
+    });
+    let rows = page.of(all.filter(|(.., lots)| *lots != [0; 3]), |(at, instrument, lots)| {
+        let (mut row, i) =
+            (owner(engine, risk.accounts().get(at)), &engine.instruments()[instrument as usize]);
+        row.push(name(&i.symbol));
+        row.extend(lots.map(|lots| json!(i.amount(lots).to_string())));
+        row
+    });
     (&["firm", "account", "symbol", "position", "buying", "selling"], rows)
 }
 
-/// Open orders of the owners (session and account) that are `wanted`.
-fn orders(engine: &Engine, rows_max: usize, wanted: impl Fn(SessionIndex, u32) -> bool) -> Table {
-    let mut rows = Vec::new();
-    for (at, s) in (0..).map(SessionIndex).zip(engine.sessions()) {
-        let its =
-            engine.orders_of(at).filter(|(order, _)| wanted(at, engine.account_of_order(order)));
-        for (order, cl_ord_id) in its.take(rows_max + 1 - rows.len()) {
-            rows.push(open_order(engine, &s.comp_id, order, cl_ord_id));
-        }
-    }
+fn orders<'a>(
+    engine: &Engine,
+    page: &Page,
+    chosen: impl Iterator<Item = (SessionIndex, &'a Order, &'a [u8])>,
+) -> Table {
+    let rows = page.of(chosen, |(at, order, cl_ord_id)| {
+        open_order(engine, &engine.sessions()[at.place()].comp_id, order, cl_ord_id)
+    });
     let columns = &[
         "session",
         "account",
@@ -306,7 +303,7 @@ fn orders(engine: &Engine, rows_max: usize, wanted: impl Fn(SessionIndex, u32) -
 fn open_order(engine: &Engine, comp_id: &[u8], order: &Order, cl_ord_id: &[u8]) -> Vec<Value> {
     let i = &engine.instruments()[order.instrument.0 as usize];
     let account = engine.risk().accounts().get(engine.account_of_order(order));
-    let price = |ticks: u32| (ticks != 0).then(|| decimal(i.price(ticks).into()));
+    let price = |ticks: i64| (ticks != 0).then(|| decimal(i.price(ticks).into()));
     vec![
         name(comp_id),
         name(&account.name),
@@ -324,30 +321,28 @@ fn open_order(engine: &Engine, comp_id: &[u8], order: &Order, cl_ord_id: &[u8]) 
     ]
 }
 
-fn chosen(engine: &Engine, only: Option<u32>) -> std::ops::Range<u32> {
-    only.map_or(0..engine.risk().accounts().count(), |at| at..at + 1)
-}
-
 /// The account `FIRM/NAME`. Without a firm the number is left out, as in `/CLIENT1`.
 fn account(engine: &Engine, whose: &str) -> Result<u32, String> {
     let (number, account) = whose.split_once('/').unwrap_or(("", whose));
-    let named = |at: &u32| {
-        let known = engine.risk().accounts().get(*at);
-        let of_firm = engine.risk().accounts().firm_of(*at).number;
-        let firm =
-            if number.is_empty() { of_firm & OWN_FIRM != 0 } else { number == of_firm.to_string() };
-        firm && text(&known.name) == account.as_bytes()
+    let (accounts, account) = (engine.risk().accounts(), fill_text(account.as_bytes()));
+    let in_firm = |firm| accounts.find(firm, &account?);
+    let found = match number {
+        "" => accounts
+            .firms()
+            .iter()
+            .map(|f| f.number)
+            .filter(|n| n & OWN_FIRM != 0)
+            .find_map(in_firm),
+        number => number.parse().ok().and_then(in_firm),
     };
-    let found = (0..engine.risk().accounts().count()).find(named);
     found.ok_or_else(|| {
         format!("there is no account {whose}; an account is FIRM/NAME, as in 1/MAIN")
     })
 }
 
 fn session(engine: &Engine, name: &str) -> Result<SessionIndex, String> {
-    let comp_id = fill_text::<24>(name.as_bytes());
-    let found = engine.sessions().iter().position(|s| Some(s.comp_id) == comp_id);
-    found.map(|at| SessionIndex(at as u32)).ok_or_else(|| format!("there is no session {name}"))
+    let found = fill_text(name.as_bytes()).and_then(|comp_id| engine.find_session(&comp_id));
+    found.ok_or_else(|| format!("there is no session {name}"))
 }
 
 fn owner(engine: &Engine, account: &Account) -> Vec<Value> {

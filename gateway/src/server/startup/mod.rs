@@ -451,7 +451,8 @@ fn recover(
         log_bytes: config.host.snapshot_log_mib.saturating_mul(1 << 20),
     };
     let engine = ShadowEngine::new(shadow, source, outboxes, stores, servers, of_hot_engine)
-        .with_snapshot_interval(interval);
+        .with_snapshot_interval(interval)
+        .with_messages_kept(config.host.messages_kept);
     Ok(Recovery {
         log,
         recovered,

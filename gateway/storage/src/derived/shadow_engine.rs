@@ -7,7 +7,7 @@
 
 use crate::applying::apply_batch;
 use crate::derived::feed_history::History;
-use crate::derived::outbox::{OutboxId, Outboxes};
+use crate::derived::outbox::{MESSAGES_KEPT_DEFAULT, OutboxId, Outboxes};
 use crate::derived::report_counts::ReportCounts;
 use crate::derived::snapshot_interval::SnapshotInterval;
 use crate::derived::snapshots::Snapshots;
@@ -17,7 +17,8 @@ use engine::log::{BATCH_ALIGN, BatchRef, Tail};
 use engine::partition::CHECKPOINT_BATCHES;
 use engine::{Engine, Event, Sink};
 use marketdata::{Assembled, EventAssembler};
-use sbe_schemas::types::EventKind;
+use sbe_schemas::journal::SequenceSkipped;
+use sbe_schemas::types::{EventFlags, EventHead, EventKind, Protocol};
 use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
@@ -268,8 +269,10 @@ pub struct ShadowEngine<S, D: Disk = RealDisk> {
     kept_seq: u64,
     /// First feed message after that snapshot.
     kept_feed_seq: u64,
-    /// Generation of each session in that snapshot.
-    kept_generations: Vec<u32>,
+    /// Generation and next number of each session in that snapshot.
+    kept_generations: Vec<(u32, u64)>,
+    /// Messages of a session that are kept before those; 0: all.
+    messages_kept: u64,
     /// Position of the log at that snapshot, in sectors.
     kept_position: u64,
     events_since_kept: u64,
@@ -293,6 +296,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
             kept_seq: engine.seq(),
             kept_feed_seq: engine.feed_seq(),
             kept_generations: generations(&engine),
+            messages_kept: MESSAGES_KEPT_DEFAULT,
             kept_position: source.tail().position,
             events_since_kept: 0,
             interval: SnapshotInterval::DEFAULT,
@@ -313,6 +317,12 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
     #[must_use]
     pub fn with_snapshot_interval(self, interval: SnapshotInterval) -> Self {
         Self { interval, ..self }
+    }
+
+    /// Replaces [`MESSAGES_KEPT_DEFAULT`]; 0: all are kept.
+    #[must_use]
+    pub fn with_messages_kept(self, messages_kept: u64) -> Self {
+        Self { messages_kept, ..self }
     }
 
     /// Its engine, between two batches.
@@ -398,8 +408,12 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         let released = self.keeping.snapshots.write(self.source.tail(), batch, &self.engine)?;
         // A start may still use the previous snapshot.
         let previous = std::mem::replace(&mut self.kept_generations, generations(&self.engine));
-        for (session, generation) in (1..).zip(previous) {
-            self.outboxes.forget_old(OutboxId { session, generation })?;
+        for (session, (generation, next)) in (1..).zip(previous) {
+            let id = OutboxId { session, generation };
+            self.outboxes.forget_old(id)?;
+            if self.messages_kept != 0 {
+                self.outboxes.expire_before(id, next.saturating_sub(self.messages_kept))?;
+            }
         }
         self.keeping.history.forget_old(self.kept_feed_seq)?;
         (self.kept_seq, self.kept_feed_seq) = (self.engine.seq(), self.engine.feed_seq());
@@ -448,8 +462,8 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
     }
 }
 
-fn generations(engine: &Engine) -> Vec<u32> {
-    engine.sessions().iter().map(|session| session.generation).collect()
+fn generations(engine: &Engine) -> Vec<(u32, u64)> {
+    engine.sessions().iter().map(|session| (session.generation, session.next_out)).collect()
 }
 
 /// The first messages of a request; `None`: the engine has not reached them yet.
@@ -475,6 +489,25 @@ fn piece<D: Disk>(
     let last = request.to.min(request.from.saturating_add(PIECE_MESSAGES as u64 - 1));
     if written < last {
         return Ok(None);
+    }
+    if let Some(first_kept) = outboxes.expired_until(request.id, request.from)? {
+        // FIX fills the gap with one message; SBE needs one for each number.
+        let to = request.to.min(first_kept - 1);
+        let from = if session.protocol == Protocol::Sbe { request.from } else { to };
+        for (event, number) in piece.messages.iter_mut().zip(from..=to) {
+            event.head = EventHead {
+                kind: EventKind::Report.into(),
+                flags: EventFlags::ADMIN,
+                session: request.id.session.into(),
+                generation: request.id.generation.into(),
+                number: number.into(),
+                time: engine.now().into(),
+                ..EventHead::ZERO
+            };
+            event.set_message(&SequenceSkipped { begin_seq_no: request.from.into() });
+            piece.count += 1;
+        }
+        return Ok(Some(piece));
     }
     let wanted = (last + 1).saturating_sub(request.from) as usize;
     let into = &mut piece.messages[..wanted];

@@ -144,6 +144,14 @@ pub trait DiskFile: Clone + Send + Sync + 'static {
     /// succeeds proves nothing.
     fn sync(&self) -> io::Result<()>;
 
+    /// Releases the space of a range that is never read again. The length stays.
+    ///
+    /// # Errors
+    /// An error of the kernel, or the file system cannot do it.
+    fn discard(&self, _range: std::ops::Range<u64>) -> io::Result<()> {
+        Ok(())
+    }
+
     /// Whether writes bypass the kernel's cache.
     fn is_direct(&self) -> bool;
 }

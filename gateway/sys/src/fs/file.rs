@@ -226,6 +226,15 @@ impl DiskFile for RealFile {
         self.file.sync_data()
     }
 
+    fn discard(&self, range: std::ops::Range<u64>) -> io::Result<()> {
+        use rustix::fs::{FallocateFlags, fallocate};
+        if !range.is_empty() {
+            let hole = FallocateFlags::PUNCH_HOLE | FallocateFlags::KEEP_SIZE;
+            fallocate(&self.file, hole, range.start, range.end - range.start)?;
+        }
+        Ok(())
+    }
+
     fn is_direct(&self) -> bool {
         self.direct
     }

@@ -1,12 +1,25 @@
 """What happens to the exchange, one module per subject. Importing a module registers its actions."""
 
-from actions import cluster, credentials, faults, fitness, funds, instruments, market, members, retries, settings
+from actions import (
+    cluster,
+    credentials,
+    customers,
+    faults,
+    fitness,
+    funds,
+    instruments,
+    market,
+    members,
+    retries,
+    settings,
+)
 from actions.registry import STEPS
 
 __all__ = [
     "STEPS",
     "cluster",
     "credentials",
+    "customers",
     "faults",
     "fitness",
     "funds",

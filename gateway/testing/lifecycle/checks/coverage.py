@@ -10,10 +10,11 @@ from world import World
 
 ON_BOTH_CHANNELS = [
     *(f"create {kind}" for kind in COLLECTIONS),
-    *(f"set {kind}" for kind in [*COLLECTIONS, *SETTINGS] if kind != "asset"),  # An asset has only a status.
+    *(f"set {kind}" for kind in [*COLLECTIONS, *SETTINGS] if kind != "asset"),  # Its rate changes no fee here.
     *(f"{verb} {kind}" for verb in STATUS_VERBS.values() for kind in COLLECTIONS if kind != "hours"),
     *(f"ledger {kind}" for kind in ("deposit", "withdrawal", "transfer", "hold", "release", "fee-payout")),
     *("phase", "reference", "cancel", "block", "kill", "unblock", "bust", "disconnect", "sequence"),
+    *("position adjust", "position settle"),
     *("apply", "dry run", "get", "list", "show", "audit", "export", "drift"),
 ]
 CLI_ONLY = ["deposit", "withdraw", "add-instruments", "reload-secrets", "status", "timings", "log-level"]

@@ -84,3 +84,9 @@ def mass_action(action: str, scope: str, target: str) -> Command:
 def sequence(session: str, **numbers: int) -> Command:
     words = ["sequence", session, *assignments(numbers)]
     return Command("sequence", words, "POST sequence", {"session": session, **numbers})
+
+
+def position(instrument: str, **arguments: str) -> Command:
+    verb = "adjust" if "adjust_by" in arguments else "settle"
+    words = ["position", verb, instrument, *arguments.values()]
+    return Command(f"position {verb}", words, "POST position", {"instrument": instrument, **arguments})

@@ -3,6 +3,8 @@
 mod cluster;
 mod commands;
 mod files;
+mod import;
+mod markets;
 
 use serde_json::Value;
 use std::process::{Command, Output};

@@ -12,7 +12,7 @@ use std::collections::{BTreeSet, HashMap};
 /// A change of a balance that no order has caused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BalanceChange {
-    /// A session with a key that uses the account.
+    /// A session with a key that uses the account, or its customer.
     pub session: SessionIndex,
     /// Index of the asset.
     pub asset: u32,
@@ -56,10 +56,10 @@ impl Funds {
             let found = risk.find_account(firm, name).zip(risk.money().find_asset(asset));
             self.watched.extend(found.map(|(account, asset)| Reading::of(engine, account, asset)));
         };
-        if let Ok((post, ..)) = j::LedgerPost::decode(command) {
+        if let Ok(post) = j::LedgerPost::read(command) {
             watch(post.from_firm.get(), &post.from_account, &post.asset);
             watch(post.to_firm.get(), &post.to_account, &post.asset);
-        } else if let Ok((transfer, ..)) = j::Transfer::decode(command) {
+        } else if let Ok(transfer) = j::Transfer::read(command) {
             watch(transfer.firm.get(), &transfer.account, &transfer.asset);
         }
     }
@@ -72,6 +72,13 @@ impl Funds {
                 continue;
             }
             let delta = after.total - before.total;
+            if engine.customer_session(account).is_some() {
+                changes.push(BalanceChange {
+                    session: super::customers::client(account),
+                    asset,
+                    delta,
+                });
+            }
             for (_, session) in self.sessions.range((account, 0)..=(account, u32::MAX)) {
                 changes.push(BalanceChange { session: SessionIndex(*session), asset, delta });
             }

@@ -2,10 +2,11 @@
 //!
 //! Whoever also needs the exchange's lock takes that one first. Next: `reload.rs`.
 
+use super::customers;
 use super::keys::{CompId, Key, Keys};
 use admin::Kind;
 use admin::secrets::SecretsKey;
-use engine::state::admin::catalog::Catalog;
+use engine::Engine;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -81,13 +82,14 @@ impl Keyring {
     }
 
     /// Applies the catalog's changes. Returns the sessions of the new and changed keys.
-    pub(super) fn follow(&self, catalog: &Catalog) -> Vec<CompId> {
+    pub(super) fn follow(&self, engine: &Engine) -> Vec<CompId> {
+        let catalog = &engine.admin().catalog;
         let (mut state, mut sessions) = (self.write(), Vec::new());
         for entry in catalog.changes_since(state.catalog_version) {
-            let entity = admin::Key::from_catalog(&entry.key);
+            let entity = admin::Key::from_catalog(entry.key());
             let Some(admin::Key { kind: Kind::ApiKey, id }) = entity else { continue };
-            let (session, key) = Key::of_catalog(&entry.value, state.secrets_key.as_ref());
-            sessions.extend(session);
+            let (session, key) = Key::of_catalog(entry.value(), engine, state.secrets_key.as_ref());
+            sessions.extend(session.filter(|session| customers::named(session).is_none()));
             match key {
                 Err(KeyError::Unreadable(reason)) => state.unreported.insert(id.clone(), reason),
                 _ => state.unreported.remove(&id),

@@ -84,13 +84,13 @@ pub struct Venue {
 #[derive(PartialEq)]
 enum Secret {
     Hmac(Vec<u8>),
-    Ed25519(VerifyingKey),
+    Ed25519(Box<VerifyingKey>),
 }
 
 /// An API key.
 #[derive(PartialEq)]
 pub struct Key {
-    /// The session for which it acts; `None`: it is an operator's.
+    /// The session or customer for which it acts; `None`: it is an operator's.
     pub session: Option<CompId>,
     /// It changes nothing.
     pub read_only: bool,
@@ -101,7 +101,10 @@ impl Secret {
     fn of_catalog(table: &ApiKey, secrets_key: Option<&SecretsKey>) -> Result<Self, &'static str> {
         let Some(sealed) = &table.secret else {
             let key = table.ed25519_key.as_deref().and_then(public_key);
-            return key.map(Self::Ed25519).ok_or("it has no secret and no valid public key");
+            return key
+                .map(Box::new)
+                .map(Self::Ed25519)
+                .ok_or("it has no secret and no valid public key");
         };
         let key = secrets_key.ok_or("its secret is encrypted, and --secrets-key is not set")?;
         key.open(&table.key, sealed)
@@ -114,12 +117,16 @@ impl Key {
     /// Reads a catalog entry. Its session is returned even if the key cannot be used now.
     pub(super) fn of_catalog(
         entry: &[u8],
+        engine: &engine::Engine,
         secrets_key: Option<&SecretsKey>,
     ) -> (Option<CompId>, Result<Self, KeyError>) {
         let Ok(table) = serde_json::from_slice::<ApiKey>(entry) else {
             return (None, Err(KeyError::Unreadable("it needs a newer portcullis-web")));
         };
-        let session = table.session.as_ref().and_then(|session| fill_text(session.as_bytes()));
+        let session = match &table.account {
+            Some(account) => super::customers::comp_id(engine, account),
+            None => table.session.as_ref().and_then(|session| fill_text(session.as_bytes())),
+        };
         // Without a session it would be an operator's key.
         if session.is_none() || table.status.unwrap_or_default() != Status::Active {
             return (session, Err(KeyError::Invalid));
@@ -194,6 +201,7 @@ impl Keys {
             let place = || format!("key[{at}]");
             let session = match (&table.session, table.operator) {
                 (Some(session), false) => {
+                    ensure!(!session.contains(' '), "{}: session: a CompID has no space", place());
                     let padded: Option<CompId> = fill_text(session.as_bytes());
                     Some(padded.with_context(place).context("session: longer than 24 bytes")?)
                 }
@@ -202,7 +210,7 @@ impl Keys {
             };
             let secret = match (&table.secret, &table.ed25519_key) {
                 (Some(secret), None) => Secret::Hmac(text_at(secret).with_context(place)?.into()),
-                (None, Some(key)) => Secret::Ed25519(public(key).with_context(place)?),
+                (None, Some(key)) => Secret::Ed25519(public(key).with_context(place)?.into()),
                 _ => bail!("{}: set either `secret` or `ed25519_key`", place()),
             };
             if let (true, Secret::Hmac(secret)) = (table.demo, &secret) {

@@ -1,7 +1,9 @@
 //! Accounts behind API keys: who may ask (`keys.rs`), how requests reach the venue (`entry.rs`),
 //! which reports answer them (`requests.rs`), and what has become of them (`orders.rs`).
-//! `keyring.rs` and `reload.rs` keep the keys current; `funds.rs` follows the ledger.
+//! `keyring.rs` and `reload.rs` keep the keys current; `funds.rs` follows the ledger;
+//! `customers.rs` has the accounts that have keys instead of a session.
 
+pub(crate) mod customers;
 pub mod entry;
 pub mod funds;
 pub(crate) mod keyring;
@@ -10,7 +12,9 @@ pub mod orders;
 pub(crate) mod reload;
 pub mod requests;
 
+use customers::Customers;
 use engine::command::head;
+use engine::event::UNSTORED;
 use engine::log::BatchRef;
 use engine::state::indices::SessionIndex;
 use engine::{Engine, Event};
@@ -41,6 +45,7 @@ pub struct Accounts {
     sessions: HashMap<CompId, SessionIndex>,
     /// By the place of the session; `None`: there is no key for it.
     histories: Vec<Option<History>>,
+    customers: Customers,
     /// Number of the session through which this process sends; 0: the venue has none.
     sender: u32,
     requests: Requests,
@@ -76,6 +81,9 @@ impl Accounts {
 
     /// What a session has done; `None`: the venue does not know it.
     pub fn of(&self, session: &CompId, _: &Engine) -> Option<(SessionIndex, &History)> {
+        if let Some(account) = customers::named(session) {
+            return Some((customers::client(account), self.customers.history(account)));
+        }
         let index = *self.sessions.get(session)?;
         Some((index, self.histories.get(index.place())?.as_ref()?))
     }
@@ -87,6 +95,9 @@ impl Accounts {
             self.sessions.entry(session.comp_id).or_insert(index);
             self.histories.push(None);
             self.update_session(engine, index);
+            if session.serves_customers {
+                self.customers.restore(engine, index);
+            }
             if session.comp_id == self.sends_as && !text(&self.sends_as).is_empty() {
                 self.sender = index.number();
             }
@@ -101,7 +112,7 @@ impl Accounts {
         more: impl IntoIterator<Item = CompId>,
     ) {
         let keyring = self.keyring.as_ref().zip(engine);
-        let changed = keyring.map(|(keys, engine)| keys.follow(&engine.admin().catalog));
+        let changed = keyring.map(|(keys, engine)| keys.follow(engine));
         for session in changed.into_iter().flatten().chain(more) {
             if self.with_keys.insert(session)
                 && let Some((engine, index)) = engine.zip(self.sessions.get(&session))
@@ -115,7 +126,9 @@ impl Accounts {
     fn update_session(&mut self, engine: &Engine, index: SessionIndex) {
         let session = &engine.sessions()[index.place()];
         // A drop copy session hears of orders that are not its own.
-        let has_key = self.with_keys.contains(&session.comp_id) && !session.is_drop_copy;
+        let has_key = self.with_keys.contains(&session.comp_id)
+            && !session.is_drop_copy
+            && !session.serves_customers;
         let history = &mut self.histories[index.place()];
         if has_key != history.is_some() {
             *history = has_key.then(|| History::restored(engine, index));
@@ -140,7 +153,7 @@ impl Accounts {
     ) {
         self.end_command(news);
         self.funds.after_command(engine, &mut news.balances);
-        if let Ok((define, ..)) = j::SessionDefine::decode(command)
+        if let Ok(define) = j::SessionDefine::read(command)
             && let Some(index) = engine.find_session(&define.comp_id)
         {
             self.update_session(engine, index);
@@ -155,14 +168,14 @@ impl Accounts {
         }
     }
 
-    /// Takes in a batch and the reports that it has caused, in order.
+    /// Takes in a batch and the reports to sessions that it has caused, in order.
     pub fn take(&mut self, batch: &BatchRef<'_>, reports: &[Event], time: i64) -> AccountNews {
         let mut news = AccountNews::default();
         let mut reports = reports.iter().peekable();
         for (seq, command) in (batch.header.first_seq.get()..).zip(batch.commands()) {
             self.begin_command(seq, command);
             while let Some(report) = reports.next_if(|report| report.head.seq.get() <= seq) {
-                self.on_event(report, time, &mut news);
+                self.on_event(report, None, time, &mut news);
             }
             self.end_command(&mut news);
         }
@@ -182,17 +195,30 @@ impl Accounts {
     }
 
     /// Takes in a report or a control event.
-    pub(crate) fn on_event(&mut self, event: &Event, time: i64, news: &mut AccountNews) {
+    pub(crate) fn on_event(
+        &mut self,
+        event: &Event,
+        engine: Option<&Engine>,
+        time: i64,
+        news: &mut AccountNews,
+    ) {
         if event.kind() != Some(EventKind::Report) {
             return self.requests.on_control(event);
         }
-        let session = SessionIndex(event.head.session.get() - 1);
-        let history = self.histories.get_mut(session.place()).and_then(Option::as_mut);
+        let (session, history) = if event.head.flags.has(UNSTORED) {
+            let Some(account) = engine.and_then(|engine| customers::owner_of(event, engine)) else {
+                return self.requests.on_report_to(None, event, None);
+            };
+            (customers::client(account), Some(self.customers.for_report(account, time)))
+        } else {
+            let session = SessionIndex(event.head.session.get() - 1);
+            (session, self.histories.get_mut(session.place()).and_then(Option::as_mut))
+        };
         let mut order = history.and_then(|history| {
             let id = history.take(event, time)?;
             history.with_id_mut(id)
         });
-        self.requests.on_report(event, order.as_deref_mut());
+        self.requests.on_report_to(Some(session.number()), event, order.as_deref_mut());
         if let Some(order) = order {
             news.changed.entry(session.0).or_default().insert(order.market);
             news.reported.push((session, *event, order.clone()));
@@ -204,7 +230,11 @@ impl Accounts {
         self.requests.end();
         news.logged.append(&mut self.requests.logged);
         for (client, list) in self.requests.lists.drain(..) {
-            if let Some(Some(history)) = self.histories.get_mut(client as usize - 1) {
+            let history = match customers::account_of(SessionIndex(client - 1)) {
+                Some(account) => self.customers.history_mut(account),
+                None => self.histories.get_mut(client as usize - 1).and_then(Option::as_mut),
+            };
+            if let Some(history) = history {
                 history.add_list(list);
             }
         }

@@ -5,8 +5,8 @@ use engine::state::orders::table::{Order as EngineOrder, OrderId};
 use engine::{Engine, Event};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
-    CancelCause, CancelCauseCode, Conditions, ListType, OrdStatus, OrdStatusCode, OrdType,
-    OrdTypeCode, RestateCause, Side, TimeInForce, TimeInForceCode,
+    CancelCause, CancelCauseCode, Conditions, EventFlags, ListType, OrdStatus, OrdStatusCode,
+    OrdType, OrdTypeCode, RestateCause, Side, TimeInForce, TimeInForceCode,
 };
 use std::collections::{BTreeMap, HashMap, VecDeque};
 
@@ -94,8 +94,10 @@ pub struct Fill {
     pub price: i64,
     /// Its quantity.
     pub quantity: i64,
-    /// The fee, in the quote asset.
+    /// The fee.
     pub fee: i64,
+    /// The fee is in the base asset, not in the quote asset.
+    pub is_fee_in_base: bool,
     /// Milliseconds since 1970.
     pub time: i64,
     /// Buy or sell.
@@ -121,11 +123,28 @@ impl History {
     /// The open orders of a session in an engine whose past is not known.
     pub fn restored(engine: &Engine, session: SessionIndex) -> Self {
         let mut history = Self::default();
-        let time = (engine.now() / 1_000_000) as i64;
         for (order, name) in engine.orders_of(session).filter(|(order, _)| !order.is_quote) {
-            history.add(of_engine(engine, order, name, time));
+            history.restore(engine, order, name);
         }
         history
+    }
+
+    pub(super) fn restore(&mut self, engine: &Engine, order: &EngineOrder, name: &Name) {
+        self.add(of_engine(engine, order, name, (engine.now() / 1_000_000) as i64));
+    }
+
+    /// Forgets the orders that ended, and the trades that happened, up to this time. Returns whether
+    /// nothing is left.
+    pub(super) fn forget_until(&mut self, time: i64) -> bool {
+        let is_old =
+            |history: &Self, at| history.orders.get(&at).is_none_or(|it| it.changed <= time);
+        while self.finished.front().is_some_and(|at| is_old(self, *at)) {
+            self.forget_oldest();
+        }
+        while self.fills.front().is_some_and(|fill| fill.time <= time) {
+            self.fills.pop_front();
+        }
+        self.orders.is_empty() && self.fills.is_empty()
     }
 
     /// Orders in the order of their entry.
@@ -185,14 +204,13 @@ impl History {
         }
         if !order.is_open() {
             self.finished.push_back(at);
-            self.forget_old();
+            if self.finished.len() > FINISHED_KEPT {
+                self.forget_oldest();
+            }
         }
     }
 
-    fn forget_old(&mut self) {
-        if self.finished.len() <= FINISHED_KEPT {
-            return;
-        }
+    fn forget_oldest(&mut self) {
         let oldest = self.finished.pop_front();
         let Some((at, order)) = oldest.and_then(|at| Some((at, self.orders.remove(&at)?))) else {
             return;
@@ -209,7 +227,7 @@ impl History {
             self.add(entered(new, time)?);
             new.order_id.get()
         } else if let Some(trade) = report.get::<oe::ExecutionReportTrade>() {
-            self.trade(trade, time)?;
+            self.trade(trade, report.head.flags.has(EventFlags::FEE_IN_BASE), time)?;
             trade.order_id.get()
         } else if let Some(bust) = report.get::<oe::ExecutionReportTradeBust>() {
             self.fills.retain(|fill| fill.trade != bust.trade_id.get());
@@ -257,7 +275,12 @@ impl History {
         self.change(id, time, |order| (order.status, order.cause) = (status, cause.known()));
     }
 
-    fn trade(&mut self, trade: &oe::ExecutionReportTrade, time: i64) -> Option<()> {
+    fn trade(
+        &mut self,
+        trade: &oe::ExecutionReportTrade,
+        is_fee_in_base: bool,
+        time: i64,
+    ) -> Option<()> {
         let (price, quantity) = (trade.last_px.get(), trade.last_qty.get());
         self.fills.push_back(Fill {
             order: OrderId(trade.order_id.get()),
@@ -266,6 +289,7 @@ impl History {
             price,
             quantity,
             fee: trade.fee.get(),
+            is_fee_in_base,
             time,
             side: trade.side.known()?,
             is_maker: trade.aggressor == 0,
@@ -320,7 +344,7 @@ fn entered(new: &oe::ExecutionReportNew, time: i64) -> Option<Order> {
 
 fn of_engine(engine: &Engine, order: &EngineOrder, name: &Name, time: i64) -> Order {
     let instrument = &engine.instruments()[order.instrument.0 as usize];
-    let price = |ticks: u32| if ticks == 0 { 0 } else { instrument.price(ticks) };
+    let price = |ticks: i64| if ticks == 0 { 0 } else { instrument.price(ticks) };
     Order {
         id: order.id,
         market: order.instrument.0 as usize,

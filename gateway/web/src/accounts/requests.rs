@@ -12,7 +12,7 @@
 use super::entry::{Answer, Logged};
 use super::orders::{List, Order};
 use engine::Event;
-use engine::command::{head, sent_for};
+use engine::command::{customer_of, head, sent_for};
 use engine::state::orders::table::OrderId;
 use sbe_schemas::header::{Message, header};
 use sbe_schemas::journal as j;
@@ -57,7 +57,11 @@ impl Requests {
         self.applying = Some(seq);
         let Some(head) = head(command) else { return };
         let sender = head.session.get();
-        let client = if sent_for(head) != 0 { sent_for(head) } else { sender };
+        let client = match customer_of(head) {
+            Some(account) => super::customers::client(account).number(),
+            None if sent_for(head) != 0 => sent_for(head),
+            None => sender,
+        };
         let is_logon = header(command).is_ok_and(|h| h.template_id.get() == j::Logon::TEMPLATE_ID);
         let awaited = (is_awaited && !is_logon).then(|| head.msg_seq_num.get());
         let list = j::NewOrderList::view(command).ok().map(|list| *list.block);
@@ -100,10 +104,20 @@ impl Requests {
     }
 
     /// Takes in a report and its order as it is right after it. Links a new order to its list.
-    pub fn on_report(&mut self, report: &Event, mut order: Option<&mut Order>) {
-        let request = self.cause_of(report).and_then(|seq| self.pending.get_mut(&seq));
-        let Some(request) = request else { return };
-        if ![request.client, request.sender].contains(&report.head.session.get()) {
+    pub fn on_report(&mut self, report: &Event, order: Option<&mut Order>) {
+        self.on_report_to(Some(report.head.session.get()), report, order);
+    }
+
+    /// The same for this client; `None`: it answers whichever customer has asked.
+    pub(super) fn on_report_to(
+        &mut self,
+        client: Option<u32>,
+        report: &Event,
+        mut order: Option<&mut Order>,
+    ) {
+        let cause = self.cause_of(report, client.unwrap_or_default());
+        let Some(request) = cause.and_then(|seq| self.pending.get_mut(&seq)) else { return };
+        if client.is_some_and(|client| ![request.client, request.sender].contains(&client)) {
             return;
         }
         if let Some(order) = &mut order
@@ -121,7 +135,7 @@ impl Requests {
     }
 
     /// Log sequence of the request to which a report belongs.
-    fn cause_of(&self, report: &Event) -> Option<u64> {
+    fn cause_of(&self, report: &Event, client: u32) -> Option<u64> {
         let current = self.resumed.or(self.applying);
         let canceled = report.get::<oe::ExecutionReportCanceled>();
         let Some(canceled) = canceled.filter(|m| m.cause.known() == Some(CancelCause::MassCancel))
@@ -129,7 +143,6 @@ impl Requests {
             return current;
         };
         // An order hit by a postponed mass cancel may be cancelled during any other request.
-        let client = report.head.session.get();
         let covers = |mass: &j::MassAction| {
             [0, canceled.instrument.get()].contains(&mass.instrument.get())
                 && [0, canceled.side.0].contains(&mass.side)
@@ -162,8 +175,8 @@ impl Pending {
     /// account are left out, since their number has no bound.
     fn needs(&self, report: &Event, order: Option<&Order>) -> bool {
         let Some(order) = order else {
-            return report.get::<oe::BalanceReport>().is_none()
-                && report.get::<oe::PositionReport>().is_none();
+            return report.read::<oe::BalanceReport>().is_none()
+                && report.read::<oe::PositionReport>().is_none();
         };
         self.entered.0.contains(&order.id)
             || matches!(order.cause, Some(CancelCause::Client | CancelCause::MassCancel))

@@ -105,10 +105,15 @@ fn commands() -> Vec<Route> {
     let apply = Route::command("apply", "Apply reference data", Shape::Tables, |input| {
         input.json().map(Command::Apply)
     });
+    let import = Route::command("import", "Import reference data", Shape::Tables, |input| {
+        input.json().map(Command::Import)
+    });
     vec![
         // Its reference makes a retry safe.
         Route { needs_idempotency_key: false, ..ledger },
         Route { body_bytes_max: REQUEST_BYTES_MAX, ..apply },
+        Route { body_bytes_max: REQUEST_BYTES_MAX, ..import },
+        Route::typed("position", "Adjust or settle positions", Command::Position),
         Route::typed("phase", "Set trading phase", Command::Phase),
         Route::typed("reference-price", "Set reference price", Command::Reference),
         Route::typed("mass-action", "Run mass action", Command::MassAction),

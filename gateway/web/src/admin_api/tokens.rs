@@ -25,10 +25,10 @@ impl Tokens {
     pub(super) fn follow(&self, catalog: &Catalog) {
         let mut state = self.state();
         for entry in catalog.changes_since(state.catalog_version) {
-            let Some(Key { kind: Kind::AdminKey, id }) = Key::from_catalog(&entry.key) else {
+            let Some(Key { kind: Kind::AdminKey, id }) = Key::from_catalog(entry.key()) else {
                 continue;
             };
-            match active_hash(&entry.value) {
+            match active_hash(entry.value()) {
                 Some(hash) => state.hashes.insert(id, hash),
                 None => state.hashes.remove(&id),
             };

@@ -9,6 +9,7 @@ pub mod past;
 pub mod trades;
 
 use crate::accounts::Accounts;
+use crate::accounts::customers;
 use crate::accounts::keys::CompId;
 use crate::accounts::orders::History;
 use candles::Candles;
@@ -22,7 +23,7 @@ use names::Names;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::market_data as md;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{Decimal8, EventKind, Phase, Side};
+use sbe_schemas::types::{Decimal8, EntityStatus, EventKind, Phase, Side};
 use std::collections::{BTreeSet, HashMap};
 use storage::log_stream::batches::Next;
 use storage::log_stream::follower::{BatchCursor, Progress};
@@ -87,10 +88,14 @@ impl Exchange {
         self.accounts.follow_keys(self.engine.as_ref(), sessions);
     }
 
-    /// Whether a session is suspended or closed, or its firm is closed.
+    /// Whether a session is suspended or closed, or its firm or a customer's account is closed.
     pub(crate) fn is_disabled(&self, session: &CompId) -> bool {
-        self.engine().is_some_and(|engine| {
-            engine.find_session(session).is_some_and(|at| !engine.is_enabled(at))
+        self.engine().is_some_and(|engine| match customers::named(session) {
+            Some(account) => {
+                engine.risk().status(account) == EntityStatus::Closed
+                    || engine.customer_session(account).is_none_or(|at| !engine.is_enabled(at))
+            }
+            None => engine.find_session(session).is_some_and(|at| !engine.is_enabled(at)),
         })
     }
 
@@ -146,6 +151,9 @@ impl Exchange {
     /// The account of a session's orders, by its index.
     pub fn account(&self, session: SessionIndex) -> Option<(&Engine, u32)> {
         let engine = self.engine.as_ref()?;
+        if let Some(account) = customers::account_of(session) {
+            return Some((engine, account));
+        }
         let its = engine.sessions().get(session.place())?;
         Some((engine, engine.risk().find_account(its.firm, &its.account)?))
     }
@@ -222,7 +230,12 @@ impl Exchange {
         for event in events {
             match event.kind() {
                 Some(EventKind::Market) => self.on_feed(event, &takers, news),
-                _ => self.accounts.on_event(event, self.time(), &mut news.accounts),
+                _ => self.accounts.on_event(
+                    event,
+                    self.engine.as_ref(),
+                    self.time(),
+                    &mut news.accounts,
+                ),
             }
         }
     }
@@ -291,7 +304,9 @@ pub fn assets_of(engine: &Engine, at: usize) -> (String, String) {
     let of = |padded: &[u8]| String::from_utf8_lossy(text(padded)).into_owned();
     match money.base {
         [0, ..] => (of(&engine.instruments()[at].symbol), String::new()),
-        _ => (of(&money.base), of(&money.quote)),
+        _ => {
+            [&money.base, &money.quote].map(|code| of(engine.risk().money().name_for(code))).into()
+        }
     }
 }
 

@@ -15,7 +15,7 @@ const EXTENDED_SLOTS: u64 = 1 << 28;
 pub(super) fn slots(engine: &Engine) -> u64 {
     // Logs of earlier rules have no such entry.
     let entry = engine.admin().catalog.get(FIRST_ORDERS_MAX.as_bytes());
-    let first = entry.and_then(|entry| str::from_utf8(&entry.value).ok()?.parse().ok());
+    let first = entry.and_then(|entry| str::from_utf8(entry.value()).ok()?.parse().ok());
     first.unwrap_or(engine.limits().orders_max as u64).max(1)
 }
 

@@ -5,7 +5,7 @@ use super::trades::Trade;
 use crate::accounts::orders::{Fill, Name, Order};
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
-use records::facts::tables::{CANDLES, FILLS, ORDERS, Table};
+use records::facts::tables::{CANDLES, FILLS, INSTRUMENTS, ORDERS, Table};
 use records::facts::{Row, Value};
 use records::history::History;
 use sbe_schemas::header::fill_text;
@@ -124,18 +124,27 @@ impl Past {
     /// Trades of a session, or of one of its orders, by their ids.
     pub fn fills(&self, span: &Span, session: SessionIndex, order: Option<OrderId>) -> Vec<Fill> {
         let one = order.map_or(String::new(), |id| format!(" AND order_id = {}", id.0));
-        let own = format!("SELECT order_id FROM orders WHERE session = {}{one}", session.number());
+        let own = format!("SELECT order_id FROM orders WHERE {}{one}", orders_of(session));
         let rest = format!("WHERE order_id IN ({own}) AND {}", span.trades());
-        self.rows(&FILLS, span, &rest).iter().filter_map(fill).collect()
+        let instrument = format!("WHERE instrument = {}", span.market + 1);
+        let instrument = self.rows(&INSTRUMENTS, span, &instrument);
+        let base = instrument
+            .first()
+            .map(|row| text(row, &INSTRUMENTS, "base"))
+            .filter(|it| !it.is_empty());
+        let own = |row: &Row| {
+            Some(Fill {
+                is_fee_in_base: base == Some(text(row, &FILLS, "fee_asset")),
+                ..fill(row)?
+            })
+        };
+        self.rows(&FILLS, span, &rest).iter().filter_map(own).collect()
     }
 
     /// Finished orders of a session, by the milliseconds at which they were entered.
     pub fn orders(&self, span: &Span, session: SessionIndex) -> Vec<Order> {
-        let session = session.number();
-        let rest = format!(
-            "WHERE session = {session} AND {}",
-            span.sql("entered_ns", 1_000_000, span.most)
-        );
+        let own = orders_of(session);
+        let rest = format!("WHERE {own} AND {}", span.sql("entered_ns", 1_000_000, span.most));
         self.rows(&ORDERS, span, &rest).iter().filter_map(order).collect()
     }
 
@@ -161,10 +170,18 @@ impl Past {
 
     fn order(&self, session: SessionIndex, which: &str) -> Option<Order> {
         let newest = Span { market: 0, from: None, before: i64::MAX, times: ALWAYS, most: 1 };
-        let session = session.number();
-        let rest =
-            format!("WHERE session = {session} AND {which} ORDER BY entered_ns DESC LIMIT 1");
+        let own = orders_of(session);
+        let rest = format!("WHERE {own} AND {which} ORDER BY entered_ns DESC LIMIT 1");
         self.rows(&ORDERS, &newest, &rest).iter().find_map(order)
+    }
+}
+
+/// SQL for the orders of a session or customer.
+fn orders_of(client: SessionIndex) -> String {
+    let of_customers = "SELECT session FROM sessions WHERE comp_id = 'CUSTOMERS-' || firm";
+    match crate::accounts::customers::account_of(client) {
+        Some(account) => format!("account = {} AND session IN ({of_customers})", account + 1),
+        None => format!("session = {}", client.number()),
     }
 }
 
@@ -225,6 +242,7 @@ fn fill(row: &Row) -> Option<Fill> {
         price: of("price_e8")? as i64,
         quantity: of("quantity_e8")? as i64,
         fee: of("fee_e8")? as i64,
+        is_fee_in_base: false,
         time: (of("time_ns")? / NS_PER_MS) as i64,
         side: word(&Side::ALL, text(row, &FILLS, "side"))?,
         is_maker: of("is_taker")? == 0,

@@ -256,7 +256,9 @@ impl ApiError {
                 Self::new(-2010, "This action is disabled on this account.")
             }
             Why::OrderExceedsLimit | Why::IncorrectQuantity => Self::filter("LOT_SIZE"),
-            Why::InvalidPriceIncrement | Why::PriceAboveMax => Self::filter("PRICE_FILTER"),
+            Why::InvalidPriceIncrement | Why::PriceAboveMax | Why::PriceBelowMin => {
+                Self::filter("PRICE_FILTER")
+            }
             Why::PriceOutsideBand | Why::PriceThroughCollar => Self::filter("PERCENT_PRICE"),
             Why::NotionalTooLarge | Why::NotionalTooSmall => Self::filter("NOTIONAL"),
             Why::TooManySlices => Self::filter("ICEBERG_PARTS"),

@@ -49,7 +49,7 @@ fn symbol(exchange: &Exchange, at: usize) -> Option<Value> {
     let highest = text(instrument.price(instrument.ticks_max));
     let most = text(instrument.quantity_max);
     let mut filters = vec![
-        json!({"filterType": "PRICE_FILTER", "minPrice": text(instrument.price(1)), "maxPrice": highest, "tickSize": text(tick)}),
+        json!({"filterType": "PRICE_FILTER", "minPrice": text(instrument.price_min()), "maxPrice": highest, "tickSize": text(tick)}),
         json!({"filterType": "LOT_SIZE", "minQty": text(lot), "maxQty": most, "stepSize": text(lot)}),
     ];
     let notional_max = engine.risk().instrument(at as u32).notional_max;

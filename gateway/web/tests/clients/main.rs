@@ -7,6 +7,7 @@ mod admin_rig;
 mod api_keys;
 mod browser;
 mod cluster;
+mod customers;
 mod live_changes;
 #[path = "../../../records/tests/records/load.rs"]
 mod load;

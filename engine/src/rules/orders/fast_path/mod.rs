@@ -22,6 +22,7 @@ use crate::state::orders::cl_ord_ids::{ClOrdId, Meaning, Named};
 use crate::state::orders::table::Order;
 use crate::state::risk::exposure::Exposure;
 use crate::state::sessions::permissions::terms_of;
+use crate::state::units::Ticks;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
@@ -33,7 +34,7 @@ use sbe_schemas::types::{
 struct Plain {
     own: u32,
     exposure: Exposure,
-    ticks: u32,
+    ticks: Ticks,
     ord_type: OrdType,
     time_in_force: TimeInForce,
     self_trade: SelfTrade,
@@ -46,7 +47,7 @@ struct Placement {
     ord_type: OrdType,
     time_in_force: TimeInForce,
     conditions: Conditions,
-    ticks: u32,
+    ticks: Ticks,
 }
 
 impl Engine {
@@ -287,14 +288,14 @@ impl Engine {
         let (side, ord_type) = (new.side.known()?, new.ord_type.known()?);
         let ticks = match (ord_type, new.price.get()) {
             (OrdType::Limit, Some(price)) => {
-                let ticks = i.ticks(price).filter(|ticks| *ticks <= i.ticks_max.into())?;
-                if i.bands.static_bps != 0 && i.is_outside_band(ticks as u32) {
+                let ticks = i.order_ticks(price).ok()?;
+                if i.bands.static_bps != 0 && i.is_outside_band(ticks) {
                     return None;
                 }
                 ticks
             }
             (OrdType::Market, None) => {
-                i.protected(side, self.books.best_of(instrument, opposite(side))).into()
+                i.protected(side, self.books.best_of(instrument, opposite(side)))
             }
             _ => return None,
         };
@@ -305,22 +306,19 @@ impl Engine {
         }
         let conditions = new.conditions;
         if self.has_price_or_permission_checks(at, instrument, conditions) {
-            let (instrument, ticks) = (InstrumentIndex(instrument), ticks as u32);
+            let instrument = InstrumentIndex(instrument);
             let order = Placement { instrument, side, ord_type, time_in_force, conditions, ticks };
             if !self.passes_price_and_permission_checks(at, &order) {
                 return None;
             }
         }
-        if i.notional_min != 0
-            && (ord_type == OrdType::Market || i.is_too_small(ticks as u32, lots))
-        {
+        if i.notional_min != 0 && (ord_type == OrdType::Market || i.is_too_small(ticks, lots)) {
             return None;
         }
         let has_room = self.books.has_unreserved_slot()
             && self.ids.has_room(1)
-            && self.books.has_unreserved_price(instrument, Kind::Shown, side, ticks as u32);
+            && self.books.has_unreserved_price(instrument, Kind::Shown, side, ticks);
         let exposure = self.risk.exposure(owner.account, instrument, side, ticks, lots);
-        let ticks = ticks as u32;
         has_room.then_some(Plain { own, exposure, ticks, ord_type, time_in_force, self_trade })
     }
 

@@ -10,12 +10,13 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::orders::cl_ord_ids::End;
 use crate::state::orders::table::Order;
+use crate::state::units::Ticks;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, Conditions, Decimal8, Decimal8Null, OrdType, Phase};
 
 /// The new price and quantity of an order.
 struct Terms {
-    ticks: u32,
+    ticks: Ticks,
     lots: i64,
 }
 
@@ -48,7 +49,7 @@ impl Engine {
         let (instrument, side, filled) = (order.instrument, order.side, order.filled_lots);
         let is_post_only = order.conditions != Conditions::EMPTY;
         let old = self.exposure_of(order);
-        let (at_price, open) = (i64::from(ticks), lots - filled);
+        let (at_price, open) = (ticks, lots - filled);
         let new = self.risk.exposure(old.account, instrument.0, side, at_price, open);
         let i = &self.instruments[instrument];
         let was = (Decimal8::new(i.price(order.ticks)), Decimal8::new(i.qty(old.lots)));
@@ -99,7 +100,7 @@ impl Engine {
         if !(is_same_time && is_limit && is_open) {
             return None;
         }
-        let ticks = i.ticks(r.price.get()?).filter(|ticks| *ticks <= i.ticks_max.into())? as u32;
+        let ticks = i.order_ticks(r.price.get()?).ok()?;
         let qty = r.order_qty.get();
         let lots = i.lots(qty).filter(|_| qty <= i.quantity_max)?;
         let loses_place = i.replace_loses_place || ticks != order.ticks || lots > order.lots;

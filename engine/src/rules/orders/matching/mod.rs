@@ -21,6 +21,7 @@ use crate::state::orders::table::Order;
 use crate::state::orders::trailing::Distance;
 use crate::state::risk::exposure::Role;
 pub(crate) use crate::state::tasks::{Summary, Working};
+use crate::state::units::Ticks;
 use enough::Shortfall;
 use sbe_schemas::types::{
     BandAction, CancelCause, Conditions, FeedFlags, OrdStatus, Phase, PhaseReason, RestateCause,
@@ -218,7 +219,7 @@ impl Engine {
     /// The summary for the next trade: the previous one, if the price is the same and it is not
     /// full.
     #[inline]
-    fn summed_up(&mut self, summary: &mut Summary, ticks: u32) -> FeedFlags {
+    fn summed_up(&mut self, summary: &mut Summary, ticks: Ticks) -> FeedFlags {
         let messages = self.feed_seq() - summary.number;
         if summary.ticks == ticks && messages < SUMMARY_MESSAGES_MAX {
             return FeedFlags::EMPTY;
@@ -242,16 +243,15 @@ impl Engine {
         self.orders.get_mut(taker_slot).fill(ticks, lots);
         self.instruments[instrument].note_trade(ticks);
 
-        let price = i64::from(ticks);
         let (maker_fee, taker_fee) = match taker_side {
             Side::Buy => {
                 let roles = (Role::Taker, Role::Maker);
-                let (b, s) = self.risk.trade(&taker_exposure, &maker_exposure, price, lots, roles);
+                let (b, s) = self.risk.trade(&taker_exposure, &maker_exposure, ticks, lots, roles);
                 (s, b)
             }
             Side::Sell => {
                 let roles = (Role::Maker, Role::Taker);
-                self.risk.trade(&maker_exposure, &taker_exposure, price, lots, roles)
+                self.risk.trade(&maker_exposure, &taker_exposure, ticks, lots, roles)
             }
         };
         self.publish_execution(
@@ -286,7 +286,7 @@ impl Engine {
         &mut self,
         maker: Slot,
         kind: Kind,
-        ticks: u32,
+        ticks: Ticks,
         lots: i64,
         left: Left,
         (aggressor, flags): (Option<Side>, FeedFlags),
@@ -408,7 +408,7 @@ impl Engine {
 
     /// `false`: there is no memory for its price.
     #[inline]
-    fn put(&mut self, slot: Slot, kind: Kind, side: Side, ticks: u32) -> bool {
+    fn put(&mut self, slot: Slot, kind: Kind, side: Side, ticks: Ticks) -> bool {
         let enters_late = std::mem::take(&mut self.orders.get_mut(slot).enters_late);
         let order = self.orders.get(slot);
         if kind == Kind::Stop && self.is_grouped(order) {
@@ -432,7 +432,7 @@ impl Engine {
     /// Puts an order where it waits for a trade or for the closing auction. Room was checked when it
     /// was accepted; a list may have used it up.
     #[cold]
-    pub(crate) fn wait(&mut self, slot: Slot, kind: Kind, ticks: u32, sink: &mut dyn Sink) {
+    pub(crate) fn wait(&mut self, slot: Slot, kind: Kind, ticks: Ticks, sink: &mut dyn Sink) {
         if kind == Kind::QuotedStop {
             self.books.expect_quoted_stops();
         }

@@ -13,6 +13,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::instrument::NOT_TRADED;
 use crate::state::orders::table::Order;
+use crate::state::units::Ticks;
 use sbe_schemas::types::{Conditions, Phase, RestateCause, Side};
 
 impl Engine {
@@ -69,9 +70,9 @@ impl Engine {
     /// The next order of a side that the trades have reached.
     fn reached_by_trade(&self, at: InstrumentIndex, side: Side) -> Option<Slot> {
         let (low, high) = self.instruments[at].traded;
-        let overshoot = |stop: u32| match side {
-            Side::Buy => high.checked_sub(stop),
-            Side::Sell => stop.checked_sub(low),
+        let overshoot = |stop: Ticks| match side {
+            Side::Buy => (high >= stop).then(|| high - stop),
+            Side::Sell => (stop >= low).then(|| stop - low),
         };
         let fixed = self.books.best(at.0, Kind::Stop, side).and_then(overshoot);
         if self.trailing.waiting.nearest(at, side).and_then(overshoot) > fixed {
@@ -94,7 +95,7 @@ impl Engine {
     }
 
     /// Whether an order with this StopPx is triggered now.
-    pub(crate) fn is_reached(&self, order: &Order, stop_ticks: u32) -> bool {
+    pub(crate) fn is_reached(&self, order: &Order, stop_ticks: Ticks) -> bool {
         let Order { instrument, side, .. } = *order;
         if !order.conditions.has(Conditions::BY_QUOTE) {
             return self.instruments[instrument].has_reached(order.trigger_side(), stop_ticks);

@@ -9,11 +9,12 @@ use crate::state::market::instrument::{Instrument, NOT_TRADED};
 use crate::state::orders::lists::ListRole;
 use crate::state::orders::table::Order;
 use crate::state::orders::trailing::Distance;
+use crate::state::units::Ticks;
 use sbe_schemas::types::Side;
 
 impl Engine {
     /// The current StopPx of an open order in ticks; 0: it has none.
-    pub fn stop_ticks(&self, order: &Order) -> u32 {
+    pub fn stop_ticks(&self, order: &Order) -> Ticks {
         let trails = order.distance != Distance::NONE;
         let current = if trails { self.trailing.waiting.get(order) } else { None };
         current.map_or(order.stop_ticks, |stop| stop.stop_ticks)
@@ -64,7 +65,7 @@ impl Engine {
     }
 
     /// Changes the StopPx of an order, and the limit price of a market order that follows from it.
-    pub(super) fn set_stop(&mut self, slot: Slot, stop_ticks: u32) {
+    pub(super) fn set_stop(&mut self, slot: Slot, stop_ticks: Ticks) {
         let is_exit = self.orders.get(slot).role == ListRole::Exit;
         let other = self.begin_to_replace_in_list(slot);
         let before = *self.orders.get(slot);
@@ -105,15 +106,15 @@ impl Engine {
 pub(crate) fn stop_behind(
     i: &Instrument,
     side: Side,
-    reference: u32,
+    reference: Ticks,
     distance: Distance,
-) -> Option<u32> {
+) -> Option<Ticks> {
     let behind = match (distance.value(), side) {
         // A seller's is below the market, rounded towards it, and a buyer's above.
-        ((bps, true), Side::Sell) => i.through(Side::Sell, reference, bps),
-        ((bps, true), Side::Buy) => i.through(Side::Buy, reference, bps),
-        ((ticks, false), Side::Sell) => reference.checked_sub(ticks)?,
-        ((ticks, false), Side::Buy) => reference.checked_add(ticks)?,
+        ((bps, true), Side::Sell) => i.through(Side::Sell, reference, bps as u32),
+        ((bps, true), Side::Buy) => i.through(Side::Buy, reference, bps as u32),
+        ((ticks, false), Side::Sell) => reference - ticks,
+        ((ticks, false), Side::Buy) => reference + ticks,
     };
     (1..=i.ticks_max).contains(&behind).then_some(behind)
 }

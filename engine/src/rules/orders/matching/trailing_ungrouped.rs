@@ -8,6 +8,7 @@ use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::orders::lists::ListRole;
+use crate::state::units::Ticks;
 use sbe_schemas::types::Side;
 
 impl Engine {
@@ -17,7 +18,7 @@ impl Engine {
         if self.trailing.settled[at.place()].is_some_and(|(from, to)| from <= low && high <= to) {
             return false;
         }
-        let (mut has_moved, mut settled, mut previous) = (false, (0, u32::MAX), None);
+        let (mut has_moved, mut settled, mut previous) = (false, (0, Ticks::MAX), None);
         while let Some(slot) = self.trailing.after(previous) {
             previous = Some(slot);
             let order = *self.orders.get(slot);
@@ -41,7 +42,7 @@ impl Engine {
 
     /// Gives a resting trailing stop another reference, and with it another StopPx. `false`: there is no
     /// memory for that price, and it stays where it is.
-    fn follow(&mut self, slot: Slot, reference: u32) -> bool {
+    fn follow(&mut self, slot: Slot, reference: Ticks) -> bool {
         let order = *self.orders.get(slot);
         let (at, side) = (order.instrument, order.trigger_side());
         let stop_ticks = stop_behind(&self.instruments[at], order.side, reference, order.distance);

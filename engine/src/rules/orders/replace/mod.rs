@@ -18,14 +18,15 @@ use crate::state::orders::table::Order;
 use crate::state::orders::trailing::Distance;
 use crate::state::risk::exposure::RiskReject;
 use crate::state::sessions::permissions::terms_of_open;
+use crate::state::units::Ticks;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, CxlRejReason, OrdType, Phase, Side};
 use terms::Terms;
 
 /// The values of an order after a replace.
 pub(crate) struct Changed {
-    pub(crate) ticks: u32,
-    pub(crate) stop_ticks: u32,
+    pub(crate) ticks: Ticks,
+    pub(crate) stop_ticks: Ticks,
     pub(crate) lots: i64,
     pub(crate) display_lots: i64,
     /// The quantity is only reduced, so the order keeps its place.
@@ -146,8 +147,7 @@ impl Engine {
         }
         let old = self.exposure_of(order);
         let open = lots - order.filled_lots;
-        let new =
-            self.risk.exposure(account, order.instrument.0, order.side, i64::from(ticks), open);
+        let new = self.risk.exposure(account, order.instrument.0, order.side, ticks, open);
         let (old, new) = match order.role.has_other() {
             true => self.exposures_of_pair(order, new),
             false => (old, new),
@@ -169,13 +169,11 @@ impl Engine {
         &self,
         order: &Order,
         r: &j::ReplaceOrder,
-    ) -> Result<(Option<u32>, u32), CxlRejReason> {
+    ) -> Result<(Option<Ticks>, Ticks), CxlRejReason> {
         let i = &self.instruments[order.instrument];
         let ticks = |price: Option<i64>| {
-            let ticks =
-                price.and_then(|p| i.ticks(p)).ok_or(CxlRejReason::InvalidPriceIncrement)?;
-            let ticks = u32::try_from(ticks).ok().filter(|ticks| *ticks <= i.ticks_max);
-            ticks.ok_or(CxlRejReason::PriceAboveMax)
+            i.order_ticks(price.ok_or(CxlRejReason::InvalidPriceIncrement)?)
+                .map_err(CxlRejReason::from)
         };
         let price = match r.ord_type.known() {
             Some(OrdType::Market | OrdType::Stop | OrdType::MarketIfTouched) => None,
@@ -190,7 +188,7 @@ impl Engine {
 
     /// The limit of an order that becomes a market order. A buyer reserves only for the prices that
     /// it reaches.
-    fn market_limit(&self, order: &Order, account: u32, lots: i64) -> u32 {
+    fn market_limit(&self, order: &Order, account: u32, lots: i64) -> Ticks {
         let at = order.instrument;
         let limit = self.instruments[at]
             .protected(order.side, self.books.best_of(at.0, opposite(order.side)));

@@ -13,6 +13,7 @@ use crate::state::indices::SessionIndex;
 use crate::state::orders::lists::ListRole;
 use crate::state::orders::table::Order;
 use crate::state::orders::trailing::Distance;
+use crate::state::units::Ticks;
 use FieldFault::{Conflict, Missing, NotChangeable, Past, UnsupportedValue};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -43,7 +44,7 @@ pub(crate) struct Terms {
     conditions: Conditions,
     distance: Distance,
     /// The StopPx that follows from a new distance.
-    pub(super) stop_ticks: Option<u32>,
+    pub(super) stop_ticks: Option<Ticks>,
 }
 
 impl Terms {

@@ -9,7 +9,7 @@
 
 mod logon;
 
-use crate::log::command::sent_for;
+use crate::log::command::{customer_of, sent_for};
 use crate::log::event::{Conn, Sink};
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
@@ -280,6 +280,7 @@ impl Engine {
                 None => return self.refuse_business(session, m, sink),
             }
         }
+        self.select_customer(session, &m);
         if !self.postpones(session, m, false, sink) {
             self.execute(session, m, sink);
         }
@@ -349,7 +350,12 @@ impl Engine {
     /// applied as if that session had sent it, and that session is told. `None`: it may not.
     #[cold]
     fn owner_of_request(&self, session: SessionIndex, m: &Inbound<'_>) -> Option<SessionIndex> {
-        let other = self.session_numbered(sent_for(m.head))?;
+        let other = match customer_of(m.head) {
+            Some(account) => self.session_of_customer(account, m)?,
+            None => self
+                .session_numbered(sent_for(m.head))
+                .filter(|at| !self.sessions[*at].serves_customers)?,
+        };
         let is_possible = match m.template {
             j::CancelOrder::TEMPLATE_ID | j::MassAction::TEMPLATE_ID => true,
             j::ListRequest::TEMPLATE_ID => m.cancels_list(),

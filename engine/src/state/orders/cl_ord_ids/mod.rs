@@ -10,18 +10,20 @@ mod save;
 
 use crate::collections::hash::{mix, mix_bytes, name_hash};
 use crate::collections::hash_index::HashIndex;
-use crate::collections::tables::zeroed;
+use crate::collections::tables::{grow_zeroed, zeroed};
 use crate::state::book::slot::OrderId;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::units::Ticks;
 use prefetch_index::prefetch_index;
 use sbe_schemas::types::{OrdStatus, OrdType, Side, TimeInForce};
-use zerocopy::FromZeros;
+use zerocopy::{FromZeros, Immutable, IntoBytes};
 
 /// ClOrdID (11), NUL padded.
 pub type ClOrdId = [u8; 36];
 
 /// Index of an entry in the slab.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, FromZeros)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, FromZeros, IntoBytes, Immutable)]
+#[repr(transparent)]
 pub struct Id(pub u32);
 
 impl Id {
@@ -48,7 +50,7 @@ pub struct Outcome {
     /// Final OrdStatus (39).
     pub status: OrdStatus,
     /// Limit price.
-    pub ticks: u32,
+    pub ticks: Ticks,
     /// OrderQty (38) in lots.
     pub lots: i64,
     /// CumQty (14) in lots.
@@ -115,7 +117,8 @@ const REJECTED: u32 = u32::MAX - 1;
 const _: () = assert!(size_of::<Entry>() == 64);
 
 /// A finished name, with everything needed to remove it.
-#[derive(Clone, Copy, FromZeros)]
+#[derive(Clone, Copy, FromZeros, IntoBytes, Immutable)]
+#[repr(C)]
 struct Gone {
     id: Id,
     hash: u32,
@@ -143,6 +146,8 @@ pub struct Named<'a> {
     /// The name.
     pub name: &'a ClOrdId,
     hash: u32,
+    /// In a customer session, the account + 1; otherwise 0.
+    customer: u32,
 }
 
 /// The table of names.
@@ -161,7 +166,15 @@ pub struct Ids {
     /// See [`Ids::begin_day`].
     day: u32,
     seed: u64,
+    /// By entry, of names in customer sessions only: see [`Named`].
+    customers: Vec<u32>,
+    /// The session and customer of the latest request of any customer.
+    selected: (u32, u32),
 }
+
+/// Names for which the table has room at first. Few venues use more, and a larger table would
+/// become resident as a whole.
+const FIRST_ROOM: usize = 1 << 21;
 
 /// Entries by which prefetching is ahead while a table is filled.
 const PLACES_AHEAD: usize = 16;
@@ -172,7 +185,7 @@ impl Ids {
     pub fn new(names_max: usize, sessions_max: usize, finished_kept: u32, seed: u64) -> Self {
         assert!(names_max < (u32::MAX / 4) as usize);
         Self {
-            places: HashIndex::new(names_max),
+            places: HashIndex::new(names_max.min(FIRST_ROOM)),
             entries: Vec::with_capacity(names_max),
             outcomes: Vec::with_capacity(names_max),
             finished: zeroed(sessions_max * finished_kept as usize),
@@ -183,6 +196,8 @@ impl Ids {
             released: 0,
             day: 0,
             seed,
+            customers: zeroed(names_max),
+            selected: (u32::MAX, 0),
         }
     }
 
@@ -194,11 +209,20 @@ impl Ids {
         self.entries.reserve_exact(more);
         self.outcomes.reserve_exact(more);
         let rings = sessions_max * self.finished_kept as usize;
-        self.finished.resize(rings.max(self.finished.len()), Gone::new_zeroed());
-        if self.places.is_too_small_for(names_max) {
-            self.places = HashIndex::new(names_max);
-            self.load_table();
-        }
+        grow_zeroed(&mut self.finished, rings);
+        grow_zeroed(&mut self.customers, names_max);
+        self.places.grow(names_max.min(FIRST_ROOM), self.entries.is_empty());
+    }
+
+    /// The names of this session are now those of one customer.
+    pub(crate) fn select_customer(&mut self, session: SessionIndex, account: u32) {
+        self.selected = (session.0, account + 1);
+    }
+
+    /// The account of the current request, if this is a customer session.
+    #[inline]
+    pub(crate) fn customer(&self, session: SessionIndex) -> Option<u32> {
+        (self.selected.0 == session.0).then(|| self.selected.1 - 1)
     }
 
     /// Sets the number of the trading day. Names that finished on an earlier one may be used again.
@@ -275,8 +299,9 @@ impl Ids {
     /// A name of a session, for look-ups.
     #[inline]
     pub fn named<'a>(&self, session: SessionIndex, name: &'a ClOrdId) -> Named<'a> {
-        let hash = (name_hash(self.seed, session.0, name) >> 32) as u32;
-        Named { session, name, hash }
+        let customer = if self.selected.0 == session.0 { self.selected.1 } else { 0 };
+        let hash = (name_hash(self.seed ^ u64::from(customer), session.0, name) >> 32) as u32;
+        Named { session, name, hash, customer }
     }
 
     /// Looks up a name.
@@ -284,7 +309,9 @@ impl Ids {
     pub fn find(&self, named: Named<'_>) -> Option<Id> {
         let is_it = |at: u32| {
             let e = &self.entries[at as usize];
-            e.session == named.session.0 && e.name == *named.name
+            e.session == named.session.0
+                && e.name == *named.name
+                && (named.customer == 0 || self.customers[at as usize] == named.customer)
         };
         self.places.find(named.hash, is_it).map(Id)
     }
@@ -366,7 +393,7 @@ impl Ids {
     #[inline]
     pub fn insert(&mut self, named: Named<'_>, order: OrderId) -> Id {
         assert!(self.has_room(1));
-        let Named { session, name, hash } = named;
+        let Named { session, name, hash, customer } = named;
         let entry = || {
             let state = State::Open(order);
             Entry { name: *name, session: session.0, hash, day: 0, state }
@@ -375,6 +402,9 @@ impl Ids {
             None => {
                 self.entries.push(entry());
                 self.outcomes.push(Outcome::NONE);
+                if self.entries.len() > self.places.room() {
+                    self.places.grow((4 * self.places.room()).min(self.entries_max), false);
+                }
                 Id(self.entries.len() as u32 - 1)
             }
             Some(place) => {
@@ -385,6 +415,9 @@ impl Ids {
         };
         self.live += 1;
         self.places.insert(hash, id.0);
+        if customer != 0 {
+            self.customers[id.0 as usize] = customer;
+        }
         id
     }
 

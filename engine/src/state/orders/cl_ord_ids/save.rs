@@ -5,7 +5,7 @@ use super::{
     fingerprint,
 };
 use crate::snapshot::wire::*;
-use crate::snapshot::{Counts, Marks, Reader, SnapshotError, Writer};
+use crate::snapshot::{Counts, Marks, Reader, SnapshotError, Writer, narrow_ticks};
 use crate::state::book::slot::OrderId;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use sbe_schemas::types::{OrdStatusCode, OrdTypeCode, SideCode, TimeInForceCode};
@@ -66,6 +66,8 @@ impl Ids {
             finished_kept: _,
             day,
             seed: _,
+            customers: _,
+            selected: _,
         } = self;
         w.count(entries.len());
         for entry in entries {
@@ -92,9 +94,9 @@ impl Ids {
             w.record(&NameRecord { name: *name, session: (*session).into(), means: means.into() });
         }
         let is_finished = |(entry, _): &(&Entry, &Outcome)| entry.state == State::Finished;
-        for (_, outcome) in entries.iter().zip(outcomes).filter(is_finished) {
-            w.record(&OutcomeRecord::of(outcome));
-        }
+        let ended = entries.iter().zip(outcomes).filter(is_finished).map(|(_, outcome)| outcome);
+        ended.clone().for_each(|outcome| w.record(&OutcomeRecord::of(outcome)));
+        ended.for_each(|outcome| w.rest_of_ticks(outcome.ticks));
         for (session, FinishedNames { oldest, count }) in (0..).zip(rows) {
             let id = |nth| finished[self.ring_slot(session, self.ring_after(*oldest, nth))].id;
             w.u32(*count);
@@ -118,7 +120,8 @@ impl Ids {
         self.live = kinds.iter().filter(|kind| **kind != FREE).count();
         r.check(self.live == counts.names.get() as usize, "the count differs from the header")?;
         r.check(self.live + free.len() == count, "an entry that is neither free nor used")?;
-        r.check(!self.places.is_too_small_for(self.live), "more names than fit the table")?;
+        self.places.grow(count.saturating_mul(2).min(self.entries_max).max(count), true);
+        crate::collections::tables::grow_zeroed(&mut self.customers, count);
         let mut names = r.records::<NameRecord>(self.live)?.iter();
         let finished = kinds.iter().filter(|kind| **kind == FINISHED).count();
         let mut outcomes = r.records::<OutcomeRecord>(finished)?.iter();
@@ -168,7 +171,7 @@ impl Ids {
 
     /// Fills the hash table. Its places are random, so their memory is prefetched a few names
     /// ahead.
-    pub(super) fn load_table(&mut self) {
+    fn load_table(&mut self) {
         self.released = 0;
         for (at, entry) in (0..).zip(&self.entries) {
             if let Some(ahead) = self.entries.get(at as usize + PLACES_AHEAD) {
@@ -179,6 +182,40 @@ impl Ids {
                 (_, RELEASED) => self.released += 1,
                 _ => self.places.insert(entry.hash, at),
             }
+        }
+    }
+
+    /// The names of the sessions for which `is_meant` holds.
+    pub(crate) fn names_in(
+        &self,
+        is_meant: impl Fn(SessionIndex) -> bool,
+    ) -> impl Iterator<Item = Id> {
+        let used = (0..).zip(&self.entries).filter(|(_, e)| !matches!(e.state, State::Free(_)));
+        used.filter(move |(_, entry)| is_meant(SessionIndex(entry.session))).map(|(at, _)| Id(at))
+    }
+
+    /// The account of a name in a customer session.
+    pub(crate) fn customer_of(&self, id: Id) -> u32 {
+        self.customers[id.0 as usize] - 1
+    }
+
+    /// Gives a name that was loaded to its customer.
+    pub(crate) fn assign_customer(&mut self, id: Id, account: u32) {
+        let Entry { name, session, hash: old, day, .. } = self.entries[id.0 as usize];
+        self.select_customer(SessionIndex(session), account);
+        let new = self.named(SessionIndex(session), &name).hash;
+        (self.entries[id.0 as usize].hash, self.customers[id.0 as usize]) = (new, account + 1);
+        if day != RELEASED {
+            self.places.remove(old, id.0);
+            self.places.insert(new, id.0);
+        }
+    }
+
+    /// The rings have copies of the hashes that [`Self::assign_customer`] has changed.
+    pub(crate) fn rehash_row(&mut self, session: SessionIndex, row: &FinishedNames) {
+        for nth in 0..row.count {
+            let at = self.ring_slot(session.0, self.ring_after(row.oldest, nth));
+            self.finished[at].hash = self.entries[self.finished[at].id.0 as usize].hash;
         }
     }
 
@@ -267,14 +304,14 @@ impl OutcomeRecord {
             ord_type: ord_type.into(),
             time_in_force: time_in_force.into(),
             status: status.into(),
-            ticks: ticks.into(),
+            ticks: narrow_ticks(ticks).into(),
             lots: lots.into(),
             filled_lots: filled_lots.into(),
             average: average.into(),
         }
     }
 
-    fn load(&self, r: &Reader<'_>, counts: &Counts) -> Result<Outcome, SnapshotError> {
+    fn load(&self, r: &mut Reader<'_>, counts: &Counts) -> Result<Outcome, SnapshotError> {
         Ok(Outcome {
             order_id: OrderId(self.order_id.get()),
             instrument: InstrumentIndex(
@@ -285,7 +322,7 @@ impl OutcomeRecord {
             ord_type: r.known(self.ord_type.known())?,
             time_in_force: r.known(self.time_in_force.known())?,
             status: r.known(self.status.known())?,
-            ticks: self.ticks.get(),
+            ticks: r.rest_of_ticks(self.ticks.get())?,
             lots: self.lots.get(),
             filled_lots: self.filled_lots.get(),
             average: self.average.get(),

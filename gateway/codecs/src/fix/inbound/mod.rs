@@ -26,6 +26,7 @@ pub(crate) use reader::NO_SYMBOL;
 use crate::command_slot::Slot;
 use crate::directory::Directory;
 use crate::fix::decimal::parse_uint;
+use engine::command::FOR_CUSTOMER;
 
 use crate::fix::fields::{Fields, Reason, Refusal};
 use crate::fix::tables::{msg_type, tag};
@@ -156,6 +157,12 @@ pub fn command(
         let unknown = reject(Reason::ValueIsIncorrect, tag::ON_BEHALF_OF_COMP_ID);
         named = session.map(|_| ()).ok_or(unknown);
     }
+    if expected.acts_for_others
+        && !is_session_message(kind)
+        && let Some(number) = fields.get(tag::ON_BEHALF_OF_COMP_ID).and_then(customer_number)
+    {
+        head.reserved.set(FOR_CUSTOMER + number);
+    }
     if third_party.is_some() {
         head.flags = head.flags.with(CommandFlags::ON_BEHALF_OF);
     }
@@ -171,6 +178,15 @@ pub fn command(
         (Ok(()), Some(comp_id)) => slot.put_tail(comp_id),
         (Ok(()), None) => {}
     }
+}
+
+/// In OnBehalfOfCompID (115), before the number of a customer's account. No CompID has a space.
+pub const CUSTOMER_PREFIX: &str = "account ";
+
+/// The account number, from 1, in the name of a customer.
+pub fn customer_number(name: &[u8]) -> Option<u32> {
+    let number = parse_uint(name.strip_prefix(CUSTOMER_PREFIX.as_bytes())?).ok()?;
+    u32::try_from(number).ok().filter(|number| (1..FOR_CUSTOMER).contains(number))
 }
 
 /// OnBehalfOfCompID (115) of an application message.

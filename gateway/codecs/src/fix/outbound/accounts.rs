@@ -10,9 +10,10 @@ use crate::fix::time::{Precision, Stamp};
 use crate::fix::write::Writer;
 use engine::Event;
 use engine::event::BUSTED;
+use sbe_schemas::Amount;
 use sbe_schemas::header::text;
 use sbe_schemas::order_entry as oe;
-use sbe_schemas::types::{AccountResult, AccountResultCode, Boolean, RequestKind};
+use sbe_schemas::types::{AccountResult, AccountResultCode, Boolean, EventFlags, RequestKind};
 
 /// AccountType (581): the account is carried on the books of the customer.
 const CUSTOMER: u64 = 1;
@@ -39,7 +40,7 @@ const MILLIONTH: i64 = 100;
 
 /// MsgType (35) of an answer about an account.
 pub(super) fn msg_type_of(event: &Event) -> Option<&'static [u8]> {
-    if let Some(m) = event.get::<oe::PositionReport>() {
+    if let Some(m) = event.read::<oe::PositionReport>() {
         let ack = msg_type::REQUEST_FOR_POSITIONS_ACK;
         return Some(if found(m.result) { msg_type::POSITION_REPORT } else { ack });
     }
@@ -47,7 +48,7 @@ pub(super) fn msg_type_of(event: &Event) -> Option<&'static [u8]> {
         let ack = msg_type::TRADE_CAPTURE_REPORT_REQUEST_ACK;
         return Some(if found(m.result) { msg_type::TRADE_CAPTURE_REPORT } else { ack });
     }
-    let m = event.get::<oe::BalanceReport>()?;
+    let m = event.read::<oe::BalanceReport>()?;
     let ack = msg_type::COLLATERAL_INQUIRY_ACK;
     Some(if found(m.result) { msg_type::COLLATERAL_REPORT } else { ack })
 }
@@ -103,11 +104,11 @@ pub(super) fn position(w: &mut Writer<'_>, m: &oe::PositionReport, event: &Event
     w.decimal(tag::SETTL_PRICE, m.last_px.get());
     w.uint(tag::SETTL_PRICE_TYPE, THEORETICAL);
     w.decimal(tag::PRIOR_SETTL_PRICE, m.last_px.get());
-    let position = m.position.get();
+    let position = m.exact_position().mantissa();
     w.uint(tag::NO_POSITIONS, 1);
     w.text(tag::POS_TYPE, TOTAL);
-    w.decimal(tag::LONG_QTY, position.max(0));
-    w.decimal(tag::SHORT_QTY, position.min(0).saturating_neg());
+    w.amount(tag::LONG_QTY, Amount::from_mantissa(position.max(0)));
+    w.amount(tag::SHORT_QTY, Amount::from_mantissa(-position.min(0)));
     // QuickFIX/J requires this group.
     w.uint(tag::NO_POS_AMT, 1);
     w.text(tag::POS_AMT_TYPE, TRADE_VARIATION);
@@ -124,22 +125,22 @@ pub(super) fn balance(w: &mut Writer<'_>, m: &oe::BalanceReport, event: &Event) 
         w.text(tag::TEXT, m.result.known().map_or(b"", texts::no_balances));
         return;
     }
-    let (balance, reserved) = (m.balance.get(), m.reserved.get());
+    let (balance, reserved) = (m.exact_balance(), m.exact_reserved());
     report_id(w, tag::COLL_RPT_ID, event, event.head.number.get() as u32);
     w.text(tag::COLL_INQUIRY_ID, inquiry);
     w.uint(tag::COLL_STATUS, ASSIGNED);
     w.bool(tag::LAST_RPT_REQUESTED, m.is_last == Boolean::True.into());
     w.text(tag::ACCOUNT, text(&m.account));
-    w.text(tag::CURRENCY, text(&m.asset));
-    w.decimal(tag::MARGIN_EXCESS, balance.saturating_sub(reserved));
-    w.decimal(tag::END_CASH, balance);
+    w.text(tag::CURRENCY, asset_name(&m.asset, &m.asset_name));
+    w.amount(tag::MARGIN_EXCESS, Amount::from_mantissa(balance.mantissa() - reserved.mantissa()));
+    w.amount(tag::END_CASH, balance);
 }
 
 /// Added to a position for clients that want the venue's own tags.
 pub(super) fn open_quantities(w: &mut Writer<'_>, m: &oe::PositionReport) {
     if found(m.result) {
-        w.decimal(TAG_OPEN_BUY_QTY, m.open_buy_qty.get());
-        w.decimal(TAG_OPEN_SELL_QTY, m.open_sell_qty.get());
+        w.amount(TAG_OPEN_BUY_QTY, m.exact_open_buy_qty());
+        w.amount(TAG_OPEN_SELL_QTY, m.exact_open_sell_qty());
     }
 }
 
@@ -156,13 +157,15 @@ pub(super) fn trade(w: &mut Writer<'_>, m: &oe::TradeReport, event: &Event, c: &
         let request = c.request();
         let result = match (request.objection.tag.get(), m.result.known()) {
             (tag::SYMBOL, _) => 1, // Unknown instrument.
-            (1.., _) | (_, Some(AccountResult::TooManySubscriptions)) => 99, // Other.
+            (1.., _)
+            | (_, Some(AccountResult::TooManySubscriptions | AccountResult::Incomplete)) => 99, // Other.
             (_, Some(AccountResult::UnknownAccount)) => INVALID_PARTIES,
             _ => 0,
         };
         // Rejected; completed, or accepted if more may follow.
+        let is_rejected = result != 0 && m.result != AccountResult::Incomplete.into();
         let status =
-            if result != 0 { 2 } else { u64::from(request.kind != RequestKind::Subscribe.into()) };
+            if is_rejected { 2 } else { u64::from(request.kind != RequestKind::Subscribe.into()) };
         w.text(tag::TRADE_REQUEST_ID, text(&m.request_id));
         w.uint(tag::TRADE_REQUEST_TYPE, request.request_type.into());
         w.uint(tag::TRADE_REQUEST_RESULT, result);
@@ -201,6 +204,22 @@ pub(super) fn trade(w: &mut Writer<'_>, m: &oe::TradeReport, event: &Event, c: &
     w.text(tag::ACCOUNT, text(&m.account));
     w.decimal(tag::COMMISSION, m.fee.get());
     w.uint(tag::COMM_TYPE, ABSOLUTE);
+    fee_asset(w, m.instrument.get(), event.head.flags, c);
+}
+
+/// CommCurrency (479) of a fee that is not in the quote asset.
+pub(super) fn fee_asset(w: &mut Writer<'_>, instrument: u32, flags: EventFlags, c: &Context<'_>) {
+    if flags.has(EventFlags::FEE_IN_BASE)
+        && let Some(specification) = c.directory.specification(c.directory.symbol(instrument))
+        && let Some(base) = &specification.base
+    {
+        w.text(tag::COMM_CURRENCY, base.as_bytes());
+    }
+}
+
+/// The full name of an asset. Reports under earlier rules have only the short field.
+pub(super) fn asset_name<'a>(short: &'a [u8; 8], full: &'a [u8; 24]) -> &'a [u8] {
+    text(if full[0] == 0 { short } else { full })
 }
 
 /// A name for the report: the log sequence of the request, and which of its answers it is.

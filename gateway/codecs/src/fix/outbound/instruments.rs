@@ -51,7 +51,7 @@ pub(super) fn answer(w: &mut Writer<'_>, m: &InstrumentInfo, event: &Event, c: &
                 w.uint(tag::TOT_NO_RELATED_SYM, request.total.get().into());
             }
             if is_found {
-                describe(w, symbol, text(&m.quote), steps);
+                describe(w, symbol, super::accounts::asset_name(&m.quote, &m.quote_name), steps);
             }
         }
         _ => {
@@ -62,7 +62,7 @@ pub(super) fn answer(w: &mut Writer<'_>, m: &InstrumentInfo, event: &Event, c: &
             w.bool(tag::LAST_FRAGMENT, m.is_last == Boolean::True.into());
             if is_found {
                 w.uint(tag::NO_RELATED_SYM, 1);
-                describe(w, symbol, text(&m.quote), steps);
+                describe(w, symbol, super::accounts::asset_name(&m.quote, &m.quote_name), steps);
             }
             return;
         }

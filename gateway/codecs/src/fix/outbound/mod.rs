@@ -284,10 +284,10 @@ fn venue_tags(w: &mut Writer<'_>, event: &Event, context: &Context<'_>) {
     } else if let Some(m) = event.get::<oe::MassActionReport>() {
         w.uint(TAG_MASS_CANCEL_SCOPE, m.scope.0.into());
         w.text(TAG_MASS_CANCEL_ACCOUNT, text(&m.account));
-    } else if let Some(m) = event.get::<oe::PositionReport>() {
-        accounts::open_quantities(w, m);
-    } else if let Some(m) = event.get::<oe::BalanceReport>() {
-        accounts::fees(w, m);
+    } else if let Some(m) = event.read::<oe::PositionReport>() {
+        accounts::open_quantities(w, &m);
+    } else if let Some(m) = event.read::<oe::BalanceReport>() {
+        accounts::fees(w, &m);
     }
     if event.template().0 == oe::SCHEMA_ID && event.get::<oe::BusinessReject>().is_none() {
         w.uint(TAG_LOG_SEQ, event.head.seq.get());

@@ -38,6 +38,7 @@ pub(super) fn report(
     let Context { directory: d, time, .. } = *c;
     if let Some(m) = event.get::<oe::ExecutionReportTrade>() {
         trade(w, m, c);
+        accounts::fee_asset(w, m.instrument.get(), event.head.flags, c);
     } else if let Some(m) = event.get::<oe::ExecutionReportNew>() {
         accepted(w, m, c);
     } else if let Some(m) = event.get::<oe::ExecutionReportCanceled>() {
@@ -56,24 +57,25 @@ pub(super) fn report(
         status(w, &m, c, event.head.flags);
     } else if let Some(m) = event.get::<oe::ExecutionReportTradeBust>() {
         bust(w, m, c);
+        accounts::fee_asset(w, m.instrument.get(), event.head.flags, c);
     } else if let Some(m) = event.get::<oe::StatusUnknownOrder>() {
         rejections::unknown_order(w, m, event.head.flags, c);
     } else if let Some(m) = event.get::<oe::CancelReject>() {
         rejections::cancel_reject(w, m, c);
     } else if let Some(m) = event.get::<oe::MassActionReport>() {
         mass_cancel(w, m, d, event.head.seq.get(), time);
-    } else if let Some(m) = event.get::<oe::PositionReport>() {
-        return accounts::position(w, m, event, c);
+    } else if let Some(m) = event.read::<oe::PositionReport>() {
+        return accounts::position(w, &m, event, c);
     } else if let Some(m) = event.get::<oe::TradeReport>() {
         return accounts::trade(w, m, event, c);
-    } else if let Some(m) = event.get::<oe::BalanceReport>() {
-        return accounts::balance(w, m, event);
+    } else if let Some(m) = event.read::<oe::BalanceReport>() {
+        return accounts::balance(w, &m, event);
     } else if let Some(m) = event.get::<oe::BusinessReject>() {
         return business_reject(w, m);
     } else if let Some(m) = event.get::<oe::QuoteAck>() {
         return quotes::acknowledgement(w, m, c);
-    } else if let Some(m) = event.get::<oe::InstrumentInfo>() {
-        return instruments::answer(w, m, event, c);
+    } else if let Some(m) = event.read::<oe::InstrumentInfo>() {
+        return instruments::answer(w, &m, event, c);
     }
     if let Some(order) = order.filter(|_| !c.is_duplicate()) {
         parties(w, order);

@@ -112,6 +112,7 @@ pub fn rejected(reason: OrdRejReason) -> &'static [u8] {
         R::StopPxMissing => b"a stop order needs a StopPx",
         R::StopPxNotAllowed => b"StopPx is not allowed for this OrdType",
         R::PriceAboveMax => b"a price is above the highest allowed",
+        R::PriceBelowMin => b"a price is below the lowest allowed",
         R::InvalidDisplayQty => b"MaxFloor is not a multiple of the lot from one lot to OrderQty",
         R::NotionalTooSmall => b"price x quantity is below the smallest allowed",
         R::CapacityReserved => b"the venue is nearly full: cancel other orders of this account",
@@ -165,6 +166,7 @@ pub fn cancel_rejected(reason: CxlRejReason) -> &'static [u8] {
         R::BlockedAccount => b"the account is blocked",
         R::BlockedFirm => b"the firm is blocked",
         R::PriceAboveMax => b"a price is above the highest allowed",
+        R::PriceBelowMin => b"a price is below the lowest allowed",
         R::InvalidDisplayQty => b"MaxFloor is not a multiple of the lot from one lot to OrderQty",
         R::NotionalTooSmall => b"price x quantity is below the smallest allowed",
         R::CapacityReserved => b"the venue is nearly full: cancel other orders of this account",
@@ -189,6 +191,7 @@ fn no_answer(result: AccountResult) -> &'static [u8] {
     match result {
         AccountResult::Found | AccountResult::Changed | AccountResult::Nothing => b"",
         AccountResult::UnknownAccount => b"unknown account",
+        AccountResult::Incomplete => b"incomplete: earlier trades of this time are no longer kept",
         AccountResult::Unsubscribed => b"changes are not reported any more",
         AccountResult::TooManySubscriptions => b"too many subscriptions to this account",
     }

@@ -8,6 +8,8 @@
 //!
 //! Output has the shortest form: no trailing zeros, and no point without digits after it.
 
+use sbe_schemas::{Amount, AmountError};
+
 /// One, in units of 10⁻⁸.
 pub const ONE: i64 = 100_000_000;
 /// Number of decimals.
@@ -37,30 +39,16 @@ pub fn parse(bytes: &[u8]) -> Result<i64, NumberError> {
     {
         return signed(negative, units);
     }
-    let mut units = 0_u64;
-    let mut any_digit = false;
-    let mut decimals = None;
-    for &byte in digits {
-        match (byte, decimals) {
-            (b'.', None) => {
-                decimals = Some(0);
-                continue;
-            }
-            (b'0', Some(DECIMALS)) => {}
-            (b'1'..=b'9', Some(DECIMALS)) => return Err(NumberError::Inexact),
-            (b'0'..=b'9', _) => {
-                units = push_digit(units, byte)?;
-                decimals = decimals.map(|count| count + 1);
-            }
-            _ => return Err(NumberError::Format),
-        }
-        any_digit = true;
+    parse_long(bytes)
+}
+
+#[cold]
+fn parse_long(bytes: &[u8]) -> Result<i64, NumberError> {
+    match Amount::parse(bytes) {
+        Ok(amount) => i64::try_from(amount.mantissa()).map_err(|_| NumberError::Inexact),
+        Err(AmountError::Format) => Err(NumberError::Format),
+        Err(AmountError::TooManyDecimals | AmountError::TooLarge) => Err(NumberError::Inexact),
     }
-    if !any_digit {
-        return Err(NumberError::Format);
-    }
-    let power = POWERS_OF_TEN.get(DECIMALS - decimals.unwrap_or(0)).unwrap_or(&1);
-    signed(negative, units.checked_mul(*power).ok_or(NumberError::Inexact)?)
 }
 
 /// Fast path for nearly all decimals: digits and at most one point, too few to overflow, and at

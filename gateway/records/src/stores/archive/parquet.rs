@@ -1,13 +1,16 @@
 //! Rows of a table as Parquet files, one for each day.
 
-use crate::facts::tables::{ALL, Kind, Table};
+use crate::facts::tables::{ALL, AMOUNT, Column, Kind, Table};
 use crate::facts::{Changes, Row, Value};
 use parquet::basic::Compression;
-use parquet::data_type::{ByteArray, ByteArrayType, Int64Type};
+use parquet::data_type::{
+    ByteArray, ByteArrayType, DataType, FixedLenByteArray, FixedLenByteArrayType, Int64Type,
+};
 use parquet::errors::Result;
 use parquet::file::properties::WriterProperties;
-use parquet::file::writer::SerializedFileWriter;
+use parquet::file::writer::{SerializedColumnWriter, SerializedFileWriter};
 use parquet::schema::parser::parse_message_type;
+use sbe_schemas::Amount;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::sync::Arc;
@@ -37,13 +40,56 @@ pub(super) fn files(changes: &Changes) -> Result<Vec<(&'static Table, u64, Vec<u
     Ok(files)
 }
 
+/// The cells of a column of a file.
+enum Cells {
+    Texts(Vec<Option<ByteArray>>),
+    Numbers(Vec<Option<i64>>),
+    Decimals(Vec<Option<FixedLenByteArray>>),
+}
+
+/// The columns of the table, with null for an amount beyond 64 bits. Then each amount again as an
+/// exact decimal, and the value of a fill.
+fn columns(table: &Table, rows: &[&Row]) -> Vec<(&'static str, Cells)> {
+    let numbers = |at: usize| {
+        rows.iter()
+            .map(move |row| if let Value::Int(number) = row[at] { Some(number) } else { None })
+    };
+    let decimal = |mantissa: Option<i128>| mantissa.map(|it| it.to_be_bytes().to_vec().into());
+    let (mut columns, mut decimals) = (Vec::new(), Vec::new());
+    for (at, Column { name, kind, .. }) in table.columns.iter().enumerate() {
+        let text = |row: &&Row| match &row[at] {
+            Value::Text(text) => Some(text.as_str().into()),
+            _ => None,
+        };
+        columns.push(match kind {
+            Kind::Text => (*name, Cells::Texts(rows.iter().map(text).collect())),
+            _ => (*name, Cells::Numbers(numbers(at).map(|it| it?.try_into().ok()).collect())),
+        });
+        if let Some(name) = name.strip_suffix(AMOUNT) {
+            decimals.push((name, Cells::Decimals(numbers(at).map(decimal).collect())));
+        }
+    }
+    let at = |name| table.columns.iter().position(|column| column.name == name);
+    if let Some((price, quantity)) = at("price_e8").zip(at("quantity_e8")) {
+        let products = numbers(price).zip(numbers(quantity));
+        let values =
+            products.map(|(price, quantity)| Some(price? * quantity? / Amount::ONE.mantissa()));
+        decimals.push(("value", Cells::Decimals(values.map(decimal).collect())));
+    }
+    columns.extend(decimals);
+    columns
+}
+
 fn file(table: &Table, rows: &[&Row]) -> Result<Vec<u8>> {
-    let mut schema = format!("message {} {{", table.name);
-    for column in table.columns {
-        let kind = match column.kind {
-            Kind::Text => format!("BYTE_ARRAY {} (UTF8)", column.name),
-            _ if column.name == "time_ns" => "INT64 time_ns (TIMESTAMP(NANOS,true))".into(),
-            _ => format!("INT64 {}", column.name),
+    let (columns, mut schema) = (columns(table, rows), format!("message {} {{", table.name));
+    for (name, cells) in &columns {
+        let kind = match cells {
+            Cells::Texts(_) => format!("BYTE_ARRAY {name} (UTF8)"),
+            Cells::Numbers(_) if *name == "time_ns" => {
+                "INT64 time_ns (TIMESTAMP(NANOS,true))".into()
+            }
+            Cells::Numbers(_) => format!("INT64 {name}"),
+            Cells::Decimals(_) => format!("FIXED_LEN_BYTE_ARRAY (16) {name} (DECIMAL(38,8))"),
         };
         let _ = write!(schema, "OPTIONAL {kind};");
     }
@@ -51,33 +97,24 @@ fn file(table: &Table, rows: &[&Row]) -> Result<Vec<u8>> {
     let properties = WriterProperties::builder().set_compression(Compression::SNAPPY).build();
     let mut writer = SerializedFileWriter::new(Vec::new(), schema, Arc::new(properties))?;
     let mut group = writer.next_row_group()?;
-    for (at, column) in table.columns.iter().enumerate() {
-        let Some(mut out) = group.next_column()? else { break };
-        let cells = || rows.iter().map(|row| &row[at]);
-        let levels: Vec<i16> = cells().map(|cell| i16::from(*cell != Value::Null)).collect();
-        if column.kind == Kind::Text {
-            let texts = cells().filter_map(|cell| match cell {
-                Value::Text(text) => Some(ByteArray::from(text.as_str())),
-                _ => None,
-            });
-            out.typed::<ByteArrayType>().write_batch(
-                &texts.collect::<Vec<_>>(),
-                Some(&levels),
-                None,
-            )?;
-        } else {
-            let numbers = cells().filter_map(|cell| match cell {
-                Value::Int(number) => Some(i64::try_from(*number).unwrap_or(i64::MAX)),
-                _ => None,
-            });
-            out.typed::<Int64Type>().write_batch(
-                &numbers.collect::<Vec<_>>(),
-                Some(&levels),
-                None,
-            )?;
+    for (_, cells) in columns {
+        let mut out = group.next_column()?.expect("the schema has it");
+        match cells {
+            Cells::Texts(cells) => write::<ByteArrayType>(&mut out, cells)?,
+            Cells::Numbers(cells) => write::<Int64Type>(&mut out, cells)?,
+            Cells::Decimals(cells) => write::<FixedLenByteArrayType>(&mut out, cells)?,
         }
         out.close()?;
     }
     group.close()?;
     writer.into_inner()
+}
+
+fn write<T: DataType>(
+    out: &mut SerializedColumnWriter<'_>,
+    cells: Vec<Option<T::T>>,
+) -> Result<()> {
+    let levels: Vec<i16> = cells.iter().map(|cell| cell.is_some().into()).collect();
+    let values: Vec<T::T> = cells.into_iter().flatten().collect();
+    out.typed::<T>().write_batch(&values, Some(&levels), None).map(drop)
 }

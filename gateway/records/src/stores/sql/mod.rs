@@ -3,14 +3,13 @@
 pub mod postgres;
 pub mod sqlite;
 
-use crate::facts::tables::{ALL, AUDIT, AUDIT_CHANGES, BOOKINGS, Kind, Merge, Table};
+use crate::facts::tables::{
+    ALL, AUDIT, AUDIT_CHANGES, BOOKINGS, Column, FEE_ASSET, Kind, Merge, Table,
+};
 use std::fmt::Write as _;
 
-/// Version of the tables. Each higher one needs an entry in `MIGRATIONS`.
-pub const VERSION: i64 = 2;
-
-/// The tables that each version after the first has added.
-static MIGRATIONS: [&[&Table]; VERSION as usize - 1] = [&[&AUDIT, &AUDIT_CHANGES, &BOOKINGS]];
+/// Version of the tables. Each higher one needs a step in `migration`.
+pub const VERSION: i64 = 3;
 
 /// Position and version, and what was refused.
 const OWN: &str = "
@@ -26,6 +25,11 @@ CREATE INDEX orders_of_session ON orders (session, order_id);
 CREATE INDEX fills_of_account ON fills (account, trade_id);
 CREATE INDEX ledger_of_account ON ledger (account, asset);
 ";
+const ORDERS_OF_ACCOUNT: &str =
+    "CREATE INDEX IF NOT EXISTS orders_of_account ON orders (account, order_id);";
+
+/// SQLite's type for a sum. Unlike INTEGER, it does not turn a number in text into a float.
+const SQLITE_SUM: &str = "BLOB";
 
 /// How the two differ.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -45,8 +49,7 @@ pub fn missing(dialect: Dialect, version: i64) -> Result<String, String> {
         0 => Ok(create(dialect)),
         VERSION => Ok(String::new()),
         older if older < VERSION => {
-            let steps = MIGRATIONS.iter().skip(older as usize - 1).copied();
-            let steps: String = steps.map(|tables| create_tables(dialect, tables)).collect();
+            let steps: String = (older + 1..=VERSION).map(|to| migration(dialect, to)).collect();
             Ok(format!("{steps}UPDATE progress SET version = {VERSION};"))
         }
         _ => Err(format!(
@@ -56,9 +59,45 @@ pub fn missing(dialect: Dialect, version: i64) -> Result<String, String> {
     }
 }
 
+/// What leads to this version from the one before.
+fn migration(dialect: Dialect, version: i64) -> String {
+    if version == 2 {
+        return create_tables(dialect, &[&AUDIT, &AUDIT_CHANGES, &BOOKINGS]);
+    }
+    let volume = volume_view(dialect);
+    let mut sql =
+        format!("ALTER TABLE fills ADD COLUMN {FEE_ASSET} TEXT;{ORDERS_OF_ACCOUNT}{volume}");
+    if dialect == Dialect::Sqlite {
+        // Stored values stay as they are, so the tables need not be copied, and keep the users' indexes.
+        sql += "PRAGMA writable_schema = ON;";
+        for Table { name: table, columns, .. } in ALL {
+            for Column { name, .. } in columns.iter().filter(|column| column.kind == Kind::Sum) {
+                let _ = write!(
+                    sql,
+                    "UPDATE sqlite_master SET sql = replace(sql, ' {name} INTEGER', ' {name} {SQLITE_SUM}') \
+                     WHERE type = 'table' AND name = '{table}';"
+                );
+            }
+        }
+        sql += "PRAGMA writable_schema = RESET;";
+    }
+    sql
+}
+
 fn create(dialect: Dialect) -> String {
-    let sql = create_tables(dialect, &ALL);
-    format!("{OWN}{sql}{INDEXES}{}INSERT INTO progress VALUES (1, {VERSION}, 0);", views())
+    let (sql, views) = (create_tables(dialect, &ALL), views().to_owned() + &volume_view(dialect));
+    format!(
+        "{OWN}{sql}{INDEXES}{ORDERS_OF_ACCOUNT}{views}INSERT INTO progress VALUES (1, {VERSION}, 0);"
+    )
+}
+
+/// Creates or replaces this view. The views of users that depend on it stay.
+fn volume_view(dialect: Dialect) -> String {
+    let create = match dialect {
+        Dialect::Postgres => "CREATE OR REPLACE",
+        Dialect::Sqlite => "DROP VIEW IF EXISTS volume_by_member; CREATE",
+    };
+    format!("{create}\n{}", include_str!("volume_by_member.sql"))
 }
 
 fn create_tables(dialect: Dialect, tables: &[&Table]) -> String {
@@ -70,7 +109,8 @@ fn create_tables(dialect: Dialect, tables: &[&Table]) -> String {
             let kind = match (column.kind, dialect) {
                 (Kind::Text, _) => "TEXT",
                 (Kind::Sum, Dialect::Postgres) => "NUMERIC(39)",
-                (Kind::Sum | Kind::Number, Dialect::Sqlite) => "INTEGER",
+                (Kind::Sum, Dialect::Sqlite) => SQLITE_SUM,
+                (Kind::Number, Dialect::Sqlite) => "INTEGER",
                 (Kind::Number, Dialect::Postgres) => "BIGINT",
             };
             let _ = write!(sql, "{} {kind}, ", column.name);
@@ -100,7 +140,12 @@ pub fn columns(table: &Table) -> String {
 
 /// What follows an INSERT of a row whose key may exist. `least` and `greatest` are the names of these
 /// functions.
-pub fn on_conflict(table: &Table, (least, greatest): (&str, &str)) -> String {
+pub fn on_conflict(table: &Table, functions: (&str, &str)) -> String {
+    merge(table, functions, |old, new| format!("{old} + {new}"))
+}
+
+/// The same with another expression for a sum.
+fn merge(table: &Table, (least, greatest): (&str, &str), add: fn(&str, &str) -> String) -> String {
     if table.is_log() {
         return String::new();
     }
@@ -110,7 +155,7 @@ pub fn on_conflict(table: &Table, (least, greatest): (&str, &str)) -> String {
             Merge::Key => return None,
             Merge::First => format!("COALESCE({old}, {new})"),
             Merge::Last => format!("COALESCE({new}, {old})"),
-            Merge::Add => format!("{old} + {new}"),
+            Merge::Add => add(&old, &new),
             Merge::Least => format!("{least}({old}, {new})"),
             Merge::Greatest => format!("{greatest}({old}, {new})"),
         };

@@ -5,7 +5,8 @@ use crate::facts::{Changes, Value};
 use crate::stores::sql::{self, Dialect};
 use crate::stores::{Failure, Store};
 use engine::Engine;
-use rusqlite::types::ToSqlOutput;
+use rusqlite::functions::FunctionFlags;
+use rusqlite::types::{ToSqlOutput, ValueRef};
 use rusqlite::{Connection, ErrorCode, ToSql, params, params_from_iter};
 use std::path::Path;
 
@@ -21,6 +22,16 @@ pub fn connect(path: &Path) -> Result<Box<dyn Store>, Failure> {
     // Readers and this writer do not wait for each other.
     connection.pragma_update(None, "journal_mode", "WAL")?;
     connection.pragma_update(None, "synchronous", "NORMAL")?;
+    connection.create_scalar_function(
+        "exact_sum",
+        2,
+        FunctionFlags::SQLITE_DETERMINISTIC,
+        |sum| {
+            let [old, new] = [0, 1].map(|at| number(sum.get_raw(at)));
+            let exact = old.zip(new).and_then(|(old, new)| old.checked_add(new));
+            exact.map(Value::Int).ok_or(rusqlite::Error::UserFunctionError("not a sum".into()))
+        },
+    )?;
     let has_tables = "SELECT COUNT(*) FROM sqlite_master WHERE name = 'progress'";
     let version = match connection.query_row(has_tables, [], |row| row.get(0))? {
         0_i64 => 0,
@@ -29,8 +40,25 @@ pub fn connect(path: &Path) -> Result<Box<dyn Store>, Failure> {
     let missing = sql::missing(Dialect::Sqlite, version).map_err(Failure::Refused)?;
     if !missing.is_empty() {
         connection.execute_batch(&format!("BEGIN;{missing}COMMIT;"))?;
+        let floats = "SELECT COUNT(*) FROM balances WHERE typeof(amount_e8) = 'real'";
+        if let rounded @ 1_i64.. = connection.query_row(floats, [], |row| row.get(0))? {
+            tracing::warn!(
+                "{}: an earlier version has rounded {rounded} balances; record into a new file to correct them",
+                path.display()
+            );
+        }
     }
     Ok(Box::new(Sqlite(connection)))
+}
+
+/// A stored number. Earlier versions have left floats where a sum was above 92 billion.
+pub(crate) fn number(value: ValueRef<'_>) -> Option<i128> {
+    match value {
+        ValueRef::Integer(number) => Some(number.into()),
+        ValueRef::Real(rounded) => Some(rounded as i128),
+        ValueRef::Text(digits) => str::from_utf8(digits).ok()?.parse().ok(),
+        ValueRef::Null | ValueRef::Blob(_) => None,
+    }
 }
 
 impl From<rusqlite::Error> for Failure {
@@ -61,7 +89,7 @@ impl ToSql for Value {
 fn insert(to: &Connection, table: &Table, rows: &[Vec<Value>]) -> rusqlite::Result<()> {
     let places = vec!["?"; table.columns.len()].join(", ");
     let (name, columns) = (table.name, sql::columns(table));
-    let merge = sql::on_conflict(table, ("MIN", "MAX"));
+    let merge = sql::merge(table, ("MIN", "MAX"), |old, new| format!("exact_sum({old}, {new})"));
     let sql = format!("INSERT INTO {name} ({columns}) VALUES ({places}){merge}");
     let mut statement = to.prepare_cached(&sql)?;
     for row in rows {

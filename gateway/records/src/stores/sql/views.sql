@@ -18,13 +18,6 @@ CREATE VIEW trades AS
     JOIN instruments i ON i.instrument = b.instrument
     LEFT JOIN busts x ON x.trade_id = b.trade_id
     WHERE b.side = 'Buy';
-DROP VIEW IF EXISTS volume_by_member;
-CREATE VIEW volume_by_member AS
-    SELECT a.firm, f.instrument, f.time_ns / 86400000000000 AS day, COUNT(*) AS fills,
-        SUM(f.quantity_e8) / 1e8 AS volume, SUM(f.fee_e8) / 1e8 AS fees
-    FROM fills f JOIN accounts a ON a.account = f.account
-    WHERE f.trade_id NOT IN (SELECT trade_id FROM busts)
-    GROUP BY a.firm, f.instrument, f.time_ns / 86400000000000;
 DROP VIEW IF EXISTS order_to_trade;
 CREATE VIEW order_to_trade AS
     SELECT session, time_ns / 86400000000000 AS day,

@@ -1,15 +1,20 @@
 //! Plans changes of venue-wide settings, instruments and assets.
 
 use super::super::draft::Edit;
-use super::super::store::name_of;
+use super::super::store::{name_of, typed};
 use super::{Checked, Planner};
+use crate::server::config::warnings::missing_rates;
 use admin::entity::status_of;
-use admin::tables::Status;
+use admin::tables::{Asset, Fees, LimitsTable, Status};
 use admin::{Key, Kind};
-use engine::instrument::Instrument;
+use engine::state::risk::assets::asset_code;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Decimal8, EntityKind, EntityStatus, MassActionScope, Phase};
+use sbe_schemas::types::{Boolean, Decimal8, EntityKind, EntityStatus, MassActionScope, Phase};
+use std::collections::BTreeSet;
+
+/// The fields of `InstrumentTerms`.
+const TERMS: [&str; 4] = ["fee_group", "fee_asset", "position_max", "price_min"];
 
 impl Planner<'_> {
     /// `[venue]`, `[limits]` and `[[hours]]`.
@@ -22,18 +27,13 @@ impl Planner<'_> {
         self.plan.changes_calendar |= edit(Kind::Venue).or(edit(Kind::Hours)).is_some();
         if edit(Kind::Venue).or(edit(Kind::Limits)).is_some() {
             self.push(&settings.define_venue()?)?;
-            let sizes = [
-                "sessions_max",
-                "instruments_max",
-                "orders_max",
-                "pages_max",
-                "accounts_max",
-                "assets_max",
-            ];
-            if edit(Kind::Limits).is_some_and(|edit| edit.before.is_some() && edit.changes(&sizes))
-            {
+        }
+        if let Some(limits @ Edit { before: Some(before), .. }) = edit(Kind::Limits) {
+            if limits.changes(&["sessions_max", "orders_max", "pages_max", "trades_kept"]) {
                 self.effects.push("pauses trading while the tables are resized".into());
             }
+            let before = typed::<LimitsTable>(Kind::Limits, before).trades_kept;
+            self.plan.growth.set_trades_kept(before, settings.limits.trades_kept);
         }
         if edits.iter().any(|edit| edit.key.kind == Kind::Hours && edit.before.is_some()) {
             self.effects.push("logs out the sessions that are outside their new hours".into());
@@ -50,7 +50,7 @@ impl Planner<'_> {
         Ok(())
     }
 
-    pub(super) fn plan_fees(&mut self) -> Checked {
+    pub(super) fn plan_fees(&mut self, edit: &Edit) -> Checked {
         if self.engine.open_orders() != 0 {
             self.effects.push("open orders keep their rates until they are replaced".into());
         }
@@ -59,7 +59,42 @@ impl Planner<'_> {
             self.effects
                 .push("a rebate exceeds a fee, so the venue can lose money on a trade".into());
         }
-        self.push_all(&self.settings.define_fees()?)
+        if tiers.iter().any(|tier| tier.volume_min.is_some()) {
+            self.effects.extend(self.missing_rates());
+        }
+        let defines = self.settings.define_fees()?;
+        let schedule = |define: &j::FeesDefine| (define.plan, define.fee_group);
+        let mut known: BTreeSet<_> = defines.iter().map(schedule).collect();
+        let before = edit.before.iter().flat_map(|before| typed::<Fees>(Kind::Fees, before).tiers);
+        for (n, tier) in before.enumerate() {
+            let old = self.settings.fee_schedule(n, &tier)?;
+            if known.insert(schedule(&old)) {
+                self.push(&j::FeesDefine { removes: Boolean::True.into(), ..old })?;
+                if let Some(plan) =
+                    tier.plan.filter(|plan| tiers.iter().all(|t| t.plan.as_ref() != Some(plan)))
+                {
+                    self.effects
+                        .push(format!("accounts with the plan {plan} pay the default rates"));
+                }
+            }
+        }
+        self.push_all(&defines)
+    }
+
+    fn missing_rates(&self) -> Option<String> {
+        let quotes: BTreeSet<&str> =
+            self.instruments.values().filter_map(|i| i.quote.as_deref()).collect();
+        let has_rate = |name: &&str| {
+            let key = Key::new(Kind::Asset, name);
+            let fields = self
+                .edits
+                .get(&key)
+                .map(|edit| edit.after.clone())
+                .or_else(|| self.store.get(&key));
+            fields.is_some_and(|fields| fields.contains_key("rate"))
+        };
+        let rated = quotes.iter().copied().filter(has_rate).collect();
+        missing_rates(quotes, rated)
     }
 
     pub(super) fn plan_schedule(&mut self) -> Checked {
@@ -75,6 +110,16 @@ impl Planner<'_> {
             if status != Status::Closed && self.status(&asset) == Some(Status::Closed) {
                 return self.error(&edit.key, format!("{asset} is closed"), "activate it first");
             }
+            // The definition has only the code of a long name.
+            if asset.id.len() > define.base.len()
+                && self.engine.risk().money().find_named(asset.id.as_bytes()).is_none()
+            {
+                self.push(&self.settings.define_asset(&Asset {
+                    name: asset.id,
+                    rate: None,
+                    status: None,
+                })?)?;
+            }
         }
         match status {
             Status::Active => {}
@@ -88,14 +133,35 @@ impl Planner<'_> {
         let (known, instrument) = (self.engine.instruments().get(at), (at as u32 + 1).into());
         let was_delisted = known.is_some_and(|known| known.quantity_max == 0);
         let changes_listing = was_delisted != (status == Status::Closed);
-        if changes_listing
-            || edit.changes_besides(&["status", "phase", "groups", "reference_price"])
-        {
+        let (terms, bands) = (
+            self.settings.define_terms(symbol, table)?,
+            self.settings.define_tick_table(symbol, table)?,
+        );
+        let had_bands =
+            edit.before.as_ref().is_some_and(|before| before.contains_key("tick_table"));
+        let changes_bands = edit.changes(&["tick", "tick_table"]);
+        if had_bands && changes_bands {
+            self.push(&j::TickBandDefine { symbol: define.symbol, ..Message::ZERO })?;
+        }
+        let others = [
+            "status",
+            "phase",
+            "groups",
+            "reference_price",
+            "fee_group",
+            "fee_asset",
+            "position_max",
+        ];
+        if changes_listing || edit.changes_besides(&others) {
             self.push(&define)?;
-            self.plan.growth.add_prices(
-                known.map_or(0, |known| known.ticks_max),
-                Instrument::new(&define).ticks_max,
-            );
+        }
+        if table.tick_table.is_some() && changes_bands {
+            self.push_all(&bands)?;
+        }
+        if edit.changes(&TERMS)
+            && (known.is_some() || TERMS.iter().any(|name| edit.after.contains_key(*name)))
+        {
+            self.push(&terms)?;
         }
         let is_command = known.is_some() && !self.is_of_file;
         if is_command && table.reference_price.is_some() && edit.changes(&["reference_price"]) {
@@ -126,15 +192,14 @@ impl Planner<'_> {
 
     pub(super) fn plan_asset(&mut self, edit: &Edit) -> Checked {
         let (name, status) = (&edit.key.id, status_of(&edit.after));
-        self.settings.name::<8>(edit.key.to_string(), name)?;
-        let similar = |known: &&Key| known.id.eq_ignore_ascii_case(name);
+        let define = self.settings.define_asset(&typed(Kind::Asset, &edit.after))?;
         if edit.before.is_none()
             && !self.is_of_file
-            && let Some(known) = self.store.range(Kind::Asset, "").map(|(key, _)| key).find(similar)
+            && let Some(known) = self.asset_spellings.get(&name.to_ascii_uppercase())
         {
             return self.error(
                 &edit.key,
-                format!("differs from {known} only in case"),
+                format!("differs from asset {known} only in case"),
                 "use that spelling",
             );
         }
@@ -150,7 +215,9 @@ impl Planner<'_> {
                 );
             }
         }
-        self.push_status(EntityKind::Asset, 0, name, status.known())
+        self.push(&define)?;
+        let code = asset_code(name.as_bytes()).expect("the name was checked");
+        self.push_status(EntityKind::Asset, 0, &name_of(&code), status.known())
     }
 
     /// A log of an earlier version can have instruments and sessions that its first file lacks.

@@ -9,13 +9,15 @@ use crate::server::config::{
 use admin::audit::decimal;
 use admin::entity::{CREDENTIALS, status_of};
 use admin::secrets::FINGERPRINT;
-use admin::tables::{ApiKey, Status};
+use admin::tables::{ApiKey, Status, customer_session};
 use admin::{Fields, Key, Kind};
 use engine::partition::ReferenceDataError;
 use engine::state::risk::accounts::Blocks;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, EntityKind, MassActionScope, SessionAction};
+use serde::Deserialize;
+use std::collections::BTreeMap;
 
 const PERMISSIONS: [&str; 5] =
     ["instruments", "instrument_groups", "order_types", "times_in_force", "conditions"];
@@ -31,6 +33,7 @@ impl Planner<'_> {
         let known = accounts.find_firm(firm.number);
         self.push(&self.settings.define_firm(edit.key.id.as_str(), &firm)?)?;
         self.plan_permissions(edit, known.is_some())?;
+        self.plan_position_limits(edit, firm.number, [0; 16])?;
         let Some(status) = new_status(edit, known.map(|at| accounts.firm(at).party.blocks)) else {
             return Ok(());
         };
@@ -73,8 +76,10 @@ impl Planner<'_> {
         if !funded && edit.changes(&["funded"]) {
             self.effects.push("its orders are not checked against a balance".into());
         }
-        for deposit in self.settings.deposits_of(id, &account, &self.index)? {
-            let (amount, asset) = (decimal(deposit.amount.get().into()), name_of(&deposit.asset));
+        self.plan_position_limits(edit, account.firm, define.account)?;
+        let deposits = self.settings.deposits_of(id, &account, &self.index)?;
+        for (asset, deposit) in account.deposit.keys().zip(deposits) {
+            let amount = deposit.exact_amount();
             if !risk.is_endowed(account.firm, &define.account, &deposit.asset) {
                 self.push(&deposit)?;
                 self.effects.push(format!("deposits {amount} {asset}"));
@@ -95,17 +100,35 @@ impl Planner<'_> {
         )
     }
 
+    fn plan_position_limits(&mut self, edit: &Edit, firm: u32, account: [u8; 16]) -> Checked {
+        let limits = |fields: Option<&Fields>| {
+            let table = fields.and_then(|fields| fields.get("position_limits"));
+            table.map_or_else(BTreeMap::new, |it| {
+                Deserialize::deserialize(it).expect("it is normalized")
+            })
+        };
+        let (before, after) = (limits(edit.before.as_ref()), limits(Some(&edit.after)));
+        if before == after {
+            return Ok(());
+        }
+        let table = format!("{}[{}]", edit.key.kind.table(), edit.key.id);
+        let party = j::PositionLimitDefine { firm: firm.into(), account, ..Message::ZERO };
+        self.push_all(&self.settings.define_position_limits(
+            &table,
+            party,
+            [&before, &after],
+            &self.index,
+        )?)
+    }
+
     fn note_balances(&mut self, accounts: &[u32]) {
-        let money = self.engine.risk().money();
-        for asset in 0..money.assets_len() {
-            let total: i128 = accounts.iter().map(|at| money.balance(*at, asset).total).sum();
-            if total != 0 {
-                self.effects.push(format!(
-                    "leaves a balance of {} {}",
-                    decimal(total),
-                    name_of(&money.asset_name(asset))
-                ));
-            }
+        let (money, mut totals) = (self.engine.risk().money(), BTreeMap::<u32, i128>::new());
+        for (asset, balance) in accounts.iter().flat_map(|at| money.balances_of(*at)) {
+            *totals.entry(asset).or_default() += balance.total;
+        }
+        for (asset, total) in totals.into_iter().filter(|(_, total)| *total != 0) {
+            let asset = name_of(&money.full_name(asset));
+            self.effects.push(format!("leaves a balance of {} {asset}", decimal(total)));
         }
     }
 
@@ -132,11 +155,16 @@ impl Planner<'_> {
     pub(super) fn plan_session(&mut self, edit: &Edit) -> Checked {
         let (id, session) = (edit.key.id.as_str(), session_of(&edit.after));
         self.check_firm(edit, session.firm)?;
-        let credential = self.check_logon(edit, &session);
-        self.report(credential);
+        if edit.before.is_some() && edit.changes(&["customers"]) {
+            return self.error(&edit.key, "`customers` cannot change", "use another session");
+        }
+        if !session.customers {
+            let credential = self.check_logon(edit, &session);
+            self.report(credential);
+        }
         let define = self.settings.define_session(id, &session, &self.index)?;
         let known = self.engine.find_session(&define.comp_id);
-        if edit.changes(&["firm", "account"]) {
+        if edit.changes(&["firm", "account"]) && !session.customers {
             self.check_account(&session, &define)?;
         }
         let status = new_status(edit, known.map(|at| self.engine.sessions()[at.place()].blocks));
@@ -175,16 +203,14 @@ impl Planner<'_> {
         if self.status(&Key::new(Kind::Account, format!("{prefix}{account}"))).is_some() {
             return Ok(());
         }
-        let stored = self.store.range(Kind::Account, &prefix).next().map(|(key, _)| key);
+        let stored = self.store.range(Kind::Account, &prefix).next().map(|(id, _)| id);
         let edited = self
             .edits
             .range::<Key, _>(Key::new(Kind::Account, &prefix)..)
             .next()
-            .map(|(key, _)| *key);
-        let has_accounts = stored
-            .into_iter()
-            .chain(edited)
-            .any(|key| key.kind == Kind::Account && key.id.starts_with(&prefix));
+            .filter(|(key, _)| key.kind == Kind::Account)
+            .map(|(key, _)| key.id.as_str());
+        let has_accounts = stored.into_iter().chain(edited).any(|id| id.starts_with(&prefix));
         if has_accounts
             && !account.is_empty()
             && self.engine.risk().find_account(session.firm, &define.account).is_none()
@@ -305,11 +331,11 @@ impl Planner<'_> {
     pub(super) fn refresh_default_hours(&mut self) -> Checked {
         // These sessions are as they were, and so are checked against nothing new.
         let mut index = crate::server::config::TableIndex::default();
-        for (key, document) in self.store.range(Kind::Session, "") {
+        for (id, document) in self.store.range(Kind::Session, "") {
             let session = session_of(&fields(document));
             if session.hours.is_none() {
                 index.firms.insert(session.firm, 0);
-                self.push(&self.settings.define_session(key.id.as_str(), &session, &index)?)?;
+                self.push(&self.settings.define_session(id, &session, &index)?)?;
             }
         }
         Ok(())
@@ -322,16 +348,41 @@ impl Planner<'_> {
             self.effects.push("ends its WebSocket connections".into());
         }
         let key: ApiKey = typed(Kind::ApiKey, &edit.after);
-        let has_session =
-            key.session.is_some_and(|id| self.status(&Key::new(Kind::Session, id)).is_some());
-        if !has_session && status_of(&edit.after) == Status::Active {
-            return self.error(
-                &edit.key,
+        let exists = |kind, id: &str| self.status(&Key::new(kind, id)).is_some();
+        let (problem, fix) = match (&key.account, &key.session) {
+            (Some(_), Some(_)) => ("has both account and session", "set one of them"),
+            _ if status_of(&edit.after) != Status::Active => return Ok(()),
+            (Some(account), None) if !exists(Kind::Account, account) => (
+                "its account does not exist",
+                "set `account` to FIRM/NAME, or create the account first",
+            ),
+            (Some(account), None) if !self.serves_customers(account) => {
+                ("the name of its firm's customer session is taken", "use another firm")
+            }
+            (None, session) if !session.as_ref().is_some_and(|id| exists(Kind::Session, id)) => (
                 "its session does not exist",
-                "set `session` to the CompID for which it acts",
-            );
+                "set `account` to FIRM/NAME, or `session` to a CompID",
+            ),
+            (None, Some(id)) if self.is_customer_session(id) => {
+                ("its session is that of all customers", "set `account` instead")
+            }
+            _ => return Ok(()),
+        };
+        self.error(&edit.key, problem, fix)
+    }
+
+    fn serves_customers(&self, account: &str) -> bool {
+        let firm = account.split_once('/').and_then(|(firm, _)| firm.parse().ok());
+        firm.is_some_and(|firm| self.is_customer_session(&customer_session(firm)))
+    }
+
+    fn is_customer_session(&self, id: &str) -> bool {
+        match self.edits.get(&Key::new(Kind::Session, id)) {
+            Some(edit) => edit.after.contains_key("customers"),
+            None => fill_text(id.as_bytes())
+                .and_then(|comp_id| self.engine.find_session(&comp_id))
+                .is_some_and(|at| self.engine.sessions()[at.place()].serves_customers),
         }
-        Ok(())
     }
 
     pub(super) fn plan_admin_key(&mut self, edit: &Edit) -> Checked {
@@ -339,14 +390,14 @@ impl Planner<'_> {
         self.check_credential(edit, "it cannot be used, because it has no token")?;
         let Some(token) = edit.after.get("token") else { return Ok(()) };
         let stored =
-            self.store.range(Kind::AdminKey, "").map(|(key, document)| (key, fields(document)));
+            self.store.range(Kind::AdminKey, "").map(|(id, document)| (id, fields(document)));
         let edited = self
             .edits
             .range::<Key, _>(Key::new(Kind::AdminKey, "")..)
-            .map(|(key, edit)| (*key, edit.after.clone()));
+            .map(|(key, edit)| (key.id.as_str(), edit.after.clone()));
         if stored
             .chain(edited)
-            .any(|(key, fields)| *key != edit.key && fields.get("token") == Some(token))
+            .any(|(id, fields)| id != edit.key.id && fields.get("token") == Some(token))
         {
             return self.error(
                 &edit.key,

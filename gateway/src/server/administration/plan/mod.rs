@@ -1,8 +1,9 @@
 //! Plans a draft: validates it, and computes the commands, catalog entries and audit notes that
 //! carry it out. Changes nothing, so it also is the dry run.
 //!
-//! Next: `market.rs` (settings, instruments, assets) and `members.rs` (firms to keys).
+//! Next: `implied.rs`, `market.rs` (settings, instruments, assets) and `members.rs` (firms to keys).
 
+mod implied;
 mod market;
 mod members;
 
@@ -17,7 +18,7 @@ use admin::entity::{FIRST_ORDERS_MAX, status_of};
 use admin::response::Change;
 use admin::secrets::SEALED;
 use admin::tables::Status;
-use admin::{Fields, Key, Kind, Problem};
+use admin::{Key, Kind, Problem};
 use engine::Engine;
 use engine::log::admin_request as log;
 use engine::partition::ReferenceDataError;
@@ -52,7 +53,7 @@ pub(super) struct Plan {
 impl Plan {
     /// `store` must be up to date with `engine`.
     pub(super) fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
-        add_assets(&mut draft, store);
+        implied::add_to(&mut draft, store, engine);
         draft.edits.sort_by_key(|edit| edit.key.kind);
         let Draft {
             edits, problems, rejection, warnings, is_of_file, baseline, file_digest, ..
@@ -77,6 +78,8 @@ impl Plan {
                 .map(|i| (i.symbol.as_str(), i))
                 .collect(),
             index: TableIndex::default(),
+            asset_spellings: BTreeMap::new(),
+            noted: 0,
             validator: Validator::new(engine),
             step: log::Change::default(),
             effects: Vec::new(),
@@ -118,24 +121,6 @@ impl Plan {
     }
 }
 
-/// Creates the assets that instruments name for the first time.
-fn add_assets(draft: &mut Draft, store: &Store) {
-    let named = draft
-        .edits
-        .iter()
-        .flat_map(|edit| ["base", "quote"].map(|name| edit.after.get(name)?.as_str()));
-    let valid = named.flatten().filter(|name| {
-        (1..=8).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_graphic())
-    });
-    let mut new: BTreeSet<Key> =
-        valid.map(|name| Key::new(Kind::Asset, name)).filter(|key| !store.has(key)).collect();
-    draft.edits.iter().for_each(|edit| _ = new.remove(&edit.key));
-    for key in new {
-        let after = Fields::from_iter([("name".into(), key.id.clone().into())]);
-        draft.edits.push(Edit { key, before: None, after, keeps_orders: false });
-    }
-}
-
 type Checked = Result<(), ConfigError>;
 
 /// Unless they say otherwise, its fields describe the state after all edits.
@@ -149,7 +134,11 @@ struct Planner<'a> {
     edits: BTreeMap<&'a Key, &'a Edit>,
     instruments: BTreeMap<&'a str, &'a Instrument>,
     index: TableIndex<'a>,
+    /// The assets before, by their name in capitals.
+    asset_spellings: BTreeMap<String, &'a str>,
     validator: Validator<'a>,
+    /// Changes whose note is in a step.
+    noted: usize,
     /// The step that is being built, and the effects of the current edit.
     step: log::Change,
     effects: Vec<String>,
@@ -170,11 +159,11 @@ impl<'a> Planner<'a> {
                 self.index.add_instrument(at, instrument);
             }
         }
-        let keys =
-            self.store.range(Kind::Asset, "").map(|(key, _)| key).chain(self.edits.keys().copied());
-        self.index
-            .assets
-            .extend(keys.filter(|key| key.kind == Kind::Asset).map(|key| key.id.as_str()));
+        let assets = edits.iter().filter(|edit| edit.key.kind == Kind::Asset);
+        self.index.assets.extend(assets.map(|edit| edit.key.id.as_str()));
+        self.index.assets.extend(self.store.range(Kind::Asset, "").map(|(name, _)| name));
+        let stored = self.store.range(Kind::Asset, "");
+        self.asset_spellings.extend(stored.map(|(name, _)| (name.to_ascii_uppercase(), name)));
         for (firm, comp_id) in &self.store.drop_copies {
             if !self.edits.contains_key(&Key::new(Kind::Session, comp_id)) {
                 self.index.drop_copies.insert(*firm, comp_id);
@@ -210,8 +199,13 @@ impl<'a> Planner<'a> {
             self.refresh_group_holders();
             self.end_step();
         }
-        for edit in rest {
-            self.plan_edit(edit);
+        // New customers come by the million, so they share a step and its note.
+        let is_new_customer = |edit: &Edit| {
+            edit.before.is_none() && matches!(edit.key.kind, Kind::Account | Kind::ApiKey)
+        };
+        let groups = rest.chunk_by(|a, b| is_new_customer(a) && is_new_customer(b));
+        for group in groups.flat_map(|group| group.chunks(Note::PACKED_MAX)) {
+            group.iter().for_each(|edit| self.plan_edit(edit));
             self.end_step();
         }
     }
@@ -223,7 +217,7 @@ impl<'a> Planner<'a> {
             Kind::Firm => self.plan_firm(edit),
             Kind::Account => self.plan_account(edit),
             Kind::Session => self.plan_session(edit),
-            Kind::Fees => self.plan_fees(),
+            Kind::Fees => self.plan_fees(edit),
             Kind::Schedule => self.plan_schedule(),
             Kind::ApiKey => self.plan_api_key(edit),
             Kind::AdminKey => self.plan_admin_key(edit),
@@ -240,7 +234,6 @@ impl<'a> Planner<'a> {
             ..Change::between(key, before.as_ref(), after)
         };
         self.step.put(key.in_catalog().as_bytes(), &document(after));
-        self.step.note(&document(&Note::Change(change.clone())));
         self.plan.changes.push(change);
         let hmac_key = after.get("hmac_key").and_then(|key| key.as_str());
         self.plan.seals |=
@@ -248,6 +241,13 @@ impl<'a> Planner<'a> {
     }
 
     fn end_step(&mut self) {
+        for changes in self.plan.changes[self.noted..].chunks(Note::PACKED_MAX) {
+            match changes {
+                [only] => self.step.note(&document(&Note::Change(only.clone()))),
+                several => self.step.note(&Note::pack(several)),
+            }
+        }
+        self.noted = self.plan.changes.len();
         self.plan.steps.push(std::mem::take(&mut self.step));
     }
 

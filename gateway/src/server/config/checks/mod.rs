@@ -10,6 +10,7 @@ use feed::channels::FeedTransport;
 use sbe_schemas::header::fill_text;
 use std::fmt;
 use std::path::Path;
+use storage::derived::outbox::MESSAGES_KEPT_MIN;
 
 pub(super) mod secrets;
 mod tls;
@@ -205,20 +206,26 @@ impl Config {
                 "use a power of two from 128 to 65536",
             ));
         }
+        if (1..MESSAGES_KEPT_MIN).contains(&self.host.messages_kept) {
+            let fix = format!("use at least {MESSAGES_KEPT_MIN}, or 0 to keep all");
+            return Err(self.error("host.messages_kept", "out of range", &fix));
+        }
         let limits = &self.limits;
         let sizes = [
-            ("sessions_max", limits.sessions_max, 65_536),
-            ("instruments_max", limits.instruments_max, 65_536),
-            ("orders_max", limits.orders_max, 100_000_000),
-            ("pages_max", limits.pages_max, 10_000_000),
-            ("accounts_max", limits.accounts_max, 100_000),
-            ("assets_max", limits.assets_max, 1000),
-            ("iceberg_slices_max", limits.iceberg_slices_max, 1_000_000_000),
-            ("fills_max", limits.fills_max, 10_000_000),
-            ("trailing_stops_max", limits.trailing_stops_max, 100_000_000),
-            ("slice_steps", limits.slice_steps, 1_000_000),
+            ("sessions_max", limits.sessions_max),
+            ("instruments_max", limits.instruments_max),
+            ("orders_max", limits.orders_max),
+            ("pages_max", limits.pages_max),
+            ("accounts_max", limits.accounts_max),
+            ("assets_max", limits.assets_max),
+            ("iceberg_slices_max", limits.iceberg_slices_max),
+            ("fills_max", limits.fills_max),
+            ("trailing_stops_max", limits.trailing_stops_max),
+            ("slice_steps", limits.slice_steps),
+            ("trades_kept", limits.trades_kept),
         ];
-        for (key, size, most) in sizes {
+        for (key, size) in sizes {
+            let most = limit_max(key);
             if size == 0 || size > most {
                 let (key, problem) = (format!("limits.{key}"), format!("{size} is out of range"));
                 return Err(self.error(key, problem, &format!("choose 1 to {most}")));
@@ -260,6 +267,21 @@ impl Config {
             return Err(self.error("feed.unicast", "feed.replay is missing", fix));
         }
         Ok(())
+    }
+}
+
+/// The highest value of a key in `[limits]`.
+pub(crate) fn limit_max(key: &str) -> u32 {
+    match key {
+        "sessions_max" | "instruments_max" => 65_536,
+        "assets_max" => 131_072,
+        "slice_steps" => 1_000_000,
+        "pages_max" | "fills_max" => 10_000_000,
+        "trades_kept" => engine::state::market::trades::TRADES_KEPT_MAX as u32,
+        "accounts_max" => 20_000_000,
+        "orders_max" | "trailing_stops_max" => 100_000_000,
+        "iceberg_slices_max" => 1_000_000_000,
+        _ => unreachable!("{key} is not a size"),
     }
 }
 

@@ -68,6 +68,14 @@ impl<F: DiskFile> Messages<F> {
         self.next
     }
 
+    /// Messages before this number have expired.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn first_kept(&self) -> io::Result<u64> {
+        super::retention::first_kept_in(&self.file)
+    }
+
     /// Reads message `number` into `event`.
     ///
     /// # Errors

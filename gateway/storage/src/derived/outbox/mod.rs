@@ -4,17 +4,21 @@
 //! place, so the file needs no index. Most of a block's place is never written and takes no room on
 //! the device. A message is stored with a checksum, so a resent one equals the original or is not
 //! sent. The shadow engine writes outboxes from the log, on a cold thread. Next: `packed.rs` (how
-//! messages are stored), `messages.rs` (reading), `segment.rs` (skipped numbers).
+//! messages are stored), `messages.rs` (reading), `segment.rs` (skipped numbers),
+//! `retention.rs`.
 
 mod details;
 mod messages;
 mod packed;
+mod retention;
 mod segment;
 
 pub use messages::{Found, Messages};
+pub use retention::{MESSAGES_KEPT_DEFAULT, MESSAGES_KEPT_MIN};
 pub use segment::Segment;
 
 use engine::Event;
+use engine::event::UNSTORED;
 use messages::Place;
 use packed::{BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
 use std::collections::{BTreeSet, HashMap};
@@ -125,6 +129,9 @@ impl<D: Disk> Outboxes<D> {
     /// Adds a report, or the details of the next one. The next [`Self::flush`] writes it at the latest,
     /// and [`Self::read`] finds it.
     pub fn put(&mut self, event: &Event) {
+        if event.head.flags.has(UNSTORED) {
+            return;
+        }
         if event.is_details() {
             self.details = Some(*event);
             return;

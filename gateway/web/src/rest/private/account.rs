@@ -10,7 +10,7 @@ use crate::decimal::text as decimal;
 use crate::market::{Exchange, assets_of};
 use engine::state::indices::SessionIndex;
 use sbe_schemas::header::text;
-use sbe_schemas::types::{EntityStatus, Side};
+use sbe_schemas::types::EntityStatus;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 
@@ -141,7 +141,7 @@ pub(super) fn balance_of(
 ) -> Option<(String, i128, i128)> {
     let (engine, account) = exchange.account(session)?;
     let money = engine.risk().money();
-    let name = String::from_utf8_lossy(text(&money.asset_name(asset))).into_owned();
+    let name = String::from_utf8_lossy(text(&money.full_name(asset))).into_owned();
     let balance = money.balance(account, asset);
     Some((name, balance.available(), balance.reserved))
 }
@@ -176,9 +176,9 @@ pub(super) fn balances_in(
 }
 
 /// Maker and taker fee of an account, as parts of 1.
-fn rates(exchange: &Exchange, session: SessionIndex) -> (String, String) {
-    let rates = exchange.account(session).filter(|(engine, _)| !engine.instruments().is_empty());
-    let rates = rates.map(|(engine, of)| engine.risk().exposure(of, 0, Side::Buy, 1, 1));
+fn rates(exchange: &Exchange, session: SessionIndex, market: Option<usize>) -> (String, String) {
+    let instrument = market.map(|at| at as u32);
+    let rates = exchange.account(session).map(|(engine, of)| engine.risk().rates(of, instrument));
     let part = |ppm: i32| decimal(i64::from(ppm) * 100);
     rates.map_or((part(0), part(0)), |rates| (part(rates.maker_ppm), part(rates.taker_ppm)))
 }
@@ -187,7 +187,7 @@ fn rates(exchange: &Exchange, session: SessionIndex) -> (String, String) {
 pub(crate) fn account(exchange: &Exchange, caller: &Caller, parameters: &mut Parameters) -> Answer {
     let leaves_out = parameters.text("omitZeroBalances").is_some_and(|text| text == "true");
     let (session, _) = exchange.history(&caller.session).ok_or_else(ApiError::not_ready)?;
-    let (maker, taker) = rates(exchange, session);
+    let (maker, taker) = rates(exchange, session, None);
     let status = exchange.account(session).map(|(engine, at)| engine.risk().status(at));
     let balances = balances(exchange, session).into_iter();
     let shown = balances.filter(|(_, free, locked)| !leaves_out || *free != 0 || *locked != 0);
@@ -223,7 +223,7 @@ pub(crate) fn commission(
 ) -> Answer {
     let at = parameters.symbol(exchange)?;
     let (session, _) = exchange.history(&caller.session).ok_or_else(ApiError::not_ready)?;
-    let (maker, taker) = rates(exchange, session);
+    let (maker, taker) = rates(exchange, session, Some(at));
     let none = json!({"maker": decimal(0), "taker": decimal(0), "buyer": decimal(0), "seller": decimal(0)});
     let answer = json!({
         "symbol": exchange.markets()[at].name,
@@ -234,7 +234,7 @@ pub(crate) fn commission(
     Ok((answer, 20))
 }
 
-/// `GET asset/tradeFee`: the same for all instruments.
+/// `GET asset/tradeFee`.
 pub(crate) fn trade_fees(
     exchange: &Exchange,
     caller: &Caller,
@@ -242,8 +242,8 @@ pub(crate) fn trade_fees(
 ) -> Answer {
     let (markets, _) = parameters.symbols(exchange)?;
     let (session, _) = exchange.history(&caller.session).ok_or_else(ApiError::not_ready)?;
-    let (maker, taker) = rates(exchange, session);
     let all = markets.into_iter().map(|at| {
+        let (maker, taker) = rates(exchange, session, Some(at));
         let symbol = &exchange.markets()[at].name;
         json!({"symbol": symbol, "makerCommission": maker, "takerCommission": taker})
     });

@@ -11,6 +11,7 @@ use super::error::ApiError;
 use super::history;
 use super::parameters::Parameters;
 use super::{Answer, ORDERS_MAX};
+use crate::accounts::customers;
 use crate::accounts::keyring::KeyError;
 use crate::accounts::keys::{CompId, Key};
 use crate::{App, Trading, now_ms};
@@ -71,6 +72,8 @@ impl Caller {
 pub(super) struct Asked<'a> {
     trading: &'a Trading,
     caller: Caller,
+    /// The name of a customer's account.
+    account: Option<String>,
     /// `timestamp`, in milliseconds.
     sent: i64,
     until: Instant,
@@ -138,7 +141,11 @@ pub(super) async fn answer(
     if !caller.is_valid(app) {
         return Err(ApiError::wrong_key());
     }
-    let asked = Asked { trading, caller, sent, until };
+    let account = customers::named(&caller.session).and_then(|at| {
+        let name = app.exchange().engine()?.risk().accounts().get(at).name;
+        Some(String::from_utf8_lossy(sbe_schemas::header::text(&name)).into_owned())
+    });
+    let asked = Asked { trading, caller, account, sent, until };
     await_order(app, &asked.caller, &parameters).await;
     if endpoint.method != Method::GET && asked.caller.read_only {
         return Err(ApiError::wrong_key());

@@ -202,6 +202,21 @@ pub(super) async fn cancel_and_place(
 
 type Answered = Result<Value, ApiError>;
 
+/// Names a customer's account in each new order.
+fn with_account(asked: &Asked<'_>, kind: &[u8], fields: Vec<(u16, String)>) -> Vec<(u16, String)> {
+    let Some(account) = &asked.account else { return fields };
+    let after = match kind {
+        msg_type::NEW_ORDER_SINGLE => tag::CL_ORD_ID,
+        msg_type::NEW_ORDER_LIST => tag::LIST_SEQ_NO,
+        _ => return fields,
+    };
+    let named = |field: (u16, String)| {
+        let account = (field.0 == after).then(|| (tag::ACCOUNT, account.clone()));
+        [field].into_iter().chain(account)
+    };
+    fields.into_iter().flat_map(named).collect()
+}
+
 /// Sends a request and waits for what it leads to.
 pub(super) async fn send(
     asked: &Asked<'_>,
@@ -209,6 +224,7 @@ pub(super) async fn send(
     fields: Vec<(u16, String)>,
 ) -> Result<entry::Answer, ApiError> {
     let session = String::from_utf8_lossy(text(&asked.caller.session)).into_owned();
+    let fields = with_account(asked, kind, fields);
     let request = Request { kind, session, fields, until: asked.until };
     let answer = asked.trading.entry.ask(request).await.map_err(|why| match why {
         Unanswered::NotSent => ApiError::not_ready(),
@@ -242,10 +258,8 @@ fn entered(exchange: &Exchange, answer: &entry::Answer, detail: Detail) -> Answe
         payloads::add_result(&mut body, order);
     }
     if detail == Detail::Full {
-        let trades = answer.reports.iter().filter_map(|r| r.get::<oe::ExecutionReportTrade>());
-        let its = trades.filter(|trade| trade.order_id.get() == order.id.0);
-        let fills: Vec<Value> = its.map(|trade| payloads::fill(exchange, order, trade)).collect();
-        body["fills"] = fills.into();
+        body["fills"] =
+            answer.reports.iter().filter_map(|r| payloads::fill(exchange, order, r)).collect();
     }
     Ok(body)
 }

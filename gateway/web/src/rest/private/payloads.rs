@@ -10,6 +10,7 @@ use engine::Event;
 use engine::state::indices::SessionIndex;
 use sbe_schemas::header::text;
 use sbe_schemas::order_entry as oe;
+use sbe_schemas::types::EventFlags;
 use sbe_schemas::types::{
     CancelCause, Conditions, ListType, OrdStatus, OrdType, Side, TimeInForce,
 };
@@ -144,15 +145,17 @@ pub(super) fn acknowledged(exchange: &Exchange, order: &Order) -> Value {
     })
 }
 
-/// A trade of a new order.
-pub(super) fn fill(exchange: &Exchange, order: &Order, trade: &oe::ExecutionReportTrade) -> Value {
-    json!({
+/// A trade of a new order; `None`: the report is about something else.
+pub(super) fn fill(exchange: &Exchange, order: &Order, report: &Event) -> Option<Value> {
+    let trade =
+        report.get::<oe::ExecutionReportTrade>().filter(|it| it.order_id.get() == order.id.0)?;
+    Some(json!({
         "price": decimal(trade.last_px.get()),
         "qty": decimal(trade.last_qty.get()),
         "commission": decimal(trade.fee.get()),
-        "commissionAsset": quote_of(exchange, order.market),
+        "commissionAsset": fee_asset(exchange, order.market, report.head.flags.has(EventFlags::FEE_IN_BASE)),
         "tradeId": trade.trade_id.get(),
-    })
+    }))
 }
 
 /// Trades of an order that was entered before.
@@ -164,15 +167,16 @@ pub(super) fn fills_of(exchange: &Exchange, session: &CompId, order: &Order) -> 
             "price": decimal(fill.price),
             "qty": decimal(fill.quantity),
             "commission": decimal(fill.fee),
-            "commissionAsset": quote_of(exchange, fill.market),
+            "commissionAsset": fee_asset(exchange, fill.market, fill.is_fee_in_base),
             "tradeId": fill.trade,
         })
     });
     its.collect()
 }
 
-fn quote_of(exchange: &Exchange, at: usize) -> String {
-    exchange.engine().map(|engine| assets_of(engine, at).1).unwrap_or_default()
+fn fee_asset(exchange: &Exchange, at: usize, is_base: bool) -> String {
+    let (base, quote) = exchange.engine().map(|engine| assets_of(engine, at)).unwrap_or_default();
+    if is_base { base } else { quote }
 }
 
 /// A cancelled order.
@@ -223,7 +227,7 @@ pub fn own_trade(exchange: &Exchange, fill: &Fill) -> Value {
         "qty": decimal(fill.quantity),
         "quoteQty": product(i128::from(fill.price) * i128::from(fill.quantity)),
         "commission": decimal(fill.fee),
-        "commissionAsset": quote_of(exchange, fill.market),
+        "commissionAsset": fee_asset(exchange, fill.market, fill.is_fee_in_base),
         "time": fill.time,
         "isBuyer": fill.side == Side::Buy,
         "isMaker": fill.is_maker,
@@ -254,7 +258,8 @@ pub fn execution_report(exchange: &Exchange, report: &Event, order: &Order) -> O
         _ => (name(&order.name), String::new()),
     };
     let (price, quantity) = trade.map_or((0, 0), |t| (t.last_px.get(), t.last_qty.get()));
-    let fee = trade.map(|_| quote_of(exchange, order.market));
+    let fee = trade
+        .map(|_| fee_asset(exchange, order.market, report.head.flags.has(EventFlags::FEE_IN_BASE)));
     let is_resting = order.is_open() && !order.is_waiting;
     Some(json!({
         "e": "executionReport",
@@ -305,7 +310,7 @@ pub(crate) fn asset_position(exchange: &Exchange, session: SessionIndex, asset: 
 
 /// `balanceUpdate`; `None`: the total has not changed.
 pub(crate) fn balance_update(exchange: &Exchange, change: &BalanceChange) -> Option<Value> {
-    let asset = name(&exchange.engine()?.risk().money().asset_name(change.asset));
+    let asset = name(&exchange.engine()?.risk().money().full_name(change.asset));
     let (time, delta) = (exchange.time(), decimal(change.delta));
     (change.delta != 0)
         .then(|| json!({"e": "balanceUpdate", "E": time, "a": asset, "d": delta, "T": time}))

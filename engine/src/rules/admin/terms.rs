@@ -1,0 +1,101 @@
+//! Applies tick tables, the fee settings of instruments, position limits and position adjustments.
+
+use crate::state::admin::requests::Observed;
+use crate::state::engine::Engine;
+use crate::state::indices::InstrumentIndex;
+use crate::state::risk::Blocked;
+use crate::state::risk::exposure::LOTS_MAX;
+use sbe_schemas::types::{AdminResult, Boolean};
+use sbe_schemas::{Amount, journal as j};
+
+type Applied = Result<(), AdminResult>;
+
+impl Engine {
+    pub(super) fn on_instrument_terms(&mut self, terms: &j::InstrumentTerms) -> Applied {
+        let at = self.find_instrument(&terms.symbol).ok_or(AdminResult::UnknownInstrument)?;
+        let (price_min, position_max) = (terms.price_min.get(), Amount::from(terms.position_max));
+        let i = &self.instruments[at];
+        if price_min < 0 || position_max < Amount::ZERO || price_min != 0 && i.ticks_below != 0 {
+            return Err(AdminResult::OutOfRange);
+        }
+        if self.changes_terms_of_orders(at, terms) {
+            return Err(AdminResult::InUse);
+        }
+        self.instruments[at].tick_table.set_price_min(price_min);
+        self.risk.set_instrument_terms(at.0, terms);
+        Ok(())
+    }
+
+    /// Whether the instrument has orders whose reservation or price would become invalid.
+    pub(super) fn changes_terms_of_orders(
+        &self,
+        at: InstrumentIndex,
+        new: &j::InstrumentTerms,
+    ) -> bool {
+        self.risk.has_open_orders(at.0)
+            && (new.price_min.get() > self.instruments[at].tick_table.price_min()
+                || self.risk.charges_received(at.0)
+                    != (new.fee_in_received == Boolean::True.into()))
+    }
+
+    pub(super) fn on_tick_band(&mut self, band: &j::TickBandDefine) -> Applied {
+        let at = self.find_instrument(&band.symbol).ok_or(AdminResult::UnknownInstrument)?;
+        if self.risk.has_open_orders(at.0) {
+            return Err(AdminResult::InUse);
+        }
+        let i = &mut self.instruments[at];
+        let (from, tick) = (band.from_price.get(), band.tick_size.get());
+        let is_set = i.ticks_below == 0
+            && tick % i.tick_size == 0
+            && i.tick_table.set_band(band.band, from, tick);
+        is_set.then_some(()).ok_or(AdminResult::OutOfRange)
+    }
+
+    pub(super) fn on_position_limit(&mut self, limit: &j::PositionLimitDefine) -> Applied {
+        let at = self.find_instrument(&limit.symbol).ok_or(AdminResult::UnknownInstrument)?;
+        let (accounts, firm) = (self.risk.accounts(), limit.firm.get());
+        let party = match limit.account {
+            [0, ..] => Blocked::Firm(accounts.find_firm(firm).ok_or(AdminResult::UnknownFirm)?),
+            name => {
+                Blocked::Account(accounts.find(firm, &name).ok_or(AdminResult::UnknownAccount)?)
+            }
+        };
+        let max = Some(Amount::from(limit.position_max)).filter(|max| *max >= Amount::ZERO);
+        self.risk.set_position_limit(party, at.0, max);
+        Ok(())
+    }
+
+    pub(super) fn on_position_adjust(&mut self, adjust: &j::PositionAdjust) -> Applied {
+        let (account, at, lots) = self.check_position_adjust(adjust)?;
+        let before = self.risk.position(account, at.0);
+        if !self.risk.adjust_position(account, at.0, lots) {
+            return Err(AdminResult::OutOfRange);
+        }
+        let [before, after] = [before, before + lots].map(|lots| self.instruments[at].amount(lots));
+        self.observe(Observed::Position, before.mantissa(), after.mantissa());
+        Ok(())
+    }
+
+    /// The account, instrument and lots of an adjustment.
+    ///
+    /// # Errors
+    /// The result with which the engine would reject it.
+    pub fn check_position_adjust(
+        &self,
+        adjust: &j::PositionAdjust,
+    ) -> Result<(u32, InstrumentIndex, i64), AdminResult> {
+        let account = self.risk.find_account(adjust.firm.get(), &adjust.account);
+        let account = account.ok_or(AdminResult::UnknownAccount)?;
+        let at = InstrumentIndex::from_number(adjust.instrument.get());
+        let at = at.filter(|at| at.place() < self.instruments.len());
+        let at = at.ok_or(AdminResult::UnknownInstrument)?;
+        let (qty, lot) = (Amount::from(adjust.quantity).mantissa(), self.instruments[at].lot_size);
+        let lots = qty / i128::from(lot);
+        if qty % i128::from(lot) != 0 || lots.unsigned_abs() > LOTS_MAX.unsigned_abs() {
+            return Err(AdminResult::OutOfRange);
+        }
+        let settles = adjust.settles == Boolean::True.into();
+        let settled = if settles { self.risk.position(account, at.0) } else { 0 };
+        Ok((account, at, lots as i64 - settled))
+    }
+}

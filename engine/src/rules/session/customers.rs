@@ -1,0 +1,57 @@
+//! Customers: accounts that trade through API keys, without a session of their own.
+//!
+//! All customers of a firm share its *customer session*, which never logs on and stores no
+//! messages. A web gateway names the customer of each request. ClOrdIDs and order ids then refer to
+//! that account alone.
+
+use super::inbound::Inbound;
+use crate::log::command::customer_of;
+use crate::state::backlog::request::entering_account;
+use crate::state::engine::Engine;
+use crate::state::indices::SessionIndex;
+use crate::state::lookups::SessionGroup;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+
+impl Engine {
+    /// The customer session of an account's firm.
+    pub fn customer_session(&self, account: u32) -> Option<SessionIndex> {
+        let firm = SessionGroup::Customers(self.risk.accounts().firm_of(account).number);
+        self.lookups.sessions.member_from(firm, 0).map(SessionIndex)
+    }
+
+    /// The session that executes a request for this account; `None`: a customer cannot send it.
+    pub(crate) fn session_of_customer(
+        &self,
+        account: u32,
+        m: &Inbound<'_>,
+    ) -> Option<SessionIndex> {
+        let is_own = |name: &[u8; 16]| *name == self.risk.accounts().get(account).name;
+        let is_possible = account < self.risk.accounts().count()
+            && entering_account(m.bytes).is_none_or(is_own)
+            && !matches!(m.template, j::OrderBatch::TEMPLATE_ID | j::ListRequest::TEMPLATE_ID);
+        is_possible.then(|| self.customer_session(account)).flatten()
+    }
+
+    /// Must precede every use of a request of a customer session.
+    #[inline]
+    pub(crate) fn select_customer(&mut self, session: SessionIndex, m: &Inbound<'_>) {
+        if self.sessions[session].serves_customers {
+            let account = customer_of(m.head).expect("it takes no other requests");
+            self.ids.select_customer(session, account);
+        }
+    }
+
+    /// Whether the current request of a session may refer to the orders of this owner.
+    pub(crate) fn may_see(&self, session: SessionIndex, owner: u32) -> bool {
+        let owner = self.owners.get(owner);
+        owner.session == session && self.ids.customer(session).is_none_or(|at| at == owner.account)
+    }
+
+    /// The private account to which a session or its current customer is confined.
+    pub(crate) fn confined_to(&self, session: SessionIndex) -> Option<u32> {
+        let s = &self.sessions[session];
+        let own = s.own.filter(|_| !s.is_drop_copy).map(|own| self.owners.get(own).account);
+        self.ids.customer(session).or(own.filter(|own| self.risk.accounts().get(*own).is_private))
+    }
+}

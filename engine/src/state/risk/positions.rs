@@ -1,0 +1,118 @@
+//! Positions: limits by instrument, adjustments by the operator, and the positions of an account.
+
+use super::exposure::{LOTS_MAX, Position, Terms};
+use super::{Blocked, Risk};
+use sbe_schemas::Amount;
+use sbe_schemas::types::Side;
+
+impl Risk {
+    /// The position limit of an account or firm in an instrument, 10^-8: its own for this
+    /// instrument, otherwise the lowest that applies.
+    #[inline(always)]
+    pub(super) fn position_max(&self, at: Blocked, general: i128, instrument: u32) -> i128 {
+        let terms = &self.instruments[instrument as usize];
+        if terms.has_position_limits() {
+            self.special_limit(at, general, instrument)
+        } else {
+            general
+        }
+    }
+
+    #[inline(never)]
+    fn special_limit(&self, at: Blocked, general: i128, instrument: u32) -> i128 {
+        let of_instrument = self.instruments[instrument as usize].further.position_max.mantissa();
+        match self.position_limits.get(&(instrument, at.key())) {
+            Some(limit) => limit.mantissa(),
+            None if of_instrument != 0 && matches!(at, Blocked::Account(_)) => {
+                general.min(of_instrument)
+            }
+            None => general,
+        }
+    }
+
+    /// Sets the limit of an account or firm in an instrument; `None` removes it.
+    pub(crate) fn set_position_limit(&mut self, at: Blocked, instrument: u32, max: Option<Amount>) {
+        let key = (instrument, at.key());
+        let before = match max {
+            Some(max) => self.position_limits.insert(key, max),
+            None => self.position_limits.remove(&key),
+        };
+        let terms: &mut Terms = &mut self.instruments[instrument as usize];
+        let mut further = terms.further;
+        further.party_limits += u32::from(max.is_some());
+        further.party_limits -= u32::from(before.is_some());
+        terms.set_further(further);
+    }
+
+    /// Adds lots to the positions of an account and its firm. `false`: one would get too large.
+    #[must_use]
+    pub(crate) fn adjust_position(&mut self, account: u32, instrument: u32, lots: i64) -> bool {
+        let firm = self.accounts.get(account).firm;
+        let both =
+            [self.positions.get(account, instrument), self.firm_positions.get(firm, instrument)];
+        let side = if lots < 0 { Side::Sell } else { Side::Buy };
+        if both.iter().any(|position| position.reach(side, 0, lots.abs()) > LOTS_MAX) {
+            return false;
+        }
+        self.watch(account, instrument);
+        self.positions.get_mut(account, instrument).step(Side::Buy, 0, lots);
+        self.firm_positions.get_mut(firm, instrument).step(Side::Buy, 0, lots);
+        true
+    }
+
+    /// The instruments from `first` on in which an account has a position or open orders.
+    pub fn positions_from(
+        &self,
+        account: u32,
+        first: u32,
+    ) -> impl Iterator<Item = (u32, Position)> {
+        let next = move |(at, _): &(u32, Position)| self.positions.first_from(account, at + 1);
+        std::iter::successors(self.positions.first_from(account, first), next)
+    }
+
+    /// Lots bought less lots sold.
+    pub fn position(&self, account: u32, instrument: u32) -> i64 {
+        self.positions.get(account, instrument).net
+    }
+
+    /// Open lots of one side.
+    pub fn open_lots(&self, account: u32, instrument: u32, side: Side) -> i64 {
+        self.positions.get(account, instrument).open(side)
+    }
+
+    /// The same for the firm of an account.
+    pub fn open_lots_of_firm(&self, account: u32, instrument: u32, side: Side) -> i64 {
+        self.firm_positions.get(self.accounts.get(account).firm, instrument).open(side)
+    }
+
+    /// Open lots of all orders on the fuller side of an instrument.
+    pub(crate) fn open_lots_in(&self, instrument: u32) -> i64 {
+        let [buying, selling] = self.instruments[instrument as usize].further.open_lots;
+        buying.max(selling)
+    }
+
+    /// Whether an instrument has orders.
+    pub fn has_open_orders(&self, instrument: u32) -> bool {
+        self.instruments[instrument as usize].further.open_lots != [0; 2]
+    }
+
+    /// The positions of all accounts and firms in an instrument, in lots.
+    pub(crate) fn all_positions(&self, at: u32) -> impl Iterator<Item = i64> {
+        let firms = 0..self.accounts.firms().len() as u32;
+        let of_accounts = (0..self.accounts.count()).map(move |n| self.position(n, at));
+        of_accounts.chain(firms.map(move |n| self.firm_positions.get(n, at).net))
+    }
+
+    /// Converts the positions in an instrument without open orders to another lot.
+    pub(super) fn restep_positions(&mut self, at: u32, lots: impl Fn(i64) -> Option<i64> + Copy) {
+        let rows = [self.accounts.count(), self.accounts.firms().len() as u32];
+        for (grid, rows) in [&mut self.positions, &mut self.firm_positions].into_iter().zip(rows) {
+            for row in 0..rows {
+                let position = grid.get(row, at);
+                if position != Position::default() {
+                    *grid.get_mut(row, at) = position.restepped(lots);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,235 @@
+//! CSV as spreadsheets save it: finds the separator and the header, and skips what is not a row.
+
+use super::cells::{Cell, Marks};
+use super::{Fault, Import, Options};
+use crate::entity::{Fields, Kind};
+use csv::StringRecord;
+use serde_json::Value;
+
+const SEPARATORS: [u8; 4] = *b",;\t|";
+/// Rows in which the header is looked for.
+const TITLE_ROWS_MAX: usize = 20;
+/// Faults after which reading stops.
+const FAULTS_MAX: usize = 1000;
+
+/// Other names of columns.
+const ALIASES: [(&str, &str); 9] = [
+    ("account", "name"),
+    ("account_name", "name"),
+    ("asset", "name"),
+    ("firm_number", "firm"),
+    ("ticker", "symbol"),
+    ("tick_size", "tick"),
+    ("lot_size", "lot"),
+    ("base_asset", "base"),
+    ("quote_asset", "quote"),
+];
+
+/// A field that a column fills.
+struct Column {
+    at: usize,
+    field: String,
+    /// For a table such as `deposit.USD`.
+    key: Option<String>,
+    cell: Cell,
+}
+
+pub(super) fn read(text: &str, options: &Options, import: &mut Import) -> Vec<Fault> {
+    read_rows(text, options, import).unwrap_or_else(|fault| vec![fault])
+}
+
+fn read_rows(text: &str, options: &Options, import: &mut Import) -> Result<Vec<Fault>, Fault> {
+    let (kind, names) = (import.kind, Names { properties: import.kind.properties(), options });
+    let id = kind.id_fields().last().expect("it is not a singleton");
+    let has_id = |row: &StringRecord| {
+        row.iter().any(|name| names.fields_of(name).any(|(field, _)| field == *id))
+    };
+    let header_with = |separator| {
+        let mut first = rows(text, separator).take(TITLE_ROWS_MAX);
+        first.find(|(_, row)| has_id(row)).map(|(line, header)| (separator, line, header))
+    };
+    let Some((separator, header_line, header)) = SEPARATORS
+        .into_iter()
+        .filter_map(header_with)
+        .min_by_key(|(_, line, row)| (*line, !row.len()))
+    else {
+        let fix = format!("add a header row, or name the column with {id}=@COLUMN");
+        return Err(Fault::of_file(format!("there is no column \"{id}\"; {fix}")));
+    };
+    let columns = names.columns(kind, &header).map_err(|error| Fault::at(header_line, error))?;
+    let (titles, mut body): (Vec<_>, Vec<_>) = rows(text, separator)
+        .filter(|(_, row)| *row != header)
+        .partition(|(at, _)| *at < header_line);
+    let id_at = columns.iter().find(|column| column.field == *id).expect("it was found").at;
+    let end = body.iter().rposition(|(_, row)| !is_trailer(row, &header, id_at));
+    let trailers = body.split_off(end.map_or(0, |last| last + 1));
+    for (rows, what) in [(titles, "title"), (trailers, "trailer")] {
+        import
+            .notes
+            .extend(rows.iter().map(|(line, _)| format!("line {line} is skipped as a {what}")));
+    }
+    if let Some((line, _)) = body.last().filter(|(_, row)| row.get(id_at).is_some_and(is_total)) {
+        let fix = "remove it if it is a total, or else move it up";
+        return Err(Fault::at(*line, format!("the last row may be a total; {fix}")));
+    }
+    let numbers = body.iter().flat_map(|(line, row)| {
+        let numeric = columns.iter().filter(|column| column.cell.is_number());
+        numeric.filter_map(move |column| Some((*line, row.get(column.at)?)))
+    });
+    let (marks, mut faults) = (Marks::of(numbers, separator)?, Vec::new());
+    for (line, row) in body {
+        match fields_of(&row, &header, &columns, marks) {
+            Ok(fields) if !fields.contains_key(*id) => {
+                faults.push(Fault::at(line, format!("{id} is empty")))
+            }
+            Ok(fields) => import.add(line, with_firm(kind, fields), options),
+            Err(error) => faults.push(Fault::at(line, error)),
+        }
+        if faults.len() == FAULTS_MAX {
+            faults.push(Fault::at(line + 1, "the rest is not checked; correct those above first"));
+            break;
+        }
+    }
+    Ok(faults)
+}
+
+/// The rows that are not empty, with their lines.
+fn rows(text: &str, separator: u8) -> impl Iterator<Item = (usize, StringRecord)> {
+    let mut builder = csv::ReaderBuilder::new();
+    builder.delimiter(separator).has_headers(false).flexible(true).trim(csv::Trim::All);
+    let records = builder.from_reader(text.as_bytes()).into_records();
+    records.map(|row| row.expect("it is UTF-8 in memory")).filter_map(|row| {
+        // The reader's position is before the blank lines that it has skipped.
+        let start = row.position().expect("a reader sets it");
+        let blank = text.as_bytes()[start.byte() as usize..].iter().take_while(|b| **b == b'\n');
+        let line = start.line() as usize + blank.count();
+        row.iter().any(|cell| !cell.is_empty()).then_some((line, row))
+    })
+}
+
+fn is_total(cell: &str) -> bool {
+    let word = cell.trim_end_matches(':');
+    ["total", "totals", "grand total", "sum"].iter().any(|total| word.eq_ignore_ascii_case(total))
+}
+
+/// Whether a row at the end is a remark or a total. An id has no spaces.
+fn is_trailer(row: &StringRecord, header: &StringRecord, id_at: usize) -> bool {
+    let mut filled = row.iter().enumerate().filter(|(_, cell)| !cell.is_empty());
+    let (at, first) = filled.next().expect("it is not empty");
+    let is_alone = filled.next().is_none();
+    is_alone && at == 0 && first.contains(' ')
+        || is_total(first) && (at != id_at || is_alone && header.len() > 1)
+}
+
+fn fields_of(
+    row: &StringRecord,
+    header: &StringRecord,
+    columns: &[Column],
+    marks: Marks,
+) -> Result<Fields, String> {
+    let named = |at: usize| header.get(at).is_some_and(|name| !name.is_empty());
+    let is_stray = |(at, cell): (usize, &str)| !cell.is_empty() && !named(at);
+    if row.iter().enumerate().any(is_stray) || (row.len()..header.len()).any(named) {
+        let fix = "name every column, and quote cells that contain the separator";
+        return Err(format!("its {} cells do not match the header; {fix}", row.len()));
+    }
+    let mut fields = Fields::new();
+    for Column { at, field, key, cell } in columns.iter().filter(|c| !row[c.at].is_empty()) {
+        let value = cell.value(&row[*at], marks);
+        let value = value.map_err(|cause| format!("{}: {:?} {cause}", &header[*at], &row[*at]))?;
+        match key {
+            // A sheet has 0 where an account gets no deposit.
+            Some(_) if field == "deposit" && value == "0" => {}
+            Some(key) => fields.entry(field).or_insert(Value::Null)[key] = value,
+            None => _ = fields.insert(field.clone(), value),
+        }
+    }
+    Ok(fields)
+}
+
+/// An account may be written `FIRM/NAME`.
+fn with_firm(kind: Kind, mut fields: Fields) -> Fields {
+    let parts = fields.get("name").and_then(Value::as_str).and_then(|name| name.split_once('/'));
+    if let Some((firm, name)) =
+        parts.filter(|_| kind == Kind::Account && !fields.contains_key("firm"))
+        && let Ok(firm) = firm.parse::<u32>()
+    {
+        fields.extend([("name".into(), name.into()), ("firm".into(), firm.into())]);
+    }
+    fields
+}
+
+/// Maps the names of columns to fields.
+struct Names<'a> {
+    properties: Fields,
+    options: &'a Options,
+}
+
+impl Names<'_> {
+    /// The fields that a column fills: those that the options give it, or else that of its name.
+    fn fields_of(&self, column: &str) -> impl Iterator<Item = (String, Option<String>)> {
+        let Options { columns, ignored, .. } = self.options;
+        let given = columns.iter().filter(|(_, name)| plain(name) == plain(column));
+        let mut fields: Vec<_> = given.filter_map(|(field, _)| self.field(field)).collect();
+        let is_given =
+            |own: &_| columns.iter().any(|(field, _)| self.field(field).as_ref() == Some(own));
+        if !ignored.iter().any(|name| plain(name) == plain(column)) {
+            fields.extend(self.field(column).filter(|own| !is_given(own)));
+        }
+        fields.into_iter()
+    }
+
+    fn field(&self, name: &str) -> Option<(String, Option<String>)> {
+        let alias = ALIASES.iter().find(|(alias, _)| plain(alias) == plain(name));
+        let known = |name: &str| self.properties.keys().find(|field| plain(field) == plain(name));
+        if let Some(field) = known(name).or_else(|| known(alias?.1)) {
+            return Some((field.clone(), None));
+        }
+        name.match_indices(['.', '_', ' ', ':', '-']).find_map(|(at, _)| {
+            let field =
+                known(&name[..at]).filter(|field| self.properties[*field]["type"] == "object")?;
+            Some((field.clone(), Some(name[at + 1..].trim().to_owned())))
+        })
+    }
+
+    fn columns(&self, kind: Kind, header: &StringRecord) -> Result<Vec<Column>, String> {
+        let Options { columns: given, ignored, .. } = self.options;
+        let fields = format!("`fields {}` lists the fields", kind.name());
+        for (field, name) in given {
+            self.field(field).ok_or_else(|| format!("there is no field {field}; {fields}"))?;
+            let column = header.iter().find(|column| plain(column) == plain(name));
+            column.ok_or_else(|| format!("there is no column {name:?}"))?;
+        }
+        let (mut columns, mut unknown) = (Vec::<Column>::new(), Vec::new());
+        for (at, name) in header.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
+            let before = columns.len();
+            for (field, key) in self.fields_of(name) {
+                if let Some(first) = columns.iter().find(|c| c.field == field && c.key == key) {
+                    let first = &header[first.at];
+                    return Err(format!(
+                        "columns {first:?} and {name:?} both are {field}; remove one"
+                    ));
+                }
+                let cell = Cell::of(&field, &self.properties[&field], key.is_some());
+                columns.push(Column { at, field, key, cell });
+            }
+            let is_ignored = ignored.iter().any(|it| it == "*" || plain(it) == plain(name));
+            if columns.len() == before && !is_ignored {
+                unknown.push(format!("{name:?}"));
+            }
+        }
+        if unknown.is_empty() {
+            return Ok(columns);
+        }
+        let fix = "use FIELD=@COLUMN to read one, and ignore=COLUMN,... or ignore='*' to skip them";
+        Err(format!("unknown columns {}; {fix}; {fields}", unknown.join(", ")))
+    }
+}
+
+/// A name without its case, spaces and dashes.
+fn plain(name: &str) -> String {
+    name.chars()
+        .filter(|c| !c.is_whitespace() && !"_-".contains(*c))
+        .collect::<String>()
+        .to_lowercase()
+}

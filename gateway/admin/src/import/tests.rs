@@ -1,0 +1,99 @@
+use super::*;
+use serde_json::{Value, json};
+
+const PLAIN: &str =
+    "symbol,tick,lot,quantity_max,phase\nA,0.00000001,1,1500000,pre-open\nB,0.5,10,2000,\n";
+
+fn read(kind: Kind, file: impl AsRef<[u8]>, words: &[&str]) -> Result<Vec<Value>, String> {
+    match Import::read(kind, file.as_ref(), words) {
+        Ok(import) => Ok(import.rows.iter().map(|row| json!(row.fields())).collect()),
+        Err(faults) => Err(faults[0].to_string()),
+    }
+}
+
+fn instruments(file: impl AsRef<[u8]>) -> Result<Vec<Value>, String> {
+    read(Kind::Instrument, file, &[])
+}
+
+#[test]
+fn a_file_gives_the_same_rows_however_it_was_saved() {
+    let expected = instruments(PLAIN).unwrap();
+    assert_eq!(
+        expected[1],
+        json!({"symbol": "B", "tick": "0.5", "lot": "10", "quantity_max": "2000"})
+    );
+    let utf16 = format!("\u{feff}{}", PLAIN.replace(',', "\t"));
+    let variants = [
+        utf16.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        utf16.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        format!("\u{feff}{}", PLAIN.replace('\n', "\r\n")).into_bytes(),
+        PLAIN.replace('\n', "\r").into(),
+        PLAIN.replace(',', " | ").into(),
+        PLAIN.replace('\n', ",,\n,,,,\n\n").into(),
+        format!("sep=;\n{}", PLAIN.replace(',', ";").replace('.', ",")).into(),
+        format!("Listings, May\n\n{PLAIN}\nFile Creation Time: 11:02,,\nTotal,,,,\n").into(),
+        b"Symbol;Tick Size;LOT;Quantity-Max;Phase\nA;1,00E-08;1;1.500.000;PRE_OPEN\nB;0,50;10;2.000;".into(),
+        b"symbol,tick,lot,quantity_max,phase\n\"A\",1e-8,1.0,\"1,500,000\",Pre Open\nB,.5,1E+1,\"2,000\",".into(),
+    ];
+    for file in variants {
+        assert_eq!(instruments(&file).as_ref(), Ok(&expected), "{}", file.escape_ascii());
+    }
+}
+
+#[test]
+fn an_ambiguous_file_gives_the_line_and_the_cause() {
+    for (file, error) in [
+        ("symbol,lot\n\n\nA,\"1,000\"\n", "line 4: lot: \"1,000\" may have thousands or decimals"),
+        ("symbol;lot\nA;1.000\n", "line 2: lot: \"1.000\" may have thousands or decimals"),
+        ("symbol;lot\nA;0.5\nB;0,5\n", "line 3: \"0,5\" and \"0.5\" on line 2 have different"),
+        ("symbol,lot\nA,9.22E+10\n", "line 2: lot: \"9.22E+10\" may be rounded"),
+        ("symbol,lot\nA,1E-09\n", "line 2: lot: \"1E-09\" has more than 8 decimals"),
+        ("symbol,lot\nA,0,5\n", "line 2: its 3 cells do not match the header"),
+        ("symbol,lot,tick\nA,1\n", "line 2: its 2 cells do not match the header"),
+        ("symbol,lot\nA,1\r\nA,2\n", "line 3: A is on line 2 too"),
+        ("symbol,lot\n,1\n", "line 2: symbol is empty"),
+        ("symbol,lot\nA,1\nTotal,1\n", "line 3: the last row may be a total"),
+        ("symbol,lot,Lot Size\nA,1,1\n", "line 1: columns \"lot\" and \"Lot Size\" both are lot"),
+        ("symbol,colour\nA,red\n", "line 1: unknown columns \"colour\""),
+        ("A,1\n", "there is no column \"symbol\""),
+        ("symbol,lot\n", "the file has no instrument"),
+        ("PK\x03\x04\x14\0", "the file is not text"),
+    ] {
+        let found = instruments(file).unwrap_err();
+        assert!(found.starts_with(error), "{file:?}: {found}");
+    }
+}
+
+#[test]
+fn options_supply_defaults_and_name_columns() {
+    let file = "Code|Name|Round Lot\nA|Caf\u{e9}, Inc.|100\nB|B Corp|\n";
+    let words = ["symbol=@code", "base=@Code", "lot=@round lot", "lot=1", "ignore=Name"];
+    let expected =
+        [("A", "100"), ("B", "1")].map(|(s, lot)| json!({"symbol": s, "base": s, "lot": lot}));
+    assert_eq!(read(Kind::Instrument, file, &words).unwrap(), expected);
+}
+
+#[test]
+fn accounts_have_a_column_for_each_deposit() {
+    let file = "Account,Funded,Deposit USD,deposit.PEPE\n7/ANN,YES,0,150000000000.00000001\n";
+    let deposit = json!({"PEPE": "150000000000.00000001"});
+    let expected = json!({"firm": 7, "name": "ANN", "funded": true, "deposit": deposit});
+    assert_eq!(read(Kind::Account, file, &[]).unwrap(), [expected]);
+}
+
+#[test]
+fn exchange_info_gives_ranges_and_names_what_it_skips() {
+    let filters = json!([
+        {"filterType": "PRICE_FILTER", "minPrice": "0.10", "maxPrice": "0.00", "tickSize": "0.01"},
+        {"filterType": "LOT_SIZE", "minQty": "1.00", "maxQty": "92233720368.00", "stepSize": "1.00"},
+        {"filterType": "ICEBERG_PARTS", "limit": 10},
+    ]);
+    let symbol = json!({"symbol": "AB", "status": "HALT", "baseAsset": "A", "quoteAsset": "B", "filters": filters});
+    let file = format!("{:#}", json!({"symbols": [symbol]}));
+    let import = Import::read(Kind::Instrument, file.as_bytes(), &[]).unwrap();
+    let expected = json!({"symbol": "AB", "base": "A", "quote": "B", "phase": "halted", "tick": "0.01",
+        "price_min": "0.1", "lot": "1", "quantity_max": "92233720368"});
+    assert_eq!(json!(import.rows[0].fields()), expected);
+    assert_eq!(import.notes, ["not imported: ICEBERG_PARTS"]);
+    assert!(file.lines().nth(import.rows[0].line - 1).unwrap().contains("\"symbol\""));
+}

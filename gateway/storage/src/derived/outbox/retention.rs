@@ -1,0 +1,66 @@
+//! Retention: a session that never resets its sequence numbers keeps only its newest messages.
+//!
+//! The blocks before them are released, and the start of the file says where the messages begin.
+//! Offsets do not change, so readers and writers of later messages are not affected.
+
+use super::packed::BLOCK_MESSAGES;
+use super::{OutboxId, Outboxes};
+use std::io;
+use sys::{Disk, DiskFile};
+
+/// Messages of a session that are kept unless the host sets another number.
+pub const MESSAGES_KEPT_DEFAULT: u64 = 10_000_000;
+/// A start reads the last blocks.
+pub const MESSAGES_KEPT_MIN: u64 = 4 * BLOCK_MESSAGES;
+
+/// Replaces the head of the first block. The first kept number follows.
+const EXPIRED_HEAD: [u8; 8] = *b"PRGX\x01\0\0\0";
+/// The page with that head stays.
+const HEAD_PAGE_BYTES: u64 = 4096;
+
+/// The first number that a file still has; 0: nothing has expired.
+pub(super) fn first_kept_in(file: &impl DiskFile) -> io::Result<u64> {
+    let mut head = [[0; 8]; 2];
+    file.read_at(head.as_flattened_mut(), 0)?;
+    Ok(if head[0] == EXPIRED_HEAD { u64::from_le_bytes(head[1]) } else { 0 })
+}
+
+impl<D: Disk> Outboxes<D> {
+    /// Deletes the whole blocks before message `number`.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn expire_before(&mut self, id: OutboxId, number: u64) -> io::Result<()> {
+        let block = number / BLOCK_MESSAGES;
+        if block == 0 {
+            return Ok(());
+        }
+        let (first, mut segments) = (block * BLOCK_MESSAGES, self.segments_of_session(id)?);
+        segments.retain(|s| s.id == id && s.skipped_to / BLOCK_MESSAGES < block);
+        // Reports expire before their details, which a reader of reports needs.
+        segments.sort_unstable();
+        for segment in segments {
+            let file = self.file(segment)?;
+            if first_kept_in(file)? < first {
+                file.write_durable_at([EXPIRED_HEAD, first.to_le_bytes()].as_flattened(), 0)?;
+                let end = segment.offset_of(block).min(file.bytes()?);
+                if let Err(error) = file.discard(HEAD_PAGE_BYTES..end) {
+                    let session = id.session;
+                    tracing::warn!(
+                        "expired messages of session {session} keep their space: {error}"
+                    );
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The first number after `number` that has not expired; `None`: that message has not.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn expired_until(&self, id: OutboxId, number: u64) -> io::Result<Option<u64>> {
+        let first = self.messages(id, number)?.map_or(Ok(0), |messages| messages.first_kept())?;
+        Ok((number < first).then_some(first))
+    }
+}

@@ -1,0 +1,99 @@
+//! Customers: accounts with API keys. All of a firm share one session, so their reports are told
+//! apart by account.
+//!
+//! Elsewhere a customer looks like a session. Its number is the one by which the log names it, and
+//! its CompID the one by which requests do. No real session can have either.
+
+use super::keys::CompId;
+use super::orders::History;
+use codecs::fix::inbound::{CUSTOMER_PREFIX, customer_number};
+use engine::command::FOR_CUSTOMER;
+use engine::state::indices::SessionIndex;
+use engine::{Engine, Event};
+use sbe_schemas::header::{fill_text, text};
+use sbe_schemas::order_entry as oe;
+use std::collections::{HashMap, VecDeque};
+use std::sync::LazyLock;
+
+/// Reports to all customers whose finished orders and trades are kept. The records have the others.
+const REPORTS_KEPT: usize = 500_000;
+
+/// The customer with this account.
+pub(crate) const fn client(account: u32) -> SessionIndex {
+    SessionIndex(FOR_CUSTOMER + account)
+}
+
+/// The account of a customer; `None`: it is a session.
+pub(crate) const fn account_of(client: SessionIndex) -> Option<u32> {
+    client.0.checked_sub(FOR_CUSTOMER)
+}
+
+/// The CompID of the customer with the account `FIRM/NAME`.
+pub(super) fn comp_id(engine: &Engine, account: &str) -> Option<CompId> {
+    let (firm, name) = account.split_once('/')?;
+    let account = engine.risk().find_account(firm.parse().ok()?, &fill_text(name.as_bytes())?)?;
+    fill_text(format!("{CUSTOMER_PREFIX}{}", account + 1).as_bytes())
+}
+
+/// The account of the customer with this CompID; `None`: it is that of a session.
+pub(crate) fn named(comp_id: &CompId) -> Option<u32> {
+    Some(customer_number(text(comp_id))? - 1)
+}
+
+/// The account of the order that a report is about.
+pub(super) fn owner_of(report: &Event, engine: &Engine) -> Option<u32> {
+    macro_rules! first_of {
+        ($($message:ident),*) => {
+            None$(.or_else(|| report.get::<oe::$message>().map(|m| (m.firm, &m.account))))*
+        };
+    }
+    let (firm, name) = first_of!(
+        ExecutionReportNew,
+        ExecutionReportTrade,
+        ExecutionReportCanceled,
+        ExecutionReportExpired,
+        ExecutionReportReplaced,
+        ExecutionReportRestated,
+        ExecutionReportTradeBust
+    )?;
+    engine.risk().find_account(firm.get(), name)
+}
+
+/// What customers have done. An idle one takes no memory.
+#[derive(Default)]
+pub(super) struct Customers {
+    histories: HashMap<u32, Box<History>>,
+    /// Account and time of each kept report, oldest first.
+    reports: VecDeque<(u32, i64)>,
+}
+
+impl Customers {
+    /// Adds the open orders of a customer session.
+    pub(super) fn restore(&mut self, engine: &Engine, session: SessionIndex) {
+        for (order, name) in engine.orders_of(session) {
+            let history = self.histories.entry(engine.account_of_order(order)).or_default();
+            history.restore(engine, order, name);
+        }
+    }
+
+    pub(super) fn history(&self, account: u32) -> &History {
+        static NONE: LazyLock<History> = LazyLock::new(History::default);
+        self.histories.get(&account).map_or(&NONE, Box::as_ref)
+    }
+
+    pub(super) fn history_mut(&mut self, account: u32) -> Option<&mut History> {
+        self.histories.get_mut(&account).map(Box::as_mut)
+    }
+
+    /// The history that takes the next report. Makes room for that.
+    pub(super) fn for_report(&mut self, account: u32, time: i64) -> &mut History {
+        if self.reports.len() >= REPORTS_KEPT
+            && let Some((oldest, until)) = self.reports.pop_front()
+            && self.history_mut(oldest).is_some_and(|history| history.forget_until(until))
+        {
+            self.histories.remove(&oldest);
+        }
+        self.reports.push_back((account, time));
+        self.histories.entry(account).or_default()
+    }
+}

@@ -1,0 +1,83 @@
+//! Customers: accounts with API keys, without a session of their own.
+
+use crate::admin_rig::{operate, user_stream, venue, web};
+use crate::api_keys::await_status;
+use crate::symbols::next;
+use crate::web::Web;
+use serde_json::Value;
+
+const KEYS: [&str; 2] = ["THE-KEY-OF-CUSTOMER-A", "THE-KEY-OF-CUSTOMER-B"];
+const SYMBOL: &str = "symbol=1000000BABYDOGEUSD";
+
+fn place(web: &Web, key: &str, terms: &str) -> (u16, Value) {
+    web.ask("POST", key, "order", &format!("{SYMBOL}&type=LIMIT&timeInForce=GTC&{terms}"))
+}
+
+fn list(web: &Web, key: &str, path: &str) -> Vec<Value> {
+    serde_json::from_value(web.ask("GET", key, path, SYMBOL).1).unwrap()
+}
+
+#[test]
+fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
+    let (mut venue, [a, b]) = (venue(), KEYS);
+    crate::web::keep_ports(&venue);
+    let one = web(&venue, "WEB1");
+    operate(
+        &venue,
+        "create instrument DOGE base=1000000BABYDOGE quote=USD tick=0.01 lot=1 quantity_max=1000 fee_asset=received",
+    );
+    operate(&venue, "set fees tiers=[{maker_ppm=1000,taker_ppm=1000}]");
+    operate(&venue, "create firm 70");
+    for (name, key) in ["A", "B"].into_iter().zip(KEYS) {
+        operate(&venue, &format!("create account 70/{name}"));
+        operate(
+            &venue,
+            &format!("create api-key {key} account=70/{name} secret=text:{}", key.to_lowercase()),
+        );
+        await_status(&one, key, 200);
+    }
+    assert_eq!(place(&one, a, "side=BUY&quantity=10&price=2").1["code"], -2010);
+    let mut stream = user_stream(&one, b);
+    operate(&venue, "deposit 100 USD 70/A");
+    operate(&venue, "deposit 150000000000 1000000BABYDOGE 70/B");
+    let deposit = next(&mut stream).unwrap()["event"].take();
+    assert!(
+        deposit["a"] == "1000000BABYDOGE" && deposit["d"] == "150000000000.00000000",
+        "{deposit}"
+    );
+
+    let (_, offer) = place(&one, b, "side=SELL&quantity=30&price=2&newClientOrderId=same");
+    let (_, taken) = place(&one, a, "side=BUY&quantity=10&price=2&newClientOrderId=same");
+    let fills = taken["fills"].as_array().unwrap();
+    assert!(fills.len() == 1 && fills[0]["commissionAsset"] == "1000000BABYDOGE", "{taken}");
+    assert_eq!(list(&one, b, "myTrades")[0]["commissionAsset"], "USD");
+    let theirs = format!("{SYMBOL}&orderId={}", offer["orderId"]);
+    assert_eq!(
+        [one.ask("GET", a, "order", &theirs).0, one.ask("DELETE", a, "order", &theirs).0],
+        [400; 2]
+    );
+    let oco = "side=SELL&quantity=1&aboveType=LIMIT_MAKER&abovePrice=9&belowType=STOP_LOSS&belowStopPrice=1";
+    let (status, body) = one.ask("POST", a, "orderList/oco", &format!("{SYMBOL}&{oco}"));
+    assert_eq!(status, 200, "{body}");
+
+    // A new instance and a restarted venue know whose orders are whose.
+    venue.kill_9();
+    venue.launch();
+    let two = web(&venue, "WEB2");
+    await_status(&two, a, 200);
+    assert_eq!(KEYS.map(|key| list(&two, key, "openOrders").len()), [2, 1]);
+    testkit::wait_until("it can send", || two.ask("DELETE", a, "openOrders", SYMBOL).0 == 200);
+    assert_eq!(KEYS.map(|key| list(&two, key, "openOrders").len()), [0, 1]);
+    assert_eq!(two.ask("DELETE", b, "order", &format!("{SYMBOL}&origClientOrderId=same")).0, 200);
+    let balances = two.ask("GET", a, "account", "omitZeroBalances=true").1["balances"].to_string();
+    assert!(
+        balances.contains("\"80.00000000\"") && balances.contains("\"9.99000000\""),
+        "{balances}"
+    );
+
+    operate(&venue, "close account 70/A");
+    await_status(&two, a, 401);
+    await_status(&two, b, 200);
+    let stores = std::fs::read_dir(venue.data().join("sessions")).unwrap().count();
+    assert_eq!(stores, 2, "only the sessions of the two instances store messages");
+}
