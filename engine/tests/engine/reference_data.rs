@@ -118,8 +118,8 @@ fn a_wish_that_a_living_state_cannot_take_is_refused_with_its_reason() {
         ReferenceDataError::InstrumentChanged { symbol: symbol() }
     );
     let endless =
-        j::InstrumentDefine { lot_size: Decimal8::new(1), ..instrument("ACME", 1, i64::MAX) };
-    assert_eq!(refused(&[endless], &[]), ReferenceDataError::QuantityTooLarge { symbol: symbol() });
+        j::InstrumentDefine { price_max: Decimal8::new(i64::MAX), ..instrument("ACME", 1, ONE) };
+    assert_eq!(refused(&[endless], &[]), ReferenceDataError::PricesOutOfRange { symbol: symbol() });
     let three = ["B", "C"].map(|symbol| instrument(symbol, ONE, ONE));
     assert_eq!(refused(&three, &[]), ReferenceDataError::TooManyInstruments { max: 2 });
     let three = ["B", "C"].map(|comp_id| session(comp_id, 1));

@@ -92,7 +92,8 @@ fn every_block() -> Vec<Known> {
             DayEndSet AdminRequest AdminData AdminCommit AdminFinished StatusSet LedgerPost
             SessionControl SequenceSkipped Postponed Resumed Completed
             OrderBatch ListRequest ListStatus OrderDetails ReplaceTerms DuplicateDetails LongClOrdId
-            RequestDetails LogonTerms RulesActive;
+            RequestDetails LogonTerms RulesActive
+            AssetDefine InstrumentTerms TickBandDefine PositionLimitDefine PositionAdjust;
         "order-entry" order_entry:
             ExecutionReportNew ExecutionReportTrade ExecutionReportReplaced ExecutionReportCanceled ExecutionReportExpired
             ExecutionReportRejected ExecutionReportRestated MassActionReport ExecutionReportStatus StatusUnknownOrder CancelReject
@@ -151,15 +152,12 @@ fn a_golden_image_reads_as_described_and_writes_as_the_same_bytes() {
 /// `earlier/` has images of messages that have grown since.
 #[test]
 fn an_image_of_an_earlier_version_says_the_same() {
-    let images: [(&str, Describe); 5] = [
-        ("earlier/order-entry-ExecutionReportStatus.hex", order_entry::describe),
-        ("earlier/journal-InstrumentDefine.hex", journal::describe),
-        ("earlier/journal-InstrumentDefine-7.hex", journal::describe),
-        ("earlier/journal-VenueDefine.hex", journal::describe),
-        ("earlier/journal-VenueDefine-7.hex", journal::describe),
-    ];
-    for (file, describe) in images {
-        let (description, bytes) = golden(file);
+    let earlier = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden/earlier");
+    for image in fs::read_dir(earlier).unwrap() {
+        let file = image.unwrap().file_name().into_string().unwrap();
+        let describe: Describe =
+            if file.starts_with("journal") { journal::describe } else { order_entry::describe };
+        let (description, bytes) = golden(&format!("earlier/{file}"));
         let now = described(describe, &bytes);
         assert!(now.starts_with(&format!("{description} ")), "{now}");
     }
@@ -179,7 +177,7 @@ fn a_message_cut_anywhere_says_how_many_bytes_are_missing() {
 
 #[test]
 fn a_message_of_an_older_sender_has_zeros_where_it_says_nothing() {
-    let (_, bytes) = golden("order-entry-InstrumentInfo.hex");
+    let (_, bytes) = golden("earlier/order-entry-InstrumentInfo-7.hex");
     let whole = order_entry::InstrumentInfo::read(&bytes).unwrap();
     assert_ne!((whole.base, whole.quote), ([0; 8], [0; 8]));
     let mut older = bytes[..bytes.len() - 24].to_vec();

@@ -177,7 +177,7 @@ fn apply_reports_all_errors_and_changes_nothing_and_an_export_applies_to_another
     let wrong = "[[firm]]\nnumber = 70\n[[firm]]\nnumber = 71\nposition = 1\n[[account]]\nfirm = 72\nname = 'A'\n[limits]\nassets_max = 2\n";
     std::fs::write(&file, wrong).unwrap();
     assert_eq!(rejected(&venue, &apply, "assets_max")["problems"].as_array().unwrap().len(), 3);
-    rejected(&venue, "set limits accounts_max=100000 instruments_max=65536", "more memory");
+    rejected(&venue, "set limits orders_max=100000000 pages_max=10000000", "more memory");
     assert_eq!(run(&venue, "export").stdout, before);
 
     onboard(&venue);

@@ -61,7 +61,7 @@ fn check_reports_the_errors_of_tables_and_of_the_engine_together() {
     let venue = Venue::new("check", &[], |config| {
         config
             .replace("assets_max = 32", "assets_max = 2")
-            .replace("price_max = \"100000\"", "price_max = \"90000000\"")
+            .replace("price_max = \"100000\"", "price_min = \"-1\"\ncollar_bps = 1")
             .replace("maker_ppm = 0 ", "maker_ppm = 999999 ")
     });
     let output = Command::new(program())

@@ -64,6 +64,9 @@ fn imported_instruments_trade_on_their_tick_table() {
     rejected(&venue, "set instrument BRK.A tick_table=mifid2-1", "open orders");
     done(&venue, "cancel everyone of BRK.A");
     done(&venue, "set instrument BRK.A tick_table=mifid2-1 price_min=0.5");
+    client.send("D", "11=a|55=BRK.A|54=1|60=NOW|38=1|40=2|44=1|");
+    client.send("G", "11=b|41=a|55=BRK.A|54=1|60=NOW|38=1|40=2|44=0.4|");
+    assert!(client.expect_skipping("35=9 11=b").get("58").unwrap().contains("below the lowest"));
     for (price, is_valid) in [("0.2", false), ("0.505", true), ("50100", false), ("50500", true)] {
         assert_eq!(bids(&mut client, "BRK.A", price), is_valid, "{price}");
     }

@@ -44,7 +44,7 @@ fn the_largest_amount_is_exact_in_fix_and_after_a_restart() {
     let mut client = log_on(venue.address(), "A", "new").unwrap();
     client.send("BB", "909=b|");
     client.expect_skipping(&format!("35=BA 15=1000000BABYDOGE 922={largest}"));
-    assert_eq!(get(&venue, "ledger r")["amount"], largest);
+    assert_eq!(get(&venue, "ledger r")["entry"]["amount"], largest);
     done(&venue, "withdraw 99999999999999999999 1000000BABYDOGE 70/A");
     let row = &done(&venue, "show balances 70/A")["rows"][0];
     assert!(row["asset"] == "1000000BABYDOGE" && row["balance"] == "0.99999999", "{row}");
@@ -89,7 +89,8 @@ fn positions_have_limits_by_instrument_and_can_be_settled() {
     done(&venue, &format!("create {WIDGET} position_max=10"));
     let (mut a, mut b) =
         (member(&venue, "A", ""), member(&venue, "B", "position_limits={WIDGET='50'}"));
-    let position = |venue: &Venue| done(venue, "show positions 70/A")["rows"][0]["position"].take();
+    let position =
+        |venue: &Venue| done(venue, "show positions 70/A")["rows"][0]["position"].clone();
     trade(&mut a, &mut b, "10 WIDGET 1");
     assert!(!bids(&mut a, "WIDGET", "1") && order(&mut b, "sell 40 WIDGET 9", "").has("150=0"));
     for _ in 0..2 {
@@ -143,10 +144,15 @@ fn expired_messages_free_their_space_and_are_resent_as_a_gap() {
     venue.reconfigure(|config| config.replace("\n[host]", "\n[host]\nmessages_kept = 1024"));
     restart(&mut venue);
     let mut client = member(&venue, "A", "");
-    for n in 0..2000 {
-        client.send("D", &format!("11={n}|55=NONE|54=1|60=NOW|38=1|40=2|44=1|"));
-        client.expect_skipping("35=8 150=8");
-    }
+    let sessions = done(&venue, "show sessions")["rows"].as_array().unwrap().len();
+    let store = venue.data().join(format!("sessions/{sessions}/2.out"));
+    testkit::wait_until("the first block is released", || {
+        for _ in 0..100 {
+            assert!(!bids(&mut client, "NONE", "1"));
+        }
+        let file = std::fs::read(&store).unwrap_or_default();
+        file.starts_with(b"PRGX") && file[4096..65_536].iter().all(|byte| *byte == 0)
+    });
     restart(&mut venue);
     let mut again = FixClient::connect(venue.address(), "A");
     again.next_out = client.next_out;
@@ -154,7 +160,10 @@ fn expired_messages_free_their_space_and_are_resent_as_a_gap() {
     again.send("2", "7=1|16=0|");
     let mut resent = std::iter::from_fn(|| again.read_message()).filter(|m| m.is_resent());
     let (gap, first) = (resent.next().unwrap(), resent.next().unwrap());
-    assert!(gap.has("35=4 34=1 123=Y 36=768") && first.has("35=8 34=768"), "{gap:?} {first:?}");
+    assert!(gap.has("35=4 34=1 123=Y") && first.has("35=8"), "{gap:?} {first:?}");
+    assert!(
+        gap.number("36") == first.seq() && (256..client.next_out - 1024).contains(&first.seq())
+    );
     venue.kill_9();
     assert!(venue.journal("replay", &["--check-outboxes"]).status.success());
 }
