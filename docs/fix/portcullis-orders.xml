@@ -305,6 +305,7 @@
    <field name='LastLiquidityInd' required='N'/>
    <field name='Commission' required='N'/>
    <field name='CommType' required='N'/>
+   <field name='CommCurrency' required='N'/>
    <field name='ExecRestatementReason' required='N'/>
    <field name='Text' required='N'/>
    <field name='OrdRejReason' required='N'/>
@@ -549,6 +550,7 @@
     <field name='Account' required='N'/>
     <field name='Commission' required='N'/>
     <field name='CommType' required='N'/>
+    <field name='CommCurrency' required='N'/>
    </group>
    <field name='LogSeq' required='N'/>
   </message>
@@ -1196,6 +1198,7 @@
    <value enum='9' description='FUND_MANAGER_CLIENT_ID'/>
   </field>
   <field number='453' name='NoPartyIDs' type='NUMINGROUP'/>
+  <field number='479' name='CommCurrency' type='CURRENCY'/>
   <field number='487' name='TradeReportTransType' type='INT'/>
   <field number='526' name='SecondaryClOrdID' type='STRING'/>
   <field number='527' name='SecondaryExecID' type='STRING'/>

@@ -988,6 +988,13 @@ local schemas = {
       { "openInterest", 100, 8, "decimal" },
     }, groups = {
     } },
+    [64] = { name = "ExactTotal", length = 24, fields = {
+      { "instrument", 0, 4, "unsigned" },
+      { "fieldId", 4, 4, "unsigned" },
+      { "low", 8, 8, "unsigned" },
+      { "high", 16, 8, "signed" },
+    }, groups = {
+    } },
   } },
 }
 

@@ -64,6 +64,10 @@
       <choice name="EndOfEvent" description="The last message of its event: of all that one command, or time, has caused">0</choice>
       <choice name="FirstOfSummary" description="The first of the trades that the TradeSummary before it sums up">1</choice>
     </set>
+    <composite name="WideDecimal8" description="An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact">
+      <type name="low" primitiveType="uint64"/>
+      <type name="high" primitiveType="int64"/>
+    </composite>
     <composite name="Level" description="All orders of one side at one price">
       <ref name="price" type="Decimal8Null"/>
       <ref name="qty" type="Decimal8"/>
@@ -335,5 +339,10 @@
     <field name="turnoverLow" id="12" type="uint64"/>
     <field name="trades" id="13" type="uint64"/>
     <field name="openInterest" id="14" type="Decimal8Null" description="Absent: not kept"/>
+  </sbe:message>
+  <sbe:message name="ExactTotal" id="64" description="Precedes a view, for each of its quantities that exceeds 64 bits. That field then has 2^63 - 1">
+    <field name="instrument" id="1" type="uint32"/>
+    <field name="fieldId" id="2" type="uint32" description="Id of the level or volume in the view"/>
+    <field name="total" id="3" type="WideDecimal8"/>
   </sbe:message>
 </sbe:messageSchema>

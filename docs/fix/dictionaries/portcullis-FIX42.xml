@@ -525,6 +525,7 @@
     <field name='Account' required='N'/>
     <field name='Commission' required='N'/>
     <field name='CommType' required='N'/>
+    <field name='CommCurrency' required='N'/>
    </group>
    <field name='LogSeq' required='N'/>
   </message>
@@ -1350,6 +1351,7 @@
    <value enum='9' description='FUND_MANAGER_CLIENT_ID'/>
   </field>
   <field number='453' name='NoPartyIDs' type='NUMINGROUP'/>
+  <field number='479' name='CommCurrency' type='CURRENCY'/>
   <field number='487' name='TradeReportTransType' type='INT'/>
   <field number='526' name='SecondaryClOrdID' type='STRING'/>
   <field number='528' name='OrderCapacity' type='CHAR'>

@@ -242,6 +242,7 @@
    <field name='LastLiquidityInd' required='N'/>
    <field name='Commission' required='N'/>
    <field name='CommType' required='N'/>
+   <field name='CommCurrency' required='N'/>
    <field name='ExecRestatementReason' required='N'/>
    <field name='Text' required='N'/>
    <field name='OrdRejReason' required='N'/>
@@ -498,6 +499,7 @@
     <field name='Account' required='N'/>
     <field name='Commission' required='N'/>
     <field name='CommType' required='N'/>
+    <field name='CommCurrency' required='N'/>
     <field name='OrderID' required='N'/>
     <field name='ClOrdID' required='N'/>
    </group>
@@ -1428,6 +1430,7 @@
    <value enum='9' description='FUND_MANAGER_CLIENT_ID'/>
   </field>
   <field number='453' name='NoPartyIDs' type='NUMINGROUP'/>
+  <field number='479' name='CommCurrency' type='CURRENCY'/>
   <field number='487' name='TradeReportTransType' type='INT'>
    <value enum='0' description='NEW'/>
    <value enum='1' description='CANCEL'/>

@@ -159,6 +159,28 @@ impl Views {
         Some(of.daily.message(number, (seen.max(1), self.next.saturating_sub(1))))
     }
 
+    /// The quantities of a view that its fields cannot hold, in the order of these.
+    pub fn exact_totals(&self, view: types::View, number: u32) -> Vec<md::ExactTotal> {
+        let levels = |side, first_id: u32, count| {
+            let levels = self.live(number).into_iter().flat_map(move |it| it.book().levels(side));
+            (first_id..).zip(levels.take(count).map(|level| level.qty))
+        };
+        let volume = self.instruments.get(&number).map_or(0, |of| of.daily.volume);
+        let totals: Vec<(u32, i128)> = match view {
+            types::View::Top => levels(Side::Buy, 5, 1).chain(levels(Side::Sell, 6, 1)).collect(),
+            types::View::Depth => {
+                levels(Side::Buy, 11, 10).chain(levels(Side::Sell, 21, 10)).collect()
+            }
+            types::View::Statistics => vec![(10, volume)],
+        };
+        let exact = |(id, total): (u32, i128)| md::ExactTotal {
+            instrument: number.into(),
+            field_id: id.into(),
+            total: sbe_schemas::Amount::from_mantissa(total).wide(),
+        };
+        totals.into_iter().filter(|(_, total)| *total >= i64::MAX.into()).map(exact).collect()
+    }
+
     fn live(&self, number: u32) -> Option<&Instrument> {
         let is_whole = self.subscriber.is_between_events();
         self.subscriber.instrument(number).filter(|i| is_whole && i.state() == State::Live)

@@ -434,4 +434,14 @@ sbe_messages! {
         /// Absent: not kept.
         open_interest: Decimal8Null => openInterest,
     }
+
+    /// Precedes a view, for each of its quantities that exceeds 64 bits. That field then has 2^63
+    /// - 1.
+    pub struct ExactTotal = 64, 24 bytes {
+        instrument: U32,
+        /// Id of the level or volume in the view.
+        field_id: U32 => fieldId,
+        /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
+        total: WideDecimal8 as block,
+    }
 }

@@ -107,7 +107,7 @@ fn every_block() -> Vec<Known> {
             InstrumentDefinition AuctionIndicative AuctionResult Trade TradeBust TradeSummary BookClear PriceBands TradingStatus OrderAdd OrderReduce OrderDelete OrderExecute BookChecksum
             SnapshotBegin SnapshotOrder SnapshotEnd
             ReplayRequest ReplayReject ReplayBegin ReplayEnd SlowConsumer
-            LeaseRequest Lease ViewRequest TopOfBook BookDepth Statistics;
+            LeaseRequest Lease ViewRequest TopOfBook BookDepth Statistics ExactTotal;
     }
 }
 

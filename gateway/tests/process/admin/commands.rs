@@ -6,7 +6,10 @@ use testkit::wait_until;
 #[test]
 fn the_commands_of_the_manual_work_and_show_no_secret() {
     let venue = start();
-    let manual = include_str!("../../../../docs/administration.md");
+    let manual = concat!(
+        include_str!("../../../../docs/administration.md"),
+        include_str!("../../../../docs/markets.md")
+    );
     let script: String =
         manual.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
     let alias = r#"portcullis() { shift; "$PROGRAM" operate --data data "$@"; }"#;

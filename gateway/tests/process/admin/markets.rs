@@ -51,6 +51,28 @@ fn the_largest_amount_is_exact_in_fix_and_after_a_restart() {
 }
 
 #[test]
+fn the_views_of_the_feed_have_exact_totals() {
+    let venue = start();
+    done(&venue, "create instrument PEPE tick=0.00000001 lot=1 quantity_max=90000000000");
+    let (mut a, mut b) = (member(&venue, "A", ""), member(&venue, "B", ""));
+    for _ in 0..2 {
+        trade(&mut a, &mut b, "60000000000 PEPE 0.00002");
+        assert!(order(&mut a, "buy 70000000000 PEPE 0.00001", "").has("150=0"));
+    }
+    for (view, total) in
+        [("top", "140000000000"), ("depth", "140000000000"), ("statistics", "120000000000")]
+    {
+        testkit::wait_until(view, || {
+            let arguments =
+                ["listen", "--replay", venue.replay(), "--view", view, "--seconds", "1", "--json"];
+            let output = Command::new(program()).args(arguments).output().unwrap();
+            assert!(output.status.success(), "{output:?}");
+            String::from_utf8_lossy(&output.stdout).contains(&format!("\"{total}\""))
+        });
+    }
+}
+
+#[test]
 fn fees_follow_plan_and_group_and_limits_value_each_currency() {
     let mut venue = start();
     let steps = "tick=1 lot=1 quantity_max=1000 price_max=90000000000";

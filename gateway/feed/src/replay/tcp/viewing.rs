@@ -58,16 +58,32 @@ impl Viewing {
         }
     }
 
+    fn put_view<M: Message>(
+        &mut self,
+        totals: &[md::ExactTotal],
+        view: &M,
+        utc: u64,
+        piece: &mut Vec<u8>,
+    ) {
+        totals.iter().for_each(|total| self.put(total, utc, piece));
+        self.put(view, utc, piece);
+    }
+
     /// Writes the view of an instrument, if it has one.
     fn show(&mut self, views: &mut Views, number: u32, utc: u64, piece: &mut Vec<u8>) {
         let seen = self.seen.get(&number).copied().unwrap_or(0);
         if !views.has_news(self.view, number, seen) {
             return;
         }
+        let totals = views.exact_totals(self.view, number);
         let is_told = match self.view {
-            View::Top => views.top(number, seen).map(|m| self.put(&m, utc, piece)),
-            View::Depth => views.depth(number, seen).map(|m| self.put(&m, utc, piece)),
-            View::Statistics => views.statistics(number, seen).map(|m| self.put(&m, utc, piece)),
+            View::Top => views.top(number, seen).map(|m| self.put_view(&totals, &m, utc, piece)),
+            View::Depth => {
+                views.depth(number, seen).map(|m| self.put_view(&totals, &m, utc, piece))
+            }
+            View::Statistics => {
+                views.statistics(number, seen).map(|m| self.put_view(&totals, &m, utc, piece))
+            }
         };
         if is_told.is_some() {
             self.seen.insert(number, views.next());

@@ -1,0 +1,255 @@
+"""Memory and time of real processes as accounts and instruments grow. `scripts/perf-growth` runs it."""
+
+import contextlib
+import json
+import os
+import random
+import socket
+import sqlite3
+import subprocess
+import tempfile
+import threading
+import time
+import urllib.request
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+PAIRS, BASES, ORDERS = 1248, 416, 200_000
+KEY = "text:only for this measurement, on loopback"
+TIMEOUT_S = 900
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return int(listener.getsockname()[1])
+
+
+def wait_for(attempt: Callable[[], object]) -> None:
+    deadline = time.monotonic() + TIMEOUT_S
+    while time.monotonic() < deadline:
+        with contextlib.suppress(OSError, sqlite3.Error):
+            if attempt():
+                return
+        time.sleep(0.002)
+    raise TimeoutError
+
+
+class Process:
+    def __init__(self, directory: Path, *command: str | Path) -> None:
+        self.directory, self.command = directory, command
+        self.start()
+
+    def start(self) -> None:
+        with (self.directory / "output.log").open("a") as log:
+            self.child = subprocess.Popen(self.command, cwd=self.directory, stdout=log, stderr=log)
+
+    def kill(self) -> None:
+        self.child.kill()
+        self.child.wait()
+
+    def peak_mib(self) -> int:
+        return int(Path(f"/proc/{self.child.pid}/status").read_text().split("VmHWM:")[1].split()[0]) // 1024
+
+    def cpu_s(self) -> float:
+        fields = Path(f"/proc/{self.child.pid}/stat").read_text().rsplit(")", 1)[1].split()
+        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+class Venue:
+    """One host, or a cluster. Its FIX session `S` can trade for every account."""
+
+    def __init__(self, program: Path, directory: Path, stack: contextlib.ExitStack, hosts: int) -> None:
+        self.program, self.directory, self.stack = program, directory, stack
+        self.fix, self.streams = [free_port() for _ in range(hosts)], [free_port() for _ in range(hosts)]
+        hashed = subprocess.run([program, "hash-password"], input=b"secret", capture_output=True, check=True)
+        members = ", ".join(f'h{n} = "127.0.0.1:{port}"' for n, port in enumerate(self.streams))
+        self.hosts = []
+        for n in range(hosts):
+            feed = "\n".join(f'{line} = "239.255.43.2:{free_port()}"' for line in ("a", "b", "snapshot"))
+            (directory / f"h{n}.toml").write_text(
+                f"""venue = {{ comp_id = "V", partition = 1, day_end = "00:00", heartbeat_min_s = 1, heartbeat_max_s = 3600 }}
+                host = {{ data = "h{n}", durability = "process", transport = "auto", placement = "auto" }}
+                log_stream = {{ listen = "127.0.0.1:{self.streams[n]}", key = "{KEY}" }}
+                {f'cluster = {{ name = "h{n}", hosts = {{ {members} }} }}' if hosts > 1 else ""}
+                firm = [{{ number = 1 }}]
+                session = [{{ comp_id = "S", firm = 1, password_hash = "{hashed.stdout.decode().strip()}" }}]
+                [fix]
+                listen = "127.0.0.1:{self.fix[n]}"
+                connections_max = 16
+                logon_ms = 60000
+                message_bytes_max = 8192
+                sending_time_tolerance_s = 600
+                rate_soft = 1000000
+                rate_hard = 2000000
+                slow_ms = 600000
+                [feed]
+                {feed}
+                interface = "127.0.0.1"
+                ttl = 0
+                heartbeat_ms = 100
+                snapshot_ms = 1000
+                """
+            )
+            first = ["--first-host"] if hosts > 1 and n == 0 else []
+            self.hosts.append(self.run(program, "serve", f"h{n}.toml", *first))
+        wait_for(lambda: self.operate("get", "firm", "1")["ok"])
+
+    def run(self, *command: str | Path) -> Process:
+        process = Process(self.directory, *command)
+        self.stack.callback(process.kill)
+        return process
+
+    def operate(self, *words: str | Path, host: int = 0) -> dict[str, object]:
+        command: list[str | Path] = [self.program, "operate", "--json", "--data", f"h{host}", *words]
+        output = subprocess.run(command, cwd=self.directory, capture_output=True, check=False).stdout
+        return dict(json.loads(output))
+
+    def load(self, kind: str, rows: Iterator[str], *options: str) -> float:
+        """Imports rows, and returns the seconds that this takes."""
+        (self.directory / "list.csv").write_text("\n".join(rows))
+        begun = time.monotonic()
+        response = self.operate("import", kind, "list.csv", *options)
+        if not response["ok"]:
+            raise RuntimeError(str(response)[:2000])
+        return time.monotonic() - begun
+
+    def load_exchange(self, accounts: int) -> float:
+        quotes = ("USDT", "BTC", "EUR")
+        pairs = (f"A{n % BASES}{quotes[n // BASES]},A{n % BASES},{quotes[n // BASES]}" for n in range(PAIRS))
+        steps = ("tick=0.01", "lot=0.001", "quantity_max=9000000", "price_max=900000000")
+        self.load("instruments", iter(["symbol,base,quote", *pairs]), *steps)
+        rows = (f"C{n},1000000,1000,1000000" for n in range(accounts))
+        header = "name,deposit USDT,deposit BTC,deposit A0"
+        return self.load("accounts", iter([header, *rows]), "firm=1", "shared=true")
+
+    def log_on(self, host: int) -> socket.socket | None:
+        connection = socket.create_connection(("127.0.0.1", self.fix[host]))
+        connection.sendall(message("A", 1, "98=0|108=300|141=Y|554=secret|"))
+        if b"35=A" in connection.recv(4096):
+            return connection
+        connection.close()
+        return None
+
+    def order_cpu_us(self, accounts: int) -> float:
+        """CPU time of the venue for each order. Random accounts send them, and every second one trades."""
+        connection, choice = self.log_on(0), random.Random(1)
+        assert connection
+        terms = "55=A0USDT|60=NOW|38=0.01|40=2|44=10|59=1|"
+        orders = b"".join(
+            message("D", n + 2, f"11={n}|1=C{choice.randrange(accounts)}|54={n % 2 + 1}|{terms}") for n in range(ORDERS)
+        )
+        before, fills, tail = self.hosts[0].cpu_s(), 0, b""
+        threading.Thread(target=connection.sendall, args=(orders,), daemon=True).start()
+        connection.settimeout(TIMEOUT_S)
+        while fills < ORDERS:
+            received = tail + connection.recv(1 << 20)
+            if received == tail or b"\x01150=8" in received:
+                raise RuntimeError(f"disconnected or rejected: {received[-500:]!r}")
+            fills, tail = fills + received.count(b"\x01150=F"), received[-5:]
+        self.operate("show", "firms")  # Waits for the shadow engine.
+        connection.close()
+        return (self.hosts[0].cpu_s() - before) / ORDERS * 1e6
+
+    def restart_s(self) -> float:
+        self.hosts[0].kill()
+        begun = time.monotonic()
+        self.hosts[0].start()
+        wait_for(lambda: self.log_on(0))
+        return time.monotonic() - begun
+
+    def consumers_mib(self) -> tuple[int, int]:
+        """Peak memory of the web gateway and the recorder, once they have caught up."""
+        stream, port = f"127.0.0.1:{self.streams[0]}", free_port()
+        (self.directory / "records.toml").write_text(
+            f'data = "records"\nvenue = {{ hosts = ["{stream}"], key = "{KEY}" }}\n'
+            'store = [{ name = "sqlite", sqlite = "records.db" }]\n'
+        )
+        web = self.run(f"{self.program}-web", "--listen", f"127.0.0.1:{port}", "--from", stream, "--key", KEY)
+        recorder = self.run(f"{self.program}-records", "run", "records.toml")
+        self.operate("create", "instrument", "LAST", "tick=1", "lot=1", "quantity_max=1")
+
+        def is_recorded() -> bool:
+            time.sleep(0.2)
+            with contextlib.closing(sqlite3.connect(f"file:{self.directory}/records.db?mode=ro", uri=True)) as records:
+                return bool(records.execute("SELECT 1 FROM instruments WHERE symbol = 'LAST'").fetchall())
+
+        wait_for(is_recorded)
+        wait_for(lambda: urllib.request.urlopen(f"http://127.0.0.1:{port}/api/v3/exchangeInfo?symbol=LAST"))
+        return web.peak_mib(), recorder.peak_mib()
+
+    def failover_ms(self) -> float:
+        """Median time from killing the leader to a password logon at the next one."""
+        times = []
+        for _ in range(3):
+            wait_for(lambda: "hosts" in str(self.operate("cluster")) and self.is_whole())
+            leader = next(n for n in range(len(self.hosts)) if self.operate("status", host=n)["ok"])
+            others = [n for n in range(len(self.hosts)) if n != leader]
+            begun = time.monotonic()
+            self.hosts[leader].child.kill()
+            wait_for(lambda: self.log_on(random.choice(others)))  # noqa: B023
+            times.append(1000 * (time.monotonic() - begun))
+            self.hosts[leader].kill()
+            self.hosts[leader].start()
+        return sorted(times)[1]
+
+    def is_whole(self) -> bool:
+        """Whether every host answers, and is idle because it has caught up."""
+        before = sum(host.cpu_s() for host in self.hosts)
+        time.sleep(2)
+        is_idle = sum(host.cpu_s() for host in self.hosts) - before < 0.6
+        return is_idle and all(self.operate("get", "firm", "1", host=n)["ok"] for n in range(len(self.hosts)))
+
+
+def message(kind: str, number: int, fields: str) -> bytes:
+    body = f"35={kind}|34={number}|49=S|52=NOW|56=V|{fields}".replace("|", "\x01")
+    body = body.replace("NOW", time.strftime("%Y%m%d-%H:%M:%S", time.gmtime()))
+    framed = f"8=FIX.4.4\x019={len(body)}\x01{body}".encode()
+    return framed + b"10=%03d\x01" % (sum(framed) % 256)
+
+
+@contextlib.contextmanager
+def started(program: Path, hosts: int = 1) -> Iterator[Venue]:
+    with contextlib.ExitStack() as stack:
+        directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        try:
+            yield Venue(program, directory, stack, hosts)
+        except BaseException:
+            print((directory / "output.log").read_text()[-3000:])
+            raise
+
+
+def row(*cells: object) -> None:
+    print("|", " | ".join(f"{cell:.1f}" if isinstance(cell, float) else str(cell) for cell in cells), "|", flush=True)
+
+
+def head(*names: str) -> None:
+    print()
+    row(*names)
+    row(*["---"] * len(names))
+
+
+def measure(program: Path, most: int) -> None:
+    """Prints three tables, for up to `most` accounts. Memory is the peak resident size."""
+    head("accounts", "import, s", "venue, MiB", "order, µs CPU", "restart, s", "web, MiB", "recorder, MiB")
+    for accounts in (most // 1000, most // 10, most):
+        with started(program) as venue:
+            seconds, order_us = venue.load_exchange(accounts), venue.order_cpu_us(accounts)
+            before, restart_s = venue.hosts[0].peak_mib(), venue.restart_s()
+            consumers = venue.consumers_mib()
+            row(accounts, seconds, max(before, venue.hosts[0].peak_mib()), order_us, restart_s, *consumers)
+    head("symbols", "firms", "import, s", "venue, MiB", "restart, s")
+    for symbols, firms in ((1113, 200), (11_132, 2000)):
+        with started(program) as venue:
+            steps = ("tick=0.0001", "tick_table=us-equities", "lot=1", "quantity_max=1000000", "quote=USD")
+            seconds = venue.load("instruments", iter(["symbol", *(f"S{n}" for n in range(symbols))]), "base=@symbol", *steps)
+            numbers = [str(n + 2) for n in range(firms)]
+            seconds += venue.load("firms", iter(["number", *numbers]))
+            seconds += venue.load("accounts", iter(["firm,name", *(f"{n},MAIN" for n in numbers)]))
+            seconds += venue.load("sessions", iter(["comp_id,firm", *(f"F{n},{n}" for n in numbers)]), "account=MAIN")
+            before, restart_s = venue.hosts[0].peak_mib(), venue.restart_s()
+            row(symbols, firms, seconds, max(before, venue.hosts[0].peak_mib()), restart_s)
+    head("accounts", "failover, ms")
+    for accounts in (10, most):
+        with started(program, hosts=3) as venue:
+            venue.load_exchange(accounts)
+            row(accounts, venue.failover_ms())
