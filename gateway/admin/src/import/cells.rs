@@ -136,23 +136,16 @@ fn with_point(text: &str, mark: char) -> Option<String> {
     is_number.then(|| format!("{sign}{whole}.{decimals}{exponent}"))
 }
 
-/// `1E-08` is exact. `9.22E+10` is what a spreadsheet has left of a longer number.
-fn scientific(digits: &str, exponent: &str) -> Result<Amount, String> {
-    let exponent = exponent.parse::<i32>().map_err(|_| AmountError::Format.to_string())?;
-    let value = digits.parse::<Amount>().map_err(|error| error.to_string())?.mantissa();
-    if exponent > 0 && value % Amount::ONE.mantissa() != 0 {
+/// `1E-08` and `1.5025E+03` are exact. `9.22E+10` is what a spreadsheet has left of a longer number.
+fn scientific(number: &str, exponent: &str) -> Result<Amount, String> {
+    let exponent = exponent.parse::<i8>().map_err(|_| AmountError::Format.to_string())?;
+    let (sign, number) = number.strip_prefix('-').map_or(("", number), |rest| ("-", rest));
+    let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
+    if decimals.len() < exponent.max(0) as usize && decimals.bytes().any(|digit| digit != b'0') {
         return Err("may be rounded; format the column as text, and enter all digits".into());
     }
-    let power = 10_i128.checked_pow(exponent.unsigned_abs());
-    let scaled = match exponent {
-        0.. => power
-            .and_then(|power| value.checked_mul(power))
-            .filter(|value| value.abs() <= Amount::MAX.mantissa())
-            .ok_or(AmountError::TooLarge),
-        _ => power
-            .filter(|power| value % power == 0)
-            .map(|power| value / power)
-            .ok_or(AmountError::TooManyDecimals),
-    };
-    scaled.map(Amount::from_mantissa).map_err(|error| error.to_string())
+    let zeros = "0".repeat(exponent.unsigned_abs().into());
+    let mut digits = format!("{zeros}{whole}{decimals}{zeros}");
+    digits.insert((zeros.len() + whole.len()).wrapping_add_signed(exponent.into()), '.');
+    format!("{sign}{digits}").parse().map_err(|error: AmountError| error.to_string())
 }

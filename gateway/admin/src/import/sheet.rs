@@ -61,7 +61,7 @@ fn read_rows(text: &str, options: &Options, import: &mut Import) -> Result<Vec<F
         .filter(|(_, row)| *row != header)
         .partition(|(at, _)| *at < header_line);
     let id_at = columns.iter().find(|column| column.field == *id).expect("it was found").at;
-    let end = body.iter().rposition(|(_, row)| !is_trailer(row, &header, id_at));
+    let end = body.iter().rposition(|(_, row)| !is_trailer(row, &body[0].1, id_at));
     let trailers = body.split_off(end.map_or(0, |last| last + 1));
     for (rows, what) in [(titles, "title"), (trailers, "trailer")] {
         import
@@ -112,13 +112,16 @@ fn is_total(cell: &str) -> bool {
     ["total", "totals", "grand total", "sum"].iter().any(|total| word.eq_ignore_ascii_case(total))
 }
 
-/// Whether a row at the end is a remark or a total. An id has no spaces.
-fn is_trailer(row: &StringRecord, header: &StringRecord, id_at: usize) -> bool {
+/// Whether a row at the end is a remark or a total. An id has no spaces, and a total has no sum of text.
+fn is_trailer(row: &StringRecord, first_row: &StringRecord, id_at: usize) -> bool {
     let mut filled = row.iter().enumerate().filter(|(_, cell)| !cell.is_empty());
     let (at, first) = filled.next().expect("it is not empty");
     let is_alone = filled.next().is_none();
+    let is_text = |cell: &str| cell.starts_with(char::is_alphabetic);
+    let is_empty = |at| row.get(at).is_none_or(str::is_empty);
+    let lacks_text = first_row.iter().enumerate().any(|(at, cell)| is_text(cell) && is_empty(at));
     is_alone && at == 0 && first.contains(' ')
-        || is_total(first) && (at != id_at || is_alone && header.len() > 1)
+        || is_total(first) && (at != id_at || lacks_text || is_alone && first_row.len() > 1)
 }
 
 fn fields_of(

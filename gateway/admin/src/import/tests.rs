@@ -28,6 +28,7 @@ fn a_file_gives_the_same_rows_however_it_was_saved() {
         utf16.encode_utf16().flat_map(u16::to_be_bytes).collect(),
         format!("\u{feff}{}", PLAIN.replace('\n', "\r\n")).into_bytes(),
         PLAIN.replace('\n', "\r").into(),
+        format!("{}TOTAL,0.50000001,11,1502000,\n", PLAIN.replace("1500000", "1.500000E+06")).into(),
         PLAIN.replace(',', " | ").into(),
         PLAIN.replace('\n', ",,\n,,,,\n\n").into(),
         format!("sep=;\n{}", PLAIN.replace(',', ";").replace('.', ",")).into(),

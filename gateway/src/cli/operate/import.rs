@@ -127,7 +127,7 @@ fn send(args: &OperateArgs, import: &Import, dry_run: bool) -> anyhow::Result<Su
     bar.finish_and_clear();
     summary.notes.extend(besides.into_iter().map(|(kind, ids)| match kind {
         Kind::Limits => "raises the limits to make room".into(),
-        _ => format!("creates {} of the kind {}", ids.len(), kind.name()),
+        _ => format!("new {}s: {}", kind.name(), ids.len()),
     }));
     summary.faults.sort();
     Ok(summary)

@@ -120,19 +120,26 @@ impl Draft {
         let assets =
             store.range(Kind::Asset, "").map(|(name, _)| (name.to_ascii_uppercase(), name));
         let (assets, mut seen): (BTreeMap<_, _>, _) = (assets.collect(), BTreeSet::new());
-        // The asset is in the name of a column, whose case has no meaning.
-        let spelled = |(name, amount): (String, Value)| match assets.get(&name.to_ascii_uppercase())
-        {
-            Some(known) if !store.has(&Key::new(Kind::Asset, &name)) => ((*known).into(), amount),
-            _ => (name, amount),
+        // Two assets cannot differ only in case, unless a host's file has made them.
+        let spelled = |name: String| match assets.get(&name.to_ascii_uppercase()) {
+            Some(known) if !store.has(&Key::new(Kind::Asset, &name)) => (*known).into(),
+            _ => name,
         };
         for (kind, mut fields) in self.entities_in(tables) {
             let key = Key::of(kind, &fields);
             let mut is_unique = seen.insert(key.clone());
             if let Some(Value::Object(deposits)) = fields.get_mut("deposit") {
                 let count = deposits.len();
-                *deposits = std::mem::take(deposits).into_iter().map(spelled).collect();
+                *deposits = std::mem::take(deposits)
+                    .into_iter()
+                    .map(|(name, it)| (spelled(name), it))
+                    .collect();
                 is_unique &= deposits.len() == count;
+            }
+            for field in ["base", "quote"] {
+                if let Some(Value::String(name)) = fields.get_mut(field) {
+                    *name = spelled(std::mem::take(name));
+                }
             }
             if is_unique {
                 let base = store.get(&key).unwrap_or_else(|| defaults(kind));
