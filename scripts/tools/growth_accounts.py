@@ -54,6 +54,10 @@ class Process:
         fields = Path(f"/proc/{self.child.pid}/stat").read_text().rsplit(")", 1)[1].split()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
+    def hot_cpu_s(self) -> float:
+        """Of the main thread, which runs the engine and the gateway."""
+        return int(Path(f"/proc/{self.child.pid}/schedstat").read_text().split()[0]) / 1e9
+
 
 class Venue:
     """One host, or a cluster. Its FIX session `S` can trade for every account."""
@@ -68,7 +72,7 @@ class Venue:
             feed = "\n".join(f'{line} = "239.255.43.2:{free_port()}"' for line in ("a", "b", "snapshot"))
             (directory / f"h{n}.toml").write_text(
                 f"""venue = {{ comp_id = "V", partition = 1, day_end = "00:00", heartbeat_min_s = 1, heartbeat_max_s = 3600 }}
-                host = {{ data = "h{n}", durability = "process", transport = "auto", placement = "auto" }}
+                host = {{ data = "h{n}", durability = "process", transport = "auto", placement = "fused" }}
                 log_stream = {{ listen = "127.0.0.1:{self.streams[n]}", key = "{KEY}" }}
                 {f'cluster = {{ name = "h{n}", hosts = {{ {members} }} }}' if hosts > 1 else ""}
                 firm = [{{ number = 1 }}]
@@ -131,14 +135,18 @@ class Venue:
         return None
 
     def order_cpu_us(self, accounts: int) -> float:
-        """CPU time of the venue for each order. Random accounts send them, and every second one trades."""
+        """CPU time of the hot thread for each order. Random accounts send them, and every second one trades.
+
+        Each call picks the same accounts, so the first one also pays for their first positions.
+        """
         connection, choice = self.log_on(0), random.Random(1)
         assert connection
+        run = time.time_ns()
         terms = "55=A0USDT|60=NOW|38=0.01|40=2|44=10|59=1|"
         orders = b"".join(
-            message("D", n + 2, f"11={n}|1=C{choice.randrange(accounts)}|54={n % 2 + 1}|{terms}") for n in range(ORDERS)
+            message("D", n + 2, f"11={run}-{n}|1=C{choice.randrange(accounts)}|54={n % 2 + 1}|{terms}") for n in range(ORDERS)
         )
-        before, fills, tail = self.hosts[0].cpu_s(), 0, b""
+        before, fills, tail = self.hosts[0].hot_cpu_s(), 0, b""
         threading.Thread(target=connection.sendall, args=(orders,), daemon=True).start()
         connection.settimeout(TIMEOUT_S)
         while fills < ORDERS:
@@ -146,9 +154,8 @@ class Venue:
             if received == tail or b"\x01150=8" in received:
                 raise RuntimeError(f"disconnected or rejected: {received[-500:]!r}")
             fills, tail = fills + received.count(b"\x01150=F"), received[-5:]
-        self.operate("show", "firms")  # Waits for the shadow engine.
         connection.close()
-        return (self.hosts[0].cpu_s() - before) / ORDERS * 1e6
+        return (self.hosts[0].hot_cpu_s() - before) / ORDERS * 1e6
 
     def restart_s(self) -> float:
         self.hosts[0].kill()
@@ -175,7 +182,10 @@ class Venue:
 
         wait_for(is_recorded)
         wait_for(lambda: urllib.request.urlopen(f"http://127.0.0.1:{port}/api/v3/exchangeInfo?symbol=LAST"))
-        return web.peak_mib(), recorder.peak_mib()
+        peaks = web.peak_mib(), recorder.peak_mib()
+        web.kill()
+        recorder.kill()
+        return peaks
 
     def failover_ms(self) -> float:
         """Median time from killing the leader to a password logon at the next one."""
@@ -230,13 +240,12 @@ def head(*names: str) -> None:
 
 def measure(program: Path, most: int) -> None:
     """Prints three tables, for up to `most` accounts. Memory is the peak resident size."""
-    head("accounts", "import, s", "venue, MiB", "order, µs CPU", "restart, s", "web, MiB", "recorder, MiB")
+    head("accounts", "import, s", "venue, MiB", "web, MiB", "recorder, MiB", "restart, s", "first order, µs", "order, µs")
     for accounts in (most // 1000, most // 10, most):
         with started(program) as venue:
-            seconds, order_us = venue.load_exchange(accounts), venue.order_cpu_us(accounts)
-            before, restart_s = venue.hosts[0].peak_mib(), venue.restart_s()
-            consumers = venue.consumers_mib()
-            row(accounts, seconds, max(before, venue.hosts[0].peak_mib()), order_us, restart_s, *consumers)
+            seconds, before, restart_s = venue.load_exchange(accounts), venue.hosts[0].peak_mib(), venue.restart_s()
+            memory = max(before, venue.hosts[0].peak_mib()), *venue.consumers_mib()
+            row(accounts, seconds, *memory, restart_s, venue.order_cpu_us(accounts), venue.order_cpu_us(accounts))
     head("symbols", "firms", "import, s", "venue, MiB", "restart, s")
     for symbols, firms in ((1113, 200), (11_132, 2000)):
         with started(program) as venue:

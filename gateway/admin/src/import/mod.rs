@@ -50,6 +50,8 @@ struct Options {
     defaults: Fields,
     /// `FIELD=@COLUMN`
     columns: Vec<(String, String)>,
+    /// `FIELD=@COLUMN+TEXT`: the text by field.
+    suffixes: HashMap<String, String>,
     /// `ignore=COLUMN,…`
     ignored: Vec<String>,
 }
@@ -85,6 +87,11 @@ impl Import {
     }
 
     fn add(&mut self, line: usize, mut fields: Fields, options: &Options) {
+        for (name, suffix) in &options.suffixes {
+            if let Some(serde_json::Value::String(text)) = fields.get_mut(name) {
+                text.push_str(suffix);
+            }
+        }
         for (name, value) in &options.defaults {
             fields.entry(name).or_insert_with(|| value.clone());
         }
@@ -119,7 +126,11 @@ impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let line = self.line.map_or(String::new(), |line| format!("line {line}: "));
         // A file can contain any text.
-        write!(f, "{line}{}", self.message.replace(char::is_control, "?"))
+        write!(
+            f,
+            "{line}{}",
+            self.message.replace("\n  fix", "; fix").replace(char::is_control, "?")
+        )
     }
 }
 
@@ -133,7 +144,9 @@ impl Options {
                 Some(("ignore", names)) => options.ignored.extend(names.split(',').map(Into::into)),
                 Some((field, column)) if column.starts_with('@') => {
                     anyhow::ensure!(mapped.insert(field), "{field} is given twice");
+                    let (column, suffix) = column.split_once('+').unwrap_or((column, ""));
                     options.columns.push((field.replace('-', "_"), column[1..].into()));
+                    options.suffixes.insert(field.replace('-', "_"), suffix.into());
                 }
                 _ => defaults.push(word),
             }

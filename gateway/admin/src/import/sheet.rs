@@ -4,6 +4,7 @@ use super::cells::{Cell, Marks};
 use super::{Fault, Import, Options};
 use crate::entity::{Fields, Kind};
 use csv::StringRecord;
+use sbe_schemas::Amount;
 use serde_json::Value;
 
 const SEPARATORS: [u8; 4] = *b",;\t|";
@@ -68,15 +69,25 @@ fn read_rows(text: &str, options: &Options, import: &mut Import) -> Result<Vec<F
             .notes
             .extend(rows.iter().map(|(line, _)| format!("line {line} is skipped as a {what}")));
     }
-    if let Some((line, _)) = body.last().filter(|(_, row)| row.get(id_at).is_some_and(is_total)) {
-        let fix = "remove it if it is a total, or else move it up";
-        return Err(Fault::at(*line, format!("the last row may be a total; {fix}")));
-    }
     let numbers = body.iter().flat_map(|(line, row)| {
         let numeric = columns.iter().filter(|column| column.cell.is_number());
         numeric.filter_map(move |column| Some((*line, row.get(column.at)?)))
     });
     let (marks, mut faults) = (Marks::of(numbers, separator)?, Vec::new());
+    if let [above @ .., (line, last)] = &body[..] {
+        let (name, is_sum) = (last.get(id_at).unwrap_or(""), is_sum(last, above, &columns, marks));
+        let is_alone = |row: &StringRecord| row.iter().filter(|cell| !cell.is_empty()).count() == 1;
+        let is_odd =
+            above.len() > 1 && is_alone(last) && !above.iter().any(|(_, row)| is_alone(row));
+        if is_sum && (name.is_empty() || is_total(name)) {
+            import.notes.push(format!("line {line} is skipped as a total"));
+            body.pop();
+        } else if is_sum || is_total(name) || is_odd && last.len() == header.len() {
+            let fix = "remove it if it is one, or else move it up";
+            faults
+                .push(Fault::at(*line, format!("the last row may be a total or a remark; {fix}")));
+        }
+    }
     for (line, row) in body {
         match fields_of(&row, &header, &columns, marks) {
             Ok(fields) if !fields.contains_key(*id) => {
@@ -120,8 +131,30 @@ fn is_trailer(row: &StringRecord, first_row: &StringRecord, id_at: usize) -> boo
     let is_text = |cell: &str| cell.starts_with(char::is_alphabetic);
     let is_empty = |at| row.get(at).is_none_or(str::is_empty);
     let lacks_text = first_row.iter().enumerate().any(|(at, cell)| is_text(cell) && is_empty(at));
-    is_alone && at == 0 && first.contains(' ')
+    let is_remark = first.contains(' ')
+        && (first.contains(|c: char| c == ':' || c.is_ascii_digit())
+            || first.matches(' ').count() > 1);
+    is_alone && at == 0 && is_remark
         || is_total(first) && (at != id_at || lacks_text || is_alone && first_row.len() > 1)
+}
+
+/// Whether the row has amounts, and each is the sum of several above it.
+fn is_sum(
+    row: &StringRecord,
+    above: &[(usize, StringRecord)],
+    columns: &[Column],
+    marks: Marks,
+) -> bool {
+    let amount = |row: &StringRecord, column: &Column| {
+        let value = column.cell.value(row.get(column.at)?, marks).ok()?;
+        Some(value.as_str()?.parse::<Amount>().ok()?.mantissa()).filter(|amount| *amount != 0)
+    };
+    let decimals = columns.iter().filter(|column| matches!(column.cell, Cell::Decimal));
+    let totals: Vec<_> =
+        decimals.filter_map(|column| Some((column, amount(row, column)?))).collect();
+    let addends = |column| above.iter().filter_map(move |(_, row)| amount(row, column));
+    totals.iter().any(|(column, _)| addends(column).nth(1).is_some())
+        && totals.iter().all(|(column, total)| addends(column).sum::<i128>() == *total)
 }
 
 fn fields_of(

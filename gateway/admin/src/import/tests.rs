@@ -54,6 +54,11 @@ fn an_ambiguous_file_gives_the_line_and_the_cause() {
         ("symbol,lot\nA,1\r\nA,2\n", "line 3: A is on line 2 too"),
         ("symbol,lot\n,1\n", "line 2: symbol is empty"),
         ("symbol,lot\nA,1\nTotal,1\n", "line 3: the last row may be a total"),
+        ("symbol,lot\nA,1\nB,2\nSumme,3\n", "line 4: the last row may be a total"),
+        (
+            "symbol,lot\nA,1\nB,2\nConfidential,\n",
+            "line 4: the last row may be a total or a remark",
+        ),
         ("symbol,lot,Lot Size\nA,1,1\n", "line 1: columns \"lot\" and \"Lot Size\" both are lot"),
         ("symbol,colour\nA,red\n", "line 1: unknown columns \"colour\""),
         ("A,1\n", "there is no column \"symbol\""),
@@ -68,9 +73,9 @@ fn an_ambiguous_file_gives_the_line_and_the_cause() {
 #[test]
 fn options_supply_defaults_and_name_columns() {
     let file = "Code|Name|Round Lot\nA|Caf\u{e9}, Inc.|100\nB|B Corp|\n";
-    let words = ["symbol=@code", "base=@Code", "lot=@round lot", "lot=1", "ignore=Name"];
-    let expected =
-        [("A", "100"), ("B", "1")].map(|(s, lot)| json!({"symbol": s, "base": s, "lot": lot}));
+    let words = ["symbol=@code", "base=@Code+.US", "lot=@round lot", "lot=1", "ignore=Name"];
+    let expected = [("A", "100"), ("B", "1")]
+        .map(|(s, lot)| json!({"symbol": s, "base": format!("{s}.US"), "lot": lot}));
     assert_eq!(read(Kind::Instrument, file, &words).unwrap(), expected);
 }
 
@@ -80,6 +85,10 @@ fn accounts_have_a_column_for_each_deposit() {
     let deposit = json!({"PEPE": "150000000000.00000001"});
     let expected = json!({"firm": 7, "name": "ANN", "funded": true, "deposit": deposit});
     assert_eq!(read(Kind::Account, file, &[]).unwrap(), [expected]);
+    for total in ["Total", ""] {
+        let file = format!("name,deposit USD\nA,10\nB,20.5\n{total},30.5\n");
+        assert_eq!(read(Kind::Account, file, &[]).unwrap().len(), 2);
+    }
 }
 
 #[test]

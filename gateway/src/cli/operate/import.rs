@@ -15,8 +15,8 @@ use std::process::ExitCode;
 const PART_ROWS: usize = 5000;
 /// Passwords are hashed slowly.
 const PART_SESSIONS: usize = 100;
-/// Faults that are printed as text.
-const FAULTS_SHOWN: usize = 50;
+/// Faults or changes that are printed as text.
+const LINES_SHOWN: usize = 50;
 
 /// What an import does, or would do.
 #[derive(Default, Serialize)]
@@ -26,6 +26,10 @@ struct Summary {
     unchanged: usize,
     /// Other changes, and the parts of the file that are skipped.
     notes: BTreeSet<String>,
+    /// The entities that existed, each with its changed fields and their effects.
+    changes: Vec<String>,
+    /// Orders that are cancelled.
+    affected: u64,
     faults: Vec<Fault>,
     /// Rows that were applied before a fault.
     #[serde(skip)]
@@ -39,7 +43,17 @@ pub(super) fn run(args: &OperateArgs, words: &[&str]) -> ExitCode {
         faults: vec![Fault::of_file(format!("{error:#}"))],
         ..Summary::default()
     });
-    let Summary { created, changed, unchanged, notes, faults, applied, is_unknown } = &summary;
+    let Summary {
+        created,
+        changed,
+        unchanged,
+        notes,
+        changes,
+        affected,
+        faults,
+        applied,
+        is_unknown,
+    } = &summary;
     let file = words.get(1).map_or(String::new(), |file| format!("{file}: "));
     if args.json {
         let mut response = json!(summary);
@@ -49,20 +63,27 @@ pub(super) fn run(args: &OperateArgs, words: &[&str]) -> ExitCode {
         println!("{response}");
     } else if faults.is_empty() {
         notes.iter().for_each(|note| println!("{note}"));
-        let counts = format!("{created} created, {changed} changed, {unchanged} unchanged");
+        changes.iter().take(LINES_SHOWN).for_each(|change| println!("{change}"));
+        if changes.len() > LINES_SHOWN {
+            println!("… and {} more; --json lists them", changes.len() - LINES_SHOWN);
+        }
+        let mut counts = format!("{created} created, {changed} changed, {unchanged} unchanged");
+        if *affected != 0 {
+            counts += &format!(", {affected} orders cancelled");
+        }
         match args.dry_run {
             true => println!("dry run: valid: {counts}; nothing was changed"),
             false => println!("done: {counts}"),
         }
     } else {
-        faults.iter().take(FAULTS_SHOWN).for_each(|fault| eprintln!("{file}{fault}"));
-        if faults.len() > FAULTS_SHOWN {
-            eprintln!("… and {} more; --json lists them", faults.len() - FAULTS_SHOWN);
+        faults.iter().take(LINES_SHOWN).for_each(|fault| eprintln!("{file}{fault}"));
+        if faults.len() > LINES_SHOWN {
+            eprintln!("… and {} more; --json lists them", faults.len() - LINES_SHOWN);
         }
         match (applied, is_unknown) {
             (0, false) => eprintln!("portcullis: nothing was imported"),
             _ => eprintln!(
-                "portcullis: stopped after {applied} rows; it is safe to run the command again"
+                "portcullis: stopped after at least {applied} rows; it is safe to run the command again"
             ),
         }
     }
@@ -98,6 +119,8 @@ fn send(args: &OperateArgs, import: &Import, dry_run: bool) -> anyhow::Result<Su
     let bar = ProgressBar::new(import.rows.len() as u64).with_style(style);
     bar.set_message(if dry_run { "checking" } else { "importing" });
     let mut besides = HashMap::<Kind, BTreeSet<String>>::new();
+    // The first new entity with each effect, and their number.
+    let mut new_with = HashMap::<String, (String, usize)>::new();
     let size = if import.kind == Kind::Session { PART_SESSIONS } else { PART_ROWS };
     for part in import.rows.chunks(size) {
         let operation = Operation::Command(Command::Import(tables(import.kind, part)?));
@@ -113,12 +136,30 @@ fn send(args: &OperateArgs, import: &Import, dry_run: bool) -> anyhow::Result<Su
         }
         let changes = Option::<Vec<Change>>::deserialize(&response["changes"])?;
         summary.unchanged += part.len();
-        for Change { key, before, .. } in changes.unwrap_or_default() {
-            if key.kind == import.kind {
-                *if before.is_some() { &mut summary.changed } else { &mut summary.created } += 1;
-                summary.unchanged -= 1;
-            } else {
+        summary.affected += response["affected"].as_u64().unwrap_or(0);
+        summary.notes.extend(
+            Option::<Vec<String>>::deserialize(&response["warnings"])?.into_iter().flatten(),
+        );
+        for Change { key, before, after, effects } in changes.unwrap_or_default() {
+            if key.kind != import.kind {
                 besides.entry(key.kind).or_default().insert(key.id);
+                continue;
+            }
+            summary.unchanged -= 1;
+            if before.is_some() {
+                summary.changed += 1;
+                let fields = after.iter().map(|(name, value)| format!(" {name}={value}"));
+                let effects = effects.iter().map(|effect| format!("; {effect}"));
+                summary
+                    .changes
+                    .push(format!("~ {key}{}", String::from_iter(fields.chain(effects))));
+            } else {
+                summary.created += 1;
+                let is_asked =
+                    |it: &String| it.starts_with("deposits ") || it.starts_with("sets the phase");
+                for effect in effects.into_iter().filter(|effect| !is_asked(effect)) {
+                    new_with.entry(effect).or_insert((key.id.clone(), 0)).1 += 1;
+                }
             }
         }
         summary.applied += if dry_run { 0 } else { part.len() };
@@ -129,6 +170,8 @@ fn send(args: &OperateArgs, import: &Import, dry_run: bool) -> anyhow::Result<Su
         Kind::Limits => "raises the limits to make room".into(),
         _ => format!("new {}s: {}", kind.name(), ids.len()),
     }));
+    let noted = |(effect, (first, count))| format!("{count} new, such as {first}: {effect}");
+    summary.notes.extend(new_with.into_iter().map(noted));
     summary.faults.sort();
     Ok(summary)
 }

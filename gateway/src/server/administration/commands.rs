@@ -92,7 +92,7 @@ impl Service {
             Command::Position(set) => return self.set_positions(header, request.dry_run, set),
             action => return self.act(request, header, action),
         }
-        self.change(header, request.dry_run, move |service, store, _| {
+        self.change(header, request.dry_run, move |service, store, engine| {
             let mut draft = Draft::default();
             draft.problems = problems;
             match &command {
@@ -100,7 +100,7 @@ impl Service {
                 Command::Set(key, fields) => draft.set(store, key, fields),
                 Command::Apply(tables) => draft
                     .apply(store, tables, |key, new, old| service.is_same_secret(key, new, old)),
-                Command::Import(tables) => draft.import(store, tables),
+                Command::Import(tables) => draft.import(store, engine, tables),
                 _ => unreachable!("it is an action"),
             }
 
@@ -164,7 +164,10 @@ impl Service {
             positions::plan(&set, &service.store().names, engine)
         })?;
         match planned {
-            Ok(_) if dry_run => Ok(Response::of(AdminResult::Done)),
+            Ok(step) if dry_run => {
+                let warning = format!("would change {} positions", step.commands().count());
+                Ok(Response { warnings: vec![warning], ..Response::of(AdminResult::Done) })
+            }
             Ok(step) => self.log(header, vec![step]),
             Err(error) if dry_run => Ok(Response::rejected(AdminResult::Invalid, error)),
             Err(error) => {

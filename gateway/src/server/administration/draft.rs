@@ -2,10 +2,13 @@
 //!
 //! Checks names and types of fields. Next: `plan/` checks their meaning.
 
-use super::store::{Document, Store};
+use super::store::{Document, Store, firm_of};
 use admin::entity::{CREDENTIALS, REDACTED, status_of};
 use admin::tables::Status;
 use admin::{Fields, Key, Kind, Problem};
+use engine::Engine;
+use engine::state::risk::assets::asset_code;
+use sbe_schemas::header::fill_text;
 use sbe_schemas::types::AdminResult;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,8 +47,8 @@ pub(super) struct Draft {
     pub(super) rejection: Option<AdminResult>,
     /// It comes from a host's file.
     pub(super) is_of_file: bool,
-    /// It raises the limits that it would exceed.
-    pub(super) makes_room: bool,
+    /// It raises the limits that it would exceed, and does not store the deposits that it pays.
+    pub(super) is_import: bool,
     /// The new baseline of these entities.
     pub(super) baseline: Vec<(Key, Document)>,
     /// Set if it applies a whole host file.
@@ -115,8 +118,9 @@ impl Draft {
     }
 
     /// Creates entities, or changes the given fields.
-    pub(super) fn import(&mut self, store: &Store, tables: &Fields) {
-        self.makes_room = true;
+    pub(super) fn import(&mut self, store: &Store, engine: &Engine, tables: &Fields) {
+        self.is_import = true;
+        let mut repeats_deposits = false;
         let assets =
             store.range(Kind::Asset, "").map(|(name, _)| (name.to_ascii_uppercase(), name));
         let (assets, mut seen): (BTreeMap<_, _>, _) = (assets.collect(), BTreeSet::new());
@@ -141,6 +145,7 @@ impl Draft {
                     *name = spelled(std::mem::take(name));
                 }
             }
+            repeats_deposits |= skip_paid_deposits(&mut fields, engine);
             if is_unique {
                 let base = store.get(&key).unwrap_or_else(|| defaults(kind));
                 self.patch(store, key, base, &fields);
@@ -151,6 +156,11 @@ impl Draft {
                     "remove one",
                 ));
             }
+        }
+        if repeats_deposits {
+            let warning =
+                "first deposits that were paid before are skipped; correct one with `ledger`";
+            self.warnings.push(warning.into());
         }
     }
 
@@ -224,6 +234,22 @@ impl Draft {
         self.rejection = Some(result);
         self.problems.push(problem);
     }
+}
+
+/// Removes the first deposits that an account has had. `true`: there were some.
+fn skip_paid_deposits(fields: &mut Fields, engine: &Engine) -> bool {
+    let name = fields.get("name").and_then(|name| fill_text(name.as_str()?.as_bytes()));
+    let firm = firm_of(fields);
+    let (Some(name), Some(Value::Object(deposits))) = (name, fields.get_mut("deposit")) else {
+        return false;
+    };
+    let (count, is_paid) = (deposits.len(), |code| engine.risk().is_endowed(firm, &name, &code));
+    deposits.retain(|asset, _| !asset_code(asset.as_bytes()).is_some_and(is_paid));
+    let has_skipped = deposits.len() < count;
+    if deposits.is_empty() {
+        fields.remove("deposit");
+    }
+    has_skipped
 }
 
 /// Where a new entity of a command differs from one of a host's file.

@@ -52,7 +52,7 @@ pub(super) fn plan(set: &SetPosition, names: &Names, engine: &Engine) -> anyhow:
     let adjust =
         j::PositionAdjust { quantity: quantity.wide(), ..command(accounts.start, instrument) };
     if engine.check_position_adjust(&adjust).is_err() {
-        bail!("{text} is not a multiple of the lot of {}, or is too large", set.instrument);
+        bail!("{text} is not a multiple of the lot of {}, or exceeds 2^62 lots", set.instrument);
     }
     step.push(&adjust);
     Ok(step)

@@ -2,7 +2,7 @@
 
 use super::actions::LEDGER_KINDS;
 use super::draft::not_found;
-use super::store::{Store, fields, name_of};
+use super::store::{Store, entity, name_of};
 use super::{Handled, Service};
 use crate::server::operator::show;
 use admin::audit::{AuditEntry, Note, decimal, timestamp};
@@ -139,7 +139,10 @@ fn list(store: &Store, kind: Kind, after: Option<&str>, limit: usize) -> Page<Fi
     let mut rest = store.range(kind, after.unwrap_or("")).skip_while(|(id, _)| Some(*id) == after);
     let page: Vec<_> = rest.by_ref().take(limit).collect();
     let next = rest.next().and(page.last()).map(|(id, _)| (*id).to_owned());
-    Page { items: page.iter().map(|(_, document)| shown(kind, fields(document))).collect(), next }
+    Page {
+        items: page.iter().map(|(id, stored)| shown(kind, entity(kind, id, stored))).collect(),
+        next,
+    }
 }
 
 fn export(store: &Store) -> Fields {

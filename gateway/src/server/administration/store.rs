@@ -10,6 +10,7 @@ use engine::Engine;
 use engine::state::admin::catalog::Entry;
 use sbe_schemas::header::text;
 use serde::de::DeserializeOwned;
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::Bound::{Included, Unbounded};
 use std::sync::Arc;
@@ -29,6 +30,44 @@ pub(super) fn document(value: &impl serde::Serialize) -> Document {
 
 pub(super) fn fields(document: &[u8]) -> Fields {
     serde_json::from_slice(document).expect("a leader wrote it")
+}
+
+/// The fields of an account that a command has created, unless it has set them.
+fn of_customer(id: &str) -> Option<[(&'static str, Value); 6]> {
+    let (firm, name) = id.split_once('/')?;
+    let firm = ("firm", firm.parse::<u32>().ok()?.into());
+    Some([
+        firm,
+        ("name", name.into()),
+        ("funded", true.into()),
+        ("shared", false.into()),
+        ("open_orders_max", 0.into()),
+        ("deposit", Fields::new().into()),
+    ])
+}
+
+/// An entity as the catalog stores it. Accounts can be millions, so they leave out what is usual.
+pub(super) fn stored(key: &Key, fields: &Fields) -> Document {
+    let usual = of_customer(&key.id).filter(|_| key.kind == Kind::Account);
+    let Some(usual) =
+        usual.filter(|usual| usual.iter().all(|(name, _)| fields.contains_key(*name)))
+    else {
+        return document(fields);
+    };
+    let mut fields = fields.clone();
+    fields.retain(|name, value| !usual.iter().any(|usual| usual.0 == name && usual.1 == *value));
+    document(&fields)
+}
+
+/// The reverse.
+pub(super) fn entity(kind: Kind, id: &str, stored: &[u8]) -> Fields {
+    let mut fields = fields(stored);
+    if kind == Kind::Account && !fields.contains_key("name") {
+        for (name, value) in of_customer(id).into_iter().flatten() {
+            fields.entry(name).or_insert(value);
+        }
+    }
+    fields
 }
 
 /// Normalized fields as their table type.
@@ -168,7 +207,7 @@ impl Store {
     }
 
     pub(super) fn get(&self, key: &Key) -> Option<Fields> {
-        self.entry(key).map(|entry| fields(entry.value()))
+        self.entry(key).map(|entry| entity(key.kind, &key.id, entry.value()))
     }
 
     /// All entities, except for customers.
@@ -204,7 +243,9 @@ impl Store {
     pub(super) fn in_order(&self, kind: Kind) -> Vec<(Key, Fields)> {
         let mut all: Vec<_> = self.entries_from(kind, "").collect();
         all.sort_by_key(|(_, entry)| entry.created());
-        all.iter().map(|(id, entry)| (Key::new(kind, id), fields(entry.value()))).collect()
+        all.iter()
+            .map(|(id, entry)| (Key::new(kind, id), entity(kind, id, entry.value())))
+            .collect()
     }
 
     /// The instruments that are not closed, by number.

@@ -104,7 +104,7 @@ impl Config {
             };
             let from_price = from.narrow().filter(fits).ok_or_else(|| {
                 let fix = "use rising prices that are multiples of the ticks on both sides";
-                wrong(format!("a band cannot begin at {from}"), fix)
+                wrong(format!("the band from {from} is out of order or off its ticks"), fix)
             })?;
             defines.push(j::TickBandDefine { band, from_price, tick_size, ..none });
         }

@@ -61,6 +61,8 @@ fn imported_instruments_trade_on_their_tick_table() {
     {
         assert_eq!(bids(&mut client, "BRK.A", price), is_valid, "{price}");
     }
+    let preview = import(&venue, "--dry-run import instruments FILE", "symbol,lot\nBRK.A,100\n");
+    assert_eq!(preview["changes"][0], "~ instrument BRK.A lot=\"100\"; cancels 3 open orders");
     rejected(&venue, "set instrument BRK.A tick_table=mifid2-1", "open orders");
     done(&venue, "cancel everyone of BRK.A");
     done(&venue, "set instrument BRK.A tick_table=mifid2-1 price_min=0.5");

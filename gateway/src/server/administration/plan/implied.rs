@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 pub(super) fn add_to(draft: &mut Draft, store: &Store, engine: &Engine) {
     add_assets(draft, store);
     add_customer_sessions(draft, store);
-    if draft.makes_room {
+    if draft.is_import {
         raise_limits(draft, store, engine);
     }
 }

@@ -13,6 +13,8 @@ use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, Decimal8, EntityKind, EntityStatus, MassActionScope, Phase};
 use std::collections::BTreeSet;
 
+const ORDER_LOTS_MAX: i64 = 1 << 47;
+
 /// The fields of `InstrumentTerms`.
 const TERMS: [&str; 4] = ["fee_group", "fee_asset", "position_max", "price_min"];
 
@@ -120,6 +122,20 @@ impl Planner<'_> {
                     status: None,
                 })?)?;
             }
+        }
+        // A few orders of the largest size must not use up the 2^61 lots of a book.
+        let lots = define.quantity_max.get() / define.lot_size.get();
+        if lots > ORDER_LOTS_MAX
+            && lots.checked_mul(self.settings.limits.orders_max.into()).is_none()
+        {
+            let fix = "lower quantity_max or raise the lot";
+            return self.error(&edit.key, "quantity_max is more than 2^47 lots", fix);
+        }
+        let has_tiers = self.settings.fee_tier.iter().any(|tier| tier.fee_group == table.fee_group);
+        if let Some(group) =
+            table.fee_group.as_ref().filter(|_| !has_tiers && edit.changes(&["fee_group"]))
+        {
+            self.effects.push(format!("no fee tier has the group {group} yet"));
         }
         match status {
             Status::Active => {}

@@ -10,7 +10,7 @@ mod members;
 use super::draft::{Draft, Edit};
 use super::memory::Growth;
 use super::store::{
-    BASELINE, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, typed,
+    BASELINE, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, stored, typed,
 };
 use crate::server::config::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
@@ -56,7 +56,15 @@ impl Plan {
         implied::add_to(&mut draft, store, engine);
         draft.edits.sort_by_key(|edit| edit.key.kind);
         let Draft {
-            edits, problems, rejection, warnings, is_of_file, baseline, file_digest, ..
+            edits,
+            problems,
+            rejection,
+            warnings,
+            is_of_file,
+            is_import,
+            baseline,
+            file_digest,
+            ..
         } = draft;
         let mut settings = store.settings(host);
         edits.iter().for_each(|edit| set_setting(&mut settings, &edit.key, &edit.after));
@@ -70,6 +78,7 @@ impl Plan {
             engine,
             settings: &settings,
             is_of_file,
+            is_import,
             edits: edits.iter().map(|edit| (&edit.key, edit)).collect(),
             instruments: store
                 .instruments
@@ -131,6 +140,7 @@ struct Planner<'a> {
     engine: &'a Engine,
     settings: &'a Config,
     is_of_file: bool,
+    is_import: bool,
     edits: BTreeMap<&'a Key, &'a Edit>,
     instruments: BTreeMap<&'a str, &'a Instrument>,
     index: TableIndex<'a>,
@@ -233,7 +243,15 @@ impl<'a> Planner<'a> {
             effects: std::mem::take(&mut self.effects),
             ..Change::between(key, before.as_ref(), after)
         };
-        self.step.put(key.in_catalog().as_bytes(), &document(after));
+        if self.is_import && key.kind == Kind::Account {
+            // Its deposits are paid, and are in the audit trail.
+            let kept = before.as_ref().and_then(|before| before.get("deposit").cloned());
+            let mut after = after.clone();
+            after.insert("deposit".into(), kept.unwrap_or_else(|| serde_json::json!({})));
+            self.step.put(key.in_catalog().as_bytes(), &stored(key, &after));
+        } else {
+            self.step.put(key.in_catalog().as_bytes(), &stored(key, after));
+        }
         self.plan.changes.push(change);
         let hmac_key = after.get("hmac_key").and_then(|key| key.as_str());
         self.plan.seals |=

@@ -477,7 +477,12 @@ fn amount(parameters: &mut Parameters, name: &str) -> Result<Option<i64>, ApiErr
     if !digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.') {
         return Err(ApiError::illegal(name, "^([0-9]{1,20})(\\.[0-9]{1,20})?$"));
     }
-    parse(text.as_bytes()).map(Some).map_err(|_| ApiError::precision())
+    parse(text.as_bytes()).map(Some).map_err(|_| match text.parse::<sbe_schemas::Amount>() {
+        Ok(_) | Err(sbe_schemas::AmountError::TooLarge) => {
+            ApiError::illegal(name, "at most 92233720368")
+        }
+        Err(_) => ApiError::precision(),
+    })
 }
 
 fn check_price(instrument: &Instrument, price: i64) -> Result<(), ApiError> {
