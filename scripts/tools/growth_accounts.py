@@ -71,12 +71,18 @@ class Venue:
         for n in range(hosts):
             feed = "\n".join(f'{line} = "239.255.43.2:{free_port()}"' for line in ("a", "b", "snapshot"))
             (directory / f"h{n}.toml").write_text(
-                f"""venue = {{ comp_id = "V", partition = 1, day_end = "00:00", heartbeat_min_s = 1, heartbeat_max_s = 3600 }}
+                f"""
                 host = {{ data = "h{n}", durability = "process", transport = "auto", placement = "fused" }}
                 log_stream = {{ listen = "127.0.0.1:{self.streams[n]}", key = "{KEY}" }}
                 {f'cluster = {{ name = "h{n}", hosts = {{ {members} }} }}' if hosts > 1 else ""}
                 firm = [{{ number = 1 }}]
                 session = [{{ comp_id = "S", firm = 1, password_hash = "{hashed.stdout.decode().strip()}" }}]
+                [venue]
+                comp_id = "V"
+                partition = 1
+                day_end = "00:00"
+                heartbeat_min_s = 1
+                heartbeat_max_s = 3600
                 [fix]
                 listen = "127.0.0.1:{self.fix[n]}"
                 connections_max = 16
@@ -144,7 +150,8 @@ class Venue:
         run = time.time_ns()
         terms = "55=A0USDT|60=NOW|38=0.01|40=2|44=10|59=1|"
         orders = b"".join(
-            message("D", n + 2, f"11={run}-{n}|1=C{choice.randrange(accounts)}|54={n % 2 + 1}|{terms}") for n in range(ORDERS)
+            message("D", n + 2, f"11={run}-{n}|1=C{choice.randrange(accounts)}|54={n % 2 + 1}|{terms}")
+            for n in range(ORDERS)
         )
         before, fills, tail = self.hosts[0].hot_cpu_s(), 0, b""
         threading.Thread(target=connection.sendall, args=(orders,), daemon=True).start()
@@ -240,7 +247,9 @@ def head(*names: str) -> None:
 
 def measure(program: Path, most: int) -> None:
     """Prints three tables, for up to `most` accounts. Memory is the peak resident size."""
-    head("accounts", "import, s", "venue, MiB", "web, MiB", "recorder, MiB", "restart, s", "first order, µs", "order, µs")
+    head(
+        "accounts", "import, s", "venue, MiB", "web, MiB", "recorder, MiB", "restart, s", "first order, µs", "order, µs"
+    )
     for accounts in (most // 1000, most // 10, most):
         with started(program) as venue:
             seconds, before, restart_s = venue.load_exchange(accounts), venue.hosts[0].peak_mib(), venue.restart_s()
@@ -250,7 +259,9 @@ def measure(program: Path, most: int) -> None:
     for symbols, firms in ((1113, 200), (11_132, 2000)):
         with started(program) as venue:
             steps = ("tick=0.0001", "tick_table=us-equities", "lot=1", "quantity_max=1000000", "quote=USD")
-            seconds = venue.load("instruments", iter(["symbol", *(f"S{n}" for n in range(symbols))]), "base=@symbol", *steps)
+            seconds = venue.load(
+                "instruments", iter(["symbol", *(f"S{n}" for n in range(symbols))]), "base=@symbol", *steps
+            )
             numbers = [str(n + 2) for n in range(firms)]
             seconds += venue.load("firms", iter(["number", *numbers]))
             seconds += venue.load("accounts", iter(["firm,name", *(f"{n},MAIN" for n in numbers)]))

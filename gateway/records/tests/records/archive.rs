@@ -140,3 +140,27 @@ fn an_archive_of_e73eab6_is_restored_and_continued() {
     recorder.stop();
     is_restored(&mut venue, &recorder, &place);
 }
+
+#[test]
+#[ignore = "full tier: pyarrow"]
+fn parquet_has_large_amounts_as_exact_decimals() {
+    let Some(python) = python(&["moto[server]", "pyarrow"]) else { return };
+    let venue = venue();
+    let mut recorder = Recorder::new(&venue, "archive = \"HERE/archive\"\nevery_s = 1");
+    recorder.start();
+    crate::recorder::trade_large_amounts(&venue);
+    let script = "import sys, pyarrow.dataset as d; \
+                  rows = lambda name: d.dataset(f'{sys.argv[1]}/{name}', partitioning='hive').to_table().to_pylist(); \
+                  print(*[(str(row['amount']), row['amount_e8']) for row in rows('ledger') if abs(row['amount']) > 10**19], \
+                        sum(row['value'] for row in rows('fills')))";
+    let expected = "('100000000000000000000.00000000', None) ('-100000000000000000000.00000000', None) 3000000.00000000\n";
+    wait_until("the files have them", || {
+        let read = Command::new(&python)
+            .args(["-c", script])
+            .arg(recorder.directory.join("archive"))
+            .output()
+            .unwrap();
+        let found = String::from_utf8_lossy(&read.stdout);
+        found.len() == expected.len() && expected.split(' ').all(|part| found.contains(part))
+    });
+}

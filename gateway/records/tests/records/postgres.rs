@@ -102,3 +102,27 @@ fn a_large_uncross_is_written_once_in_bounded_memory() {
     let store = format!("postgres = \"{}\"", url(server.port, "postgres"));
     check_uncross(&store, |_, sql| ask(server.port, sql));
 }
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn large_amounts_are_exact_in_a_migrated_database() {
+    let Some(server) = postgres() else { return };
+    let (port, venue) = (server.port, venue());
+    let mut recorder = Recorder::new(&venue, &format!("postgres = \"{}\"", url(port, "postgres")));
+    recorder.start();
+    wait_for(port, "SELECT COUNT(*) FROM instruments", 3);
+    recorder.kill();
+    let version_2 = "DROP VIEW volume_by_member; ALTER TABLE fills DROP COLUMN fee_asset; UPDATE progress SET version = 2;
+        CREATE VIEW volume_by_member AS SELECT a.firm, f.instrument, f.time_ns / 86400000000000 AS day, COUNT(*) AS fills,
+            SUM(f.quantity_e8) / 1e8 AS volume, SUM(f.fee_e8) / 1e8 AS fees FROM fills f JOIN accounts a USING (account) GROUP BY 1, 2, 3;
+        CREATE VIEW own AS SELECT * FROM volume_by_member";
+    Client::connect(&url(port, "postgres"), NoTls).unwrap().batch_execute(version_2).unwrap();
+    recorder.start();
+    crate::recorder::trade_large_amounts(&venue);
+    wait_for(port, "SELECT COUNT(*) FROM account_balances WHERE balance = 99999999850000000000", 1);
+    wait_for(
+        port,
+        "SELECT COUNT(*) FROM own HAVING SUM(volume) = 300000000000 AND SUM(fees) = 3000",
+        1,
+    );
+}
