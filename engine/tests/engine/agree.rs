@@ -404,7 +404,7 @@ fn book_state(engine: &Engine, at: usize) -> Book {
         assert_eq!(books.open_lots(slot), order.open_lots());
         Resting {
             order_id: order.id.0,
-            limit: order.ticks.into(),
+            limit: order.ticks,
             part: books.shown_lots(slot),
             open: order.open_lots(),
         }

@@ -194,7 +194,7 @@ fn the_highest_price_can_be_told() {
     (o.ord_type, o.price) = (OrdType::Market.into(), Decimal8Null::NULL);
     play.send(&o);
     let i = &play.engine.instruments()[0];
-    assert!(i64::from(i.ticks_max).checked_mul(i.tick_size).is_some());
+    assert!(i.ticks_max.checked_mul(i.tick_size).is_some());
 }
 
 /// A block belongs to a user, not to a session.

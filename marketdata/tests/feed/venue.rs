@@ -201,7 +201,7 @@ impl Venue {
                     side: order.side.into(),
                     ord_type: order.ord_type.into(),
                     time_in_force: order.time_in_force.into(),
-                    price: Decimal8Null::new(Some(i64::from(ticks) * TICK)),
+                    price: Decimal8Null::new(Some(ticks * TICK)),
                     order_qty: Decimal8::new(lots * LOT),
                     stop_px: Decimal8Null::NULL,
                     display_qty: some_lots(order.display_lots),

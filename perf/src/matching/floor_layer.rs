@@ -259,7 +259,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
     /// Changes the checksum of the book by an order with `lots`.
     fn sum(&mut self, known: &Known, lots: i64) {
         if KEEPS >= SESSION_STATE {
-            let price = known.ticks.into();
+            let price = known.ticks;
             let sum = order_sum(known.id.into(), known.side.code(), price, lots, known.id.into());
             self.checksum = self.checksum.wrapping_add(sum);
         }
@@ -325,7 +325,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
     }
 
     fn exposure(&self, at: u32, known: &Known, lots: i64) -> Exposure {
-        self.risk.exposure(known.session.0, at, known.side, known.ticks.into(), lots)
+        self.risk.exposure(known.session.0, at, known.side, known.ticks, lots)
     }
 
     fn release(&mut self, at: u32, known: &Known, lots: i64) {
@@ -351,7 +351,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
                 ticks: known.ticks,
                 lots: known.lots.into(),
                 filled_lots: i64::from(known.lots) - lots,
-                average: known.ticks.into(),
+                average: known.ticks,
             }),
         };
         self.names.finish(known.id_of_name, end, row);
@@ -410,7 +410,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
             _ => op.price.into(),
         };
         if KEEPS >= LIMITS {
-            let order = self.risk.exposure(session.0, at, op.side, ticks.into(), op.qty.into());
+            let order = self.risk.exposure(session.0, at, op.side, ticks, op.qty.into());
             if !self.risk.enter(None, &order) {
                 return;
             }
@@ -428,7 +428,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
                 exec_id: self.written.into(),
                 cl_ord_id: *name,
                 instrument: at.into(),
-                price: Decimal8Null::new(Some(ticks.into())),
+                price: Decimal8Null::new(Some(ticks)),
                 order_qty: Decimal8::new(op.qty.into()),
                 side: op.side.into(),
                 ..oe::ExecutionReportNew::ZERO
@@ -465,7 +465,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
                 side: op.side.into(),
                 rpt_seq: self.written.into(),
                 order_id: order.0.into(),
-                price: Decimal8::new(ticks.into()),
+                price: Decimal8::new(ticks),
                 qty: Decimal8::new(left),
                 ..md::OrderAdd::ZERO
             },

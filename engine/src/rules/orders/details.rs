@@ -64,7 +64,7 @@ impl Engine {
             user: session.user.into(),
             display_qty: Decimal8::new(i.qty(order.display_lots)),
             trailing_offset: Decimal8::new(
-                i64::from(distance) * if is_bps { DECIMAL_ONE as i64 } else { i.tick_size },
+                distance * if is_bps { DECIMAL_ONE as i64 } else { i.tick_size },
             ),
             expire_time: order.expire_time.into(),
             stop_px: Decimal8::new(stop_px.unwrap_or(0)),

@@ -295,7 +295,7 @@ impl Engine {
         let other = order.next_in_list.some().expect("one of two orders has another one");
         let other = self.orders.get(other);
         let covering = if order.role == ListRole::Covering { order } else { other };
-        let ticks = new.ticks.max(other.ticks.into());
+        let ticks = new.ticks.max(other.ticks);
         (self.exposure_of(covering), Exposure { ticks, ..new })
     }
 

@@ -1,3 +1,5 @@
+//! Files as people save them, and files that could mean two things.
+
 use super::*;
 use serde_json::{Value, json};
 

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::{BTreeSet, HashMap};
 use std::process::ExitCode;
+use sys::{Access, Disk, DiskFile, RealDisk};
 
 /// Entities in one request. The venue plans it in a fraction of a second.
 const PART_ROWS: usize = 5000;
@@ -100,8 +101,9 @@ fn import(args: &OperateArgs, words: &[&str]) -> anyhow::Result<Summary> {
     };
     let kind = admin::words::kind(kind)?;
     ensure!(args.request_id.is_none(), "an import is safe to repeat, and takes no --request-id");
-    ensure!(std::fs::metadata(path)?.len() <= FILE_BYTES_MAX, "the file exceeds 1 GiB; split it");
-    let import = match Import::read(kind, &std::fs::read(path)?, options) {
+    let bytes = RealDisk.open(path.as_ref(), Access::Read)?.bytes()?;
+    ensure!(bytes <= FILE_BYTES_MAX, "the file exceeds 1 GiB; split it");
+    let import = match Import::read(kind, &sys::fs::file::read(path.as_ref())?, options) {
         Ok(import) => import,
         Err(faults) => return Ok(Summary { faults, ..Summary::default() }),
     };

@@ -412,7 +412,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
             let id = OutboxId { session, generation };
             self.outboxes.forget_old(id)?;
             if self.messages_kept != 0 {
-                self.outboxes.expire_before(id, next.saturating_sub(self.messages_kept))?;
+                self.outboxes.keep_last(id, next, self.messages_kept)?;
             }
         }
         self.keeping.history.forget_old(self.kept_feed_seq)?;

@@ -17,6 +17,7 @@ fn start() -> Venue {
         let key = "\n[host]\nsecrets_key = \"text:0123456789abcdef0123456789abcdef\"";
         config
             .replace("\n[host]", key)
+            .replace("# replay = \"127.0.0.1:9104\"", "replay = \"127.0.0.1:0\"")
             .replace("orders_max = 262144", "orders_max = 1000")
             .replace("snapshot_commands = 1000000", "snapshot_commands = 40")
     });

@@ -148,21 +148,21 @@ fn without(text: &str) -> String {
 /// shorter than it knows. A request with an unknown template is refused.
 #[test]
 fn rules_hold_for_a_client_of_a_later_version() {
-    let later = r#"<field name="later" id="90" type="uint64" sinceVersion="8"/>"#;
+    let later = r#"<field name="later" id="90" type="uint64" sinceVersion="9"/>"#;
     let grown = |xml: String, message: &str| {
         let (before, at) = xml.split_once(&format!("name=\"{message}\" id=")).expect("a message");
         let end = at.find("<group").unwrap_or(usize::MAX);
         let end = end.min(at.find("</sbe:message>").expect("its end"));
         format!("{before}name=\"{message}\" id={}{later}{}", &at[..end], &at[end..])
     };
-    let mut xml = XML.replacen("id=\"1\" version=\"7\"", "id=\"1\" version=\"8\"", 1);
+    let mut xml = XML.replacen("id=\"1\" version=\"8\"", "id=\"1\" version=\"9\"", 1);
     assert_ne!(xml, XML);
     for message in
         ["NewOrder", "Cancel", "CancelReplace", "MassQuote", "ExecutionReportNew", "InstrumentInfo"]
     {
         xml = grown(xml, message);
     }
-    let request = r#"<sbe:message name="Later" id="35" sinceVersion="8"><field name="head" id="1" type="RequestHead"/></sbe:message></sbe:messageSchema>"#;
+    let request = r#"<sbe:message name="Later" id="35" sinceVersion="9"><field name="head" id="1" type="RequestHead"/></sbe:message></sbe:messageSchema>"#;
     let xml = xml.replace("</sbe:messageSchema>", request);
     let mut scripts = scripts();
     let asks = "A logs on\nA> Later\nA< BusinessReject refSeqNum=1 refTemplate=35 reason=3\n";

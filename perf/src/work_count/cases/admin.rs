@@ -8,7 +8,7 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("new").operate(command!(AdminRequest {
         head: head,
         request_id: text::<64>(1),
-        steps: 6
+        steps: 11
     }));
     rig.case("empty").operate(command!(AdminData { head: head }));
     rig.case("empty").operate(command!(AdminCommit { head: head }));
@@ -28,11 +28,31 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
         to_firm: taker,
         to_account: text::<16>(taker),
     }));
+    let (symbol, account) = (instrument(book).symbol, text::<16>(taker));
+    let one = sbe_schemas::Amount::ONE.wide();
+    rig.case("without a rate").operate(command!(AssetDefine { head: head, name: text::<24>(1) }));
+    rig.case("unchanged").operate(command!(InstrumentTerms { head: head, symbol: symbol }));
+    rig.case("an account's").operate(j::PositionLimitDefine {
+        head,
+        symbol,
+        account,
+        firm: taker.into(),
+        position_max: sbe_schemas::Amount::MAX.wide(),
+    });
+    rig.case("one unit").operate(command!(PositionAdjust {
+        head: head,
+        account: account,
+        firm: taker,
+        instrument: book,
+        quantity: one,
+    }));
     let disconnect = command!(SessionControl {
         head: head,
         comp_id: text::<24>(taker),
         action: SessionAction::Disconnect
     });
-    rig.case("disconnect").operate(disconnect).expect::<j::AdminFinished>(1);
+    rig.case("disconnect").operate(disconnect);
+    let band = command!(TickBandDefine { head: head, symbol: symbol });
+    rig.case("with open orders").operate(band).expect::<j::AdminFinished>(1);
     sessions::reconnect(rig, taker, logon());
 }

@@ -26,11 +26,23 @@ pub(super) fn first_kept_in(file: &impl DiskFile) -> io::Result<u64> {
 }
 
 impl<D: Disk> Outboxes<D> {
-    /// Deletes the whole blocks before message `number`.
+    /// Deletes the whole blocks before the last `count` messages below `next`. Skipped numbers do not
+    /// count.
     ///
     /// # Errors
     /// An error of the kernel.
-    pub fn expire_before(&mut self, id: OutboxId, number: u64) -> io::Result<()> {
+    pub fn keep_last(&mut self, id: OutboxId, mut next: u64, mut count: u64) -> io::Result<()> {
+        while next > count {
+            let (segment, _) = self.locate(id, next - 1)?;
+            match count.checked_sub(next.saturating_sub(segment.skipped_to)) {
+                None | Some(0) => return self.expire_before(id, next - count),
+                Some(rest) => (next, count) = (segment.skipped_from, rest),
+            }
+        }
+        Ok(())
+    }
+
+    fn expire_before(&mut self, id: OutboxId, number: u64) -> io::Result<()> {
         let block = number / BLOCK_MESSAGES;
         if block == 0 {
             return Ok(());
