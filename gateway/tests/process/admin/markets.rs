@@ -60,7 +60,7 @@ fn the_views_of_the_feed_have_exact_totals() {
         assert!(order(&mut a, "buy 70000000000 PEPE 0.00001", "").has("150=0"));
     }
     for (view, total) in
-        [("top", "140000000000"), ("depth", "140000000000"), ("statistics", "120000000000")]
+        [("top", "140000000000"), ("depth", "140000000000"), ("stats", "120000000000")]
     {
         testkit::wait_until(view, || {
             let arguments =

@@ -135,8 +135,8 @@ fn venue(
 }
 
 /// Sends `orders` limit orders over FIX from inside the venue's namespace through the shell's
-/// /dev/tcp, because this process is in neither namespace.
-fn trade(cable: &Cable, client: &str, orders: usize) {
+/// /dev/tcp, because this process is in neither namespace. Returns when the feed has them.
+fn trade(cable: &Cable, directory: &std::path::Path, client: &str, orders: usize) {
     let route = Route::new(client, "PORTCULLIS");
     let mut messages = Vec::new();
     let mut push =
@@ -153,8 +153,10 @@ fn trade(cable: &Cable, client: &str, orders: usize) {
         );
         push(n as u64 + 2, "D", &fields);
     }
-    let script = "exec 3<>/dev/tcp/10.77.0.1/9001; cat <&3 >/dev/null & reader=$!; cat >&3; \
-                  sleep 1; kill $reader; exit 0";
+    push(orders as u64 + 2, "1", "112=done|");
+    let script = "exec 3<>/dev/tcp/10.77.0.1/9001; \
+                  timeout 120 grep -qx 112=done < <(stdbuf -oL tr '\\001' '\\n' <&3 2>&-) & reader=$!; \
+                  cat >&3; wait $reader";
     let mut shell = cable.command(0, "bash");
     let mut shell = shell.args(["-c", script]).stdin(Stdio::piped()).spawn().unwrap();
     let mut stdin = shell.stdin.take().unwrap();
@@ -166,6 +168,12 @@ fn trade(cable: &Cable, client: &str, orders: usize) {
     }
     drop(stdin);
     assert!(shell.wait().unwrap().success());
+    // A query waits for the shadow engine, which writes the feed's history.
+    testkit::wait_until("the shadow engine has the orders", || {
+        let mut show = Command::new(env!("CARGO_BIN_EXE_portcullis"));
+        show.args(["operate", "show", "firms", "--data"]).arg(directory.join("data"));
+        show.output().unwrap().status.success()
+    });
 }
 
 struct Listener(Process);
@@ -229,7 +237,7 @@ fn what_nft_drops_on_both_lines_is_asked_for_and_every_book_is_the_venues() {
     let truth = Listener::start(&cable, &[&seconds[..], &replay, &["--tcp"]].concat());
     let listener = Listener::start(&cable, &[&seconds[..], &replay].concat());
     std::thread::sleep(Duration::from_millis(700));
-    trade(&cable, "CLIENT1", 3000);
+    trade(&cable, &directory, "CLIENT1", 3000);
     // Longer than an answer takes, than the venue's heartbeats, which reveal a gap at the end, and
     // than the pause after a request without an answer on a busy host.
     std::thread::sleep(Duration::from_secs(8));

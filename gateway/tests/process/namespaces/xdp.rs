@@ -75,7 +75,7 @@ fn lines_by_af_xdp_are_the_historys_packets_and_every_book_is_the_venues() {
     let record = ["--record", file.to_str().unwrap()];
     let listener = Listener::start(&cable, &[&seconds[..], &replay, &record].concat());
     std::thread::sleep(Duration::from_millis(700));
-    trade(&cable, "CLIENT1", 3000);
+    trade(&cable, &directory, "CLIENT1", 3000);
     std::thread::sleep(Duration::from_secs(2));
     let (told, orders) = listener.finish();
     let (_, truly) = truth.finish();
@@ -120,12 +120,14 @@ fn what_a_link_without_carrier_loses_is_said_and_asked_for() {
     let words = ["--seconds", "60", "--replay", "10.77.0.1:9104"];
     let listener = Listener::start(&cable, &words);
     std::thread::sleep(Duration::from_millis(700));
-    trade(&cable, "CLIENT1", 300);
+    trade(&cable, &directory, "CLIENT1", 300);
     let far = &cable.names[1];
     must(&format!("ip -n {far} link set v0 down")).unwrap();
-    trade(&cable, "CLIENT2", 500);
-    let log = std::fs::read_to_string(directory.join("venue.log")).unwrap();
-    assert!(log.contains("packets of the feed could not be sent"), "{log}");
+    trade(&cable, &directory, "CLIENT2", 500);
+    testkit::wait_until("the loss is logged", || {
+        let log = std::fs::read_to_string(directory.join("venue.log")).unwrap();
+        log.contains("packets of the feed could not be sent")
+    });
     must(&format!("ip -n {far} link set v0 up")).unwrap();
     // Heartbeats reveal a gap, and a request without an answer is repeated after five seconds.
     std::thread::sleep(Duration::from_secs(7));
