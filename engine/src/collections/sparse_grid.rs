@@ -91,6 +91,13 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
         self.find_or_add(row, column)
     }
 
+    /// The cell, if it is where a lookup begins.
+    #[inline(always)]
+    pub(crate) fn at_home(&mut self, row: u32, column: u32) -> Option<&mut T> {
+        let cell = self.cells.get_mut(self.rows.get(row as usize)?.home(column))?;
+        (cell.column == column).then_some(&mut cell.value)
+    }
+
     /// Adds no cell for a default value.
     pub(crate) fn set(&mut self, row: u32, column: u32, value: T) {
         if value != self.get(row, column) {

@@ -299,14 +299,48 @@ impl Ids {
     /// A name of a session, for look-ups.
     #[inline]
     pub fn named<'a>(&self, session: SessionIndex, name: &'a ClOrdId) -> Named<'a> {
-        let customer = if self.selected.0 == session.0 { self.selected.1 } else { 0 };
+        self.named_for(
+            session,
+            if self.selected.0 == session.0 { self.selected.1 } else { 0 },
+            name,
+        )
+    }
+
+    /// The same for a customer's account number; 0: none.
+    #[inline]
+    pub(crate) fn named_for<'a>(
+        &self,
+        session: SessionIndex,
+        customer: u32,
+        name: &'a ClOrdId,
+    ) -> Named<'a> {
         let hash = (name_hash(self.seed ^ u64::from(customer), session.0, name) >> 32) as u32;
         Named { session, name, hash, customer }
     }
 
     /// Looks up a name.
-    #[inline]
+    #[inline(always)]
     pub fn find(&self, named: Named<'_>) -> Option<Id> {
+        if named.customer != 0 || self.places.has_grown() {
+            return self.find_anywhere(named.session, named.name, named.hash, named.customer);
+        }
+        let is_it = |at: u32| {
+            let e = &self.entries[at as usize];
+            e.session == named.session.0 && e.name == *named.name
+        };
+        self.places.find_here(named.hash, is_it).map(Id)
+    }
+
+    /// Takes the parts of a [`Named`], so that the usual case need not store one.
+    #[inline(never)]
+    fn find_anywhere(
+        &self,
+        session: SessionIndex,
+        name: &ClOrdId,
+        hash: u32,
+        customer: u32,
+    ) -> Option<Id> {
+        let named = Named { session, name, hash, customer };
         let is_it = |at: u32| {
             let e = &self.entries[at as usize];
             e.session == named.session.0
