@@ -185,7 +185,9 @@ fn play(commands: u64, first_seed: u64, with_engine: bool) {
         }
     }
     if commands >= COVERAGE_FROM {
-        let missing: Vec<String> = wanted().into_iter().filter(|w| !met.contains_key(w)).collect();
+        // Only an admin request sets a lowest price, and the oracle has none.
+        let is_missing = |w: &String| !met.contains_key(w) && !w.ends_with("PriceBelowMin");
+        let missing: Vec<String> = wanted().into_iter().filter(is_missing).collect();
         assert!(missing.is_empty(), "never met: {missing:?}\nmet: {met:#?}");
     }
 }
