@@ -95,7 +95,8 @@ class Rig:
     def operate(self, host: Host, *words: str) -> Json:
         """One run of `portcullis operate`, of the host's own release."""
         done = _run(host.command[0], "operate", "--data", host.data, "--json", *words)
-        require(done.stdout.startswith("{"), f"no JSON response: {done}")
+        if not done.stdout.startswith("{"):  # Earlier releases print none while their host restarts.
+            raise ConnectionError(f"no JSON response: {done}")
         response: Json = json.loads(done.stdout)
         if "outcome" in response:
             require(done.returncode == EXIT_CODES[response["outcome"]], f"wrong exit code: {done}")
