@@ -406,3 +406,23 @@ fn every_step_changes_the_hash() {
     risk.resize(&Limits { accounts_max: 99, instruments_max: 9, assets_max: 9, ..SMALL });
     assert_eq!(risk.hash(0), before, "room is no state");
 }
+
+#[test]
+fn volume_for_tiers_counts_at_the_rate_of_the_quote_asset() {
+    // 1 BTC at 1000, and a tier from 100.
+    for (rate, taker_ppm) in [(ONE / 10, 20), (ONE / 10 - 1, 0), (0, 0)] {
+        let mut risk = venue(Boolean::False);
+        risk.set_rules(Rules::NEWEST);
+        risk.define_fees(&fees(1, 100, 10, 20));
+        for (asset, rate) in [(&b"BTC"[..], ONE), (b"USD", rate)] {
+            let name = sbe_schemas::header::fill_text(asset).expect("it is short");
+            risk.define_asset(&j::AssetDefine { name, rate: Decimal8::new(rate), ..Message::ZERO });
+        }
+        let [buy, sell] = [(0, Side::Buy), (1, Side::Sell)]
+            .map(|(at, side)| risk.exposure(at, 0, side, 100_000, 100));
+        [&buy, &sell].into_iter().for_each(|order| risk.take(order));
+        risk.trade(&buy, &sell, 100_000, 100, (Role::Taker, Role::Maker));
+        risk.end_day();
+        assert_eq!(risk.rates(0, Some(0)).taker_ppm, taker_ppm, "at the rate {rate}");
+    }
+}
