@@ -150,7 +150,7 @@ fn parquet_has_large_amounts_as_exact_decimals() {
     recorder.start();
     crate::recorder::trade_large_amounts(&venue);
     let script = "import sys, pyarrow.dataset as d; \
-                  rows = lambda name: d.dataset(f'{sys.argv[1]}/{name}', partitioning='hive').to_table().to_pylist(); \
+                  rows = lambda name: d.dataset(f'{sys.argv[1]}/{name}', partitioning='hive').to_table().drop(['time_ns']).to_pylist(); \
                   print(*[(str(row['amount']), row['amount_e8']) for row in rows('ledger') if abs(row['amount']) > 10**19], \
                         sum(row['value'] for row in rows('fills')))";
     let expected = "('100000000000000000000.00000000', None) ('-100000000000000000000.00000000', None) 3000000.00000000\n";
