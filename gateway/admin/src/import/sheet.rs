@@ -123,7 +123,8 @@ fn is_total(cell: &str) -> bool {
     ["total", "totals", "grand total", "sum"].iter().any(|total| word.eq_ignore_ascii_case(total))
 }
 
-/// Whether a row at the end is a remark or a total. An id has no spaces, and a total has no sum of text.
+/// Whether a row at the end is a remark or a total. A remark is one cell with several words. A
+/// total is named so, and lacks text that the first row has.
 fn is_trailer(row: &StringRecord, first_row: &StringRecord, id_at: usize) -> bool {
     let mut filled = row.iter().enumerate().filter(|(_, cell)| !cell.is_empty());
     let (at, first) = filled.next().expect("it is not empty");

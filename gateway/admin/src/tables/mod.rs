@@ -383,7 +383,7 @@ pub struct FeeTier {
     pub plan: Option<String>,
     /// Applies to the instruments with this `fee_group`; absent: to the others.
     pub fee_group: Option<String>,
-    /// Notional traded in 30 days, valued at the rates of the assets, a decimal; absent in the first tier.
+    /// Notional traded in 30 days, at the assets' rates, a decimal; absent in the first tier.
     pub volume_min: Option<String>,
     /// Fee of the resting order, millionths of the notional; negative: a rebate.
     pub maker_ppm: i32,

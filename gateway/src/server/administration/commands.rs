@@ -4,6 +4,7 @@ use super::actions::{self, padded};
 use super::credentials::Protector;
 use super::draft::Draft;
 use super::plan::Plan;
+use super::plan::mixed_versions::has_wide_amount;
 use super::queries::{CHANGES_MAX, audit_entry};
 use super::store::{Store, document};
 use super::{Handled, Service, lock, positions};
@@ -129,6 +130,11 @@ impl Service {
             self.on_engine(|_, _| ())?;
             step = encode();
         }
+        if !self.is_upgraded()
+            && step.as_ref().is_ok_and(|step| step.commands().any(has_wide_amount))
+        {
+            return Err(Response::unavailable(UPGRADE_FIRST).into());
+        }
         if request.dry_run || !self.has_requests() {
             let step = step.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
             return if request.dry_run {
@@ -157,7 +163,7 @@ impl Service {
         dry_run: bool,
         set: SetPosition,
     ) -> Handled<Response> {
-        if !self.has_requests() {
+        if !self.is_upgraded() {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
         }
         let planned = self.on_engine(move |service, engine| {
@@ -187,10 +193,7 @@ impl Service {
     ) -> Handled<Response> {
         let is_unsafe_retry =
             request.is_id_given && matches!(command, Command::Deposit(_) | Command::Withdraw(_));
-        let is_wide =
-            |slot| j::Transfer::read(slot).is_ok_and(|it| it.exact_amount().narrow().is_none());
         if is_unsafe_retry
-            || step.commands().any(is_wide)
             || matches!(command, Command::Ledger(_) | Command::Disconnect(_) | Command::Sequence(_))
         {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
@@ -244,7 +247,8 @@ impl Service {
                     ..Plan::default()
                 });
             }
-            let draft = draft(service, &store, engine);
+            let mut draft = draft(service, &store, engine);
+            draft.has_earlier_hosts = !service.is_upgraded();
             if store.file_digest.is_none() && draft.file_digest.is_none() {
                 return Err(Box::new(Response::unavailable(
                     "the leader's file is not in the log yet; `drift` shows why",

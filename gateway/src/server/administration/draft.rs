@@ -49,6 +49,8 @@ pub(super) struct Draft {
     pub(super) is_of_file: bool,
     /// It raises the limits that it would exceed, and does not store the deposits that it pays.
     pub(super) is_import: bool,
+    /// A host of the cluster does not know rules 12 yet.
+    pub(super) has_earlier_hosts: bool,
     /// The new baseline of these entities.
     pub(super) baseline: Vec<(Key, Document)>,
     /// Set if it applies a whole host file.

@@ -113,8 +113,10 @@ pub(crate) struct Service {
     listed: OnceLock<Vec<String>>,
     /// Set once this host leads.
     pub(crate) leader: OnceLock<(Arc<Health>, StageReader)>,
-    /// False while a host of the cluster has an earlier version.
+    /// False while a host of the cluster has a version without admin requests.
     has_requests: AtomicBool,
+    /// False while one has a version without rules 12.
+    is_upgraded: AtomicBool,
     /// Reads must see at least this sequence.
     confirmed: AtomicU64,
     /// Requests that are being executed.
@@ -149,6 +151,7 @@ impl Service {
             listed: OnceLock::new(),
             leader: OnceLock::new(),
             has_requests: AtomicBool::new(false),
+            is_upgraded: AtomicBool::new(false),
             confirmed: AtomicU64::new(0),
             active: AtomicUsize::new(0),
             has_drift: Arc::default(),
@@ -179,6 +182,16 @@ impl Service {
 
     fn has_requests(&self) -> bool {
         self.has_requests.load(Ordering::Acquire)
+    }
+
+    fn is_upgraded(&self) -> bool {
+        self.is_upgraded.load(Ordering::Acquire)
+    }
+
+    /// Learns which rules all hosts know.
+    fn follow_rules(&self, rules: engine::Rules) {
+        self.has_requests.fetch_or(rules.has_admin_requests(), Ordering::AcqRel);
+        self.is_upgraded.fetch_or(rules.has_customers(), Ordering::AcqRel);
     }
 
     /// Logs an empty command. Its commit proves that this host still leads, and that every earlier
@@ -220,11 +233,6 @@ impl Service {
         });
         Ok(result.map_err(Response::unavailable)?)
     }
-}
-
-/// Whether every host can apply all that this version plans.
-fn can_plan_under(rules: engine::Rules) -> bool {
-    rules.has_customers()
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

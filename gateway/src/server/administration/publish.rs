@@ -15,12 +15,11 @@ use engine::Engine;
 use sbe_schemas::header::fill_text;
 use std::collections::BTreeSet;
 use std::sync::PoisonError;
-use std::sync::atomic::Ordering;
 
 impl Service {
     /// Catches up with an engine. One that is behind changes nothing.
     pub(super) fn follow(&self, engine: &Engine) {
-        self.has_requests.fetch_or(super::can_plan_under(engine.active_rules()), Ordering::AcqRel);
+        self.follow_rules(engine.active_rules());
         if self.store().is_current(engine) {
             return;
         }

@@ -48,7 +48,7 @@ impl Service {
     ) -> anyhow::Result<()> {
         let engine = partition.engine();
         self.follow(engine);
-        self.has_requests.fetch_or(super::can_plan_under(rules), Ordering::AcqRel);
+        self.follow_rules(rules);
         let store = self.store();
         let runs = if is_alone { self.merge_alone(&store, engine, rules)? } else { Vec::new() };
         // No client gets in before these runs have been applied, so their result is published now.
@@ -71,12 +71,14 @@ impl Service {
         engine: &Engine,
         rules: Rules,
     ) -> anyhow::Result<Vec<Vec<u8>>> {
-        if !super::can_plan_under(rules) {
+        if !rules.has_admin_requests() {
             ensure!(!engine.sessions().is_empty(), "a new cluster needs this version on all hosts");
             return Ok(Vec::new());
         }
         let file = self.file();
-        let mut plan = Plan::new(file.merge(store, engine), store, engine, &self.host);
+        let mut draft = file.merge(store, engine);
+        draft.has_earlier_hosts = !self.is_upgraded();
+        let mut plan = Plan::new(draft, store, engine, &self.host);
         self.check_own_host(&mut plan);
         if !plan.problems.is_empty() {
             let lines: Vec<_> = plan

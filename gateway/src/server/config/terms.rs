@@ -1,4 +1,4 @@
-//! Tick tables, fee schedules, valuation rates and position limits of the configuration, as commands.
+//! Turns tick tables, fee schedules, valuation rates and position limits into commands.
 
 use crate::server::config::index::TableIndex;
 use crate::server::config::reference_data::boolean;

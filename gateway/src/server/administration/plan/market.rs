@@ -174,9 +174,9 @@ impl Planner<'_> {
         if table.tick_table.is_some() && changes_bands {
             self.push_all(&bands)?;
         }
-        if edit.changes(&TERMS)
-            && (known.is_some() || TERMS.iter().any(|name| edit.after.contains_key(*name)))
-        {
+        let has_terms = terms != j::InstrumentTerms { symbol: define.symbol, ..Message::ZERO };
+        // Without terms, the command only removes earlier ones.
+        if edit.changes(&TERMS) && (has_terms || known.is_some() && !self.has_earlier_hosts) {
             self.push(&terms)?;
         }
         let is_command = known.is_some() && !self.is_of_file;
@@ -231,7 +231,9 @@ impl Planner<'_> {
                 );
             }
         }
-        self.push(&define)?;
+        if !self.has_earlier_hosts || name.len() > 8 {
+            self.push(&define)?;
+        }
         let code = asset_code(name.as_bytes()).expect("the name was checked");
         self.push_status(EntityKind::Asset, 0, &name_of(&code), status.known())
     }

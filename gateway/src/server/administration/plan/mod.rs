@@ -6,6 +6,7 @@
 mod implied;
 mod market;
 mod members;
+pub(super) mod mixed_versions;
 
 use super::draft::{Draft, Edit};
 use super::memory::Growth;
@@ -54,6 +55,13 @@ impl Plan {
     /// `store` must be up to date with `engine`.
     pub(super) fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
         implied::add_to(&mut draft, store, engine);
+        let has_earlier_hosts = draft.has_earlier_hosts;
+        if has_earlier_hosts {
+            draft
+                .warnings
+                .extend(draft.edits.iter_mut().filter_map(mixed_versions::share_new_account));
+            draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_edit));
+        }
         draft.edits.sort_by_key(|edit| edit.key.kind);
         let Draft {
             edits,
@@ -79,6 +87,7 @@ impl Plan {
             settings: &settings,
             is_of_file,
             is_import,
+            has_earlier_hosts,
             edits: edits.iter().map(|edit| (&edit.key, edit)).collect(),
             instruments: store
                 .instruments
@@ -109,6 +118,9 @@ impl Plan {
             planner.close_unlisted();
         }
         let mut plan = planner.plan;
+        if has_earlier_hosts && plan.problems.is_empty() {
+            plan.problems.extend(mixed_versions::problem_of_steps(&plan.steps));
+        }
         plan.growth.set_limits(engine.limits(), &planner.validator.limits());
         for entries in baseline.chunks(BASELINE_CHUNK) {
             let mut step = log::Change::default();
@@ -141,6 +153,7 @@ struct Planner<'a> {
     settings: &'a Config,
     is_of_file: bool,
     is_import: bool,
+    has_earlier_hosts: bool,
     edits: BTreeMap<&'a Key, &'a Edit>,
     instruments: BTreeMap<&'a str, &'a Instrument>,
     index: TableIndex<'a>,
@@ -259,7 +272,8 @@ impl<'a> Planner<'a> {
     }
 
     fn end_step(&mut self) {
-        for changes in self.plan.changes[self.noted..].chunks(Note::PACKED_MAX) {
+        let per_note = if self.has_earlier_hosts { 1 } else { Note::PACKED_MAX };
+        for changes in self.plan.changes[self.noted..].chunks(per_note) {
             match changes {
                 [only] => self.step.note(&document(&Note::Change(only.clone()))),
                 several => self.step.note(&Note::pack(several)),
