@@ -10,6 +10,8 @@ use std::time::{Duration, Instant};
 
 /// Shortest and longest pause before the next attempt to connect.
 const RETRY: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(5));
+/// A wrong key ends the first connection attempt only after the hosts have hung up for so long.
+const WRONG_KEY_AFTER: Duration = Duration::from_secs(3);
 
 /// Result of [`Batches::next`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,13 +47,23 @@ pub struct Batches {
     tail: Option<Tail>,
     committed: Option<Committed>,
     retry: Retry,
+    /// Since when every attempt has looked like a wrong key.
+    denied_since: Option<Instant>,
 }
 
 impl Batches {
     /// Begins at `start`. Nothing is connected before [`Self::next`] is called.
     pub fn new(source: Source, start: StartAt) -> Self {
         let (subscription, tail, committed) = (None, None, None);
-        Self { source, start, subscription, tail, committed, retry: Retry::new() }
+        Self {
+            source,
+            start,
+            subscription,
+            tail,
+            committed,
+            retry: Retry::new(),
+            denied_since: None,
+        }
     }
 
     /// Committed commands that have not come yet, as far as is known; `None`: there is no
@@ -102,7 +114,7 @@ impl Batches {
             take(Next::Begin(Box::new(engine)));
         }
         self.subscription = Some(subscription);
-        self.retry = Retry::new();
+        (self.retry, self.denied_since) = (Retry::new(), None);
         Ok(update)
     }
 
@@ -151,6 +163,8 @@ impl Batches {
     /// Decides whether to go on.
     fn on_error(&mut self, error: StreamError) -> Result<Update, StreamError> {
         self.subscription = None;
+        let is_denied = self.tail.is_none() && error.suggests_wrong_key();
+        self.denied_since = is_denied.then(|| self.denied_since.unwrap_or_else(Instant::now));
         match &error {
             // The end of the log has changed hands, or this follower was away for too long.
             StreamError::Refused {
@@ -160,8 +174,8 @@ impl Batches {
                 (self.tail, self.start) = (None, StartAt::Newest);
             }
             StreamError::Refused { refusal: Refusal::Busy { .. }, .. } => {}
-            StreamError::Io { error: why, .. }
-                if self.tail.is_some() || why.kind() != std::io::ErrorKind::PermissionDenied => {}
+            StreamError::Io { .. }
+                if self.denied_since.is_none_or(|since| since.elapsed() < WRONG_KEY_AFTER) => {}
             _ => return Err(error),
         }
         self.retry.failed(&error);

@@ -61,6 +61,33 @@ impl StreamError {
         }
     }
 
+    /// Whether the host hung up during the handshake. It does so on a wrong key, but so does a
+    /// host that is stopping, or a load balancer without a target.
+    pub(super) fn suggests_wrong_key(&self) -> bool {
+        matches!(self, Self::Io { error, .. } if error.kind() == io::ErrorKind::PermissionDenied)
+    }
+
+    /// Chooses among the errors of all hosts, whatever their order. A refusal or a wrong key counts
+    /// only if at least half of the hosts report it: the others may serve the request once they are
+    /// back.
+    fn most_relevant(errors: Vec<Self>) -> Self {
+        let is_refusal = |error: &Self| match error {
+            Self::Refused { refusal, .. } => !matches!(refusal, Refusal::Busy { .. }),
+            Self::Io { .. } | Self::Damaged { .. } => false,
+        };
+        let is_common = |test: &dyn Fn(&Self) -> bool| {
+            2 * errors.iter().filter(|error| test(error)).count() >= errors.len()
+        };
+        let refusal_rank = if is_common(&is_refusal) { 4 } else { 1 };
+        let wrong_key_rank = if is_common(&Self::suggests_wrong_key) { 3 } else { 0 };
+        let rank = |error: &Self| match error {
+            _ if is_refusal(error) => refusal_rank,
+            _ if error.suggests_wrong_key() => wrong_key_rank,
+            _ => 2,
+        };
+        errors.into_iter().max_by_key(rank).unwrap_or_else(|| Self::damaged("", "no host"))
+    }
+
     /// Whether the host's log ends before this position.
     fn lacks(&self, start: &StartAt) -> bool {
         match (self, start) {
@@ -121,7 +148,7 @@ impl Subscription {
     /// Asks the first host that can be reached.
     ///
     /// # Errors
-    /// See [`StreamError`]; of several hosts, that of the last one.
+    /// See [`StreamError`]; of several hosts, the most relevant one.
     pub fn open(source: &Source, start: StartAt, files: bool) -> Result<Self, StreamError> {
         Self::request(source, &Request { version: VERSION, start, files, log: None })
     }
@@ -129,13 +156,14 @@ impl Subscription {
     pub(super) fn request(source: &Source, request: &Request) -> Result<Self, StreamError> {
         let begun = Instant::now();
         loop {
-            let mut failed = StreamError::Damaged { host: String::new(), what: "no host".into() };
+            let mut errors = Vec::new();
             for host in &source.hosts {
                 match Self::ask(host, &source.key, request) {
                     Ok(subscription) => return Ok(subscription),
-                    Err(error) => failed = error,
+                    Err(error) => errors.push(error),
                 }
             }
+            let failed = StreamError::most_relevant(errors);
             let may_catch_up = source.hosts.len() > 1 && failed.lacks(&request.start);
             if !may_catch_up || begun.elapsed() > CATCH_UP_MAX {
                 return Err(failed);
@@ -194,6 +222,45 @@ impl Subscription {
             }
             None => Err(StreamError::damaged(host, "what it has sent is no message")),
             message => Ok(message),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn error(name: &str) -> StreamError {
+        let host = name.to_owned();
+        match name {
+            "down" => StreamError::Io { host, error: io::ErrorKind::ConnectionRefused.into() },
+            "key" => StreamError::Io { host, error: io::ErrorKind::PermissionDenied.into() },
+            "busy" => StreamError::Refused { host, refusal: Refusal::Busy { most: 1 } },
+            "behind" => StreamError::Refused { host, refusal: Refusal::Behind },
+            _ => unreachable!("{name}"),
+        }
+    }
+
+    #[test]
+    fn a_permanent_error_needs_half_of_the_hosts_in_any_order() {
+        for (hosts, expected) in [
+            ("behind", "behind"),
+            ("key", "key"),
+            ("behind down", "behind"),
+            ("behind behind down", "behind"),
+            ("behind behind key", "behind"),
+            ("key key down", "key"),
+            ("behind down down", "down"),
+            ("behind busy busy", "busy"),
+            ("key down down", "down"),
+            ("key behind down", "down"),
+        ] {
+            let mut names: Vec<_> = hosts.split(' ').collect();
+            for _ in 0..names.len() {
+                names.rotate_left(1);
+                let chosen = StreamError::most_relevant(names.iter().copied().map(error).collect());
+                assert!(chosen.to_string().starts_with(expected), "{names:?}: {chosen}");
+            }
         }
     }
 }

@@ -235,5 +235,24 @@ fn a_follower_sees_every_event_once_while_the_venue_is_killed() {
     let key = SharedKey::new(b"another");
     source.launch();
     let mut stranger = Follower::new(Source { key, ..source_of_log }, StartAt::Newest);
-    assert!(matches!(stranger.next(Duration::ZERO, |_| {}), Err(StreamError::Io { .. })));
+    wait_until("the wrong key is reported", || {
+        let update = stranger.next(Duration::from_millis(50), |_| {});
+        update.is_err_and(|error| error.to_string().contains("another key"))
+    });
+}
+
+#[test]
+fn a_new_follower_does_not_take_a_hang_up_for_a_wrong_key() {
+    let address = format!("127.0.0.1:{}", free_port());
+    let mut source = venue_at("source", &address, "process", 0);
+    let (hosts, key) = (vec![address.clone()], SharedKey::new(KEY.as_bytes()));
+    let mut follower = Follower::new(Source { hosts, key }, StartAt::Newest);
+    // As a load balancer without a target does, once for each cipher.
+    let balancer = std::net::TcpListener::bind(&address).unwrap();
+    let balancer = std::thread::spawn(move || balancer.incoming().take(2).for_each(drop));
+    let mut seen = Seen::default();
+    assert_eq!(seen.next(&mut follower).unwrap(), Update::Nothing);
+    balancer.join().unwrap();
+    source.launch();
+    wait_until("it follows", || seen.next(&mut follower).unwrap() == Update::Restored);
 }
