@@ -5,13 +5,17 @@ import re
 import shutil
 import subprocess
 import time
+from functools import partial
 
+from actions.credentials import await_key
+from actions.customers import Customer, trade_as_customers
 from actions.registry import STEPS
 from actions.settings import end_day, make_room
 from actions.trading import cross, fill_log, trade, while_trading
 from checks import resources, verify
 from clients.commands import Command
-from expect import TIMEOUT_S, require, same, wait_for
+from clients.rest import ApiKey
+from expect import TIMEOUT_S, Failure, require, same, wait_for
 from model.reference import comparable
 from rig import Rig
 from rig.process import Process, reserve_port
@@ -19,28 +23,47 @@ from world import World
 
 IMPORT_ACCOUNTS_MAX = 5000
 ACTIONS_PER_DAY, REQUESTS_PER_ACTION = 5, 40
+ACCOUNTS_PER_KEY, CUSTOMERS_PER_DAY = 10, 300
+DAYS_PER_SEGMENT = 3
+FILL_ROUNDS_MAX = 400  # Of 1000 commands: three segments of 64 MiB.
 
 
-def bound_message_stores(rig: Rig) -> None:
-    """By default they grow for ten million messages, which no rehearsal reaches."""
+def configure(rig: Rig, accounts: int) -> None:
+    """By default message stores grow for ten million messages, which no rehearsal reaches.
+
+    Snapshots become rarer as they grow, or the hosts would write them without a pause.
+    """
+    settings = f"messages_kept = 1024\nsnapshot_commands = {max(1000, accounts // 10)}"
     for host in rig.hosts:
-        host.file.write_text(host.file.read_text().replace("[host]\n", "[host]\nmessages_kept = 1024\n"))
+        host.file.write_text(re.sub(r"(?m)^snapshot_commands = .*", settings, host.file.read_text()))
 
 
-def import_accounts(world: World, count: int) -> None:
-    """Funded customers of the first firm. They are part of the model, so every full comparison includes them."""
+def import_accounts(world: World, count: int) -> list[Customer]:
+    """Funded customers of the first firm, all part of the model. Returns those that have an API key."""
     world.admin.channel, world.admin.page_size = "http", 1000
-    make_room(world, accounts_max=count)
+    make_room(world, accounts_max=count, sessions_max=1)
+    entities, customers = world.model.reference.entities, []
     for first in range(0, count, IMPORT_ACCOUNTS_MAX):
-        deposits = {f"N{number}": str(1 + number) for number in range(first, min(count, first + IMPORT_ACCOUNTS_MAX))}
-        rows = [{"firm": 1, "name": name, "deposit": {"USD": amount}} for name, amount in deposits.items()]
-        command = Command("import", [], "POST import", {"account": rows})
-        while_trading(world, lambda command=command: world.execute(command))
+        numbers = range(first, min(count, first + IMPORT_ACCOUNTS_MAX))
+        deposits = {f"N{number}": str(10_000 + number) for number in numbers}
+        batch = [Customer(1, f"1/N{n}", ApiKey(f"NKEY{n}", world.secret())) for n in numbers[::ACCOUNTS_PER_KEY]]
+        tables = {
+            "account": [{"firm": 1, "name": name, "deposit": {"USD": amount}} for name, amount in deposits.items()],
+            "api_key": [{"key": it.key.name, "account": it.account, "secret": it.key.secret} for it in batch],
+        }
+        while_trading(world, partial(world.execute, Command("import", [], "POST import", tables)))
         defaults = comparable(world.admin.query("get account", f"accounts/1/N{first}"))
         for name, amount in deposits.items():
-            world.model.reference.entities["account", f"1/{name}"] = defaults | {"name": name}
+            entities["account", f"1/{name}"] = defaults | {"name": name}
             world.model.funds.book({"kind": "deposit", "to": f"1/{name}", "asset": "USD", "amount": amount})
-    print(f"imported {count} accounts")
+        defaults = comparable(world.admin.query("get api-key", f"api-keys/NKEY{first}"))
+        for customer in batch:
+            entities["api-key", customer.key.name] = defaults | {"key": customer.key.name, "account": customer.account}
+        customers += batch
+    entities["session", "CUSTOMERS-1"] = comparable(world.admin.query("get session", "sessions/CUSTOMERS-1"))
+    await_key(world, customers[-1].key, is_valid=True)
+    print(f"imported {count} accounts and {len(customers)} API keys")
+    return customers
 
 
 def start_follower(rig: Rig) -> Process:
@@ -52,7 +75,7 @@ def start_follower(rig: Rig) -> Process:
     return follower
 
 
-def trade_for_days(world: World, days: int, until: float) -> None:
+def trade_for_days(world: World, customers: list[Customer], days: int, until: float) -> None:
     """No process restarts, because that would hide a leak. The days are spread over the time that remains."""
     steps = [step for step in STEPS if not step.is_fault and step.action is not end_day]
     usage, started = resources.Usage(world.rig), time.monotonic()
@@ -62,6 +85,10 @@ def trade_for_days(world: World, days: int, until: float) -> None:
             world.settle()
             world.admin.channel = step.channel
             step.action(world)
+        if customers:
+            trade_as_customers(world, world.random.choices(customers, k=CUSTOMERS_PER_DAY))
+        if day % DAYS_PER_SEGMENT == 0:
+            _await_recycling(world)
         while time.monotonic() < started + (until - started) * day / days:
             trade(world, REQUESTS_PER_ACTION)
             world.feed.poll()
@@ -74,13 +101,24 @@ def trade_for_days(world: World, days: int, until: float) -> None:
 
 
 def _await_snapshots(world: World) -> None:
-    """Each day passes through the cycle of snapshot and retention."""
-
     def newest() -> list[str]:
         return [max(map(str, host.data.glob("snapshots/*.snap")), default="") for host in world.rig.hosts]
 
     before = newest()
     fill_log(world, lambda: all(now != earlier for now, earlier in zip(newest(), before, strict=True)))
+
+
+def _await_recycling(world: World) -> None:
+    """Fills the log until every host has recycled a segment. Otherwise no disk would show a trend."""
+    hosts = world.rig.hosts
+    oldest = [host.segments()[0] for host in hosts]
+    for _ in range(FILL_ROUNDS_MAX):
+        if all(name not in host.segments() for name, host in zip(oldest, hosts, strict=True)):
+            return
+        for _ in range(1000):
+            world.members[0].sbe.synchronize()
+        world.settle()
+    raise Failure(f"the segments {oldest} are not recycled")
 
 
 def move_to_second_region(world: World, follower: Process) -> None:

@@ -57,10 +57,14 @@ def accepts(port: int, key: ApiKey) -> bool:
     return status == 200
 
 
-def place(port: int, key: ApiKey, terms: Terms) -> str:
+def order_of(terms: Terms) -> Json:
     order = {"symbol": terms.symbol, "side": terms.side.upper(), "newClientOrderId": terms.cl_ord_id, "type": "LIMIT"}
     order |= {"price": decimal(terms.price), "quantity": decimal(terms.qty)}
-    status, body = call(port, "POST", "order", key, order | {"timeInForce": TIMES_IN_FORCE[terms.time_in_force]})
+    return order | {"timeInForce": TIMES_IN_FORCE[terms.time_in_force]}
+
+
+def place(port: int, key: ApiKey, terms: Terms) -> str:
+    status, body = call(port, "POST", "order", key, order_of(terms))
     if STATUS_UNKNOWN in str(body):
         status, _ = call(port, "GET", "order", key, {"symbol": terms.symbol, "origClientOrderId": terms.cl_ord_id})
         return ACCEPTED if status == 200 else place(port, key, terms)

@@ -69,10 +69,8 @@ class Trading:
     def apply(self, report: Report) -> None:
         match report.kind:
             case "New":
-                require(report.order_id not in self.orders, f"an OrderID is used twice: {report}")
                 terms = self._answer(report)
-                account = self.reference.account_of(terms.session)
-                self.orders[report.order_id] = Order(terms, account, self.reference.fee_rates(), terms.qty)
+                self.enter(report.order_id, terms, self.reference.account_of(terms.session))
             case "Replaced":
                 order, terms = self.orders[report.order_id], self._answer(report)
                 order.terms, order.fee_rates = terms, self.reference.fee_rates()
@@ -87,6 +85,10 @@ class Trading:
             case _:
                 same("the kind of a report", report.kind, "Rejected")
                 self.unanswered.pop(report.cl_ord_id, None)
+
+    def enter(self, order_id: int, terms: Terms, account: str) -> None:
+        require(order_id not in self.orders, f"OrderID {order_id} is used twice: {terms}")
+        self.orders[order_id] = Order(terms, account, self.reference.fee_rates(), terms.qty)
 
     def open_orders(self) -> dict[int, Order]:
         return {order_id: order for order_id, order in self.orders.items() if order.leaves}
