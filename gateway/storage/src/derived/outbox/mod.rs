@@ -209,7 +209,8 @@ impl<D: Disk> Outboxes<D> {
         self.error.take().map_or(Ok(()), Err)
     }
 
-    /// Writes all added reports to the device.
+    /// Writes all added reports to the device, and closes the files, so that closed sessions and
+    /// past generations hold no descriptors.
     ///
     /// # Errors
     /// An error of the kernel; the process must stop.
@@ -219,6 +220,7 @@ impl<D: Disk> Outboxes<D> {
             self.file(segment)?.sync()?;
             self.disk.sync_dir(&self.directory_of(segment.id))?;
         }
+        self.files.clear();
         Ok(())
     }
 

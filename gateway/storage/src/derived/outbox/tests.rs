@@ -56,6 +56,19 @@ fn assert_has(outboxes: &mut Outboxes<SimDisk>, id: OutboxId, from: u64, to: u64
 }
 
 #[test]
+fn only_outboxes_written_since_the_last_sync_are_open() {
+    let mut outboxes = on(&SimDisk::new(1));
+    put(&mut outboxes, ID, 1..=10);
+    put(&mut outboxes, OTHER, 1..=10);
+    outboxes.sync().unwrap();
+    put(&mut outboxes, ID, 11..=20);
+    outboxes.flush().unwrap();
+    assert_eq!(outboxes.files.keys().map(|segment| segment.id).collect::<Vec<_>>(), [ID]);
+    assert_has(&mut outboxes, ID, 1, 20);
+    assert_has(&mut outboxes, OTHER, 1, 10);
+}
+
+#[test]
 fn a_read_after_a_failed_write_reports_that_failure() {
     let disk = SimDisk::new(1);
     let mut outboxes = on(&disk);
