@@ -29,7 +29,7 @@ Parameters:
   Image:
     Type: AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>
     Default: /aws/service/debian/release/12/latest/amd64
-    Description: Debian 12
+    Description: Systems Manager parameter with the id of a Debian 12 image
   Architecture:
     Type: String
     Default: amd64
@@ -44,7 +44,7 @@ Parameters:
     Type: String
     Default: 10.0.0.0/8
     AllowedPattern: "([0-9]{1,3}\\.){3}[0-9]{1,3}/[0-9]{1,2}"
-    Description: Addresses of members and subscribers
+    Description: Private addresses of members and subscribers, which may connect to the hosts
   MemberAccounts:
     Type: String
     Default: ""
@@ -57,6 +57,7 @@ Parameters:
   Certificate:
     Type: String
     Default: ""
+    AllowedPattern: "(arn:[a-z-]+:(acm|iam):.*)?"
     Description: ARN of a certificate; with it the load balancer also offers the three services over TLS
   HostTls:
     Type: String

@@ -16,17 +16,19 @@ Parameters:
     Description: Name for clients, such as trade.example.com
   Zone:
     Type: AWS::Route53::HostedZone::Id
-    Description: Hosted zone of this name
+    Description: Id of the hosted zone of this name
   Certificate:
     Type: String
     AllowedPattern: "arn:[a-z-]+:acm:us-east-1:.*"
     Description: Certificate of this name, in us-east-1
   Origin:
     Type: String
-    Description: Load balancer of the web stack, whose certificate must be for the name of clients
+    AllowedPattern: "[A-Za-z0-9.-]+"
+    Description: Output Address of the web stack, whose certificate must be for the name of clients
   Other:
     Type: String
     Default: ""
+    AllowedPattern: "[A-Za-z0-9.-]*"
     Description: The same of a second region
   Shield:
     Type: String
@@ -35,8 +37,8 @@ Parameters:
     Description: Protection by Shield Advanced. The account must have subscribed to it
 
 Mappings:
-  Policies: # Of CloudFront itself: Managed-CachingOptimized, Managed-AllViewer
-    Page: { Cache: 658327ea-f89d-4fab-a63d-7e88639e58f6, Request: 216adef6-5c7f-47e4-b989-5492eafa07d3 }
+  Policies: # Of CloudFront itself: Managed-CachingOptimized
+    Page: { Cache: 658327ea-f89d-4fab-a63d-7e88639e58f6 }
 
 Conditions:
   HasOther: !Not [!Equals [!Ref Other, ""]]
@@ -79,12 +81,23 @@ Resources:
 
   # --- Near the clients
 
+  # If cookies were forwarded, a cached file would give every client the same stickiness cookie, and so the same
+  # container. The load balancer's certificate is for the name in Host.
+  PageRequests:
+    Type: AWS::CloudFront::OriginRequestPolicy
+    Properties:
+      OriginRequestPolicyConfig:
+        Name: !Sub "${Venue}-page"
+        HeadersConfig: { HeaderBehavior: whitelist, Headers: [Host] }
+        CookiesConfig: { CookieBehavior: none }
+        QueryStringsConfig: { QueryStringBehavior: none }
   Distribution:
     Type: AWS::CloudFront::Distribution
     Properties:
       DistributionConfig:
         Enabled: true
         HttpVersion: http2and3
+        IPV6Enabled: true
         Aliases: [!Ref Name]
         ViewerCertificate: { AcmCertificateArn: !Ref Certificate, SslSupportMethod: sni-only, MinimumProtocolVersion: TLSv1.2_2021 }
         WebACLId: !GetAtt Firewall.Arn
@@ -102,9 +115,9 @@ Resources:
           OriginRequestPolicyId: 216adef6-5c7f-47e4-b989-5492eafa07d3 # Managed-AllViewer
         # The files of the page, as long as their headers permit.
         CacheBehaviors:
-          - { PathPattern: /, TargetOriginId: web, ViewerProtocolPolicy: https-only, Compress: true, CachePolicyId: !FindInMap [Policies, Page, Cache], OriginRequestPolicyId: !FindInMap [Policies, Page, Request] }
-          - { PathPattern: "*.js", TargetOriginId: web, ViewerProtocolPolicy: https-only, Compress: true, CachePolicyId: !FindInMap [Policies, Page, Cache], OriginRequestPolicyId: !FindInMap [Policies, Page, Request] }
-          - { PathPattern: "*.css", TargetOriginId: web, ViewerProtocolPolicy: https-only, Compress: true, CachePolicyId: !FindInMap [Policies, Page, Cache], OriginRequestPolicyId: !FindInMap [Policies, Page, Request] }
+          - { PathPattern: /, TargetOriginId: web, ViewerProtocolPolicy: https-only, Compress: true, CachePolicyId: !FindInMap [Policies, Page, Cache], OriginRequestPolicyId: !Ref PageRequests }
+          - { PathPattern: "*.js", TargetOriginId: web, ViewerProtocolPolicy: https-only, Compress: true, CachePolicyId: !FindInMap [Policies, Page, Cache], OriginRequestPolicyId: !Ref PageRequests }
+          - { PathPattern: "*.css", TargetOriginId: web, ViewerProtocolPolicy: https-only, Compress: true, CachePolicyId: !FindInMap [Policies, Page, Cache], OriginRequestPolicyId: !Ref PageRequests }
   Firewall:
     Type: AWS::WAFv2::WebACL
     Properties:

@@ -17,7 +17,8 @@ Parameters:
   Peering:
     Type: String
     Default: ""
-    Description: Peering connection with the network of the second region (second-region.yaml)
+    AllowedPattern: "(pcx-.+)?"
+    Description: Peering connection with the network of the second region. `deploy standby` sets it
   OtherRange:
     Type: String
     Default: 10.41.0.0/16

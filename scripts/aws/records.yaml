@@ -16,7 +16,7 @@ Parameters:
   Image:
     Type: AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>
     Default: /aws/service/debian/release/12/latest/amd64
-    Description: Debian 12
+    Description: Systems Manager parameter with the id of a Debian 12 image
   Architecture:
     Type: String
     Default: amd64
@@ -58,6 +58,7 @@ Parameters:
   CopyTo:
     Type: String
     Default: ""
+    AllowedPattern: "(arn:[a-z-]+:s3:::.+)?"
     Description: ARN of the bucket of the second region that gets a copy of the archive
 
 Conditions:

@@ -28,7 +28,7 @@ Parameters:
   Accounts:
     Type: String
     AllowedPattern: "arn:[a-z-]+:secretsmanager:.*"
-    Description: Secret with the API keys, as the option --accounts takes them (docs/web.md)
+    Description: ARN of a secret with the API keys, as the option --accounts takes them (docs/web.md)
   OtherAccounts:
     Type: String
     Default: ""
@@ -57,7 +57,7 @@ Parameters:
   Certificate:
     Type: String
     AllowedPattern: "arn:[a-z-]+:acm:.*"
-    Description: Certificate of the name that clients use
+    Description: ARN of a certificate in this region, for the name that clients use
   Most:
     Type: Number
     Default: 6

@@ -1,15 +1,18 @@
 """What `deploy` does. It keeps no state of its own: each command reads AWS, and does what is still missing.
 
-main.py        the commands
-cli.py         calls of the AWS CLI, with retries
-stacks.py      CloudFormation: state, create or update, and the reasons for a failure
-parameters.py  checks of the operator's parameters, and those that follow from other stacks
-provision.py   `deploy STACK` and `deploy delete`
-earlier.py     updates of stacks that earlier templates have created
-release.py     `deploy files`: validates and publishes package, configuration and secrets
-secrets.py     Secrets Manager
-hosts.py       commands on hosts through Systems Manager, and the state of the cluster
-rolling.py     `deploy replace` and `deploy upgrade`
-standby.py     `deploy standby` and `deploy promote`
-verify.py      `deploy verify`
+main.py          the commands
+cli.py           calls of the AWS CLI, with retries
+stacks.py        CloudFormation: state, create or update, and the reasons for a failure
+declarations.py  the parameters of each template: valid values and help
+parameters.py    checks of the operator's parameters, and those that follow from other stacks
+accounts.py      checks of the web gateway's accounts secrets
+provision.py     `deploy STACK` and `deploy delete`
+earlier.py       updates of stacks that earlier templates have created
+release.py       `deploy files`: validates and publishes package, configuration and secrets
+venue_file.py    reads the operator's configuration
+secrets.py       Secrets Manager
+hosts.py         commands on hosts through Systems Manager, and the state of the cluster
+rolling.py       `deploy replace` and `deploy upgrade`
+standby.py       `deploy standby` and `deploy promote`
+verify.py        `deploy verify`
 """

@@ -18,6 +18,7 @@ TRANSIENT = re.compile(
     r"Throttl|Rate exceeded|RequestLimitExceeded|TooManyRequests|SlowDown|ServiceUnavailable|InternalError"
     r"|InternalFailure|Could not connect to the endpoint|Connection was closed|(Read|Connect) timeout"
 )
+REGION = re.compile(r"[a-z]+(-[a-z]+)+-\d+")
 RETRY_PAUSES_S = (1, 2, 4, 8, 16, 32)
 POLL_S = 5
 

@@ -32,9 +32,8 @@ def core(aws: Aws, stack: Stack) -> dict[str, str]:
     return {f"DiskOf{name.upper()}": stack.parameters["Size"] for name in NAMES}
 
 
-def check_edge(aws: Aws) -> None:
-    edge = stacks.existing(aws.at("us-east-1"), "edge")
-    if edge and "Venue" not in edge.parameters:
+def check_edge(edge: Stack) -> None:
+    if "Venue" not in edge.parameters:
         raise Failure("the edge stack does not send the header that web demands\n  fix: deploy edge first")
 
 

@@ -70,7 +70,8 @@ class Cluster:
         self.aws = aws
         self.hosts = {name: Host(aws, name, stacks.resource(aws, "core", f"Host{name.upper()}")) for name in NAMES}
         self.leader: str | None = None
-        """As of the last survey."""
+        self.silent: list[str] = []
+        """Both as of the last survey. A silent host, or its service, has not answered."""
 
     def survey(self) -> dict[str, str]:
         """What is wrong with each host that is not a fit, current voter.
@@ -85,6 +86,7 @@ class Cluster:
                 raise
             except Failure as failure:
                 problems[name] = str(failure)
+        self.silent = list(problems)
         newest = max(views.values(), key=lambda view: view["term"], default={"leader": None})
         self.leader = newest["leader"]
         members = {one["name"]: one for one in views.get(self.leader or "", newest).get("hosts", [])}
@@ -108,7 +110,29 @@ class Cluster:
             if not (problems := [problem for other, problem in self.survey().items() if other != name]):
                 return
             self.aws.sleep(POLL_S)
-        raise Failure(f"host {name} must stay: {'; '.join(problems)}\n  fix: repair or replace that host first")
+        raise Failure(f"host {name} must stay: {'; '.join(problems)}\n  fix: {self.remedy(besides=name)}")
+
+    def remedy(self, besides: str = "") -> str:
+        """For the problems of the last survey."""
+        if down := [name for name in self.silent if name != besides]:
+            return f"start portcullis on {' and '.join(down)}, or else: deploy replace {down[0]}"
+        return "wait until the hosts are fit and current; `journalctl -u portcullis` on each has the reason"
+
+    def is_down_without_quorum(self, name: str) -> bool:
+        """Whether trading has stopped and this host does not answer, so that nothing is lost by terminating it.
+
+        The load balancer must confirm it: hosts that Systems Manager cannot reach may still be trading.
+        """
+        group = ["--target-group-arn", stacks.resource(self.aws, "core", "FixTargets")]
+        for _ in range(SURVEYS_MAX):
+            self.survey()
+            if self.leader or name not in self.silent:
+                return False
+            targets = self.aws.json("elbv2", "describe-target-health", *group)["TargetHealthDescriptions"]
+            if any(one["TargetHealth"]["State"] == "healthy" for one in targets):
+                return False
+            self.aws.sleep(POLL_S)
+        return True
 
     def wait_for(self, *names: str) -> None:
         def problem() -> str:

@@ -1,7 +1,8 @@
 """Deploys and operates a venue on AWS. docs/aws.md has the order. Every command can be run again after a failure.
 
   deploy files VENUE.toml           validates and publishes the package, the configuration and its secrets
-  deploy STACK [NAME=VALUE…]        creates or updates a stack: network, core, watch, records, web, …
+  deploy STACK [NAME=VALUE…]        creates or updates a stack
+  deploy STACK --help               lists its parameters
   deploy verify                     checks a deployment from end to end, with a test trade
   deploy upgrade [Image=WEB_IMAGE]  installs what `files` has published, one host at a time
   deploy replace a|b|c              replaces a host of the exchange
@@ -10,36 +11,61 @@
                                     in the second region: creates core from the follower's copy
   deploy delete STACK VENUE         deletes a stack; the name of the venue confirms it
 
-Needs the AWS CLI with credentials and a region. VENUE=name (default: portcullis) is in front of all names.
+Stacks, in the order of creation: network, core, watch, records, web, edge, feed, stream, second-region.
+
+Needs the AWS CLI with credentials. Environment:
+  AWS_REGION  the region; by default that of the CLI's profile
+  VENUE       the prefix of all names; by default portcullis
+  PACKAGE     the Debian package for `files`; by default the newest in target/packages
 """
 
 import os
 import re
 import sys
+from collections.abc import Callable
 from pathlib import Path
 
 from agent.system import Failure
 
-from . import cli, provision, release, rolling, standby
-from .cli import Aws, say
+from . import cli, declarations, provision, release, rolling, standby
+from .cli import REGION, Aws, say
 from .hosts import NAMES
 from .stacks import FOLDER, Stack
 from .verify import Verification
 
-STACKS = [file.stem for file in FOLDER.glob("*.yaml")]
+STACKS = sorted(file.stem for file in FOLDER.glob("*.yaml"))
+FORMS = {
+    "files": "VENUE.toml",
+    "verify": "",
+    "upgrade": "[Image=WEB_IMAGE]",
+    "replace": "a|b|c",
+    "standby": "REGION, such as eu-west-1",
+    "promote": "FirstRegionIsOff=yes [NAME=VALUE…]",
+    "delete": f"{'|'.join(STACKS)} VENUE",
+}
+HELP = {"-h", "--help"}
 
 
 class Usage(Exception):
-    pass
+    """The words are no command."""
 
 
 def main(words: list[str], aws: Aws | None = None) -> int:
-    try:
-        if not words or words[0] in ("-h", "--help"):
-            raise Usage
-        return 0 if run(aws or from_environment(), words) else 1
-    except Usage:
+    if not words:
         print(__doc__, end="", file=sys.stderr)
+        return 2
+    if words[0] == "help" or HELP.intersection(words):
+        name = next((word for word in words if word not in {"help", *HELP}), "")
+        say(declarations.help_text(name) if name in STACKS else str(__doc__).rstrip())
+        return 0
+    try:
+        command = parse(words)
+        result = command(aws or from_environment())
+        if isinstance(result, Stack):
+            show(result)
+        return 1 if result is False else 0
+    except Usage as usage:
+        print(usage, file=sys.stderr)
         return 2
     except Failure as failure:
         print(failure, file=sys.stderr)
@@ -56,38 +82,48 @@ def from_environment() -> Aws:
     region = os.environ.get("AWS_REGION") or os.environ.get("AWS_DEFAULT_REGION")
     if not (region := region or cli.execute(["configure", "get", "region"])[1].strip()):
         raise Failure("no region is set\n  fix: export AWS_REGION=eu-central-1")
+    if not REGION.fullmatch(region):
+        raise Failure(f"{region} is not the name of a region\n  fix: export AWS_REGION=eu-central-1, for example")
     return Aws(venue, region)
 
 
-def run(aws: Aws, words: list[str]) -> bool:
+def parse(words: list[str]) -> Callable[[Aws], Stack | bool | None]:
     match words:
         case ["files", file]:
-            release.publish(aws, Path(file))
+            return lambda aws: release.publish(aws, Path(file))
         case ["verify"]:
-            return Verification(aws).run()
+            return lambda aws: Verification(aws).run()
         case ["upgrade", *rest]:
-            rolling.upgrade(aws, pairs(rest))
+            given = pairs(rest)
+            return lambda aws: rolling.upgrade(aws, given)
         case ["replace", name] if name in NAMES:
-            rolling.replace(aws, name)
-        case ["standby", region] if re.fullmatch(r"[a-z]+(-[a-z]+)+-\d+", region):
-            standby.prepare(aws, aws.at(region))
+            return lambda aws: rolling.replace(aws, name)
+        case ["standby", region] if REGION.fullmatch(region):
+            return lambda aws: standby.prepare(aws, aws.at(region))
         case ["promote", *rest]:
-            show(standby.promote(aws, pairs(rest)))
+            given = pairs(rest)
+            return lambda aws: standby.promote(aws, given)
         case ["delete", name, venue] if name in STACKS:
-            if venue != aws.venue:
-                raise Failure(f"the venue is {aws.venue}, not {venue}\n  fix: set VENUE")
-            provision.delete(aws, name)
+            return lambda aws: provision.delete(aws, name, venue)
         case [name, *rest] if name in STACKS:
-            show(provision.deploy(aws, name, pairs(rest)))
-        case _:
-            raise Usage
-    return True
+            given = pairs(rest)
+            return lambda aws: provision.deploy(aws, name, given)
+        case [name, *_] if name in FORMS:
+            raise Usage(f"wrong arguments for {name}\n  fix: deploy {name} {FORMS[name]}".rstrip())
+    meant = declarations.closest(words[0], [*FORMS, *STACKS])
+    fix = f"write {meant}" if meant else "`deploy --help` lists them"
+    raise Usage(f"{words[0]} is neither a command nor a stack\n  fix: {fix}")
 
 
 def pairs(words: list[str]) -> dict[str, str]:
-    if not all("=" in word for word in words):
-        raise Usage
-    return dict(word.split("=", 1) for word in words)
+    given: dict[str, str] = {}
+    for word in words:
+        key, sign, value = word.partition("=")
+        if not sign:
+            raise Usage(f"{word} is not a parameter\n  fix: write NAME=VALUE, and quote a value that has spaces")
+        if given.setdefault(key, value) != value:
+            raise Usage(f"{key} has two values\n  fix: name it once")
+    return given
 
 
 def show(stack: Stack) -> None:

@@ -1,59 +1,46 @@
 """Checks the operator's parameters before anything changes, and adds those that follow from other stacks."""
 
-import functools
-import re
-
 from agent.system import Failure
 
-from . import release, secrets, stacks
-from .cli import Aws
+from . import accounts, declarations, release, secrets, stacks
+from .cli import REGION, Aws
+from .declarations import declared
 from .hosts import NAMES
-from .stacks import FOLDER, Stack
+from .stacks import Stack
 
 Parameters = dict[str, str]
 DEBIAN = "/aws/service/debian/release/12/latest/"
 FINAL = {"core": ["Zones", "Xdp"], "network": ["Range", "ZoneIds"]}
 """A change would move or replace all hosts at once."""
 BY_REPLACE = [f"{kind}Of{name.upper()}" for kind in ("Version", "Disk", "Volume") for name in NAMES]
-
-
-@functools.cache
-def declared(name: str) -> dict[str, dict[str, str]]:
-    """Default, AllowedValues and AllowedPattern of each parameter, as far as the template has them."""
-    section = re.split(r"^(?:Parameters|Rules|Mappings|Conditions|Resources):$", template(name), flags=re.MULTILINE)[1]
-    value = r'"(?:[^"\\]|\\.)*"|\[.*?\]|[^,\n]*'
-    return {
-        key: {
-            field: text.strip('"').replace("\\\\", "\\")
-            for field, text in re.findall(rf"\b(Default|AllowedValues|AllowedPattern): ({value})", body)
-        }
-        for key, body in re.findall(r"^  (\w+):(.*\n(?:    .*\n)*)", section, re.MULTILINE)
-    }
-
-
-def template(name: str) -> str:
-    return (FOLDER / f"{name}.yaml").read_text()
+NEEDS = {
+    "core": ["network"],
+    "records": ["network", "core"],
+    "web": ["network", "core"],
+    "feed": ["network"],
+    "stream": ["network"],
+    "second-region": ["network"],
+}
+"""The stacks whose exports each one always imports."""
 
 
 def validate(name: str, given: Parameters, stack: Stack | None) -> Parameters:
     """Returns the values that the stack would have."""
     known = declared(name)
     for key, value in given.items():
-        if key not in known:
-            raise Failure(f"{name} has no parameter {key}\n  fix: use {', '.join(known)}")
-        if choices := re.findall(r"\w+", known[key].get("AllowedValues", "")):
-            if value not in choices:
-                raise Failure(f"{key}={value}\n  fix: use {', '.join(choices)}")
-        elif not re.fullmatch(pattern := known[key].get("AllowedPattern", ".*"), value):
-            raise Failure(f"{key}={value}\n  fix: it must match {pattern}")
+        declarations.check(name, key, value)
     before = {key: one["Default"] for key, one in known.items() if "Default" in one}
     before |= stack.parameters if stack else {}
     if missing := [key for key in known if key not in before | given and key not in ("Files", "Venue")]:
-        raise Failure(f"{name} needs {', '.join(missing)}\n  fix: deploy {name} {'=… '.join(missing)}=…")
+        lines = [f"{name} needs {', '.join(missing)}", *(f"{key}: {known[key]['Description']}" for key in missing)]
+        fix = "standby REGION, in the first region" if name == "second-region" else f"{name} {'=… '.join(missing)}=…"
+        raise Failure("\n  ".join([*lines, f"fix: deploy {fix}"]))
     for key, value in given.items():
         if stack and value != before.get(key):
             if key in FINAL.get(name, []):
-                raise Failure(f"{key} is {before[key]} and cannot change\n  fix: move to a new venue or region")
+                present = before[key].strip(",") or "the default"
+                fix = f"leave it out, or delete {name} and create it again"
+                raise Failure(f"{key} is {present} and cannot change\n  fix: {fix}")
             if key in BY_REPLACE:
                 raise Failure(f"{key} changes only with its host\n  fix: deploy replace {key[-1].lower()}")
     return before | given
@@ -61,7 +48,12 @@ def validate(name: str, given: Parameters, stack: Stack | None) -> Parameters:
 
 def complete(aws: Aws, name: str, given: Parameters, stack: Stack | None) -> Parameters:
     """The operator's parameters win over derived ones."""
+    if name == "edge" and aws.region != "us-east-1":
+        raise Failure("CloudFront needs the edge stack in us-east-1\n  fix: AWS_REGION=us-east-1")
     values, known = validate(name, given, stack), declared(name)
+    check_belonging(aws, given)
+    for needed in [] if stack else NEEDS.get(name, []):
+        stacks.required(aws, needed)
     derived = {"Venue": aws.venue}
     if "Files" in known:
         manifest = release.published(aws)
@@ -73,17 +65,30 @@ def complete(aws: Aws, name: str, given: Parameters, stack: Stack | None) -> Par
     if name == "core" and not stack:
         derived |= {f"DiskOf{host.upper()}": values["Size"] for host in NAMES}
     elif name == "records":
+        if float(values["Least"]) > float(values["Most"]):
+            raise Failure(f"Least={values['Least']} exceeds Most={values['Most']}\n  fix: raise Most")
         stream = stacks.existing(aws, "stream") if values["Kafka"] else None
         outputs = stream.outputs if stream and ".amazonaws.com:" in values["Kafka"] else {}
         if outputs or not values["Kafka"]:
             derived |= {"KafkaLogin": outputs.get("Login", ""), "KafkaLoginKey": outputs.get("LoginKey", "")}
     elif name == "web":
         derived |= for_web(aws, values, stack)
+        accounts.check(aws, given)
     elif name == "watch":
         derived |= for_watch(aws)
-    elif name == "edge" and aws.region != "us-east-1":
-        raise Failure("CloudFront needs the edge stack in us-east-1\n  fix: AWS_REGION=us-east-1")
     return derived | given
+
+
+def check_belonging(aws: Aws, given: Parameters) -> None:
+    """A stack must not be connected to another venue's stacks, or to another region's certificate."""
+    if given.get("Venue", aws.venue) != aws.venue:
+        raise Failure(f"the venue is {aws.venue}\n  fix: set the variable VENUE={given['Venue']} instead of Venue")
+    if "Files" in given and given["Files"] != aws.bucket:
+        raise Failure(f"`deploy files` publishes to {aws.bucket}\n  fix: leave Files out")
+    for key in ("Certificate", "AdminCertificate"):
+        region = "".join(given.get(key, "").split(":")[3:4])
+        if REGION.fullmatch(region) and region != aws.region:
+            raise Failure(f"{key} is in {region}\n  fix: request or import one in {aws.region}, where the stack is")
 
 
 def yes_no(is_so: object) -> str:
@@ -105,7 +110,11 @@ def for_web(aws: Aws, values: Parameters, stack: Stack | None) -> Parameters:
     if number(values, "BusyLeastOrders") > most or number(values, "BusyLeast") > number(values, "Most"):
         raise Failure("BusyLeast or BusyLeastOrders exceeds its maximum\n  fix: raise Most or MostOrders")
     if bool(values["BusyFrom"]) != bool(values["BusyUntil"]):
-        raise Failure("a schedule needs both BusyFrom and BusyUntil")
+        raise Failure("a schedule needs both BusyFrom and BusyUntil\n  fix: set both, or neither")
+    if values["Edge"] == values["Accelerator"] == "yes":
+        raise Failure("Edge and Accelerator exclude each other\n  fix: set one of them to no")
+    if values["History"] == "yes":
+        stacks.required(aws, "records")
     if not values["BusyFrom"] and (values["BusyLeast"], values["BusyLeastOrders"]) != ("2", "2"):
         raise Failure("BusyLeast and BusyLeastOrders need a schedule\n  fix: add BusyFrom=… BusyUntil=…")
     derived = {"SpareSessions": yes_no(sessions >= 2 * most)}

@@ -25,8 +25,10 @@ def deploy(aws: Aws, name: str, given: Parameters) -> Stack:
     values = parameters.complete(aws, name, given, before)
     # With its own copy, the second region does not depend on us-east-1.
     if (name == "edge" or "EdgeAddresses" in values) and not secrets.get(aws, "origin"):
-        if name == "web":
-            earlier.check_edge(aws)
+        if name == "web" and (edge := stacks.existing(aws.at("us-east-1"), "edge")):
+            earlier.check_edge(edge)
+        elif name == "web":
+            say("warning: with Edge=yes, no client reaches the web gateway until you deploy edge in us-east-1")
         secrets.put(aws, "origin", secrets.generated(aws.at("us-east-1"), "origin").value)
     if "Files" in values:
         release.upload_programs(aws)
@@ -88,6 +90,9 @@ def founding(aws: Aws, values: Parameters) -> str:
         words = " ".join(sorted(f"VolumeOf{host.upper()}={volume}" for volume, host in hosts.items()))
         fix = f"add {words} to continue its log, or `VolumeOfA=` to begin an empty one"
         raise Failure(f"an earlier exchange has left its volumes\n  fix: {fix}")
+    if not named and stacks.existing(aws, "second-region"):
+        fix = "`deploy promote` continues the first region's log; to update that region's core, set AWS_REGION"
+        raise Failure(f"{aws.region} is the second region, and core would begin with an empty log\n  fix: {fix}")
     return "empty"
 
 
@@ -124,12 +129,12 @@ def update_watch(aws: Aws) -> None:
             stacks.apply(aws, "watch", values)
 
 
-def delete(aws: Aws, name: str) -> None:
+def delete(aws: Aws, name: str, venue: str) -> None:
+    if venue != aws.venue:
+        raise Failure(f"the venue is {aws.venue}, not {venue}\n  fix: confirm with {aws.venue}, or set VENUE")
     if stack := stacks.idle(aws, name):
-        for export in stack.exports:
-            command = ["cloudformation", "list-imports", "--export-name", export]
-            if users := aws.json_unless("is not imported by any stack|does not exist", *command):
-                raise Failure(f"{', '.join(users['Imports'])} still needs {name}\n  fix: delete that first")
+        if users := importers(aws, stack):
+            raise Failure(f"{name} is still needed by {', '.join(users)}\n  fix: delete {' and '.join(users)} first")
         if stack.status in stacks.USABLE | {"UPDATE_ROLLBACK_FAILED"}:
             set_protection(aws, name, False)
             if name == "core":
@@ -138,8 +143,22 @@ def delete(aws: Aws, name: str) -> None:
         stacks.delete(aws, name)
     if name in WATCHED:
         update_watch(aws)
+    if not stack:  # No error: an interrupted deletion ends here when it is repeated.
+        say(f"nothing to delete: {aws.region} has no stack {aws.venue}-{name}")
+        return
     kept = f". These stay, and cost money: {KEPT[name].format(venue=aws.venue)}" if name in KEPT else ""
     say(f"{name} is deleted{kept}")
+    if first := stack.parameters.get("FirstRegion"):
+        say(f"if {first} still has the exchange, run `deploy network Peering=` and `deploy records CopyTo=` there")
+
+
+def importers(aws: Aws, stack: Stack) -> list[str]:
+    found: set[str] = set()
+    for export in stack.exports:
+        command = ["cloudformation", "list-imports", "--export-name", export]
+        if users := aws.json_unless("is not imported by any stack|does not exist", *command):
+            found.update(user.removeprefix(f"{aws.venue}-") for user in users["Imports"])
+    return sorted(found)
 
 
 def disconnect(aws: Aws, core: Stack) -> None:

@@ -18,25 +18,23 @@ from typing import Any
 from agent.configuration import SECRET, Place, Table, for_host, secret_fields, to_toml
 from agent.system import Failure, run, write
 
-from . import secrets
+from . import secrets, venue_file
 from .cli import Aws, say
 from .stacks import FOLDER
 
 HOST_GLIBC = (2, 36)
 """Of Debian 12."""
+PACKAGE_FIX = "run scripts/package, or name its .deb file with PACKAGE=FILE"
 SECRETS_KEY = "secrets"
 """Name of the secret with `host.secrets_key`."""
 
 
 def publish(aws: Aws, file: Path) -> None:
-    try:
-        venue = tomllib.loads(file.read_text())
-    except (OSError, ValueError) as error:
-        raise Failure(f"{file}: {error}") from error
+    original, venue = venue_file.read(file)
     package = find_package()
     architecture, version = inspect(package)
     values = take_secrets(aws, venue)
-    check(file, venue, values, package)
+    check(file, original, venue, values, package)
 
     create_bucket(aws)
     aws.write_object("release.json", "{}")
@@ -50,7 +48,8 @@ def publish(aws: Aws, file: Path) -> None:
     manifest = {"version": version, "architecture": architecture, "secrets": versions, "tls": "tls" in venue}
     checksums = {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
     aws.write_object("release.json", json.dumps(manifest | {"files": checksums}))
-    say(aws.bucket)
+    say(f"version {version} and {file.name} are published in {aws.bucket}")
+    say("new hosts install them; running hosts do with `deploy upgrade`")
 
 
 def published(aws: Aws) -> dict[str, Any]:
@@ -106,13 +105,18 @@ def find_package() -> Path:
     built = sorted(FOLDER.parent.parent.glob("target/packages/portcullis_*.deb"), key=os.path.getmtime)
     package = os.environ.get("PACKAGE") or (built[-1] if built else "")
     if not os.path.isfile(package):
-        raise Failure("there is no package\n  fix: scripts/package, or PACKAGE=portcullis.deb")
+        raise Failure(f"there is no package {package or 'in target/packages'}\n  fix: {PACKAGE_FIX}")
     return Path(package).absolute()
 
 
 def inspect(package: Path) -> tuple[str, str]:
     """Architecture and version of a package that the hosts can install."""
-    fields = dict(re.findall(r"^(\w+): (.*)$", run("dpkg-deb", "--field", package), re.MULTILINE))
+    if not shutil.which("dpkg-deb"):
+        raise Failure("dpkg-deb is missing\n  fix: install dpkg")
+    try:
+        fields = dict(re.findall(r"^(\w+): (.*)$", run("dpkg-deb", "--field", package), re.MULTILINE))
+    except Failure as failure:
+        raise Failure(f"{failure}\n  fix: {PACKAGE_FIX}") from failure
     if fields["Package"] != "portcullis" or fields["Architecture"] not in ("amd64", "arm64"):
         raise Failure(f"{package} is {fields['Package']} for {fields['Architecture']}\n  fix: use amd64 or arm64")
     glibc = re.search(r"libc6 \(>= (\d+)\.(\d+)", fields.get("Depends", ""))
@@ -172,17 +176,18 @@ def value_of(aws: Aws, name: str, place: str) -> str:
     except (OSError, UnicodeError) as error:
         raise Failure(f"{place} is not readable as text: {error}") from error
     if not value.strip():
-        raise Failure(f"{place} is empty")
+        raise Failure(f"{place} is empty\n  fix: give it the secret, or remove it to keep what Secrets Manager has")
     return value
 
 
-def check(file: Path, venue: Table, values: dict[str, str], package: Path) -> None:
+def check(file: Path, original: str, venue: Table, values: dict[str, str], package: Path) -> None:
     """`portcullis check` on the file as host a will have it, by the package's own program if that runs here."""
     with tempfile.TemporaryDirectory() as work:
         for name, value in ({SECRETS_KEY: "0" * 64} | values).items():
             write(f"{work}/secrets/{name}", value, 0o600)
         place = Place("a", ["10.0.0.1", "10.0.0.2", "10.0.0.3"])
-        Path(work, "venue.toml").write_text(to_toml(for_host(venue, place, f"{work}/secrets")))
+        checked = to_toml(for_host(venue, place, f"{work}/secrets"))
+        Path(work, "venue.toml").write_text(checked)
         run("dpkg-deb", "--extract", package, f"{work}/package")
         program = f"{work}/package/usr/bin/portcullis"
         try:
@@ -194,4 +199,8 @@ def check(file: Path, venue: Table, values: dict[str, str], package: Path) -> No
             run(program, "check", f"{work}/venue.toml")
         except Failure as failure:
             reason = str(failure).removeprefix(f"{program} check {work}/venue.toml: ")
+            reason = venue_file.relocate(reason, checked, original)
             raise Failure(reason.replace(f"{work}/venue.toml", f"{file}, as the hosts get it")) from failure
+        demo = tomllib.loads(run(program, "serve", "--print-config"))
+    if public := venue_file.sessions_with_demo_credentials(venue, demo):
+        say(f"warning: these sessions have the demo's credentials, which are public: {', '.join(public)}")

@@ -22,8 +22,10 @@ def replace(aws: Aws, name: str) -> None:
     is_running = provision.instance_state(aws, instance) in ("pending", "running")
     is_lost = not has_volume(aws, core, letter)
     # A host that is down may be replaced even without a quorum: its volume may restore that.
-    if is_running or is_lost:
+    is_outage = not is_lost and cluster.is_down_without_quorum(name)
+    if is_lost or (is_running and not is_outage):
         cluster.require_others(name)
+    silent = [other for other in cluster.silent if other != name]
 
     # Everything that can fail without consequence comes before the termination.
     release.upload_programs(aws)
@@ -43,13 +45,21 @@ def replace(aws: Aws, name: str) -> None:
     command = ["create-launch-template-version", "--launch-template-id", stacks.resource(aws, "core", "Template")]
     created = aws.json("ec2", *command, "--source-version", "$Latest", "--launch-template-data", "{}")
 
+    # The updates above take minutes, in which the cluster may have changed.
     if provision.instance_state(aws, instance) in ("pending", "running"):
-        cluster.release(name)
+        if not (is_outage and cluster.is_down_without_quorum(name)):
+            cluster.release(name)
     terminate(aws, instance)
     stacks.apply(aws, "core", {f"VersionOf{letter}": str(created["LaunchTemplateVersion"]["VersionNumber"])})
     provision.set_protection(aws, "core", True)
     cluster = Cluster(aws)
-    down = [host.name for host in cluster.hosts.values() if provision.instance_state(aws, host.instance) != "running"]
+    if silent:
+        cluster.survey()
+    down = [
+        other
+        for other, host in cluster.hosts.items()
+        if (other in silent and other in cluster.silent) or provision.instance_state(aws, host.instance) != "running"
+    ]
     if len(down) == len(NAMES) - 1:
         raise Failure(f"{name} is replaced, but has no quorum\n  fix: deploy replace {down[0]}")
     cluster.wait_for(*(other for other in NAMES if other not in down))
@@ -84,11 +94,11 @@ def upgrade(aws: Aws, given: Parameters) -> None:
     running = {name: release_of(host) for name, host in cluster.hosts.items()}
     has_web = stacks.existing(aws, "web") is not None
     if given and not has_web:
-        raise Failure("Image is for the web stack, which does not exist")
+        raise Failure("Image is for the web stack, which does not exist\n  fix: leave it out")
     if has_web and not given and any(package(one) not in (None, package(manifest)) for one in running.values()):
         raise Failure("the web gateway must be upgraded before the exchange\n  fix: deploy upgrade Image=…")
     if len(problems := cluster.survey()) > 1:
-        raise Failure(f"the cluster has no quorum to spare: {'; '.join(problems.values())}")
+        raise Failure(f"the cluster has no quorum to spare: {'; '.join(problems.values())}\n  fix: {cluster.remedy()}")
 
     release.upload_programs(aws)
     consumers = [hosts.of_group(aws, "records", "Recorder")] if stacks.existing(aws, "records") else []
@@ -104,6 +114,8 @@ def upgrade(aws: Aws, given: Parameters) -> None:
         provision.deploy(aws, "core", {})
 
     done = [name for name in NAMES if running[name] == manifest and name not in problems]
+    if len(done) == len(NAMES):
+        say("no host needs an upgrade; `deploy files` publishes a new package or configuration")
     while waiting := [name for name in NAMES if name not in done]:
         # A host that an earlier attempt has left broken is the only one that can be spared.
         name = min(waiting, key=lambda name: (name not in problems, name == cluster.leader))

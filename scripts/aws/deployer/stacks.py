@@ -66,7 +66,12 @@ def existing(aws: Aws, name: str) -> Stack | None:
 def required(aws: Aws, name: str) -> Stack:
     if stack := existing(aws, name):
         return stack
-    raise Failure(f"{aws.region} has no stack {aws.venue}-{name}\n  fix: deploy {name}")
+    fix = f"deploy {name} first, or check AWS_REGION and VENUE"
+    if name == "second-region":
+        fix = "set AWS_REGION to the second region, which `deploy standby` has prepared"
+    elif name == "core" and (standby := existing(aws, "second-region")):
+        fix = f"this is the second region: set AWS_REGION={standby.parameters['FirstRegion']}, or `deploy promote`"
+    raise Failure(f"{aws.region} has no stack {aws.venue}-{name}\n  fix: {fix}")
 
 
 def resource(aws: Aws, name: str, logical_id: str) -> str:

@@ -12,7 +12,10 @@ def region(aws: Aws) -> Aws | None:
     """The second region, if this is a first one."""
     if not (peering := stacks.required(aws, "network").parameters["Peering"]):
         return None
-    found = aws.json("ec2", "describe-vpc-peering-connections", "--vpc-peering-connection-ids", peering)
+    command = ["ec2", "describe-vpc-peering-connections", "--vpc-peering-connection-ids", peering]
+    if not (found := aws.json_unless(r"InvalidVpcPeeringConnectionI[Dd]\.NotFound", *command)):
+        fix = "deploy network Peering=, and deploy records CopyTo="
+        raise Failure(f"the peering connection {peering} to the second region no longer exists\n  fix: {fix}")
     return aws.at(found["VpcPeeringConnections"][0]["RequesterVpcInfo"]["Region"])
 
 
@@ -21,7 +24,7 @@ def prepare(first: Aws, second: Aws) -> None:
     if second.region == first.region or stacks.existing(second, "core"):
         raise Failure(f"{second.region} has an exchange\n  fix: name another region")
     if (present := region(first)) and present.region != second.region:
-        raise Failure(f"the second region is {present.region}")
+        raise Failure(f"the second region is {present.region}\n  fix: name it, or delete it first: see docs/aws.md")
     there = stacks.existing(second, "network")
     addresses = there.parameters["Range"] if there else network.parameters["OtherRange"]
     if addresses == network.parameters["Range"]:

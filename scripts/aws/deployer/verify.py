@@ -70,7 +70,7 @@ class Verification:
 
     def quorum(self) -> str:
         if problems := self.cluster.survey():
-            raise Failure("; ".join(problems.values()))
+            raise Failure(f"{'; '.join(problems.values())}\n  fix: {self.cluster.remedy()}")
         return f"three current voters; {self.cluster.leader} leads"
 
     def trade(self) -> str:

@@ -189,7 +189,8 @@ class Deployment:
         addresses = self.cloud.stacks[FIRST, "portcullis-core"].outputs
         (hosts,) = [one["OutputValue"].split(",") for one in addresses if one["OutputKey"] == "OrderHosts"]
         self.cloud.region = FIRST
-        accounts = self.cloud.store_secret("accounts", "unused")["ARN"]
+        venue = {"hosts": [f"{one}:9001" for one in hosts], "session": "WEB1", "password": "text:web1"}
+        accounts = self.cloud.store_secret("accounts", to_toml({"venue": venue}))["ARN"]
         self.deploy("web", "Image=web", "Certificate=arn:aws:acm:c", f"Accounts={accounts}", "Sessions=WEB2")
         task = self.machines.templates[FIRST, "web"].resources("AWS::ECS::TaskDefinition")["OrdersTask"]
         web = task["ContainerDefinitions"][0]
@@ -199,7 +200,6 @@ class Deployment:
         for file in (self.work / "portcullis-web", FOLDER / "hosts/web-task"):
             shutil.copy(file, shared)
         host.inside("env", "HISTORY=yes", "/task/web-task")
-        venue = {"hosts": [f"{one}:9001" for one in hosts], "session": "WEB1", "password": "text:web1"}
         (shared / "accounts.toml").write_text(to_toml({"venue": venue}))
         leader = self.leader()[1]
         leader.inside(*OPERATE, "create", "api-key", "K", "session=CLIENT1", f"secret=text:{'s' * 32}")

@@ -29,6 +29,8 @@ class Instance:
     user_data: str
     state: str = "running"
     is_protected: bool = False
+    is_unmanaged: bool = False
+    """Systems Manager does not reach it."""
 
     @property
     def settings(self):
@@ -318,7 +320,7 @@ class Cloud:
 
     def ssm_send_command(self, instance_ids, parameters, **_):
         instance = self.instances.get(instance_ids)
-        if not instance or instance.state != "running" or instance.region != self.region:
+        if not instance or instance.state != "running" or instance.region != self.region or instance.is_unmanaged:
             raise Refused("(InvalidInstanceId)")
         code, output, error = self.machines.shell(instance, *json.loads(parameters)["commands"])
         status = "Failed" if code else "Success"
@@ -421,8 +423,10 @@ class Cloud:
     def rds_modify_db_cluster(self, db_cluster_identifier, **flags):
         self.owner(db_cluster_identifier).is_protected = "deletion_protection" in flags
 
-    def elbv2_describe_target_health(self, **_):
+    def elbv2_describe_target_health(self, target_group_arn, **_):
         states = ["healthy"] * self.ready_containers + ["draining"]
+        if target_group_arn == self.owner(target_group_arn).ids.get("FixTargets"):
+            states = ["healthy" if self.machines.is_trading(self.region) else "unhealthy", "unhealthy", "unhealthy"]
         return {"TargetHealthDescriptions": [{"TargetHealth": {"State": state}} for state in states]}
 
     def ecs_update_service(self, service, desired_count, **_):
@@ -432,6 +436,8 @@ class Cloud:
         return {"PrefixLists": [{"PrefixListId": f"pl-{len(filters)}"}]}
 
     def ec2_describe_vpc_peering_connections(self, vpc_peering_connection_ids, **_):
+        if not any(one.ids.get("Peering") == vpc_peering_connection_ids for one in self.stacks.values()):
+            raise Refused("(InvalidVpcPeeringConnectionID.NotFound)")
         requester = {"Region": vpc_peering_connection_ids.removeprefix("pcx-")}
         return {"VpcPeeringConnections": [{"RequesterVpcInfo": requester}]}
 

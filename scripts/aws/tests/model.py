@@ -55,6 +55,9 @@ class Model:
         hosts = [one for one in self.cloud.instances.values() if (one.region, one.stack) == (region, "core")]
         return {one.name for one in hosts if one.state == "running"} - self.crashed
 
+    def is_trading(self, region):
+        return len(self.alive(region)) > 1
+
     def before_stopping(self, instance):
         if instance.name in (alive := self.alive(instance.region)):
             assert instance.name != self.leader, "the leader is stopped without a hand-over"

@@ -216,6 +216,29 @@ def web_access(stacks: Stacks) -> Iterator[str]:
             yield "web.Firewall: must demand the edge's header, and trust none of the client"
 
 
+def caching(stacks: Stacks) -> Iterator[str]:
+    """CloudFront caches Set-Cookie where it forwards cookies, and checks the origin's certificate against Host."""
+    edge = stacks["edge"]
+    policies = {f"<{name}>": one for name, one in edge.resources("AWS::CloudFront::OriginRequestPolicy").items()}
+    distribution = edge.resources("AWS::CloudFront::Distribution")["Distribution"]["DistributionConfig"]
+    for behaviour in distribution["CacheBehaviors"]:
+        policy = policies.get(behaviour["OriginRequestPolicyId"], {}).get("OriginRequestPolicyConfig")
+        if not policy or policy["CookiesConfig"]["CookieBehavior"] != "none":
+            yield f"edge: {behaviour['PathPattern']} gives all clients one stickiness cookie"
+        elif "Host" not in policy["HeadersConfig"]["Headers"]:
+            yield f"edge: {behaviour['PathPattern']} does not forward the name of the origin's certificate"
+
+
+def rule_quota(stacks: Stacks) -> Iterator[str]:
+    """A security group has at most 60 inbound rules. A prefix list counts with its weight."""
+    weights = {"<EdgeAddresses>": 55, "<CheckerAddresses>": 25}
+    for stack, template in stacks.items():
+        named = Template(template.content, template.exports, template.known | {key[1:-1]: key for key in weights})
+        for name, group in named.resources("AWS::EC2::SecurityGroup").items():
+            if sum(weights.get(one.get("SourcePrefixListId"), 1) for one in group.get("SecurityGroupIngress", [])) > 60:
+                yield f"{stack}.{name}: exceeds the quota of rules"
+
+
 def history(stacks: Stacks) -> Iterator[str]:
     """The web gateway reaches the database, as the reader, and checks its certificate."""
     web = stacks["web"]
@@ -401,3 +424,4 @@ def coverage(stacks: Stacks) -> Iterator[str]:
 
 RULES = [zones, egress, first_boot, rollback, hosts, ports, health, timeouts, services, web_access, history]
 RULES += [private_link, stream, secrets, stores, retained, permissions, firewall, multicast, alarms, coverage]
+RULES += [caching, rule_quota]

@@ -15,13 +15,13 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from cloud import ACCOUNT, SEEN, Cloud
-from deployer import parameters
+from cloud import ACCOUNT, SEEN, Cloud, Exports
+from deployer import declarations, parameters, venue_file
 from deployer.cli import Aws
-from deployer.main import main
+from deployer.main import STACKS, main
 from model import Model
 from real_cli import misuses
-from templates import FOLDER, read
+from templates import FOLDER, read, stacks
 
 FIRST, SECOND = "eu-central-1", "eu-west-1"
 BUCKET = f"portcullis-files-{ACCOUNT}-{FIRST}"
@@ -29,8 +29,14 @@ SECRET = f"arn:aws:secretsmanager:{FIRST}:{ACCOUNT}:secret:"
 WEB = f"web Image=web:1 Certificate=arn:aws:acm:c Accounts={SECRET}one OtherAccounts={SECRET}two"
 WORK = tempfile.TemporaryDirectory()
 VENUE = '[venue]\ncomp_id = "X"\n[fix]\nlisten = "127.0.0.1:9001"\n[[session]]\nhmac_key = "env:DESK_KEY"\n'
-CHECK = '#!/bin/sh\n[ "$1" = --version ] || ! grep -q wrong "$2" || { echo "$2: unknown key wrong" >&2; exit 1; }\n'
-"""Stands in for `portcullis check`. boot.py uses the real one."""
+ACCOUNTS = '[venue]\nhosts = ["10.40.0.11:9001"]\nsession = "WEB1"\npassword = "text:secret"\n'
+CHECK = """#!/bin/sh
+case $1 in
+serve) printf '[[session]]\\nhmac_key = "text:demo"\\n' ;;
+check) ! line=$(grep -n wrong "$2") || { echo "$2: line ${line%%:*}: unknown key wrong" >&2; exit 1; } ;;
+esac
+"""
+"""Stands in for `portcullis`. boot.py uses the real one."""
 
 
 @functools.cache
@@ -49,7 +55,7 @@ def package(version="1", architecture="amd64", glibc="2.34"):
 
 def attempt(cloud, command, region=FIRST, execute=None, venue=VENUE, **environment):
     """Exit code and output."""
-    Path(WORK.name, "venue.toml").write_text(venue)
+    Path(WORK.name, "venue.toml").write_bytes(venue if isinstance(venue, bytes) else venue.encode())
     words = command.replace("venue.toml", f"{WORK.name}/venue.toml").split()
     output = io.StringIO()
     with contextlib.redirect_stdout(output), contextlib.redirect_stderr(output):
@@ -68,6 +74,9 @@ def deploy(cloud, *commands, **options):
 @functools.cache
 def saved(commands):
     cloud = after(*commands[:-1]) if commands[1:] else Cloud(Model())
+    cloud.region = FIRST
+    cloud.store_secret("one", ACCOUNTS)
+    cloud.store_secret("two", ACCOUNTS.replace("WEB1", "WEB2"))
     deploy(cloud, commands[-1])
     return pickle.dumps(cloud)
 
@@ -220,7 +229,11 @@ class Files(Case):
     def test_what_cannot_start_is_not_uploaded(self):
         for reason, options in {
             "venue.toml: Expected ']'": {"venue": "[venue\n"},
-            "as the hosts get it: unknown key wrong": {"venue": VENUE + "wrong = 1\n"},
+            "as the hosts get it: line 9: unknown key wrong": {"venue": "# a\n# b\n" + VENUE + "wrong = 1\n"},
+            "is not UTF-8": {"venue": VENUE.encode("utf-16")},
+            "begin each with [[session]]": {"venue": VENUE.replace("[[session]]", "[session]")},
+            "begin it with [host]": {"venue": VENUE + "[[host]]\n"},
+            "name its .deb file": {"PACKAGE": __file__},
             "has cluster.name": {"venue": VENUE + '[cluster]\nname = "a"\n'},
             "use port 9001": {"venue": VENUE.replace("9001", "9000")},
             "env:OTHER, which does not exist": {"venue": VENUE.replace("DESK_KEY", "OTHER")},
@@ -229,10 +242,28 @@ class Files(Case):
             "env:DESK_KEY is empty": {"DESK_KEY": ""},
             "needs glibc 2.39": {"PACKAGE": package(glibc="2.39")},
             "for riscv64": {"PACKAGE": package(architecture="riscv64")},
-            "there is no package": {"PACKAGE": "/none"},
+            "there is no package /none": {"PACKAGE": "/none"},
         }.items():
             with self.subTest(reason):
                 self.assert_refused(Cloud(Model()), "files venue.toml", reason, **options)
+
+    def test_a_file_from_windows_is_published_like_any_other(self):
+        cloud = after("files venue.toml")
+        expected = cloud.buckets[BUCKET]["venue.toml"]
+        output = deploy(cloud, "files venue.toml", venue="\ufeff" + VENUE.replace("\n", "\r\n"))
+        self.assertEqual(cloud.buckets[BUCKET]["venue.toml"], expected)
+        self.assertIn("deploy upgrade", output)
+        self.assertNotIn("warning", output)
+
+    def test_a_message_names_the_line_of_the_operators_file_or_none(self):
+        checked = "[[session]]\nfirm = 1\n[[session]]\nfirm = 1\n[feed]\n"
+        original = "# Members\n[[session]]\nfirm = 1\n\n[[ session ]] # Second\n  firm=1\n"
+        found = [venue_file.relocate(f"line {line}: bad", checked, original) for line in (2, 3, 4, 5)]
+        self.assertEqual(found, ["line 3: bad", "line 5: bad", "line 6: bad", "bad"])
+
+    def test_the_demos_credentials_cause_a_warning(self):
+        venue = VENUE + '[[session]]\ncomp_id = "BINARY1"\nhmac_key = "text:demo"\n'
+        self.assertIn("which are public: BINARY1\n", deploy(Cloud(Model()), "files venue.toml", venue=venue))
 
     def test_keys_go_to_secrets_manager_and_not_to_the_bucket(self):
         cloud = after("files venue.toml")
@@ -260,29 +291,97 @@ class Stacks(Case):
     def test_parameters_are_read_as_cloudformation_reads_them(self):
         for name, content in read().items():
             for key, one in content["Parameters"].items():
-                found = parameters.declared(name)[key]
-                self.assertEqual(found.get("AllowedPattern"), one.get("AllowedPattern"), key)
-                self.assertEqual(found.get("Default"), str(one["Default"]) if "Default" in one else None, key)
+                found = dict(declarations.declared(name)[key])
+                self.assertEqual(declarations.choices(found), one.get("AllowedValues", []), key)
+                found.pop("AllowedValues", None)
+                self.assertEqual(found, {field: str(one[field]).strip() for field in one if field != "AllowedValues"})
+                if "Default" in one:
+                    declarations.check(name, key, str(one["Default"]))
+
+    def test_each_stack_names_the_stack_that_must_exist_first(self):
+        templates = stacks(read())
+        exporters = {
+            template.value(one["Export"]["Name"]): name
+            for name, template in templates.items()
+            for one in template.content.get("Outputs", {}).values()
+            if "Export" in one
+        }
+        for name, template in templates.items():
+            template.exports = Exports(template.exports, imported := set())
+            template.resources()
+            self.assertEqual({exporters[one] for one in imported}, set(parameters.NEEDS.get(name, [])), name)
+        self.assert_refused(after("files venue.toml"), "core", "deploy network first")
+        self.assert_refused(after(*READY), "records", "deploy core first")
 
     def test_wrong_parameters_change_nothing(self):
         for command, reason in {
-            "core Sice=small": "no parameter Sice",
+            "core Sice=small": "no parameter Sice\n  fix: write Size",
+            "core --zones=one": "write Zones",
+            "core Colour=red": "deploy core --help",
+            "core Venue=other": "VENUE=other",
+            "core Files=other": "leave Files out",
+            "core Members=10.1.0.0/33": "CIDR notation",
+            "core Followers=10.1.0.0": "CIDR notation",
+            "core Image=ami-0123": "Systems Manager parameter",
+            "core Image=web:1": "Systems Manager parameter",
+            "core Certificate=venue.pem": "ARN of a certificate",
+            "core Certificate=arn:aws:acm:us-east-1:1:certificate/c": f"one in {FIRST}",
+            "network ZoneIds=euc1-az1": "such as euc1-az2,",
+            "network ZoneIds=a,b,c": "is the default and cannot change",
+            "watch Mail=a@example.com LatencySeconds=5ms": "a number without a unit",
+            "records Days=7": "at least 31",
+            "records Least=16": "exceeds Most",
+            "second-region": "deploy standby",
+            f"{WEB} Edge=yes Accelerator=yes": "exclude each other",
+            f"{WEB} History=yes": "deploy records first",
+            f"{WEB} Sessions=WEB2": "WEB2 is named twice",
             "core Size=huge": "trial, small, production",
             "core Zones=three": "cannot change",
             "core Xdp=yes": "cannot change",
             "core VersionOfB=2": "deploy replace b",
-            "records Kafka=a;reboot": "must match",
+            "records Kafka=a;reboot": "that matches",
             "web Image=x": "needs Accounts, Certificate",
             f"{WEB} MostOrders=3": "as many sessions",
             f"{WEB} BusyLeast=4": "need a schedule",
             "edge Name=x Zone=Z Certificate=arn:aws:acm:us-east-1:c Origin=o": "us-east-1",
             "delete core other": "the venue is portcullis",
-            "delete network portcullis": "portcullis-core still needs network",
+            "delete network portcullis": "still needed by core",
             f"standby {FIRST}": "has an exchange",
             "promote": "FirstRegionIsOff=yes",
         }.items():
             with self.subTest(command):
                 self.assert_refused(after(*CORE), command, reason)
+
+    def test_accounts_with_which_no_container_can_start_change_nothing(self):
+        for reason, content in {
+            "there is no secret": None,
+            "as plain text": '{"password": "secret"}',
+            "does not begin with [venue]": '[[key]]\nkey = "K"\n' + ACCOUNTS,
+            'hosts = ["10.40.0.11:9001", ': ACCOUNTS.replace("10.40.0.11", "127.0.0.1"),
+            "a variable or a file": ACCOUNTS.replace("text:", "env:"),
+        }.items():
+            with self.subTest(reason):
+                cloud = after(*CORE)
+                cloud.secrets[f"{SECRET}one"] = content and cloud.store_secret("one", content)
+                self.assert_refused(cloud, WEB, reason)
+        cloud = after(*CORE)
+        cloud.secrets[f"{SECRET}one"]["ARN"] += "-AbCdEf"
+        self.assert_refused(cloud, WEB, f"Accounts={SECRET}one-AbCdEf")
+
+    def test_undefined_sessions_and_public_keys_of_the_web_cause_warnings(self):
+        cloud = after(*CORE)
+        deploy(cloud, "files venue.toml", venue=VENUE + '[[session]]\ncomp_id = "WEB1"\nacts_for_others = true\n')
+        cloud.store_secret("one", ACCOUNTS + '[[key]]\nkey = "OPERATOR"\ndemo = true\n')
+        output = deploy(cloud, f"{WEB} Sessions=WEB3")
+        self.assertIn("acts_for_others for WEB3, WEB2\n", output)
+        self.assertIn("`demo = true`: OPERATOR", output)
+
+    def test_a_load_balancer_that_nobody_reaches_causes_a_warning(self):
+        self.assertIn("until you deploy edge", deploy(after(*WHOLE), "web Edge=yes"))
+
+    def test_a_deletion_in_the_wrong_region_does_not_claim_success(self):
+        output = deploy(after(*CORE), "delete core portcullis", region=SECOND)
+        self.assertEqual(output, f"nothing to delete: {SECOND} has no stack portcullis-core\n")
 
     def test_a_stack_needs_a_whole_release(self):
         self.assert_refused(after("network"), "core", "deploy files")
@@ -378,6 +477,23 @@ class Rolling(Case):
         self.assertIn("c is down too", deploy(cloud, "replace b"))
         self.assertIn("current voters: a, b, c", deploy(cloud, "replace c"))
 
+    def test_hosts_that_run_without_their_service_are_replaced_even_without_a_quorum(self):
+        cloud = after(*CORE)
+        cloud.machines.crashed |= {"b", "c"}
+        for command in ("replace a", "upgrade"):
+            self.assert_refused(cloud, command, "deploy replace b")
+        self.assertIn("c is down too", deploy(cloud, "replace b"))
+        self.assertIn("current voters: a, b, c", deploy(cloud, "replace c"))
+        cloud.machines.crashed |= {"a", "b", "c"}
+        self.assertIn("has no quorum\n  fix: deploy replace b", attempt(cloud, "replace a")[1])
+        self.assertIn("current voters: a, b, c", deploy(cloud, "replace b", "replace c"))
+
+    def test_hosts_that_only_systems_manager_has_lost_stay(self):
+        cloud = after(*CORE)
+        for name in "abc":
+            host(cloud, name).is_unmanaged = True
+        self.assert_refused(cloud, "replace b", "host b must stay")
+
     def test_a_replacement_that_fails_to_boot_can_be_repeated(self):
         cloud = after(*CORE)
         cloud.machines.failing.add("b")
@@ -414,6 +530,23 @@ class SecondRegion(Case):
         self.assertIn("venue/log/1", cloud.buckets[stack(cloud, "second-region", SECOND).ids["Archive"]])
         keys = [one["SecretString"] for name, one in cloud.secrets.items() if name.endswith("keys/secrets")]
         self.assertEqual(keys, 2 * keys[:1])
+
+    def test_commands_for_the_other_region_say_so(self):
+        cloud = after(*STANDBY)
+        self.assert_refused(cloud, "promote FirstRegionIsOff=yes", "set AWS_REGION to the second region")
+        for command in ("verify", "upgrade", "replace a", "records"):
+            self.assert_refused(cloud, command, f"set AWS_REGION={FIRST}", region=SECOND)
+
+    def test_no_empty_exchange_is_founded_beside_the_follower(self):
+        cloud = after(*STANDBY)
+        self.assertIn("deploy promote", attempt(cloud, "core", SECOND)[1])
+        self.assertEqual(cloud.machines.foundings, ["empty"])
+
+    def test_after_its_deletion_the_first_region_learns_what_is_left_to_do(self):
+        cloud = after(*STANDBY)
+        self.assertIn("deploy network Peering=", deploy(cloud, "delete second-region portcullis", region=SECOND))
+        self.assertIn("deploy network Peering=", attempt(cloud, "upgrade")[1])
+        deploy(cloud, "network Peering=", "records CopyTo=", "upgrade")
 
     def test_after_a_failed_promotion_core_still_begins_with_the_copy(self):
         cloud = after(*STANDBY)
@@ -460,6 +593,38 @@ class Verify(Case):
 
 
 class Program(unittest.TestCase):
+    def offline(self, command, **environment):
+        """Exit code and output without a region, and with no CLI to call."""
+        output = io.StringIO()
+        with contextlib.redirect_stdout(output), contextlib.redirect_stderr(output):
+            with mock.patch.dict(os.environ, {"PATH": "/none"} | environment, clear=True):
+                return main(command.split()), output.getvalue()
+
+    def test_help_needs_no_aws_and_names_every_stack_and_parameter(self):
+        code, general = self.offline("--help")
+        self.assertEqual((code, self.offline("help"), self.offline("upgrade -h")), (0, (0, general), (0, general)))
+        for name in STACKS:
+            self.assertIn(name, general)
+            code, text = self.offline(f"{name} --help")
+            self.assertEqual((code, [key for key in declarations.declared(name) if key not in text]), (0, []))
+        self.assertIn("Zones=one|three (default: one)", self.offline("help core")[1])
+
+    def test_a_wrong_command_line_says_what_is_wrong(self):
+        for command, reason in {
+            "netwrok": "write network",
+            "status": "deploy --help",
+            "replace a b": "deploy replace a|b|c",
+            "standby Ireland": "such as eu-west-1",
+            "delete core": "|web VENUE",
+            "core Size small": "Size is not a parameter",
+            "core Size=trial Size=small": "Size has two values",
+        }.items():
+            with self.subTest(command):
+                code, output = self.offline(command)
+                self.assertEqual(code, 2)
+                self.assertIn(reason, output)
+        self.assertIn("not the name of a region", self.offline("verify", AWS_REGION="eu-central-1a")[1])
+
     def test_it_retries_a_throttled_cli_and_reports_other_errors(self):
         with tempfile.TemporaryDirectory() as work:
             first = f'[ -e {work}/called ] || {{ : >{work}/called; echo "(Throttling)" >&2; exit 254; }}'

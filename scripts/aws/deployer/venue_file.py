@@ -1,0 +1,63 @@
+"""Reads the operator's venue.toml, and relates messages about the hosts' version of it to the operator's lines."""
+
+import re
+import tomllib
+from collections import Counter
+from pathlib import Path
+
+from agent.configuration import PORTS, SET_BY_HOSTS, Table
+from agent.system import Failure
+
+EDITED_TABLES = {"host", "feed", *SET_BY_HOSTS, *(name for name, _ in PORTS)}
+Position = tuple[str, int, str]
+"""A table's header, how often it has occurred, and a key. The key of the header's own line is empty."""
+
+
+def read(file: Path) -> tuple[str, Table]:
+    """Like `portcullis`, it accepts a byte order mark."""
+    try:
+        text = file.read_text(encoding="utf-8-sig")
+        venue = tomllib.loads(text)
+    except OSError as error:
+        fix = "name the configuration; `portcullis serve --print-config` prints one to begin with"
+        raise Failure(f"{file}: {error.strerror}\n  fix: {fix}") from error
+    except UnicodeError as error:
+        raise Failure(f"{file} is not UTF-8\n  fix: save it with that encoding") from error
+    except ValueError as error:
+        raise Failure(f"{file}: {error}\n  fix: correct the TOML syntax there") from error
+    for name in sorted(EDITED_TABLES):
+        if not isinstance(venue.get(name, {}), dict):
+            raise Failure(f"{file}: `{name}` must be one table\n  fix: begin it with [{name}]")
+    sessions = venue.get("session", [])
+    if not isinstance(sessions, list) or not all(isinstance(one, dict) for one in sessions):
+        raise Failure(f"{file}: `session` must be a list of tables\n  fix: begin each with [[session]]")
+    return text, venue
+
+
+def relocate(message: str, checked: str, original: str) -> str:
+    """Replaces the line number in a message about `checked`. It goes if `original` has no such line."""
+
+    def replacement(found: re.Match[str]) -> str:
+        position = positions(checked).get(int(found[1]))
+        numbers = [number for number, one in positions(original).items() if one == position]
+        return f"line {numbers[0]}: " if numbers else ""
+
+    return re.sub(r"\bline (\d+): ", replacement, message)
+
+
+def positions(text: str) -> dict[int, Position]:
+    found, header, counts = {}, "", Counter[str]()
+    for number, line in enumerate(text.split("\n"), 1):
+        if table := re.match(r"\s*\[\[?\s*([\w.]+)\s*\]", line):
+            header = table[1]
+            counts[header] += 1
+            found[number] = (header, counts[header], "")
+        elif key := re.match(r'\s*"?([\w-]+)"?\s*=', line):
+            found[number] = (header, counts[header], key[1])
+    return found
+
+
+def sessions_with_demo_credentials(venue: Table, demo: Table) -> list[str]:
+    keys = ("password_hash", "hmac_key")
+    public = [one[key] for one in demo.get("session", []) for key in keys if key in one]
+    return [str(one.get("comp_id")) for one in venue.get("session", []) if any(one.get(key) in public for key in keys)]
