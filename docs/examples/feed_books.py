@@ -265,8 +265,8 @@ def join(group, interface):
     return sock
 
 
-def replay(schema, address, first):
-    """All messages that the venue keeps, by TCP, up to the newest; bytes by sequence."""
+def replay(schema, address, first, last):
+    """All messages that the venue keeps, by TCP, up to `last` or the newest; bytes by sequence."""
     host, port = address.split(":")
     with socket.create_connection((host, int(port)), timeout=10) as sock:
         def ask(start, end):
@@ -298,6 +298,8 @@ def replay(schema, address, first):
                 return found  # A heartbeat: that is all, so far.
             for number, message in enumerate(messages, sequence):
                 found[number] = message
+            if number >= last:
+                return found
 
 
 def main():
@@ -338,7 +340,7 @@ def main():
     both, compared = len(a.keys() & b.keys()), 0
     if args.replay:
         # From the first message kept, so that books begin empty; what came by multicast must be the same.
-        kept = replay(schema, args.replay, 0)
+        kept = replay(schema, args.replay, 0, max(found, default=EVERY))
         for sequence, message in found.items():
             compared += 1
             if kept.get(sequence, message) != message:

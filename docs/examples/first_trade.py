@@ -70,7 +70,8 @@ assert buyer.expect("8")["150"] == "0", "accepted"
 seller.order(f"sell-{stamp}", 2, "10.50")
 assert seller.expect("8")["150"] == "0", "accepted"
 filled = seller.expect("8")
-assert filled["150"] == "F" and filled["31"] == "10.5", "traded"
+if filled["150"] != "F" or filled["31"] != "10.5":
+    sys.exit("no trade at 10.50: this example needs an empty ACME book (in a sandbox: --no-market)")
 assert buyer.expect("8")["150"] == "F", "traded"
 for session in (buyer, seller):
     session.send("5", [])

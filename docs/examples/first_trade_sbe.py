@@ -4,7 +4,7 @@
     python3 docs/examples/first_trade_sbe.py [PORT [HOST]]
 
 It needs nothing but Python: messages are written and read by what the published schema says, not by generated code.
-The rules are docs/wire/sbe.md.
+The rules are docs/wire/sbe.md. ACME's book must be empty: start a sandbox with --no-market.
 """
 
 import hashlib

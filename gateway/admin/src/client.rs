@@ -4,14 +4,14 @@
 
 use crate::request::{Operation, Request};
 use crate::response::{Outcome, Response};
-use app::operator::SOCKET;
+use app::operator::{POLL_INTERVAL, SOCKET};
 use sbe_schemas::types::AdminResult;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::io;
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use sys::local::LocalStream;
 use sys::tcp::encrypted::{MESSAGE_BYTES_MAX, SharedKey, connect};
 
@@ -25,6 +25,7 @@ pub const REQUEST_BYTES_MAX: usize = MESSAGE_BYTES_MAX - 1024;
 pub const TIMEOUT: Duration = Duration::from_secs(30);
 
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
+const RESTART_TIMEOUT: Duration = Duration::from_secs(1);
 const LOCAL_RESPONSE_BYTES_MAX: u64 = 1 << 30;
 
 /// Why there is no response.
@@ -95,7 +96,7 @@ pub fn local(data: &Path, request: &Request) -> Value {
 
 fn call_socket(data: &Path, line: &str) -> Result<Value, Failure> {
     let path = data.join(SOCKET);
-    let mut stream = LocalStream::connect(&path, TIMEOUT).map_err(|error| {
+    let mut stream = connect_socket(&path).map_err(|error| {
         Failure::Unreachable(format!(
             "{}: no venue listens on this socket ({error}). Check that it runs, and that --data is \
              its data directory",
@@ -105,6 +106,22 @@ fn call_socket(data: &Path, line: &str) -> Result<Value, Failure> {
     let text = stream.write_line(line).and_then(|()| stream.read_all(LOCAL_RESPONSE_BYTES_MAX));
     let response = text.ok().and_then(|text| serde_json::from_str(&text).ok());
     response.ok_or_else(|| Failure::NoResponse("no response from the venue".into()))
+}
+
+/// A leader that has stepped down restarts, and meanwhile its socket refuses connections.
+fn connect_socket(path: &Path) -> io::Result<LocalStream> {
+    let started = Instant::now();
+    loop {
+        match LocalStream::connect(path, TIMEOUT) {
+            Err(error)
+                if error.kind() == io::ErrorKind::ConnectionRefused
+                    && started.elapsed() < RESTART_TIMEOUT =>
+            {
+                std::thread::sleep(POLL_INTERVAL);
+            }
+            connected => return connected,
+        }
+    }
 }
 
 /// Sends a request to the first of these log stream addresses that responds.
@@ -150,4 +167,23 @@ fn encode(message: &impl Serialize) -> Result<String, Failure> {
     Some(json!(message).to_string())
         .filter(|text| text.len() <= REQUEST_BYTES_MAX)
         .ok_or(Failure::TooLarge)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sys::local::LocalListener;
+
+    #[test]
+    fn a_refusing_socket_is_tried_again_and_a_missing_one_is_not() {
+        let path = std::env::temp_dir().join(format!("admin-client-{}.sock", std::process::id()));
+        assert_eq!(connect_socket(&path).err().unwrap().kind(), io::ErrorKind::NotFound);
+        drop(LocalListener::open(&path).unwrap());
+        let started = Instant::now();
+        assert_eq!(connect_socket(&path).err().unwrap().kind(), io::ErrorKind::ConnectionRefused);
+        assert!(started.elapsed() >= RESTART_TIMEOUT);
+        let _listener = LocalListener::open(&path).unwrap();
+        assert!(connect_socket(&path).is_ok());
+        std::fs::remove_file(path).unwrap();
+    }
 }

@@ -240,17 +240,17 @@ impl Checker {
         }
         let Some(check) = self.waiting.next() else { return false };
         let Check { gateway, conn, address, credentials } = check;
-        let grant = self.check(&credentials);
-        let is_right = grant.is_some();
+        let checked = self.check(&credentials);
+        let is_right = checked.is_ok();
         self.waiting.on_checked(address, is_right, monotonic_ns());
-        if is_right {
-            let comp_id = String::from_utf8_lossy(text(&credentials.comp_id));
-            tracing::debug!("logon: {comp_id} from {address} has the right secret");
-        } else {
-            let (comp_id, reason) = (credentials.comp_id, "unknown CompID or wrong secret");
+        let comp_id = credentials.comp_id;
+        if let Err(reason) = checked {
             self.log.write(address, &RefusedLogon { comp_id, reason, tag: None });
+        } else {
+            let comp_id = String::from_utf8_lossy(text(&comp_id));
+            tracing::debug!("logon: {comp_id} from {address} has the right secret");
         }
-        let answer = Answer { conn, address, is_right };
+        let (answer, grant) = (Answer { conn, address, is_right }, checked.ok());
         self.answers.get(gateway).is_some_and(|gateway| gateway.send((answer, grant)).is_ok())
     }
 
@@ -264,8 +264,8 @@ impl Checker {
         }
     }
 
-    /// `None`: the CompID is unknown or the secret is wrong.
-    fn check(&self, credentials: &Credentials) -> Option<Grant> {
+    /// The error is for the server's log. Clients get neither it nor a different timing.
+    fn check(&self, credentials: &Credentials) -> Result<Grant, &'static str> {
         let grant = self.reference.grant(&credentials.comp_id);
         let secret = grant.as_ref().map(|grant| &grant.access().secret);
         let is_right = match &credentials.proof {
@@ -276,7 +276,17 @@ impl Checker {
                 check_signature(secret, bytes.get(..*count).unwrap_or(&[]), signature)
             }
         };
-        grant.filter(|_| is_right)
+        let reason = match (secret, &credentials.proof) {
+            (None, _) => "unknown CompID, or the session is suspended or closed",
+            (Some(Secret::Password { .. }), Proof::Signature { .. }) => {
+                "a signature, but the session has a password"
+            }
+            (Some(Secret::Hmac(_) | Secret::Ed25519(_)), Proof::Password { .. }) => {
+                "a password, but the session has a signing key"
+            }
+            _ => "unknown CompID or wrong secret",
+        };
+        grant.filter(|_| is_right).ok_or(reason)
     }
 
     fn check_password(

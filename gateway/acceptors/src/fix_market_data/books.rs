@@ -328,7 +328,7 @@ impl Listed {
         self.first + self.changes.len() as u64
     }
 
-    /// The last trade since this process started.
+    /// The last trade since the books were opened for their first client.
     pub fn last_trade(&self) -> Option<PublishedTrade> {
         self.last_trade
     }

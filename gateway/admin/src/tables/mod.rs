@@ -207,7 +207,7 @@ pub struct Session {
     pub password_hash: Option<String>,
     /// SBE: the signature key. Files and the CLI name its place: `env:NAME`, `file:PATH` or `text:KEY`.
     pub hmac_key: Option<String>,
-    /// SBE: Ed25519 public key, 64 hexadecimal digits, instead of `hmac_key`.
+    /// Ed25519 public key, 64 hexadecimal digits, instead of `hmac_key` or a password.
     pub ed25519_key: Option<String>,
     /// Account (1) of orders without one.
     pub account: Option<String>,
@@ -367,8 +367,8 @@ pub struct Account {
     pub fee_plan: Option<String>,
     /// Every session of the firm can use it. Absent: true in a host's file; commands set false.
     pub shared: Option<bool>,
-    /// Orders are accepted only if the balance covers them. Absent: so for a new account with a
-    /// deposit; a known one stays as it is.
+    /// Orders are accepted only if the balance covers them. Absent: true for a new account that a
+    /// command creates or that has a deposit; an existing one stays as it is.
     pub funded: Option<bool>,
     /// First deposits of a new account: decimals by asset.
     #[serde(default)]

@@ -175,8 +175,8 @@ fn print_timings(stages: &Fields) {
         let Some(stage) = stages.get(name) else { continue };
         let us = |key: &str| stage[key].as_f64().unwrap_or_default() / 1000.0;
         let (p50, p99, longest) = (us("p50_ns"), us("p99_ns"), us("max_ns"));
-        let name = name.replace('_', " ");
-        println!("{name:<18}{:>12}{p50:>10.1}{p99:>10.1}{longest:>10.1}", stage["count"]);
+        let (name, count) = (name.replace('_', " "), stage["count"].to_string());
+        println!("{name:<18}{count:>12}{p50:>10.1}{p99:>10.1}{longest:>10.1}");
     }
 }
 

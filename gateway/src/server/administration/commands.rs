@@ -219,7 +219,7 @@ impl Service {
                 },
                 _ => Response::rejected(
                     AdminResult::Invalid,
-                    "only reference data, ledger entries and mass actions have a dry run",
+                    "only reference data, ledger entries, positions and mass actions have a dry run",
                 ),
             }
         })

@@ -13,7 +13,7 @@ use engine::state::sessions::session::OWN_FIRM;
 use engine::{Engine, orders::Order};
 use sbe_schemas::header::{fill_text, text};
 use sbe_schemas::show::Decimal;
-use sbe_schemas::types::{Protocol, Side};
+use sbe_schemas::types::{FixVersion, Protocol, Side};
 use serde_json::{Value, json};
 use std::ops::Range;
 use std::sync::mpsc::{Receiver, Sender, channel, sync_channel};
@@ -193,7 +193,12 @@ fn sessions(engine: &Engine, page: &Page) -> Table {
         let silent = engine.now().saturating_sub(s.last_heard()) / 1_000_000_000;
         vec![
             name(&s.comp_id),
-            json!(if s.protocol == Protocol::Sbe { "SBE" } else { "FIX 4.4" }),
+            json!(match s.fix_version.known() {
+                _ if s.protocol == Protocol::Sbe => "SBE",
+                Some(FixVersion::Fix42) => "FIX 4.2",
+                Some(FixVersion::Fix50Sp2) => "FIX 5.0 SP2",
+                Some(FixVersion::Fix44) | None => "FIX 4.4",
+            }),
             firm(s.firm),
             json!(s.bound.is_some()),
             json!(s.bound.map(|_| silent)),

@@ -65,6 +65,11 @@ fn open(
         ttl: config.feed.ttl,
         packet_bytes_max: PACKET_BYTES_MAX,
     };
-    open_datagrams(kind, &route)
-        .with_context(|| format!("{}: {key}: cannot send to {groups:?}", config.file))
+    open_datagrams(kind, &route).with_context(|| {
+        let (file, interface) = (&config.file, route.interface);
+        format!(
+            "{file}: {key}: cannot send to {groups:?} from feed.interface {interface}, which must \
+             be an address of this host"
+        )
+    })
 }

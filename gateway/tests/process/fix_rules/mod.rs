@@ -160,11 +160,18 @@ fn the_log_says_why_a_logon_is_refused() {
     first.log_on();
     venue.connect("CLIENT1").try_log_on();
     logon("wrong", "98=0|108=30|").expect_end();
+    for comp_id in ["NOBODY", "BINARY1"] {
+        let mut client = venue.connect(comp_id);
+        client.send("A", "554=secret|98=0|108=30|");
+        client.expect_end();
+    }
     logon("client2", "98=1|108=30|").expect("35=5");
     logon("client2", "98=0|108=99999|").expect("35=5");
     let reasons = [
         "CLIENT1 from 127.0.0.1: the session is logged on elsewhere",
         "CLIENT2 from 127.0.0.1: unknown CompID or wrong secret",
+        "NOBODY from 127.0.0.1: unknown CompID, or the session is suspended or closed",
+        "BINARY1 from 127.0.0.1: a password, but the session has a signing key",
         "CLIENT2 from 127.0.0.1: Value is incorrect (out of range) for this tag (tag 98)",
         "CLIENT2 from 127.0.0.1: HeartBtInt is out of range",
     ];

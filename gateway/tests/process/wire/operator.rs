@@ -104,6 +104,8 @@ fn an_operator_sees_orders_positions_and_members() {
     assert_eq!((&instrument["bid"], &instrument["last"]), (&"5".into(), &"5".into()));
     let session = shown("show sessions", &|row| row["session"] == "CLIENT1");
     assert_eq!((&session["connected"], &session["openOrders"]), (&true.into(), &1.into()));
+    venue.connect("CLIENT3").in_version("FIX.4.2").log_on();
+    shown("show sessions", &|row| row["session"] == "CLIENT3" && row["protocol"] == "FIX 4.2");
     let (answer, ok) = operate(&venue, "show everything");
     assert!(!ok && answer["error"].as_str().unwrap().contains("use show instruments"), "{answer}");
 }

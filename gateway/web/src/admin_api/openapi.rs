@@ -86,7 +86,11 @@ fn query_parameter(parameter: Parameter) -> Value {
             ("An account (`FIRM/NAME`); for orders also a CompID; for trades a symbol.", text)
         }
         Parameter::Search => ("Only items that contain this text, in any case.", text),
-        Parameter::DryRun => ("Validate and preview only.", json!({"type": "boolean"})),
+        Parameter::DryRun => (
+            "Validate and preview only. For reference data, ledger entries, positions and mass \
+             actions; other commands reject it.",
+            json!({"type": "boolean"}),
+        ),
         Parameter::Limit => {
             ("Page size.", json!({"type": "integer", "minimum": 1, "maximum": PAGE_MAX}))
         }

@@ -62,10 +62,14 @@ pub(in crate::cli::journal) fn begin(
             Some(Err(why)) => note(path, why.to_string()),
         }
     }
-    bail!(
-        "{}: no snapshot reaches the beginning of the log, sequence {first_seq}",
-        files.data().join("snapshots").display()
-    )
+    let directory = files.data().join("snapshots");
+    let directory = directory.display();
+    if first_seq == 1 {
+        bail!(
+            "{directory}: there is no usable snapshot. The log is complete: omit --from-snapshot"
+        );
+    }
+    bail!("{directory}: no snapshot reaches the beginning of the log, sequence {first_seq}")
 }
 
 /// The requested snapshot, or why it cannot be used.

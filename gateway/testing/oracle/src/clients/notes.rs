@@ -11,6 +11,7 @@ pub(super) const NOTES: &[Note] = &[
         copy session"),
     ("AE", 1, "account of the order"),
     ("AF", 1, "only the orders of this account"),
+    ("AN", 1, "account of the session's firm"),
     ("AO AP BA BG", 1, "account of the request"),
     ("G", 1, "must be the order's account"),
     ("", 6, "average price of all fills, rounded half to even at 8 decimals; `0` before the \
@@ -322,7 +323,7 @@ pub(super) const NOTES: &[Note] = &[
     ("", 5022, "log sequence of the cause; the feed and the other side's report carry the same"),
     ("W X f", 5022, "log sequence of the last change that is included; absent: none yet"),
     ("", 5023, "dead-man timer in ms, `dead_man_min_ms` to `dead_man_max_ms`; `0` or absent: none; \
-        echoed"),
+        echoed with 5026=Y"),
     ("", 5024, "`2`: the book is not known at the moment"),
     ("", 5025, "RptSeq of the book, as on the feed"),
     ("", 5026, "`Y`: messages to this client carry the venue's own tags (5018 to 5030), see \
