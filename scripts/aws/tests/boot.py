@@ -243,7 +243,7 @@ class Deployment:
         self.deploy("promote", "FirstRegionIsOff=yes", "Zones=three", region=SECOND)
         assert self.orders(SECOND) == orders, f"{self.orders(SECOND)} of {orders} orders have arrived"
         instance, leader = self.leader(SECOND)
-        leader.inside("portcullis-aws", "trade", self.machines.address(instance), "9001")
+        leader.inside("/usr/local/sbin/portcullis-aws", "trade", self.machines.address(instance), "9001")
         print(f"the second region has all {orders} orders, and trades")
 
     def live(self, member):
