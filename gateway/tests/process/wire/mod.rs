@@ -566,3 +566,26 @@ fn one_address_gets_its_share_of_the_connections() {
         wait_until("there is room again", || venue.connect("CLIENT2").try_log_on());
     }
 }
+
+#[test]
+fn a_start_reserves_no_more_memory_than_the_running_venue() {
+    let mut venue = Venue::start("mio", "fused", |config| {
+        let config = config.replace("snapshot_commands = 1000000", "snapshot_commands = 10");
+        config.replace("orders_max = 262144", "orders_max = 1000000")
+    });
+    for is_from_snapshot in [false, true] {
+        let status = std::fs::read_to_string(format!("/proc/{}/status", venue.pid())).unwrap();
+        let [peak, now] = ["VmPeak:", "VmSize:"].map(|name| -> u64 {
+            let (_, rest) = status.split_once(name).unwrap();
+            rest.split_whitespace().next().unwrap().parse().unwrap()
+        });
+        assert!(peak < now + now / 10, "snapshot {is_from_snapshot}: {peak} KiB, then {now}");
+        let snapshots = venue.data().join("snapshots");
+        let is_snapshot = |file: std::fs::DirEntry| file.path().extension().unwrap() == "snap";
+        wait_until("there is a snapshot", || {
+            snapshots.read_dir().is_ok_and(|files| files.flatten().any(is_snapshot))
+        });
+        venue.kill_9();
+        venue.launch();
+    }
+}
