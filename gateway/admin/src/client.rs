@@ -9,6 +9,7 @@ use sbe_schemas::types::AdminResult;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use std::borrow::Borrow;
 use std::io;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -126,16 +127,24 @@ fn connect_socket(path: &Path) -> io::Result<LocalStream> {
 
 /// Sends a request to the first of these log stream addresses that responds.
 pub fn remote(hosts: &[String], key: &SharedKey, request: &Request) -> Response {
-    let mut last = Response::unavailable("no host is configured");
+    remote_as(hosts, key, request)
+}
+
+/// The same with the caller's own representation of a response.
+pub fn remote_as<T>(hosts: &[String], key: &SharedKey, request: &Request) -> T
+where
+    T: DeserializeOwned + From<Response> + Borrow<Response>,
+{
+    let mut last = T::from(Response::unavailable("no host is configured"));
     for host in hosts {
         let result = call(host, key, &json!({"request": request}), TIMEOUT);
         let tries_next = result.is_err();
-        let response = result.unwrap_or_else(|failure| request.failed(failure));
+        let response: T = result.unwrap_or_else(|failure| request.failed(failure).into());
         // Only a result resolves the doubt about an earlier attempt.
-        if last.outcome != Outcome::Unknown || response.sequence.is_some() {
+        if last.borrow().outcome != Outcome::Unknown || response.borrow().sequence.is_some() {
             last = response;
         }
-        if !tries_next && last.outcome != Outcome::Unavailable {
+        if !tries_next && last.borrow().outcome != Outcome::Unavailable {
             break;
         }
     }

@@ -1,6 +1,6 @@
 //! Calls the venue through its log stream port. The calls block, so they run off the async threads.
 
-use super::reply::Reply;
+use super::reply::{Relayed, Reply};
 use admin::{Caller, Key, Kind, Operation, Outcome, Query, Request, Response};
 use std::sync::Arc;
 use std::time::Duration;
@@ -51,7 +51,7 @@ impl Relay {
                 Ok(request @ Request { operation: Operation::Query(Query::Status), .. }) => {
                     status(&hosts, &key, &request).into()
                 }
-                Ok(request) => admin::client::remote(&hosts, &key, &request).into(),
+                Ok(request) => admin::client::remote_as::<Relayed>(&hosts, &key, &request).into(),
                 Err(reply) => reply,
             }
         });

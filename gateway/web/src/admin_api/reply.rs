@@ -4,6 +4,10 @@ use admin::{Outcome, Response};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::IntoResponse;
 use sbe_schemas::types::AdminResult;
+use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
+use std::borrow::Borrow;
+use std::collections::BTreeMap;
 
 /// The statuses of failed requests, for the OpenAPI document.
 pub(super) const FAILURES: [(u16, &str); 10] = [
@@ -51,8 +55,14 @@ impl Reply {
 
 impl From<Response> for Reply {
     fn from(response: Response) -> Self {
-        let body = serde_json::to_string(&response).expect("a response has only text keys");
-        Self { status: status_of(&response), body, allow: None }
+        Relayed::from(response).into()
+    }
+}
+
+impl From<Relayed> for Reply {
+    fn from(relayed: Relayed) -> Self {
+        let body = serde_json::to_string(&relayed).expect("a response has only text keys");
+        Self { status: status_of(&relayed.response), body, allow: None }
     }
 }
 
@@ -88,5 +98,49 @@ fn status_of(response: &Response) -> StatusCode {
             | "CapacityReached" => StatusCode::CONFLICT,
             _ => StatusCode::UNPROCESSABLE_ENTITY,
         },
+    }
+}
+
+/// A venue's response whose `data` stays text. Parsed, an export would take many times its size,
+/// and the allocator would keep that memory for each thread that has relayed one.
+#[derive(Deserialize, Serialize)]
+#[serde(try_from = "BTreeMap<String, Box<RawValue>>")]
+pub(super) struct Relayed {
+    #[serde(flatten)]
+    response: Response,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    data: Option<Box<RawValue>>,
+}
+
+impl TryFrom<BTreeMap<String, Box<RawValue>>> for Relayed {
+    type Error = serde_json::Error;
+
+    fn try_from(mut fields: BTreeMap<String, Box<RawValue>>) -> Result<Self, Self::Error> {
+        let data = fields.remove("data");
+        Ok(Self { response: serde_json::from_str(&serde_json::to_string(&fields)?)?, data })
+    }
+}
+
+impl From<Response> for Relayed {
+    fn from(response: Response) -> Self {
+        Self { response, data: None }
+    }
+}
+
+impl Borrow<Response> for Relayed {
+    fn borrow(&self) -> &Response {
+        &self.response
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn data_is_relayed_without_being_parsed() {
+        let text = r#"{"ok":true,"outcome":"done","result":"Done","affected":0,"data":[ 1.50 ]}"#;
+        let reply = Reply::from(serde_json::from_str::<Relayed>(text).unwrap());
+        assert_eq!((reply.status, reply.body.as_str()), (StatusCode::OK, text));
     }
 }
