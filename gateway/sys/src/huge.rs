@@ -30,6 +30,17 @@ pub fn map_buffers() {
     };
 }
 
+/// Returns the system allocator's free memory to the kernel. It otherwise keeps the peak of every
+/// arena, and short-lived threads take turns among up to eight arenas per core.
+pub fn release_free_memory() {
+    // WHY: the standard library has no such call.
+    // SAFETY: it takes the allocator's locks, and touches no memory that is in use.
+    #[cfg(target_env = "gnu")]
+    unsafe {
+        libc::malloc_trim(0)
+    };
+}
+
 /// The allocator: `#[global_allocator] static MEMORY: HugePages = HugePages;`
 pub struct HugePages;
 

@@ -5,7 +5,7 @@ use super::Service;
 use super::memory::Bytes;
 use super::plan::Plan;
 use super::routing::Routed;
-use super::socket::invalid;
+use super::socket::{invalid, release_memory_after};
 use admin::client::{self, Failure};
 use admin::response::{Drift, HostDrift};
 use admin::secrets::SecretsKey;
@@ -65,17 +65,15 @@ impl Service {
             Ok(Message::Followers) => json!(self.own_followers()),
             Err(error) => invalid(error),
         };
-        let text =
-            Some(response.to_string()).filter(|text| text.len() <= client::REQUEST_BYTES_MAX);
+        let (text, is_logged) = (response.to_string(), response["sequence"].is_u64());
+        drop(response);
+        release_memory_after(message.len() + text.len());
+        if text.len() <= client::REQUEST_BYTES_MAX {
+            return text.into_bytes();
+        }
         let error = "the response exceeds 16 MiB; use `portcullis operate` on the leader";
-        let too_large = || {
-            if response["sequence"].is_u64() {
-                json!(Response::unknown(error))
-            } else {
-                invalid(error)
-            }
-        };
-        text.unwrap_or_else(|| too_large().to_string()).into_bytes()
+        let response = if is_logged { json!(Response::unknown(error)) } else { invalid(error) };
+        response.to_string().into_bytes()
     }
 
     pub(super) fn call<T: DeserializeOwned>(

@@ -42,10 +42,20 @@ pub(crate) fn serve(
         };
         let respond = Arc::clone(&respond);
         spawn("admin request", move || {
-            let response =
-                stream.read_request(REQUEST_BYTES_MAX).map_or_else(invalid, |line| respond(&line));
-            let _ = stream.write_line(&response.to_string()); // The caller may have left.
+            let request = stream.read_request(REQUEST_BYTES_MAX);
+            let request_bytes = request.as_ref().map_or(0, String::len);
+            let text = request.map_or_else(invalid, |line| respond(&line)).to_string();
+            release_memory_after(request_bytes + text.len());
+            let _ = stream.write_line(&text); // The caller may have left.
         });
+    }
+}
+
+/// Parsed JSON takes many times the size of its text. Call this when it has been dropped.
+pub(super) fn release_memory_after(text_bytes: usize) {
+    const LARGE_BYTES: usize = 256 << 10;
+    if text_bytes >= LARGE_BYTES {
+        sys::huge::release_free_memory();
     }
 }
 

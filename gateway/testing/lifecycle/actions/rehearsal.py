@@ -75,7 +75,7 @@ def start_follower(rig: Rig) -> Process:
     return follower
 
 
-def trade_for_days(world: World, customers: list[Customer], days: int, until: float) -> None:
+def trade_for_days(world: World, customers: list[Customer], days: int, until: float) -> resources.Usage:
     """No process restarts, because that would hide a leak. The days are spread over the time that remains."""
     steps = [step for step in STEPS if not step.is_fault and step.action is not end_day]
     usage, started = resources.Usage(world.rig), time.monotonic()
@@ -97,7 +97,7 @@ def trade_for_days(world: World, customers: list[Customer], days: int, until: fl
         _await_snapshots(world)
         verify(world, everything=True)
         print(f"{time.strftime('%T', time.gmtime())} day {day}: {usage.sample()}")
-    usage.verify()
+    return usage
 
 
 def _await_snapshots(world: World) -> None:

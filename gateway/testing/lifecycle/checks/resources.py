@@ -41,15 +41,21 @@ class Usage:
         totals = {kind: sum(values[-1] for key, values in self.series.items() if key[1] == kind) for kind in SLACK}
         return ", ".join(f"{kind} {total:.0f}" for kind, total in totals.items())
 
+    def print_series(self) -> None:
+        for (name, kind), values in self.series.items():
+            remark = "" if self._is_judged(name, kind) else "(not judged)"
+            print(f"{name:9}{kind:12}", *(f"{value:.1f}" for value in values), remark)
+
+    def _is_judged(self, name: str, kind: str) -> bool:
+        """The recorder keeps a real day of log, and a follower a million commands."""
+        return kind != DISK or name in [host.name for host in self.rig.hosts]
+
     def verify(self) -> None:
-        """Prints each series. The recorder keeps a real day of log, and a follower a million commands."""
         growing = []
         for (name, kind), values in self.series.items():
-            is_judged = kind != DISK or name in [host.name for host in self.rig.hosts]
-            print(f"{name:9}{kind:12}", *(f"{value:.1f}" for value in values), "" if is_judged else "(not judged)")
             segment = max(_sizes(self.rig.directory / name, "*.log"), default=0) / MIB if kind == DISK else 0
             slack = SLACK[kind] + segment
-            if is_judged and not has_levelled_off(values, slack):
+            if self._is_judged(name, kind) and not has_levelled_off(values, slack):
                 growing.append(f"{kind} of {name}")
             leaking = [value + day * (max(values) + slack) for day, value in enumerate(values)]
             require(not has_levelled_off(leaking, slack), f"a planted leak of {kind} is not found")

@@ -92,6 +92,7 @@ impl<D: Disk> Outboxes<D> {
                     );
                 }
             }
+            self.files.remove(&segment);
         }
         Ok(())
     }

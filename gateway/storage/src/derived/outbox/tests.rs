@@ -59,13 +59,14 @@ fn assert_has(outboxes: &mut Outboxes<SimDisk>, id: OutboxId, from: u64, to: u64
 fn only_outboxes_written_since_the_last_sync_are_open() {
     let mut outboxes = on(&SimDisk::new(1));
     put(&mut outboxes, ID, 1..=10);
-    put(&mut outboxes, OTHER, 1..=10);
+    put(&mut outboxes, OTHER, 1..=1000);
     outboxes.sync().unwrap();
+    outboxes.keep_last(OTHER, 1001, 300).unwrap();
     put(&mut outboxes, ID, 11..=20);
     outboxes.flush().unwrap();
     assert_eq!(outboxes.files.keys().map(|segment| segment.id).collect::<Vec<_>>(), [ID]);
     assert_has(&mut outboxes, ID, 1, 20);
-    assert_has(&mut outboxes, OTHER, 1, 10);
+    assert_has(&mut outboxes, OTHER, 701, 1000);
 }
 
 #[test]
