@@ -30,6 +30,18 @@ pub fn map_buffers() {
     };
 }
 
+/// For a program without [`HugePages`]: large blocks go back to the kernel when they are freed.
+/// Otherwise every arena keeps up to 64 MiB. Called once, at the start of the process.
+pub fn map_large_blocks() {
+    // WHY: both thresholds rise with the largest block that is freed, unless they are set.
+    // SAFETY: sets numbers of the allocator, before there is a second thread.
+    #[cfg(target_env = "gnu")]
+    unsafe {
+        libc::mallopt(libc::M_MMAP_THRESHOLD, LARGE_BYTES as libc::c_int);
+        libc::mallopt(libc::M_TRIM_THRESHOLD, 2 * LARGE_BYTES as libc::c_int)
+    };
+}
+
 /// Returns the system allocator's free memory to the kernel. It otherwise keeps the peak of every
 /// arena, and short-lived threads take turns among up to eight arenas per core.
 pub fn release_free_memory() {

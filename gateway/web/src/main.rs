@@ -96,6 +96,7 @@ fn database(option: String) -> anyhow::Result<String> {
 }
 
 fn main() -> ExitCode {
+    sys::huge::map_large_blocks();
     match run() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
