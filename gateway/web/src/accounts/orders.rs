@@ -180,8 +180,8 @@ impl Fill {
 /// What one session has done.
 #[derive(Default)]
 pub struct History {
-    /// By order of entry.
-    orders: BTreeMap<u64, Order>,
+    /// By order of entry. Boxed, because a node has room for eleven and most customers have few.
+    orders: BTreeMap<u64, Box<Order>>,
     by_id: HashMap<u64, u64>,
     by_name: HashMap<Name, u64>,
     finished: VecDeque<u64>,
@@ -226,7 +226,7 @@ impl History {
             false => ListType::OneCancelsOther,
         };
         let name = engine.stored_details(order).map_or([0; 36], |details| details.list_id);
-        let orders: Vec<&Order> = places.iter().map(|at| &self.orders[at]).collect();
+        let orders: Vec<&Order> = places.iter().map(|at| &*self.orders[at]).collect();
         self.add_list(List::new(kind, name, &orders));
     }
 
@@ -304,22 +304,22 @@ impl History {
 
     /// Orders in the order of their entry.
     pub fn orders(&self) -> impl DoubleEndedIterator<Item = &Order> {
-        self.orders.values()
+        self.orders.values().map(Box::as_ref)
     }
 
     /// The last order that had this ClOrdID.
     pub fn named(&self, name: &Name) -> Option<&Order> {
-        self.orders.get(self.by_name.get(name)?)
+        self.orders.get(self.by_name.get(name)?).map(Box::as_ref)
     }
 
     /// The order with this OrderID.
     pub fn with_id(&self, id: OrderId) -> Option<&Order> {
-        self.orders.get(self.by_id.get(&id.0)?)
+        self.orders.get(self.by_id.get(&id.0)?).map(Box::as_ref)
     }
 
     /// The same, to change it.
     pub fn with_id_mut(&mut self, id: OrderId) -> Option<&mut Order> {
-        self.orders.get_mut(self.by_id.get(&id.0)?)
+        self.orders.get_mut(self.by_id.get(&id.0)?).map(Box::as_mut)
     }
 
     /// Trades, oldest first.
@@ -370,7 +370,7 @@ impl History {
         self.entered += 1;
         self.by_id.insert(order.id.0, self.entered);
         self.by_name.insert(order.name, self.entered);
-        self.orders.insert(self.entered, order);
+        self.orders.insert(self.entered, Box::new(order));
     }
 
     fn change(&mut self, id: u64, (time, seq): (i64, u64), change: impl FnOnce(&mut Order)) {
