@@ -145,6 +145,7 @@ struct Restore {
 }
 
 fn main() -> ExitCode {
+    sys::huge::map_large_blocks();
     match run() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {

@@ -37,6 +37,8 @@ const SPARE_MAX: usize = 64;
 pub const GENERATIONS_KEPT: u32 = 2;
 /// Files kept open. When there are more, all are closed and opened again as needed.
 const OPEN_MAX: usize = 256;
+/// The same after so many messages per open file, so that idle sessions hold no descriptors.
+const MESSAGES_PER_OPEN: usize = 256;
 
 /// Identifies an outbox: a session and a generation of its sequence numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -87,6 +89,8 @@ pub struct Outboxes<D: Disk = RealDisk> {
     disk: D,
     directory: PathBuf,
     files: HashMap<Segment, D::File>,
+    /// Messages since the files were last closed for being idle.
+    since_closed: usize,
     /// Segments that were written but not synced.
     dirty: BTreeSet<Segment>,
     /// By session, its reports and then their details. Sessions take turns, and a call of the
@@ -116,6 +120,7 @@ impl<D: Disk> Outboxes<D> {
             disk,
             directory: data.join("sessions"),
             files: HashMap::new(),
+            since_closed: 0,
             dirty: BTreeSet::new(),
             runs: Vec::new(),
             begun: Vec::new(),
@@ -186,6 +191,11 @@ impl<D: Disk> Outboxes<D> {
         run.next += 1;
         run.messages += 1;
         self.waiting += 1;
+        self.since_closed += 1;
+        if self.since_closed >= MESSAGES_PER_OPEN * self.files.len().max(16) {
+            self.since_closed = 0;
+            self.files.clear();
+        }
         if self.waiting == WAITING_MAX {
             self.write_runs();
         }
@@ -209,8 +219,7 @@ impl<D: Disk> Outboxes<D> {
         self.error.take().map_or(Ok(()), Err)
     }
 
-    /// Writes all added reports to the device, and closes the files, so that closed sessions and
-    /// past generations hold no descriptors.
+    /// Writes all added reports to the device.
     ///
     /// # Errors
     /// An error of the kernel; the process must stop.
@@ -220,7 +229,6 @@ impl<D: Disk> Outboxes<D> {
             self.file(segment)?.sync()?;
             self.disk.sync_dir(&self.directory_of(segment.id))?;
         }
-        self.files.clear();
         Ok(())
     }
 

@@ -56,16 +56,17 @@ fn assert_has(outboxes: &mut Outboxes<SimDisk>, id: OutboxId, from: u64, to: u64
 }
 
 #[test]
-fn only_outboxes_written_since_the_last_sync_are_open() {
+fn idle_outboxes_are_closed_and_retention_leaves_none_open() {
     let mut outboxes = on(&SimDisk::new(1));
-    put(&mut outboxes, ID, 1..=10);
     put(&mut outboxes, OTHER, 1..=1000);
+    outboxes.flush().unwrap();
+    put(&mut outboxes, ID, 1..=5000);
     outboxes.sync().unwrap();
+    put(&mut outboxes, ID, 5001..=10_000);
     outboxes.keep_last(OTHER, 1001, 300).unwrap();
-    put(&mut outboxes, ID, 11..=20);
     outboxes.flush().unwrap();
     assert_eq!(outboxes.files.keys().map(|segment| segment.id).collect::<Vec<_>>(), [ID]);
-    assert_has(&mut outboxes, ID, 1, 20);
+    assert_has(&mut outboxes, ID, 1, 10_000);
     assert_has(&mut outboxes, OTHER, 701, 1000);
 }
 
