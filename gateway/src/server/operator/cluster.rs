@@ -58,11 +58,9 @@ pub(crate) fn members(shared: &Shared, status: &Status) -> Vec<MemberView> {
         let hello = hellos.iter().chain(&status.hello).find(|hello| hello.id == id);
         let clock =
             own.as_ref().and_then(|_| shared.clocks().get(&id).map(|offset| offset.ns / 1_000_000));
-        // A host that has moved is reached at its new address before the log records that.
-        let announced = hello.map(|hello| &hello.address).filter(|address| !address.is_empty());
         MemberView {
             name,
-            address: announced.cloned().unwrap_or(address),
+            address,
             part,
             leads: id == status.leader,
             here,
