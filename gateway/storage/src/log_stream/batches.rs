@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 /// Shortest and longest pause before the next attempt to connect.
 const RETRY: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(5));
-/// A wrong key ends the first connection attempt only after the hosts have hung up for so long.
+/// Before the first connection, hang-ups that last this long are reported as a wrong key.
 const WRONG_KEY_AFTER: Duration = Duration::from_secs(3);
 
 /// Result of [`Batches::next`].

@@ -67,9 +67,9 @@ impl StreamError {
         matches!(self, Self::Io { error, .. } if error.kind() == io::ErrorKind::PermissionDenied)
     }
 
-    /// Chooses among the errors of all hosts, whatever their order. A refusal or a wrong key counts
-    /// only if at least half of the hosts report it: the others may serve the request once they are
-    /// back.
+    /// Chooses among the errors of all hosts. Refusals, or wrong keys, count only if at least half
+    /// of the hosts report one: the others may serve the request once they are back. Of errors with
+    /// the same rank, the last host's is chosen.
     fn most_relevant(errors: Vec<Self>) -> Self {
         let is_refusal = |error: &Self| match error {
             Self::Refused { refusal, .. } => !matches!(refusal, Refusal::Busy { .. }),

@@ -37,7 +37,8 @@ const SPARE_MAX: usize = 64;
 pub const GENERATIONS_KEPT: u32 = 2;
 /// Files kept open. When there are more, all are closed and opened again as needed.
 const OPEN_MAX: usize = 256;
-/// The same after so many messages per open file, so that idle sessions hold no descriptors.
+/// All files are also closed after this many messages per open file, so that idle sessions hold no
+/// descriptors.
 const MESSAGES_PER_OPEN: usize = 256;
 
 /// Identifies an outbox: a session and a generation of its sequence numbers.
