@@ -90,14 +90,20 @@ fn in_the_closed_loop_every_session_has_its_requests_and_idle_ones_none() {
     }
 }
 
+/// Which rates hold depends on the machine. The unit tests of the search check their order.
 #[test]
-fn a_search_tells_the_highest_rate_that_held_or_that_none_did() {
-    let found = told("--find-max --p99-us 10000000 --rate 100");
-    let search = &found["search"];
-    let highest = number(search, "highest_rate");
-    assert!(highest >= 100 && found["rate"] == highest, "{found}");
-    let tried = search["tried"].as_array().unwrap();
-    assert!(tried.iter().any(|step| step["rate"] == highest) && tried.len() > 1);
+fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
+    let found = told("--find-max --p99-us 10000000 --rate 400");
+    let tried = found["search"]["tried"].as_array().unwrap();
+    assert!(tried.len() > 1, "{found}");
+    let held = tried.iter().filter(|step| {
+        number(step, "answered_per_s") * 100 >= number(step, "rate") * 98
+            && number(step, "lost") == 0
+            && number(step, "p99_ns") <= 10_000_000_000
+    });
+    let highest = held.map(|step| number(step, "rate")).max();
+    assert_eq!(found["search"]["highest_rate"].as_u64(), highest, "{found}");
+    assert!(highest.is_none_or(|rate| found["rate"] == rate), "{found}");
     let none = told("--find-max --p99-us 1 --rate 1000");
     assert!(none["search"]["highest_rate"].is_null(), "{none}");
 }

@@ -1,24 +1,27 @@
 //! `portcullis-perf load`: many sessions at a given rate, or at a given depth.
 //!
 //! ```text
-//! mod.rs      arguments, one run, or the search for the highest rate
+//! mod.rs      arguments and runs
 //! fleet.rs    the sessions, served by one thread
 //! play.rs     when requests are sent, and how long they take: open and closed loop
 //! result.rs   the result as text and JSON
+//! search.rs   the rates that `--find-max` tries
 //! ```
 
 mod fleet;
 mod play;
 mod result;
+mod search;
 
 use crate::client::Protocol;
 use crate::client::venue::{self, StartArgs, Venue};
 use crate::workload::mix::Mix;
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, ensure};
 use clap::Args;
 use fleet::{Fleet, Names};
 use play::{Outcome, Pace, Play, Span};
 use result::{LoadReport, Memory, Step};
+use search::Search;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -26,10 +29,6 @@ use std::time::Duration;
 /// The first rate of a search, requests a second.
 const FIRST_RATE: u64 = 1_000;
 const RATE_MAX: u64 = 10_000_000;
-/// A search ends when the highest good rate and the lowest bad one are closer than this, percent.
-const SEARCH_PERCENT: u64 = 5;
-/// A search tries no rate with fewer requests than this in the measured time.
-const REQUESTS_MIN: f64 = 10.0;
 /// A rate holds if at least this share of the due requests is answered in time, percent.
 const ACHIEVED_PERCENT: u64 = 98;
 
@@ -242,8 +241,7 @@ fn step(
     Ok(Step { pace, outcome, cpu_ns_per_request: used })
 }
 
-/// Doubles the rate until it does not hold, then bisects. Returns all runs, and which of them had
-/// the highest rate that held.
+/// Returns all runs, and which of them had the highest rate that held.
 fn find_max(
     args: &LoadArgs,
     play: &mut Play,
@@ -251,33 +249,17 @@ fn find_max(
     pid: Option<u32>,
 ) -> anyhow::Result<(Vec<Step>, Option<usize>)> {
     let (mut steps, mut best): (Vec<Step>, Option<usize>) = (Vec::new(), None);
-    let (mut holds, mut fails) = (0, RATE_MAX + 1);
-    let mut rate = args.rate.unwrap_or(FIRST_RATE);
-    loop {
+    let mut search = Search::new(args.seconds);
+    let mut next = Some(args.rate.unwrap_or(FIRST_RATE));
+    while let Some(rate) = next {
         let step = step(args, play, fleet, Pace::Open(rate), pid)?;
-        let lost = step.outcome.lost;
-        if is_held(&step.outcome, rate, args.p99_us) {
-            (holds, best) = (rate, Some(steps.len()));
-        } else {
-            fails = rate;
+        let held = is_held(&step.outcome, rate, args.p99_us);
+        if held {
+            best = Some(steps.len());
         }
+        // Late responses would be mistaken for those of the next rate.
+        next = search.next_rate(rate, held).filter(|_| step.outcome.lost == 0);
         steps.push(step);
-        // Late answers would be mistaken for answers of the next rate.
-        if lost > 0 || fails <= 1 || (fails - holds) * 100 <= fails * SEARCH_PERCENT {
-            break;
-        }
-        rate = match (holds, fails) {
-            (_, fails) if fails > RATE_MAX => (holds * 2).min(RATE_MAX),
-            (0, fails) => (fails / 4).max(1),
-            (holds, fails) => holds.midpoint(fails),
-        };
-        // With so few requests there is no p99.
-        if rate == holds || rate as f64 * args.seconds < REQUESTS_MIN {
-            break;
-        }
-    }
-    if steps.is_empty() {
-        bail!("no rate was tried");
     }
     Ok((steps, best))
 }
