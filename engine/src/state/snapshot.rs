@@ -1,0 +1,295 @@
+//! Saves and restores the engine: the order of a snapshot's sections (docs/wire/snapshot.md).
+
+use crate::limits::Limits;
+use crate::log::Rules;
+use crate::snapshot::{
+    Counts, Header, Parts, Reader, SNAPSHOT_MAGIC, SNAPSHOT_VERSION, Section, Sizes, SnapshotError,
+    Writer,
+};
+use crate::state::book::Identity;
+use crate::state::engine::{Engine, Venue};
+use crate::state::market::instrument::Instrument;
+use crate::state::market::timetable::Line;
+use crate::state::work_limits::WorkLimits;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+
+impl Engine {
+    /// Writes a snapshot in pieces. Its bytes depend only on the state, not on the memory limits of
+    /// this process. Must be called between two batches.
+    ///
+    /// # Panics
+    /// If a batch is not finished.
+    pub fn save(&self, out: &mut impl FnMut(&[u8])) {
+        let Self {
+            limits: _,
+            rules: _,
+            venue: _,
+            sessions,
+            reorder_buffer: _,
+            permissions: _,
+            third_parties: _,
+            subscriptions: _,
+            trade_subscriptions: _,
+            details: _,
+            instruments,
+            books,
+            orders,
+            owners,
+            expiry,
+            risk,
+            timetable: _,
+            hours: _,
+            ids,
+            quotes: _,
+            trailing,
+            trades,
+            admin: _,
+            lookups: _,
+            backlog: _,
+            tasks,
+            has_tasks: _,
+            now: _,
+            seq: _,
+            received: _,
+            requester: _,
+            asked_for: _,
+            third_party: _,
+            asked_by: _,
+            exec_id: _,
+            trade_id: _,
+            feed_seq: _,
+            feed_changed,
+            term: _,
+            day_ends: _,
+            days_over: _,
+            timers: _,
+            hours_due: _,
+            next_due: _,
+            event_hash: _,
+            busy,
+            has_short_ways: _,
+        } = self;
+        assert!(tasks.is_empty() && !busy && !feed_changed, "the batch is not finished");
+
+        let mut w = Writer::new(self.header(), out);
+        w.section(Section::Venue, |w| self.save_venue(w));
+        w.section(Section::Instruments, |w| {
+            w.count(instruments.len());
+            instruments.iter().for_each(|instrument| instrument.save(self.rules, w));
+        });
+        risk.save(&mut w);
+        w.section(Section::Sessions, |w| self.save_sessions(w));
+        w.section(Section::Owners, |w| owners.save(w));
+        w.section(Section::Slots, |w| books.save_slots(w));
+        w.section(Section::Queues, |w| books.save_queues(self.rules, w));
+        w.section(Section::Names, |w| ids.save(sessions.iter().map(|s| &s.finished), w));
+        w.section(Section::Orders, |w| {
+            orders.save(books, owners, w);
+            if self.rules.has_order_lists() {
+                orders.save_lists(books, w);
+                trailing.save(orders, w);
+            }
+            if self.rules.bounds_work() {
+                self.save_bounded_work(w);
+            }
+            if self.rules.has_extensions() {
+                self.save_extensions(w);
+            }
+            if self.rules.has_customers() {
+                self.save_customers(w);
+            }
+        });
+        w.section(Section::Expiries, |w| expiry.save(w));
+        w.section(Section::Trades, |w| trades.save(self.rules, w));
+        w.finish();
+    }
+
+    /// Restores the engine that [`Engine::save`] was called on. Memory is allocated for `limits`,
+    /// as at every start; rejects depend on the sizes in the snapshot, which come from the log.
+    /// Limits below these sizes are an error; [`Header::limits`] and [`Limits::covering`] give
+    /// sufficient ones.
+    ///
+    /// # Errors
+    /// See [`SnapshotError`]. Invalid bytes never cause a panic, nor more memory use than `limits`
+    /// and the bytes require.
+    pub fn restore(limits: Limits, bytes: &[u8]) -> Result<Self, SnapshotError> {
+        let mut parts = Parts::of(bytes)?;
+        let header = parts.header;
+        header.fits(&limits)?;
+        let sizes = header.limits(limits.hash_seed);
+        let (finished_kept, parked_max) = (sizes.finished_kept, sizes.parked_max);
+        let mut engine = Self::new(Limits { finished_kept, parked_max, ..limits });
+        engine.limits = sizes;
+        engine.resize(&j::VenueDefine::ZERO);
+        engine.load(&mut parts)?;
+        let (saved, restored) = (header.state_hash.get(), engine.state_hash());
+        if saved != restored {
+            return Err(SnapshotError::StateHash { saved, restored });
+        }
+        Ok(engine)
+    }
+
+    fn header(&self) -> Header {
+        let count = |count: usize| (count as u32).into();
+        let size = |size: usize| (size as u64).into();
+        let limits = &self.limits;
+        Header {
+            magic: SNAPSHOT_MAGIC.into(),
+            version: SNAPSHOT_VERSION.into(),
+            rules_version: (self.rules() as u16).into(),
+            crc: 0.into(),
+            reserved: 0.into(),
+            seq: self.seq.into(),
+            time: self.now.into(),
+            term: self.term.into(),
+            event_hash: self.event_hash.into(),
+            state_hash: self.state_hash().into(),
+            counts: Counts {
+                sessions: count(self.sessions.len()),
+                instruments: count(self.instruments.len()),
+                firms: count(self.risk.accounts().firms().len()),
+                accounts: self.risk.accounts().count().into(),
+                assets: self.risk.money().assets_len().into(),
+                owners: count(self.owners.all().len()),
+                slots: self.books.used_slots().into(),
+                orders: count(self.books.live()),
+                pages: count(self.books.used_pages()),
+                names: count(self.ids.live()),
+            },
+            sizes: Sizes {
+                sessions_max: size(limits.sessions_max),
+                instruments_max: size(limits.instruments_max),
+                orders_max: size(limits.orders_max),
+                pages_max: size(limits.pages_max),
+                accounts_max: size(limits.accounts_max),
+                assets_max: size(limits.assets_max),
+                finished_kept: size(limits.finished_kept as usize),
+                parked_max: size(limits.parked_max),
+            },
+        }
+    }
+
+    fn save_venue(&self, w: &mut Writer<'_>) {
+        let Venue {
+            day_end_ns,
+            heartbeat_min_s,
+            heartbeat_max_s,
+            dead_man_min_ms,
+            dead_man_max_ms,
+            iceberg_slices_max,
+            work: _,
+        } = self.venue;
+        w.u64(day_end_ns);
+        let bounds = [heartbeat_min_s, heartbeat_max_s, dead_man_min_ms, dead_man_max_ms];
+        bounds.into_iter().for_each(|bound| w.u32(bound));
+        if self.rules.limits_iceberg_slices() {
+            w.u32(iceberg_slices_max);
+        }
+        let numbers = [self.received, self.exec_id, self.trade_id, self.feed_seq, self.day_ends];
+        numbers.into_iter().for_each(|number| w.u64(number));
+        for line in &self.timetable {
+            w.flag(line.is_some());
+            if let Some(line) = line {
+                line.save(w);
+            }
+        }
+        self.save_hours(w);
+        if self.rules.has_admin_requests() {
+            self.admin.save(w);
+        }
+    }
+
+    /// Loads all sections into an engine before its first command.
+    fn load(&mut self, parts: &mut Parts<'_>) -> Result<(), SnapshotError> {
+        let header = parts.header;
+        let counts = &header.counts;
+        self.rules = Rules::new(header.rules_version.get());
+        self.risk.set_rules(self.rules);
+        (self.seq, self.now) = (header.seq.get(), header.time.get());
+        (self.term, self.event_hash) = (header.term.get(), header.event_hash.get());
+        parts.section(Section::Venue, |r| self.load_venue(r, counts))?;
+        self.begin_trading_day();
+        parts.section(Section::Instruments, |r| {
+            for _ in 0..r.same_count(counts.instruments)? {
+                self.instruments.push(Instrument::load(self.rules, r)?);
+            }
+            Ok(())
+        })?;
+        self.risk.load(parts, counts)?;
+        for (at, i) in (0..).zip(&self.instruments) {
+            self.risk.set_ticks_below(at, i.ticks_below);
+        }
+        parts.section(Section::Sessions, |r| self.load_sessions(r, counts))?;
+        parts.section(Section::Owners, |r| self.owners.load(r, counts))?;
+        for owner in self.owners.all() {
+            let user = self.sessions[owner.session].user;
+            let firm = self.risk.accounts().get(owner.account).firm;
+            self.books.add_owner(Identity { account: owner.account, user, firm });
+        }
+        parts.section(Section::Slots, |r| self.books.load_slots(r, counts))?;
+        // The limit may have been higher before.
+        self.grow_indexes(Limits { orders_max: self.books.used_slots() as usize, ..self.limits });
+        let books = &mut self.books;
+        let (rules, instruments) = (self.rules, &self.instruments);
+        parts.section(Section::Queues, |r| books.load_queues(r, rules, instruments, counts))?;
+        let rows = self.sessions.iter_mut().map(|session| &mut session.finished);
+        parts.section(Section::Names, |r| self.ids.load(r, counts, rows))?;
+        parts.section(Section::Orders, |r| {
+            let books = &self.books;
+            self.orders.load(r, counts, books, &mut self.owners, &self.ids)?;
+            if !self.rules.has_order_lists() {
+                return Ok(());
+            }
+            self.orders.load_lists(r, books)?;
+            self.trailing.load(r, &mut self.orders, &self.owners, books)?;
+            if self.rules.bounds_work() {
+                self.load_bounded_work(r, counts)?;
+            }
+            if self.rules.has_extensions() {
+                self.load_extensions(r, counts)?;
+            }
+            if self.rules.has_customers() { self.load_customers(r, counts) } else { Ok(()) }
+        })?;
+        let lives = |slot| self.books.lives(slot);
+        parts.section(Section::Expiries, |r| self.expiry.load(r, &mut self.orders, lives))?;
+        self.find_quotes();
+        let (trades, instruments, last) = (&mut self.trades, &self.instruments, self.trade_id);
+        parts.section(Section::Trades, |r| {
+            trades.load(r, self.rules, counts, last)?;
+            let fits = trades.agree(|at, price, qty| {
+                let i = &instruments[at as usize];
+                // It may be from before its tick or lot changed.
+                self.rules.allows_tick_and_lot_changes()
+                    || i.ticks(price).is_some() && i.lots(qty).is_some()
+            });
+            r.check(fits, "a trade at an invalid price")
+        })?;
+        self.rebuild_lookups();
+        if self.risk.money().has_rates() {
+            self.update_valuations();
+        }
+        Ok(())
+    }
+
+    fn load_venue(&mut self, r: &mut Reader<'_>, counts: &Counts) -> Result<(), SnapshotError> {
+        self.venue = Venue {
+            day_end_ns: r.u64()?,
+            heartbeat_min_s: r.u32()?,
+            heartbeat_max_s: r.u32()?,
+            dead_man_min_ms: r.u32()?,
+            dead_man_max_ms: r.u32()?,
+            iceberg_slices_max: if self.rules.limits_iceberg_slices() { r.u32()? } else { 0 },
+            work: WorkLimits::NONE,
+        };
+        (self.received, self.exec_id) = (r.u64()?, r.u64()?);
+        (self.trade_id, self.feed_seq) = (r.u64()?, r.u64()?);
+        self.day_ends = r.u64()?;
+        for line in &mut self.timetable {
+            let instruments = counts.instruments.get() as usize;
+            *line = if r.flag()? { Some(Line::load(r, instruments)?) } else { None };
+        }
+        self.load_hours(r)?;
+        if self.rules.has_admin_requests() { self.admin.load(r) } else { Ok(()) }
+    }
+}
