@@ -1,10 +1,10 @@
 //! Opens the feed's multicast channels from the configuration.
 
 use crate::server::config::{Config, FeedTransport};
-use anyhow::Context;
 use feed::channels::OutLines;
 use marketdata::packet::PACKET_BYTES_MAX;
 use net::multicast::datagram::{BoxedDatagrams, DatagramKind, DatagramRoute, open_datagrams};
+use std::io::ErrorKind;
 use std::net::SocketAddrV4;
 
 /// The open channels of the feed.
@@ -65,11 +65,14 @@ fn open(
         ttl: config.feed.ttl,
         packet_bytes_max: PACKET_BYTES_MAX,
     };
-    open_datagrams(kind, &route).with_context(|| {
+    open_datagrams(kind, &route).map_err(|error| {
         let (file, interface) = (&config.file, route.interface);
-        format!(
-            "{file}: {key}: cannot send to {groups:?} from feed.interface {interface}, which must \
-             be an address of this host"
-        )
+        let fix = match error.kind() {
+            ErrorKind::AddrNotAvailable => ", which must be an address of this host",
+            _ => "",
+        };
+        anyhow::Error::new(error).context(format!(
+            "{file}: {key}: cannot send to {groups:?} from feed.interface {interface}{fix}"
+        ))
     })
 }
