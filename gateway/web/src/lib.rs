@@ -40,6 +40,7 @@ use accounts::Accounts;
 use accounts::entry::{Entry, Queue};
 use accounts::keyring::Keyring;
 use accounts::keys::{Keys, Venue};
+use accounts::orders::Retention;
 use admin::secrets::SecretsKey;
 use admin_api::AdminApi;
 use anyhow::Context;
@@ -83,11 +84,18 @@ pub struct ClientSettings {
     pub trusted_proxies: Vec<IpNet>,
     /// Weight that an API key or an address may use in a minute.
     pub weight_max: u32,
+    /// How much of their history stays in memory.
+    pub retention: Retention,
 }
 
 impl Default for ClientSettings {
     fn default() -> Self {
-        Self { tls: None, trusted_proxies: Vec::new(), weight_max: rest::WEIGHT_MAX }
+        Self {
+            tls: None,
+            trusted_proxies: Vec::new(),
+            weight_max: rest::WEIGHT_MAX,
+            retention: Retention::default(),
+        }
     }
 }
 
@@ -125,7 +133,7 @@ impl App {
         past: Option<Past>,
         clients: ClientSettings,
     ) -> (Self, Option<Queue>) {
-        let accounts = keys.as_ref().map(Accounts::with_keyring).unwrap_or_default();
+        let accounts = keys.as_ref().map(|keys| Accounts::with_keyring(keys, clients.retention));
         let (trading, queue) = keys
             .map(|keys| {
                 let (entry, queue) = Entry::new();
@@ -135,7 +143,7 @@ impl App {
             })
             .unzip();
         let app = Self {
-            exchange: RwLock::new(Exchange::new(accounts)),
+            exchange: RwLock::new(Exchange::new(accounts.unwrap_or_default())),
             admin: AdminApi::new(source),
             hub: Hub::default(),
             weight_max: clients.weight_max,

@@ -5,15 +5,18 @@ use anyhow::{Context, anyhow, bail};
 use app::VERSION;
 use app::keys::{key_at, log_stream_key};
 use app::manual;
+use clap::builder::RangedU64ValueParser;
 use clap::{CommandFactory, Parser};
 use ipnet::IpNet;
 use std::io::IsTerminal;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::time::Duration;
 use storage::log_stream::Source;
 use tokio::signal::unix::{SignalKind, signal};
 use web::accounts::keys::Keys;
+use web::accounts::orders::Retention;
 use web::market::past::Past;
 
 /// Web interface and Binance Spot-compatible REST and WebSocket API for a venue
@@ -62,12 +65,23 @@ struct Options {
     #[arg(long, value_name = "WEIGHT", default_value_t = web::rest::WEIGHT_MAX,
           value_parser = clap::value_parser!(u32).range(1..))]
     weight_limit: u32,
+    /// Finished orders of each session or customer that stay in memory, with twice as many fills.
+    /// Older ones come from --records
+    #[arg(long, value_name = "COUNT", default_value_t = Retention::default().orders, value_parser = kept())]
+    history_orders: usize,
+    /// Reports to all customers together whose finished orders and fills stay in memory
+    #[arg(long, value_name = "COUNT", default_value_t = Retention::default().reports, value_parser = kept())]
+    history_reports: usize,
     /// Control address of the sandbox that has started this process
     #[arg(long, value_name = "ADDRESS:PORT", hide = true)]
     sandbox: Option<SocketAddr>,
     /// Generate the man page and shell completions in this directory and exit
     #[arg(long, value_name = "DIR", hide = true)]
     manual: Option<PathBuf>,
+}
+
+fn kept() -> RangedU64ValueParser<usize> {
+    RangedU64ValueParser::new().range(100..=100_000_000)
 }
 
 fn network(text: &str) -> Result<IpNet, &'static str> {
@@ -129,7 +143,21 @@ fn run() -> anyhow::Result<()> {
     let mut clients = web::ClientSettings::default();
     clients.tls = options.tls_certificate.zip(options.tls_key).map(Into::into);
     (clients.trusted_proxies, clients.weight_max) = (options.trusted_proxies, options.weight_limit);
+    clients.retention =
+        Retention { orders: options.history_orders, reports: options.history_reports };
+    release_memory_periodically()?;
     web::serve(Source { hosts: options.from, key }, options.listen, keys, past, (settings, clients))
+}
+
+/// Otherwise each arena of the allocator keeps the memory of its largest request.
+fn release_memory_periodically() -> std::io::Result<()> {
+    let release = || {
+        loop {
+            std::thread::sleep(Duration::from_secs(30));
+            sys::huge::release_free_memory();
+        }
+    };
+    std::thread::Builder::new().name("trim".into()).spawn(release).map(drop)
 }
 
 /// Keeps SIGHUP from ending the process while it reads its files. The handler outlives this runtime.

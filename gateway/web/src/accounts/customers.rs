@@ -5,7 +5,7 @@
 //! its CompID the one by which requests do. No real session can have either.
 
 use super::keys::CompId;
-use super::orders::History;
+use super::orders::{History, Retention};
 use crate::history::Gap;
 use codecs::fix::inbound::{CUSTOMER_PREFIX, customer_number};
 use engine::command::FOR_CUSTOMER;
@@ -14,9 +14,6 @@ use engine::{Engine, Event};
 use sbe_schemas::header::{fill_text, text};
 use sbe_schemas::order_entry as oe;
 use std::collections::{HashMap, VecDeque};
-
-/// Reports to all customers whose finished orders and trades are kept. The records have the others.
-const REPORTS_KEPT: usize = 500_000;
 
 /// The customer with this account.
 pub(crate) const fn client(account: u32) -> SessionIndex {
@@ -69,14 +66,19 @@ pub(super) struct Customers {
     pub(super) start: Option<(Gap, u32)>,
     /// By account: what the histories had that were removed.
     evicted: HashMap<u32, Gap>,
+    pub(super) retention: Retention,
 }
 
 impl Customers {
+    fn history_or_new(&mut self, account: u32) -> &mut History {
+        let new = || Box::new(History::default().with_retention(self.retention));
+        self.histories.entry(account).or_insert_with(new)
+    }
+
     /// Adds the open orders of a customer session.
     pub(super) fn restore(&mut self, engine: &Engine, session: SessionIndex) {
         for (order, name) in engine.orders_of(session) {
-            let history = self.histories.entry(engine.account_of_order(order)).or_default();
-            history.restore(engine, order, name);
+            self.history_or_new(engine.account_of_order(order)).restore(engine, order, name);
         }
     }
 
@@ -96,7 +98,7 @@ impl Customers {
 
     /// The history that takes the next report. Makes room for that.
     pub(super) fn for_report(&mut self, account: u32, time: i64) -> &mut History {
-        if self.reports.len() >= REPORTS_KEPT
+        if self.reports.len() >= self.retention.reports
             && let Some((oldest, until)) = self.reports.pop_front()
             && self.history_mut(oldest).is_some_and(|history| history.forget_until(until))
             && let Some(gap) = self.histories.remove(&oldest).and_then(|history| history.evicted())
@@ -104,6 +106,6 @@ impl Customers {
             self.evicted.insert(oldest, gap.with(self.evicted.get(&oldest).copied()));
         }
         self.reports.push_back((account, time));
-        self.histories.entry(account).or_default()
+        self.history_or_new(account)
     }
 }

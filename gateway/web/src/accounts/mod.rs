@@ -30,7 +30,7 @@ use funds::{BalanceChange, Funds};
 use keyring::Keyring;
 use keys::{CompId, Keys};
 use notices::Notice;
-use orders::{History, List, Order};
+use orders::{History, List, Order, Retention};
 use outcomes::{Outcomes, Tag};
 use requests::Requests;
 use sbe_schemas::header::{Message, header, text};
@@ -102,8 +102,10 @@ impl Accounts {
     }
 
     /// For keys that can change.
-    pub(crate) fn with_keyring(keyring: &Arc<Keyring>) -> Self {
-        Self { keyring: Some(Arc::clone(keyring)), ..Self::new(&keyring.file()) }
+    pub(crate) fn with_keyring(keyring: &Arc<Keyring>, retention: Retention) -> Self {
+        let mut accounts = Self::new(&keyring.file());
+        (accounts.keyring, accounts.customers.retention) = (Some(Arc::clone(keyring)), retention);
+        accounts
     }
 
     /// What a session has done; `None`: the venue does not know it.
@@ -226,7 +228,8 @@ impl Accounts {
             && !session.serves_customers;
         let history = &mut self.histories[index.place()];
         if has_key != history.is_some() {
-            *history = has_key.then(|| History::restored(engine, index));
+            let retention = self.customers.retention;
+            *history = has_key.then(|| History::restored(engine, index).with_retention(retention));
             self.note_restored(engine, index);
         }
         let account = engine.risk().find_account(session.firm, &session.account);

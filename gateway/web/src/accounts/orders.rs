@@ -13,10 +13,26 @@ use sbe_schemas::types::{
 };
 use std::collections::{BTreeMap, HashMap, VecDeque};
 
-/// Finished orders that are kept of each session.
+/// Finished orders that are kept of each session by default.
 pub const FINISHED_KEPT: usize = 5000;
-/// Trades that are kept of each session.
-pub const FILLS_KEPT: usize = 10_000;
+/// Trades that are kept of each session by default.
+pub const FILLS_KEPT: usize = FILLS_PER_ORDER * FINISHED_KEPT;
+const FILLS_PER_ORDER: usize = 2;
+
+/// How much history stays in memory. The records have the rest.
+#[derive(Clone, Copy, Debug)]
+pub struct Retention {
+    /// Finished orders and finished lists of each client. Twice as many fills are kept.
+    pub orders: usize,
+    /// Reports to all customers together whose finished orders and trades are kept.
+    pub reports: usize,
+}
+
+impl Default for Retention {
+    fn default() -> Self {
+        Self { orders: FINISHED_KEPT, reports: 500_000 }
+    }
+}
 
 /// ClOrdID (11), NUL padded.
 pub type Name = [u8; 36];
@@ -196,9 +212,14 @@ pub struct History {
     evicted_orders: HashMap<usize, Gap>,
     evicted_fills: HashMap<usize, Gap>,
     evicted_lists: Option<Gap>,
+    retention: Retention,
 }
 
 impl History {
+    pub(super) fn with_retention(self, retention: Retention) -> Self {
+        Self { retention, ..self }
+    }
+
     /// The open orders of a session in an engine whose past is not known.
     pub fn restored(engine: &Engine, session: SessionIndex) -> Self {
         let mut history = Self::default();
@@ -354,7 +375,7 @@ impl History {
             .filter(|list| list.ended.is_none() && !list.orders.iter().any(is_open))?;
         let seq = list.orders.iter().filter_map(|id| Some(self.with_id(*id)?.changed_seq)).max();
         self.ended_lists.push_back((first.0, seq.unwrap_or(0)));
-        if self.ended_lists.len() > FINISHED_KEPT
+        if self.ended_lists.len() > self.retention.orders
             && let Some((id, seq)) = self.ended_lists.pop_front()
             && let Some(oldest) = self.lists.remove(&id)
         {
@@ -388,7 +409,7 @@ impl History {
         }
         if was_open && !order.is_open() {
             self.finished.push_back(at);
-            if self.finished.len() > FINISHED_KEPT {
+            if self.finished.len() > self.retention.orders {
                 self.forget_oldest();
             }
         }
@@ -484,7 +505,7 @@ impl History {
 
     fn trade(&mut self, trade: &oe::ExecutionReportTrade, fill: Fill, seq: u64) {
         self.fills.push_back((fill, seq));
-        if self.fills.len() > FILLS_KEPT {
+        if self.fills.len() > FILLS_PER_ORDER * self.retention.orders {
             self.forget_oldest_trade();
         }
         self.change(trade.order_id.get(), (fill.time, seq), |order| {

@@ -1,9 +1,11 @@
 //! Customers: accounts with API keys, without a session of their own.
 
-use crate::admin_rig::{operate, user_stream, venue, web};
+use crate::admin_rig::{SECRETS_KEY, operate, user_stream, venue, web};
 use crate::api_keys::await_status;
+use crate::recorded::Recorded;
 use crate::symbols::next;
 use crate::web::Web;
+use crate::workload::{UNLIMITED, catch_up};
 use serde_json::Value;
 
 const KEYS: [&str; 2] = ["THE-KEY-OF-CUSTOMER-A", "THE-KEY-OF-CUSTOMER-B"];
@@ -80,4 +82,52 @@ fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
     await_status(&two, b, 200);
     let stores = std::fs::read_dir(venue.data().join("sessions")).unwrap().count();
     assert_eq!(stores, 2, "only the sessions of the two instances store messages");
+}
+
+#[test]
+fn history_beyond_the_configured_limits_comes_from_the_records() {
+    const TRADES: usize = 210;
+    let (recorded, key) = (Recorded::beside(venue(), None), KEYS[0]);
+    let venue = &recorded.venue;
+    operate(venue, "create firm 70");
+    operate(venue, "create account 70/A");
+    operate(venue, "deposit 1000 USD 70/A");
+    let secret = key.to_lowercase();
+    operate(venue, &format!("create api-key {key} account=70/A secret=text:{secret}"));
+    let start = |session, options: &[&str]| {
+        let options = [&UNLIMITED[..], &["--secrets-key", SECRETS_KEY], options].concat();
+        let web = Web::start_with(venue, session, &options);
+        await_status(&web, key, 200);
+        web
+    };
+    let mut web = start("WEB1", &[]);
+    let mut seller = venue.log_on("CLIENT1");
+    for n in 0..TRADES {
+        seller.send("D", &format!("11=o{n}|55=BTC-USD|54=2|60=NOW|38=0.001|40=2|44=100|"));
+        seller.expect_skipping(&format!("35=8 150=0 11=o{n}"));
+        let terms = "symbol=BTCUSD&side=BUY&type=LIMIT&timeInForce=IOC&quantity=0.001&price=100";
+        testkit::wait_until("the order rate limit permits it", || {
+            let (status, body) = web.ask("POST", key, "order", terms);
+            assert!(status == 429 || body["status"] == "FILLED", "{body}");
+            status == 200
+        });
+    }
+    let histories = |web: &Web| {
+        catch_up(web);
+        let query = |key, path| web.ask("GET", key, path, "symbol=BTCUSD&limit=1000").1;
+        ["CLIENT1", key].map(|key| ["allOrders", "myTrades"].map(|path| query(key, path)))
+    };
+    let complete = histories(&web);
+    assert!(complete.iter().flatten().all(|rows| rows.as_array().unwrap().len() == TRADES));
+
+    for (limit, evicts) in
+        [("--history-reports=100", [false, true]), ("--history-orders=100", [true, true])]
+    {
+        web.kill_9();
+        web = start("WEB1", &[limit]);
+        let codes = histories(&web).map(|bodies| bodies.map(|body| body["code"] == -2026));
+        assert_eq!(codes, evicts.map(|evicts| [evicts; 2]), "{limit}");
+        web.restart_with(venue, &["--records", &recorded.database]);
+        testkit::wait_until("the records complete it", || histories(&web) == complete);
+    }
 }
