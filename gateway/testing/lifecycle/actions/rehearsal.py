@@ -9,6 +9,7 @@ from functools import partial
 
 from actions.credentials import await_key
 from actions.customers import Customer, trade_as_customers
+from actions.members import replace_member
 from actions.registry import STEPS
 from actions.settings import end_day, make_room
 from actions.trading import cross, fill_log, trade, while_trading
@@ -29,13 +30,15 @@ FILL_ROUNDS_MAX = 400  # Of 1000 commands: three segments of 64 MiB.
 
 
 def configure(rig: Rig, accounts: int) -> None:
-    """By default message stores grow for ten million messages, which no rehearsal reaches.
+    """By default, message stores and the web's history grow for longer than any rehearsal takes.
 
     Snapshots become rarer as they grow, or the hosts would write them without a pause.
     """
     settings = f"messages_kept = 1024\nsnapshot_commands = {max(1000, accounts // 10)}"
     for host in rig.hosts:
         host.file.write_text(re.sub(r"(?m)^snapshot_commands = .*", settings, host.file.read_text()))
+    for web in rig.webs:
+        web.command += ["--history-orders=200", "--history-reports=2000"]
 
 
 def import_accounts(world: World, count: int) -> list[Customer]:
@@ -76,10 +79,15 @@ def start_follower(rig: Rig) -> Process:
 
 
 def trade_for_days(world: World, customers: list[Customer], days: int, until: float) -> resources.Usage:
-    """No process restarts, because that would hide a leak. The days are spread over the time that remains."""
+    """No process restarts, because that would hide a leak. The days are spread over the time that remains.
+
+    Members join only in the first third, which is not judged: a session keeps its memory after it is closed.
+    """
     steps = [step for step in STEPS if not step.is_fault and step.action is not end_day]
     usage, started = resources.Usage(world.rig), time.monotonic()
     for day in range(1, days + 1):
+        if day > days // 3:
+            steps = [step for step in steps if step.action is not replace_member]
         for step in world.random.sample(steps, ACTIONS_PER_DAY):
             trade(world, REQUESTS_PER_ACTION)
             world.settle()

@@ -15,7 +15,7 @@ from world import World
 
 # What the oldest supported release rejects.
 NEWER_SETTINGS = re.compile(r"(?m)^(read_keys|secrets_key|segment_kib|messages_kept|trailing_stops_max) = .*\n")
-NEWER_OPTIONS = ("--secrets-key=",)
+NEWER_OPTIONS = ("--secrets-key=", "--history-")
 
 
 def start_and_upgrade(world: World, earlier: Path) -> None:
