@@ -295,6 +295,7 @@ fn play<T: Talk>(args: &LatencyArgs, line: &mut Line, client: &mut T) -> anyhow:
         message_bytes,
         floors: None,
         protocol: args.protocol.name(),
+        uses_tls: args.trusts.is_some(),
         venue: Vec::new(),
         inside: None,
     }))

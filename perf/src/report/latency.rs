@@ -24,6 +24,7 @@ pub(crate) struct LatencyReport {
     pub(crate) floors: Option<(Floors, Vec<f64>)>,
     /// FIX or SBE.
     pub(crate) protocol: &'static str,
+    pub(crate) uses_tls: bool,
     /// The started venue's description of itself.
     pub(crate) venue: Vec<String>,
     /// Times of the stages inside the started venue, as it tells them.
@@ -35,9 +36,10 @@ impl LatencyReport {
     pub(crate) fn text(&self) -> String {
         let (request, reply) = self.message_bytes;
         let (protocol, how) = (self.protocol, self.load.described());
+        let transport = if self.uses_tls { "TLS" } else { "TCP" };
         let mut lines = self.venue.clone();
         lines.extend([
-            format!("{protocol} over TCP, {request} B in, {reply} B out, {how}"),
+            format!("{protocol} over {transport}, {request} B in, {reply} B out, {how}"),
             head(),
             self.order.row("order > ack"),
         ]);
@@ -133,6 +135,7 @@ mod tests {
             elapsed: Duration::from_millis(1),
             message_bytes: (190, 200),
             protocol: "FIX",
+            uses_tls: false,
             venue: Vec::new(),
             inside: None,
             floors: floors.map(|(a, b)| {

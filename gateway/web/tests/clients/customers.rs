@@ -106,11 +106,8 @@ fn history_beyond_the_configured_limits_comes_from_the_records() {
         seller.send("D", &format!("11=o{n}|55=BTC-USD|54=2|60=NOW|38=0.001|40=2|44=100|"));
         seller.expect_skipping(&format!("35=8 150=0 11=o{n}"));
         let terms = "symbol=BTCUSD&side=BUY&type=LIMIT&timeInForce=IOC&quantity=0.001&price=100";
-        testkit::wait_until("the order rate limit permits it", || {
-            let (status, body) = web.ask("POST", key, "order", terms);
-            assert!(status == 429 || body["status"] == "FILLED", "{body}");
-            status == 200
-        });
+        let (_, body) = web.ask("POST", key, "order", terms);
+        assert_eq!(body["status"], "FILLED", "{body}");
     }
     let histories = |web: &Web| {
         catch_up(web);
