@@ -16,7 +16,6 @@ from .processes import Command, fail, free_ports, progress, run, spawn, warn
 Results = dict[str, list[dict[int, Result]]]
 
 DEPTH = 256
-ATTEMPTS_MAX = 3
 QUICKFIX_FIX = "apt-get install g++ libquickfix-dev"
 
 
@@ -96,25 +95,10 @@ def measure(bench: Bench, servers: Sequence[Server], depth: int = DEPTH) -> Resu
     for number in bench.each_round("FIX servers"):
         for server in servers:
             progress(f"FIX servers: round {number + 1} of {bench.rounds}, {server.name}")
-            results[server.name].append(one_round(bench, server, depth, seconds))
-    return results
-
-
-def one_round(bench: Bench, server: Server, depth: int, seconds: dict[int, float]) -> dict[int, Result]:
-    """A rival that stalls or disconnects is started anew, and its results count the failures. portcullis is not."""
-    failures = 0
-    while True:
-        try:
             with running(bench, server, depth) as target:
-                return {
-                    each: bench.load([*target, "--depth", str(each)], seconds=s) | {"failures": failures}
-                    for each, s in seconds.items()
-                }
-        except SystemExit as stop:
-            failures += 1
-            if stop.code != 1 or server.durability or failures == ATTEMPTS_MAX:
-                raise
-            warn(f"{server.name} has failed; repeating its round")
+                runs = {each: bench.load([*target, "--depth", str(each)], seconds=s) for each, s in seconds.items()}
+            results[server.name].append(runs)
+    return results
 
 
 @contextmanager
@@ -160,12 +144,9 @@ def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int
     titles = {"philadelphia": "Philadelphia", "artio": "Artio", "quickfixj": "QuickFIX/J"}
     measured = {server.java for server in servers}
     versions = ", ".join(f"{title} {rivals.version(name)}" for name, title in titles.items() if name in measured)
-    failures = {name: sum(runs[1]["failures"] for runs in rounds) for name, rounds in results.items()}
-    repeated = ", ".join(f"{name} ({count})" for name, count in failures.items() if count)
     notes = tables.paragraph(
         f"{bench.method()} of {bench.seconds:g} s for throughput and {bench.seconds / 2:g} s for latency.",
         versions and f"Versions: {versions}.",
-        repeated and f"Rounds repeated after a stall or disconnect: {repeated}.",
         "" if rivals.QUICKFIX_HEADER.exists() else "QuickFIX C++ was not measured, because it was not installed.",
         tables.BUSY_DEFINITION,
         tables.oversubscription_note(table, bench.cores),
