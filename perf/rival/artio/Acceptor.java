@@ -38,8 +38,8 @@ import uk.co.real_logic.artio.session.Session;
 import uk.co.real_logic.artio.util.MutableAsciiBuffer;
 
 public final class Acceptor implements SessionHandler {
-    /** Messages that the library and the engine take in one poll. */
-    private static final int FRAGMENTS_MAX = 256;
+    /** Messages per poll of the library and the engine: Artio's default. With 256 it stalls under sustained load. */
+    private static final int FRAGMENTS_MAX = 20;
 
     private final NewOrderSingleDecoder order = new NewOrderSingleDecoder();
     private final OrderCancelRequestDecoder cancel = new OrderCancelRequestDecoder();
