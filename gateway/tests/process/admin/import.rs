@@ -9,7 +9,9 @@ fn import(venue: &Venue, words: &str, text: &str) -> Value {
     response(venue, &words.replace("FILE", file.to_str().unwrap()))
 }
 
+#[track_caller]
 fn counts(response: &Value) -> [u64; 3] {
+    assert_eq!(response["ok"], true, "{}", response["faults"]);
     ["created", "changed", "unchanged"].map(|name| response[name].as_u64().expect("a count"))
 }
 

@@ -416,12 +416,14 @@ fn listen(receiver: &MulticastReceiver, stop: &AtomicBool) -> anyhow::Result<Sta
     let (begun, mut buffer) = (Instant::now(), [0; 2048]);
     loop {
         let now = || begun.elapsed().as_nanos() as u64;
+        // Read first: packets may arrive between a timeout and a later look at the flag.
+        let is_stopped = stop.load(Ordering::Relaxed);
         match receiver.receive(&mut buffer)? {
             Some(length) => {
                 let packet = buffer.get(..length).unwrap_or_default();
                 subscriber.on_packet(Line::A, packet, now(), &mut |_| {});
             }
-            None if stop.load(Ordering::Relaxed) => {
+            None if is_stopped => {
                 // Messages that wait for lost packets count as lost, too.
                 subscriber.on_tick(u64::MAX, &mut |_| {});
                 return Ok(*subscriber.statistics());
@@ -494,7 +496,7 @@ mod tests {
             queue: 0,
             interface: Ipv4Addr::LOCALHOST,
             ttl: 0,
-            buffer: None,
+            buffer: Some(2 << 20), // For all packets, in case the subscriber gets no core.
             json: true,
         }
     }
