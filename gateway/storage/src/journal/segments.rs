@@ -423,7 +423,8 @@ impl<D: Disk> SegmentAllocator<D> {
             let bytes = GROWTH_STEP.min(self.layout.segment_bytes - offset);
             match self.durability {
                 Durability::Disk => file.write_durable_at(&zeros[..bytes as usize], offset)?,
-                _ => file.write_at(&zeros[..bytes as usize], offset)?,
+                // Written zeros would stay in the page cache, in large pages that slow each append.
+                Durability::Process | Durability::None => file.reserve(offset..offset + bytes)?,
             }
             self.shared.first_bytes.store(offset + bytes, Ordering::Release);
         }

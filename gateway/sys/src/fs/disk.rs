@@ -144,6 +144,14 @@ pub trait DiskFile: Clone + Send + Sync + 'static {
     /// succeeds proves nothing.
     fn sync(&self) -> io::Result<()>;
 
+    /// Reserves the blocks of a range that holds no data, so later writes cannot run out of space.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    fn reserve(&self, range: std::ops::Range<u64>) -> io::Result<()> {
+        self.write_at(&vec![0; (range.end - range.start) as usize], range.start)
+    }
+
     /// Releases the space of a range that is never read again. The length stays.
     ///
     /// # Errors

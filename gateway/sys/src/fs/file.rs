@@ -8,10 +8,11 @@
 
 use crate::fs::disk::{Access, Blocks, DISK_BLOCK, DISK_SECTOR, Disk, DiskFile};
 use crate::fs::reading::read_at;
-use rustix::fs::{Advice, AtFlags, FallocateFlags, StatxFlags};
+use rustix::fs::{Advice, AtFlags, FallocateFlags, StatxFlags, fallocate};
 use rustix::io::{Errno, ReadWriteFlags};
 use std::fs::{File, OpenOptions};
 use std::io;
+use std::ops::Range;
 use std::os::fd::{AsRawFd, RawFd};
 use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
@@ -111,18 +112,13 @@ impl Disk for RealDisk {
         self.create(path, bytes)?;
         // Bypasses the cache, as later writes do, so 64 MiB of zeros do not evict useful data.
         let file = self.open(path, Access::WriteDirect)?;
-        file.write_zeros(bytes, 1 << 20)?;
+        file.write_zeros(0..bytes, 1 << 20)?;
         file.file.sync_all()
     }
 
     fn create_clean(&self, path: &Path, bytes: u64) -> io::Result<()> {
         self.create(path, bytes)?;
-        let file = self.open(path, Access::Write)?;
-        match rustix::fs::fallocate(&file.file, FallocateFlags::empty(), 0, bytes) {
-            // The file system has no such call.
-            Err(Errno::OPNOTSUPP | Errno::NOSYS) => file.write_zeros(bytes, DISK_BLOCK),
-            allocated => Ok(allocated?),
-        }
+        self.open(path, Access::Write)?.reserve(0..bytes)
     }
 
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
@@ -177,14 +173,11 @@ impl AsRawFd for RealFile {
 }
 
 impl RealFile {
-    /// Writes `bytes` zeros from the beginning, `step` at a time.
-    fn write_zeros(&self, bytes: u64, step: usize) -> io::Result<()> {
+    /// Fills `range` with zeros, `step` at a time.
+    fn write_zeros(&self, range: Range<u64>, step: usize) -> io::Result<()> {
         let zeros = Blocks::zeroed(step);
-        let mut at = 0;
-        while at < bytes {
-            let length = (bytes - at).min(step as u64);
-            self.write_at(&zeros[..length as usize], at)?;
-            at += length;
+        for at in range.clone().step_by(step) {
+            self.write_at(&zeros[..(range.end - at).min(step as u64) as usize], at)?;
         }
         Ok(())
     }
@@ -226,8 +219,15 @@ impl DiskFile for RealFile {
         self.file.sync_data()
     }
 
-    fn discard(&self, range: std::ops::Range<u64>) -> io::Result<()> {
-        use rustix::fs::{FallocateFlags, fallocate};
+    fn reserve(&self, range: Range<u64>) -> io::Result<()> {
+        match fallocate(&self.file, FallocateFlags::empty(), range.start, range.end - range.start) {
+            // The file system has no such call.
+            Err(Errno::OPNOTSUPP | Errno::NOSYS) => self.write_zeros(range, DISK_BLOCK),
+            allocated => Ok(allocated?),
+        }
+    }
+
+    fn discard(&self, range: Range<u64>) -> io::Result<()> {
         if !range.is_empty() {
             let hole = FallocateFlags::PUNCH_HOLE | FallocateFlags::KEEP_SIZE;
             fallocate(&self.file, hole, range.start, range.end - range.start)?;
@@ -264,6 +264,21 @@ mod tests {
             file.write_at(&[7; 100], BYTES - 100).unwrap();
             assert_eq!(file.bytes().unwrap(), BYTES);
         }
+        std::fs::remove_file(path).unwrap();
+    }
+
+    #[test]
+    fn a_reserved_range_has_blocks_and_leaves_earlier_data() {
+        const MIB: u64 = 1 << 20;
+        let path = std::env::temp_dir().join(format!("reserved-{}", std::process::id()));
+        RealDisk.create(&path, 8 * MIB).unwrap();
+        let file = RealDisk.open(&path, Access::Write).unwrap();
+        file.write_at(&[7], MIB - 1).unwrap();
+        file.reserve(MIB..3 * MIB).unwrap();
+        let allocated = rustix::fs::fstat(&file.file).unwrap().st_blocks as u64 * 512;
+        assert!((2 * MIB..4 * MIB).contains(&allocated), "{allocated}");
+        assert_eq!(read(&path).unwrap()[MIB as usize - 1..][..2], [7, 0]);
+        assert_eq!(file.bytes().unwrap(), 8 * MIB);
         std::fs::remove_file(path).unwrap();
     }
 }
