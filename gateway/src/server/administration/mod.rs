@@ -37,13 +37,12 @@ pub(crate) use link::Link;
 pub use store::Names;
 
 use crate::server::config::{Config, ConfigError};
-use crate::server::operator::show::Asker;
+use crate::server::operator::Asker;
 use acceptors::back_pressure::Health;
 use acceptors::order_entry::stage_times::StageReader;
 use acceptors::reference::Reference;
 use admin::Response;
 use admin::secrets::SecretsKey;
-use app::operator::COMMAND_TIMEOUT;
 use engine::Engine;
 use engine::log::admin_request::Change;
 use file::{FileKeys, HostFile};
@@ -60,7 +59,7 @@ use storage::membership::Shared;
 use store::Store;
 use sys::tcp::encrypted::SharedKey;
 
-/// Time for the shadow engine to plan or read, once it has caught up.
+/// Time for the shadow engine to catch up, and again for planning or reading.
 const ENGINE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The error is the response.
@@ -224,7 +223,7 @@ impl Service {
         Ok(())
     }
 
-    /// Runs `read` on the shadow engine's thread, once it has everything that is committed now.
+    /// Runs `read` on the shadow engine, once it has everything that is committed now.
     fn on_engine<T: Send + 'static>(
         self: &Arc<Self>,
         read: impl FnOnce(&Self, &Engine) -> T + Send + 'static,
@@ -233,7 +232,7 @@ impl Service {
             .confirmed
             .load(Ordering::Acquire)
             .max(self.journal.committed_seq().saturating_sub(1));
-        let (service, deadline) = (Arc::clone(self), Instant::now() + 2 * COMMAND_TIMEOUT);
+        let (service, deadline) = (Arc::clone(self), Instant::now() + ENGINE_TIMEOUT);
         while self.shadow.with(ENGINE_TIMEOUT, Engine::seq).map_err(Response::unavailable)? < needed
         {
             if Instant::now() > deadline {

@@ -23,7 +23,7 @@ use std::sync::Arc;
 
 /// Entities that one request examines.
 const ENTITIES_MAX: usize = 50_000;
-/// Rows or audit entries that one request examines, on the shadow engine's thread.
+/// Rows or audit entries that one request examines while the shadow engine waits.
 const ROWS_MAX: usize = 5_000;
 /// Changes in one audit entry. An import has thousands, and `Query::Request` returns them.
 const ENTRY_CHANGES_MAX: usize = 100;

@@ -3,7 +3,6 @@
 //! The shadow engine answers between two batches. No client
 //! waits for it. Decimals are text, as exact as the venue has them.
 
-use anyhow::Context;
 use engine::book::Kind;
 use engine::state::indices::SessionIndex;
 use engine::state::risk::Blocked;
@@ -16,60 +15,12 @@ use sbe_schemas::show::Decimal;
 use sbe_schemas::types::{FixVersion, Protocol, Side};
 use serde_json::{Value, json};
 use std::ops::Range;
-use std::sync::mpsc::{Receiver, Sender, channel, sync_channel};
-use std::time::Duration;
-use sys::Doorbell;
 
 /// Rows of one answer.
 pub(crate) const ROWS_MAX: usize = 10_000;
 
 const FIX: &str = "use show instruments, sessions, firms, accounts, fees, balances, positions or orders; the last three \
                    take FIRM/ACCOUNT, and orders also a COMPID";
-
-/// A question to the thread of the shadow engine.
-pub struct Question(Box<dyn FnOnce(&Engine) + Send>);
-
-impl Question {
-    /// Answers it from the state of `engine`.
-    pub fn answer(self, engine: &Engine) {
-        self.0(engine);
-    }
-}
-
-/// The asking end.
-#[derive(Clone)]
-pub struct Asker(Sender<Question>, Option<Doorbell>);
-
-/// Both ends of the way to the shadow engine.
-pub fn questions() -> (Asker, Receiver<Question>) {
-    let (sender, receiver) = channel();
-    (Asker(sender, None), receiver)
-}
-
-impl Asker {
-    /// Rings this doorbell after each question.
-    pub(crate) fn waking(self, bell: Doorbell) -> Self {
-        Self(self.0, Some(bell))
-    }
-
-    /// Waits for what `look` finds in the state of the engine.
-    ///
-    /// # Errors
-    /// The venue is busy for longer than `patience`.
-    pub(crate) fn with<T: Send + 'static>(
-        &self,
-        patience: Duration,
-        look: impl FnOnce(&Engine) -> T + Send + 'static,
-    ) -> anyhow::Result<T> {
-        let (found, answered) = sync_channel(1);
-        let question = move |engine: &Engine| {
-            let _ = found.send(look(engine)); // Nobody may wait any more.
-        };
-        let _ = self.0.send(Question(Box::new(question)));
-        self.1.iter().for_each(Doorbell::ring);
-        answered.recv_timeout(patience).context("the venue is busy; try again")
-    }
-}
 
 /// Columns and rows.
 type Table = (&'static [&'static str], Vec<Vec<Value>>);

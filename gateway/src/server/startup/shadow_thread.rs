@@ -1,16 +1,17 @@
-//! The cold thread of the shadow engine. It follows the log, writes outboxes, feed history and
-//! snapshots, serves resends, answers the operator's questions, and sends the snapshot channel in
-//! small bursts.
+//! The cold threads of the shadow engine. One follows the log, writes outboxes, feed history and
+//! snapshots, serves resends, and sends the snapshot channel in small bursts. Between its turns,
+//! the other answers queries.
 
 use crate::server::monitoring::monitor::Monitor;
 use crate::server::operator::Question;
 use feed::channels::OutLines;
 use feed::publisher::Lines;
 use marketdata::snapshot::SnapshotCycle;
+use parking_lot::FairMutex;
 use std::collections::VecDeque;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Receiver;
+use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use storage::derived::shadow_engine::{ShadowEngine, Stop};
@@ -52,13 +53,15 @@ pub(super) struct SnapshotFeed {
 /// Runs until `stop` is set and all work is done. Ends the process if acknowledged data cannot be
 /// written. `is_background`: it gives way to other threads.
 pub(super) fn spawn_shadow_engine(
-    mut shadow_engine: ShadowEngine<JournalReader>,
+    shadow_engine: ShadowEngine<JournalReader>,
     doorbells: Doorbells,
     (to_come, questions): (Receiver<SnapshotFeed>, Receiver<Question>),
     every: Duration,
     (durability, is_background): (Durability, bool),
     stop: Arc<AtomicBool>,
 ) -> JoinHandle<()> {
+    let shared = Arc::new(FairMutex::new(shadow_engine));
+    spawn_queries(Arc::downgrade(&shared), questions);
     let work = move || {
         // At normal priority, this thread raises the tail latency of orders on a shared core.
         if is_background {
@@ -77,18 +80,19 @@ pub(super) fn spawn_shadow_engine(
                 }
                 feed.monitor.look();
             }
-            questions.try_iter().for_each(|question| question.answer(shadow_engine.engine()));
-            let done = shadow_engine.turn().unwrap_or_else(|stop| fail(&stop));
+            let done = shared.lock().turn().unwrap_or_else(|stop| fail(&stop));
             is_behind = done.is_behind();
             if done.pieces > 0 {
                 doorbells.gateways.iter().for_each(sys::Doorbell::ring);
             }
             if let Some(feed) = &mut feed {
-                let knows = shadow_engine.engine().seq() >= feed.begins_at;
-                if packets.is_empty() && knows && Instant::now() >= next {
+                if packets.is_empty()
+                    && Instant::now() >= next
+                    && let shadow_engine = shared.lock()
+                    && shadow_engine.engine().seq() >= feed.begins_at
+                {
                     next = Instant::now() + every;
-                    let engine = shadow_engine.engine();
-                    feed.cycle.run(engine, |packet| {
+                    feed.cycle.run(shadow_engine.engine(), |packet| {
                         packets.push_back(packet.to_vec());
                         pause_point();
                     });
@@ -106,17 +110,25 @@ pub(super) fn spawn_shadow_engine(
                 let pause_min = if delays_orders { SLEEP_MIN } else { SLEEP_MAX };
                 pause = pause_after(pause, done.commands as u32).max(pause_min);
                 let rest = if packets.is_empty() { pause } else { pause.min(BURST_SLEEP) };
-                match questions.try_recv() {
-                    Ok(question) => {
-                        doorbells.own.cancel();
-                        question.answer(shadow_engine.engine());
-                    }
-                    Err(_) => _ = doorbells.own.wait(rest),
-                }
+                doorbells.own.wait(rest);
             }
         }
     };
     spawn("shadow engine", work)
+}
+
+/// Queries run at normal priority: planning a large import takes seconds of CPU time, an operator
+/// waits for it, and so does the shadow engine.
+fn spawn_queries(
+    shared: Weak<FairMutex<ShadowEngine<JournalReader>>>,
+    questions: Receiver<Question>,
+) {
+    spawn("queries", move || {
+        for question in questions {
+            let Some(shadow_engine) = shared.upgrade() else { return };
+            question.answer(shadow_engine.lock().engine());
+        }
+    });
 }
 
 /// The pause until [`TURN_COMMANDS`] are there, if they arrive as in the last one.

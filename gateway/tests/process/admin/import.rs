@@ -48,6 +48,34 @@ fn a_list_is_applied_whole_or_not_at_all_and_makes_its_own_room() {
     assert!(audit.contains("70/C5199") && audit.contains("deposits 5199.5 USD"));
 }
 
+/// CPU time of the venue's threads that run below its own priority, and of all, in ticks.
+fn background_and_total_ticks(venue: &Venue) -> [i64; 2] {
+    let ticks_and_nice = |directory: &std::path::Path| {
+        let stat = std::fs::read_to_string(directory.join("stat")).ok()?;
+        let fields: Vec<&str> = stat.rsplit_once(") ")?.1.split(' ').collect();
+        let [user, system, nice] = [11, 12, 16].map(|at| fields[at].parse::<i64>().unwrap());
+        Some((user + system, nice))
+    };
+    let process = std::path::PathBuf::from(format!("/proc/{}", venue.pid()));
+    let (total, own_nice) = ticks_and_nice(&process).unwrap();
+    let tasks = std::fs::read_dir(process.join("task")).unwrap().flatten();
+    let threads = tasks.filter_map(|task| ticks_and_nice(&task.path()));
+    [threads.filter(|(_, nice)| *nice > own_nice).map(|(ticks, _)| ticks).sum(), total]
+}
+
+#[test]
+fn a_list_is_planned_at_normal_priority() {
+    let venue = start();
+    done(&venue, "create firm 70");
+    let mut list = String::from("firm,name\n");
+    (0..5000).for_each(|n| writeln!(list, "70,C{n}").unwrap());
+    let before = background_and_total_ticks(&venue);
+    assert_eq!(counts(&import(&venue, "--dry-run import accounts FILE", &list)), [5000, 0, 0]);
+    let after = background_and_total_ticks(&venue);
+    let [background, total] = [0, 1].map(|at| after[at] - before[at]);
+    assert!(background <= 1 + total / 4, "{background} of {total} ticks at low priority");
+}
+
 #[test]
 fn imported_instruments_trade_on_their_tick_table() {
     let mut venue = start();
