@@ -2,7 +2,7 @@
 //!
 //! Once the scheduler has picked a thread, it runs until it blocks or a timer tick ends its time
 //! slice, which takes milliseconds even at low priority. So such a thread works in short bursts and
-//! yields in between. While it falls behind, its bursts grow.
+//! yields in between. While it falls behind, or a yield takes long, its bursts grow.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant};
@@ -12,9 +12,12 @@ const BURST_MIN: Duration = Duration::from_micros(50);
 const TURNS_PER_DOUBLING: u32 = 4;
 /// After this many doublings, a burst is longer than a time slice.
 const DOUBLINGS_MAX: u32 = 7;
+/// Largest ratio of the time that a yield has taken to the next burst. A yield gives up the rest of
+/// the time slice, so on a saturated core a snapshot in the shortest bursts would take minutes.
+const WAIT_RATIO_MAX: u32 = 32;
 
 thread_local! {
-    /// End and length of the current burst; `None`: this thread never yields.
+    /// End of the current burst, and the turn's burst length; `None`: this thread never yields.
     static BURST: Cell<Option<(Instant, Duration)>> = const { Cell::new(None) };
 }
 
@@ -32,7 +35,7 @@ impl Bursts {
             true => (self.pressure + 1).min(DOUBLINGS_MAX * TURNS_PER_DOUBLING),
             false => self.pressure.saturating_sub(1),
         };
-        begin_burst(self.length());
+        BURST.set(Some((Instant::now() + self.length(), self.length())));
     }
 
     fn length(&self) -> Duration {
@@ -43,15 +46,17 @@ impl Bursts {
 /// Yields if the calling thread works in bursts and the current one is over.
 pub fn pause_point() {
     if let Some((end, length)) = BURST.get()
-        && Instant::now() >= end
+        && let paused = Instant::now()
+        && paused >= end
     {
         std::thread::yield_now();
-        begin_burst(length);
+        let resumed = Instant::now();
+        BURST.set(Some((resumed + burst_after(resumed - paused, length), length)));
     }
 }
 
-fn begin_burst(length: Duration) {
-    BURST.set(Some((Instant::now() + length, length)));
+fn burst_after(waited: Duration, length: Duration) -> Duration {
+    length.max(waited / WAIT_RATIO_MAX)
 }
 
 #[cfg(test)]
@@ -67,5 +72,11 @@ mod tests {
         };
         assert_eq!([after(3, true), after(1, true), after(1000, true)], [50, 100, 6400]);
         assert_eq!([after(1, false), after(24, false)], [3200, 50]);
+    }
+
+    #[test]
+    fn only_a_long_yield_makes_the_next_burst_longer() {
+        let after = |us| burst_after(Duration::from_micros(us), BURST_MIN).as_micros();
+        assert_eq!([after(1), after(1600), after(160_000)], [50, 50, 5000]);
     }
 }
