@@ -1,8 +1,9 @@
 //! The venue that `--start` starts: the `portcullis` beside this binary, as a child process.
 //!
 //! Its configuration is the demo venue's with free ports, its own multicast groups, rate limits too
-//! high to matter, and the needed number of sessions: SESSION1, SESSION2 …, whose password or key
-//! is the name in lower case. Dropping `Venue` ends the process and removes its data.
+//! high to matter, a preallocated log, and the needed number of sessions: SESSION1, SESSION2 …,
+//! whose password or key is the name in lower case. Dropping `Venue` ends the process and removes
+//! its data.
 
 use crate::baseline::floor::Under;
 use crate::baseline::skeleton::Shape;
@@ -336,6 +337,7 @@ pub(crate) fn config(demo: &str, protocol: Protocol, sessions: usize) -> anyhow:
         ("sessions_max = 64", format!("sessions_max = {most}")),
         ("rate_soft = 50000", "rate_soft = 100000000".to_owned()),
         ("rate_hard = 100000", "rate_hard = 100000000".to_owned()),
+        ("# preallocate_log", "preallocate_log".to_owned()),
         ("history_mib = 4096", "history_mib = 256".to_owned()),
     ] {
         ensure!(text.contains(from), "the demo's configuration has no `{from}`");

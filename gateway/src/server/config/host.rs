@@ -27,6 +27,9 @@ pub struct Host {
     /// Size of the segments of a new log. An existing or copied log keeps its own.
     #[serde(default = "segment_kib")]
     pub segment_kib: u32,
+    /// Allocate the segments of a new log at startup, not when it passes 1 MiB.
+    #[serde(default)]
+    pub preallocate_log: bool,
     /// Largest size of the FIX message log.
     #[serde(default = "message_log_mib")]
     pub message_log_mib: std::num::NonZeroU32,

@@ -460,6 +460,9 @@ fn recover(
     let Start { mut journal, source, shadow, begun_seq, begun_batch, .. } = begun;
     let Start { outboxes, snapshots, history, .. } = begun;
     journal.allocate_segments_on_thread(cluster.is_some());
+    if config.host.preallocate_log {
+        journal.grow();
+    }
     if !host.writes_journal() {
         journal.write_on_thread();
     }

@@ -292,6 +292,11 @@ impl<D: Disk> Journal<D> {
         thread::spawn("segments", move || segment_allocator.run());
     }
 
+    /// Lets the allocator bring a new log to its full size now, before it is needed.
+    pub fn grow(&mut self) {
+        self.segments.grow();
+    }
+
     /// Lets a thread of the journal perform the writes. Has no effect unless the durability is
     /// `disk`.
     pub fn write_on_thread(&mut self) {

@@ -135,7 +135,7 @@ impl<F: DiskFile> Segments<F> {
         }
         let end = position * BATCH_ALIGN as u64 + bytes as u64;
         if end > GROWTH_OFFSET {
-            self.growth = None;
+            self.grow();
         }
         // A copy may overwrite one more sector, to seal the segment.
         let needed = (end + BATCH_ALIGN as u64).min(self.layout.segment_bytes);
@@ -144,6 +144,11 @@ impl<F: DiskFile> Segments<F> {
             self.stop_if_allocation_fails();
         }
         is_allocated
+    }
+
+    /// Wakes the allocator of a log that has started small.
+    pub(super) fn grow(&mut self) {
+        self.growth = None;
     }
 
     fn stop_if_allocation_fails(&self) {
@@ -240,7 +245,7 @@ pub struct SegmentAllocator<D: Disk> {
     waiting: VecDeque<u64>,
     made: Option<Fresh<D::File>>,
     ready: SyncSender<Fresh<D::File>>,
-    /// Disconnected once the log has reached [`GROWTH_OFFSET`].
+    /// Disconnected by [`Segments::grow`].
     growth: Receiver<()>,
     shared: Arc<Shared>,
 }

@@ -64,6 +64,16 @@ fn a_new_log_is_small_and_grows_without_losing_an_order() {
 }
 
 #[test]
+fn a_preallocated_log_grows_without_an_order() {
+    let mut venue = Venue::new("preallocated", &["--durability", "process"], |config| {
+        config.replace("# preallocate_log", "preallocate_log")
+    });
+    venue.launch();
+    let journal = venue.data().join("journal");
+    wait_until("the next segments exist", || disk_bytes(&journal) >= 3 * (64 << 20));
+}
+
+#[test]
 fn a_reset_gives_a_new_venue_on_the_same_ports() {
     let sandbox = Sandbox::start(MANUAL);
     let before = sandbox.control("status");
