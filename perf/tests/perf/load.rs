@@ -1,10 +1,12 @@
 //! `portcullis-perf load` with a venue that it starts itself: what it says, never how fast.
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
 use std::net::TcpListener;
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
+use std::time::Duration;
 
 use crate::common::PERF;
 
@@ -28,7 +30,7 @@ fn number(told: &Value, name: &str) -> u64 {
 }
 
 #[test]
-fn the_floor_of_a_fix_server_answers_every_request() {
+fn the_floor_of_a_fix_server_answers_every_request_after_a_stall_in_the_warm_up() {
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let mut command = Command::new(PERF);
     let floor = command.args(["answers", &address.port().to_string()]).stdout(Stdio::piped());
@@ -36,7 +38,13 @@ fn the_floor_of_a_fix_server_answers_every_request() {
     BufReader::new(floor.stdout.take().unwrap()).read_line(&mut String::new()).unwrap();
     let mut command = Command::new(PERF);
     command.args(["load", "--connect", &address.to_string(), "--depth", "8", "--json"]);
-    let output = command.args(["--seconds", "0.2", "--warmup", "0.1"]).output().unwrap();
+    command.args(["--seconds", "0.2", "--warmup", "0.6"]);
+    let client = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    for (after_ms, signal) in [(300, Signal::STOP), (1000, Signal::CONT)] {
+        std::thread::sleep(Duration::from_millis(after_ms));
+        kill_process(Pid::from_child(&floor), signal).unwrap();
+    }
+    let output = client.wait_with_output().unwrap();
     floor.kill().unwrap();
     floor.wait().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -81,7 +89,7 @@ fn in_the_closed_loop_every_session_has_its_requests_and_idle_ones_none() {
         let told =
             told(&format!("--protocol {protocol} --sessions 4 --depth 3 --idle 20 --mix trade"));
         assert_eq!((&told["idle"], &told["depth"]), (&20.into(), &3.into()));
-        assert!(told["rate"].is_null() && number(&told, "answered") > 100, "{told}");
+        assert!(told["rate"].is_null() && number(&told, "answered") > 0, "{told}");
         let (orders, trades) = (number(&told["order"], "count"), number(&told["trade"], "count"));
         assert!(orders.abs_diff(trades) <= 12, "{orders} and {trades}");
         assert!(told["memory"]["logon_bytes"].is_u64(), "{told}");

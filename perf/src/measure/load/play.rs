@@ -128,7 +128,9 @@ impl Play {
     ) -> anyhow::Result<Outcome> {
         let start = monotonic_ns() + 1_000_000;
         let from = start + span.warmup.as_nanos() as u64;
-        let end = from + span.measured.as_nanos() as u64;
+        let length = span.measured.as_nanos() as u64;
+        let pending_length = matches!(pace, Pace::Closed(_)).then_some(length);
+        let end = from + length + pending_length.map_or(0, |_| DRAIN_NS);
         self.hands.iter_mut().for_each(|hand| hand.turns = 0);
         let run = Run {
             fleet,
@@ -137,6 +139,7 @@ impl Play {
             start,
             from,
             end,
+            pending_length,
             last: from,
             next: 0,
             answers: Vec::new(),
@@ -182,6 +185,9 @@ struct Run<'a> {
     start: u64,
     from: u64,
     end: u64,
+    /// Closed loop: the measured time, until the first request after the warm-up begins it. If it
+    /// began by the clock, a stall in the warm-up could leave no request to measure.
+    pending_length: Option<u64>,
     /// Time of the last measured answer.
     last: u64,
     /// Open loop: the next request to become due.
@@ -320,6 +326,9 @@ impl Run<'_> {
         now: u64,
     ) -> anyhow::Result<()> {
         let measured = (self.from..self.end).contains(&due);
+        if let Some(length) = self.pending_length.take_if(|_| measured) {
+            (self.from, self.last, self.end) = (due, due, due + length);
+        }
         let is_open = matches!(self.pace, Pace::Open(_));
         let hand = self.hand(n)?;
         let slot = hand.slot();
