@@ -11,7 +11,7 @@ mod cluster;
 mod xdp;
 mod xdp_orders;
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{BufRead, BufReader, Write};
 use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -176,23 +176,24 @@ fn trade(cable: &Cable, directory: &std::path::Path, client: &str, orders: usize
     });
 }
 
-struct Listener(Process);
+/// A subscriber, and the thread that reads its output: on a full pipe it would stop receiving.
+struct Listener(Process, std::thread::JoinHandle<String>);
 
 impl Listener {
     fn start(cable: &Cable, words: &[&str]) -> Self {
         let mut command = cable.command(1, env!("CARGO_BIN_EXE_portcullis"));
         command.args(["listen", "--interface", "10.77.0.2", "--json", "--orders", "--verify"]);
-        let child = command.args(words).stdout(Stdio::piped()).spawn().unwrap();
-        Self(Process(child))
+        let mut child = command.args(words).stdout(Stdio::piped()).spawn().unwrap();
+        let stdout = child.stdout.take().unwrap();
+        Self(Process(child), std::thread::spawn(|| std::io::read_to_string(stdout).unwrap()))
     }
 
     /// The last output: the summary, and the orders of all books.
-    fn finish(mut self) -> (serde_json::Value, Vec<String>) {
+    fn finish(self) -> (serde_json::Value, Vec<String>) {
         // `ip netns exec` has become the program.
         let pid = self.0.0.id().to_string();
         assert!(Command::new("kill").args(["-INT", &pid]).status().unwrap().success());
-        let mut text = String::new();
-        self.0.0.stdout.take().unwrap().read_to_string(&mut text).unwrap();
+        let text = self.1.join().unwrap();
         let lines: Vec<serde_json::Value> =
             text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
         let of = |kind: &'static str| lines.iter().filter(move |line| line["type"] == kind);
