@@ -1,7 +1,7 @@
 //! `portcullis operate show`: what the venue has of members, orders and instruments.
 //!
-//! The shadow engine answers between two batches. No client
-//! waits for it. Decimals are text, as exact as the venue has them.
+//! Queries read the shadow engine between two batches, so no order waits for them. Decimals are
+//! text, as exact as the venue has them.
 
 use engine::book::Kind;
 use engine::state::indices::SessionIndex;

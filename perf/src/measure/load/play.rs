@@ -185,8 +185,8 @@ struct Run<'a> {
     start: u64,
     from: u64,
     end: u64,
-    /// Closed loop: the measured time, until the first request after the warm-up begins it. If it
-    /// began by the clock, a stall in the warm-up could leave no request to measure.
+    /// Closed loop: the length of a measurement that has not begun yet. It begins with the first
+    /// request after the warm-up, so a stall in the warm-up cannot leave it empty.
     pending_length: Option<u64>,
     /// Time of the last measured answer.
     last: u64,
