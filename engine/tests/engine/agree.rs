@@ -13,8 +13,8 @@ use crate::oracle::shifted::{higher, lower, plain};
 use crate::oracle::state::{Book, Money, Resting, State};
 use crate::oracle::told::Text;
 use crate::oracle::{Command, Oracle, Told};
-use engine::book::Kind;
-use engine::orders::Slot;
+use engine::state::book::Kind;
+use engine::state::orders::table::Slot;
 use engine::{Engine, Event, Limits, NoSink, SINK_FREE_MIN, Sink, Step};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{

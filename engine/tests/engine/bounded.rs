@@ -9,7 +9,7 @@ use crate::common::commands::{conn, disconnected, head, logon, order, slot_of};
 use crate::common::watch::follows_a_summary;
 use crate::common::words::string;
 use crate::common::{DAY_END_NS, MORNING, NS_PER_S, Narrow, Queue, reference_data, session};
-use engine::fake_log::{FakeLog, Faults};
+use engine::log::simulated::{FakeLog, Faults};
 use engine::{Event, Limits, Partition, SINK_FREE_MIN};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;

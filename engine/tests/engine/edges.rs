@@ -4,7 +4,7 @@
 use crate::common::commands::{conn, head, logon, name, order, slot_of};
 use crate::common::words::mantissa;
 use crate::common::{MORNING, NS_PER_S, Narrow, limits, session, venue};
-use engine::fake_log::{FakeLog, Faults};
+use engine::log::simulated::{FakeLog, Faults};
 use engine::{CommandBuffer, Inputs, Partition, ReferenceData};
 use engine::{Engine, Event, Limits, Sink, Step};
 use sbe_schemas::Amount;

@@ -8,8 +8,8 @@ use crate::common::{MORNING, NS_PER_S, limits, newest_rules, reference_data, ses
 use crate::oracle::commands::text;
 use crate::oracle::random::Random;
 use crate::oracle::setup::boolean;
-use engine::instrument::Instrument;
 use engine::state::indices::SessionIndex;
+use engine::state::market::instrument::Instrument;
 use engine::{Commands, Engine, Event, ReferenceData, Step};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;

@@ -7,7 +7,7 @@
 
 use crate::common::commands::{conn, head, logon, slot_of};
 use crate::common::{NS_PER_S, Rig, limits, session};
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use engine::log::{Tail, says_durable, scan};
 use engine::{BatchRef, CommandBuffer, Commands};
 use proptest::prelude::*;

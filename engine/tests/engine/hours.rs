@@ -2,9 +2,9 @@
 //! and a replay reads them from there without a calendar.
 
 use crate::common::{MORNING, NS_PER_S, limits, reference_data};
-use engine::fake_log::{FakeLog, Faults};
-use engine::hours::{Calendar, Window};
+use engine::log::simulated::{FakeLog, Faults};
 use engine::partition::reference_data::BY_CALENDAR;
+use engine::state::sessions::hours::{Calendar, Window};
 use engine::{CommandBuffer, Event, Inputs, Partition, ReferenceData};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;

@@ -1,7 +1,7 @@
 //! Reference data of the configuration against the engine's state: differences become commands, and
 //! changes that the engine cannot apply are refused.
 
-use engine::fake_log::{FakeLog, Faults};
+use engine::log::simulated::{FakeLog, Faults};
 use engine::partition::ReferenceDataError;
 use engine::{CommandBuffer, Event, Inputs, Limits, Partition, ReferenceData};
 use sbe_schemas::header::{Message, fill_text};

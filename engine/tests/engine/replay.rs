@@ -13,7 +13,7 @@ use crate::common::commands::{
 use crate::common::{
     MORNING, NS_PER_S, Narrow, Queue, instruments, limits, reference_data, session,
 };
-use engine::fake_log::{Dice, FakeLog, Faults};
+use engine::log::simulated::{Dice, FakeLog, Faults};
 use engine::log::{BATCH_ENCODED_MAX, BatchRef, Tail};
 use engine::{AppendError, CommandBuffer, Engine, Event, Limits, Log, LogEvent, Partition, Step};
 use sbe_schemas::header::{Message, fill_text};

@@ -9,7 +9,7 @@ use crate::common::words::{mantissa, words};
 use crate::common::{
     MORNING, NS_PER_S, Queue, limits, newest_rules, reference_data, session, venue,
 };
-use engine::fake_log::{FakeLog, Faults};
+use engine::log::simulated::{FakeLog, Faults};
 use engine::log::{BatchRef, RULES_VERSION};
 use engine::snapshot::Header;
 use engine::{

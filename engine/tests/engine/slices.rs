@@ -8,8 +8,8 @@ use crate::oracle::commands::Generator;
 use crate::oracle::random::Random;
 use crate::oracle::setup::MORNING;
 use crate::oracle::{Command, Oracle, Told};
-use engine::orders::Slot;
 use engine::state::indices::SessionIndex;
+use engine::state::orders::table::Slot;
 use engine::{Engine, Event, Limits, Sink, Step};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -124,7 +124,9 @@ impl Interleaved {
         assert_eq!(self.resumed, None);
         if !self.engine.has_backlog() {
             assert_eq!(self.pending, BTreeSet::new());
-            let open = |id: &u64| self.engine.books().find(engine::orders::OrderId(*id)).is_some();
+            let open = |id: &u64| {
+                self.engine.books().find(engine::state::orders::table::OrderId(*id)).is_some()
+            };
             assert!(!std::mem::take(&mut self.dead).iter().any(open), "a dead order is left");
         } else if self.engine.seq().is_multiple_of(5) {
             assert_eq!(self.replica.state_hash(), self.engine.state_hash());

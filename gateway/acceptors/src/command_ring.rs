@@ -2,7 +2,7 @@
 //! of commands, in granules of 64 bytes; all of them read one ring of events.
 
 use crate::back_pressure::GATEWAYS_MAX;
-use engine::command::{CommandBuffer, GRANULE_BYTES, head};
+use engine::log::command::{CommandBuffer, GRANULE_BYTES, head};
 use engine::{Event, Inputs, Sink};
 use sbe_schemas::header::Message;
 use sbe_schemas::{journal as j, market_data as md};

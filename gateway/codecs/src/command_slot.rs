@@ -1,6 +1,6 @@
 //! A command for a ring: the padded bytes of one message of journal.xml.
 
-use engine::command::{
+use engine::log::command::{
     COMMAND_BYTES_MAX, GRANULE_BYTES, begin_slot, extension_offset, seal_slot, slot_bytes,
     write_slot,
 };
@@ -59,7 +59,7 @@ impl Slot {
         begin_slot(head, self.bytes.get_mut(..self.length).expect("the assertion above"))
     }
 
-    /// Appends an extension to the command (`engine::command::extensions`).
+    /// Appends an extension to the command (`engine::log::command::extensions`).
     pub fn extend<M: Message>(&mut self, extension: &M) {
         let block = extension.as_bytes();
         let length = block.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
@@ -106,7 +106,7 @@ impl Slot {
 
     /// Whether the command has no error verdict.
     pub fn is_fine(&self) -> bool {
-        let head = engine::command::head(&self.bytes);
+        let head = engine::log::command::head(&self.bytes);
         head.is_some_and(|head| head.verdict.known() == Some(Verdict::Fine))
     }
 }

@@ -25,7 +25,7 @@ use codecs::fix::time::{Precision, Stamp, parse_timestamp};
 use codecs::fix::validate::check;
 use codecs::fix::write::Writer;
 use codecs::fix::{SOH, decimal};
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CommandHead, Verdict};
@@ -181,7 +181,7 @@ pub fn decode(body: &[u8]) {
         numbers_and_times_come_back(&fields);
     }
     let command = command_of(&fields, body);
-    let head = engine::command::head(&command).expect("a command has a head");
+    let head = engine::log::command::head(&command).expect("a command has a head");
     assert_eq!(usize::from(head.length.get()), command.len());
     match (head.verdict.known().expect("a verdict"), verdict) {
         (Verdict::Fine, Ok(())) => says_what_the_message_says(&command, &fields),
@@ -284,7 +284,7 @@ fn says_what_the_message_says(command: &[u8], fields: &Fields<'_>) {
     let plain = |tag: u16| fields.iter().find(|f| f.tag == tag && f.depth == 0).map(|f| f.value);
     let units = |tag| plain(tag).and_then(|value| decimal::parse(value).ok());
     let number = plain(34).and_then(|value| decimal::parse_uint(value).ok());
-    let head = engine::command::head(command).expect("a command has a head");
+    let head = engine::log::command::head(command).expect("a command has a head");
     assert_eq!(head.msg_seq_num.get(), number.unwrap_or(0));
     if objection(command).is_some() {
         return;
@@ -321,6 +321,6 @@ fn says_what_the_message_says(command: &[u8], fields: &Fields<'_>) {
 
 /// The tag for which the engine will reject this order, cancel or replace.
 pub fn objection(command: &[u8]) -> Option<u16> {
-    let details = engine::command::extensions::<j::OrderDetails>(command).next()?;
+    let details = engine::log::command::extensions::<j::OrderDetails>(command).next()?;
     Some(details.objection.tag.get()).filter(|tag| *tag != 0)
 }

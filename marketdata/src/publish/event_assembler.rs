@@ -8,7 +8,7 @@
 //! sequence for the summary of these trades. The output depends only on the log, so the publisher
 //! (`packer.rs`) and the shadow engine (feed history) produce the same bytes.
 
-use engine::event::HEAD_BYTES;
+use engine::log::event::HEAD_BYTES;
 use engine::{EVENT_BYTES, Event, SUMMARY_MESSAGES_MAX};
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::journal::BatchEnd;

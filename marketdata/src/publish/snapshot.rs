@@ -6,7 +6,7 @@
 
 use crate::packet::PacketBuffer;
 use engine::Engine;
-use engine::hash::order_sum;
+use engine::collections::hash::order_sum;
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, PacketFlags};

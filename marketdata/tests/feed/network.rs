@@ -2,7 +2,7 @@
 //! Packets are delivered in the order of their arrival times.
 
 use crate::venue::{CHANNEL, EPOCH, MS};
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use marketdata::packet::{Packet, PacketBuffer};
 use marketdata::{Ask, AskLimits, Line};
 use sbe_schemas::types::PacketFlags;

@@ -1,6 +1,6 @@
 //! A venue for tests: an engine, one logged-on client, and the packers of its feed.
 
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use engine::{CommandBuffer, Commands, Engine, Event, Limits, Step};
 use marketdata::packer::Packer;
 use marketdata::snapshot::SnapshotCycle;
@@ -332,7 +332,7 @@ pub(crate) fn pack(packer: &mut Packer, events: &[Event]) -> Vec<Vec<u8>> {
 pub(crate) fn resting(engine: &Engine, instrument: u32) -> Vec<RestingOrder> {
     let at = instrument as usize - 1;
     let i = engine.instruments()[at];
-    let told = |(o, shown): (&engine::orders::Order, i64)| RestingOrder {
+    let told = |(o, shown): (&engine::state::orders::table::Order, i64)| RestingOrder {
         order_id: o.id.0,
         side: o.side,
         price: Decimal8::new(i.price(o.ticks)),

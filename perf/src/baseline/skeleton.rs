@@ -18,7 +18,7 @@ use acceptors::order_entry::connection::Ring;
 use anyhow::{Context, bail, ensure};
 use clap::Args;
 use codecs::command_slot::Slot;
-use engine::command::{CommandBuffer, Commands, head};
+use engine::log::command::{CommandBuffer, Commands, head};
 use engine::{Event, Inputs};
 use net::{BoxedTransport, Close, ConnId, NetEvent, TransportKind, TransportLimits};
 use sbe_schemas::header::Message;

@@ -9,8 +9,8 @@
 use super::watch::Watch;
 use super::{CHUNK_OPS, Layer, Plan, SPARE};
 use crate::workload::flow::{Flow, Kind, Op, Tape, Trade};
-use engine::book::{Books, Kind as Resting, Left, NextMatch};
-use engine::orders::{OrderId, Slot};
+use engine::state::book::{Books, Kind as Resting, Left, NextMatch};
+use engine::state::orders::table::{OrderId, Slot};
 use sbe_schemas::types::{SelfTrade, SelfTradeScope, Side};
 use std::ops::Range;
 

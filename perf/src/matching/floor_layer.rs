@@ -17,13 +17,13 @@ use super::watch::Watch;
 use super::{CHUNK_OPS, Layer, Plan, SPARE};
 use crate::matching::engine_layer::{CANCEL_NAME, LOT, TICK, account, firm, name, order_name};
 use crate::workload::flow::{Flow, Kind, Op, Tape, Trade};
-use engine::book::{Books, Kind as Resting, Left, NextMatch};
 use engine::collections::hash::{mix, order_sum};
-use engine::orders::{OrderId, Slot};
+use engine::state::book::{Books, Kind as Resting, Left, NextMatch};
 use engine::state::indices::{InstrumentIndex, SessionIndex};
 use engine::state::orders::cl_ord_ids::{
     ClOrdId, End, FinishedNames, Id, Ids, Meaning, Named, Outcome,
 };
+use engine::state::orders::table::{OrderId, Slot};
 use engine::state::risk::Risk;
 use engine::state::risk::exposure::{Exposure, InstrumentMoney, Role};
 use engine::{Event, Limits};

@@ -2,7 +2,7 @@
 
 use super::words::mantissa;
 use engine::Conn;
-use engine::command::{GRANULE_BYTES, seal_slot, slot_bytes, write_slot};
+use engine::log::command::{GRANULE_BYTES, seal_slot, slot_bytes, write_slot};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{

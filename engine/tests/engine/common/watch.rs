@@ -4,7 +4,7 @@
 //! engine's.
 
 use super::words::copy_words;
-use engine::hash::order_sum;
+use engine::collections::hash::order_sum;
 use engine::{Engine, Event, SUMMARY_MESSAGES_MAX};
 use sbe_schemas::market_data as md;
 use sbe_schemas::order_entry as oe;

@@ -1,6 +1,6 @@
 //! One command, in the messages of `journal.xml`.
 
-use engine::command::{seal_slot, slot_bytes, write_slot};
+use engine::log::command::{seal_slot, slot_bytes, write_slot};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::Decimal8Null;

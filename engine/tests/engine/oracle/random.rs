@@ -1,6 +1,6 @@
-//! Random helpers on top of the generator `engine::fake_log::Dice`.
+//! Random helpers on top of the generator `engine::log::simulated::Dice`.
 
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 
 /// The generator's state.
 #[derive(Clone, Debug)]

@@ -16,8 +16,8 @@ use crate::common::commands::{
 use crate::common::words::{auction_words, book_words, decimal, mantissa, string, words};
 use crate::common::{Rig, instruments};
 use engine::Event;
-use engine::book::Kind;
-use engine::orders::Order;
+use engine::state::book::Kind;
+use engine::state::orders::table::Order;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;

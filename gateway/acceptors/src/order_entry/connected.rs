@@ -144,7 +144,7 @@ mod tests {
     use crate::command_ring::{CommandReceivers, Ring};
     use codecs::command_slot::Slot;
     use engine::Inputs;
-    use engine::command::CommandBuffer;
+    use engine::log::command::CommandBuffer;
     use sbe_schemas::header::Message;
     use sbe_schemas::journal as j;
     use sys::Sleeper;

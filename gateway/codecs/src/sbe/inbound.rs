@@ -7,7 +7,7 @@
 use crate::command_slot::Slot;
 use crate::directory::Directory;
 use engine::LIST_ORDERS_MAX;
-use engine::quotes::QUOTES_MAX;
+use engine::state::orders::quotes::QUOTES_MAX;
 use sbe_schemas::header::{self, Message};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;

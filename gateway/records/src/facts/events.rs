@@ -154,7 +154,7 @@ fn is_of_operator(command: &[u8]) -> bool {
         j::AdminCommit::TEMPLATE_ID,
     ];
     let template = sbe_schemas::header::header(command).map_or(0, |it| it.template_id.get());
-    engine::command::head(command).is_some_and(|head| head.session.get() == 0)
+    engine::log::command::head(command).is_some_and(|head| head.session.get() == 0)
         && !by_log.contains(&template)
 }
 

@@ -3,13 +3,14 @@
 //! Queries read the shadow engine between two batches, so no order waits for them. Decimals are
 //! text, as exact as the venue has them.
 
-use engine::book::Kind;
+use engine::Engine;
+use engine::state::book::Kind;
 use engine::state::indices::SessionIndex;
+use engine::state::orders::table::Order;
 use engine::state::risk::Blocked;
 use engine::state::risk::accounts::{Account, RiskLimits};
 use engine::state::risk::exposure::Position;
 use engine::state::sessions::session::OWN_FIRM;
-use engine::{Engine, orders::Order};
 use sbe_schemas::header::{fill_text, text};
 use sbe_schemas::show::Decimal;
 use sbe_schemas::types::{FixVersion, Protocol, Side};

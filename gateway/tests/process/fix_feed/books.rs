@@ -7,7 +7,7 @@ use crate::fix_feed::exchange::{LOT, TICK};
 use crate::fix_feed::world::{World, settings};
 use acceptors::fix_market_data::Settings;
 use codecs::fix::decimal;
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use sbe_schemas::types::{Phase, Side};
 use std::collections::BTreeMap;
 use testkit::fix::Message;

@@ -5,7 +5,7 @@ use crate::fix_rules::cast;
 use crate::fix_rules::play::Host;
 use crate::fix_rules::player::Wire;
 use crate::fix_rules::script::{Case, Who};
-use engine::fake_log::Faults;
+use engine::log::simulated::Faults;
 use gateway::server::config::{Config, DEMO};
 use net::stream::sim::SimClient;
 use sbe_schemas::types::Decimal8;

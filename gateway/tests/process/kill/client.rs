@@ -6,7 +6,7 @@
 //! 97=Y.
 
 use crate::kill::history::{Got, Logon, Resend, Sent, Session};
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;

@@ -5,7 +5,7 @@ use crate::kill::client::Client;
 use crate::kill::listener::Listener;
 use crate::kill::{CLIENTS, Seen, checks, history, setting, story};
 use crate::tools::truncate;
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use history::History;
 use std::cell::RefCell;
 use std::io::{Read, Write};

@@ -22,7 +22,7 @@ mod teardown;
 pub mod venue;
 
 use client::Client;
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use gateway::cli::journal::JournalFiles;
 use history::History;
 use listener::Listener;

@@ -11,7 +11,7 @@ pub mod truncate;
 mod truncate_crash;
 
 use crate::kill::venue;
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use std::fs::OpenOptions;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};

@@ -8,7 +8,7 @@ use super::keys::CompId;
 use super::orders::{History, Retention};
 use crate::history::Gap;
 use codecs::fix::inbound::{CUSTOMER_PREFIX, customer_number};
-use engine::command::FOR_CUSTOMER;
+use engine::log::command::FOR_CUSTOMER;
 use engine::state::indices::SessionIndex;
 use engine::{Engine, Event};
 use sbe_schemas::header::{fill_text, text};

@@ -13,7 +13,7 @@ use super::entry::{Answer, Logged};
 use super::orders::{List, Order};
 use super::outcomes::{Outcomes, Tag};
 use engine::Event;
-use engine::command::{customer_of, head, sent_for};
+use engine::log::command::{customer_of, head, sent_for};
 use sbe_schemas::header::{Message, header};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;

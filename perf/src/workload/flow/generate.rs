@@ -399,7 +399,7 @@ impl Venue {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
-    use engine::hash::mix_bytes;
+    use engine::collections::hash::mix_bytes;
 
     /// A small flow from its seed, live, ops, depth and symbols.
     pub(crate) fn small(numbers: (u64, u32, u32, u32, u32)) -> Drawn {

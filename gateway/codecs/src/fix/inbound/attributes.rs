@@ -8,7 +8,7 @@ use crate::directory::Directory;
 use crate::fix::tables::{msg_type, tag};
 use crate::fix::time::{parse_date, parse_timestamp};
 use FieldFault::{Conflict, Missing, Unsupported, UnsupportedValue};
-use engine::command::TIME_IN_FORCE_OF_ORDER;
+use engine::log::command::TIME_IN_FORCE_OF_ORDER;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{

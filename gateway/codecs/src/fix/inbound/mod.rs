@@ -26,7 +26,7 @@ pub(crate) use reader::NO_SYMBOL;
 use crate::command_slot::Slot;
 use crate::directory::Directory;
 use crate::fix::decimal::parse_uint;
-use engine::command::FOR_CUSTOMER;
+use engine::log::command::FOR_CUSTOMER;
 
 use crate::fix::fields::{Fields, Reason, Refusal};
 use crate::fix::tables::{msg_type, tag};
@@ -153,7 +153,7 @@ pub fn command(
         && let Some(comp_id) = third_party.take()
     {
         let session = directory.session(&comp_id);
-        head.reserved.set(session.unwrap_or(0)); // `engine::command::sent_for`
+        head.reserved.set(session.unwrap_or(0)); // `engine::log::command::sent_for`
         let unknown = reject(Reason::ValueIsIncorrect, tag::ON_BEHALF_OF_COMP_ID);
         named = session.map(|_| ()).ok_or(unknown);
     }

@@ -9,7 +9,7 @@ use crate::fix::tables::{msg_type, tag};
 use crate::fix::time::{Precision, Stamp};
 use crate::fix::write::Writer;
 use engine::Event;
-use engine::event::BUSTED;
+use engine::log::event::BUSTED;
 use sbe_schemas::Amount;
 use sbe_schemas::header::text;
 use sbe_schemas::order_entry as oe;

@@ -10,7 +10,7 @@
 use crate::server::config::{Config, ConfigError, Label, Session};
 use admin::tables::{Reset, Weekday};
 use codecs::trading_day::TradingDay;
-use engine::hours::{Calendar, HOURS_MAX, Window};
+use engine::state::sessions::hours::{Calendar, HOURS_MAX, Window};
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp, ToSpan};

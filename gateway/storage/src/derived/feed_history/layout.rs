@@ -4,7 +4,7 @@
 //! detected like a damaged one, and an index entry is proved by the record to which it leads.
 
 use engine::EVENT_BYTES;
-use engine::event::HEAD_BYTES;
+use engine::log::event::HEAD_BYTES;
 use marketdata::Told;
 use std::io;
 use std::ops::Range;

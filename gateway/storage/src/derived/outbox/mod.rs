@@ -18,7 +18,7 @@ pub use retention::{MESSAGES_KEPT_DEFAULT, MESSAGES_KEPT_MIN};
 pub use segment::Segment;
 
 use engine::Event;
-use engine::event::UNSTORED;
+use engine::log::event::UNSTORED;
 use messages::Place;
 use packed::{BLOCK_HEAD, BLOCK_MESSAGES, END, Packed};
 use std::collections::{BTreeSet, HashMap};

@@ -138,7 +138,7 @@ fn a_block_has_room_for_messages_that_differ_in_everything() {
         let (session, generation) = (ID.session.into(), ID.generation.into());
         event.head =
             EventHead { session, generation, number: number.into(), crc: 0.into(), ..event.head };
-        event.head.flags.0 &= !(engine::event::DETAILS.0 | engine::event::UNSTORED.0);
+        event.head.flags.0 &= !(engine::log::event::DETAILS.0 | engine::log::event::UNSTORED.0);
         outboxes.put(&event);
         all.push(event);
     }

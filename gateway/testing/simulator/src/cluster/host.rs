@@ -1,8 +1,8 @@
 //! One host: all real parts between network and disk.
 
 use cluster::{Arrived, Network, OldBatch, OldBatches, Replica};
-use engine::fake_log::Dice;
 use engine::log::BatchRef;
+use engine::log::simulated::Dice;
 use engine::{CommandBuffer, Event, Inputs, Limits, Partition, ReferenceData, Sink};
 use raft::eraftpb::Message;
 use sbe_schemas::header::{Message as _, fill_text};

@@ -1,6 +1,6 @@
 //! The network between the hosts.
 
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use raft::eraftpb::Message;
 use std::collections::BTreeMap;
 

@@ -3,7 +3,7 @@
 //! trades.
 
 use crate::venue::client::CLIENTS;
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use net::stream::sim::{SimClient, SimNet};
 use testkit::fix::{frame, timestamp};
 

@@ -9,7 +9,7 @@ use crate::venue::client::{Client, comp_id, cut, key};
 use crate::venue::history::{Got, Told};
 use crate::venue::words;
 use codecs::sbe::frame::{Frame, Width, next};
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use net::stream::sim::{SimClient, SimNet};
 use sbe_client::{Heard, Key, MassQuote, Memory, Request, Session, Wants};
 use sbe_schemas::header::Message;

@@ -4,7 +4,7 @@ use crate::venue::binary_client::BinaryClient;
 use crate::venue::fix_client::FixClient;
 use crate::venue::history::Told;
 use codecs::sbe::frame::Width;
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use net::stream::sim::{SimClient, SimNet};
 
 /// Protocol of each listener.

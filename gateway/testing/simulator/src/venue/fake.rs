@@ -4,7 +4,7 @@
 use crate::venue::history::{History, Start};
 use crate::venue::world::{Begun, Store, Verdict, limits};
 use engine::Engine;
-use engine::fake_log::{FakeLog, Faults};
+use engine::log::simulated::{FakeLog, Faults};
 use engine::log::{BatchRef, Tail};
 use std::cell::RefCell;
 use std::path::Path;

@@ -3,7 +3,7 @@
 
 use crate::venue::client::{Client, comp_id, cut};
 use crate::venue::history::{Got, Told};
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use net::stream::sim::{SimClient, SimNet};
 use testkit::fix::{Message, Reader, Route, timestamp};
 

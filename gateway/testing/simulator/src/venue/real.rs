@@ -7,8 +7,8 @@
 
 use crate::venue::history::{Batch, History, Start};
 use crate::venue::world::{Begun, Store, Verdict, limits};
-use engine::fake_log::Dice;
 use engine::log::BATCH_ALIGN;
+use engine::log::simulated::Dice;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use storage::derived::shadow_engine::DerivedStores;

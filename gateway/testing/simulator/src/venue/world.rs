@@ -14,7 +14,7 @@ use acceptors::order_entry::connection::{ConnectionLimits, WireProtocol};
 use acceptors::order_entry::{Gateway, Settings};
 use argon2::{Algorithm, Argon2, Params, PasswordHasher, Version};
 use codecs::trading_day::TradingDay;
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use engine::{Engine, Event, Limits, Log, Partition, ReferenceData};
 use feed::publisher::{Lines, Publisher};
 use marketdata::packer::Packer;

@@ -2,7 +2,7 @@
 //! and get their answers as soon as without the others.
 
 use crate::{plays_all, seeds};
-use engine::fake_log::Faults;
+use engine::log::simulated::Faults;
 use simulator::venue::client::width;
 use simulator::venue::fake::Fake;
 use simulator::venue::world::{Ended, Plan, World};

@@ -3,7 +3,7 @@
 
 use codecs::sbe::frame::{Frame, Width, next};
 use codecs::sbe::outbound;
-use engine::fake_log::Faults;
+use engine::log::simulated::Faults;
 use net::stream::sim::SimClient;
 use sbe_client::{Key, Memory, Request, Session, Wants};
 use sbe_schemas::header::{Message, fill_text};

@@ -2,7 +2,7 @@
 //! clock jumps and kills.
 
 use crate::{plays_all, seeds};
-use engine::fake_log::Faults;
+use engine::log::simulated::Faults;
 use simulator::venue::fake::Fake;
 use simulator::venue::history::{Got, History};
 use simulator::venue::world::{Ended, Plan, World};

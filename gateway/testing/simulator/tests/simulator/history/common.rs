@@ -1,8 +1,8 @@
 //! Messages that depend only on a seed and their sequence, and histories with small files, so that
 //! they have many.
 
-use engine::event::HEAD_BYTES;
-pub(crate) use engine::fake_log::Dice;
+use engine::log::event::HEAD_BYTES;
+pub(crate) use engine::log::simulated::Dice;
 use engine::{EVENT_BYTES, Event};
 use marketdata::Told;
 use sbe_schemas::types::{EventHead, EventKind, EventKindCode, FeedFlags};

@@ -2,7 +2,7 @@
 //! for byte, and nothing else.
 
 use super::world::{Appended, Death, Plan, Told, World, check_replay, data, die};
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use std::path::PathBuf;
 use storage::journal::{Durability, Journal, OpenError};
 use sys::fs::sim_disk::{Fault, Lie, SimDisk};

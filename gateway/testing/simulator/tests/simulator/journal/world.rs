@@ -4,7 +4,7 @@
 //! disk operation. The world stores every batch that was reported as committed, and
 //! [`check_replay`] compares them with the next replay.
 
-use engine::fake_log::Dice;
+use engine::log::simulated::Dice;
 use engine::log::{BatchRef, Tail};
 use engine::{AppendError, CommandBuffer, Log, LogEvent};
 use sbe_schemas::header::Message;
