@@ -6,9 +6,8 @@ use raft::StateRole;
 
 use sys::Disk;
 
-/// After the leader's death, elections are begun for so many ticks without waiting for its silence;
-/// each host begins one every third tick.
-const HURRY_TICKS: u64 = 9;
+/// A host that knows of no leader, after its start or the leader's death, campaigns every third
+/// tick until the election timeout takes over. Pre-votes keep that from disturbing a live leader.
 const HURRY_EVERY: u64 = 3;
 
 impl<D: Disk> Replica<D> {
@@ -63,19 +62,24 @@ impl<D: Disk> Replica<D> {
         if raft.state == StateRole::Follower && raft.leader_id == host {
             let term = raft.term;
             raft.become_follower(term, 0);
-            (self.hurry, self.lost_leader) = (HURRY_TICKS, host);
+            (self.hurry, self.lost_leader) = (self.hurry_ticks(), host);
             self.hurry();
         }
         self.report();
     }
 
-    /// Begins an election soon after the leader has died, the hosts one after the other.
+    pub(super) fn hurry_ticks(&self) -> u64 {
+        self.settings.election_ticks as u64 - 1
+    }
+
+    /// Begins an election without waiting for the timeout, the hosts one after the other.
     pub(super) fn hurry(&mut self) {
         let raft = &self.node.raft;
-        if self.hurry == 0 || raft.leader_id != 0 || raft.state == StateRole::Leader {
+        if self.hurry == 0 || raft.leader_id != 0 {
+            self.hurry = 0;
             return;
         }
-        let turn = (HURRY_TICKS - self.hurry) % HURRY_EVERY;
+        let turn = (self.hurry_ticks() - self.hurry) % HURRY_EVERY;
         self.hurry -= 1;
         let place = self.voters().filter(|id| *id != self.lost_leader).position(|id| id == raft.id);
         // A vote takes a write to the disk, which a second campaign must not overtake.

@@ -213,6 +213,7 @@ impl<D: Disk> Replica<D> {
             has_lost_lead: false,
             rules: 1,
         };
+        replica.hurry = replica.hurry_ticks();
         replica.take_ready();
         replica.report();
         Ok((replica, begin))

@@ -39,8 +39,12 @@ use sys::{Doorbell, RealDisk};
 
 /// A paused host accepts connections and never responds.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
-/// Ticks of an election's shortest time.
-const ELECTION_TICKS: usize = 10;
+/// An election timeout has at least this many ticks.
+const ELECTION_TICKS_MIN: u64 = 10;
+
+/// Ticks also pace heartbeats, joins and the election after a crash. A long election timeout must
+/// not slow those down.
+const TICK_MS_MAX: u64 = 15;
 /// Batches that a leader keeps in memory for slow hosts.
 const KEPT_BYTES: usize = 64 << 20;
 
@@ -207,10 +211,11 @@ impl Host {
         let (network, entrance) = TcpNetwork::new(own, key.clone(), bell, Arc::clone(&shared))?;
         let others = table.hosts.iter().filter(|(name, _)| **name != table.name);
         let hosts: Vec<String> = others.map(|(_, address)| address.clone()).collect();
+        let election_ticks = table.election_ms.div_ceil(TICK_MS_MAX).max(ELECTION_TICKS_MIN);
         let settings = Settings {
             kept_bytes: KEPT_BYTES,
-            tick_ns: table.election_ms * 1_000_000 / ELECTION_TICKS as u64,
-            election_ticks: ELECTION_TICKS,
+            tick_ns: table.election_ms * 1_000_000 / election_ticks,
+            election_ticks: election_ticks as usize,
             rules,
         };
         let network: Box<dyn network::Network> = Box::new(network);
