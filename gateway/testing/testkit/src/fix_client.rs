@@ -201,6 +201,14 @@ impl FixClient {
         }
     }
 
+    /// Proves that the venue has sent nothing more: the response to a TestRequest comes next.
+    #[doc(hidden)]
+    pub fn expect_silence(&mut self) {
+        let marker = format!("112=marker{}", self.next_out);
+        self.send("1", &format!("{marker}|"));
+        self.expect(&format!("35=0 {marker}"));
+    }
+
     fn next_message(&mut self, wanted: &str) -> Message {
         let message = self.read_message();
         let message = message.unwrap_or_else(|| {

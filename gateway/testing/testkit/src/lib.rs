@@ -3,16 +3,19 @@
 //! [`fix`] writes and reads FIX messages without I/O; [`FixClient`] drives it over a blocking
 //! socket; [`Venue`] is the `portcullis` binary as a child process with ports and data of its own,
 //! [`Listener`] a subscriber of its feed. [`allocations`] counts what a thread allocates,
-//! [`python`] installs third-party programs, and [`tier`] selects seeds and reports skips. Nothing
-//! here depends on the venue's code, so an error in its codec cannot hide behind the same error in
-//! a test client.
+//! [`python`] installs third-party programs, and [`tier`] selects seeds and reports skips. The rig
+//! that configures venues and clusters is in `internal`. Nothing here depends on the venue's code,
+//! so an error in its codec cannot hide behind the same error in a test client.
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test fails where it stands")]
 
 pub mod allocations;
+mod compat;
 pub mod fix;
 mod fix_client;
 mod fixtures;
 mod install;
+#[doc(hidden)]
+pub mod internal;
 mod listener;
 mod ports;
 mod python;
@@ -21,13 +24,15 @@ pub mod tier;
 mod venue;
 mod veth;
 
+#[allow(deprecated)]
+pub use compat::{MATRIX, matrix, placed};
 pub use fix_client::FixClient;
 pub use fixtures::unpack_fixture;
 pub use install::install;
 pub use listener::{Listener, is_live, orders};
 pub use ports::{free_address, free_port};
 pub use python::python;
-pub use venue::{MATRIX, Venue, built, matrix, placed, program, scratch};
+pub use venue::{Venue, built, program, scratch};
 pub use veth::Veth;
 
 use std::time::{Duration, Instant};
@@ -37,11 +42,14 @@ use std::time::{Duration, Instant};
 pub const PATIENCE: Duration = Duration::from_secs(120);
 
 /// Waits until `is_so`, and fails the test if that takes longer than [`PATIENCE`].
+#[track_caller]
 pub fn wait_until(what: &str, mut is_so: impl FnMut() -> bool) {
-    let deadline = Instant::now() + PATIENCE;
+    let begun = Instant::now();
     while !is_so() {
-        assert!(Instant::now() < deadline, "not within {PATIENCE:?}: {what}");
-        std::thread::sleep(Duration::from_millis(2));
+        assert!(begun.elapsed() < PATIENCE, "not within {PATIENCE:?}: {what}");
+        // Some conditions start a process, so a long wait polls less often.
+        let pause = Duration::from_millis(1) + begun.elapsed() / 8;
+        std::thread::sleep(pause.min(Duration::from_millis(100)));
     }
 }
 

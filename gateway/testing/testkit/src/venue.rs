@@ -1,7 +1,9 @@
 //! The `portcullis` binary as a child process with ports, multicast groups and a data directory of
 //! its own.
 
-use crate::{FixClient, Listener, PATIENCE, wait_until};
+use crate::internal::Config;
+use crate::{FixClient, Listener, wait_until};
+use std::ffi::OsStr;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Lines};
 use std::net::SocketAddrV4;
@@ -10,24 +12,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, ExitStatus, Output, Stdio};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::{Duration, Instant};
-
-/// Both transports with every placement; see [`placed`].
-pub const MATRIX: [(&str, &str); 4] =
-    [("uring", "fused"), ("uring", "3 gateways"), ("mio", "fused"), ("mio", "split")];
-
-/// The part of [`MATRIX`] for this tier. In the basic one, the name of the test picks one entry.
-pub fn matrix() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let picked = std::thread::current().name().map_or(0, str::len) % MATRIX.len();
-    MATRIX.into_iter().filter(move |entry| crate::tier::is_full() || *entry == MATRIX[picked])
-}
-
-/// What `portcullis serve --print-config` prints.
-const DEMO: &str = include_str!("../../../src/server/config/demo.toml");
 
 /// What stands before the addresses in its start-up lines.
 const LABELS: [&str; 8] =
     ["FIX 4.4", "SBE ", "FIX data", "replay ", "log stream", "TLS FIX", "TLS SBE", "TLS data"];
+
+/// The configuration keys of the first of these addresses.
+const LISTEN_KEYS: [&str; 5] =
+    ["fix.listen", "sbe.listen", "fix_market_data.listen", "feed.replay", "log_stream.listen"];
 
 /// `target/PROFILE`, where cargo puts binaries: a test program is in `deps` below it.
 pub(crate) fn profile() -> PathBuf {
@@ -57,14 +49,6 @@ pub fn built(package: &str, binary: &str) -> PathBuf {
         assert!(status.success(), "{package} does not build");
     }
     profile.join(binary)
-}
-
-/// The arguments for a placement, or for several gateways.
-pub fn placed(placement: &str) -> [&str; 2] {
-    match placement.strip_suffix(" gateways") {
-        Some(gateways) => ["--gateways", gateways],
-        None => ["--placement", placement],
-    }
 }
 
 /// An empty directory for one test; `name` is its beginning. It is on the disk of the build, or in
@@ -97,50 +81,66 @@ pub struct Venue {
     _groups_lock: UnixDatagram,
     /// Behind the `LABELS` in what it printed at its start.
     addresses: [String; LABELS.len()],
+    /// Where the output of the latest start begins in `stderr.txt`.
+    log_start: usize,
     keep: bool,
 }
 
 impl Venue {
-    /// The demo venue, changed by `change` and started.
-    pub fn start(transport: &str, placement: &str, change: impl Fn(String) -> String) -> Self {
-        let [option, value] = placed(placement);
-        let arguments = ["--transport", transport, option, value];
-        let mut venue = Self::new("venue", &arguments, change);
-        venue.launch();
-        venue
-    }
-
-    /// The demo venue with free ports, changed by `change`, not started yet.
-    pub fn new(name: &str, arguments: &[&str], change: impl Fn(String) -> String) -> Self {
-        let directory = scratch(name);
+    /// A venue without a configuration yet.
+    pub(crate) fn in_new_directory(name: &str, arguments: Vec<String>) -> Self {
         let (number, _groups_lock) = crate::ports::reserve();
-        let groups = format!("239.{}.{}.", number / 256, number % 256);
-        let demo = DEMO
-            .replace("127.0.0.1:9001", "127.0.0.1:0")
-            .replace("127.0.0.1:9002", "127.0.0.1:0")
-            .replace("127.0.0.1:9003", "127.0.0.1:0")
-            .replace("239.255.42.", &groups)
-            // Some tests write messages long before a slow host sends them.
-            .replace("sending_time_tolerance_s = 120", "sending_time_tolerance_s = 3600");
-        std::fs::write(directory.join("venue.toml"), change(demo)).unwrap();
-        let arguments = arguments.iter().map(ToString::to_string).collect();
-        let addresses = Default::default();
-        let environment = Vec::new();
         Self {
             child: None,
-            directory,
+            directory: scratch(name),
             arguments,
-            environment,
-            groups,
+            environment: Vec::new(),
+            groups: format!("239.{}.{}.", number / 256, number % 256),
             _groups_lock,
-            addresses,
+            addresses: Default::default(),
+            log_start: 0,
             keep: false,
         }
     }
 
+    /// The path of `venue.toml`.
+    #[doc(hidden)]
+    pub fn config_file(&self) -> PathBuf {
+        self.directory.join("venue.toml")
+    }
+
+    /// The configuration that the next start reads.
+    #[doc(hidden)]
+    pub fn config(&self) -> Config {
+        Config::read(&self.config_file())
+    }
+
+    /// Changes that configuration.
+    #[doc(hidden)]
+    pub fn configure(&mut self, change: impl FnOnce(Config) -> Config) {
+        self.set_config(&change(self.config()));
+    }
+
+    pub(crate) fn set_config(&mut self, config: &Config) {
+        config.write(&self.config_file());
+        // A follower prints no addresses.
+        for (key, address) in LISTEN_KEYS.iter().zip(&mut self.addresses) {
+            let configured = config.find(key).and_then(toml::Value::as_str);
+            if let Some(fixed) = configured.filter(|address| !address.ends_with(":0")) {
+                fixed.clone_into(address);
+            }
+        }
+    }
+
     fn command(&self) -> Command {
-        let mut command = Command::new(program());
-        command.arg("serve").arg(self.directory.join("venue.toml"));
+        self.serve_with(program())
+    }
+
+    /// `serve` for this venue with another program.
+    #[doc(hidden)]
+    pub fn serve_with(&self, program: impl AsRef<OsStr>) -> Command {
+        let mut command = Command::new(program);
+        command.arg("serve").arg(self.config_file());
         command.arg("--data").arg(self.data()).args(&self.arguments);
         command.envs(self.environment.iter().map(|(name, value)| (name, value)));
         command
@@ -148,11 +148,71 @@ impl Venue {
 
     /// Begins to start on the data that is there; [`Self::await_ready`] waits for it.
     pub fn spawn(&mut self) {
+        let log = self.open_log();
+        self.child = Some(self.command().stdout(Stdio::piped()).stderr(log).spawn().unwrap());
+    }
+
+    /// Begins to start with further options. All output goes to [`Self::log`].
+    #[doc(hidden)]
+    pub fn spawn_with(&mut self, options: &str) {
+        self.spawn_command(self.command().args(options.split_whitespace()));
+    }
+
+    /// The same with any command that becomes the venue.
+    #[doc(hidden)]
+    pub fn spawn_command(&mut self, command: &mut Command) {
+        let log = self.open_log();
+        self.child = Some(command.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap());
+    }
+
+    fn open_log(&mut self) -> File {
         assert!(self.child.is_none(), "the venue runs already");
-        let stderr = self.directory.join("stderr.txt");
-        let stderr = File::options().create(true).append(true).open(stderr).unwrap();
-        let mut command = self.command();
-        self.child = Some(command.stdout(Stdio::piped()).stderr(stderr).spawn().unwrap());
+        self.log_start = self.stderr().len();
+        File::options().create(true).append(true).open(self.directory.join("stderr.txt")).unwrap()
+    }
+
+    /// The log of the latest start.
+    #[doc(hidden)]
+    pub fn log(&self) -> String {
+        self.stderr().split_off(self.log_start)
+    }
+
+    /// Waits until the log of the latest start has this text.
+    #[doc(hidden)]
+    pub fn await_log(&self, text: &str) {
+        wait_until(text, || self.log().contains(text));
+    }
+
+    /// `portcullis` with these arguments, separated by spaces, in the venue's directory.
+    #[doc(hidden)]
+    pub fn run(&self, arguments: &str) -> Output {
+        let mut command = Command::new(program());
+        command.args(arguments.split_whitespace()).current_dir(&self.directory);
+        command.envs(self.environment.iter().cloned()).output().unwrap()
+    }
+
+    /// The response to `portcullis operate --json` with these arguments; null if there is none.
+    #[doc(hidden)]
+    pub fn operate(&self, arguments: &str) -> serde_json::Value {
+        let output = self.run(&format!("operate --json --data data {arguments}"));
+        serde_json::from_slice(&output.stdout).unwrap_or_default()
+    }
+
+    /// The same, and it must succeed.
+    #[doc(hidden)]
+    #[track_caller]
+    pub fn operate_ok(&self, arguments: &str) -> serde_json::Value {
+        let response = self.operate(arguments);
+        assert_eq!(response["ok"], true, "{arguments}: {response}");
+        response
+    }
+
+    /// Sends `TERM`, and waits for a clean exit.
+    #[doc(hidden)]
+    #[track_caller]
+    pub fn stop(&mut self) {
+        self.signal("TERM");
+        assert_eq!(self.wait_for_exit(), Some(0), "{}", self.log());
     }
 
     /// Starts it with pipes for its output, which are closed once it is ready.
@@ -298,12 +358,6 @@ impl Venue {
         String::from_utf8(output.stderr).unwrap()
     }
 
-    /// Changes the file that the next start reads.
-    pub fn reconfigure(&self, change: impl Fn(String) -> String) {
-        let path = self.directory.join("venue.toml");
-        std::fs::write(&path, change(std::fs::read_to_string(&path).unwrap())).unwrap();
-    }
-
     /// Process ID.
     pub fn pid(&self) -> u32 {
         self.child.as_ref().expect("it runs").id()
@@ -334,15 +388,8 @@ impl Venue {
 
     /// Waits for the process to end; returns its exit code.
     pub fn wait_for_exit(&mut self) -> Option<i32> {
-        let deadline = Instant::now() + PATIENCE;
-        while Instant::now() < deadline {
-            if let Some(status) = self.has_ended() {
-                self.child = None;
-                return status.code();
-            }
-            std::thread::sleep(Duration::from_millis(2));
-        }
-        panic!("the venue does not stop: {}", self.stderr());
+        wait_until("the venue exits", || self.has_ended().is_some());
+        self.child.take().unwrap().wait().unwrap().code()
     }
 
     /// The directory stays when this is dropped.

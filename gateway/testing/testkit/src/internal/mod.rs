@@ -1,0 +1,16 @@
+//! The test rig. It is not part of the supported API.
+//!
+//! - `config.rs`: a configuration that is edited by key
+//! - `setup.rs`: a configuration with a transport and options, from which venues are made
+//! - `cluster.rs`: venues that share a replicated log
+//! - `http.rs`: the HTTP client
+
+mod cluster;
+mod config;
+pub mod http;
+mod setup;
+
+pub use crate::__transport_tests as transport_tests;
+pub use cluster::{Cluster, LOG_KEY};
+pub use config::Config;
+pub use setup::{AUTO, MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS, XDP};

@@ -1,0 +1,171 @@
+//! What a test chooses before it starts a venue: transport, configuration and options.
+
+use super::Config;
+use crate::Venue;
+use serde::Serialize;
+use std::time::SystemTime;
+
+/// A transport with a placement of threads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Transport {
+    /// `host.transport`
+    pub name: &'static str,
+    /// `host.placement`
+    pub placement: &'static str,
+    /// `host.gateways`
+    pub gateways: u8,
+}
+
+/// io_uring, with gateway and engine on one thread.
+pub const URING: Transport = Transport { name: "uring", placement: "fused", gateways: 1 };
+/// io_uring, with three gateway threads and an engine thread.
+pub const URING_GATEWAYS: Transport = Transport { name: "uring", placement: "auto", gateways: 3 };
+/// epoll, with gateway and engine on one thread.
+pub const MIO: Transport = Transport { name: "mio", placement: "fused", gateways: 1 };
+/// epoll, with the engine on a thread of its own.
+pub const MIO_SPLIT: Transport = Transport { name: "mio", placement: "split", gateways: 1 };
+/// AF_XDP, which needs a [`Veth`](crate::Veth).
+pub const XDP: Transport = Transport { name: "xdp", placement: "fused", gateways: 1 };
+/// The venue's own choice, for tests of that choice.
+pub const AUTO: Transport = Transport { name: "auto", placement: "auto", gateways: 1 };
+/// What [`transport_tests`](super::transport_tests) covers.
+pub const TRANSPORTS: [Transport; 4] = [URING, URING_GATEWAYS, MIO, MIO_SPLIT];
+
+/// `transport_tests!(function, MIO)` makes a test of `function(Transport)` for each of
+/// [`TRANSPORTS`]. The named one is in the default tier, and the others are in the full tier.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! __transport_tests {
+    ($test:ident, URING) => {
+        $crate::__transport_tests!(@ $test, uring URING;
+            uring_gateways URING_GATEWAYS, mio MIO, mio_split MIO_SPLIT);
+    };
+    ($test:ident, URING_GATEWAYS) => {
+        $crate::__transport_tests!(@ $test, uring_gateways URING_GATEWAYS;
+            uring URING, mio MIO, mio_split MIO_SPLIT);
+    };
+    ($test:ident, MIO) => {
+        $crate::__transport_tests!(@ $test, mio MIO;
+            uring URING, uring_gateways URING_GATEWAYS, mio_split MIO_SPLIT);
+    };
+    ($test:ident, MIO_SPLIT) => {
+        $crate::__transport_tests!(@ $test, mio_split MIO_SPLIT;
+            uring URING, uring_gateways URING_GATEWAYS, mio MIO);
+    };
+    (@ $test:ident, $name:ident $default:ident; $($other_name:ident $other:ident),*) => {
+        mod $test {
+            #[test]
+            fn $name() {
+                super::$test($crate::internal::$default);
+            }
+            $(
+                #[test]
+                #[ignore = "full tier: another transport"]
+                fn $other_name() {
+                    super::$test($crate::internal::$other);
+                }
+            )*
+        }
+    };
+}
+
+/// Timeouts that must not expire on a busy host. A test of one of them sets it.
+const LONG_TIMEOUTS: [(&str, u32); 7] = [
+    ("host.stall_ms", 60_000),
+    ("fix.logon_ms", 600_000),
+    ("fix.slow_ms", 600_000),
+    ("fix.sending_time_tolerance_s", 3600),
+    ("sbe.timestamp_tolerance_s", 3600),
+    ("fix_market_data.slow_ms", 600_000),
+    ("feed.replay_slow_ms", 600_000),
+];
+
+/// The demo venue on ports that the kernel chooses, with long timeouts.
+#[derive(Clone, Debug)]
+pub struct Setup {
+    config: Config,
+    options: Vec<String>,
+}
+
+impl Setup {
+    /// The demo venue on this transport.
+    pub fn on(transport: Transport) -> Self {
+        let mut config = Config::demo()
+            .set("host.transport", transport.name)
+            .set("host.placement", transport.placement)
+            .set("host.gateways", transport.gateways)
+            .set("venue.day_end", half_a_day_from_now());
+        for table in ["fix", "sbe", "fix_market_data"] {
+            config = config.set(&format!("{table}.listen"), "127.0.0.1:0");
+        }
+        for (key, timeout) in LONG_TIMEOUTS {
+            config = config.set(key, timeout);
+        }
+        Self { config, options: Vec::new() }
+    }
+
+    /// See [`Config::set`].
+    #[must_use]
+    #[track_caller]
+    pub fn set(self, path: &str, value: impl Serialize) -> Self {
+        Self { config: self.config.set(path, value), ..self }
+    }
+
+    /// See [`Config::remove`].
+    #[must_use]
+    #[track_caller]
+    pub fn remove(self, path: &str) -> Self {
+        Self { config: self.config.remove(path), ..self }
+    }
+
+    /// See [`Config::merge`].
+    #[must_use]
+    #[track_caller]
+    pub fn merge(self, fragment: &str) -> Self {
+        Self { config: self.config.merge(fragment), ..self }
+    }
+
+    /// Any other change of the configuration.
+    #[must_use]
+    pub fn edit(self, change: impl FnOnce(Config) -> Config) -> Self {
+        Self { config: change(self.config), ..self }
+    }
+
+    /// Adds options of `portcullis serve`, separated by spaces.
+    #[must_use]
+    pub fn options(mut self, options: &str) -> Self {
+        self.options.extend(options.split_whitespace().map(str::to_owned));
+        self
+    }
+
+    /// The configuration so far.
+    pub fn config(&self) -> &Config {
+        &self.config
+    }
+
+    /// A venue with a directory and multicast groups of its own, not started yet.
+    pub fn prepare(&self) -> Venue {
+        let mut venue = Venue::in_new_directory("venue", self.options.clone());
+        let (mut config, demo) = (self.config.clone(), Config::demo());
+        for (line, key) in ["feed.a", "feed.b", "feed.snapshot"].into_iter().enumerate() {
+            if config.find(key) == demo.find(key) {
+                config = config.set(key, venue.group(line).to_string());
+            }
+        }
+        venue.set_config(&config);
+        venue
+    }
+
+    /// The same, started and ready.
+    pub fn start(&self) -> Venue {
+        let mut venue = self.prepare();
+        venue.launch();
+        venue
+    }
+}
+
+/// A time of day in UTC that no test reaches, so that day orders do not expire.
+fn half_a_day_from_now() -> String {
+    let hours = SystemTime::UNIX_EPOCH.elapsed().unwrap().as_secs() / 3600;
+    format!("{:02}:00", (hours + 12) % 24)
+}
