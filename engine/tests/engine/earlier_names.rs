@@ -1,7 +1,7 @@
 //! A program written against the first published layout of this crate. It uses every public name of
 //! that version by its old path, and must always compile.
 
-#![allow(unused_imports, reason = "that the names are there is what is tested")]
+#![allow(deprecated, unused_imports, reason = "that the names are there is what is tested")]
 
 mod accounts {
     use ::engine::accounts::{

@@ -36,6 +36,8 @@ pub mod archive;
 #[cfg(feature = "databases")]
 mod backoff;
 #[cfg(feature = "databases")]
+mod compat;
+#[cfg(feature = "databases")]
 pub mod config;
 #[cfg(feature = "databases")]
 pub mod health;

@@ -2,12 +2,11 @@
 
 pub mod administration;
 pub mod config;
-mod earlier_operator;
 pub mod monitoring;
 pub mod operator;
 mod simulation;
 pub mod startup;
 pub mod threads;
 
-#[doc(hidden)] // Earlier paths.
+#[doc(hidden)]
 pub use startup::{fix_market_data, open_feed};

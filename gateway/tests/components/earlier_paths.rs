@@ -1,4 +1,5 @@
 //! Compiles only while the modules and re-exports that `gateway` had as a single crate resolve.
+#![allow(deprecated)]
 #![expect(unused_imports, reason = "the imports are the test")]
 
 use gateway::cli::install::{manual as _, service as _};

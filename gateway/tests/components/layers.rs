@@ -149,6 +149,14 @@ fn threads_start_and_time_is_read_in_sys_and_net() {
     }
 }
 
+/// These look for the vDSO at an address that valgrind has unmapped.
+#[test]
+fn the_venue_calls_nothing_that_crashes_under_valgrind() {
+    for folder in GATEWAY_SOURCES {
+        must_not_say(folder, &[], &["rustix::param", "rustix::time", "sched_getcpu"]);
+    }
+}
+
 #[test]
 fn sys_and_net_know_no_message() {
     for folder in &GATEWAY_SOURCES[..2] {
@@ -255,8 +263,10 @@ fn imports(folder: &str) -> BTreeMap<String, BTreeSet<String>> {
         let inside = name.strip_prefix(folder).expect("inside").trim_start_matches('/');
         inside.trim_end_matches(".rs").trim_end_matches("/mod").replace('/', "::")
     };
-    let files: BTreeMap<String, String> =
+    let mut files: BTreeMap<String, String> =
         sources(folder).into_iter().map(|(name, text)| (module(&name), text)).collect();
+    // Deprecated items are re-exported by the modules that they use.
+    files.retain(|module, _| !module.starts_with("compat"));
     let file_of = |path: &str| {
         let mut path = path.to_owned();
         while !files.contains_key(&path) {

@@ -19,6 +19,7 @@
 
 pub mod accounts;
 mod admin_api;
+mod compat;
 mod connections;
 pub mod decimal;
 #[doc(hidden)]
@@ -34,7 +35,10 @@ pub mod rest;
 pub mod sandbox;
 pub mod streams;
 mod tls;
-mod untyped;
+
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use compat::{run, run_with};
 
 use accounts::Accounts;
 use accounts::entry::{Entry, Queue};
@@ -66,7 +70,7 @@ use tokio::signal::unix::{SignalKind, signal};
 /// Commands that a state may lack when it begins to answer.
 const LAG_MAX: u64 = 64;
 
-/// Optional settings of [`run_with`].
+/// Optional settings of [`serve`].
 #[derive(Default)]
 pub struct Settings {
     /// Serves the admin API here, and not at the public address.
@@ -214,33 +218,6 @@ fn market_now_ms() -> i64 {
 }
 
 /// Follows the venue, and serves clients at `address` until a signal stops the process.
-///
-/// # Errors
-/// The address cannot be used.
-pub fn run(
-    source: Source,
-    address: SocketAddr,
-    keys: Option<Keys>,
-    past: Option<Past>,
-) -> anyhow::Result<()> {
-    run_with(source, address, keys, past, Settings::default())
-}
-
-/// [`run`] with further settings.
-///
-/// # Errors
-/// An address cannot be used, or the secrets key cannot be read.
-pub fn run_with(
-    source: Source,
-    address: SocketAddr,
-    keys: Option<Keys>,
-    past: Option<Past>,
-    settings: Settings,
-) -> anyhow::Result<()> {
-    serve(source, address, keys, past, (settings, ClientSettings::default()))
-}
-
-/// [`run`] with all settings.
 ///
 /// # Errors
 /// An address cannot be used, or the secrets key or the certificate cannot be read.

@@ -3,7 +3,7 @@
 //! Names are never removed from this list. If one disappears from the crate, this file stops
 //! compiling.
 
-#![allow(unused_imports, reason = "naming them is the test")]
+#![allow(deprecated, unused_imports, reason = "naming them is the test")]
 
 mod modules {
     use marketdata::arbiter::{Arbiter, Arrival, Fate};

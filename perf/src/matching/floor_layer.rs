@@ -26,6 +26,7 @@ use engine::state::orders::cl_ord_ids::{
 use engine::state::orders::table::{OrderId, Slot};
 use engine::state::risk::Risk;
 use engine::state::risk::exposure::{Exposure, InstrumentMoney, Role};
+use engine::state::units::{Lots, TickPrice};
 use engine::{Event, Limits};
 use prefetch_index::prefetch_index;
 use sbe_schemas::header::Message;
@@ -325,7 +326,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
     }
 
     fn exposure(&self, at: u32, known: &Known, lots: i64) -> Exposure {
-        self.risk.exposure(known.session.0, at, known.side, known.ticks, lots)
+        self.risk.new_exposure(known.session.0, at, known.side, TickPrice(known.ticks), Lots(lots))
     }
 
     fn release(&mut self, at: u32, known: &Known, lots: i64) {
@@ -410,7 +411,13 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
             _ => op.price.into(),
         };
         if KEEPS >= LIMITS {
-            let order = self.risk.exposure(session.0, at, op.side, ticks, op.qty.into());
+            let order = self.risk.new_exposure(
+                session.0,
+                at,
+                op.side,
+                TickPrice(ticks),
+                Lots(op.qty.into()),
+            );
             if !self.risk.enter(None, &order) {
                 return;
             }
@@ -503,7 +510,7 @@ impl<const KEEPS: u8> FloorLayer<KEEPS> {
             Side::Buy => (&of_taker, &of_maker, (Role::Taker, Role::Maker)),
             Side::Sell => (&of_maker, &of_taker, (Role::Maker, Role::Taker)),
         };
-        self.risk.trade(buy, sell, price.into(), lots, roles);
+        self.risk.apply_trade(buy, sell, TickPrice(price.into()), Lots(lots), roles);
     }
 
     fn report_trade(&mut self, at: u32, price: u32, qty: u32, maker: Slot, both: [&Known; 2]) {

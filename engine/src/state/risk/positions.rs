@@ -81,12 +81,12 @@ impl Risk {
 
     /// Open lots of one side.
     pub fn open_lots(&self, account: u32, instrument: u32, side: Side) -> i64 {
-        self.positions.get(account, instrument).open(side)
+        self.positions.get(account, instrument).open_qty(side).0
     }
 
     /// The same for the firm of an account.
     pub fn open_lots_of_firm(&self, account: u32, instrument: u32, side: Side) -> i64 {
-        self.firm_positions.get(self.accounts.get(account).firm, instrument).open(side)
+        self.firm_positions.get(self.accounts.get(account).firm, instrument).open_qty(side).0
     }
 
     /// Open lots of all orders on the fuller side of an instrument.

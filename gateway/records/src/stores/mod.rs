@@ -15,6 +15,9 @@ pub mod sql;
 mod transaction;
 pub mod writer;
 
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::own_directory;
 pub use crate::failure::Failure;
 pub use crate::health::{self as status, Progress, Status};
 

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-#[doc(hidden)] // Earlier paths.
+#[doc(hidden)]
 pub use {crate::cli::top, app::operator::request as ask};
 
 /// The command may have been executed.

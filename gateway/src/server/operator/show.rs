@@ -248,7 +248,7 @@ fn positions(engine: &Engine, page: &mut Page, chosen: Range<u32>) -> Table {
     let risk = engine.risk();
     let held = |at| {
         let lots = move |(i, it): (u32, Position)| {
-            (at, i, [it.net, it.open(Side::Buy), it.open(Side::Sell)])
+            (at, i, [it.net, it.open_qty(Side::Buy).0, it.open_qty(Side::Sell).0])
         };
         risk.positions_from(at, 0).map(lots).filter(|(.., lots)| *lots != [0; 3])
     };

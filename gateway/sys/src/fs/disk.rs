@@ -81,6 +81,7 @@ pub trait Disk: Clone + Send + 'static {
     ///
     /// # Errors
     /// An error of the kernel.
+    #[deprecated(note = "use `create_clean`")]
     fn create_cached(&self, path: &Path, bytes: u64) -> io::Result<()> {
         self.create_clean(path, bytes)
     }

@@ -217,13 +217,8 @@ impl Entry {
         }
     }
 
-    /// Keeps a connection to the venue and sends what is queued.
-    pub async fn run(&self, venue: &Venue, queue: Queue) {
-        let password = || Ok(venue.password.clone());
-        self.run_with_password(venue, queue, password, || "the venue's log says why").await;
-    }
-
-    /// The same, but reads the password before each logon, and asks why a logon has failed.
+    /// Keeps a connection to the venue and sends what is queued. Reads the password before each
+    /// logon, and asks why a logon has failed.
     pub(crate) async fn run_with_password(
         &self,
         venue: &Venue,

@@ -10,7 +10,9 @@ use jiff::civil::Date;
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 
-pub use crate::untyped::filled;
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::untyped::filled;
 
 /// Candles that are kept of each interval.
 const KEPT: usize = 1500;
@@ -209,7 +211,7 @@ impl Candle {
 }
 
 /// Adds up sorted candles of shorter intervals.
-pub(super) fn merged(interval: Interval, parts: &[Candle]) -> Vec<Candle> {
+pub(crate) fn merged(interval: Interval, parts: &[Candle]) -> Vec<Candle> {
     let mut candles: Vec<Candle> = Vec::new();
     for part in parts {
         let begin = interval.begin(part.begin);

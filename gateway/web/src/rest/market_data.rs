@@ -14,7 +14,9 @@ use sbe_schemas::types::Side;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-pub use crate::untyped::{aggregate, book, levels_text};
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::untyped::{aggregate, book, levels_text};
 
 /// Largest number of price levels of a side.
 pub const LEVELS_MAX: usize = 5000;

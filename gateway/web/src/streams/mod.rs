@@ -7,11 +7,9 @@
 //! | `api.rs` | the WebSocket API |
 //! | `hub.rs`, `topics.rs` | who gets a stream, and what they have been sent |
 //! | `payloads.rs`, `user.rs` | messages about the market, and about a client |
-//! | `depth.rs` | not used by the server |
 
 pub mod api;
 mod client;
-pub mod depth;
 pub mod hub;
 pub mod names;
 pub mod payloads;
@@ -30,6 +28,9 @@ use std::time::Duration;
 use tokio::time::{MissedTickBehavior, interval};
 use topics::Tick;
 
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::depth;
 pub use requests::{combined, raw, raw_empty};
 pub use user::publish_accounts;
 

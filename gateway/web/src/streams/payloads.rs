@@ -12,7 +12,9 @@ use sbe_schemas::types::Side;
 use serde::Serialize;
 use std::collections::BTreeSet;
 
-pub use crate::untyped::{of_aggregate, of_best, of_state, of_trade};
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::untyped::{of_aggregate, of_best, of_state, of_trade};
 
 /// Declares messages as `"key" field: Type`. A field with the key `..` is flattened.
 macro_rules! messages {

@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 use std::process::Command;
 use testkit::wait_until;
 use web::market::candles::Interval;
-use web::market::past::{ALWAYS, Past, Span};
 
 /// The clock gives these.
 const NOT_COMPARED: [&str; 2] = ["openTime", "closeTime"];
@@ -311,9 +310,13 @@ fn a_ticker_never_has_a_busted_trade_that_the_recorder_has_missed() {
     wait_until("the bust is recorded", || web.get("ticker/price?symbol=BTCUSD")["code"].is_null());
     let ticker = web.get("ticker/24hr?symbol=BTCUSD");
     assert_eq!([&ticker["volume"], &ticker["highPrice"]], ["1.00000000", "60000.00000000"]);
+    check_deprecated_queries(&recorded.database);
+}
 
-    // The same database through the crate's blocking queries.
-    let past = Past::at(recorded.database.clone());
+#[allow(deprecated, reason = "they must keep working")]
+fn check_deprecated_queries(database: &str) {
+    use web::market::past::{ALWAYS, Past, Span};
+    let past = Past::at(database.to_owned());
     let market = 0;
     let span = Span { market, from: None, before: i64::MAX, times: ALWAYS, most: 10 };
     let session = (0..).map(SessionIndex).take(20).find(|it| !past.orders(&span, *it).is_empty());

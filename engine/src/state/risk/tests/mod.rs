@@ -3,6 +3,7 @@
 use super::*;
 use crate::state::risk::accounts::{Blocker, Blocks};
 use crate::state::risk::exposure::{Exposure, RiskReject, Role};
+use crate::state::units::{Lots, TickPrice};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, Decimal8, Side};
@@ -105,7 +106,7 @@ fn venue(funded: Boolean) -> Risk {
 
 /// An order for the instrument that is not settled. Prices and quantities are whole.
 fn plain(risk: &Risk, account: u32, side: Side, ticks: i64, lots: i64) -> Exposure {
-    risk.exposure(account, 1, side, ticks, lots)
+    risk.new_exposure(account, 1, side, TickPrice(ticks), Lots(lots))
 }
 
 fn takes(risk: &mut Risk, account: u32, side: Side, ticks: i64, lots: i64) -> Exposure {
@@ -140,7 +141,9 @@ fn what_is_settled_has_a_fee_that_fits_the_wire() {
     // At most 9.2 × 10^11, so a fee of a tenth is at most 9.2 × 10^10.
     let most = 10 * i128::from(i64::MAX) / i128::from(ONE / 100) / 1_000_000;
     let lots = i64::try_from(most).expect("small");
-    let exposure = |risk: &Risk, side, lots| risk.exposure(0, 0, side, 1_000_000 * 100, lots);
+    let exposure = |risk: &Risk, side, lots| {
+        risk.new_exposure(0, 0, side, TickPrice(1_000_000 * 100), Lots(lots))
+    };
     assert_eq!(
         risk.check_new(&exposure(&risk, Side::Buy, lots + 1)),
         Err(RiskReject::NotionalTooLarge)
@@ -148,7 +151,8 @@ fn what_is_settled_has_a_fee_that_fits_the_wire() {
     let (buy, sell) = (exposure(&risk, Side::Buy, lots), exposure(&risk, Side::Sell, lots));
     accepted(&mut risk, buy);
     accepted(&mut risk, sell);
-    let fees = risk.trade(&buy, &sell, buy.ticks, lots, (Role::Maker, Role::Taker));
+    let fees =
+        risk.apply_trade(&buy, &sell, TickPrice(buy.ticks), Lots(lots), (Role::Maker, Role::Taker));
     assert!(fees.0 > i64::MAX - i64::MAX / 1_000_000 && fees.1 == -fees.0);
     assert!(risk.sums_to_zero());
 }
@@ -166,11 +170,11 @@ fn open_orders_are_counted_per_account_then_per_firm_and_end_with_the_order() {
     assert_eq!(risk.check_new(&third), Err(RiskReject::FirmOpenOrders));
     // A replace does not open another order.
     assert_eq!(risk.check_replace(&first, &plain(&risk, 0, Side::Buy, 5, 2)), Ok(()));
-    risk.trade(&first, &other, 5, 1, (Role::Maker, Role::Taker));
+    risk.apply_trade(&first, &other, TickPrice(5), Lots(1), (Role::Maker, Role::Taker));
     assert_eq!(risk.check_new(&again), Err(RiskReject::AccountOpenOrders));
-    risk.release(&first.with_lots(0));
+    risk.release(&first.with_qty(Lots(0)));
     assert_eq!(risk.check_new(&again), Ok(()));
-    risk.release(&other.with_lots(0));
+    risk.release(&other.with_qty(Lots(0)));
     assert_eq!(risk.accounts().firm_of(0).party.open_orders, 0);
 }
 
@@ -181,8 +185,11 @@ fn open_notional_is_limited_per_account_then_per_firm_over_all_instruments() {
     risk.define_firm(&firm(7, 0, 150, 0));
     let first = takes(&mut risk, 0, Side::Buy, 10, 9);
     // One lot at one tick costs 0.0001: exactly the remaining 10, and then one tick more.
-    assert_eq!(risk.check_new(&risk.exposure(0, 0, Side::Sell, 1000, 100)), Ok(()));
-    let more = risk.exposure(0, 0, Side::Sell, 1001, 100);
+    assert_eq!(
+        risk.check_new(&risk.new_exposure(0, 0, Side::Sell, TickPrice(1000), Lots(100))),
+        Ok(())
+    );
+    let more = risk.new_exposure(0, 0, Side::Sell, TickPrice(1001), Lots(100));
     assert_eq!(risk.check_new(&more), Err(RiskReject::AccountOpenNotional));
     takes(&mut risk, 1, Side::Buy, 10, 6);
     let other = plain(&risk, 1, Side::Buy, 1, 1);
@@ -203,11 +210,11 @@ fn no_limit_ends_where_the_sums_do() {
     for at in [2, 3] {
         assert_eq!(risk.define_instrument(at, &tiny), AdminResult::Done);
         for side in [Side::Buy, Side::Sell] {
-            let half = risk.exposure(0, at, side, i64::MAX, i64::MAX / 2);
+            let half = risk.new_exposure(0, at, side, TickPrice(i64::MAX), Lots(i64::MAX / 2));
             accepted(&mut risk, half);
         }
     }
-    let lot = |account, side| risk.exposure(account, 2, side, 1, 1);
+    let lot = |account, side| risk.new_exposure(account, 2, side, TickPrice(1), Lots(1));
     assert_eq!(risk.check_new(&lot(0, Side::Buy)), Err(RiskReject::AccountPosition));
     assert_eq!(risk.check_new(&lot(1, Side::Sell)), Err(RiskReject::FirmPosition));
     let large = |account| plain(&risk, account, Side::Buy, i64::MAX / ONE, 10);
@@ -216,7 +223,7 @@ fn no_limit_ends_where_the_sums_do() {
     let (buy, sell) = (lot(0, Side::Buy), lot(0, Side::Sell));
     let whole = |exposure: Exposure| Exposure { ticks: i64::MAX, lots: i64::MAX / 2, ..exposure };
     let roles = (Role::Maker, Role::Taker);
-    risk.trade(&whole(buy), &whole(sell), i64::MAX, i64::MAX / 2, roles);
+    risk.apply_trade(&whole(buy), &whole(sell), TickPrice(i64::MAX), Lots(i64::MAX / 2), roles);
     assert_eq!((risk.position(0, 2), risk.open_lots(0, 2, Side::Buy)), (0, 0));
 }
 
@@ -238,7 +245,7 @@ fn a_position_counts_the_open_orders_of_its_side() {
     assert_eq!(risk.check_new(&firms), Err(RiskReject::FirmPosition));
     // B sells to A. A is long, so its sell orders have more room; the firm's position is unchanged.
     let sell = takes(&mut risk, 1, Side::Sell, 5, 4);
-    risk.trade(&buy, &sell, 5, 4, (Role::Maker, Role::Taker));
+    risk.apply_trade(&buy, &sell, TickPrice(5), Lots(4), (Role::Maker, Role::Taker));
     assert_eq!((risk.position(0, 1), risk.position(1, 1)), (4, -4));
     assert_eq!(risk.open_lots(0, 1, Side::Buy), 6);
     assert_eq!(risk.check_new(&more), Err(RiskReject::AccountPosition));
@@ -261,21 +268,22 @@ fn a_funded_account_spends_what_it_has_and_no_more() {
     assert_eq!(risk.transfer(&transfer(b'B', BTC, 10 * ONE)), AdminResult::Done);
     // 100 lots of 0.01 at 1000 ticks of 0.01 are 10.00, with the fee 10.02: a hundred of them are
     // all.
-    let buy = risk.exposure(0, 0, Side::Buy, 1000, 10_000);
+    let buy = risk.new_exposure(0, 0, Side::Buy, TickPrice(1000), Lots(10_000));
     assert_eq!(risk.check_new(&buy), Ok(()));
-    let more = risk.exposure(0, 0, Side::Buy, 1000, 10_001);
+    let more = risk.new_exposure(0, 0, Side::Buy, TickPrice(1000), Lots(10_001));
     assert_eq!(risk.check_new(&more), Err(RiskReject::InsufficientBalance));
     risk.take(&buy);
     let usd = risk.balance(0, &USD).expect("known");
     assert_eq!((usd.total, usd.reserved), (100_200_000_000, 100_200_000_000));
     assert_eq!(risk.check_replace(&buy, &more), Err(RiskReject::InsufficientBalance));
     assert_eq!(risk.check_replace(&buy, &buy), Ok(()));
-    let short = risk.exposure(1, 0, Side::Sell, 900, 1001);
+    let short = risk.new_exposure(1, 0, Side::Sell, TickPrice(900), Lots(1001));
     assert_eq!(risk.check_new(&short), Err(RiskReject::InsufficientBalance));
-    let sell = short.with_lots(1000);
+    let sell = short.with_qty(Lots(1000));
     risk.take(&sell);
     // 10 BTC at 9.50, below the buyer's limit price. The difference is available at once.
-    let fees = risk.trade(&buy, &sell, 950, 1000, (Role::Maker, Role::Taker));
+    let fees =
+        risk.apply_trade(&buy, &sell, TickPrice(950), Lots(1000), (Role::Maker, Role::Taker));
     assert_eq!(fees, (-475_000, 19_000_000));
     let usd = risk.balance(0, &USD).expect("known");
     assert_eq!(usd.total, 100_200_000_000 - 9_500_000_000 + 475_000);
@@ -290,14 +298,15 @@ fn a_funded_account_spends_what_it_has_and_no_more() {
 fn an_order_keeps_its_rates_until_it_is_replaced() {
     let mut risk = venue(Boolean::False);
     risk.define_fees(&fees(0, 0, 100, 200));
-    let old = risk.exposure(0, 0, Side::Buy, 1000, 100);
+    let old = risk.new_exposure(0, 0, Side::Buy, TickPrice(1000), Lots(100));
     let resting = Exposure { account: 1, side: Side::Sell, ..old };
     risk.take(&old);
     risk.take(&resting);
     risk.define_fees(&fees(0, 0, 1000, 2000));
-    let new = risk.exposure(0, 0, Side::Buy, 1000, 200);
+    let new = risk.new_exposure(0, 0, Side::Buy, TickPrice(1000), Lots(200));
     risk.change(&old, &new);
-    let fees = risk.trade(&new, &resting, 1000, 100, (Role::Taker, Role::Maker));
+    let fees =
+        risk.apply_trade(&new, &resting, TickPrice(1000), Lots(100), (Role::Taker, Role::Maker));
     assert_eq!(fees, (2_000_000, 100_000));
 }
 
@@ -307,8 +316,10 @@ fn a_tier_is_reached_when_the_day_is_over_and_left_after_thirty() {
     assert_eq!(risk.define_fees(&fees(2, 100, 10, 20)), AdminResult::Done);
     let (buy, sell) = (takes(&mut risk, 0, Side::Buy, 10, 10), plain(&risk, 1, Side::Sell, 10, 10));
     risk.take(&sell);
-    risk.trade(&buy, &sell, 10, 10, (Role::Taker, Role::Maker));
-    let taker = |risk: &Risk, account| risk.exposure(account, 1, Side::Buy, 1, 1).taker_ppm;
+    risk.apply_trade(&buy, &sell, TickPrice(10), Lots(10), (Role::Taker, Role::Maker));
+    let taker = |risk: &Risk, account| {
+        risk.new_exposure(account, 1, Side::Buy, TickPrice(1), Lots(1)).taker_ppm
+    };
     assert_eq!(risk.define_fees(&fees(1, 100, 15, 30)), AdminResult::Done);
     assert_eq!(taker(&risk, 0), 0, "today does not count yet");
     for day in 0..30 {
@@ -398,7 +409,7 @@ fn every_step_changes_the_hash() {
     step(&risk);
     let sell = takes(&mut risk, 1, Side::Sell, 5, 2);
     step(&risk);
-    risk.trade(&buy, &sell, 5, 2, (Role::Maker, Role::Taker));
+    risk.apply_trade(&buy, &sell, TickPrice(5), Lots(2), (Role::Maker, Role::Taker));
     step(&risk);
     risk.define_account(&account(b'B', (3, 0, 0), Boolean::True));
     step(&risk);
@@ -421,9 +432,9 @@ fn volume_for_tiers_counts_at_the_rate_of_the_quote_asset() {
             risk.define_asset(&j::AssetDefine { name, rate: Decimal8::new(rate), ..Message::ZERO });
         }
         let [buy, sell] = [(0, Side::Buy), (1, Side::Sell)]
-            .map(|(at, side)| risk.exposure(at, 0, side, 100_000, 100));
+            .map(|(at, side)| risk.new_exposure(at, 0, side, TickPrice(100_000), Lots(100)));
         [&buy, &sell].into_iter().for_each(|order| risk.take(order));
-        risk.trade(&buy, &sell, 100_000, 100, (Role::Taker, Role::Maker));
+        risk.apply_trade(&buy, &sell, TickPrice(100_000), Lots(100), (Role::Taker, Role::Maker));
         risk.end_day();
         assert_eq!(risk.rates(0, Some(0)).taker_ppm, taker_ppm, "at the rate {rate}");
     }

@@ -119,7 +119,8 @@ impl Both {
         match *op {
             Op::Enter { account, instrument, buy, ticks, lots } => {
                 let side = if buy { Side::Buy } else { Side::Sell };
-                let exposure = risk.exposure(account, instrument, side, ticks, lots);
+                let exposure =
+                    risk.new_exposure(account, instrument, side, TickPrice(ticks), Lots(lots));
                 let checked = risk.check_new(&exposure);
                 assert_eq!(checked, naive.check(&exposure, &naive.orders, false));
                 if checked.is_ok() {
@@ -130,7 +131,13 @@ impl Both {
             Op::Replace { order, ticks, lots } => {
                 let Some(order) = find(order) else { return };
                 let old = naive.orders[order];
-                let new = risk.exposure(old.account, old.instrument, old.side, ticks, lots);
+                let new = risk.new_exposure(
+                    old.account,
+                    old.instrument,
+                    old.side,
+                    TickPrice(ticks),
+                    Lots(lots),
+                );
                 let mut others = naive.orders.clone();
                 others.remove(order);
                 let checked = risk.check_replace(&old, &new);
@@ -214,7 +221,7 @@ impl Both {
         let ticks = ticks.clamp(sell.ticks, buy.ticks);
         let lots = lots.min(buy.lots).min(sell.lots);
         let naive = &mut self.naive;
-        let fees = self.risk.trade(&buy, &sell, ticks, lots, roles);
+        let fees = self.risk.apply_trade(&buy, &sell, TickPrice(ticks), Lots(lots), roles);
         for (exposure, role, charged) in [(buy, roles.0, fees.0), (sell, roles.1, fees.1)] {
             let ppm = if role == Role::Maker { exposure.maker_ppm } else { exposure.taker_ppm };
             let settled = PAIRS[exposure.instrument as usize].is_some();
@@ -253,7 +260,7 @@ impl Both {
                 assert_eq!(balance.reserved, naive.reserved(account, asset));
                 assert!(account >= 2 || balance.available() >= 0);
             }
-            let exposure = risk.exposure(account, 0, Side::Buy, 1, 1);
+            let exposure = risk.new_exposure(account, 0, Side::Buy, TickPrice(1), Lots(1));
             assert_eq!((exposure.maker_ppm, exposure.taker_ppm), naive.rates(account));
         }
     }

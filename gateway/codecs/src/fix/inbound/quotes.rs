@@ -10,7 +10,7 @@ use crate::fix::fields::{Fields, Reason};
 use crate::fix::tables::{msg_type, tag};
 use FieldFault::{Missing, TooMany, Unknown, UnsupportedValue};
 use engine::collections::hash::mix_bytes;
-use engine::rules::orders::quotes::QUOTES_MAX;
+use engine::state::orders::quotes::QUOTES_MAX;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{

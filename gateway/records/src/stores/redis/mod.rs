@@ -7,6 +7,10 @@
 
 mod server;
 
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::redis::connect;
+
 use crate::config::{StoreTable, secret};
 use crate::facts::table::{Record, Table, decimal};
 use crate::facts::tables::{BUSTS, Bust, CANDLES, FILLS, Fill};
@@ -47,7 +51,7 @@ pub struct Redis {
     inspected: usize,
 }
 
-pub(super) fn connector(config: StoreTable) -> Connect {
+pub(crate) fn connector(config: StoreTable) -> Connect {
     let busted = Arc::<Mutex<BTreeSet<u64>>>::default();
     Box::new(move |_| {
         let namespace = config.namespace.as_ref().map(|name| format!("{name}:"));

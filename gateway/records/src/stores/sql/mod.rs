@@ -19,6 +19,9 @@ mod partitions;
 mod reconcile;
 pub(crate) mod schema;
 
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::{columns, on_conflict, postgres, sqlite};
 pub use crate::database::Dialect;
 pub use schema::VERSION;
 
@@ -58,7 +61,7 @@ pub(crate) struct SqlStore {
     lock: Option<FileLock>,
 }
 
-pub(super) fn connector(config: StoreTable) -> Connect {
+pub(crate) fn connector(config: StoreTable) -> Connect {
     let mut writer = connection::Writer::new(config);
     Box::new(move |_| {
         let ((database, lock), now) = (writer.connect()?, Instant::now());

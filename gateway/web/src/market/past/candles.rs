@@ -118,7 +118,7 @@ impl Reader {
         )
     }
 
-    pub(super) fn candles_where(
+    pub(crate) fn candles_where(
         &mut self,
         length: i64,
         which: &str,
@@ -129,7 +129,7 @@ impl Reader {
 }
 
 /// The longest candles in the table that add up to this interval.
-pub(super) fn stored_length(interval: Interval) -> i64 {
+pub(crate) fn stored_length(interval: Interval) -> i64 {
     match interval {
         Interval::Fixed(length) => LENGTHS_MS.into_iter().find(|part| length % part == 0),
         Interval::Week | Interval::Month => None,

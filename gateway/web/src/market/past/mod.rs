@@ -1,10 +1,9 @@
 //! Reads the tables that `portcullis-records` writes. `history/` decides when.
 //!
 //! This file has the connections. `trades.rs`, `candles.rs`, `orders.rs` and `lists.rs` have the
-//! SQL, which must run on SQLite and PostgreSQL. `blocking.rs` is for other programs.
+//! SQL, which must run on SQLite and PostgreSQL.
 
-mod blocking;
-mod candles;
+pub(crate) mod candles;
 mod lists;
 mod orders;
 mod trades;
@@ -21,7 +20,9 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
 
-pub use blocking::{ALWAYS, Span};
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::blocking_past::{ALWAYS, Span};
 pub(crate) use lists::Restored;
 
 const CONNECTIONS_MAX: usize = 4;
@@ -106,7 +107,7 @@ impl Past {
         result.map_err(|_| Unavailable::Unreachable)?.ok_or(Unavailable::Lagging)
     }
 
-    fn with_reader<T>(&self, query: impl FnOnce(&mut Reader) -> T) -> T {
+    pub(crate) fn with_reader<T>(&self, query: impl FnOnce(&mut Reader) -> T) -> T {
         let idle = self.idle().pop();
         let mut reader = idle.unwrap_or_else(|| Reader(History::at(self.place.clone())));
         let result = query(&mut reader);
@@ -156,13 +157,17 @@ impl Reader {
     }
 
     /// `rest` is the SQL after the table's name.
-    fn select(&mut self, table: &'static Table, rest: &str) -> anyhow::Result<Vec<Cells>> {
+    pub(crate) fn select(
+        &mut self,
+        table: &'static Table,
+        rest: &str,
+    ) -> anyhow::Result<Vec<Cells>> {
         Ok(self.0.rows(table, rest)?.into_iter().map(|row| Cells { table, row }).collect())
     }
 }
 
 /// A row whose cells are found by their column names.
-struct Cells {
+pub(crate) struct Cells {
     table: &'static Table,
     row: Row,
 }
@@ -191,7 +196,7 @@ impl Cells {
         self.get::<usize>("instrument")?.checked_sub(1).with_context(|| self.invalid("instrument"))
     }
 
-    fn text(&self, name: &str) -> &str {
+    pub(crate) fn text(&self, name: &str) -> &str {
         match self.cell(name) {
             Some(Value::Text(text)) => text,
             _ => "",
@@ -215,7 +220,7 @@ const fn number(name: &'static str) -> Column {
 }
 
 /// SQL for a column of nanoseconds within these milliseconds.
-fn within(column: &str, start: i64, end: i64) -> String {
+pub(crate) fn within(column: &str, start: i64, end: i64) -> String {
     let [first, after] = [start, end.saturating_add(1)].map(|ms| ms.saturating_mul(NS_PER_MS));
     format!("{column} >= {first} AND {column} < {after}")
 }
@@ -226,12 +231,12 @@ fn set_of(numbers: impl IntoIterator<Item = u64>) -> String {
 }
 
 /// SQL for a client's text, which may be NUL padded.
-fn quoted(padded: &[u8]) -> String {
+pub(crate) fn quoted(padded: &[u8]) -> String {
     format!("'{}'", unpadded(padded).replace('\'', "''"))
 }
 
 /// SQL for the orders of a session or customer.
-fn orders_of(client: SessionIndex) -> String {
+pub(crate) fn orders_of(client: SessionIndex) -> String {
     let of_customers = "SELECT session FROM sessions WHERE comp_id = 'CUSTOMERS-' || firm";
     match crate::accounts::customers::account_of(client) {
         Some(account) => format!("account = {} AND session IN ({of_customers})", account + 1),

@@ -41,7 +41,7 @@ impl Reader {
     }
 
     /// Newest first.
-    pub(super) fn newest_orders(
+    pub(crate) fn newest_orders(
         &mut self,
         client: SessionIndex,
         which: &str,
@@ -129,7 +129,7 @@ impl Reader {
         Ok(rows)
     }
 
-    pub(super) fn complete(&mut self, rows: &[Cells]) -> anyhow::Result<Vec<Order>> {
+    pub(crate) fn complete(&mut self, rows: &[Cells]) -> anyhow::Result<Vec<Order>> {
         let mut orders: Vec<Order> = rows.iter().map(order).collect::<anyhow::Result<_>>()?;
         if !orders.is_empty() {
             self.add_executions(&mut orders)?;

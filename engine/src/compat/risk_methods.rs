@@ -1,15 +1,13 @@
-//! The public functions that take ticks and lots as plain numbers, for other crates.
-//!
-//! Each only gives its arguments their types. The engine calls the typed functions.
+//! Risk methods that take ticks and lots as plain numbers.
 
-use super::Risk;
-use super::balances::Money;
-use super::exposure::{Exposure, Pair, Position, Role, Terms};
+use crate::state::risk::Risk;
+use crate::state::risk::balances::Money;
+use crate::state::risk::exposure::{Exposure, Pair, Position, Role, Terms};
 use crate::state::units::{Lots, TickPrice};
 use sbe_schemas::types::Side;
 
 impl Risk {
-    /// See [`Self::new_exposure`].
+    #[deprecated(note = "use `new_exposure`")]
     #[inline]
     pub fn exposure(
         &self,
@@ -22,7 +20,7 @@ impl Risk {
         self.new_exposure(account, instrument, side, TickPrice(ticks), Lots(lots))
     }
 
-    /// See [`Self::apply_trade`].
+    #[deprecated(note = "use `apply_trade`")]
     #[inline]
     pub fn trade(
         &mut self,
@@ -37,7 +35,7 @@ impl Risk {
 }
 
 impl Money {
-    /// See [`Self::settle_trade`].
+    #[deprecated(note = "use `settle_trade`")]
     pub fn settle(
         &mut self,
         pair: &Pair,
@@ -50,7 +48,7 @@ impl Money {
 }
 
 impl Terms {
-    /// See [`Self::notional_at`].
+    #[deprecated(note = "use `notional_at`")]
     #[inline]
     pub fn notional(&self, ticks: i64, lots: i64) -> i128 {
         self.notional_at(TickPrice(ticks), Lots(lots))
@@ -58,24 +56,24 @@ impl Terms {
 }
 
 impl Exposure {
-    /// See [`Self::with_qty`].
+    #[deprecated(note = "use `with_qty`")]
     pub const fn with_lots(&self, lots: i64) -> Self {
         self.with_qty(Lots(lots))
     }
 }
 
 impl Position {
-    /// See [`Self::open_qty`].
+    #[deprecated(note = "use `open_qty`")]
     pub const fn open(&self, side: Side) -> i64 {
         self.open_qty(side).0
     }
 
-    /// See [`Self::reach_with`].
+    #[deprecated(note = "use `reach_with`")]
     pub fn reach(&self, side: Side, old: i64, new: i64) -> i128 {
         self.reach_with(side, Lots(old), Lots(new))
     }
 
-    /// See [`Self::add`].
+    #[deprecated(note = "use `add`")]
     pub const fn step(&mut self, side: Side, open: i64, traded: i64) {
         self.add(side, Lots(open), Lots(traded));
     }

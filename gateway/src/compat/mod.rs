@@ -1,10 +1,21 @@
-//! Paths under which earlier versions exported what is now in other crates. They stay for programs
-//! that use them; new code depends on those crates directly.
+//! Deprecated paths of what is now in other crates, and the former operator service. Existing
+//! programs keep compiling; our own code does not use them.
+#![allow(deprecated, missing_docs, reason = "each item points to its replacement")]
+
+pub(crate) mod operator_service;
 
 pub use ::acceptors as gateways;
 pub use ::codecs;
 
-/// The crates `sys` and `net`.
+pub(crate) mod in_cli {
+    #[deprecated(note = "use `app::manual` and `server::monitoring::systemd`")]
+    pub mod install {
+        pub use crate::server::monitoring::systemd as service;
+        pub use app::manual;
+    }
+}
+
+#[deprecated(note = "use the crates `sys` and `net`")]
 pub mod io {
     pub use self::net::{client, mio, sim, tcp, tls, transport, uring};
     pub use ::net::multicast::{self, af_xdp, burst, datagram, udp};
@@ -38,7 +49,7 @@ pub mod io {
     }
 }
 
-/// The crates `storage` and `cluster`.
+#[deprecated(note = "use the crates `storage` and `cluster`")]
 pub mod storage {
     pub use ::storage::derived::{feed_history, outbox, shadow_engine, snapshots};
     pub use ::storage::*;
@@ -51,7 +62,7 @@ pub mod storage {
     }
 }
 
-/// The crate `feed`.
+#[deprecated(note = "use the crate `feed`")]
 pub mod feed {
     pub use ::feed::replay::{
         control, rate_limit as rate, recent_packets as window, service, source as supply, tcp, udp,
@@ -59,7 +70,6 @@ pub mod feed {
     pub use ::feed::{channels as lines, unicast as fanout, *};
 }
 
-#[doc(hidden)]
 pub use {
     self::storage::{
         feed_history as history, journal, outbox, recovery as start, shadow_engine, snapshots,

@@ -1,13 +1,14 @@
 //! Depth messages from the differences between two books, for programs that use this crate.
 //!
-//! The server uses `topics.rs` instead: a difference omits a level that came and went in between,
+//! The server uses `streams/topics.rs` instead: a difference omits a level that came and went in between,
 //! so a subscriber's snapshot must be taken at the time of a message.
 
-use super::names::{Speed, Stream};
+use super::untyped::levels_text;
 use crate::market::Exchange;
 use crate::market::levels::Level;
 use crate::market_now_ms;
-use crate::rest::market_data::{LEVELS_MAX, levels_text};
+use crate::rest::market_data::LEVELS_MAX;
+use crate::streams::names::{Speed, Stream};
 use sbe_schemas::types::Side;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -30,16 +31,19 @@ impl Sent {
 
 /// All depth streams that somebody gets.
 #[derive(Default)]
+#[deprecated(note = "subscribe to the depth stream")]
 pub struct Depths(Mutex<HashMap<(usize, Speed), Sent>>);
 
 impl Depths {
     /// Somebody subscribes: the next message begins here.
+    #[deprecated(note = "subscribe to the depth stream")]
     pub fn begin(&self, exchange: &Exchange, at: usize, speed: Speed) {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         all.entry((at, speed)).or_insert_with(|| Sent::now(exchange, at));
     }
 
     /// The next messages of this speed. Streams that are not in `wanted` end.
+    #[deprecated(note = "subscribe to the depth stream")]
     pub fn next(
         &self,
         exchange: &Exchange,

@@ -1,10 +1,10 @@
-//! Public items of earlier versions, for programs that assemble a venue around
-//! [`engine::Partition::new`]. The server does not use them.
+//! The operator service for programs that assemble a venue around [`engine::Partition::new`]. The
+//! server uses `server/administration/` instead.
 
-pub use super::administration::Names;
-use super::administration::{actions, socket};
-use super::config::Config;
-use super::operator::{Answer, Asker, OPERATOR, cluster, host, show};
+pub use crate::server::administration::Names;
+use crate::server::administration::{actions, socket};
+use crate::server::config::Config;
+use crate::server::operator::{Answer, Asker, OPERATOR, cluster, host, show};
 use acceptors::auth::SecretsSender;
 use acceptors::back_pressure::Health;
 use acceptors::command_ring::{CommandSender, Ring};
@@ -25,6 +25,7 @@ use storage::membership::Shared;
 use sys::local::LocalListener;
 
 /// Serves plain operator commands through a command ring.
+#[deprecated(note = "start the venue with `server::startup`, which serves all admin commands")]
 pub struct Operator {
     listener: LocalListener,
     config: Config,
@@ -162,6 +163,7 @@ impl Operator {
 }
 
 /// Serves the `cluster` commands on a follower, until it is dropped.
+#[deprecated(note = "start the venue with `server::startup`, which serves all admin commands")]
 pub struct FollowerDesk(Arc<AtomicBool>, Option<JoinHandle<()>>);
 
 impl FollowerDesk {

@@ -2,10 +2,10 @@
 //!
 //! Their signatures predate errors: if the database cannot be read, they log that and find nothing.
 
-use super::{Past, Reader, orders_of, quoted, within};
 use crate::accounts::orders::{Fill, Order};
 use crate::history::Page;
 use crate::market::candles::{Candle, Interval};
+use crate::market::past::{Past, Reader, orders_of, quoted, within};
 use crate::market::trades::Trade;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
@@ -13,6 +13,7 @@ use records::facts::tables::{INSTRUMENTS, ORDERS};
 
 /// Which rows, by their ids or times.
 #[derive(Clone, Copy, Debug)]
+#[deprecated(note = "use `records::history::History`, which reports errors")]
 pub struct Span {
     /// Place of the instrument.
     pub market: usize,
@@ -27,6 +28,7 @@ pub struct Span {
 }
 
 /// All times.
+#[deprecated(note = "use `records::history::History`, which reports errors")]
 pub const ALWAYS: (i64, i64) = (0, i64::MAX);
 
 impl Span {
@@ -61,8 +63,9 @@ impl Past {
     }
 
     /// Candles with trades, by the milliseconds at which they begin.
+    #[deprecated(note = "use `records::history::History`, which reports errors")]
     pub fn candles(&self, span: &Span, interval: Interval) -> Vec<Candle> {
-        let length = super::candles::stored_length(interval);
+        let length = crate::market::past::candles::stored_length(interval);
         let parts_max = (interval.next(interval.begin(0)) - interval.begin(0)) / length;
         let which = span.sql("begins_ns", span.most.saturating_mul(parts_max as usize));
         let parts = self.blocking(|records| records.candles_where(length, &which));
@@ -70,6 +73,7 @@ impl Past {
     }
 
     /// Trades, by their ids.
+    #[deprecated(note = "use `records::history::History`, which reports errors")]
     pub fn trades(&self, span: &Span) -> Vec<Trade> {
         let mut trades = self.blocking(|records| records.trades(span.market, &span.of_trades()));
         trades.retain(|trade| trade.time >= span.times.0);
@@ -77,6 +81,7 @@ impl Past {
     }
 
     /// Trades of a session, or of one of its orders, by their ids.
+    #[deprecated(note = "use `records::history::History`, which reports errors")]
     pub fn fills(&self, span: &Span, session: SessionIndex, order: Option<OrderId>) -> Vec<Fill> {
         let mut fills = self.blocking(|records| {
             let rows =
@@ -89,6 +94,7 @@ impl Past {
     }
 
     /// Orders of a session, by the milliseconds at which they were entered.
+    #[deprecated(note = "use `records::history::History`, which reports errors")]
     pub fn orders(&self, span: &Span, session: SessionIndex) -> Vec<Order> {
         let rest =
             format!("WHERE {} AND {}", orders_of(session), span.sql("entered_ns", span.most));
@@ -99,11 +105,13 @@ impl Past {
     }
 
     /// When an order of a session was entered, in milliseconds.
+    #[deprecated(note = "use `records::history::History`, which reports errors")]
     pub fn entered(&self, session: SessionIndex, id: OrderId) -> Option<i64> {
         self.one(session, Some(id), None).map(|order| order.entered)
     }
 
     /// The last order of a session with this id or ClOrdID.
+    #[deprecated(note = "use `records::history::History`, which reports errors")]
     pub fn one(
         &self,
         session: SessionIndex,

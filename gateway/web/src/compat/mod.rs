@@ -1,0 +1,67 @@
+//! Deprecated items. Existing programs keep compiling; our own code does not use them.
+//!
+//! Each is re-exported at its former path.
+#![allow(deprecated)]
+
+pub(crate) mod blocking_past;
+pub mod depth;
+pub(crate) mod untyped;
+
+use crate::accounts::entry::{Entry, Queue};
+use crate::accounts::keys::{Keys, Venue};
+use crate::market::past::Past;
+use crate::{ClientSettings, Settings, serve};
+use std::net::SocketAddr;
+use storage::log_stream::Source;
+
+/// [`serve`] with default settings.
+///
+/// # Errors
+/// The address cannot be used.
+#[deprecated(note = "use `serve`")]
+pub fn run(
+    source: Source,
+    address: SocketAddr,
+    keys: Option<Keys>,
+    past: Option<Past>,
+) -> anyhow::Result<()> {
+    run_with(source, address, keys, past, Settings::default())
+}
+
+/// [`serve`] with default client settings.
+///
+/// # Errors
+/// An address cannot be used, or the secrets key cannot be read.
+#[deprecated(note = "use `serve`")]
+pub fn run_with(
+    source: Source,
+    address: SocketAddr,
+    keys: Option<Keys>,
+    past: Option<Past>,
+    settings: Settings,
+) -> anyhow::Result<()> {
+    serve(source, address, keys, past, (settings, ClientSettings::default()))
+}
+
+impl Entry {
+    /// Keeps a connection to the venue and sends what is queued.
+    #[deprecated(note = "use `serve`, which also reloads the password")]
+    pub async fn run(&self, venue: &Venue, queue: Queue) {
+        let password = || Ok(venue.password.clone());
+        self.run_with_password(venue, queue, password, || "the venue's log says why").await;
+    }
+}
+
+/// The kinds of order list in the REST API.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[deprecated(note = "use `sbe_schemas::types::ListType`")]
+pub enum Kind {
+    /// `order/oco`: a target and a stop, with parameters of their own.
+    TargetAndStop,
+    /// `orderList/oco`: one order above the market and one below.
+    Oco,
+    /// `orderList/oto`: an order that waits for another one.
+    Oto,
+    /// `orderList/otoco`: two that wait, and cancel each other.
+    Otoco,
+}
