@@ -4,7 +4,6 @@
 //! The host's UTC clock can be stepped: by an operator, by time synchronisation, by a pause of the
 //! virtual machine. Timers and the log must not jump with it, so they use a [`SteadyClock`].
 
-use rustix::time::{ClockId, Timespec, clock_gettime};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// A difference up to this is the ordinary correction of a synchronised clock, not a step.
@@ -15,14 +14,14 @@ const SLEW_PART: u64 = 16;
 
 /// Nanoseconds since 1970-01-01 UTC: one read of the host's clock, without a system call. Can jump.
 pub fn utc_now_ns() -> u64 {
-    // Through the C library and not rustix, so that `faketime` can step the clock in tests.
+    // Through the C library, so that `faketime` can step the clock in tests.
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     now.as_secs().saturating_mul(1_000_000_000).saturating_add(now.subsec_nanos().into())
 }
 
 /// Nanoseconds of a monotonic clock, for intervals and deadlines.
 pub fn monotonic_ns() -> u64 {
-    as_ns(clock_gettime(ClockId::Monotonic))
+    read_ns(libc::CLOCK_MONOTONIC)
 }
 
 /// The error bound of the UTC clock in microseconds, as the time daemon has told the kernel.
@@ -46,7 +45,7 @@ pub fn utc_error_us_max() -> std::io::Result<Option<u64>> {
 
 /// The same, with the time in which the host was suspended.
 fn since_boot_ns() -> u64 {
-    as_ns(clock_gettime(ClockId::Boottime))
+    read_ns(libc::CLOCK_BOOTTIME)
 }
 
 /// The time of timers and of the log, nanoseconds since 1970-01-01 UTC. It runs as evenly as the
@@ -99,8 +98,14 @@ impl SteadyClock {
     }
 }
 
-/// A time before 1970 is read as 0. u64 has room for nanoseconds until the year 2554.
-fn as_ns(time: Timespec) -> u64 {
+/// Reads a clock that counts from the boot, without a system call.
+fn read_ns(clock: libc::clockid_t) -> u64 {
+    let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
+    // WHY: rustix asks the kernel for the vDSO's address, and crashes because valgrind has unmapped
+    // it. Its feature `use-libc-auxv` finds no vDSO in a static program, such as the image's.
+    // SAFETY: the call only writes `time`.
+    let result = unsafe { libc::clock_gettime(clock, &raw mut time) };
+    assert!(result == 0, "Linux has this clock");
     let seconds = u64::try_from(time.tv_sec).unwrap_or(0);
     seconds.saturating_mul(1_000_000_000).saturating_add(u64::try_from(time.tv_nsec).unwrap_or(0))
 }
