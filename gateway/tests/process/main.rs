@@ -9,6 +9,7 @@
 
 mod admin;
 mod admin_sessions;
+mod callgrind;
 mod document;
 mod fix_feed;
 mod fix_rules;
