@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 13;
+pub const RULES_VERSION: u16 = 14;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -183,4 +183,7 @@ conditions! {
     publishes_auction_totals: 13,
     /// An instrument can take an iceberg's fills on arrival out of its shown part.
     has_iceberg_fill_option: 13,
+
+    /// A long asset name whose first code is taken gets the next free one.
+    assigns_free_asset_codes: 14,
 }

@@ -56,6 +56,7 @@ impl Operator {
         stages: StageReader,
         asker: Asker,
     ) -> anyhow::Result<Self> {
+        let names = names.with_assets(config.fixed_asset_codes()?);
         let (listener, config) = (socket::listen(data)?, config.clone());
         let (health, secrets, cluster, ticket) = Default::default();
         Ok(Self {
@@ -115,7 +116,8 @@ impl Operator {
     }
 
     fn add_instruments(&mut self) -> anyhow::Result<Value> {
-        let wanted = self.config.read_again()?.reference_data()?;
+        let config = self.config.read_again()?;
+        let wanted = config.reference_data()?;
         let new = self.asker.with(COMMAND_TIMEOUT, move |engine| wanted.new_instruments(engine))?;
         let new = new.map_err(|refused| self.config.refused(&refused))?;
         new.iter().try_for_each(|define| self.offer(Slot::of(define).bytes()))?;
@@ -125,7 +127,8 @@ impl Operator {
         })? {
             ensure!(since.elapsed() < COMMAND_TIMEOUT, "no response from the engine");
         }
-        self.names = self.asker.with(COMMAND_TIMEOUT, Names::of)?;
+        let names = self.asker.with(COMMAND_TIMEOUT, Names::of)?;
+        self.names = names.with_assets(config.fixed_asset_codes()?);
         Ok(
             json!({"ok": true, "added": new.iter().map(|define| show::name(&define.symbol)).collect::<Value>()}),
         )

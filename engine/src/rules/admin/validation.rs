@@ -12,7 +12,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::instrument::{Instrument, NARROW_TICKS_MAX, TICKS_MAX};
 use crate::state::market::steps::Steps;
-use crate::state::risk::assets::asset_code;
+use crate::state::risk::assets::assign_code;
 use crate::state::risk::units::BOOK_LOTS_MAX;
 use crate::state::sessions::session::firm_of;
 use sbe_schemas::header::{Message, fill_text, text};
@@ -103,7 +103,8 @@ pub enum ReferenceDataError {
         /// Symbol.
         symbol: String,
     },
-    /// The code of a long asset name is that of another asset.
+    /// A short name is the code of another asset. Before rules 14, a long name can have that code,
+    /// too.
     AssetCodeTaken {
         /// The name.
         asset: String,
@@ -146,7 +147,8 @@ pub struct Validator<'a> {
     instruments: usize,
     sessions: usize,
     assets: BTreeSet<[u8; 8]>,
-    long_names: BTreeMap<[u8; 8], Vec<u8>>,
+    /// Names by code, of the assets that an `AssetDefine` has named.
+    asset_names: BTreeMap<[u8; 8], Vec<u8>>,
     firms: BTreeSet<u32>,
     accounts: BTreeSet<(u32, [u8; 16])>,
 }
@@ -166,7 +168,7 @@ impl<'a> Validator<'a> {
             instruments: 0,
             sessions: 0,
             assets: BTreeSet::new(),
-            long_names: BTreeMap::new(),
+            asset_names: BTreeMap::new(),
             firms: BTreeSet::new(),
             accounts: BTreeSet::new(),
         }
@@ -289,12 +291,20 @@ impl<'a> Validator<'a> {
     }
 
     fn asset(&mut self, name: &[u8]) -> Checked {
-        let (money, code) = (self.engine.risk.money(), asset_code(name).unwrap_or_default());
-        let first = self.long_names.entry(code).or_insert_with(|| name.into());
-        if first != name || money.find_asset(&code) != money.find_named(name) {
-            return Err(ReferenceDataError::AssetCodeTaken { asset: name_of(name) });
-        }
+        let code = self.asset_code(name, self.rules)?;
+        self.asset_names.insert(code, name.into());
         self.add_asset(code)
+    }
+
+    fn asset_code(&self, name: &[u8], rules: Rules) -> Result<[u8; 8], ReferenceDataError> {
+        let is_of_another = |code: &[u8; 8]| match self.asset_names.get(code) {
+            Some(owner) => owner != name,
+            // An instrument or a status has created it, with the code as its name.
+            None if self.assets.contains(code) => text(code) != name,
+            None => self.engine.risk.money().is_code_of_another(code, name),
+        };
+        assign_code(name, rules, is_of_another)
+            .ok_or_else(|| ReferenceDataError::AssetCodeTaken { asset: name_of(name) })
     }
 
     fn add_asset(&mut self, name: [u8; 8]) -> Checked {
@@ -346,6 +356,24 @@ impl<'a> Validator<'a> {
             return self.add_firm(firm);
         }
         self.add_firm(firm).and(self.add_account(firm, define.account))
+    }
+}
+
+/// For the server's planner. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    use super::{ReferenceDataError, Rules, Validator};
+
+    /// The code that an asset has after the commands so far, or would get from the next one.
+    ///
+    /// # Errors
+    /// These rules have no code for it.
+    pub fn asset_code(
+        validator: &Validator<'_>,
+        name: &str,
+        rules: Rules,
+    ) -> Result<[u8; 8], ReferenceDataError> {
+        validator.asset_code(name.as_bytes(), rules)
     }
 }
 

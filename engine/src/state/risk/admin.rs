@@ -26,7 +26,7 @@ impl Risk {
 
     pub(crate) fn define_asset(&mut self, define: &j::AssetDefine) -> AdminResult {
         let had_rates = self.money.has_rates();
-        let result = self.money.define_asset(define);
+        let result = self.money.define_asset(define, self.rules);
         if self.money.has_rates() != had_rates {
             self.find_unit_asset();
         }

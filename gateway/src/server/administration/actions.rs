@@ -8,11 +8,12 @@ use admin::request::{
 };
 use anyhow::{Context, bail, ensure};
 use engine::log::admin_request::Change;
-use engine::state::risk::assets::{NAME_BYTES_MAX, asset_code};
+use engine::state::risk::assets::NAME_BYTES_MAX;
 use sbe_schemas::Amount;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{self, MassActionScope, MassActionType, SessionAction};
+use sbe_schemas::types::{self, AdminResult, MassActionScope, MassActionType, SessionAction};
+use std::fmt;
 use zerocopy::little_endian::U32;
 
 /// The kinds of ledger entries in the API and in the log.
@@ -25,14 +26,32 @@ pub(super) const LEDGER_KINDS: [(LedgerKind, types::LedgerKind); 6] = [
     (LedgerKind::FeePayout, types::LedgerKind::FeePayout),
 ];
 
+/// No asset has exactly this name.
+#[derive(Debug)]
+struct UnknownAsset(String);
+
+impl fmt::Display for UnknownAsset {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let fix = "`list assets` shows the names; `create asset` adds one";
+        write!(f, "there is no such asset: {}\n  fix: {fix}", self.0)
+    }
+}
+
+impl std::error::Error for UnknownAsset {}
+
+/// The result of a command for which [`encode`] has returned this error.
+pub(super) fn result_of(error: &anyhow::Error) -> AdminResult {
+    if error.is::<UnknownAsset>() { AdminResult::UnknownAsset } else { AdminResult::Invalid }
+}
+
 /// # Errors
 /// The argument that is not valid.
 pub(crate) fn encode(command: &Command, names: &Names) -> anyhow::Result<Change> {
     let mut step = Change::default();
     match command {
-        Command::Ledger(entry) => step.push(&ledger_post(entry)?),
-        Command::Deposit(funds) => step.push(&transfer(funds, 1)?),
-        Command::Withdraw(funds) => step.push(&transfer(funds, -1)?),
+        Command::Ledger(entry) => step.push(&ledger_post(entry, names)?),
+        Command::Deposit(funds) => step.push(&transfer(funds, 1, names)?),
+        Command::Withdraw(funds) => step.push(&transfer(funds, -1, names)?),
         Command::Phase(set) => {
             let instrument =
                 if set.instrument == "*" { 0.into() } else { names.instrument(&set.instrument)? };
@@ -78,7 +97,7 @@ pub(crate) fn encode(command: &Command, names: &Names) -> anyhow::Result<Change>
     Ok(step)
 }
 
-pub(super) fn ledger_post(entry: &LedgerEntry) -> anyhow::Result<j::LedgerPost> {
+fn ledger_post(entry: &LedgerEntry, names: &Names) -> anyhow::Result<j::LedgerPost> {
     let (from, to, hold) = (entry.from.is_some(), entry.to.is_some(), entry.hold.is_some());
     let (is_complete, rule) = match entry.kind {
         LedgerKind::Deposit => (!from && to && !hold, "a deposit takes `to` only"),
@@ -100,7 +119,7 @@ pub(super) fn ledger_post(entry: &LedgerEntry) -> anyhow::Result<j::LedgerPost> 
     Ok(j::LedgerPost {
         reference: padded(&entry.reference, "a reference")?,
         hold: entry.hold.as_deref().map_or(Ok([0; 128]), |hold| padded(hold, "a reference"))?,
-        asset: asset(&entry.asset)?,
+        asset: names.asset(&entry.asset)?,
         amount,
         wide_amount,
         from_account,
@@ -112,14 +131,14 @@ pub(super) fn ledger_post(entry: &LedgerEntry) -> anyhow::Result<j::LedgerPost> 
     })
 }
 
-fn transfer(funds: &Funds, sign: i128) -> anyhow::Result<j::Transfer> {
+fn transfer(funds: &Funds, sign: i128, names: &Names) -> anyhow::Result<j::Transfer> {
     let (amount, wide_amount) =
         Amount::from_mantissa(sign * amount(&funds.amount)?.mantissa()).split();
     let (firm, account) = account(&funds.account)?;
     Ok(j::Transfer {
         account,
         firm,
-        asset: asset(&funds.asset)?,
+        asset: names.asset(&funds.asset)?,
         amount,
         wide_amount,
         ..Message::ZERO
@@ -179,6 +198,11 @@ impl Names {
             .with_context(|| format!("there is no instrument {symbol}"))
     }
 
+    fn asset(&self, name: &str) -> anyhow::Result<[u8; 8]> {
+        padded::<NAME_BYTES_MAX>(name, "an asset")?;
+        Ok(*self.assets.get(name).ok_or_else(|| UnknownAsset(name.into()))?)
+    }
+
     fn session(&self, name: &str) -> anyhow::Result<U32> {
         self.sessions
             .get(name)
@@ -207,11 +231,6 @@ fn amount(word: &str) -> anyhow::Result<Amount> {
     let amount = decimal(word)?;
     ensure!(amount > Amount::ZERO, "{word} is not a positive amount such as 1000.5");
     Ok(amount)
-}
-
-fn asset(name: &str) -> anyhow::Result<[u8; 8]> {
-    padded::<NAME_BYTES_MAX>(name, "an asset")?;
-    Ok(asset_code(name.as_bytes()).expect("the name was checked"))
 }
 
 pub(super) fn account(word: &str) -> anyhow::Result<(U32, [u8; 16])> {

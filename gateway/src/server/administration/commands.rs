@@ -1,6 +1,6 @@
 //! Executes commands on the leader. Accepted or rejected, each is logged with its author.
 
-use super::actions::{self, padded};
+use super::actions::{self, padded, result_of};
 use super::credentials::Protector;
 use super::draft::Draft;
 use super::plan::Plan;
@@ -136,7 +136,7 @@ impl Service {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
         }
         if request.dry_run || !self.has_requests() {
-            let step = step.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
+            let step = step.map_err(|error| Response::rejected(result_of(&error), error))?;
             return if request.dry_run {
                 self.preview_action(command, step)
             } else {
@@ -144,7 +144,7 @@ impl Service {
             };
         }
         let step = step.unwrap_or_else(|error| {
-            rejection(AdminResult::Invalid, vec![Problem::new(describe(&command).0, error, "")])
+            rejection(result_of(&error), vec![Problem::new(describe(&command).0, error, "")])
         });
         let response = self.log(header, vec![step])?;
         if let Command::Disconnect(of) = &command
@@ -154,7 +154,8 @@ impl Service {
         {
             self.reference.disconnect(comp_id);
         }
-        if response.result == "Invalid" { self.with_details(response) } else { Ok(response) }
+        let has_problem = matches!(response.result.as_str(), "Invalid" | "UnknownAsset");
+        if has_problem { self.with_details(response) } else { Ok(response) }
     }
 
     fn set_positions(
@@ -248,8 +249,7 @@ impl Service {
                 });
             }
             let mut draft = draft(service, &store, engine);
-            draft.has_earlier_hosts = !service.is_upgraded();
-            draft.lacks_iceberg_option = !service.has_iceberg_option();
+            draft.rules = Some(service.rules());
             if store.file_digest.is_none() && draft.file_digest.is_none() {
                 return Err(Box::new(Response::unavailable(
                     "the leader's file is not in the log yet; `drift` shows why",

@@ -6,8 +6,7 @@ use super::store::{Document, Store, firm_of};
 use admin::entity::{CREDENTIALS, REDACTED, status_of};
 use admin::tables::Status;
 use admin::{Fields, Key, Kind, Problem};
-use engine::Engine;
-use engine::state::risk::assets::asset_code;
+use engine::{Engine, Rules};
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::AdminResult;
 use serde_json::Value;
@@ -49,10 +48,8 @@ pub(super) struct Draft {
     pub(super) is_of_file: bool,
     /// It raises the limits that it would exceed, and does not store the deposits that it pays.
     pub(super) is_import: bool,
-    /// A host of the cluster does not know rules 12 yet.
-    pub(super) has_earlier_hosts: bool,
-    /// A host of the cluster does not know rules 13 yet.
-    pub(super) lacks_iceberg_option: bool,
+    /// The rules that all hosts of the cluster know; `None`: the newest.
+    pub(super) rules: Option<Rules>,
     /// The new baseline of these entities.
     pub(super) baseline: Vec<(Key, Document)>,
     /// Set if it applies a whole host file.
@@ -71,7 +68,7 @@ impl Draft {
             return self
                 .reject(AdminResult::AlreadyExists, Problem::new(key, "exists already", fix));
         }
-        self.patch(store, key, defaults(kind), fields);
+        self.patch(store, key, Fields::new(), fields);
     }
 
     pub(super) fn set(&mut self, store: &Store, key: &Key, fields: &Fields) {
@@ -96,7 +93,7 @@ impl Draft {
                 self.problems.push(Problem::new(key, "is defined twice", "remove one of them"));
                 continue;
             }
-            let mut kept = store.get(&key).unwrap_or_else(|| defaults(kind));
+            let mut kept = store.get(&key).unwrap_or_default();
             kept.retain(|name, _| {
                 ["status", "funded", "shared"].iter().chain(&CREDENTIALS).any(|kept| kept == name)
             });
@@ -151,7 +148,7 @@ impl Draft {
             }
             repeats_deposits |= skip_paid_deposits(&mut fields, engine);
             if is_unique {
-                let base = store.get(&key).unwrap_or_else(|| defaults(kind));
+                let base = store.get(&key).unwrap_or_default();
                 self.patch(store, key, base, &fields);
             } else {
                 self.problems.push(Problem::new(
@@ -209,6 +206,12 @@ impl Draft {
             .extend(unknown.map(|name| Problem::new(&key, format!("unknown field {name}"), &fix)));
         let mut fields = patched(base, patch);
         fields.retain(|name, _| known.contains_key(name));
+        if !self.is_of_file && !store.has(&key) {
+            // A null must not turn off the balance checks of a new account.
+            for (name, value) in defaults(key.kind) {
+                fields.entry(name).or_insert(value);
+            }
+        }
         if matches!(key.kind, Kind::ApiKey | Kind::AdminKey) && status_of(&fields) == Status::Closed
         {
             fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str()));
@@ -247,8 +250,9 @@ fn skip_paid_deposits(fields: &mut Fields, engine: &Engine) -> bool {
     let (Some(name), Some(Value::Object(deposits))) = (name, fields.get_mut("deposit")) else {
         return false;
     };
-    let (count, is_paid) = (deposits.len(), |code| engine.risk().is_endowed(firm, &name, &code));
-    deposits.retain(|asset, _| !asset_code(asset.as_bytes()).is_some_and(is_paid));
+    let (count, money) = (deposits.len(), engine.risk().money());
+    let is_paid = |asset| engine.risk().is_endowed(firm, &name, &money.asset_name(asset));
+    deposits.retain(|asset, _| !money.find_named(asset.as_bytes()).is_some_and(is_paid));
     let has_skipped = deposits.len() < count;
     if deposits.is_empty() {
         fields.remove("deposit");

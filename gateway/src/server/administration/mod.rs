@@ -43,13 +43,13 @@ use acceptors::order_entry::stage_times::StageReader;
 use acceptors::reference::Reference;
 use admin::Response;
 use admin::secrets::SecretsKey;
-use engine::Engine;
 use engine::log::admin_request::Change;
+use engine::{Engine, Rules};
 use file::{FileKeys, HostFile};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock, RwLockReadGuard};
 use std::time::{Duration, Instant};
 use storage::journal::JournalReaders;
@@ -119,12 +119,8 @@ pub(crate) struct Service {
     pub(crate) leader: OnceLock<(Arc<Health>, StageReader)>,
     /// Set if this host has a log stream.
     pub(crate) followers: OnceLock<Arc<Followers>>,
-    /// False while a host of the cluster has a version without admin requests.
-    has_requests: AtomicBool,
-    /// False while one has a version without rules 12.
-    is_upgraded: AtomicBool,
-    /// All hosts know rules 13.
-    has_iceberg_option: AtomicBool,
+    /// The newest rules version that all hosts know.
+    rules: AtomicU32,
     /// Reads must see at least this sequence.
     confirmed: AtomicU64,
     /// Requests that are being executed.
@@ -160,9 +156,7 @@ impl Service {
             consumers: OnceLock::new(),
             leader: OnceLock::new(),
             followers: OnceLock::new(),
-            has_requests: AtomicBool::new(false),
-            is_upgraded: AtomicBool::new(false),
-            has_iceberg_option: AtomicBool::new(false),
+            rules: AtomicU32::new(Rules::FIRST.version()),
             confirmed: AtomicU64::new(0),
             active: AtomicUsize::new(0),
             has_drift: Arc::default(),
@@ -191,23 +185,23 @@ impl Service {
         Arc::clone(&lock(&self.file))
     }
 
+    fn rules(&self) -> Rules {
+        Rules::new(self.rules.load(Ordering::Acquire))
+    }
+
+    /// False while a host of the cluster has a version without admin requests.
     fn has_requests(&self) -> bool {
-        self.has_requests.load(Ordering::Acquire)
+        self.rules().has_admin_requests()
     }
 
+    /// False while one has a version without rules 12.
     fn is_upgraded(&self) -> bool {
-        self.is_upgraded.load(Ordering::Acquire)
-    }
-
-    fn has_iceberg_option(&self) -> bool {
-        self.has_iceberg_option.load(Ordering::Acquire)
+        self.rules().has_customers()
     }
 
     /// Learns which rules all hosts know.
-    fn follow_rules(&self, rules: engine::Rules) {
-        self.has_requests.fetch_or(rules.has_admin_requests(), Ordering::AcqRel);
-        self.is_upgraded.fetch_or(rules.has_customers(), Ordering::AcqRel);
-        self.has_iceberg_option.fetch_or(rules.has_iceberg_fill_option(), Ordering::AcqRel);
+    fn follow_rules(&self, rules: Rules) {
+        self.rules.fetch_max(rules.version(), Ordering::AcqRel);
     }
 
     /// Logs an empty command. Its commit proves that this host still leads, and that every earlier

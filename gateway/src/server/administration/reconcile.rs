@@ -77,8 +77,7 @@ impl Service {
         }
         let file = self.file();
         let mut draft = file.merge(store, engine);
-        draft.has_earlier_hosts = !self.is_upgraded();
-        draft.lacks_iceberg_option = !self.has_iceberg_option();
+        draft.rules = Some(self.rules());
         let mut plan = Plan::new(draft, store, engine, &self.host);
         self.check_own_host(&mut plan);
         if !plan.problems.is_empty() {

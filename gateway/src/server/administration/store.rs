@@ -79,13 +79,14 @@ pub(super) fn name_of(padded: &[u8]) -> String {
     String::from_utf8_lossy(text(padded)).into_owned()
 }
 
-/// Numbers of instruments and sessions by name.
+/// Numbers of instruments and sessions, and codes of assets, by name.
 #[derive(Clone, Default)]
 pub struct Names {
     pub(super) instruments: HashMap<String, u32>,
     pub(super) sessions: HashMap<String, u32>,
     /// CompIDs by number, from session 1 on.
     pub(super) comp_ids: Vec<String>,
+    pub(super) assets: HashMap<String, [u8; 8]>,
 }
 
 impl Names {
@@ -96,7 +97,17 @@ impl Names {
         names
     }
 
+    /// Adds long asset names that the log of a partition without the admin service lacks.
+    pub(crate) fn with_assets(mut self, codes: BTreeMap<String, [u8; 8]>) -> Self {
+        self.assets.extend(codes);
+        self
+    }
+
     fn update(&mut self, engine: &Engine) {
+        let money = engine.risk().money();
+        for at in self.assets.len() as u32..money.assets_len() {
+            self.assets.insert(name_of(&money.full_name(at)), money.asset_name(at));
+        }
         for instrument in engine.instruments().iter().skip(self.instruments.len()) {
             self.instruments.insert(name_of(&instrument.symbol), self.instruments.len() as u32 + 1);
         }
@@ -130,6 +141,7 @@ impl Store {
         self.version >= engine.admin().catalog.version()
             && self.names.instruments.len() >= engine.instruments().len()
             && self.names.sessions.len() >= engine.sessions().len()
+            && self.names.assets.len() >= engine.risk().money().assets_len() as usize
     }
 
     /// Takes what is new in `engine`, and returns the entities that changed, except for customers.

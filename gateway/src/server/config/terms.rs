@@ -5,6 +5,7 @@ use crate::server::config::reference_data::boolean;
 use crate::server::config::{Config, ConfigError, Instrument, Label};
 use admin::tables::{Asset, FeeAsset, FeeTier, tick_bands};
 use engine::state::market::tick_table::BANDS_MAX;
+use engine::state::risk::assets::{NAME_BYTES_MAX, asset_code};
 use sbe_schemas::header::Message;
 use sbe_schemas::types::Decimal8;
 use sbe_schemas::{Amount, journal as j};
@@ -28,6 +29,23 @@ impl Config {
             rate: self.optional_decimal(key("rate"), &asset.rate)?,
             ..Message::ZERO
         })
+    }
+
+    /// The codes of the file's assets in a partition without the admin service, whose log has no
+    /// long names and so cannot assign free codes.
+    pub(crate) fn fixed_asset_codes(&self) -> Result<BTreeMap<String, [u8; 8]>, ConfigError> {
+        let of_instruments = self.instrument.iter().flat_map(|i| i.base.iter().chain(&i.quote));
+        let mut names = BTreeMap::new();
+        for name in of_instruments.chain(self.asset.iter().map(|asset| &asset.name)) {
+            let key = format!("asset {name}");
+            self.name::<NAME_BYTES_MAX>(key.clone(), name)?;
+            let code = asset_code(name.as_bytes()).expect("the name was checked");
+            if let Some(other) = names.insert(code, name).filter(|other| *other != name) {
+                let fix = "run `portcullis serve`, which assigns free codes, or rename one";
+                return Err(self.error(key, format!("has the same code as {other}"), fix));
+            }
+        }
+        Ok(names.into_iter().map(|(code, name)| (name.clone(), code)).collect())
     }
 
     pub(crate) fn define_terms(
@@ -195,4 +213,15 @@ impl Config {
             ..Message::ZERO
         })
     }
+}
+
+#[test]
+fn a_partition_without_the_admin_service_rejects_names_with_the_same_code() {
+    let mut config = Config::demo();
+    let asset = |name: &str| Asset { name: name.into(), rate: None, status: None };
+    config.asset.push(asset("GB00BK1PKQ95"));
+    assert!(config.reference_data().is_ok());
+    config.asset.push(asset("GB00BMTS0Z37"));
+    let error = config.reference_data().expect_err("the codes are equal");
+    assert_eq!(error.problem, "has the same code as GB00BK1PKQ95");
 }

@@ -3,8 +3,8 @@
 use super::super::draft::{Draft, Edit};
 use super::super::store::{Store, typed};
 use crate::server::config::LimitsTable;
-use admin::entity::fields_of;
-use admin::tables::customer_session;
+use admin::entity::{fields_of, status_of};
+use admin::tables::{Status, customer_session};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use engine::state::risk::assets::NAME_BYTES_MAX;
@@ -44,7 +44,12 @@ fn add_assets(draft: &mut Draft, store: &Store) {
 
 /// Creates the customer session of a firm with its first API key for an account.
 fn add_customer_sessions(draft: &mut Draft, store: &Store) {
-    let accounts = values(draft, Kind::ApiKey, "account");
+    // The revocation of a key must not need room for a session.
+    let keys = draft.edits.iter().filter(|edit| {
+        edit.key.kind == Kind::ApiKey
+            && (edit.before.is_none() || status_of(&edit.after) == Status::Active)
+    });
+    let accounts = keys.filter_map(|edit| edit.after.get("account")?.as_str());
     let firms: BTreeSet<u32> =
         accounts.filter_map(|id| id.split_once('/')?.0.parse().ok()).collect();
     for firm in firms {

@@ -2,12 +2,14 @@
 
 use super::super::draft::Edit;
 use super::super::store::{name_of, typed};
-use super::{Checked, Planner};
+use super::{Checked, Planner, mixed_versions};
+use crate::server::config::ConfigError;
 use crate::server::config::warnings::missing_rates;
 use admin::entity::status_of;
 use admin::tables::{Asset, Fees, LimitsTable, Status};
 use admin::{Key, Kind};
-use engine::state::risk::assets::asset_code;
+use engine::Rules;
+use engine::rules::admin::validation::internal::asset_code;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, Decimal8, EntityKind, EntityStatus, MassActionScope, Phase};
@@ -112,20 +114,15 @@ impl Planner<'_> {
             if status != Status::Closed && self.status(&asset) == Some(Status::Closed) {
                 return self.error(&edit.key, format!("{asset} is closed"), "activate it first");
             }
-            // The definition has only the code of a long name.
-            if asset.id.len() > define.base.len()
-                && self.engine.risk().money().find_named(asset.id.as_bytes()).is_none()
-            {
-                self.push(&self.settings.define_asset(&Asset {
-                    name: asset.id,
-                    rate: None,
-                    status: None,
-                })?)?;
-            }
+        }
+        if let Some((base, quote)) = table.base.as_ref().zip(table.quote.as_ref()) {
+            define.base = self.declare_asset(base)?;
+            define.quote = self.declare_asset(quote)?;
         }
         // A few orders of the largest size must not use up the 2^61 lots of a book.
         let lots = define.quantity_max.get() / define.lot_size.get();
-        if lots > ORDER_LOTS_MAX
+        if edit.changes(&["quantity_max", "lot"])
+            && lots > ORDER_LOTS_MAX
             && lots.checked_mul(self.settings.limits.orders_max.into()).is_none()
         {
             let fix = "lower quantity_max or raise the lot";
@@ -231,11 +228,36 @@ impl Planner<'_> {
                 );
             }
         }
-        if !self.has_earlier_hosts || name.len() > 8 {
+        let code = self.asset_code(name)?;
+        if !self.has_earlier_hosts || name.len() > code.len() {
             self.push(&define)?;
         }
-        let code = asset_code(name.as_bytes()).expect("the name was checked");
         self.push_status(EntityKind::Asset, 0, &name_of(&code), status.known())
+    }
+
+    /// The code of an instrument's asset. Defines a new long name, since the instrument's own
+    /// definition has only the code.
+    fn declare_asset(&mut self, name: &str) -> Result<[u8; 8], ConfigError> {
+        let code = self.asset_code(name)?;
+        if name.len() > code.len()
+            && self.engine.risk().money().find_named(name.as_bytes()).is_none()
+        {
+            let asset = Asset { name: name.into(), rate: None, status: None };
+            self.push(&self.settings.define_asset(&asset)?)?;
+        }
+        Ok(code)
+    }
+
+    /// The code that an asset has after the commands so far, or would get from the next one.
+    pub(super) fn asset_code(&self, name: &str) -> Result<[u8; 8], ConfigError> {
+        asset_code(&self.validator, name, self.rules).map_err(|error| {
+            if asset_code(&self.validator, name, Rules::NEWEST).is_err() {
+                return self.settings.refused(&error);
+            }
+            let key = Key::new(Kind::Asset, name);
+            let it = mixed_versions::problem(&key, "a name with the hash of another asset");
+            self.settings.error(it.key, it.problem, &it.fix)
+        })
     }
 
     /// A log of an earlier version can have instruments and sessions that its first file lacks.

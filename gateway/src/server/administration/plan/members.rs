@@ -58,6 +58,9 @@ impl Planner<'_> {
         let (id, account): (&str, Account) = (&edit.key.id, typed(Kind::Account, &edit.after));
         self.check_firm(edit, account.firm)?;
         let mut define = self.settings.define_account(id, &account, &self.index)?;
+        if edit.changes(&["fee_plan"]) {
+            self.settings.check_fee_plan(id, &account)?;
+        }
         let risk = self.engine.risk();
         let at = risk.find_account(account.firm, &define.account);
         let known = at.map(|at| risk.accounts().get(at));
@@ -79,6 +82,7 @@ impl Planner<'_> {
         self.plan_position_limits(edit, account.firm, define.account)?;
         let deposits = self.settings.deposits_of(id, &account, &self.index)?;
         for (asset, deposit) in account.deposit.keys().zip(deposits) {
+            let deposit = j::Transfer { asset: self.asset_code(asset)?, ..deposit };
             let amount = deposit.exact_amount();
             if !risk.is_endowed(account.firm, &define.account, &deposit.asset) {
                 self.push(&deposit)?;
@@ -164,9 +168,7 @@ impl Planner<'_> {
         }
         let define = self.settings.define_session(id, &session, &self.index)?;
         let known = self.engine.find_session(&define.comp_id);
-        if edit.changes(&["firm", "account"]) && !session.customers {
-            self.check_account(&session, &define)?;
-        }
+        self.check_session_account(edit, &define)?;
         let status = new_status(edit, known.map(|at| self.engine.sessions()[at.place()].blocks));
         let loses_grant =
             edit.before.is_some() && (edit.changes(&CREDENTIALS) || edit.changes(&GRANTS));
@@ -195,38 +197,6 @@ impl Planner<'_> {
             MassActionScope::Session,
             j::MassAction { target: at.number().into(), ..Message::ZERO },
         )
-    }
-
-    /// A session whose account does not exist gets one without limits and balance checks.
-    fn check_account(&mut self, session: &Session, define: &j::SessionDefine) -> Checked {
-        let (prefix, account) = (format!("{}/", session.firm), name_of(&define.account));
-        if self.status(&Key::new(Kind::Account, format!("{prefix}{account}"))).is_some() {
-            return Ok(());
-        }
-        let stored = self.store.range(Kind::Account, &prefix).next().map(|(id, _)| id);
-        let edited = self
-            .edits
-            .range::<Key, _>(Key::new(Kind::Account, &prefix)..)
-            .next()
-            .filter(|(key, _)| key.kind == Kind::Account)
-            .map(|(key, _)| key.id.as_str());
-        let has_accounts = stored.into_iter().chain(edited).any(|id| id.starts_with(&prefix));
-        if has_accounts
-            && !account.is_empty()
-            && self.engine.risk().find_account(session.firm, &define.account).is_none()
-        {
-            return Err(self.settings.refused(&ReferenceDataError::UnknownAccount {
-                session: session.comp_id.clone(),
-                account,
-            }));
-        }
-        if !session.drop_copy && !session.acts_for_others {
-            self.effects.push(
-                "trades for an implicit account without balance checks; set `firm` and `account`"
-                    .into(),
-            );
-        }
-        Ok(())
     }
 
     fn check_logon(&mut self, edit: &Edit, session: &Session) -> Checked {

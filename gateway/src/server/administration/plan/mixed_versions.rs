@@ -1,4 +1,4 @@
-//! During a rolling upgrade, a host under rules 11 or 12 must apply and read each change.
+//! During a rolling upgrade, a host under earlier rules must apply and read each change.
 
 use super::super::draft::Edit;
 use admin::{Key, Kind, Problem};
@@ -64,7 +64,7 @@ pub(in super::super) fn has_wide_amount(slot: &[u8]) -> bool {
     amount.is_ok_and(|amount| amount.narrow().is_none())
 }
 
-fn problem(key: &Key, what: &str) -> Problem {
+pub(super) fn problem(key: &Key, what: &str) -> Problem {
     Problem::new(
         key,
         format!("{what} needs the new version on all hosts"),
@@ -79,7 +79,7 @@ mod tests {
     use super::super::super::store::Store;
     use super::super::Plan;
     use crate::server::config::Config;
-    use engine::{Engine, Limits};
+    use engine::{Engine, Limits, Rules};
     use serde_json::{Value, json};
 
     fn plan(instrument: &Value, account: &Value) -> Plan {
@@ -93,8 +93,22 @@ mod tests {
         }
         let (store, mut draft) = (Store::default(), Draft::default());
         draft.apply(&store, tables.as_object().unwrap(), |_, _, _| false);
-        (draft.has_earlier_hosts, draft.lacks_iceberg_option) = (true, true);
+        draft.rules = Some(Rules::new(11_u32));
         Plan::new(draft, &store, &Engine::new(Limits::default()), &host_part(&Config::demo()))
+    }
+
+    #[test]
+    fn names_with_the_same_hash_wait_for_rules_14() {
+        let tables = json!({"asset": [{"name": "GB00BK1PKQ95"}, {"name": "GB00BMTS0Z37"}]});
+        let [before, after] = [13_u32, 14].map(|rules| {
+            let (store, mut draft) = (Store::default(), Draft::default());
+            draft.apply(&store, tables.as_object().unwrap(), |_, _, _| false);
+            draft.rules = Some(Rules::new(rules));
+            let engine = Engine::new(Limits::default());
+            Plan::new(draft, &store, &engine, &host_part(&Config::demo())).problems
+        });
+        assert_eq!((before.len(), after.len()), (1, 0));
+        assert!(before[0].key.ends_with("Z37") && before[0].problem.contains("on all hosts"));
     }
 
     #[test]

@@ -1,17 +1,23 @@
 //! Plans a draft: validates it, and computes the commands, catalog entries and audit notes that
 //! carry it out. Changes nothing, so it also is the dry run.
 //!
-//! Next: `implied.rs`, `market.rs` (settings, instruments, assets) and `members.rs` (firms to keys).
+//! A check that depends on other entities or on the state applies only to the fields that an edit
+//! changes. Otherwise a later change elsewhere could prevent the suspension of an entity.
+//!
+//! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys)
+//! and `session_account.rs`.
 
 mod implied;
 mod market;
 mod members;
 pub(super) mod mixed_versions;
+mod session_account;
 
 use super::draft::{Draft, Edit};
 use super::memory::Growth;
 use super::store::{
-    BASELINE, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, stored, typed,
+    BASELINE, Document, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, stored,
+    typed,
 };
 use crate::server::config::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
@@ -20,10 +26,10 @@ use admin::response::Change;
 use admin::secrets::SEALED;
 use admin::tables::Status;
 use admin::{Key, Kind, Problem};
-use engine::Engine;
 use engine::log::admin_request as log;
 use engine::partition::ReferenceDataError;
 use engine::rules::admin::validation::Validator;
+use engine::{Engine, Rules};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, EntityKind, EntityStatus, MassActionScope, MassActionType};
@@ -55,14 +61,15 @@ impl Plan {
     /// `store` must be up to date with `engine`.
     pub(super) fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
         implied::add_to(&mut draft, store, engine);
-        let has_earlier_hosts = draft.has_earlier_hosts;
+        let rules = draft.rules.unwrap_or(Rules::NEWEST);
+        let has_earlier_hosts = !rules.has_customers();
         if has_earlier_hosts {
             draft
                 .warnings
                 .extend(draft.edits.iter_mut().filter_map(mixed_versions::share_new_account));
             draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_edit));
         }
-        if draft.lacks_iceberg_option {
+        if !rules.has_iceberg_fill_option() {
             draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_option));
         }
         draft.edits.sort_by_key(|edit| edit.key.kind);
@@ -91,6 +98,8 @@ impl Plan {
             is_of_file,
             is_import,
             has_earlier_hosts,
+            rules,
+            baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
             edits: edits.iter().map(|edit| (&edit.key, edit)).collect(),
             instruments: store
                 .instruments
@@ -157,6 +166,10 @@ struct Planner<'a> {
     is_of_file: bool,
     is_import: bool,
     has_earlier_hosts: bool,
+    /// The rules that all hosts know.
+    rules: Rules,
+    /// The tables of a host's file that differ from `store.baseline`.
+    baseline: BTreeMap<&'a Key, &'a Document>,
     edits: BTreeMap<&'a Key, &'a Edit>,
     instruments: BTreeMap<&'a str, &'a Instrument>,
     index: TableIndex<'a>,
