@@ -1,10 +1,13 @@
 //! Administration through `portcullis operate` (docs/administration.md).
 
+mod asset_names;
 mod cluster;
 mod commands;
 mod files;
 mod import;
 mod markets;
+mod outdated_fields;
+mod session_accounts;
 
 use serde_json::Value;
 use std::process::{Command, Output};
