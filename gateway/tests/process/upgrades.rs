@@ -2,6 +2,8 @@
 //!
 //! In each of them CLIENT3 has sent two messages, and has a bid for 5 ACME at 1 in the book.
 
+mod administered;
+
 use engine::log::RULES_VERSION;
 use serde_json::Value;
 use std::net::TcpListener;

@@ -1,0 +1,167 @@
+//! Continues a cluster whose credentials, holds and long asset names 135b187a has logged.
+
+use super::{adopted_hashes, assert_replays_agree, has_newest_rules, replay_as_recorded};
+use crate::sbe::client::SbeClient;
+use crate::sbe::schema::{Schema, XML};
+use hmac::{Hmac, KeyInit, Mac};
+use serde_json::Value;
+use std::net::{TcpListener, TcpStream};
+use std::process::{Child, Command, Stdio};
+use testkit::internal::{LOG_KEY, MIO, Setup, http};
+use testkit::{FixClient, Venue, free_address, unpack_fixture, wait_until};
+
+const SHARE: &str = "GB00BK1PKQ95";
+/// Its name has the same hash.
+const OTHER_SHARE: &str = "GB00BMTS0Z37";
+
+#[test]
+fn a_cluster_of_135b187a_keeps_its_credentials_holds_and_asset_names() {
+    // The hosts' addresses are in the log. This port keeps concurrent test runs apart.
+    let mut lock = None;
+    wait_until("no other run uses the cluster's addresses", || {
+        lock = TcpListener::bind("127.77.1.1:19000").ok();
+        lock.is_some()
+    });
+    let mut hosts = ["a", "b", "c"].map(unpack_host);
+    hosts.iter_mut().for_each(Venue::spawn);
+    wait_until("every host has the newest rules", || hosts.iter().all(has_newest_rules));
+    let mut leader = None;
+    wait_until("a host accepts clients and requests", || {
+        leader = hosts.iter().find(|host| TcpStream::connect(host.address()).is_ok());
+        leader.is_some_and(|host| host.operate("get venue")["ok"] == true)
+    });
+    let leader = leader.unwrap();
+
+    assert_eq!(funds(leader, "70/DESK"), [format!("{SHARE} 490 90"), "USD 100 0".into()]);
+    assert_eq!(funds(leader, "70/ANN"), ["USD 1000 200"]);
+    check_session_credentials(leader);
+    check_web_credentials(leader);
+    continue_the_ledger(leader);
+    continue_the_order(leader);
+    let desk = [format!("{SHARE} 400 0"), format!("{OTHER_SHARE} 8 0"), "USD 1000 0".into()];
+    assert_eq!(funds(leader, "70/DESK"), desk);
+    repair_the_accounts(leader);
+
+    hosts.iter_mut().for_each(Venue::kill_9);
+    hosts.iter().for_each(assert_replays_agree);
+}
+
+fn unpack_host(name: &str) -> Venue {
+    let setup = Setup::on(MIO);
+    let mut host = setup.prepare();
+    let own = host.config();
+    unpack_fixture("cluster-135b187a", name, host.directory());
+    assert_eq!(adopted_hashes(&replay_as_recorded(&host)), 0);
+    host.configure(|recorded| {
+        let keys = ["host.transport", "host.stall_ms", "fix.logon_ms", "feed.a", "feed.b"];
+        let keys = keys.into_iter().chain(["feed.snapshot", "fix.sending_time_tolerance_s"]);
+        keys.fold(recorded, |config, key| config.set(key, own.get(key)))
+            .set("fix.listen", free_address())
+            .set("sbe.listen", free_address())
+            .set("cluster.election_ms", 10_000)
+            .set("cluster.clock_skew_ms", 60_000)
+    });
+    host
+}
+
+/// `ASSET BALANCE RESERVED` for each asset of an account.
+fn funds(host: &Venue, account: &str) -> Vec<String> {
+    let table = host.operate_ok(&format!("show balances {account}"));
+    let line = |row: &Value| {
+        ["asset", "balance", "reserved"].map(|it| row[it].as_str().unwrap()).join(" ")
+    };
+    let mut lines: Vec<_> = table["rows"].as_array().unwrap().iter().map(line).collect();
+    lines.sort();
+    lines
+}
+
+fn log_on(host: &Venue, comp_id: &str, password: &str) -> Option<FixClient> {
+    let mut client = host.connect(comp_id);
+    client.send("A", &format!("98=0|108=30|141=Y|554={password}|"));
+    client.next_in = 2;
+    client.read_message()?.has("35=A").then_some(client)
+}
+
+fn check_session_credentials(host: &Venue) {
+    assert!(log_on(host, "CLIENT5", "client5").is_none());
+    assert!(log_on(host, "CLIENT5", "rotated").is_some());
+    let mut signed = SbeClient::new("SIGNED".into(), true);
+    signed.log_on(&Schema::read(XML), host.sbe_address()).unwrap();
+}
+
+/// `portcullis-web`, which is killed when this is dropped.
+struct Web(Child);
+
+impl Drop for Web {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+fn check_web_credentials(host: &Venue) {
+    let (address, accounts) = (free_address(), host.directory().join("accounts.toml"));
+    let venue = format!("hosts = ['{}']\nsession = 'WEB1'\npassword = 'text:web1'", host.address());
+    std::fs::write(&accounts, format!("[venue]\n{venue}")).unwrap();
+    let mut command = Command::new(testkit::built("web", "portcullis-web"));
+    command.args(["--listen", &address, "--key", LOG_KEY, "--from", host.log_stream()]);
+    command.args(["--secrets-key", &host.config().text("host.secrets_key")]);
+    let _web = Web(command.arg("--accounts").arg(accounts).stdout(Stdio::null()).spawn().unwrap());
+    wait_until("the web gateway is ready", || {
+        http::try_get(&address, "/ready").is_ok_and(|response| response.status == 200)
+    });
+
+    let [active, closed] = ["ann", "revoked"].map(|key| {
+        let query = format!("recvWindow=60000&timestamp={}", testkit::fix::now_ns() / 1_000_000);
+        let mac = Hmac::<sha2::Sha256>::new_from_slice(b"the-secret-of-ann").unwrap();
+        let signature = admin::secrets::hex(&mac.chain_update(&query).finalize().into_bytes());
+        let path = format!("/api/v3/account?{query}&signature={signature}");
+        http::send(&address, "GET", &path, &[("X-MBX-APIKEY", key)], "").unwrap()
+    });
+    assert_eq!([active.status, closed.status], [200, 401], "{active:?} {closed:?}");
+    let balances = active.json()["balances"].take();
+    let usd = balances.as_array().unwrap().iter().find(|it| it["asset"] == "USD").unwrap();
+    assert_eq!([&usd["free"], &usd["locked"]], ["800.00000000", "200.00000000"]);
+
+    let [active, closed] = [1, 0].map(|number| {
+        let token = format!("Bearer the-token-of-the-wallet-service-{number}");
+        http::send(&address, "GET", "/admin/v1/status", &[("Authorization", &token)], "").unwrap()
+    });
+    assert_eq!([active.status, closed.status], [200, 401], "{active:?} {closed:?}");
+    assert_eq!(active.json()["data"]["role"], "treasury");
+}
+
+fn continue_the_ledger(host: &Venue) {
+    let custody = format!("ledger deposit 500 {SHARE} to=70/DESK reference=custody");
+    assert_eq!(host.operate_ok(&custody)["result"], "AlreadyBooked");
+    assert_eq!(host.operate_ok("get ledger payout")["data"]["held"], "200");
+    host.operate_ok("ledger withdrawal 200 USD from=70/ANN hold=payout reference=paid");
+    assert_eq!(funds(host, "70/ANN"), ["USD 800 0"]);
+    let other = format!("ledger deposit 8 {OTHER_SHARE} to=70/DESK reference=other");
+    assert_eq!(host.operate(&other)["result"], "UnknownAsset");
+    host.operate_ok(&format!("create asset {OTHER_SHARE}"));
+    host.operate_ok(&other);
+}
+
+/// DESK keeps its sequence numbers, and sells the rest of its offer.
+fn continue_the_order(host: &Venue) {
+    let mut desk = host.connect("DESK");
+    desk.next_out = 3;
+    desk.log_on_after_gap();
+    let mut buyer = host.log_on("CLIENT4");
+    buyer.send("D", "11=rest|55=SHARE|54=1|60=NOW|38=90|40=2|44=10|");
+    desk.expect_skipping("35=8 150=F 39=2 11=resting 32=90 14=100");
+}
+
+/// What 135b187a has left of an ended fee plan, and of a session that came before its account.
+fn repair_the_accounts(host: &Venue) {
+    host.operate_ok("suspend account 70/ANN");
+    assert_eq!(host.operate("withdraw 1 USD 70/ANN")["result"], "NotActive");
+    let mut early = host.log_on("EARLY");
+    let bid = |id: &str| format!("11={id}|55=SHARE|54=1|60=NOW|38=1|40=2|44=1|59=3|");
+    early.send("D", &bid("unchecked"));
+    early.expect_skipping("35=8 150=0 11=unchecked");
+    host.operate_ok("create account 71/MAIN");
+    early.send("D", &bid("checked"));
+    early.expect_skipping("35=8 150=8 11=checked");
+}
