@@ -90,6 +90,8 @@ pub struct ClientSettings {
     pub weight_max: u32,
     /// How much of their history stays in memory.
     pub retention: Retention,
+    /// Whether `session.logon` with an HMAC key permits unsigned orders and cancels.
+    pub hmac_logon_trades: bool,
 }
 
 impl Default for ClientSettings {
@@ -99,6 +101,7 @@ impl Default for ClientSettings {
             trusted_proxies: Vec::new(),
             weight_max: rest::WEIGHT_MAX,
             retention: Retention::default(),
+            hmac_logon_trades: false,
         }
     }
 }
@@ -110,6 +113,7 @@ pub struct App {
     hub: Hub,
     limits: Limits<Payer>,
     weight_max: u32,
+    hmac_logon_trades: bool,
     proxies: Proxies,
     trading: Option<Trading>,
     /// What was before this process remembers, if there are records.
@@ -151,6 +155,7 @@ impl App {
             admin: AdminApi::new(source),
             hub: Hub::default(),
             weight_max: clients.weight_max,
+            hmac_logon_trades: clients.hmac_logon_trades,
             proxies: Proxies(clients.trusted_proxies),
             limits: Limits::of_minute(),
             trading,

@@ -65,6 +65,10 @@ struct Options {
     #[arg(long, value_name = "WEIGHT", default_value_t = web::rest::WEIGHT_MAX,
           value_parser = clap::value_parser!(u32).range(1..))]
     weight_limit: u32,
+    /// Accept unsigned orders and cancels after `session.logon` with an HMAC key. Whoever gets a
+    /// signed subscription or query of such a key can then trade with it
+    #[arg(long)]
+    hmac_logon_trades: bool,
     /// Finished orders of each session or customer that stay in memory, with twice as many fills.
     /// Older ones come from --records
     #[arg(long, value_name = "COUNT", default_value_t = Retention::default().orders, value_parser = kept())]
@@ -143,6 +147,7 @@ fn run() -> anyhow::Result<()> {
     let mut clients = web::ClientSettings::default();
     clients.tls = options.tls_certificate.zip(options.tls_key).map(Into::into);
     (clients.trusted_proxies, clients.weight_max) = (options.trusted_proxies, options.weight_limit);
+    clients.hmac_logon_trades = options.hmac_logon_trades;
     clients.retention =
         Retention { orders: options.history_orders, reports: options.history_reports };
     release_memory_periodically()?;

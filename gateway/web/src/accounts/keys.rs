@@ -135,6 +135,10 @@ impl Key {
         (session, secret.map(|secret| Self { session, read_only: table.read_only, secret }))
     }
 
+    pub(crate) fn is_hmac(&self) -> bool {
+        matches!(self.secret, Secret::Hmac(_))
+    }
+
     pub(crate) fn has_secret(&self, secret: &str) -> bool {
         matches!(&self.secret, Secret::Hmac(own) if own == secret.as_bytes())
     }

@@ -173,6 +173,18 @@ impl ApiError {
         Self::new(-1135, "Invalid JSON Request")
     }
 
+    /// The `id` of a request of the WebSocket API is too long.
+    pub(crate) fn long_id(bytes_max: usize) -> Self {
+        Self::new(-1135, format!("Invalid JSON Request: 'id' is longer than {bytes_max} bytes."))
+    }
+
+    /// An unsigned request would change orders after a logon that only permits reading.
+    pub(super) fn hmac_logon() -> Self {
+        let message = "A logon with an HMAC key only permits queries and the user data stream. \
+                       Sign this request, or log on with an Ed25519 key.";
+        Self { message: message.into(), ..Self::wrong_key() }
+    }
+
     /// This connection gets this user's data already.
     pub fn subscribed() -> Self {
         Self::new(-2035, "User Data Stream subscription already active.")

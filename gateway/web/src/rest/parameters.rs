@@ -36,6 +36,23 @@ impl Parameters {
         Self(object.iter().map(|(name, value)| (name.clone(), text(value), false)).collect())
     }
 
+    /// [`Self::of_json`] for a client's request.
+    ///
+    /// # Errors
+    /// There are too many, or other parameters would have the same [`Self::signed_message`]: then a
+    /// signature of those would be valid for these.
+    pub(crate) fn parse_json(object: &serde_json::Map<String, Value>) -> Result<Self, ApiError> {
+        if object.len() > PARAMETERS_MAX {
+            return Err(ApiError::too_many_parameters());
+        }
+        let parameters = Self::of_json(object);
+        let mut all = parameters.0.iter();
+        match all.find(|(name, value, _)| name.contains(['&', '=']) || value.contains('&')) {
+            Some((name, ..)) => Err(ApiError::illegal(name, "^[^&]*$")),
+            None => Ok(parameters),
+        }
+    }
+
     /// What a client signs if its parameters came as JSON: all but the signature, by name.
     pub fn signed_message(&self) -> Vec<u8> {
         let mut all: Vec<String> = Vec::new();

@@ -25,8 +25,11 @@ use std::sync::Arc;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::Instant;
 
-/// Requests of a connection that may wait for their responses. Further ones are not read.
-const UNANSWERED_MAX: u32 = 512;
+/// Bytes of a connection's requests that may wait for their responses. Further ones are not read.
+const PENDING_BYTES_MAX: u32 = 1 << 20;
+/// A request counts as at least this much, for its task. So at most 512 are pending.
+const REQUEST_BYTES_MIN: u32 = 2 << 10;
+const _: () = assert!(socket::MESSAGE_BYTES_MAX <= PENDING_BYTES_MAX as usize);
 /// Of a request about the connection itself.
 const SESSION_WEIGHT: u32 = 2;
 
@@ -57,7 +60,7 @@ pub async fn connect(
         next_subscription: 0,
         callers,
         sequence: Sequence::default(),
-        unanswered: Arc::new(Semaphore::new(UNANSWERED_MAX as usize)),
+        pending_bytes: Arc::new(Semaphore::new(PENDING_BYTES_MAX as usize)),
     };
     upgrade.on_upgrade(async move |socket| {
         let revoked = async {
@@ -100,7 +103,7 @@ struct Connection {
     /// Those of the logon and the subscriptions, for [`revocation`].
     callers: watch::Sender<Vec<Caller>>,
     sequence: Sequence,
-    unanswered: Arc<Semaphore>,
+    pending_bytes: Arc<Semaphore>,
 }
 
 struct Subscription {
@@ -108,6 +111,28 @@ struct Subscription {
     caller: Caller,
     /// It has no signature of its own, so it ends with the logon.
     needs_logon: bool,
+}
+
+/// A request without its JSON tree, which can take a hundred times the memory of its text.
+struct Request {
+    /// JSON.
+    id: String,
+    method: String,
+    parameters: Result<Parameters, ApiError>,
+}
+
+impl Request {
+    fn parse(text: &str) -> Result<Self, ApiError> {
+        let Ok(request @ Value::Object(_)) = serde_json::from_str(text) else {
+            return Err(ApiError::json());
+        };
+        let id = socket::id_of(&request).ok_or_else(|| ApiError::long_id(socket::ID_BYTES_MAX))?;
+        let method = request["method"].as_str().unwrap_or_default();
+        let method = method.strip_prefix("v3/").unwrap_or(method).to_owned();
+        let none = serde_json::Map::new();
+        let parameters = Parameters::parse_json(request["params"].as_object().unwrap_or(&none));
+        Ok(Self { id, method, parameters })
+    }
 }
 
 impl Drop for Connection {
@@ -120,21 +145,17 @@ impl Protocol for Connection {
     const MESSAGES_PER_S: f64 = 10_000.0;
 
     /// Responds at once to what concerns the connection. Other requests run in tasks of their own.
-    async fn on_request(&mut self, request: &str) {
-        let Ok(mut request @ Value::Object(_)) = serde_json::from_str(request) else {
-            let reply = Reply { result: Err(ApiError::json()), weight: 0, orders: None };
-            return respond(&self.client, &Value::Null, reply, None);
+    async fn on_request(&mut self, text: &str) {
+        let (id, method, mut parameters) = match Request::parse(text) {
+            Ok(Request { id, method, parameters: Ok(parameters) }) => (id, method, parameters),
+            Ok(Request { id, parameters: Err(error), .. }) => return self.reject(&id, error),
+            Err(error) => return self.reject("null", error),
         };
-        let id = request["id"].take();
-        let method = request["method"].as_str().unwrap_or_default();
-        let method = method.strip_prefix("v3/").unwrap_or(method);
-        let none = serde_json::Map::new();
-        let mut parameters = Parameters::of_json(request["params"].as_object().unwrap_or(&none));
         let shows_limits =
             parameters.text("returnRateLimits").map_or(self.shows_limits, |it| it != "false");
         let weight_max = shows_limits.then_some(self.app.weight_max);
-        let Some(endpoint) = endpoints::named(method) else {
-            let result = self.on_own(method, parameters).map(|body| body.to_string());
+        let Some(endpoint) = endpoints::named(&method) else {
+            let result = self.on_own(&method, parameters).map(|body| body.to_string());
             let subscribers = self.subscriptions.values().map(|subscription| &subscription.caller);
             let caller = self.logon.as_ref().map(|(caller, _)| caller);
             self.callers.send_replace(subscribers.chain(caller).cloned().collect());
@@ -143,7 +164,8 @@ impl Protocol for Connection {
             let weight = self.app.limits.add(payer, SESSION_WEIGHT);
             return respond(&self.client, &id, Reply { result, weight, orders: None }, weight_max);
         };
-        let place = Arc::clone(&self.unanswered).acquire_owned().await;
+        let bytes = (text.len() as u32).max(REQUEST_BYTES_MIN);
+        let place = Arc::clone(&self.pending_bytes).acquire_many_owned(bytes).await;
         let (credentials, parameters) = self.credentials(parameters);
         let (app, client) = (Arc::clone(&self.app), Arc::clone(&self.client));
         let (address, turn) = (self.address, self.sequence.enqueue());
@@ -157,11 +179,16 @@ impl Protocol for Connection {
     }
 
     async fn finish(&mut self) {
-        drop(self.unanswered.acquire_many(UNANSWERED_MAX).await);
+        drop(self.pending_bytes.acquire_many(PENDING_BYTES_MAX).await);
     }
 }
 
 impl Connection {
+    /// Responds to a request that cannot be read.
+    fn reject(&self, id: &str, error: ApiError) {
+        respond(&self.client, id, Reply { result: Err(error), weight: 0, orders: None }, None);
+    }
+
     /// Parameters that are signed need no logon.
     fn credentials(&self, mut parameters: Parameters) -> (Credentials, Parameters) {
         let message = parameters.signed_message();
@@ -222,8 +249,12 @@ impl Connection {
         let trading = self.app.trading.as_ref().ok_or_else(ApiError::no_trading)?;
         let (credentials, mut parameters) = self.credentials(parameters);
         let (caller, ..) = private::check(trading, &credentials, &mut parameters)?;
-        let who = (caller, matches!(credentials, Credentials::LoggedOn(_)));
-        who.0.is_valid(&self.app).then_some(who).ok_or_else(ApiError::wrong_key)
+        let needs_logon = matches!(credentials, Credentials::LoggedOn(_));
+        if !needs_logon {
+            // With further parameters, the signature was made for another request.
+            parameters.finish()?;
+        }
+        caller.is_valid(&self.app).then_some((caller, needs_logon)).ok_or_else(ApiError::wrong_key)
     }
 
     fn subscribe(&mut self, parameters: Parameters) -> Result<i64, ApiError> {
@@ -256,7 +287,7 @@ impl Connection {
 }
 
 /// Queues a response. `weight_max` is there if the client wants to see its rate limits.
-fn respond(client: &Client, id: &Value, reply: Reply, weight_max: Option<u32>) {
+fn respond(client: &Client, id: &str, reply: Reply, weight_max: Option<u32>) {
     let (status, name, body) = match reply.result {
         Ok(body) => (200, "result", body),
         Err(error) => (error.status.as_u16(), "error", error.body().to_string()),
@@ -267,6 +298,7 @@ fn respond(client: &Client, id: &Value, reply: Reply, weight_max: Option<u32>) {
             [RateLimit::weight(limit, Some(reply.weight))].into_iter().chain(orders).collect();
         format!(r#","rateLimits":{}"#, client.unit.encode(&all))
     });
-    let text = format!(r#"{{"id":{id},"status":{status},"{name}":{body}{limits}}}"#);
+    let mut text = format!(r#"{{"id":{id},"status":{status},"{name}":{body}{limits}}}"#);
+    text.shrink_to_fit(); // The backlog counts its length.
     client.send(text.into(), Instant::now());
 }

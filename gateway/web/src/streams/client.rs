@@ -11,6 +11,8 @@ use tokio::time::Instant;
 
 /// Bytes that may wait for a client. Subscribers of a stream share its messages.
 const BACKLOG_BYTES_MAX: usize = 64 << 20;
+/// What a waiting message takes beside its text: its place in the queue, and its allocation.
+const MESSAGE_OVERHEAD_BYTES: usize = 128;
 /// Time that a message may wait for a client.
 const BACKLOG_AGE_MAX: Duration = Duration::from_secs(30);
 /// Bytes that are written together.
@@ -59,7 +61,7 @@ impl Client {
             };
             *queue = Queue { closing: Some(closing), ..Queue::default() };
         } else {
-            queue.bytes += message.len();
+            queue.bytes += message.len() + MESSAGE_OVERHEAD_BYTES;
             queue.messages.push_back((now, message));
         }
         drop(queue);
@@ -84,9 +86,9 @@ impl Client {
             && let Some((_, message)) = queue.messages.pop_front()
         {
             bytes += message.len();
+            queue.bytes -= message.len() + MESSAGE_OVERHEAD_BYTES;
             batch.push(message);
         }
-        queue.bytes -= bytes;
         if queue.messages.is_empty() {
             queue.messages.shrink_to(IDLE_CAPACITY);
         }
@@ -112,6 +114,7 @@ mod tests {
     #[test]
     fn a_slow_reader_is_judged_by_bytes_and_time_and_not_by_messages() {
         assert!(!is_closed_after(100_000, 500, Duration::ZERO));
+        assert!(is_closed_after(600_000, 1, Duration::ZERO));
         assert!(is_closed_after(70, 1 << 20, Duration::ZERO));
         assert!(!is_closed_after(30, 1, Duration::from_secs(1)));
         assert!(is_closed_after(32, 1, Duration::from_secs(1)));

@@ -4,7 +4,7 @@
 
 use super::client::Client;
 use super::names::Stream;
-use super::socket::{self, Protocol};
+use super::socket::{self, ID_BYTES_MAX, Protocol};
 use crate::App;
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::{Path, RawQuery, State};
@@ -138,7 +138,11 @@ impl Subscriptions {
                 return json!({"error": {"code": 3, "msg": format!("Invalid JSON: {error}")}});
             }
         };
-        let id = request["id"].clone();
+        if socket::id_of(&request).is_none() {
+            let message = format!("Invalid request: id is longer than {ID_BYTES_MAX} bytes");
+            return json!({"error": {"code": 2, "msg": message}, "id": null});
+        }
+        let id = &request["id"];
         match self.execute(&request) {
             Ok(result) => json!({"result": result, "id": id}),
             Err((code, message)) => json!({"error": {"code": code, "msg": message}, "id": id}),

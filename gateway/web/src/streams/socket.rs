@@ -7,6 +7,7 @@ use crate::json::TimeUnit;
 use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket, WebSocketUpgrade, close_code};
 use axum::http::StatusCode;
 use futures_util::SinkExt;
+use serde_json::Value;
 use std::pin::pin;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -22,7 +23,9 @@ const STALENESS_MAX: Duration = Duration::from_secs(30);
 /// For the closing handshake.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Longest request.
-const MESSAGE_BYTES_MAX: usize = 64 << 10;
+pub(super) const MESSAGE_BYTES_MAX: usize = 64 << 10;
+/// Longest `id` of a request, as JSON. Clients send numbers or UUIDs.
+pub(super) const ID_BYTES_MAX: usize = 256;
 /// The library clears this much before each read, and keeps it for each connection.
 const READ_BUFFER_BYTES: usize = 1024;
 
@@ -68,6 +71,11 @@ pub(super) fn parameter(query: &str, name: &str) -> Option<String> {
     parameters.find(|(known, _)| known == name).map(|(_, value)| value.into_owned())
 }
 
+/// The `id` of a request as JSON, for its response. `None`: it is too long.
+pub(super) fn id_of(request: &Value) -> Option<String> {
+    Some(request["id"].to_string()).filter(|id| id.len() <= ID_BYTES_MAX)
+}
+
 /// Serves a connection until it ends.
 pub(super) async fn serve<P: Protocol>(
     app: &App,
@@ -109,7 +117,16 @@ pub(super) async fn serve<P: Protocol>(
             }
             // After a Close frame, the next call sends the response to it and returns nothing.
             received = socket.recv(), if is_reading => {
-                let Some(Ok(message)) = received else { return };
+                let message = match received {
+                    Some(Ok(message)) => message,
+                    Some(Err(error)) if is_too_long(&error) => {
+                        is_reading = false;
+                        protocol.finish().await;
+                        client.close(close_code::SIZE, "a message may have at most 64 KiB");
+                        continue;
+                    }
+                    _ => return,
+                };
                 used = (used - heard.elapsed().as_secs_f64() * P::MESSAGES_PER_S).max(0.0) + 1.0;
                 heard = Instant::now();
                 if used > 2.0 * P::MESSAGES_PER_S {
@@ -117,10 +134,18 @@ pub(super) async fn serve<P: Protocol>(
                     client.close(close_code::POLICY, "too many requests");
                 } else if let Message::Text(request) = message {
                     protocol.on_request(&request).await;
+                } else if let Message::Ping(_) = message {
+                    // The library would queue pongs without limit for a client that reads none.
+                    let Ok(Ok(())) = timeout(SILENCE_MAX, socket.flush()).await else { return };
                 }
             }
         }
     }
+}
+
+fn is_too_long(error: &axum::Error) -> bool {
+    let cause = std::error::Error::source(error).and_then(|cause| cause.downcast_ref());
+    matches!(cause, Some(tungstenite::Error::Capacity(_)))
 }
 
 async fn write(socket: &mut WebSocket, batch: &mut Vec<Utf8Bytes>) -> Result<(), axum::Error> {
@@ -133,9 +158,14 @@ async fn write(socket: &mut WebSocket, batch: &mut Vec<Utf8Bytes>) -> Result<(),
 /// Reads up to the client's Close frame: unread bytes would reset the connection, and the client
 /// could lose its last responses.
 async fn close(mut socket: WebSocket, frame: CloseFrame) {
+    // The library reads nothing after a message that is too long. The client gets the time instead.
+    let is_unread = frame.code == close_code::SIZE;
     let handshake = async {
         if socket.send(Message::Close(Some(frame))).await.is_ok() {
             while let Some(Ok(_)) = socket.recv().await {}
+            if is_unread {
+                std::future::pending::<()>().await;
+            }
         }
     };
     let _ = timeout(CLOSE_TIMEOUT, handshake).await; // The connection ends either way.

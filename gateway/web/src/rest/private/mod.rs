@@ -112,6 +112,16 @@ impl Caller {
         key.is_some_and(|key| key == self.verified)
             && (self.is_operator || !app.exchange().is_disabled(&self.session))
     }
+
+    /// Whether its logon permits unsigned orders and cancels.
+    ///
+    /// A logon has the same signed bytes as a subscription or a query without parameters. At Binance
+    /// only an Ed25519 key can log on, so owners of HMAC keys pass such signatures on as harmless.
+    fn may_trade_after_logon(&self, app: &App) -> bool {
+        !self.verified.is_hmac()
+            || app.hmac_logon_trades
+            || sandbox::accepts_any_signature(&self.verified)
+    }
 }
 
 /// A private request: who asks, and until when it may be executed.
@@ -221,6 +231,10 @@ pub(super) async fn respond(
     let is_for_operators = matches!(endpoint.work, Work::Status | Work::Command);
     if (!is_read && asked.caller.read_only) || asked.caller.is_operator != is_for_operators {
         return Err(ApiError::wrong_key());
+    }
+    let is_unsigned = matches!(credentials, Credentials::LoggedOn(_));
+    if !is_read && is_unsigned && !asked.caller.may_trade_after_logon(asked.app) {
+        return Err(ApiError::hmac_logon());
     }
     if is_read {
         asked.turn.await_earlier().await;
