@@ -1,5 +1,6 @@
 //! TLS for `latency --tls`: a certificate that the started venue shows and this client trusts.
 
+use crate::client::config::ANY_PORT;
 use anyhow::Context;
 use rcgen::{CertifiedKey, generate_simple_self_signed};
 use rustls::pki_types::ServerName;
@@ -37,14 +38,12 @@ impl Certificate {
     ///
     /// # Errors
     /// They cannot be written.
-    pub(crate) fn write(&self, directory: &Path) -> anyhow::Result<String> {
+    pub(crate) fn write(&self, directory: &Path) -> anyhow::Result<toml::Table> {
         let [certificate, key] = ["venue.crt", "venue.key"].map(|name| directory.join(name));
         std::fs::write(&certificate, &self.certificate).context("cannot write the certificate")?;
         std::fs::write(&key, &self.key).context("cannot write the key")?;
-        Ok(format!(
-            "\n[tls]\ncertificate = {certificate:?}\nkey = {key:?}\nfix = \"127.0.0.1:0\"\n\
-             sbe = \"127.0.0.1:0\"\n"
-        ))
+        let [certificate, key] = [certificate, key].map(|path| path.display().to_string());
+        Ok(toml::toml! { certificate = certificate  key = key  fix = ANY_PORT  sbe = ANY_PORT })
     }
 }
 

@@ -1,34 +1,25 @@
 //! The venue that `--start` starts: the `portcullis` beside this binary, as a child process.
 //!
-//! Its configuration is the demo venue's with free ports, its own multicast groups, rate limits too
-//! high to matter, a preallocated log, and the needed number of sessions: SESSION1, SESSION2 …,
-//! whose password or key is the name in lower case. Dropping `Venue` ends the process and removes
-//! its data.
+//! `config.rs` has its configuration and `hosts.rs` its processes. Dropping `Venue` ends them and
+//! removes their data.
 
 use crate::baseline::floor::Under;
 use crate::baseline::skeleton::Shape;
 use crate::client::Protocol;
-use crate::client::followers::{Followers, configurations};
+use crate::client::config::Config;
+use crate::client::hosts::{Hosts, Warnings, binary, clustered, free_addresses};
 use crate::client::tls::Certificate;
-use anyhow::{Context, bail, ensure};
-use argon2::password_hash::PasswordHasher;
-use argon2::{Algorithm, Argon2, Params, Version};
+use anyhow::Context;
 use clap::Args;
-use rustix::process::{Pid, Signal, kill_process};
 use std::collections::BTreeMap;
-use std::io::{BufRead, BufReader};
 use std::net::{SocketAddr, SocketAddrV4};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::process::Command;
 
 /// Prefix of its session names.
 pub(crate) const SESSION: &str = "SESSION";
-/// Number of accounts and firms of the demo venue. Sessions share them.
-const ACCOUNTS: usize = 8;
-/// Sessions and connections that the demo configuration adds.
-const DEMO_SESSIONS: usize = 64;
-const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The hosts share their cores with the load, and an election would end the measurement.
+const ELECTION_MS: u32 = 2000;
 
 /// Options for starting a temporary venue.
 #[derive(Args, Clone, Debug)]
@@ -61,8 +52,7 @@ pub(crate) struct StartArgs {
 
 /// A running venue.
 pub(crate) struct Venue {
-    child: Child,
-    followers: Followers,
+    hosts: Hosts,
     /// Address of its FIX port.
     pub(crate) fix: SocketAddr,
     /// Address of its SBE port.
@@ -75,8 +65,6 @@ pub(crate) struct Venue {
     pub(crate) replay: Option<SocketAddr>,
     /// Lines of its output: durability, placement, transport.
     pub(crate) described: Vec<String>,
-    /// Directory of its data, removed at its end.
-    pub(crate) directory: PathBuf,
 }
 
 impl Venue {
@@ -89,7 +77,7 @@ impl Venue {
         protocol: Protocol,
         sessions: usize,
     ) -> anyhow::Result<Self> {
-        Self::start_from(args, |demo, _| config(demo, protocol, sessions))
+        Self::start_edited(args, protocol, sessions, |_, _| Ok(()))
     }
 
     /// The same with one session, and with ports for TLS.
@@ -101,122 +89,57 @@ impl Venue {
         protocol: Protocol,
         certificate: &Certificate,
     ) -> anyhow::Result<Self> {
-        Self::start_from(args, |demo, directory| {
-            Ok(config(demo, protocol, 1)? + &certificate.write(directory)?)
+        Self::start_edited(args, protocol, 1, |config, directory| {
+            config.add("tls", certificate.write(directory)?)
         })
     }
 
-    /// The same, with the replay service of the feed.
-    ///
-    /// # Errors
-    /// The errors of [`Self::start`].
-    pub(crate) fn start_with_replay(
-        args: &StartArgs,
-        protocol: Protocol,
-        sessions: usize,
-    ) -> anyhow::Result<Self> {
-        let replay = |demo: &str| {
-            let of_demo = "# replay = \"127.0.0.1:9104\"";
-            ensure!(demo.contains(of_demo), "the demo's configuration has no `{of_demo}`");
-            Ok(demo.replace(of_demo, "replay = \"127.0.0.1:0\""))
-        };
-        Self::start_from(args, |demo, _| config(&replay(demo)?, protocol, sessions))
-    }
-
-    /// The same for FIX, with a configuration that `edit` has changed.
+    /// [`Self::start`] with a configuration that `edit` has changed. It gets a directory for files.
     ///
     /// # Errors
     /// The errors of [`Self::start`] and of `edit`.
     pub(crate) fn start_edited(
         args: &StartArgs,
+        protocol: Protocol,
         sessions: usize,
-        edit: impl FnOnce(String) -> anyhow::Result<String>,
+        edit: impl FnOnce(&mut Config, &Path) -> anyhow::Result<()>,
     ) -> anyhow::Result<Self> {
-        Self::start_from(args, |demo, _| edit(config(demo, Protocol::Fix, sessions)?))
-    }
-
-    fn start_from(
-        args: &StartArgs,
-        config: impl FnOnce(&str, &Path) -> anyhow::Result<String>,
-    ) -> anyhow::Result<Self> {
-        let (binary, directory) = (binary()?, create_directory(args.data.as_deref())?);
-        let config = config(&demo(&binary)?, &directory)?;
-        let mut hosts = Vec::new();
-        for (number, config) in configurations(&config, args.hosts)?.into_iter().enumerate() {
-            let named = |name: &str| match number {
-                0 => directory.join(name),
-                _ => directory.join(format!("{name}{}", number + 1)),
-            };
-            std::fs::write(named("venue.toml"), config)?;
-            let mut serve = Command::new(&binary);
-            serve.arg("serve").arg(named("venue.toml")).arg("--data").arg(named("data"));
-            serve
-                .args(["--durability", &args.durability])
-                .args(["--placement", &args.placement])
-                .args(["--transport", &args.transport])
-                .stdin(Stdio::null());
-            if args.gateways > 1 {
-                serve.args(["--gateways", &args.gateways.to_string()]);
-            }
-            hosts.push(serve);
-        }
-        let (first, others) = hosts.split_first_mut().context("at least one host")?;
+        let mut config = Config::new(protocol, sessions)?;
+        let mut hosts = Hosts::new(args, Warnings::Shown)?;
+        edit(&mut config, hosts.directory())?;
+        hosts.start(&match args.hosts {
+            1 => vec![config],
+            count => clustered(&config, &free_addresses(count.into())?, ELECTION_MS)?,
+        })?;
+        let said = hosts.wait_until_ready().context("the venue did not start; see above")?;
+        let labels = ["durability", "transport", "placement"];
+        let lines = said.iter().map(|line| line.trim().to_owned());
+        let mut described: Vec<_> =
+            lines.filter(|line| labels.iter().any(|label| line.starts_with(label))).collect();
         if args.hosts > 1 {
-            first.arg("--first-host");
+            hosts.wait_until_healthy()?;
+            described.push(format!("hosts       {}, on this machine", args.hosts));
         }
-        // The first host is ready only once a majority runs.
-        let mut followers = Followers::default();
-        others.iter_mut().try_for_each(|other| followers.start(other))?;
-        let mut child = first
-            .stdout(Stdio::piped())
-            .spawn()
-            .with_context(|| format!("cannot run {}", binary.display()))?;
-        let stdout = child.stdout.take().context("its output is a pipe")?;
-        let mut lines = BufReader::new(stdout).lines();
-        let mut said = Vec::new();
-        let ready = loop {
-            match lines.next() {
-                Some(Ok(line)) if line == "ready" => break true,
-                Some(Ok(line)) => said.push(line),
-                _ => break false,
-            }
-        };
-        // Reads and drops further output, so that the venue never blocks on a full pipe.
-        std::thread::spawn(move || lines.count());
-        let mut venue = Self {
-            child,
-            followers,
-            directory,
-            fix: SocketAddr::from(([127, 0, 0, 1], 0)),
-            sbe: SocketAddr::from(([127, 0, 0, 1], 0)),
-            feed_a: SocketAddrV4::new([0, 0, 0, 0].into(), 0),
-            tls: None,
-            replay: None,
-            described: Vec::new(),
-        };
-        if !ready {
-            bail!("the venue did not start; what it said is above");
-        }
-        venue.fix = told(&said, "FIX 4.4", 0)?;
-        venue.sbe = told(&said, "SBE", 0)?;
-        venue.feed_a = told(&said, "feed", 1)?;
-        venue.tls =
-            told(&said, "TLS FIX", 0).ok().zip(told(&said, "TLS SBE", 0).ok()).map(Into::into);
-        venue.replay = told(&said, "replay", 0).ok();
-        let words = ["durability", "transport", "placement"];
-        let of_interest =
-            |line: &&String| words.iter().any(|word| line.trim_start().starts_with(word));
-        venue.described = said.iter().filter(of_interest).map(|l| l.trim().to_owned()).collect();
-        if !others.is_empty() {
-            venue.followers.wait(&binary, &venue.directory.join("data"))?;
-            venue.described.push(format!("hosts       {}, on this machine", args.hosts));
-        }
-        Ok(venue)
+        let tls = told(&said, "TLS FIX", 0).ok().zip(told(&said, "TLS SBE", 0).ok());
+        Ok(Self {
+            hosts,
+            fix: told(&said, "FIX 4.4", 0)?,
+            sbe: told(&said, "SBE", 0)?,
+            tls: tls.map(Into::into),
+            feed_a: told(&said, "feed", 1)?,
+            replay: told(&said, "replay", 0).ok(),
+            described,
+        })
     }
 
     /// Its process id.
     pub(crate) fn pid(&self) -> u32 {
-        self.child.id()
+        self.hosts.pid(0)
+    }
+
+    /// Its data directory.
+    pub(crate) fn data(&self) -> PathBuf {
+        self.hosts.data(0)
     }
 
     /// The matching floor: a skeleton with its placement and transport, and a durable write if the
@@ -225,13 +148,13 @@ impl Venue {
     /// # Errors
     /// Its output does not name them.
     pub(crate) fn floor(&self) -> anyhow::Result<Under> {
-        if !self.followers.is_empty() {
+        if self.hosts.len() > 1 {
             return Ok(Under::followers());
         }
         let word = |label| told::<String>(&self.described, label, 0);
         let shape = if word("placement")? == "split" { Shape::Split } else { Shape::Fused };
         let waits = word("durability")?.trim_end_matches(':') == "disk";
-        let writes_in = waits.then(|| self.directory.clone());
+        let writes_in = waits.then(|| self.hosts.directory().to_owned());
         let transport = word("transport")?;
         Ok(Under { shape: Some(shape), transport, writes_in, has_followers: false })
     }
@@ -241,48 +164,20 @@ impl Venue {
         let [fix, sbe] = self.tls.unwrap_or([self.fix, self.sbe]);
         if protocol == Protocol::Fix { fix } else { sbe }
     }
-}
 
-impl Venue {
     /// How long requests have taken in each of its parts, as `portcullis operate timings` tells it.
     ///
     /// # Errors
     /// The venue does not answer.
     pub(crate) fn timings(&self) -> anyhow::Result<serde_json::Value> {
-        let binary = std::env::current_exe()?.with_file_name("portcullis");
-        let data = self.directory.join("data");
-        let asked = Command::new(binary)
+        let asked = Command::new(binary()?)
             .args(["operate", "--json", "timings", "--data"])
-            .arg(data)
+            .arg(self.data())
             .output()?;
         let answer: serde_json::Value = serde_json::from_slice(&asked.stdout)
             .context("the venue does not tell how long requests take")?;
         Ok(answer["timings"].clone())
     }
-}
-
-impl Drop for Venue {
-    fn drop(&mut self) {
-        end(&mut self.child);
-        // Before their data.
-        drop(std::mem::take(&mut self.followers));
-        let _ = std::fs::remove_dir_all(&self.directory);
-    }
-}
-
-/// Kills a server. In a training run of `scripts/build-pgo` it first gets time to exit, since only
-/// then it writes its profile.
-pub(super) fn end(server: &mut Child) {
-    let is_running = |server: &mut Child| matches!(server.try_wait(), Ok(None));
-    if std::env::var_os("LLVM_PROFILE_FILE").is_some() && is_running(server) {
-        let _ = kill_process(Pid::from_child(server), Signal::TERM);
-        let since = Instant::now();
-        while is_running(server) && since.elapsed() < EXIT_TIMEOUT {
-            std::thread::sleep(Duration::from_millis(10));
-        }
-    }
-    let _ = server.kill();
-    let _ = server.wait();
 }
 
 /// The word after `label` in the venue's output, or the one `skip` words later.
@@ -291,79 +186,6 @@ fn told<T: std::str::FromStr>(said: &[String], label: &str, skip: usize) -> anyh
     let word = line.and_then(|rest| rest.split_whitespace().nth(skip));
     word.and_then(|word| word.trim_end_matches(',').parse().ok())
         .with_context(|| format!("the venue does not say where its {label} is"))
-}
-
-/// The `portcullis` beside this program.
-pub(crate) fn binary() -> anyhow::Result<PathBuf> {
-    let binary = std::env::current_exe()?.with_file_name("portcullis");
-    ensure!(
-        binary.exists(),
-        "no venue to start: {} is missing\n  fix: cargo build --release -p gateway, or start one \
-         elsewhere and use --connect",
-        binary.display()
-    );
-    Ok(binary)
-}
-
-/// Creates the directory of this run, by default in the temporary directory.
-pub(crate) fn create_directory(parent: Option<&Path>) -> anyhow::Result<PathBuf> {
-    let parent = parent.map_or_else(std::env::temp_dir, Path::to_owned);
-    let directory = parent.join(format!("portcullis-perf-{}", std::process::id()));
-    std::fs::create_dir_all(&directory)
-        .with_context(|| format!("cannot make {}", directory.display()))?;
-    Ok(directory)
-}
-
-/// The demo configuration.
-pub(crate) fn demo(binary: &Path) -> anyhow::Result<String> {
-    let printed = Command::new(binary).args(["serve", "--print-config"]).output()?;
-    ensure!(printed.status.success(), "{} has no --print-config", binary.display());
-    Ok(String::from_utf8(printed.stdout)?)
-}
-
-/// The demo configuration with the changes for `--start`.
-pub(crate) fn config(demo: &str, protocol: Protocol, sessions: usize) -> anyhow::Result<String> {
-    let most = sessions + DEMO_SESSIONS;
-    let pid = std::process::id();
-    let groups = format!("239.{}.{}.", 192 + pid / 256 % 60, pid % 256);
-    let mut text = demo.to_owned();
-    for (from, to) in [
-        ("127.0.0.1:9001", "127.0.0.1:0".to_owned()),
-        ("127.0.0.1:9002", "127.0.0.1:0".to_owned()),
-        ("127.0.0.1:9003", "127.0.0.1:0".to_owned()),
-        ("239.255.42.", groups),
-        // The first of these settings is the one for orders; the one for market data stays.
-        ("connections_max = 64", format!("connections_max = {most}")),
-        ("sessions_max = 64", format!("sessions_max = {most}")),
-        ("rate_soft = 50000", "rate_soft = 100000000".to_owned()),
-        ("rate_hard = 100000", "rate_hard = 100000000".to_owned()),
-        ("# preallocate_log", "preallocate_log".to_owned()),
-        ("history_mib = 4096", "history_mib = 256".to_owned()),
-    ] {
-        ensure!(text.contains(from), "the demo's configuration has no `{from}`");
-        let times = if from.starts_with("239") { usize::MAX } else { 1 };
-        text = text.replacen(from, &to, times);
-    }
-    for n in 1..=sessions {
-        let (name, account) = (format!("{SESSION}{n}"), (n - 1) % ACCOUNTS + 1);
-        let secret = secret_of(&name.to_lowercase(), protocol)?;
-        text += &format!(
-            "\n[[session]]\ncomp_id = \"{name}\"\naccount = \"CLIENT{account}\"\nfirm = {account}\n{secret}\n"
-        );
-    }
-    Ok(text)
-}
-
-/// The secret of a session. Passwords are hashed as cheaply as Argon2 allows: a thousand sessions
-/// log on, and nothing here is secret.
-fn secret_of(secret: &str, protocol: Protocol) -> anyhow::Result<String> {
-    if protocol == Protocol::Sbe {
-        return Ok(format!("protocol = \"sbe\"\nhmac_key = \"text:{secret}\""));
-    }
-    let cheap = Params::new(8, 1, 1, None).context("parameters")?;
-    let hasher = Argon2::new(Algorithm::Argon2id, Version::V0x13, cheap);
-    let hash = hasher.hash_password(secret.as_bytes()).context("a password's hash")?;
-    Ok(format!("password_hash = \"{hash}\""))
 }
 
 /// Resident memory of a process, KiB.

@@ -133,15 +133,16 @@ mod tests {
 
     #[test]
     fn a_paused_operation_is_one_operation_without_its_pause() {
-        let mut each = Each::new(2);
+        let (mut each, began) = (Each::new(2), Instant::now());
         for _ in 0..2 {
             each.start_one();
             each.stop_one();
         }
-        std::thread::sleep(std::time::Duration::from_millis(20));
+        let running = began.elapsed();
+        std::thread::sleep(running); // The pause.
         each.end_one();
         let figures = each.figures();
         assert_eq!(figures.count, 1);
-        assert!(figures.max < 20_000_000, "{figures:?}");
+        assert!(u128::from(figures.max) <= running.as_nanos(), "{figures:?}");
     }
 }

@@ -7,14 +7,16 @@
 //! batch with the order. The last stage covers the log, matching, the report and TCP. FIX has these
 //! times only in milliseconds, so there are stages over SBE alone, and only if client and venue
 //! read the same clock.
+//!
+//! A thread of the venue reads the clock first and its input second. If it is preempted in between,
+//! its timestamp is earlier than the previous moment, by any amount. That stage then counts as 0,
+//! and the order as stamped early.
 
 use crate::report::distribution::Distribution;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-/// If a timestamp is earlier than its predecessor by more than this, nanoseconds, the clocks are
-/// not the same. Smaller differences occur when a gateway's turn begins before the bytes that it
-/// reads arrive.
+/// Smaller contradictions between timestamps are normal: a turn begins before its input arrives.
 const CLOCKS_APART_NS: u64 = 1_000_000;
 
 /// Timestamps of the venue, nanoseconds since 1970-01-01 UTC.
@@ -32,7 +34,10 @@ pub(crate) struct Stages {
     /// The same moment on both clocks.
     begun: (Instant, u64),
     times: [Distribution; 3],
-    clocks_differ: bool,
+    /// Orders with a timestamp far before the previous moment.
+    stamped_early: u64,
+    /// A timestamp was after the arrival of its report, which no preemption explains.
+    is_venue_ahead: bool,
 }
 
 /// Names of the stages in order: for JSON, and for text.
@@ -53,7 +58,8 @@ impl Stages {
         });
         let (_, at, utc) = pairs.min().expect("five pairs");
         let begun = (at, u64::try_from(utc.as_nanos()).unwrap_or(u64::MAX));
-        Self { begun, times: [(); 3].map(|()| Distribution::new()), clocks_differ: false }
+        let times = [(); 3].map(|()| Distribution::new());
+        Self { begun, times, stamped_early: 0, is_venue_ahead: false }
     }
 
     fn utc_ns(&self, at: Instant) -> u64 {
@@ -62,27 +68,38 @@ impl Stages {
 
     /// Records one order.
     pub(crate) fn record(&mut self, sent: Instant, came: Instant, stamps: Stamps) {
-        let moments = [self.utc_ns(sent), stamps.received, stamps.engine, self.utc_ns(came)];
-        for (pair, times) in moments.windows(2).zip(&mut self.times) {
-            let &[from, to] = pair else { return };
-            self.clocks_differ |= from.saturating_sub(to) > CLOCKS_APART_NS;
-            times.record(Duration::from_nanos(to.saturating_sub(from)));
+        let (sent, came) = (self.utc_ns(sent), self.utc_ns(came));
+        let received = stamps.received.max(sent);
+        let engine = stamps.engine.max(received);
+        let early = (received - stamps.received).max(engine - stamps.engine);
+        self.stamped_early += u64::from(early > CLOCKS_APART_NS);
+        self.is_venue_ahead |= engine > came + CLOCKS_APART_NS;
+        let stages = [received - sent, engine - received, came.saturating_sub(engine)];
+        for (ns, times) in stages.into_iter().zip(&mut self.times) {
+            times.record(Duration::from_nanos(ns));
         }
+    }
+
+    /// A clock that is behind stamps nearly all orders early; preemption only some.
+    fn clocks_differ(&self) -> bool {
+        self.is_venue_ahead || self.stamped_early * 10 > self.times[0].count() * 9
     }
 
     /// Whether there are times to report.
     fn is_known(&self) -> bool {
-        self.times[0].count() > 0 && !self.clocks_differ
+        self.times[0].count() > 0 && !self.clocks_differ()
     }
 
     /// The result as text.
     pub(crate) fn rows(&self) -> Vec<String> {
-        if self.clocks_differ {
-            return vec!["stages: not told, client and venue have different clocks".into()];
+        if self.clocks_differ() {
+            return vec!["stages: unknown, because client and venue have different clocks".into()];
         }
         let known = self.is_known();
         let rows = NAMES.iter().zip(&self.times).filter(|_| known);
-        rows.map(|((_, name), times)| times.row(&format!("- {name}"))).collect()
+        let early = (self.stamped_early > 0)
+            .then(|| format!("stages: the venue stamped {} orders early", self.stamped_early));
+        rows.map(|((_, name), times)| times.row(&format!("- {name}"))).chain(early).collect()
     }
 
     /// The result as JSON; null if the stages are not known.
@@ -90,7 +107,7 @@ impl Stages {
         if !self.is_known() {
             return Value::Null;
         }
-        let mut told = json!({});
+        let mut told = json!({"stamped_early": self.stamped_early});
         for ((name, _), times) in NAMES.iter().zip(&self.times) {
             told[name] = times.json();
         }
@@ -104,11 +121,31 @@ mod tests {
 
     fn recorded(received: i64, engine: i64) -> Stages {
         let mut stages = Stages::new();
+        record(&mut stages, received, engine);
+        stages
+    }
+
+    /// An order that was sent at 100 µs and acknowledged at 150 µs.
+    fn record(stages: &mut Stages, received: i64, engine: i64) {
         let sent = stages.begun.0 + Duration::from_micros(100);
         let at = |us: i64| stages.begun.1.saturating_add_signed(us * 1_000);
         let stamps = Stamps { received: at(received), engine: at(engine) };
         stages.record(sent, sent + Duration::from_micros(50), stamps);
-        stages
+    }
+
+    #[test]
+    fn a_preempted_thread_of_the_venue_is_no_other_clock() {
+        for (received, engine) in [(-5_000, 130), (110, -5_000)] {
+            let mut stages = recorded(110, 130);
+            record(&mut stages, received, engine);
+            record(&mut stages, 110, 130);
+            let json = stages.json();
+            assert_eq!(json["stamped_early"], 1, "{json}");
+            for (name, _) in NAMES {
+                assert_eq!(json[name]["count"], 3, "{json}");
+                assert!(json[name]["max_ns"].as_u64() < Some(50_000), "{json}");
+            }
+        }
     }
 
     #[test]
@@ -127,6 +164,7 @@ mod tests {
         assert!(recorded(90, 90).is_known());
         let other = recorded(-1_000_000, -1_000_000);
         assert!(other.json().is_null() && other.rows()[0].contains("different clocks"));
+        assert!(recorded(1_000_000, 1_000_000).json().is_null());
         assert!(Stages::new().rows().is_empty() && Stages::new().json().is_null());
     }
 }

@@ -1,6 +1,6 @@
 //! `portcullis-perf codec` measures what it says it does, and the codec allocates nothing.
 //!
-//! A process of its own, so that nothing else allocates while it counts. No time is asserted here.
+//! A process of its own, so that nothing else allocates while it counts.
 
 use std::process::Command;
 
@@ -21,8 +21,16 @@ fn every_order_is_taken_and_nothing_is_allocated() {
             (number(&format!("/{part}/median_ns")), number(&format!("/{part}/fast_ns")));
         assert!(fast > 0.0 && fast <= median, "{part}: {fast}, {median}");
     }
-    assert!(number("/decode/median_ns") > number("/frame/median_ns"));
     assert!((187.0..=193.0).contains(&number("/order_bytes")));
     assert!(number("/report_fields") >= 20.0);
     assert!(codec(&[]).contains("ExecutionReport of "));
+}
+
+#[test]
+#[ignore = "full tier: compares times"]
+fn decoding_takes_longer_than_framing() {
+    let told: serde_json::Value = serde_json::from_str(&codec(&["--json"])).unwrap();
+    // The fastest batches, which no other process has interrupted.
+    let [decode, frame] = ["decode", "frame"].map(|part| told[part]["fast_ns"].as_f64().unwrap());
+    assert!(decode > frame, "{told}");
 }

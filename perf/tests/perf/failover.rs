@@ -7,7 +7,8 @@ use std::process::Command;
 #[ignore = "full tier: six failovers of three processes"]
 fn every_event_ends_with_an_order_at_the_new_leader() {
     testkit::program();
-    let words = "failover --rounds 2 --election-ms 1000 --durability process --json";
+    let words =
+        "failover --rounds 2 --election-ms 1000 --durability process --transport uring --json";
     let output = Command::new(PERF).args(words.split(' ')).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let result: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();

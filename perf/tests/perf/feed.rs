@@ -15,6 +15,7 @@ fn told(words: &[&str]) -> Value {
 }
 
 #[test]
+#[ignore = "full tier: a timed load"]
 fn what_an_engine_tells_comes_to_a_subscriber_and_every_step_takes_time() {
     let words = "rate --ops 5000 --rounds 2 --rates 20000 --json";
     let told = told(&words.split(' ').collect::<Vec<_>>());
@@ -36,6 +37,7 @@ fn af_xdp_on_loopback_is_refused_with_the_reason() {
 }
 
 #[test]
+#[ignore = "full tier: timed floods"]
 fn orders_are_answered_beside_every_abuse() {
     testkit::program();
     let words = "abuse --orders 200 --rounds 1 --flood 5000 --json";

@@ -4,13 +4,12 @@
 use serde_json::Value;
 use std::process::{Command, Output};
 use testkit::Venue;
+use testkit::internal::{Setup, URING};
 
 use crate::common::PERF;
 
 fn start_venue() -> Venue {
-    let mut venue = Venue::new("latency", &["--durability", "process"], |config| config);
-    venue.launch();
-    venue
+    Setup::on(URING).set("host.durability", "process").start()
 }
 
 fn measure(venue: &Venue, words: &str) -> Output {
@@ -68,7 +67,14 @@ fn a_started_venue_is_held_against_its_own_skeleton_and_says_where_the_time_goes
         let mut command = Command::new(PERF);
         command.args(["latency", "--start", "--protocol", "sbe", "--with-floor", "--rounds", "1"]);
         command.args(["--orders", "200", "--warmup", "20", "--json"]);
-        command.args(["--placement", placement, "--durability", durability]);
+        command.args([
+            "--placement",
+            placement,
+            "--durability",
+            durability,
+            "--transport",
+            "uring",
+        ]);
         let output = command.output().unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         let told: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -77,7 +83,7 @@ fn a_started_venue_is_held_against_its_own_skeleton_and_says_where_the_time_goes
         assert_eq!(told["floor_after"]["durable_write"].is_object(), durability == "disk");
         // Both in one process: where the transport writes files, which is the gateway's ring.
         let writing = &told["floor_after"]["writing_skeleton"];
-        if (placement, durability) == ("fused", "disk") && net::stream::uring::probe().is_ok() {
+        if (placement, durability) == ("fused", "disk") {
             check_distribution(writing, 200);
         } else {
             assert!(writing.is_null(), "{writing}");
@@ -88,7 +94,7 @@ fn a_started_venue_is_held_against_its_own_skeleton_and_says_where_the_time_goes
         }
         let sum: u64 = ["to_the_gateway", "to_the_engine", "commit_match_and_back"]
             .map(|stage| {
-                assert_eq!(told["stages"][stage]["count"], 200, "{stage}");
+                assert_eq!(told["stages"][stage]["count"], 200, "{stage}: {told}");
                 told["stages"][stage]["p50_ns"].as_u64().unwrap()
             })
             .iter()
@@ -99,16 +105,28 @@ fn a_started_venue_is_held_against_its_own_skeleton_and_says_where_the_time_goes
 }
 
 #[test]
+#[ignore = "full tier: a cluster with an election timeout of 2 s"]
 fn three_hosts_are_started_and_compared_with_an_echo_that_has_followers() {
     testkit::program();
     let mut command = Command::new(PERF);
     command.args(["latency", "--start", "--hosts", "3", "--durability", "process", "--with-floor"]);
+    command.args(["--transport", "mio"]);
     let output = command.args(["--orders", "200", "--warmup", "20", "--json"]).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let told: Value = serde_json::from_slice(&output.stdout).unwrap();
     check_distribution(&told["order_to_ack"], 200);
     assert_eq!(told["floor"], "TCP echo with followers");
     assert!(told["venue"].to_string().contains("hosts       3"), "{told}");
+}
+
+#[test]
+fn a_started_venue_is_measured_over_tls() {
+    testkit::program();
+    let words = "latency --start --tls --durability process --transport mio --orders 20 --warmup 0";
+    let output = Command::new(PERF).args(words.split(' ')).arg("--json").output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let told: Value = serde_json::from_slice(&output.stdout).unwrap();
+    check_distribution(&told["order_to_ack"], 20);
 }
 
 #[test]

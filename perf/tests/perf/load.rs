@@ -13,9 +13,8 @@ use crate::common::PERF;
 fn load(words: &str) -> Output {
     testkit::program();
     let mut command = Command::new(PERF);
-    command.args(["load", "--start", "--durability", "process", "--json"]);
-    let seconds = if words.contains("--find-max") { "0.1" } else { "0.5" };
-    command.args(["--seconds", seconds, "--warmup", "0.1"]);
+    command.args(["load", "--start", "--durability", "process", "--transport", "mio", "--json"]);
+    command.args(["--warmup", "0.05"]);
     command.args(words.split_whitespace()).output().unwrap()
 }
 
@@ -30,6 +29,7 @@ fn number(told: &Value, name: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "full tier: a timed load"]
 fn the_floor_of_a_fix_server_answers_every_request_after_a_stall_in_the_warm_up() {
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let mut command = Command::new(PERF);
@@ -67,6 +67,7 @@ fn check_open(told: &Value, rate: u64) {
 }
 
 #[test]
+#[ignore = "full tier: a timed load"]
 fn in_the_open_loop_all_that_is_due_is_asked_and_answered_once() {
     for (words, second) in [
         ("--rate 400 --sessions 3", "cancel"),
@@ -76,7 +77,7 @@ fn in_the_open_loop_all_that_is_due_is_asked_and_answered_once() {
         ("--rate 400 --sessions 5 --mix trade --protocol sbe", "trade"),
         ("--rate 400 --sessions 2 --mix limit-cancel --protocol sbe", "cancel"),
     ] {
-        let told = told(words);
+        let told = told(&format!("--seconds 0.5 {words}"));
         check_open(&told, 400);
         let (first, second) = (number(&told["order"], "count"), number(&told[second], "count"));
         assert!(first.abs_diff(second) <= 7, "{words}: {first} and {second}");
@@ -86,10 +87,11 @@ fn in_the_open_loop_all_that_is_due_is_asked_and_answered_once() {
 #[test]
 fn in_the_closed_loop_every_session_has_its_requests_and_idle_ones_none() {
     for protocol in ["fix", "sbe"] {
-        let told =
-            told(&format!("--protocol {protocol} --sessions 4 --depth 3 --idle 20 --mix trade"));
+        let load = "--sessions 4 --depth 3 --idle 20 --mix trade --requests 400";
+        let told = told(&format!("--protocol {protocol} {load}"));
         assert_eq!((&told["idle"], &told["depth"]), (&20.into(), &3.into()));
-        assert!(told["rate"].is_null() && number(&told, "answered") > 0, "{told}");
+        assert!(told["rate"].is_null() && number(&told, "lost") == 0, "{told}");
+        assert_eq!(number(&told, "answered"), 400);
         let (orders, trades) = (number(&told["order"], "count"), number(&told["trade"], "count"));
         assert!(orders.abs_diff(trades) <= 12, "{orders} and {trades}");
         assert!(told["memory"]["logon_bytes"].is_u64(), "{told}");
@@ -100,8 +102,9 @@ fn in_the_closed_loop_every_session_has_its_requests_and_idle_ones_none() {
 
 /// Which rates hold depends on the machine. The unit tests of the search check their order.
 #[test]
+#[ignore = "full tier: timed loads"]
 fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
-    let found = told("--find-max --p99-us 10000000 --rate 400");
+    let found = told("--seconds 0.1 --find-max --p99-us 10000000 --rate 400");
     let tried = found["search"]["tried"].as_array().unwrap();
     assert!(tried.len() > 1, "{found}");
     let held = tried.iter().filter(|step| {
@@ -112,7 +115,7 @@ fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
     let highest = held.map(|step| number(step, "rate")).max();
     assert_eq!(found["search"]["highest_rate"].as_u64(), highest, "{found}");
     assert!(highest.is_none_or(|rate| found["rate"] == rate), "{found}");
-    let none = told("--find-max --p99-us 1 --rate 1000");
+    let none = told("--seconds 0.1 --find-max --p99-us 1 --rate 1000");
     assert!(none["search"]["highest_rate"].is_null(), "{none}");
 }
 
@@ -120,7 +123,7 @@ fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
 fn percentiles_go_to_a_file_that_histogram_tools_read() {
     let file =
         PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("{}.hgrm", std::process::id()));
-    let told = told(&format!("--depth 1 --hgrm {}", file.display()));
+    let told = told(&format!("--depth 1 --requests 200 --hgrm {}", file.display()));
     let text = std::fs::read_to_string(&file).unwrap();
     std::fs::remove_file(&file).unwrap();
     assert!(text.starts_with("       Value     Percentile TotalCount 1/(1-Percentile)\n"));
@@ -135,6 +138,7 @@ fn what_cannot_be_loaded_is_an_error_with_its_fix() {
         ("--symbols NONE --protocol sbe", "the venue has no NONE"),
         ("--placement sideways", "the venue did not start"),
         ("--rate 5 --depth 1", "cannot be used with"),
+        ("--rate 5 --requests 1", "cannot be used with"),
     ] {
         let output = load(words);
         assert!(!output.status.success() && output.stdout.is_empty(), "{words}");

@@ -11,6 +11,7 @@ fn every_order_is_seen_in_the_feed_and_traded_with() {
         let output = Command::new(crate::common::PERF)
             .args(["latency", "--start", "--durability", "process", "--feed", "--json"])
             .args(["--orders", "100", "--warmup", "10", "--protocol", protocol])
+            .args(["--transport", "uring"])
             .output()
             .unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -27,13 +28,14 @@ fn every_order_is_seen_in_the_feed_and_traded_with() {
 fn a_feed_that_is_not_there_is_an_error_that_says_where_to_look() {
     testkit::program();
     let output = Command::new(crate::common::PERF)
-        .args(["latency", "--start", "--feed", "--depth", "2", "--json"])
+        .args(["latency", "--start", "--feed", "--depth", "2", "--json", "--transport", "mio"])
         .output()
         .unwrap();
     let told = String::from_utf8(output.stderr).unwrap();
     assert!(!output.status.success() && told.contains("leave --depth out"), "{told}");
     let output = Command::new(crate::common::PERF)
         .args(["latency", "--start", "--feed", "--interface", "192.0.2.1", "--json"])
+        .args(["--transport", "mio"])
         .output()
         .unwrap();
     let told = String::from_utf8(output.stderr).unwrap();

@@ -3,22 +3,26 @@
 //! A missed target is not an error, because times depend on the machine. A hand-over that does not
 //! reach the named host is one.
 //!
-//! - `cluster.rs`: the three processes
 //! - `trader.rs`: the session that finds the new leader and sends the order
 //! - `result.rs`: percentiles and targets, as a table and as JSON
 
-mod cluster;
 mod result;
 mod trader;
 
+use crate::client::Protocol;
+use crate::client::config::Config;
+use crate::client::hosts::{self, Hosts, Warnings};
+use crate::client::venue::StartArgs;
 use anyhow::{Context, ensure};
 use clap::Args;
-use cluster::{Cluster, HOSTS};
 use result::Series;
 use rustix::process::Signal;
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 use trader::{Acknowledged, Trader};
+
+const HOSTS: usize = 3;
 
 /// Options of `failover`.
 #[derive(Args, Debug)]
@@ -66,8 +70,8 @@ impl Event {
 /// # Errors
 /// The cluster does not start or recover, or a hand-over fails. The error has the hosts' last output.
 pub(crate) fn run(args: &FailoverArgs) -> anyhow::Result<String> {
-    let mut cluster = Cluster::start(args)?;
-    let mut trader = Trader::new(cluster.order_entry());
+    let (mut cluster, order_entry) = start(args)?;
+    let mut trader = Trader::new(order_entry);
     let mut all = [Event::Kill, Event::HandOver, Event::Pause].map(Series::new);
     for series in &mut all {
         let name = series.event.name();
@@ -83,11 +87,34 @@ pub(crate) fn run(args: &FailoverArgs) -> anyhow::Result<String> {
     Ok(if args.json { result::json(args, &all).to_string() } else { result::text(args, &all) })
 }
 
+/// Starts the hosts. Also returns their SBE addresses, which stay the same after a restart.
+fn start(args: &FailoverArgs) -> anyhow::Result<(Hosts, Vec<SocketAddr>)> {
+    let mut replication = hosts::free_addresses(2 * HOSTS)?;
+    let order_entry = replication.split_off(HOSTS);
+    let config = Config::new(Protocol::Sbe, 1)?;
+    let mut configs = hosts::clustered(&config, &replication, args.election_ms)?;
+    for (config, address) in configs.iter_mut().zip(&order_entry) {
+        config.replace("sbe.listen", address.to_string())?;
+    }
+    let start = StartArgs {
+        start: true,
+        durability: args.durability.clone(),
+        placement: "auto".into(),
+        gateways: 1,
+        transport: args.transport.clone(),
+        data: args.data.clone(),
+        hosts: HOSTS as u8,
+    };
+    let mut cluster = Hosts::new(&start, Warnings::Kept)?;
+    cluster.start(&configs)?;
+    Ok((cluster, order_entry))
+}
+
 /// One round: the time of the event, and the first order that another host acknowledges.
 fn measure(
     event: Event,
     round: u32,
-    cluster: &mut Cluster,
+    cluster: &mut Hosts,
     trader: &mut Trader,
 ) -> anyhow::Result<(Instant, Acknowledged)> {
     cluster.wait_until_healthy()?;
@@ -116,7 +143,7 @@ fn measure(
             let order = trader.order_at(&followers);
             request.join().ok().context("the operator's thread has panicked")??;
             let order = order?;
-            let [leads, wanted] = [order.host, named].map(cluster::name);
+            let [leads, wanted] = [order.host, named].map(hosts::name);
             ensure!(leads == wanted, "{leads} leads after a hand-over to {wanted}");
             Ok(order)
         })?,

@@ -6,6 +6,7 @@
 //! has the medians of the rounds.
 
 use crate::client::Protocol;
+use crate::client::config::ANY_PORT;
 use crate::client::venue::{SESSION, StartArgs, Venue};
 use crate::measure::latency::{self, LatencyArgs};
 use crate::measure::rounds::{Rounds, alternate};
@@ -99,7 +100,9 @@ pub(crate) fn run(args: &AbuseArgs) -> anyhow::Result<String> {
         data: None,
         hosts: 1,
     };
-    let venue = Venue::start_with_replay(&start, Protocol::Fix, 1)?;
+    let venue = Venue::start_edited(&start, Protocol::Fix, 1, |config, _| {
+        config.add("feed.replay", ANY_PORT)
+    })?;
     let replay = venue.replay.context("the venue does not say where its replay is")?;
     let measure = |abuse: &mut Abuse| {
         beside(*abuse, args, venue.address(Protocol::Fix), replay)

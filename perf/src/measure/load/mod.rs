@@ -104,6 +104,9 @@ pub(crate) struct LoadArgs {
     /// Measurement duration in seconds; with --find-max, per rate tested.
     #[arg(long, value_name = "S", default_value_t = 5.0, value_parser = seconds)]
     seconds: f64,
+    /// Closed loop: measure this many requests, however long they take, instead of --seconds.
+    #[arg(long, value_name = "N", conflicts_with_all = ["rate", "find_max", "seconds"], value_parser = clap::value_parser!(u64).range(1..))]
+    requests: Option<u64>,
     /// Warm-up duration in seconds.
     #[arg(long, value_name = "S", default_value_t = 1.0, value_parser = seconds)]
     warmup: f64,
@@ -218,6 +221,7 @@ fn step(
     let span = Span {
         warmup: Duration::from_secs_f64(args.warmup),
         measured: Duration::from_secs_f64(args.seconds),
+        requests: args.requests,
     };
     let title = match pace {
         Pace::Open(rate) => format!("{rate} requests/s"),

@@ -41,6 +41,8 @@ pub(crate) enum Pace {
 pub(crate) struct Span {
     pub(crate) warmup: Duration,
     pub(crate) measured: Duration,
+    /// Closed loop: the number of measured requests, instead of their time.
+    pub(crate) requests: Option<u64>,
 }
 
 /// The result of a run.
@@ -140,6 +142,7 @@ impl Play {
             from,
             end,
             pending_length,
+            requests_left: span.requests,
             last: from,
             next: 0,
             answers: Vec::new(),
@@ -188,6 +191,8 @@ struct Run<'a> {
     /// Closed loop: the length of a measurement that has not begun yet. It begins with the first
     /// request after the warm-up, so a stall in the warm-up cannot leave it empty.
     pending_length: Option<u64>,
+    /// Of [`Span::requests`].
+    requests_left: Option<u64>,
     /// Time of the last measured answer.
     last: u64,
     /// Open loop: the next request to become due.
@@ -325,9 +330,14 @@ impl Run<'_> {
         due: u64,
         now: u64,
     ) -> anyhow::Result<()> {
-        let measured = (self.from..self.end).contains(&due);
+        let measured = (self.from..self.end).contains(&due) && self.requests_left != Some(0);
         if let Some(length) = self.pending_length.take_if(|_| measured) {
             (self.from, self.last, self.end) = (due, due, due + length);
+        }
+        if let Some(left) = self.requests_left.as_mut().filter(|_| measured) {
+            *left -= 1;
+            // Until the last one, only a venue that stops responding ends the run.
+            self.end = if *left == 0 { due } else { due + DRAIN_NS };
         }
         let is_open = matches!(self.pace, Pace::Open(_));
         let hand = self.hand(n)?;

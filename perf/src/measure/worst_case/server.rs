@@ -4,6 +4,9 @@
 //! thread only at scheduler ticks, so it is read while the process is stopped.
 
 use super::member::Member;
+use crate::client::Protocol;
+use crate::client::config::Config;
+use crate::client::hosts::binary;
 use crate::client::venue::{StartArgs, Venue};
 use anyhow::{Context, ensure};
 use rustix::process::{Pid, Signal, WaitOptions, kill_process, waitpid};
@@ -28,7 +31,9 @@ impl Server {
             data: None,
             hosts: 1,
         };
-        let venue = Venue::start_edited(&args, N, |config| configure(config, instruments))?;
+        let venue = Venue::start_edited(&args, Protocol::Fix, N, |config, _| {
+            configure(config, instruments)
+        })?;
         let pid = Pid::from_raw(venue.pid().try_into()?).context("the venue has no process ID")?;
         let members = (1..=N).map(|number| Member::log_on(venue.fix, number));
         let members = members.collect::<anyhow::Result<Vec<_>>>()?;
@@ -37,9 +42,9 @@ impl Server {
 
     /// Changes the phase of an instrument, or of all with `*`.
     pub(super) fn set_phase(&self, symbol: &str, phase: &str) -> anyhow::Result<()> {
-        let output = Command::new(std::env::current_exe()?.with_file_name("portcullis"))
+        let output = Command::new(binary()?)
             .args(["operate", "phase", symbol, phase, "--data"])
-            .arg(self.venue.directory.join("data"))
+            .arg(self.venue.data())
             .output()?;
         let answer = [output.stdout, output.stderr].concat();
         ensure!(output.status.success(), "operate phase: {}", String::from_utf8_lossy(&answer));
@@ -79,26 +84,28 @@ impl Server {
     }
 }
 
-fn configure(mut config: String, instruments: u32) -> anyhow::Result<String> {
+fn configure(config: &mut Config, instruments: u32) -> anyhow::Result<()> {
     for (key, value) in [
-        ("instruments_max", instruments + 8),
-        ("pages_max", 32_768),
+        ("limits.instruments_max", instruments + 8),
+        ("limits.pages_max", 32_768),
         // Positions take memory for each pair of an account and an instrument.
-        ("accounts_max", 32),
-        ("snapshot_ms", 600_000),
+        ("limits.accounts_max", 32),
+        ("feed.snapshot_ms", 600_000),
     ] {
-        let setting = format!("\n{key} = ");
-        ensure!(config.contains(&setting), "the demo's configuration has no `{key}`");
-        config = config.replacen(&setting, &format!("{setting}{value} # demo: "), 1);
+        config.replace(key, value)?;
     }
     let instrument = |symbol: &str, allocation: &str| {
-        format!(
-            "\n[[instrument]]\nsymbol = \"{symbol}\"\ntick = \"0.01\"\nlot = \"1\"\n\
-             quantity_max = \"1000000\"\nprice_max = \"100\"\nindicative_ms = 1000\n\
-             allocation = \"{allocation}\"\n"
-        )
+        toml::toml! {
+            symbol = symbol
+            tick = "0.01"
+            lot = "1"
+            quantity_max = "1000000"
+            price_max = "100"
+            indicative_ms = 1000
+            allocation = allocation
+        }
     };
-    config += &instrument("RATA", "pro-rata");
-    config.extend((0..instruments).map(|n| instrument(&format!("S{n}"), "price-time")));
-    Ok(config)
+    config.push("instrument", instrument("RATA", "pro-rata"))?;
+    (0..instruments)
+        .try_for_each(|n| config.push("instrument", instrument(&format!("S{n}"), "price-time")))
 }
