@@ -1,16 +1,16 @@
 //! The disaster drill: everything is lost but the archive. Its Parquet files are read by pyarrow.
 
 use crate::books::Books;
+use crate::load::setup;
 use crate::recorder::{
-    Members, Recorder, forgetful, fork, from_fixture, hashes, last_command, operate, venue,
-    venue_with,
+    Members, Recorder, forgetful, fork, from_fixture, hashes, last_command, venue,
 };
 use crate::servers::s3;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::Duration;
 use storage::identity::Identity;
+use testkit::internal::URING;
 use testkit::{Venue, python, wait_until};
 
 /// Restores the archive, and compares it with the venue's own log.
@@ -53,7 +53,7 @@ fn a_bucket_brings_back_the_exchange() {
                   s3.put_bucket_versioning(Bucket='records', VersioningConfiguration={'Status': 'Enabled'})";
     assert!(Command::new(&python).args(["-c", script, &address]).status().unwrap().success());
 
-    let mut venue = venue();
+    let mut venue = venue(URING);
     let mut members = Members::of(&venue);
     let mut recorder = Recorder::new(&venue, "archive = \"s3://records/venue\"\nevery_s = 1");
     recorder.environment = vec![
@@ -68,14 +68,13 @@ fn a_bucket_brings_back_the_exchange() {
     for n in 0..10 {
         members.trade(&format!("n{n}-"));
         if n % 4 == 3 {
-            std::thread::sleep(Duration::from_millis(1200));
+            recorder.await_current(&venue);
             recorder.kill();
             recorder.start();
         }
     }
     recorder.await_current(&venue);
-    venue.signal("TERM");
-    assert_eq!(venue.wait_for_exit(), Some(0));
+    venue.stop();
     stop_at_the_end(&venue, &mut recorder);
 
     let script = "import sys, pyarrow.dataset as d, pyarrow.fs as f; \
@@ -96,8 +95,8 @@ fn a_bucket_brings_back_the_exchange() {
 
     // Of two recorders, one stops.
     let mut second = Recorder::new(&venue, "archive = \"s3://records/other\"\nevery_s = 0");
-    recorder.reconfigure(|text| {
-        text.replace("records/venue", "records/other").replace("every_s = 1", "every_s = 0")
+    recorder.configure(|config| {
+        config.set("store[test].archive", "s3://records/other").set("store[test].every_s", 0)
     });
     second.environment.clone_from(&recorder.environment);
     recorder.start();
@@ -116,10 +115,8 @@ fn a_bucket_brings_back_the_exchange() {
 /// The venue has used the files of its first commands again before anybody kept them.
 #[test]
 fn a_log_without_its_beginning_comes_back_as_well() {
-    let mut venue = venue_with(|demo| {
-        demo.replace("snapshot_commands = 1000000", "snapshot_commands = 500\nsegment_kib = 256")
-            .replace("durability = \"disk\"", "durability = \"process\"")
-    });
+    let mut venue =
+        setup(URING).set("host.snapshot_commands", 500).set("host.segment_kib", 256).start();
     let mut members = Members::of(&venue);
     members.bid("open", "1000");
     let first = venue.data().join("journal/000000000000.log");
@@ -129,14 +126,13 @@ fn a_log_without_its_beginning_comes_back_as_well() {
         n += 1;
         assert!(n < 100_000, "the log does not use its first file again");
     }
-    let mut recorder = Recorder::new(&venue, "archive = \"HERE/archive\"\nevery_s = 0");
+    let mut recorder = Recorder::new(&venue, "archive = \"archive\"\nevery_s = 0");
     recorder.start();
     let progress = recorder.directory.join("archive/progress.json");
     wait_until("the archive has begun", || progress.exists());
     members.trade("last");
     recorder.await_current(&venue);
-    venue.signal("TERM");
-    assert_eq!(venue.wait_for_exit(), Some(0));
+    venue.stop();
     stop_at_the_end(&venue, &mut recorder);
     let place = recorder.directory.join("archive").display().to_string();
     is_restored(&mut venue, &recorder, &place);
@@ -144,8 +140,8 @@ fn a_log_without_its_beginning_comes_back_as_well() {
 
 #[test]
 fn an_archive_of_e73eab6_is_restored_and_continued() {
-    let store = "archive = \"HERE/archive\"\nevery_s = 0";
-    let (mut venue, mut recorder) = from_fixture("records-e73eab6", "archive", store);
+    let store = "archive = \"archive\"\nevery_s = 0";
+    let (mut venue, mut recorder) = from_fixture(URING, "records-e73eab6", "archive", store);
     let place = recorder.directory.join("archive").display().to_string();
 
     let data = recorder.directory.join("as recorded");
@@ -174,8 +170,8 @@ fn an_archive_of_e73eab6_is_restored_and_continued() {
 #[ignore = "full tier: pyarrow"]
 fn parquet_has_large_amounts_as_exact_decimals() {
     let Some(python) = python(&["moto[server]", "pyarrow"]) else { return };
-    let venue = venue();
-    let mut recorder = Recorder::new(&venue, "archive = \"HERE/archive\"\nevery_s = 1");
+    let venue = venue(URING);
+    let mut recorder = Recorder::new(&venue, "archive = \"archive\"\nevery_s = 1");
     recorder.start();
     crate::recorder::trade_large_amounts(&venue);
     let script = "import sys, pyarrow.dataset as d; \
@@ -204,10 +200,10 @@ fn files(recorder: &Recorder, folder: &str) -> Vec<PathBuf> {
 
 /// A stopped venue and its archive, which has a file for each of six trades, and bases.
 fn archived() -> (Venue, Recorder) {
-    let mut venue = venue();
+    let mut venue = venue(URING);
     let mut members = Members::of(&venue);
     let mut recorder =
-        Recorder::new(&venue, "archive = \"HERE/archive\"\nevery_s = 0\nbase_commands = 4");
+        Recorder::new(&venue, "archive = \"archive\"\nevery_s = 0\nbase_commands = 4");
     recorder.start();
     members.bid("open", "1000");
     for n in 0..6 {
@@ -360,10 +356,10 @@ fn an_interrupted_write_is_completed_with_the_same_files() {
 
 #[test]
 fn stores_are_refilled_from_the_archive_when_the_venue_has_reused_its_log() {
-    let venue = venue_with(forgetful);
+    let venue = forgetful(URING).start();
     let mut members = Members::of(&venue);
-    let mut recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
-    recorder.add_store("archive", "archive = \"HERE/archive\"\nevery_s = 0\nbase_commands = 300");
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    recorder.add_store("archive", "archive = \"archive\"\nevery_s = 0\nbase_commands = 300");
     recorder.start();
     members.trade("first");
     recorder.await_current(&venue);
@@ -377,9 +373,9 @@ fn stores_are_refilled_from_the_archive_when_the_venue_has_reused_its_log() {
     members.trade("third");
     recorder.await_current(&venue);
     recorder.lose_host();
-    recorder.add_store("backup", "sqlite = \"HERE/backup.db\"");
-    recorder.add_store("empty", "sqlite = \"HERE/empty.db\"");
-    recorder.add_store("copy", "archive = \"HERE/copy\"\nevery_s = 0");
+    recorder.add_store("backup", "sqlite = \"backup.db\"");
+    recorder.add_store("empty", "sqlite = \"empty.db\"");
+    recorder.add_store("copy", "archive = \"copy\"\nevery_s = 0");
     recorder.start();
     recorder.await_current(&venue);
     for file in ["backup.db", "empty.db"] {
@@ -391,12 +387,12 @@ fn stores_are_refilled_from_the_archive_when_the_venue_has_reused_its_log() {
 #[test]
 fn an_archive_that_is_ahead_of_a_restore_is_rewound_and_continued() {
     let (mut venue, mut recorder) = archived();
-    recorder.reconfigure(|text| text.replace("every_s = 0", "every_s = 1"));
+    recorder.configure(|config| config.set("store[test].every_s", 1));
     venue.launch();
     fork(&mut venue, |venue| {
         let mut members = Members::with_reset(venue);
         members.trade_at("lost", "77777");
-        operate(venue, "deposit 5 USD 1/CLIENT1");
+        venue.operate_ok("deposit 5 USD 1/CLIENT1");
         // Its file has commands from before the fork as well.
         recorder.start();
         recorder.await_current(venue);

@@ -1,6 +1,6 @@
 //! Scenarios that SQLite and PostgreSQL must pass alike.
 
-use crate::recorder::{Members, Recorder, fork, operate};
+use crate::recorder::{Members, Recorder, fork};
 use postgres::{Client, NoTls, SimpleQueryMessage};
 use rusqlite::types::ValueRef;
 use std::path::PathBuf;
@@ -82,7 +82,7 @@ impl Books {
 
     /// Compares it with a database that is filled from the venue's log now.
     fn assert_equal_to_new(&self, venue: &Venue) {
-        let mut recorder = Recorder::new(venue, "sqlite = \"HERE/new.db\"");
+        let mut recorder = Recorder::new(venue, "sqlite = \"new.db\"");
         recorder.start();
         recorder.await_current(venue);
         self.assert_equal(&Self::sqlite(&recorder, "new.db"));
@@ -123,7 +123,7 @@ pub fn rewind(mut venue: Venue, mut recorder: Recorder, books: &Books) {
             "phase ETH-USD halted",
             "ledger hold 1 USD from=1/LOST reference=held",
         ];
-        commands.iter().for_each(|words| drop(operate(venue, words)));
+        commands.iter().for_each(|words| drop(venue.operate_ok(words)));
         recorder.await_current(venue);
     });
     // Both histories get longer than the other was at the fork.
@@ -166,7 +166,7 @@ pub fn dead_letters(venue: Venue, mut recorder: Recorder, books: &Books) {
     let mut members = Members::of(&venue);
     members.trade_at("bad", "300");
     members.trade_at("good", "200");
-    let commands = operate(&venue, "cancel everyone");
+    let commands = venue.operate_ok("cancel everyone");
     for _restart in 0..2 {
         recorder.kill();
         recorder.start();
@@ -191,7 +191,7 @@ pub fn busts(venue: Venue, mut recorder: Recorder, books: &Books) {
     recorder.start();
     let mut members = Members::of(&venue);
     let trades = ["1", "200", "100", "300", "499999"].map(|price| members.trade_at(price, price));
-    let bust = |at: usize| drop(operate(&venue, &format!("bust {}", trades[at])));
+    let bust = |at: usize| drop(venue.operate_ok(&format!("bust {}", trades[at])));
     [0, 4].into_iter().for_each(bust);
     recorder.await_current(&venue);
     for seconds in [1, 60, 300, 3600, 14_400, 86_400] {
@@ -216,8 +216,8 @@ pub fn reports(venue: Venue, mut recorder: Recorder, books: &Books) {
     let day = |days_ago: i64| {
         (end - jiff::SignedDuration::from_hours(24 * days_ago)).strftime("%F").to_string()
     };
-    operate(&venue, &format!("set venue day_end={}", end.strftime("%H:59")));
-    operate(&venue, "set fees tiers=[{maker_ppm=1000,taker_ppm=2000}]");
+    venue.operate_ok(&format!("set venue day_end={}", end.strftime("%H:59")));
+    venue.operate_ok("set fees tiers=[{maker_ppm=1000,taker_ppm=2000}]");
     recorder.start();
     let mut members = Members::of(&venue);
     let old = members.trade_at("old", "100");
@@ -239,8 +239,8 @@ pub fn reports(venue: Venue, mut recorder: Recorder, books: &Books) {
         books.rows(&format!("UPDATE {table} SET time_ns = time_ns - 3 * {DAY_NS}"));
     }
     members.trade_at("=cmd(\"x\",1);@", "200");
-    operate(&venue, &format!("bust {old}"));
-    operate(&venue, "deposit 7 USD 1/CLIENT1");
+    venue.operate_ok(&format!("bust {old}"));
+    venue.operate_ok("deposit 7 USD 1/CLIENT1");
     recorder.start();
     recorder.await_current(&venue);
     let report = |days_ago, name: &str| {
@@ -272,7 +272,7 @@ pub fn reports(venue: Venue, mut recorder: Recorder, books: &Books) {
     }
 
     recorder.stop();
-    recorder.reconfigure(|text| text + "keep_days = 1\n");
+    recorder.configure(|config| config.add("store[test].keep_days", 1));
     recorder.start();
     wait_until("old rows are deleted", || books.rows("SELECT COUNT(*) FROM trades") == ["1"]);
     let sums = |table| {

@@ -2,11 +2,12 @@
 
 use crate::books::Books;
 use crate::recorder::{Members, Recorder, venue};
+use testkit::internal::MIO;
 
 #[test]
 fn a_changed_balance_and_an_unreachable_venue_are_reported_until_they_are_corrected() {
-    let mut venue = venue();
-    let mut recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
+    let mut venue = venue(MIO);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
     recorder.start();
     Members::of(&venue).trade("a");
     let assert_healthy = |venue: &testkit::Venue| {

@@ -1,12 +1,13 @@
 //! A store accepts only the log that it holds, and only one writer.
 
 use crate::books::Books;
-use crate::recorder::{Members, Recorder, from_fixture, last_command, venue, venue_with};
+use crate::recorder::{Members, Recorder, from_fixture, last_command, venue, venue_of_partition};
+use testkit::internal::MIO;
 
 #[test]
 fn a_store_rejects_a_second_writer_another_log_and_another_partition() {
-    let own = venue();
-    let mut first = Recorder::new(&own, "sqlite = \"HERE/records.db\"");
+    let own = venue(MIO);
+    let mut first = Recorder::new(&own, "sqlite = \"records.db\"");
     Members::of(&own).trade("a");
     first.start();
     first.await_current(&own);
@@ -17,8 +18,7 @@ fn a_store_rejects_a_second_writer_another_log_and_another_partition() {
     drop(second);
     first.stop();
     for (partition, trouble) in [(1, "it holds log"), (2, "it holds partition 1")] {
-        let other =
-            venue_with(|demo| demo.replace("partition = 1", &format!("partition = {partition}")));
+        let other = venue_of_partition(MIO, partition);
         let mut members = Members::of(&other);
         (0..3).for_each(|n| members.trade(&format!("n{n}-")));
         let mut recorder = Recorder::new(&other, &store);
@@ -32,8 +32,8 @@ fn a_store_rejects_a_second_writer_another_log_and_another_partition() {
 
 #[test]
 fn a_database_of_e73eab6_rejects_another_log_although_it_has_no_id() {
-    let (_, old) = from_fixture("records-e73eab6", "sqlite", "sqlite = \"HERE/records.db\"");
-    let (other, books) = (venue(), Books::sqlite(&old, "records.db"));
+    let (_, old) = from_fixture(MIO, "records-e73eab6", "sqlite", "sqlite = \"records.db\"");
+    let (other, books) = (venue(MIO), Books::sqlite(&old, "records.db"));
     let position: u64 = books.rows("SELECT position FROM progress")[0].parse().unwrap();
     let mut members = Members::of(&other);
     (0..position).for_each(|_| members.ask());

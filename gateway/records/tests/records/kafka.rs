@@ -1,9 +1,10 @@
 //! A broker of Apache Kafka. `kcat` reads the topics.
 
-use crate::recorder::{Members, Recorder, fork, trade_large_amounts, venue, venue_with};
+use crate::recorder::{Members, Recorder, fork, trade_large_amounts, venue, venue_of_partition};
 use crate::servers::{Server, kafka, restrict_kafka};
 use serde_json::{Value, json};
 use std::process::Command;
+use testkit::internal::URING;
 use testkit::wait_until;
 
 /// All committed messages of a topic.
@@ -19,7 +20,7 @@ fn read(server: &Server, topic: &str) -> Vec<String> {
 #[ignore = "full tier: Kafka"]
 fn consumers_get_every_trade_once_whoever_is_killed() {
     let Some(mut server) = kafka(None) else { return };
-    let venue = venue();
+    let venue = venue(URING);
     let mut members = Members::of(&venue);
     let store = format!("kafka = \"127.0.0.1:{}\"", server.port);
     let mut recorder = Recorder::new(&venue, &store);
@@ -68,7 +69,7 @@ fn rows(server: &Server, topic: &str) -> Vec<Value> {
 fn existing_topics_are_continued_with_minimal_rights_through_a_rename_and_a_rewind() {
     let Some(server) = kafka(None) else { return };
     restrict_kafka(&server);
-    let (mut venue, store) = (venue(), format!("kafka = \"127.0.0.1:{}\"", server.port));
+    let (mut venue, store) = (venue(URING), format!("kafka = \"127.0.0.1:{}\"", server.port));
     let mut recorder = Recorder::new(&venue, &store);
     Members::of(&venue).trade("sent-by-an-earlier-version");
     let mut produce = Command::new("kcat");
@@ -78,7 +79,7 @@ fn existing_topics_are_continued_with_minimal_rights_through_a_rename_and_a_rewi
     assert!(produce.args(["-p", "2", "-k", "old-name"]).arg(position).status().unwrap().success());
     trade_large_amounts(&venue);
     for name in ["test", "renamed"] {
-        recorder.reconfigure(|text| text.replace("\"test\"", &format!("\"{name}\"")));
+        recorder.configure(|config| config.set("store[#0].name", name));
         recorder.start();
         recorder.await_current(&venue);
         recorder.kill();
@@ -110,7 +111,7 @@ fn existing_topics_are_continued_with_minimal_rights_through_a_rename_and_a_rewi
     has("portcullis.set-aside", json!({"reason": "rewind", "partition": 1}));
 
     // Another partition shares the topics.
-    let other = venue_with(|demo| demo.replace("partition = 1", "partition = 2"));
+    let other = venue_of_partition(URING, 2);
     Members::of(&other).trade("other");
     let mut of_other = Recorder::new(&other, &store);
     of_other.start();
@@ -137,7 +138,7 @@ fn existing_topics_are_continued_with_minimal_rights_through_a_rename_and_a_rewi
 fn a_broker_with_tls_gets_every_trade() {
     let port = testkit::free_port();
     let Some(server) = kafka(Some(port)) else { return };
-    let venue = venue();
+    let venue = venue(URING);
     let mut members = Members::of(&venue);
     let authority = server.directory.join("certificate.pem");
     let store = format!(

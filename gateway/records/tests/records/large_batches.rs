@@ -2,26 +2,32 @@
 
 use crate::load::{crossed_auction, peak_rss_mib, set_phase};
 use crate::recorder::{Recorder, venue};
-use std::time::Duration;
+use testkit::internal::Transport;
 use testkit::wait_until;
 
 const TRADES: i64 = 30_000;
 
-/// `ask` returns the number that a query selects.
-pub fn check_uncross(store: &str, ask: impl Fn(&Recorder, &str) -> Option<i64>) {
-    let venue = venue();
+/// `ask` returns the number that a query selects, and `written` the bytes that the store has got,
+/// committed or not.
+pub fn check_uncross(
+    transport: Transport,
+    store: &str,
+    ask: impl Fn(&Recorder, &str) -> Option<i64>,
+    written: impl Fn(&Recorder) -> i64,
+) {
+    let venue = venue(transport);
     let mut recorder = Recorder::new(&venue, store);
     recorder.start();
     let _members = crossed_auction(&venue, TRADES as usize);
     wait_until("the orders", || ask(&recorder, "SELECT COUNT(*) FROM orders") == Some(2 * TRADES));
     let before = peak_rss_mib(recorder.pid());
+    let bytes_before = written(&recorder);
     set_phase(&venue, "continuous");
-    std::thread::sleep(Duration::from_millis(500)); // Some parts have been written.
+    wait_until("some parts are written", || written(&recorder) > bytes_before + (4 << 20));
     let killed = peak_rss_mib(recorder.pid());
     recorder.kill();
     recorder.start();
     wait_until("the fills", || {
-        std::thread::sleep(Duration::from_millis(50));
         let fills = ask(&recorder, "SELECT COUNT(*) FROM fills").unwrap_or(0);
         assert!([0, 2 * TRADES].contains(&fills), "half a command: {fills} fills");
         fills > 0

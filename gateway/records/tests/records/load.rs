@@ -1,7 +1,18 @@
-//! Large order books, and the memory that they cost. The tests of `portcullis-web` use this too.
+//! A venue for followers of its log, large order books, and the memory that they cost. The tests of
+//! `portcullis-web` use this too.
 
-use std::process::Command;
-use testkit::{FixClient, Venue};
+use testkit::internal::{LOG_KEY, Setup, Transport};
+use testkit::{FixClient, Venue, free_address};
+
+/// The demo venue with a log stream on a fixed port, and without rate limits.
+pub(crate) fn setup(transport: Transport) -> Setup {
+    Setup::on(transport)
+        .set("log_stream.listen", free_address())
+        .set("log_stream.key", LOG_KEY)
+        .set("host.durability", "process")
+        .set("fix.rate_soft", 100_000_000)
+        .set("fix.rate_hard", 100_000_000)
+}
 
 /// Enters `count` GTC orders for 0.001 BTC at 60000. `count` is a multiple of 100.
 pub(crate) fn rest_orders(client: &mut FixClient, side: u8, count: usize) {
@@ -12,7 +23,6 @@ pub(crate) fn rest_orders(client: &mut FixClient, side: u8, count: usize) {
         );
         if n % 100 == 0 {
             (0..100).for_each(|_| drop(client.expect("35=8 150=0")));
-            std::thread::sleep(std::time::Duration::from_millis(3)); // Below the rate limit.
         }
     }
 }
@@ -28,10 +38,7 @@ pub(crate) fn crossed_auction(venue: &Venue, trades: usize) -> [FixClient; 2] {
 }
 
 pub(crate) fn set_phase(venue: &Venue, phase: &str) {
-    let mut command = Command::new(testkit::program());
-    command.args(["operate", "--data"]).arg(venue.data()).args(["phase", "BTC-USD", phase]);
-    let output = command.output().unwrap();
-    assert!(output.status.success(), "{output:?}");
+    venue.operate_ok(&format!("phase BTC-USD {phase}"));
 }
 
 pub(crate) fn peak_rss_mib(pid: u32) -> u64 {

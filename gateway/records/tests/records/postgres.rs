@@ -2,11 +2,12 @@
 
 use crate::books::{self, Books};
 use crate::large_batches::check_uncross;
-use crate::recorder::{Members, Recorder, venue, venue_with};
+use crate::recorder::{Members, Recorder, venue, venue_of_partition};
 use crate::servers::postgres;
 use postgres::{Client, NoTls};
 use records::facts::tables::{Column, Kind, Merge, Table};
 use std::process::Command;
+use testkit::internal::URING;
 use testkit::wait_until;
 
 fn url(port: u16, database: &str) -> String {
@@ -31,7 +32,7 @@ fn execute(port: u16, sql: &str) {
 fn every_row_is_there_once_whoever_is_killed() {
     let Some(mut server) = postgres() else { return };
     let port = server.port;
-    let venue = venue();
+    let venue = venue(URING);
     let mut members = Members::of(&venue);
     let mut recorder = Recorder::new(&venue, &format!("postgres = \"{}\"", url(port, "postgres")));
     recorder.start();
@@ -82,7 +83,7 @@ fn rewinds_dead_letters_busts_and_reports_work_as_in_sqlite() {
         [books::rewind, books::dead_letters, books::busts, books::reports].iter().enumerate()
     {
         execute(server.port, &format!("CREATE DATABASE d{number}"));
-        let (venue, url) = (venue(), url(server.port, &format!("d{number}")));
+        let (venue, url) = (venue(URING), url(server.port, &format!("d{number}")));
         let recorder = Recorder::new(&venue, &format!("postgres = \"{url}\""));
         scenario(venue, recorder, &Books::Postgres(url));
     }
@@ -93,7 +94,7 @@ fn rewinds_dead_letters_busts_and_reports_work_as_in_sqlite() {
 fn partitions_share_a_database_by_namespace_and_a_second_writer_is_rejected() {
     let Some(server) = postgres() else { return };
     let (port, store) = (server.port, format!("postgres = \"{}\"", url(server.port, "postgres")));
-    let venues = [venue(), venue_with(|demo| demo.replace("partition = 1", "partition = 2"))];
+    let venues = [venue(URING), venue_of_partition(URING, 2)];
     let [mut first, mut second] = [0, 1].map(|at| Recorder::new(&venues[at], &store));
     venues.iter().for_each(|venue| Members::of(venue).trade("a"));
     first.start();
@@ -103,7 +104,7 @@ fn partitions_share_a_database_by_namespace_and_a_second_writer_is_rejected() {
     first.stop();
     second.await_trouble("it holds partition 1");
     second.stop();
-    second.reconfigure(|text| text + "namespace = \"p2\"\n");
+    second.configure(|config| config.add("store[test].namespace", "p2"));
     first.start();
     second.start();
     first.await_current(&venues[0]);
@@ -119,7 +120,7 @@ fn partitions_share_a_database_by_namespace_and_a_second_writer_is_rejected() {
 #[ignore = "full tier: PostgreSQL"]
 fn a_long_reader_stops_nothing_and_a_silent_server_is_reported() {
     let Some(server) = postgres() else { return };
-    let (port, venue) = (server.port, venue());
+    let (port, venue) = (server.port, venue(URING));
     let store = format!("postgres = \"{}\"\ntimeout_s = 3", url(port, "postgres"));
     let (mut recorder, mut members) = (Recorder::new(&venue, &store), Members::of(&venue));
     recorder.start();
@@ -214,14 +215,16 @@ static IS_ENCRYPTED: Table = Table {
 fn a_large_uncross_is_written_once_in_bounded_memory() {
     let Some(server) = postgres() else { return };
     let store = format!("postgres = \"{}\"", url(server.port, "postgres"));
-    check_uncross(&store, |_, sql| ask(server.port, sql));
+    let size = "SELECT pg_database_size(current_database())";
+    let written = |_: &Recorder| ask(server.port, size).unwrap();
+    check_uncross(URING, &store, |_, sql| ask(server.port, sql), written);
 }
 
 #[test]
 #[ignore = "full tier: PostgreSQL"]
 fn large_amounts_are_exact_in_a_migrated_database() {
     let Some(server) = postgres() else { return };
-    let (port, venue) = (server.port, venue());
+    let (port, venue) = (server.port, venue(URING));
     let mut recorder = Recorder::new(&venue, &format!("postgres = \"{}\"", url(port, "postgres")));
     recorder.start();
     wait_for(port, "SELECT COUNT(*) FROM instruments", 3);

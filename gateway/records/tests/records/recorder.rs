@@ -1,36 +1,23 @@
 //! `portcullis-records` as a process, and members who trade.
 
+use crate::load::setup;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
-use testkit::{FixClient, Venue, free_port, scratch, unpack_fixture, wait_until};
+use testkit::internal::{Config, LOG_KEY, Setup, Transport, http};
+use testkit::{FixClient, Venue, free_address, scratch, unpack_fixture, wait_until};
 
-const KEY: &str = "text:the key of the tests";
-
-/// The demo venue with a log stream.
-pub fn venue() -> Venue {
-    venue_with(|demo| demo)
+pub fn venue(transport: Transport) -> Venue {
+    setup(transport).start()
 }
 
-pub fn venue_with(change: impl Fn(String) -> String) -> Venue {
-    let table =
-        format!("\n[log_stream]\nlisten = \"127.0.0.1:{}\"\nkey = \"{KEY}\"\n", free_port());
-    Venue::start("auto", "auto", |demo| change(demo + &table))
+pub fn venue_of_partition(transport: Transport, partition: u8) -> Venue {
+    setup(transport).set("venue.partition", partition).start()
 }
 
 /// A venue that soon reuses its log.
-pub fn forgetful(demo: String) -> String {
-    demo.replace("snapshot_commands = 1000000", "snapshot_commands = 200\nsegment_kib = 128")
-        .replace("durability = \"disk\"", "durability = \"process\"")
-}
-
-/// Runs `portcullis operate`, which must succeed.
-pub fn operate(venue: &Venue, words: &str) -> Value {
-    let mut command = Command::new(testkit::program());
-    command.args(["operate", "--json", "--data"]).arg(venue.data());
-    let output = command.args(words.split(' ')).output().unwrap();
-    assert!(output.status.success(), "{words}: {output:?}");
-    serde_json::from_slice(&output.stdout).unwrap()
+pub fn forgetful(transport: Transport) -> Setup {
+    setup(transport).set("host.snapshot_commands", 200).set("host.segment_kib", 128)
 }
 
 /// The venue's last command.
@@ -59,9 +46,18 @@ pub fn fork(venue: &mut Venue, lost: impl FnOnce(&Venue)) {
 
 /// The running venue and the stopped recorder of a fixture, which has two trades. Of its stores
 /// `sqlite` and `archive`, the recorder gets the one with this `name`.
-pub fn from_fixture(fixture: &str, name: &str, store: &str) -> (Venue, Recorder) {
-    let mut venue = Venue::new("upgrade", &[], |demo| demo);
+pub fn from_fixture(
+    transport: Transport,
+    fixture: &str,
+    name: &str,
+    store: &str,
+) -> (Venue, Recorder) {
+    let mut venue = Setup::on(transport).prepare();
     unpack_fixture(fixture, "venue", venue.directory());
+    venue.configure(|fixture| {
+        let placed = fixture.set("host.placement", transport.placement);
+        placed.set("host.transport", transport.name).set("host.stall_ms", 60_000)
+    });
     venue.launch();
     let recorder = Recorder::named(&venue, name, store);
     unpack_fixture(fixture, "records", &recorder.directory);
@@ -71,32 +67,31 @@ pub fn from_fixture(fixture: &str, name: &str, store: &str) -> (Venue, Recorder)
 /// The recorder, whose first store is called `test`; killed when dropped.
 pub struct Recorder {
     child: Option<Child>,
-    port: u16,
+    address: String,
     pub directory: PathBuf,
     pub environment: Vec<(&'static str, String)>,
 }
 
 impl Recorder {
-    /// `store`: lines of its `[[store]]`.
+    /// `store`: lines of its `[[store]]`. Paths are relative to its directory.
     pub fn new(venue: &Venue, store: &str) -> Self {
         Self::named(venue, "test", store)
     }
 
     fn named(venue: &Venue, name: &str, store: &str) -> Self {
-        let directory = scratch("records");
-        let (log, data, port) = (venue.log_stream(), directory.display(), free_port());
+        let (directory, address, log) = (scratch("records"), free_address(), venue.log_stream());
         let config = format!(
-            "data = \"{data}/data\"\nlisten = \"127.0.0.1:{port}\"\n[venue]\nhosts = [\"{log}\"]\nkey = \"{KEY}\"\n\
-             [[store]]\nname = \"{name}\"\n{}\n",
-            store.replace("HERE", &data.to_string())
+            "data = \"data\"\nlisten = \"{address}\"\n[venue]\nhosts = [\"{log}\"]\nkey = \"{LOG_KEY}\""
         );
         std::fs::write(directory.join("records.toml"), config).unwrap();
-        Self { child: None, port, directory, environment: Vec::new() }
+        let recorder = Self { child: None, address, directory, environment: Vec::new() };
+        recorder.add_store(name, store);
+        recorder
     }
 
     pub fn command(&self) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis-records"));
-        command.envs(self.environment.iter().map(|(name, value)| (name, value)));
+        command.current_dir(&self.directory).envs(self.environment.iter().cloned());
         command
     }
 
@@ -105,38 +100,33 @@ impl Recorder {
         self.child = Some(self.command().arg("run").arg(file).spawn().unwrap());
     }
 
-    pub fn reconfigure(&self, change: impl Fn(String) -> String) {
-        let (file, here) =
-            (self.directory.join("records.toml"), self.directory.display().to_string());
-        let text = change(std::fs::read_to_string(&file).unwrap());
-        std::fs::write(file, text.replace("HERE", &here)).unwrap();
+    /// Changes the configuration that the next start reads.
+    pub fn configure(&self, change: impl FnOnce(Config) -> Config) {
+        let file = self.directory.join("records.toml");
+        change(Config::of_other_program(&std::fs::read_to_string(&file).unwrap())).write(&file);
     }
 
     pub fn add_store(&self, name: &str, store: &str) {
-        self.reconfigure(|text| format!("{text}[[store]]\nname = \"{name}\"\n{store}\n"));
+        self.configure(|config| config.merge(&format!("[[store]]\nname = \"{name}\"\n{store}")));
     }
 
     /// Runs a subcommand in its directory. Returns the output; `Err` if it fails.
     pub fn run(&self, words: &str) -> Result<String, String> {
-        let output =
-            self.command().current_dir(&self.directory).args(words.split(' ')).output().unwrap();
+        let output = self.command().args(words.split(' ')).output().unwrap();
         let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         if output.status.success() { Ok(text) } else { Err(text) }
     }
 
     /// The body of a response with status 200.
     pub fn get(&self, path: &str) -> Option<String> {
-        let agent = ureq::Agent::config_builder().proxy(None).build().new_agent();
-        let mut response =
-            agent.get(format!("http://127.0.0.1:{}/{path}", self.port)).call().ok()?;
-        response.body_mut().read_to_string().ok()
+        let response = http::try_get(&self.address, &format!("/{path}")).ok()?;
+        (response.status == 200).then_some(response.body)
     }
 
     /// Waits until the status of all stores is as wanted.
     pub fn await_status(&self, what: &str, is_wanted: impl Fn(&[Value]) -> bool) {
         let mut last = String::new();
         wait_until(what, || {
-            std::thread::sleep(std::time::Duration::from_millis(10));
             let all: Vec<Value> =
                 self.get("status").map_or(Vec::new(), |it| serde_json::from_str(&it).unwrap());
             let troubles = format!("{:?}", all.iter().map(|it| &it["trouble"]).collect::<Vec<_>>());
@@ -261,9 +251,7 @@ impl Members {
 
 /// Accounts with their assets and balances, as the venue has them.
 pub fn balances(venue: &Venue) -> Vec<(String, String, String)> {
-    let mut command = Command::new(testkit::program());
-    command.args(["operate", "--json", "--data"]).arg(venue.data()).args(["show", "balances"]);
-    let answer: Value = serde_json::from_slice(&command.output().unwrap().stdout).unwrap();
+    let answer = venue.operate_ok("show balances");
     let text = |row: &Value, name: &str| row[name].as_str().unwrap_or_default().to_owned();
     let rows = answer["rows"].as_array().unwrap().iter();
     rows.map(|row| (text(row, "account"), text(row, "asset"), text(row, "balance"))).collect()
@@ -283,7 +271,7 @@ pub fn hashes(data: &Path) -> [Value; 2] {
 /// In an auction, 70/A buys 150 billion of an asset with a long name from 70/B, which has 10^20, and pays 0.1 % of
 /// them as its fee. Then its position is settled.
 pub fn trade_large_amounts(venue: &Venue) {
-    let operate = |words: &str| drop(operate(venue, words));
+    let operate = |words: &str| drop(venue.operate_ok(words));
     operate("set limits instruments_max=100 assets_max=100 sessions_max=100 accounts_max=100");
     operate("set fees tiers=[{maker_ppm=1000,taker_ppm=1000}]");
     operate(

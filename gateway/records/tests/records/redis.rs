@@ -1,10 +1,11 @@
 //! A server of Redis.
 
-use crate::recorder::{Members, Recorder, operate, venue};
+use crate::recorder::{Members, Recorder, venue};
 use crate::servers::{redis, redis_with};
 use ::redis::{Client, ConnectionLike, cmd};
 use serde_json::{Value, json};
 use std::process::Command;
+use testkit::internal::URING;
 use testkit::{free_port, wait_until};
 
 fn get(connection: &mut dyn ConnectionLike, key: &str) -> Value {
@@ -18,7 +19,7 @@ fn the_market_is_there_as_it_is() {
     let Some(mut server) = redis() else { return };
     let url = format!("redis://127.0.0.1:{}", server.port);
     let client = Client::open(url.as_str()).unwrap();
-    let venue = venue();
+    let venue = venue(URING);
     let mut members = Members::of(&venue);
     let mut recorder = Recorder::new(&venue, &format!("redis = \"{url}\""));
     recorder.start();
@@ -64,7 +65,7 @@ fn wait_for_trades(messages: &mut ::redis::PubSub<'_>, wanted: i64) -> Value {
 fn a_flush_or_a_bust_brings_back_the_current_state_and_no_older_one() {
     let Some(server) = redis() else { return };
     let url = format!("redis://127.0.0.1:{}", server.port);
-    let (client, venue) = (Client::open(url.as_str()).unwrap(), venue());
+    let (client, venue) = (Client::open(url.as_str()).unwrap(), venue(URING));
     let (mut members, mut recorder) =
         (Members::of(&venue), Recorder::new(&venue, &format!("redis = \"{url}\"")));
     recorder.start();
@@ -82,7 +83,7 @@ fn a_flush_or_a_bust_brings_back_the_current_state_and_no_older_one() {
     assert_eq!((&first["last"], &first["day"]["trades"]), (&json!("300"), &json!(3)));
     assert!(get(&mut connection, "portcullis:book:ACME").is_object(), "a quiet instrument");
 
-    operate(&venue, &format!("bust {}", trades[1]));
+    venue.operate_ok(&format!("bust {}", trades[1]));
     assert_eq!(wait_for_trades(&mut messages, 2)["day"]["high"], "300");
     cmd("DEL").arg(ticker).exec(&mut connection).unwrap();
     wait_until("an evicted key is back", || get(&mut connection, ticker)["day"]["trades"] == 2);
@@ -103,7 +104,7 @@ fn a_cluster_has_the_same_keys() {
     let mut create = Command::new("redis-cli");
     create.args(["--cluster", "create"]).args(&addresses).arg("--cluster-yes");
     assert!(create.output().unwrap().status.success());
-    let (venue, url) = (venue(), format!("redis://{}", addresses[0]));
+    let (venue, url) = (venue(URING), format!("redis://{}", addresses[0]));
     let (mut members, mut recorder) =
         (Members::of(&venue), Recorder::new(&venue, &format!("redis = \"{url}\"")));
     for name in ["a", "b"] {

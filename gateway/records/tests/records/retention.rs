@@ -1,12 +1,13 @@
 //! The venue keeps its log for a recorder that is down, up to a limit.
 
 use crate::books::Books;
-use crate::recorder::{Members, Recorder, forgetful, operate, venue_with};
+use crate::recorder::{Members, Recorder, forgetful};
 use serde_json::Value;
+use testkit::internal::MIO;
 use testkit::{Venue, wait_until};
 
 fn consumer(venue: &Venue) -> Value {
-    operate(venue, "consumers")["rows"][0].clone()
+    venue.operate_ok("consumers")["rows"][0].clone()
 }
 
 fn has_first_segment(venue: &Venue) -> bool {
@@ -15,7 +16,7 @@ fn has_first_segment(venue: &Venue) -> bool {
 
 /// A stopped recorder that has one trade, and has acknowledged it.
 fn stopped(venue: &Venue, members: &mut Members) -> Recorder {
-    let mut recorder = Recorder::new(venue, "sqlite = \"HERE/records.db\"");
+    let mut recorder = Recorder::new(venue, "sqlite = \"records.db\"");
     recorder.start();
     members.trade("recorded");
     members.bid("open", "1000");
@@ -27,7 +28,7 @@ fn stopped(venue: &Venue, members: &mut Members) -> Recorder {
 
 #[test]
 fn a_replaced_recorder_host_resumes_after_an_outage_and_a_restart_of_the_venue() {
-    let mut venue = venue_with(forgetful);
+    let mut venue = forgetful(MIO).start();
     let mut members = Members::of(&venue);
     // Its position will need a snapshot, not the beginning of the log.
     wait_until("the first segment is reused", || {
@@ -56,12 +57,12 @@ fn a_replaced_recorder_host_resumes_after_an_outage_and_a_restart_of_the_venue()
 
 #[test]
 fn a_removed_consumer_retains_nothing() {
-    let venue = venue_with(forgetful);
+    let venue = forgetful(MIO).start();
     let mut members = Members::of(&venue);
     let _recorder = stopped(&venue, &mut members);
     members.fill_log();
     assert!(has_first_segment(&venue));
-    operate(&venue, "consumers remove records");
+    venue.operate_ok("consumers remove records");
     assert_eq!(consumer(&venue), Value::Null);
     wait_until("the first segment is reused", || {
         members.fill_log();
@@ -71,7 +72,7 @@ fn a_removed_consumer_retains_nothing() {
 
 #[test]
 fn at_the_limit_the_venue_warns_and_goes_on_and_the_gap_is_recorded() {
-    let venue = venue_with(|demo| forgetful(demo) + "retention_mib = 1\n");
+    let venue = forgetful(MIO).set("log_stream.retention_mib", 1).start();
     let mut members = Members::of(&venue);
     let mut recorder = stopped(&venue, &mut members);
     members.trade("missed");
@@ -104,11 +105,11 @@ fn at_the_limit_the_venue_warns_and_goes_on_and_the_gap_is_recorded() {
 
 #[test]
 fn a_broken_store_does_not_fill_the_recorders_disk() {
-    let venue = venue_with(forgetful);
+    let venue = forgetful(MIO).start();
     let mut members = Members::of(&venue);
-    let mut recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
-    recorder.add_store("broken", "sqlite = \"HERE/records.toml/records.db\"");
-    recorder.reconfigure(|text| format!("data_mib = 1\n{text}"));
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    recorder.add_store("broken", "sqlite = \"records.toml/records.db\"");
+    recorder.configure(|config| config.add("data_mib", 1));
     recorder.start();
     let has = |path: &str| recorder.directory.join(path).exists();
     wait_until("the copy has begun", || has("data/journal/000000000000.log"));

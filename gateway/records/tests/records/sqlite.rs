@@ -6,6 +6,7 @@ use crate::load::{crossed_auction, set_phase};
 use crate::recorder::{Members, Recorder, balances, from_fixture, trade_large_amounts, venue};
 use rusqlite::Connection;
 use std::process::Command;
+use testkit::internal::URING;
 use testkit::wait_until;
 
 fn ask(recorder: &Recorder, sql: &str) -> rusqlite::Result<Vec<i64>> {
@@ -20,10 +21,10 @@ fn wait_for(recorder: &Recorder, sql: &str, wanted: i64) {
 
 #[test]
 fn every_row_is_there_once_whoever_is_killed() {
-    let mut venue = venue();
+    let mut venue = venue(URING);
     let mut members = Members::of(&venue);
     members.trade("before");
-    let mut recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
     recorder.start();
     wait_for(&recorder, "SELECT COUNT(*) FROM trades", 1);
     for n in 0..20 {
@@ -61,9 +62,7 @@ fn every_row_is_there_once_whoever_is_killed() {
 
     // A bust, and a venue that is killed.
     let trade = ask(&recorder, "SELECT MAX(trade_id) FROM fills").unwrap()[0];
-    let mut command = Command::new(testkit::program());
-    command.args(["operate", "--data"]).arg(venue.data()).args(["bust", &trade.to_string()]);
-    assert!(command.status().unwrap().success());
+    venue.operate_ok(&format!("bust {trade}"));
     wait_for(&recorder, "SELECT COUNT(*) FROM busts", 1);
     wait_for(&recorder, unequal, 0);
     wait_for(&recorder, "SELECT COUNT(*) FROM operator_actions WHERE command = 'TradeBust'", 1);
@@ -72,9 +71,9 @@ fn every_row_is_there_once_whoever_is_killed() {
 
 #[test]
 fn tables_of_a_newer_program_are_left_alone() {
-    let venue = venue();
+    let venue = venue(URING);
     let mut members = Members::of(&venue);
-    let mut recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
     recorder.start();
     members.trade("a");
     wait_for(&recorder, "SELECT COUNT(*) FROM trades", 1);
@@ -83,7 +82,7 @@ fn tables_of_a_newer_program_are_left_alone() {
     connection.execute("UPDATE progress SET version = version + 99", []).unwrap();
     recorder.start();
     members.trade("b");
-    std::thread::sleep(std::time::Duration::from_secs(1));
+    recorder.await_trouble("the newer release");
     assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [1]);
     connection.execute("UPDATE progress SET version = version - 99", []).unwrap();
     wait_for(&recorder, "SELECT COUNT(*) FROM trades", 2);
@@ -92,7 +91,7 @@ fn tables_of_a_newer_program_are_left_alone() {
 #[test]
 fn a_database_of_e73eab6_is_continued() {
     let (venue, mut recorder) =
-        from_fixture("records-e73eab6", "sqlite", "sqlite = \"HERE/records.db\"");
+        from_fixture(URING, "records-e73eab6", "sqlite", "sqlite = \"records.db\"");
     assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [2]);
     recorder.start();
     let mut seller = venue.log_on("CLIENT4");
@@ -115,7 +114,7 @@ fn a_database_of_e73eab6_is_continued() {
 #[test]
 fn large_amounts_are_exact_in_a_migrated_database() {
     let (venue, mut recorder) =
-        from_fixture("records-e73eab6", "sqlite", "sqlite = \"HERE/records.db\"");
+        from_fixture(URING, "records-e73eab6", "sqlite", "sqlite = \"records.db\"");
     let connection = Connection::open(recorder.directory.join("records.db")).unwrap();
     connection.execute_batch("CREATE VIEW own AS SELECT * FROM volume_by_member").unwrap();
     recorder.start();
@@ -158,14 +157,19 @@ fn large_amounts_are_exact_in_a_migrated_database() {
 #[test]
 #[ignore = "full tier: 60 000 orders"]
 fn a_large_uncross_is_written_once_in_bounded_memory() {
-    check_uncross("sqlite = \"HERE/records.db\"", |recorder, sql| ask(recorder, sql).ok()?.pop());
+    let written = |recorder: &Recorder| {
+        let io = std::fs::read_to_string(format!("/proc/{}/io", recorder.pid())).unwrap();
+        io.lines().find_map(|line| line.strip_prefix("wchar: ")).unwrap().parse().unwrap()
+    };
+    let count = |recorder: &Recorder, sql: &str| ask(recorder, sql).ok()?.pop();
+    check_uncross(URING, "sqlite = \"records.db\"", count, written);
 }
 
 #[test]
 #[ignore = "full tier: 10 000 orders"]
 fn a_refused_part_makes_its_whole_batch_a_dead_letter() {
-    let venue = venue();
-    let mut recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
+    let venue = venue(URING);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
     recorder.start();
     let _members = crossed_auction(&venue, 5000);
     wait_for(&recorder, "SELECT COUNT(*) FROM orders", 10_000);
@@ -187,8 +191,8 @@ fn a_refused_part_makes_its_whole_batch_a_dead_letter() {
 
 #[test]
 fn admin_requests_and_ledger_entries_are_recorded_once() {
-    let venue = venue();
-    let mut recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
+    let venue = venue(URING);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
     recorder.start();
     let commands = [
         "create account 1/NEW",
@@ -223,8 +227,8 @@ fn admin_requests_and_ledger_entries_are_recorded_once() {
 }
 
 fn in_a_file(scenario: books::Scenario) {
-    let venue = venue();
-    let recorder = Recorder::new(&venue, "sqlite = \"HERE/records.db\"");
+    let venue = venue(URING);
+    let recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
     let books = Books::sqlite(&recorder, "records.db");
     scenario(venue, recorder, &books);
 }

@@ -1,13 +1,15 @@
 //! The admin API: resources, statuses, idempotency and authentication.
 
-use crate::admin_rig::{Admin, TOKEN, create_admin_key, operate, venue};
-use crate::web::{Web, exchange, signed};
+use crate::admin_rig::{Admin, TOKEN, create_admin_key, venue};
+use crate::request::{Request, signed};
+use crate::web::Web;
 use serde_json::{Value, json};
 use std::io::{Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 use std::thread;
+use testkit::internal::MIO;
 use testkit::{free_address, wait_until};
 
 const DEPOSIT: &str = r#"POST ledger {"reference":"a/b+c?%","kind":"deposit","asset":"BTC","amount":"5","to":"1/CLIENT1"}"#;
@@ -15,7 +17,7 @@ const BOOKING: &str = "ledger/a/b+c%3F%25";
 
 #[test]
 fn commands_and_their_errors_have_the_documented_statuses() {
-    let venue = venue();
+    let venue = venue(MIO);
     let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
     let admin = Admin::of(&web);
     admin.check(
@@ -63,13 +65,13 @@ fn commands_and_their_errors_have_the_documented_statuses() {
     let export = admin.data("export");
     let (status, applied) = admin.send(Some("again"), &format!("POST apply {export}"));
     assert_eq!((status, &applied["changes"]), (200, &Value::Null), "{applied}");
-    let visible = format!("{}{}{export}{}", web.log(&venue), venue.stderr(), admin.data("audit"));
+    let visible = format!("{}{}{export}{}", web.log(), venue.stderr(), admin.data("audit"));
     assert!(!visible.contains(TOKEN) && !visible.contains("hush-hush"));
 }
 
 #[test]
 fn the_openapi_document_is_complete_and_its_queries_work() {
-    let venue = venue();
+    let venue = venue(MIO);
     let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
     let admin = Admin::of(&web);
     let (_, document) = admin.send(None, "GET openapi.json");
@@ -92,7 +94,7 @@ fn the_openapi_document_is_complete_and_its_queries_work() {
 
 #[test]
 fn retries_are_executed_once() {
-    let venue = venue();
+    let venue = venue(MIO);
     let web = Web::start(&venue);
     let admin = Admin::of(&web);
     let create = r#"POST firms {"number":9}"#;
@@ -112,10 +114,10 @@ fn retries_are_executed_once() {
     assert_eq!(admin.data(BOOKING)["entry"]["reference"], "a/b+c?%");
 
     let request = signed("POST", "OPERATOR", "operator/command", "words=deposit+1+BTC+1/CLIENT1");
-    let digits = &request.split_once("signature=").unwrap().1[..64];
+    let digits = &request.target.split_once("signature=").unwrap().1[..64];
     let escaped: String = digits.bytes().map(|digit| format!("%{digit:02x}")).collect();
     for (attempt, spelling) in [digits, &digits.to_uppercase(), &escaped].iter().enumerate() {
-        let (_, body) = exchange(&web.address, &request.replace(digits, spelling)).unwrap();
+        let (_, body) = request.altered(digits, spelling).send(&web.address);
         assert_eq!((body["ok"] == true, body["repeated"] == true), (true, attempt > 0), "{body}");
         let entry = admin.data(&format!("requests/{}", body["request_id"].as_str().unwrap()));
         assert!(entry["author"].as_str().unwrap().starts_with("web-key:OPERATOR"), "{entry}");
@@ -127,7 +129,7 @@ fn retries_are_executed_once() {
 
 #[test]
 fn only_active_admin_keys_open_the_api_and_only_at_its_listener() {
-    let (venue, address) = (crate::web::venue(), free_address());
+    let (venue, address) = (crate::web::venue(MIO), free_address());
     let web = Web::without_accounts(&venue, venue.log_stream(), &["--admin-listen", &address]);
     let admin = Admin { address: address.clone(), token: TOKEN };
     let viewer = Admin { address: address.clone(), token: "the-token-of-the-viewer-0123456789" };
@@ -135,13 +137,15 @@ fn only_active_admin_keys_open_the_api_and_only_at_its_listener() {
     create_admin_key(&venue);
     admin.check("GET ledger/r -> 404 NotFound");
     Admin::of(&web).check("GET venue -> 404 -");
-    assert_eq!(exchange(&address, "GET /api/v3/ping HTTP/1.1").unwrap().0, 404);
+    assert_eq!(Request::get("/api/v3/ping").send(&address).0, 404);
 
     // These bodies are never sent.
     for (token, status) in [(viewer.token, 401), ("", 401), (TOKEN, 413)] {
-        let head = "POST /admin/v1/apply?dry_run=true HTTP/1.1\r\nContent-Length: 99000000";
-        let request = format!("{head}\r\nAuthorization: Bearer {token}");
-        assert_eq!(exchange(&address, &request).unwrap().0, status);
+        let request = Request::new("POST", "/admin/v1/apply?dry_run=true")
+            .header("Content-Length", "99000000")
+            .header("Authorization", &format!("Bearer {token}"));
+        let response = std::io::read_to_string(request.begin(&address)).unwrap();
+        assert!(response.starts_with(&format!("HTTP/1.1 {status} ")), "{response}");
     }
     let key = json!({"name": "v", "role": "viewer", "token": viewer.token});
     admin.check(&format!("POST admin-keys {key}"));
@@ -149,13 +153,13 @@ fn only_active_admin_keys_open_the_api_and_only_at_its_listener() {
     admin.check(r#"PATCH admin-keys/v {"status":"closed"}"#);
     viewer.check("GET venue -> 401 Unauthorized");
     web.hang_up();
-    operate(&venue, "suspend admin-key ops");
+    venue.operate_ok("suspend admin-key ops");
     wait_until("the API is off", || admin.send(None, "GET venue").1["result"] == "NoSuchRoute");
 }
 
 #[test]
 fn a_lagging_instance_accepts_a_new_key_and_a_lost_response_is_unknown() {
-    let mut venue = crate::web::venue();
+    let mut venue = crate::web::venue(MIO);
     let (address, faults) = proxy(venue.log_stream().into());
     let web = Web::without_accounts(&venue, &address, &[]);
     let admin = Admin::of(&web);

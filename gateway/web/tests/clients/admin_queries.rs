@@ -3,6 +3,7 @@
 use crate::admin_rig::{Admin, TOKEN, venue};
 use crate::web::{Web, order};
 use serde_json::{Value, json};
+use testkit::internal::MIO;
 use testkit::wait_until;
 
 /// One field of every match, through all pages of at most two items.
@@ -20,7 +21,7 @@ fn matches(admin: &Admin, path: &str, field: &str) -> Value {
 
 #[test]
 fn a_search_returns_each_match_once_and_never_matches_a_credential() {
-    let venue = venue();
+    let venue = venue(MIO);
     let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
     let admin = Admin::of(&web);
     let public_key = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a";
@@ -57,7 +58,7 @@ fn a_search_returns_each_match_once_and_never_matches_a_credential() {
 
 #[test]
 fn status_message_log_and_trades_follow_the_venue() {
-    let venue = venue();
+    let venue = venue(MIO);
     let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
     let admin = Admin::of(&web);
     admin.check(r#"PATCH sessions/CLIENT1 {"message_log":true}"#);

@@ -1,41 +1,35 @@
-//! A venue with an admin key, and clients of the admin API and the WebSocket API.
+//! A venue with an admin key, and a client of the admin API.
 
-use crate::symbols::next;
-use crate::web::{LOG_KEY, Web, exchange_with_body, now_ms, signature};
-use serde_json::{Value, json};
-use std::net::TcpStream;
-use std::process::Command;
+use crate::request::Request;
+use crate::web::{Web, setup};
+use crate::workload::UNLIMITED;
+use serde_json::Value;
 use testkit::Venue;
-use tungstenite::WebSocket;
+use testkit::internal::Transport;
 
 pub(crate) const TOKEN: &str = "the-token-of-the-administrator-0123";
 pub(crate) const SECRETS_KEY: &str = "text:the-secrets-key-of-the-tests-012345";
 
-pub(crate) fn venue() -> Venue {
-    let venue = Venue::start("auto", "auto", |demo| {
-        demo.replacen("\n[host]", &format!("\n[host]\nsecrets_key = \"{SECRETS_KEY}\""), 1)
-            + &format!("\n[log_stream]\nlisten = \"127.0.0.1:0\"\nkey = \"{LOG_KEY}\"\n")
-    });
+pub(crate) fn venue(transport: Transport) -> Venue {
+    let venue = setup(transport).set("host.secrets_key", SECRETS_KEY).start();
     create_admin_key(&venue);
     venue
 }
 
 pub(crate) fn create_admin_key(venue: &Venue) {
-    operate(venue, &format!("create admin-key ops role=administrator token=text:{TOKEN}"));
-}
-
-pub(crate) fn operate(venue: &Venue, words: &str) {
-    let mut command = Command::new(testkit::program());
-    command.args(["operate", "--data"]).arg(venue.data()).args(words.split(' '));
-    let output = command.output().unwrap();
-    assert!(output.status.success(), "{words}: {output:?}");
+    venue.operate_ok(&format!("create admin-key ops role=administrator token=text:{TOKEN}"));
 }
 
 /// An instance with accounts and the secrets key.
 pub(crate) fn web(venue: &Venue, session: &str) -> Web {
-    let mut web = Web::start_as(venue, session);
-    web.restart_with(venue, &["--secrets-key", SECRETS_KEY]);
-    web
+    Web::start_with(venue, session, &[UNLIMITED, ["--secrets-key", SECRETS_KEY]].concat())
+}
+
+/// Checks that neither process has logged the admin token or the secrets key.
+#[track_caller]
+pub(crate) fn assert_no_secret_in_logs(venue: &Venue, web: &Web) {
+    let logs = web.log() + &venue.stderr();
+    assert!(!logs.contains(TOKEN) && !logs.contains(&SECRETS_KEY["text:".len()..]), "{logs}");
 }
 
 /// A request is written `METHOD PATH [BODY]`.
@@ -52,14 +46,12 @@ impl Admin {
     pub(crate) fn send(&self, id: Option<&str>, request: &str) -> (u16, Value) {
         let (method, rest) = request.split_once(' ').unwrap();
         let (path, body) = rest.split_once(' ').unwrap_or((rest, ""));
-        let id = id.map(|id| format!("\r\nIdempotency-Key: {id}")).unwrap_or_default();
-        let head = format!(
-            "{method} /admin/v1/{path} HTTP/1.1\r\nAuthorization: Bearer {}\r\n\
-             Content-Length: {}{id}",
-            self.token,
-            body.len()
-        );
-        exchange_with_body(&self.address, &head, body).unwrap()
+        let mut request = Request::new(method, &format!("/admin/v1/{path}"))
+            .header("Authorization", &format!("Bearer {}", self.token));
+        if let Some(id) = id {
+            request = request.header("Idempotency-Key", id);
+        }
+        request.try_send(&self.address, body).unwrap()
     }
 
     /// Each line is `REQUEST`, which must succeed, or `REQUEST -> STATUS RESULT`.
@@ -77,22 +69,4 @@ impl Admin {
         assert_eq!(status, 200, "{path}: {body}");
         body["data"].take()
     }
-}
-
-pub(crate) fn user_stream(web: &Web, key: &str) -> WebSocket<TcpStream> {
-    authenticated(web, key, "userDataStream.subscribe.signature")
-}
-
-/// A connection to the WebSocket API on which this signed request has succeeded.
-pub(crate) fn authenticated(web: &Web, key: &str, method: &str) -> WebSocket<TcpStream> {
-    let url = format!("ws://{}/ws-api/v3", web.address);
-    let (mut socket, _) =
-        tungstenite::client(url, TcpStream::connect(&web.address).unwrap()).unwrap();
-    let time = now_ms() as u64;
-    let signature = signature(key, &format!("apiKey={key}&timestamp={time}"));
-    let params = json!({"apiKey": key, "timestamp": time, "signature": signature});
-    socket.send(json!({"id": 1, "method": method, "params": params}).to_string().into()).unwrap();
-    let response = next(&mut socket).unwrap();
-    assert_eq!(response["status"], 200, "{response}");
-    socket
 }

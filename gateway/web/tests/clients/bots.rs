@@ -8,6 +8,7 @@ use crate::workload::UNLIMITED;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::time::Duration;
+use testkit::internal::URING;
 
 fn path(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients").join(name)
@@ -31,7 +32,7 @@ fn assert_success(output: &Output) {
 #[ignore = "full tier: third-party clients"]
 fn nautilus_trader_freqtrade_and_xchange_trade_behind_the_proxy() {
     let (python, jars) = (install("python-3.12", "bots"), install("maven", "bots/xchange"));
-    let recorded = Recorded::start(None);
+    let recorded = Recorded::start(URING, None);
     let venue = &recorded.venue;
     let [mut first, mut maker, mut third] =
         ["CLIENT1", "CLIENT2", "CLIENT3"].map(|name| venue.log_on(name));
@@ -43,7 +44,7 @@ fn nautilus_trader_freqtrade_and_xchange_trade_behind_the_proxy() {
     recorded.age(|| {});
     let options = ["--records", &recorded.database, "--trusted-proxies", "127.0.0.1"];
     let webs = ["WEB1", "WEB2"].map(|session| Web::start_with(venue, session, &options));
-    let Some((_haproxy, address)) = haproxy(venue, webs.each_ref(), |file| file) else { return };
+    let Some((_haproxy, address)) = haproxy(venue, webs.each_ref(), None) else { return };
 
     let mut bots = Vec::new();
     for script in ["bots/with_nautilus.py", "bots/with_freqtrade.py"] {
@@ -79,7 +80,7 @@ fn nautilus_trader_freqtrade_and_xchange_trade_behind_the_proxy() {
 #[ignore = "full tier: schemathesis"]
 fn responses_conform_to_the_openapi_document() {
     let Some(python) = testkit::python(&["schemathesis"]) else { return };
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start_with(&venue, "WEB1", &UNLIMITED);
     let mut command = Command::new(python);
     command.arg("-B").arg(path("scripts/openapi.py")).arg(&web.address);

@@ -3,14 +3,17 @@
 //! The steps are in `scripts/browser_*.py`. A script prints a line when it needs something done to
 //! a process, and waits for a line in response.
 
-use crate::admin_rig::{Admin, TOKEN, create_admin_key, operate, venue, web};
-use crate::cluster::{hosts, is_whole};
-use crate::web::{Web, exchange, order};
+use crate::admin_rig::{
+    Admin, SECRETS_KEY, TOKEN, assert_no_secret_in_logs, create_admin_key, venue,
+};
+use crate::failover::cluster_setup;
+use crate::web::{Web, order};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use testkit::{Venue, free_address, python, wait_until};
+use testkit::internal::{Cluster, URING};
+use testkit::{free_address, python, wait_until};
 
 struct Browser {
     python: PathBuf,
@@ -49,9 +52,9 @@ impl Browser {
 #[ignore = "full tier: Chromium"]
 fn members_trade_amend_and_cancel_and_continue_after_a_lost_connection() {
     let Some(browser) = Browser::find() else { return };
-    let venue = venue();
-    operate(&venue, "set fees tiers=[{maker_ppm=200,taker_ppm=1000}]");
-    let mut web = Web::start(&venue);
+    let venue = venue(URING);
+    venue.operate_ok("set fees tiers=[{maker_ppm=200,taker_ppm=1000}]");
+    let mut web = Web::start_with(&venue, "WEB1", &[]);
     let mut maker = venue.log_on("CLIENT3");
     order(&mut maker, "s1", 2, "1", "61000.25");
     order(&mut maker, "s2", 2, "2", "61000.75");
@@ -67,10 +70,10 @@ fn members_trade_amend_and_cancel_and_continue_after_a_lost_connection() {
 #[ignore = "full tier: Chromium"]
 fn an_operator_onboards_a_member_who_trades_and_names_with_markup_stay_text() {
     let Some(browser) = Browser::find() else { return };
-    let (venue, console) = (venue(), free_address());
-    let mut web = web(&venue, "WEB1");
-    web.restart_with(&venue, &["--admin-listen", &console]);
-    operate(&venue, "set session CLIENT2 message_log=true");
+    let (venue, console) = (venue(URING), free_address());
+    let options = ["--secrets-key", SECRETS_KEY, "--admin-listen", &console];
+    let web = Web::start_with(&venue, "WEB1", &options);
+    venue.operate_ok("set session CLIENT2 message_log=true");
     let mut seller = venue.log_on("CLIENT2");
     order(&mut seller, "<u>order</u>", 2, "1", "50000");
     browser.run("browser_console.py", [&web.address, &console], |request| {
@@ -80,14 +83,15 @@ fn an_operator_onboards_a_member_who_trades_and_names_with_markup_stay_text() {
             web.get("depth?symbol=ETHUSD")["lastUpdateId"].as_u64() >= status["sequence"].as_u64()
         });
     });
+    assert_no_secret_in_logs(&venue, &web);
 }
 
 #[test]
 #[ignore = "full tier: Chromium"]
 fn both_pages_search_eleven_thousand_symbols() {
     let Some(browser) = Browser::find() else { return };
-    let venue = venue();
-    let web = Web::start(&venue);
+    let venue = venue(URING);
+    let web = Web::start_with(&venue, "WEB1", &[]);
     let instrument =
         |n| json!({"symbol": format!("S{n:05}"), "tick": "0.01", "lot": "1", "quantity_max": "99"});
     let tables = json!({"instrument": (0..11_000).map(instrument).collect::<Value>()});
@@ -101,16 +105,15 @@ fn both_pages_search_eleven_thousand_symbols() {
 #[ignore = "full tier: Chromium"]
 fn both_pages_continue_after_a_failover_and_show_the_loss_of_the_quorum() {
     let Some(browser) = Browser::find() else { return };
-    let (mut hosts, orders, streams) = hosts();
-    hosts.iter_mut().for_each(Venue::spawn);
-    let web = Web::with(hosts[0].directory(), &streams.join(","), &orders, "WEB1");
-    wait_until("all hosts vote", || is_whole(&hosts[0]));
-    create_admin_key(&hosts[0]);
-    browser.run("browser_failover.py", [&web.address; 2], |request| match request.as_bytes() {
-        [b'k', b'i', b'l', b'l', b' ', name] => hosts[usize::from(name - b'a')].kill_9(),
-        b"await ready" => wait_until("orders can leave", || {
-            exchange(&web.address, "GET /ready HTTP/1.1").is_ok_and(|(status, _)| status == 200)
-        }),
-        _ => panic!("{request}"),
+    // The last host must notice that it has no quorum.
+    let mut cluster = Cluster::start(cluster_setup(URING).set("cluster.election_ms", 2000));
+    let web = Web::beside_cluster(&cluster, &[]);
+    create_admin_key(&cluster["a"]);
+    browser.run("browser_failover.py", [&web.address; 2], |request| {
+        match request.split_once(' ') {
+            Some(("kill", name)) => cluster[name].kill_9(),
+            Some(("await", "ready")) => web.await_ready(),
+            _ => panic!("{request}"),
+        }
     });
 }

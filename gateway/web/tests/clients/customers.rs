@@ -1,12 +1,13 @@
 //! Customers: accounts with API keys, without a session of their own.
 
-use crate::admin_rig::{SECRETS_KEY, operate, user_stream, venue, web};
+use crate::admin_rig::{SECRETS_KEY, venue, web};
 use crate::api_keys::await_status;
 use crate::recorded::Recorded;
-use crate::symbols::next;
+use crate::socket::{next, user_stream};
 use crate::web::Web;
 use crate::workload::{UNLIMITED, catch_up};
 use serde_json::Value;
+use testkit::internal::URING;
 
 const KEYS: [&str; 2] = ["THE-KEY-OF-CUSTOMER-A", "THE-KEY-OF-CUSTOMER-B"];
 const SYMBOL: &str = "symbol=1000000BABYDOGEUSD";
@@ -21,27 +22,25 @@ fn list(web: &Web, key: &str, path: &str) -> Vec<Value> {
 
 #[test]
 fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
-    let (mut venue, [a, b]) = (venue(), KEYS);
-    crate::web::keep_ports(&venue);
+    let (mut venue, [a, b]) = (venue(URING), KEYS);
     let one = web(&venue, "WEB1");
-    operate(
-        &venue,
+    venue.operate_ok(
         "create instrument DOGE base=1000000BABYDOGE quote=USD tick=0.01 lot=1 quantity_max=1000 fee_asset=received",
     );
-    operate(&venue, "set fees tiers=[{maker_ppm=1000,taker_ppm=1000}]");
-    operate(&venue, "create firm 70");
+    venue.operate_ok("set fees tiers=[{maker_ppm=1000,taker_ppm=1000}]");
+    venue.operate_ok("create firm 70");
     for (name, key) in ["A", "B"].into_iter().zip(KEYS) {
-        operate(&venue, &format!("create account 70/{name}"));
-        operate(
-            &venue,
-            &format!("create api-key {key} account=70/{name} secret=text:{}", key.to_lowercase()),
-        );
+        venue.operate_ok(&format!("create account 70/{name}"));
+        venue.operate_ok(&format!(
+            "create api-key {key} account=70/{name} secret=text:{}",
+            key.to_lowercase()
+        ));
         await_status(&one, key, 200);
     }
     assert_eq!(place(&one, a, "side=BUY&quantity=10&price=2").1["code"], -2010);
     let mut stream = user_stream(&one, b);
-    operate(&venue, "deposit 100 USD 70/A");
-    operate(&venue, "deposit 150000000000 1000000BABYDOGE 70/B");
+    venue.operate_ok("deposit 100 USD 70/A");
+    venue.operate_ok("deposit 150000000000 1000000BABYDOGE 70/B");
     let deposit = next(&mut stream).unwrap()["event"].take();
     assert!(
         deposit["a"] == "1000000BABYDOGE" && deposit["d"] == "150000000000.00000000",
@@ -68,7 +67,7 @@ fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
     let two = web(&venue, "WEB2");
     await_status(&two, a, 200);
     assert_eq!(KEYS.map(|key| list(&two, key, "openOrders").len()), [2, 1]);
-    testkit::wait_until("it can send", || two.ask("DELETE", a, "openOrders", SYMBOL).0 == 200);
+    assert_eq!(two.ask("DELETE", a, "openOrders", SYMBOL).0, 200);
     assert_eq!(KEYS.map(|key| list(&two, key, "openOrders").len()), [0, 1]);
     assert_eq!(two.ask("DELETE", b, "order", &format!("{SYMBOL}&origClientOrderId=same")).0, 200);
     let balances = two.ask("GET", a, "account", "omitZeroBalances=true").1["balances"].to_string();
@@ -77,7 +76,7 @@ fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
         "{balances}"
     );
 
-    operate(&venue, "close account 70/A");
+    venue.operate_ok("close account 70/A");
     await_status(&two, a, 401);
     await_status(&two, b, 200);
     let stores = std::fs::read_dir(venue.data().join("sessions")).unwrap().count();
@@ -87,13 +86,13 @@ fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
 #[test]
 fn history_beyond_the_configured_limits_comes_from_the_records() {
     const TRADES: usize = 210;
-    let (recorded, key) = (Recorded::beside(venue(), None), KEYS[0]);
+    let (recorded, key) = (Recorded::beside(venue(URING), None), KEYS[0]);
     let venue = &recorded.venue;
-    operate(venue, "create firm 70");
-    operate(venue, "create account 70/A");
-    operate(venue, "deposit 1000 USD 70/A");
+    venue.operate_ok("create firm 70");
+    venue.operate_ok("create account 70/A");
+    venue.operate_ok("deposit 1000 USD 70/A");
     let secret = key.to_lowercase();
-    operate(venue, &format!("create api-key {key} account=70/A secret=text:{secret}"));
+    venue.operate_ok(&format!("create api-key {key} account=70/A secret=text:{secret}"));
     let start = |session, options: &[&str]| {
         let options = [&UNLIMITED[..], &["--secrets-key", SECRETS_KEY], options].concat();
         let web = Web::start_with(venue, session, &options);
@@ -124,7 +123,7 @@ fn history_beyond_the_configured_limits_comes_from_the_records() {
         web = start("WEB1", &[limit]);
         let codes = histories(&web).map(|bodies| bodies.map(|body| body["code"] == -2026));
         assert_eq!(codes, evicts.map(|evicts| [evicts; 2]), "{limit}");
-        web.restart_with(venue, &["--records", &recorded.database]);
+        web.restart_with(&["--records", &recorded.database]);
         testkit::wait_until("the records complete it", || histories(&web) == complete);
     }
 }

@@ -1,10 +1,11 @@
 //! The read model follows reference data and ledger entries that arrive while the venue trades.
 
-use crate::admin_rig::{Admin, operate, user_stream, venue, web};
+use crate::admin_rig::{Admin, venue, web};
 use crate::api_keys::await_status;
-use crate::symbols::next;
+use crate::socket::{next, user_stream};
 use crate::web::Web;
 use serde_json::{Value, json};
+use testkit::internal::MIO;
 use testkit::wait_until;
 
 fn place(web: &Web, key: &str, order: &str) -> Value {
@@ -24,7 +25,7 @@ fn numbers(object: &Value, names: &[&str]) -> String {
 #[test]
 fn a_new_customer_trades_a_new_instrument_through_its_whole_life() {
     const KEY: &str = "THE-NEW-CUSTOMERS-KEY";
-    let venue = venue();
+    let venue = venue(MIO);
     let mut web = web(&venue, "WEB1");
     let admin = Admin::of(&web);
     admin.check(r#"
@@ -36,16 +37,16 @@ fn a_new_customer_trades_a_new_instrument_through_its_whole_life() {
     let mut fix = venue.log_on("NEW");
     fix.send("D", "11=early|55=SOL-USD|54=2|60=NOW|38=10|40=2|44=100|59=1|");
     fix.expect("35=8 150=0");
-    operate(
-        &venue,
-        &format!("create api-key {KEY} session=NEW secret=text:{}", KEY.to_lowercase()),
-    );
+    venue.operate_ok(&format!(
+        "create api-key {KEY} session=NEW secret=text:{}",
+        KEY.to_lowercase()
+    ));
     await_status(&web, KEY, 200);
     let open = |web: &Web| web.ask("GET", KEY, "openOrders", "symbol=SOLUSD").1;
     assert_eq!(open(&web)[0]["clientOrderId"], "early");
     place(&web, KEY, "symbol=SOLUSD&side=SELL&quantity=1&price=101");
 
-    operate(&venue, "set instrument SOL-USD tick=2 lot=0.5");
+    venue.operate_ok("set instrument SOL-USD tick=2 lot=0.5");
     let info = |web: &Web| web.get("exchangeInfo?symbol=SOLUSD")["symbols"][0].take();
     wait_until("the tick is new", || info(&web)["filters"][0]["tickSize"] == "2.00000000");
     place(&web, "CLIENT1", "symbol=SOLUSD&side=BUY&quantity=2.5&price=100");
@@ -57,10 +58,10 @@ fn a_new_customer_trades_a_new_instrument_through_its_whole_life() {
     web.launch();
     wait_until("a replay gives the same orders", || open(&web) == orders);
 
-    operate(&venue, "suspend instrument SOL-USD");
+    venue.operate_ok("suspend instrument SOL-USD");
     wait_until("it is halted", || info(&web)["status"] == "HALT");
-    operate(&venue, "close instrument SOL-USD");
-    operate(&venue, "suspend account 9/A");
+    venue.operate_ok("close instrument SOL-USD");
+    venue.operate_ok("suspend account 9/A");
     wait_until("it cannot trade", || web.ask("GET", KEY, "account", "").1["canTrade"] == false);
     assert_eq!(info(&web)["status"], "BREAK");
     assert_eq!((open(&web), web.get("depth?symbol=SOLUSD")["asks"].take()), (json!([]), json!([])));
@@ -68,29 +69,29 @@ fn a_new_customer_trades_a_new_instrument_through_its_whole_life() {
 
 #[test]
 fn order_ids_survive_a_larger_order_table() {
-    let venue = venue();
+    let venue = venue(MIO);
     let web = Web::start(&venue);
     let buy =
         || place(&web, "CLIENT1", "symbol=ACME&side=BUY&quantity=1&price=1")["orderId"].take();
     let cancel = |id| web.ask("DELETE", "CLIENT1", "order", &format!("symbol=ACME&orderId={id}")).0;
     assert_eq!(cancel(buy()), 200);
     let before = buy();
-    operate(&venue, "set limits orders_max=300000");
+    venue.operate_ok("set limits orders_max=300000");
     assert_eq!([buy(), before].map(cancel), [200, 200]);
 }
 
 #[test]
 fn user_streams_report_each_booked_ledger_entry_once() {
-    let venue = venue();
+    let venue = venue(MIO);
     let web = Web::start(&venue);
-    operate(&venue, "create asset EUR");
+    venue.operate_ok("create asset EUR");
     Admin::of(&web).check(r#"PATCH fees {"tiers":[{"maker_ppm":0,"taker_ppm":1000}]}"#);
     place(&web, "CLIENT3", "symbol=BTCUSD&side=BUY&quantity=1&price=60000");
     place(&web, "CLIENT4", "symbol=BTCUSD&side=SELL&quantity=1&price=60000");
     let mut streams = ["CLIENT1", "CLIENT2"].map(|key| user_stream(&web, key));
     // For each stream: deltas, and "free locked".
     let mut check = |words: &str, expected: [&[&str]; 2]| {
-        operate(&venue, words);
+        venue.operate_ok(words);
         for (stream, expected) in streams.iter_mut().zip(expected) {
             for expected in expected {
                 let event = next(stream).unwrap()["event"].take();

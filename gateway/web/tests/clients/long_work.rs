@@ -2,25 +2,23 @@
 
 use crate::load::{crossed_auction, peak_rss_mib, rest_orders, set_phase};
 use crate::recorded::Recorded;
-use crate::symbols::{next, subscribe};
+use crate::socket::{next, subscribe};
 use crate::web::{Web, venue};
 use records::facts::tables::ORDERS;
 use records::history::History;
 use serde_json::json;
 use std::collections::HashSet;
+use testkit::internal::URING;
 use testkit::wait_until;
 
 fn wait_for_order(web: &Web, member: &str, name: &str) {
     let query = format!("symbol=BTCUSD&origClientOrderId={name}");
-    wait_until(name, || {
-        std::thread::sleep(std::time::Duration::from_millis(50)); // Below the rate limit.
-        web.ask("GET", member, "order", &query).0 == 200
-    });
+    wait_until(name, || web.ask("GET", member, "order", &query).0 == 200);
 }
 
 #[test]
 fn cancelling_1500_orders_lists_them_all_while_an_order_list_is_entered() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let mut member = venue.log_on("CLIENT1");
     rest_orders(&mut member, 1, 1500);
@@ -49,7 +47,7 @@ fn cancelling_1500_orders_lists_them_all_while_an_order_list_is_entered() {
 
 #[test]
 fn a_sweep_that_is_published_in_parts_is_one_aggregate_trade() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let mut seller = venue.log_on("CLIENT2");
     rest_orders(&mut seller, 2, 1500);
@@ -64,7 +62,7 @@ fn a_sweep_that_is_published_in_parts_is_one_aggregate_trade() {
 #[test]
 #[ignore = "full tier: 60 000 orders"]
 fn a_large_uncross_is_applied_atomically_in_bounded_memory() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let _members = crossed_auction(&venue, 30_000);
     wait_for_order(&web, "CLIENT2", "o30000");
@@ -72,7 +70,6 @@ fn a_large_uncross_is_applied_atomically_in_bounded_memory() {
     std::thread::scope(|scope| {
         scope.spawn(|| set_phase(&venue, "continuous"));
         wait_until("the book is empty", || {
-            std::thread::sleep(std::time::Duration::from_millis(20));
             let bids = web.get("depth?symbol=BTCUSD")["bids"].take();
             assert!(bids == json!([]) || bids[0][1] == "30.00000000", "half a command: {bids}");
             bids == json!([])
@@ -86,7 +83,7 @@ fn a_large_uncross_is_applied_atomically_in_bounded_memory() {
 
 #[test]
 fn the_records_have_a_list_that_has_waited_for_a_mass_cancel() {
-    let recorded = Recorded::beside(venue(), None);
+    let recorded = Recorded::beside(venue(URING), None);
     let mut member = recorded.venue.log_on("CLIENT1");
     rest_orders(&mut member, 1, 1500);
     let leg = "55=BTC-USD|54=2|60=NOW|38=1";

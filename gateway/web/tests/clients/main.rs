@@ -8,11 +8,12 @@ mod admin_rig;
 mod api_keys;
 mod bots;
 mod browser;
-mod cluster;
 mod customers;
+mod failover;
 mod live_changes;
 #[path = "../../../records/tests/records/load.rs"]
 mod load;
+mod logon;
 mod long_work;
 mod market;
 mod mistakes;
@@ -23,10 +24,13 @@ mod proxies;
 mod recorded;
 mod registries;
 mod repeats;
+mod request;
 mod sandbox;
 #[path = "../../../records/tests/records/servers.rs"]
 #[allow(dead_code, unreachable_pub, reason = "only PostgreSQL is needed here")]
 mod servers;
+mod socket;
+mod socket_limits;
 mod streams;
 mod symbols;
 mod trading;

@@ -1,12 +1,14 @@
 //! Market data, also after a crash and with wrong requests.
 
-use crate::web::{Web, exchange, keep_ports, order, venue};
+use crate::request::Request;
+use crate::web::{Web, order, venue};
 use serde_json::{Value, json};
+use testkit::internal::{URING, http};
 use testkit::wait_until;
 
 #[test]
 fn it_shows_what_the_exchange_has_also_after_a_crash() {
-    let mut venue = venue();
+    let mut venue = venue(URING);
     let web = Web::start(&venue);
     let (mut buyer, mut seller) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     order(&mut buyer, "b1", 1, "0.5", "50000");
@@ -43,7 +45,6 @@ fn it_shows_what_the_exchange_has_also_after_a_crash() {
         (&json!("0.01000000"), &json!("TRADING"))
     );
 
-    keep_ports(&venue);
     venue.kill_9();
     assert_eq!(web.get("depth?symbol=BTCUSD")["bids"], book, "it answers without the venue");
     venue.launch();
@@ -62,7 +63,8 @@ fn it_shows_what_the_exchange_has_also_after_a_crash() {
 
 #[test]
 fn wrong_requests_get_the_errors_that_clients_know() {
-    let web = Web::start(&venue());
+    let venue = venue(URING);
+    let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
     let cases = [
         ("depth", 400, -1102),
         ("depth?symbol=btcusd", 400, -1100),
@@ -79,17 +81,14 @@ fn wrong_requests_get_the_errors_that_clients_know() {
         ("nothing%00%3Cscript%3E", 404, -1020),
     ];
     for (path, status, code) in cases {
-        let answer = web.request(&format!("GET /api/v3/{path}"));
-        assert!(answer.starts_with(&format!("HTTP/1.1 {status} ")), "{path}: {answer}");
-        assert!(answer.contains("application/json"), "{path}: {answer}");
-        assert_eq!(web.get(path)["code"], code, "{path}");
+        let response = http::get(&web.address, &format!("/api/v3/{path}"));
+        assert_eq!((response.status, &response.json()["code"]), (status, &json!(code)), "{path}");
+        assert!(response.header("content-type").unwrap().starts_with("application/json"), "{path}");
     }
     // 5000 levels weigh 250 of 6000 a minute. A new minute may begin in between.
-    let heavy = "GET /api/v3/depth?symbol=BTCUSD&limit=5000";
-    let refused =
-        (0..60).map(|_| web.request(heavy)).find(|answer| answer.contains("HTTP/1.1 429"));
-    let refused = refused.unwrap();
-    assert!(refused.contains("retry-after: ") && refused.contains("-1003"), "{refused}");
+    let heavy = |_| http::get(&web.address, "/api/v3/depth?symbol=BTCUSD&limit=5000");
+    let rejected = (0..60).map(heavy).find(|response| response.status == 429).unwrap();
+    assert!(rejected.header("retry-after").is_some() && rejected.json()["code"] == -1003);
 }
 
 /// A right value of a parameter.
@@ -112,9 +111,9 @@ fn example(name: &str) -> &str {
 
 #[test]
 fn requests_take_the_parameters_that_the_openapi_document_names() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
-    let (_, document) = exchange(&web.address, "GET /openapi.json HTTP/1.1").unwrap();
+    let (_, document) = Request::get("/openapi.json").send(&web.address);
     for (path, operations) in document["paths"].as_object().unwrap() {
         for (method, operation) in operations.as_object().unwrap() {
             let path = path.strip_prefix("/api/v3/").unwrap();

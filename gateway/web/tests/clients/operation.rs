@@ -1,93 +1,75 @@
 //! Rate limits, readiness, shutdown and TLS.
 
-use crate::admin_rig::authenticated;
-use crate::symbols::next;
+use crate::request::{Request, now_ms, signed};
+use crate::socket::{close_code, logged_on, next, try_connect};
 use crate::trading::LIMIT;
-use crate::web::{Web, exchange, keep_ports, now_ms, signed, venue};
+use crate::web::{Web, venue};
 use crate::workload::rows;
 use serde_json::json;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::sync::Arc;
+use testkit::internal::{MIO, http};
 use testkit::wait_until;
 use tungstenite::Message;
 use tungstenite::protocol::frame::coding::CloseCode;
 
 #[test]
 fn weight_counts_by_key_and_by_the_address_behind_a_trusted_proxy() {
-    let venue = venue();
+    let venue = venue(MIO);
     let trusting =
         Web::start_with(&venue, "WEB1", &["--weight-limit=5", "--trusted-proxies=127.0.0.0/8"]);
     let direct = Web::start_with(&venue, "WEB2", &["--weight-limit=5"]);
-    // The counters begin again each minute, so a run that crosses one is repeated.
-    for run in 0.. {
-        let minute = now_ms() / 60_000;
-        let (depth, keys) = (
-            "GET /api/v3/depth?symbol=BTCUSD HTTP/1.1",
-            [1, 2].map(|n| format!("CLIENT{}", 2 * run + n)),
-        );
-        let account = |key: &str| signed("GET", key, "account", "");
-        let cancel = signed("DELETE", &keys[0], "openOrders", "symbol=BTCUSD");
-        let statuses = [
-            (&trusting, depth.to_owned(), 1),
-            (&trusting, depth.to_owned(), 1),
-            (&trusting, depth.to_owned(), 2),
-            (&trusting, account(&keys[0]).replace("recvWindow=", "recvWindow=0"), 1),
-            (&trusting, account(&keys[0]), 1),
-            (&trusting, account(&keys[0]), 3),
-            (&trusting, account(&keys[1]), 3),
-            (&trusting, cancel, 1),
-            (&direct, depth.to_owned(), 1),
-            (&direct, depth.to_owned(), 2),
-        ]
-        .map(|(web, request, host)| {
-            exchange(
-                &web.address,
-                &format!("{request}\r\nX-Forwarded-For: 192.0.2.{}", 9 * run + host),
-            )
-            .unwrap()
-            .0
-        });
-        if minute == now_ms() / 60_000 {
-            // The second run may find the direct instance's weight used.
-            assert_eq!(statuses[..8], [200, 429, 200, 429, 200, 429, 200, 400]);
-            assert_eq!(statuses[9], 429);
-            return;
-        }
+    let depth = Request::get("/api/v3/depth?symbol=BTCUSD");
+    let account = |key: &str| signed("GET", key, "account", "");
+    // The counters begin again each minute.
+    wait_until("the minute has time left", || now_ms() % 60_000 < 55_000);
+    let minute = now_ms() / 60_000;
+    for (web, request, host, expected) in [
+        (&trusting, depth.clone(), 1, 200),
+        (&trusting, depth.clone(), 1, 429),
+        (&trusting, depth.clone(), 2, 200),
+        (&trusting, account("CLIENT1").altered("recvWindow=", "recvWindow=0"), 1, 429),
+        (&trusting, account("CLIENT1"), 1, 200),
+        (&trusting, account("CLIENT1"), 3, 429),
+        (&trusting, account("CLIENT2"), 3, 200),
+        (&trusting, signed("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD"), 1, 400),
+        (&direct, depth.clone(), 1, 200),
+        (&direct, depth, 2, 429),
+    ] {
+        let request = request.header("X-Forwarded-For", &format!("192.0.2.{host}"));
+        let (status, _) = request.send(&web.address);
+        let is_reset = expected == 429 && now_ms() / 60_000 != minute;
+        assert!(status == expected || is_reset, "{status} for {request:?}");
     }
 }
 
 #[test]
 fn an_instance_that_is_cut_off_is_not_ready() {
-    let mut venue = venue();
-    keep_ports(&venue);
+    let mut venue = venue(MIO);
     let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
-    let ready = || exchange(&web.address, "GET /ready HTTP/1.1").unwrap().0;
+    let ready = || http::get(&web.address, "/ready").status;
     venue.kill_9();
     wait_until("it is stale", || ready() == 503);
-    assert!(web.request("GET /api/v3/depth?symbol=BTCUSD").contains("\r\nage: "));
-    assert!(tungstenite::connect(format!("ws://{}/ws", web.address)).is_err());
+    assert!(http::get(&web.address, "/api/v3/depth?symbol=BTCUSD").header("age").is_some());
+    assert_eq!(try_connect(&web, "ws").err(), Some(503));
     venue.launch();
     wait_until("it follows again", || ready() == 200);
 }
 
 #[test]
 fn sigterm_lets_requests_finish() {
-    let venue = venue();
+    let venue = venue(MIO);
     let mut web = Web::start(&venue);
-    let mut socket = authenticated(&web, "CLIENT1", "session.logon");
-    let mut http = TcpStream::connect(&web.address).unwrap();
+    let mut socket = logged_on(&venue, &web);
     // An HTTP request that waits for its body, and an order that waits for the venue.
-    let head = signed("POST", "CLIENT1", "order", &format!("{LIMIT}&side=BUY&quantity=1&price=1"));
-    let (before, after) = head.split_once("&signature=").unwrap();
-    let (digits, rest) = after.split_once(' ').unwrap();
-    let body = format!("signature={digits}");
-    write!(
-        http,
-        "{before} {rest}\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: {}\r\n\r\n",
-        body.len()
-    )
-    .unwrap();
+    let order = signed("POST", "CLIENT1", "order", &format!("{LIMIT}&side=BUY&quantity=1&price=1"));
+    let body = order.target.rsplit_once('&').unwrap().1;
+    let mut http = order
+        .altered(&format!("&{body}"), "")
+        .header("Expect", "100-continue")
+        .header("Content-Length", &body.len().to_string())
+        .begin(&web.address);
     http.read_exact(&mut [0; "HTTP/1.1 100 Continue\r\n\r\n".len()]).unwrap();
     venue.signal("STOP");
     let params = json!({"symbol": "BTCUSD", "side": "BUY", "type": "LIMIT_MAKER", "quantity": 1, "price": 2, "recvWindow": 60_000});
@@ -105,8 +87,7 @@ fn sigterm_lets_requests_finish() {
     http.read_to_string(&mut response).unwrap();
     assert!(response.starts_with("HTTP/1.1 200"), "{response}");
     assert_eq!(next(&mut socket).unwrap()["status"], 200);
-    let closed = std::iter::repeat_with(|| socket.read().unwrap()).find(Message::is_close);
-    assert!(matches!(closed, Some(Message::Close(Some(frame))) if frame.code == CloseCode::Away));
+    assert_eq!(close_code(&mut socket), CloseCode::Away);
     assert!(web.wait_for_exit().success());
     web.launch();
     assert_eq!(rows(&web.ask("GET", "CLIENT1", "openOrders", "").1).len(), 2);
@@ -114,7 +95,7 @@ fn sigterm_lets_requests_finish() {
 
 #[test]
 fn https_and_wss_work_and_a_new_certificate_needs_no_restart() {
-    let venue = venue();
+    let venue = venue(MIO);
     let [certificate, key] =
         ["certificate.pem", "key.pem"].map(|name| venue.directory().join(name));
     let issue = || {

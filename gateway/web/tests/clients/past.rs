@@ -1,12 +1,13 @@
 //! Memory joined with the records: a new instance responds as one that has seen everything.
 
-use crate::admin_rig::operate;
 use crate::recorded::Recorded;
-use crate::web::{Web, exchange, now_ms, order};
+use crate::request::{Request, now_ms};
+use crate::web::{Web, order};
 use crate::workload::{MEMBERS, UNLIMITED, Workload, catch_up, rows};
 use engine::state::indices::SessionIndex;
 use serde_json::{Value, json};
 use std::process::Command;
+use testkit::internal::URING;
 use testkit::wait_until;
 use web::market::candles::Interval;
 
@@ -142,7 +143,7 @@ fn assert_paging(web: &Web, limit: usize) {
 }
 
 fn compare_instances(seed: u64, postgres: Option<&str>) {
-    let recorded = Recorded::start(postgres);
+    let recorded = Recorded::start(URING, postgres);
     let (venue, mut workload) = (&recorded.venue, Workload::new(seed));
     let old = Web::start_with(venue, "WEB1", &UNLIMITED);
     (0..150).for_each(|_| workload.step(venue, &old));
@@ -172,7 +173,7 @@ fn compare_instances(seed: u64, postgres: Option<&str>) {
         assert_paging(web, 1 + workload.below(7));
     }
     let first = get(&old, "", "historicalTrades", "symbol=BTCUSD&fromId=0&limit=1");
-    operate(venue, &format!("bust {}", first[0]["id"]));
+    venue.operate_ok(&format!("bust {}", first[0]["id"]));
     catch_up(&old);
     catch_up(&new);
     assert_ne!(get(&new, "", "historicalTrades", "symbol=BTCUSD&fromId=0&limit=1"), first);
@@ -200,7 +201,7 @@ fn the_same_holds_with_postgresql() {
 
 #[test]
 fn evicted_orders_and_fills_come_from_the_records() {
-    let recorded = Recorded::beside(crate::web::venue(), None);
+    let recorded = Recorded::beside(crate::web::venue(URING), None);
     let options = [&UNLIMITED[..], &["--records", &recorded.database]].concat();
     let web = Web::start_with(&recorded.venue, "WEB1", &options);
     let mut client = recorded.venue.log_on("CLIENT1");
@@ -241,7 +242,7 @@ fn evicted_orders_and_fills_come_from_the_records() {
 
 #[test]
 fn unavailable_history_is_an_error() {
-    let mut recorded = Recorded::start(None);
+    let mut recorded = Recorded::start(URING, None);
     let mut client = recorded.venue.log_on("CLIENT1");
     order(&mut client, "buy", 1, "1", "60000");
     order(&mut client, "sell", 2, "1", "60000");
@@ -260,7 +261,7 @@ fn unavailable_history_is_an_error() {
     let since = format!("symbol=BTCUSD&startTime={}", now_ms());
     assert_eq!(web.ask("GET", "CLIENT1", "myTrades", &since).1, json!([]));
 
-    web.restart_with(&recorded.venue, &["--records", &recorded.database]);
+    web.restart_with(&["--records", &recorded.database]);
     assert_eq!(codes(&web), [const { Value::Null }; 5]);
     recorded.stop_recorder();
     for suffix in ["", "-wal", "-shm"] {
@@ -276,13 +277,11 @@ fn unavailable_history_is_an_error() {
 
     web.kill_9();
     web.spawn();
-    wait_until("it has tried the records", || {
-        web.log(&recorded.venue).matches("orders go to").count() == 2
-    });
+    wait_until("it has tried the records", || web.log().matches("orders go to").count() == 2);
     wait_until("it says why it is not ready", || {
-        web.request("GET /ready").ends_with("not ready: the records database cannot be read\n")
+        web.text("/ready").ends_with("not ready: the records database cannot be read\n")
     });
-    assert_eq!(exchange(&web.address, "GET /ready HTTP/1.1").unwrap().0, 503);
+    assert_eq!(Request::get("/ready").send(&web.address).0, 503);
     let message = web.get("ticker/24hr?symbol=BTCUSD")["msg"].to_string();
     assert!(message.contains("its database does not respond"), "{message}");
     assert_eq!(web.get("depth?symbol=BTCUSD")["bids"], json!([]));
@@ -290,7 +289,7 @@ fn unavailable_history_is_an_error() {
 
 #[test]
 fn a_ticker_never_has_a_busted_trade_that_the_recorder_has_missed() {
-    let mut recorded = Recorded::start(None);
+    let mut recorded = Recorded::start(URING, None);
     let mut client = recorded.venue.log_on("CLIENT1");
     for price in ["60000", "61000"] {
         order(&mut client, &format!("buy{price}"), 1, "1", price);
@@ -300,7 +299,7 @@ fn a_ticker_never_has_a_busted_trade_that_the_recorder_has_missed() {
     let web = Web::start_with(&recorded.venue, "WEB1", &["--records", &recorded.database]);
     assert_eq!(web.get("ticker/24hr?symbol=BTCUSD")["volume"], "2.00000000");
     recorded.stop_recorder();
-    operate(&recorded.venue, "bust 2");
+    recorded.venue.operate_ok("bust 2");
     catch_up(&web);
     for path in ["ticker/24hr?", "ticker/price?", "ticker?", "avgPrice?", "klines?interval=1m&"] {
         assert_eq!(web.get(&format!("{path}symbol=BTCUSD"))["code"], -1001, "{path}");
@@ -330,7 +329,7 @@ fn check_deprecated_queries(database: &str) {
 
 #[test]
 fn lists_that_an_earlier_recorder_has_omitted_are_an_error_but_open_ones_are_whole() {
-    let recorded = Recorded::start(None);
+    let recorded = Recorded::start(URING, None);
     let old = Web::start(&recorded.venue);
     let exits = "pendingSide=SELL&pendingQuantity=1&pendingAboveType=LIMIT_MAKER&pendingAbovePrice=20\
                  &pendingBelowType=STOP_LOSS&pendingBelowStopPrice=5";

@@ -1,10 +1,11 @@
 //! A venue with small log files, and `portcullis-records` beside it.
 
-use crate::web::{LOG_KEY, Running};
+use crate::web::{Running, setup};
 use records::facts::Value;
 use records::facts::tables::{Column, Kind, Merge, Table};
 use records::history::History;
 use std::process::Command;
+use testkit::internal::{LOG_KEY, Transport};
 use testkit::{Venue, built, wait_until};
 
 pub(crate) struct Recorded {
@@ -17,16 +18,10 @@ pub(crate) struct Recorded {
 
 impl Recorded {
     /// With SQLite, unless there is the address of a PostgreSQL database.
-    pub(crate) fn start(postgres: Option<&str>) -> Self {
-        let venue = Venue::start("auto", "auto", |demo| {
-            demo.replace(
-                "snapshot_commands = 1000000",
-                "snapshot_commands = 500\nsegment_kib = 256",
-            )
-            .replace("durability = \"disk\"", "durability = \"process\"")
-                + &format!("\n[log_stream]\nlisten = \"127.0.0.1:0\"\nkey = \"{LOG_KEY}\"\n")
-        });
-        Self::beside(venue, postgres)
+    pub(crate) fn start(transport: Transport, postgres: Option<&str>) -> Self {
+        let setup =
+            setup(transport).set("host.snapshot_commands", 500).set("host.segment_kib", 256);
+        Self::beside(setup.start(), postgres)
     }
 
     pub(crate) fn beside(venue: Venue, postgres: Option<&str>) -> Self {

@@ -6,6 +6,7 @@ use std::process::{Command, Output};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+use testkit::internal::URING;
 use testkit::python;
 
 #[test]
@@ -16,8 +17,8 @@ fn clients_from_the_registries_need_only_another_address() {
         (python(&["ccxt", "python-binance"]), "orders.py"),
         (python(&["binance-connector", "binance-sdk-spot"]), "connectors.py"),
     ];
-    let venue = venue();
-    let web = Web::start(&venue);
+    let venue = venue(URING);
+    let web = Web::start_with(&venue, "WEB1", &[]);
     let (mut buyer, mut seller) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     let stop = Arc::new(AtomicBool::new(false));
     let stopped = Arc::clone(&stop);

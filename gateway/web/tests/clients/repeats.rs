@@ -1,13 +1,13 @@
 //! One signed request has one effect, however often it is sent and to whichever instance.
 
 use crate::recorded::Recorded;
+use crate::request::{now_ms, signed, signed_at};
 use crate::trading::LIMIT;
-use crate::web::{Web, exchange, now_ms, signed, signed_at, venue};
+use crate::web::{Web, venue};
 use crate::workload::{UNLIMITED, catch_up, rows};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
-use std::io::Write;
-use std::net::TcpStream;
+use testkit::internal::URING;
 
 fn orders(web: &Web) -> Vec<Value> {
     catch_up(web);
@@ -16,7 +16,7 @@ fn orders(web: &Web) -> Vec<Value> {
 
 #[test]
 fn copies_of_a_request_get_one_response_and_have_one_effect() {
-    let venue = venue();
+    let venue = venue(URING);
     let webs = ["WEB1", "WEB2"].map(|session| Web::start_with(&venue, session, &UNLIMITED));
     let (mut fix, mut sent) = (venue.log_on("CLIENT1"), Vec::new());
     // At the same time to both instances, by a client whose clock is ahead.
@@ -24,7 +24,7 @@ fn copies_of_a_request_get_one_response_and_have_one_effect() {
         let request = signed_at(now_ms() + 900, method, "CLIENT1", path, terms);
         let responses = std::thread::scope(|scope| {
             let copies = [0, 1, 0, 1].map(|at| (&webs[at].address, &request));
-            let copies = copies.map(|(to, request)| scope.spawn(|| exchange(to, request).unwrap()));
+            let copies = copies.map(|(to, request)| scope.spawn(|| request.send(to)));
             copies.map(|copy| copy.join().unwrap())
         });
         assert!(
@@ -72,18 +72,18 @@ fn copies_of_a_request_get_one_response_and_have_one_effect() {
     web.launch();
     let before = orders(&web);
     for (request, response) in sent {
-        assert_eq!(exchange(&web.address, &request).unwrap(), response, "{request}");
+        assert_eq!(request.send(&web.address), response, "{request:?}");
     }
     assert_eq!(orders(&web), before);
 }
 
 #[test]
 fn different_requests_are_not_taken_for_copies() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let (time, buy) = (now_ms(), format!("{LIMIT}&side=BUY&quantity=1&price=100"));
     let send = |time, path, terms: &str| {
-        exchange(&web.address, &signed_at(time, "POST", "CLIENT1", path, terms)).unwrap().1
+        signed_at(time, "POST", "CLIENT1", path, terms).send(&web.address).1
     };
     let named = format!("{buy}&newClientOrderId=a");
     assert_eq!(send(time, "order", &named)["status"], "NEW");
@@ -101,20 +101,20 @@ fn different_requests_are_not_taken_for_copies() {
 
 #[test]
 fn a_request_from_before_an_instances_snapshot_is_not_executed_again() {
-    let recorded = Recorded::start(None);
+    let recorded = Recorded::start(URING, None);
     let request =
         signed("POST", "CLIENT1", "order", &format!("{LIMIT}&side=BUY&quantity=1&price=100"));
-    assert_eq!(exchange(&Web::start(&recorded.venue).address, &request).unwrap().0, 200);
+    assert_eq!(request.send(&Web::start(&recorded.venue).address).0, 200);
     recorded.age(|| {});
     let web = Web::start(&recorded.venue);
-    assert_eq!(exchange(&web.address, &request).unwrap().1["code"], -1007);
+    assert_eq!(request.send(&web.address).1["code"], -1007);
     catch_up(&web);
     assert_eq!(rows(&web.ask("GET", "CLIENT1", "openOrders", "").1).len(), 1);
 }
 
 #[test]
 fn a_request_that_the_gateway_has_rejected_stays_rejected() {
-    let venue = venue();
+    let venue = venue(URING);
     let webs = ["WEB1", "WEB2"].map(|session| Web::start_as(&venue, session));
     let buy = format!("{LIMIT}&side=BUY&quantity=2&price=100");
     let replace = format!("{buy}&cancelReplaceMode=STOP_ON_FAILURE&cancelOrigClientOrderId=a");
@@ -126,7 +126,7 @@ fn a_request_that_the_gateway_has_rejected_stays_rejected() {
         ("POST", "order/cancelReplace", &replace),
     ]
     .map(|(method, path, terms)| signed(method, "CLIENT1", path, terms));
-    let first = requests.each_ref().map(|request| exchange(&webs[0].address, request).unwrap());
+    let first = requests.each_ref().map(|request| request.send(&webs[0].address));
     assert!(first.iter().all(|(status, _)| *status == 400), "{first:?}");
     let oco = "symbol=BTCUSD&side=SELL&quantity=1&price=200&stopPrice=50&listClientOrderId=list";
     assert_eq!(webs[0].ask("POST", "CLIENT1", "order/oco", oco).0, 200);
@@ -136,14 +136,14 @@ fn a_request_that_the_gateway_has_rejected_stays_rejected() {
     );
     for web in &webs {
         let before = orders(web);
-        assert_eq!(requests.each_ref().map(|it| exchange(&web.address, it).unwrap()), first);
+        assert_eq!(requests.each_ref().map(|it| it.send(&web.address)), first);
         assert_eq!(orders(web), before);
     }
 }
 
 #[test]
 fn only_one_of_two_concurrent_copies_of_a_cancel_all_is_sent() {
-    let venue = venue();
+    let venue = venue(URING);
     let webs = ["WEB1", "WEB2"].map(|session| Web::start_as(&venue, session));
     let mut fix = venue.log_on("CLIENT1");
     webs[0].ask("POST", "CLIENT1", "order", &format!("{LIMIT}&side=BUY&quantity=1&price=100"));
@@ -152,8 +152,7 @@ fn only_one_of_two_concurrent_copies_of_a_cancel_all_is_sent() {
     // While the venue is stopped, neither instance can learn of the other's copy.
     venue.signal("STOP");
     let copies = webs.each_ref().map(|web| {
-        let mut copy = TcpStream::connect(&web.address).unwrap();
-        write!(copy, "{request}\r\nHost: a\r\nConnection: close\r\n\r\n").unwrap();
+        let copy = request.begin(&web.address);
         web.get("ping");
         copy
     });
@@ -171,7 +170,7 @@ fn only_one_of_two_concurrent_copies_of_a_cancel_all_is_sent() {
 
 #[test]
 fn an_ordinary_session_cannot_mark_a_request_as_rejected() {
-    let venue = venue();
+    let venue = venue(URING);
     let (web, time) = (Web::start(&venue), now_ms());
     let terms = format!("{LIMIT}&side=BUY&quantity=1&price=100");
     let mut hash = Sha256::new();
@@ -186,5 +185,5 @@ fn an_ordinary_session_cannot_mark_a_request_as_rejected() {
     other.expect_skipping("35=0");
     catch_up(&web);
     let request = signed_at(time, "POST", "CLIENT1", "order", &terms);
-    assert_eq!(exchange(&web.address, &request).unwrap().1["clientOrderId"], format!("web-{id}"));
+    assert_eq!(request.send(&web.address).1["clientOrderId"], format!("web-{id}"));
 }

@@ -1,7 +1,9 @@
 //! The web gateway of `portcullis sandbox --web`, and that its mode opens no real venue.
 
-use crate::web::{Web, exchange, now_ms, signed, venue};
+use crate::request::{Request, now_ms, signed};
+use crate::web::{Web, venue};
 use serde_json::Value;
+use testkit::internal::MIO;
 use testkit::sandbox::Sandbox;
 use testkit::wait_until;
 
@@ -11,9 +13,8 @@ const KEY: &str = "aKeyOfSixtyFourCharactersAsBinanceHasThem00000000000000000000
 fn any_key_trades_with_past_candles_on_the_venues_clock() {
     let sandbox = Sandbox::start("--web --clock manual --history 20h");
     let address = sandbox.address("/web").trim_start_matches("http://");
-    let get = |path: &str| exchange(address, &format!("GET /api/v3/{path} HTTP/1.1")).unwrap().1;
-    let ask =
-        |method, path, terms: &str| exchange(address, &signed(method, KEY, path, terms)).unwrap();
+    let get = |path: &str| Request::get(&format!("/api/v3/{path}")).send(address).1;
+    let ask = |method, path, terms: &str| signed(method, KEY, path, terms).send(address);
     let candles = |interval: &str| -> Vec<Value> {
         let path = format!("klines?symbol=BTCUSDT&interval={interval}&limit=1000");
         serde_json::from_value(get(&path)).unwrap()
@@ -45,12 +46,12 @@ fn any_key_trades_with_past_candles_on_the_venues_clock() {
 
 #[test]
 fn the_option_of_a_sandbox_accepts_no_wrong_signature_on_a_real_venue() {
-    let (venue, sandbox) = (venue(), Sandbox::start("--no-market"));
+    let (venue, sandbox) = (venue(MIO), Sandbox::start("--no-market"));
     let mut web = Web::start(&venue);
     let control = sandbox.address("/control").trim_start_matches("http://");
     web.command.stdin(std::process::Stdio::piped());
-    web.restart_with(&venue, &["--sandbox", control]);
+    web.restart_with(&["--sandbox", control]);
     let query = format!("timestamp={}&recvWindow=60000&signature=00", now_ms());
-    let request = format!("GET /api/v3/account?{query} HTTP/1.1\r\nX-MBX-APIKEY: CLIENT1");
-    assert_eq!(exchange(&web.address, &request).unwrap().1["code"], -1022);
+    let request = Request::get(&format!("/api/v3/account?{query}")).key("CLIENT1");
+    assert_eq!(request.send(&web.address).1["code"], -1022);
 }

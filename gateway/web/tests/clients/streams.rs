@@ -1,18 +1,14 @@
 //! Streams against REST: what a client builds from messages is what a request returns.
 
-use crate::admin_rig::{authenticated, operate, user_stream};
-use crate::symbols::{next, subscribe};
+use crate::request::{RECV_WINDOW_MS, Request, now_ms};
+use crate::socket::{Socket, authenticated, connect, logged_on, next, subscribe, user_stream};
 use crate::trading::LIMIT;
 use crate::web::{Web, venue};
-use crate::workload::{UNLIMITED, Workload, catch_up, rows};
+use crate::workload::{Workload, catch_up, rows};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::net::TcpStream;
-use tungstenite::{Message, WebSocket};
-
-fn seeds() -> std::ops::Range<u64> {
-    0..if testkit::tier::is_full() { 2 } else { 1 }
-}
+use testkit::internal::{MIO_SPLIT, Transport, URING};
+use tungstenite::Message;
 
 /// Bids and asks by price.
 type Book = [BTreeMap<String, Value>; 2];
@@ -31,7 +27,7 @@ fn book_of(snapshot: &Value) -> Book {
 }
 
 /// The messages up to and including the first that passes the test.
-fn until(socket: &mut WebSocket<TcpStream>, is_last: impl Fn(&Value) -> bool) -> Vec<Value> {
+fn until(socket: &mut Socket, is_last: impl Fn(&Value) -> bool) -> Vec<Value> {
     let mut all = vec![next(socket).unwrap()];
     while !is_last(&all[all.len() - 1]) {
         all.push(next(socket).unwrap());
@@ -39,115 +35,117 @@ fn until(socket: &mut WebSocket<TcpStream>, is_last: impl Fn(&Value) -> bool) ->
     all
 }
 
+fn check_depth_stream(transport: Transport, seed: u64) {
+    let (venue, mut workload) = (venue(transport), Workload::new(seed));
+    let web = Web::start(&venue);
+    let streams = ["btcusd@depth", "btcusd@depth@100ms"].map(|name| subscribe(&web, name));
+    let mut best = subscribe(&web, "btcusd@bookTicker");
+    let snapshot = || web.get("depth?symbol=BTCUSD&limit=5000");
+    let snapshots: Vec<Value> =
+        (0..120).map(|_| (workload.step(&venue, &web), snapshot()).1).collect();
+    web.ask("POST", "CLIENT3", "order", &format!("{LIMIT}&side=SELL&quantity=1&price=7777"));
+    let book = book_of(&snapshot());
+    for mut stream in streams {
+        let messages = until(&mut stream, |message| message["a"].to_string().contains("7777."));
+        for snapshot in &snapshots {
+            let (mut kept, mut last) = (book_of(snapshot), snapshot["lastUpdateId"].as_u64());
+            for message in &messages {
+                if message["u"].as_u64() > last {
+                    assert!(message["U"].as_u64() <= last.map(|last| last + 1), "a gap");
+                    update(&mut kept, [&message["b"], &message["a"]]);
+                    last = message["u"].as_u64();
+                }
+            }
+            assert_eq!(kept, book, "from {snapshot}");
+        }
+    }
+    web.ask("POST", "CLIENT3", "order", &format!("{LIMIT}&side=BUY&quantity=99&price=2000"));
+    let tops = until(&mut best, |top| top["b"] == "2000.00000000");
+    let differ = |pair: &[Value]| ["b", "B", "a", "A"].iter().any(|it| pair[0][it] != pair[1][it]);
+    assert!(tops.len() > 10 && tops.windows(2).all(differ), "{tops:?}");
+}
+
 #[test]
 fn every_snapshot_plus_the_depth_stream_equals_the_book() {
-    for seed in seeds() {
-        let (venue, mut workload) = (venue(), Workload::new(seed));
-        let web = Web::start_with(&venue, "WEB1", &UNLIMITED);
-        let streams = ["btcusd@depth", "btcusd@depth@100ms"].map(|name| subscribe(&web, name));
-        let mut best = subscribe(&web, "btcusd@bookTicker");
-        let snapshot = || web.get("depth?symbol=BTCUSD&limit=5000");
-        let snapshots: Vec<Value> =
-            (0..120).map(|_| (workload.step(&venue, &web), snapshot()).1).collect();
-        web.ask("POST", "CLIENT3", "order", &format!("{LIMIT}&side=SELL&quantity=1&price=7777"));
-        let book = book_of(&snapshot());
-        for mut stream in streams {
-            let messages = until(&mut stream, |message| message["a"].to_string().contains("7777."));
-            for snapshot in &snapshots {
-                let (mut kept, mut last) = (book_of(snapshot), snapshot["lastUpdateId"].as_u64());
-                for message in &messages {
-                    if message["u"].as_u64() > last {
-                        assert!(message["U"].as_u64() <= last.map(|last| last + 1), "a gap");
-                        update(&mut kept, [&message["b"], &message["a"]]);
-                        last = message["u"].as_u64();
-                    }
+    check_depth_stream(URING, 0);
+}
+
+fn check_user_stream(transport: Transport, seed: u64) {
+    let (venue, mut workload) = (venue(transport), Workload::new(seed));
+    let web = Web::start(&venue);
+    let mut stream = user_stream(&web, "CLIENT1");
+    let ask = |path: &str, query: &str| web.ask("GET", "CLIENT1", path, query).1;
+    let (mut orders, mut lists, mut balances) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+    for round in 1..=20 {
+        (0..12).for_each(|_| workload.step(&venue, &web));
+        // A deposit marks the end of the round.
+        venue.operate_ok(&format!("deposit {round} ETH 1/CLIENT1"));
+        let mut events = until(&mut stream, |message| message["event"]["e"] == "balanceUpdate");
+        events.push(next(&mut stream).unwrap());
+        for event in events.iter().map(|message| &message["event"]) {
+            match event["e"].as_str().unwrap() {
+                "executionReport" => {
+                    let state = ["X", "q", "z", "Z", "g", "w"].map(|name| event[name].clone());
+                    orders.insert(event["i"].to_string(), state);
                 }
-                assert_eq!(kept, book, "from {snapshot}");
+                "listStatus" => drop(lists.insert(event["g"].to_string(), event["L"].clone())),
+                "outboundAccountPosition" => balances.extend(
+                    rows(&event["B"])
+                        .iter()
+                        .map(|it| (it["a"].to_string(), json!([it["f"], it["l"]]))),
+                ),
+                _ => {}
             }
         }
-        web.ask("POST", "CLIENT3", "order", &format!("{LIMIT}&side=BUY&quantity=99&price=2000"));
-        let tops = until(&mut best, |top| top["b"] == "2000.00000000");
-        let differ =
-            |pair: &[Value]| ["b", "B", "a", "A"].iter().any(|it| pair[0][it] != pair[1][it]);
-        assert!(tops.len() > 10 && tops.windows(2).all(differ), "{tops:?}");
+        let state = |order: &Value| {
+            let is_open = matches!(order["status"].as_str().unwrap(), "NEW" | "PARTIALLY_FILLED");
+            let names = [
+                "status",
+                "origQty",
+                "executedQty",
+                "cummulativeQuoteQty",
+                "orderListId",
+                "isWorking",
+            ];
+            let mut state = names.map(|name| order[name].clone());
+            state[5] = json!(is_open && state[5] == true);
+            (order["orderId"].to_string(), state)
+        };
+        assert_eq!(orders, rows(&ask("allOrders", "symbol=BTCUSD")).iter().map(state).collect());
+        let state =
+            |list: &Value| (list["orderListId"].to_string(), list["listOrderStatus"].clone());
+        assert_eq!(lists, rows(&ask("allOrderList", "")).iter().map(state).collect());
+        for balance in rows(&ask("account", "")["balances"]) {
+            let told = balances.get(&balance["asset"].to_string());
+            assert!(
+                told.is_none_or(|told| *told == json!([balance["free"], balance["locked"]])),
+                "{balance}"
+            );
+        }
     }
+    assert!(orders.len() > 40 && lists.len() > 2 && balances.len() == 3, "{lists:?} {balances:?}");
 }
 
 #[test]
 fn the_user_stream_reports_every_change() {
-    for seed in seeds() {
-        let (venue, mut workload) = (venue(), Workload::new(seed));
-        let web = Web::start_with(&venue, "WEB1", &UNLIMITED);
-        let mut stream = user_stream(&web, "CLIENT1");
-        let ask = |path: &str, query: &str| web.ask("GET", "CLIENT1", path, query).1;
-        let (mut orders, mut lists, mut balances) =
-            (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        for round in 1..=20 {
-            (0..12).for_each(|_| workload.step(&venue, &web));
-            // A deposit marks the end of the round.
-            operate(&venue, &format!("deposit {round} ETH 1/CLIENT1"));
-            let mut events = until(&mut stream, |message| message["event"]["e"] == "balanceUpdate");
-            events.push(next(&mut stream).unwrap());
-            for event in events.iter().map(|message| &message["event"]) {
-                match event["e"].as_str().unwrap() {
-                    "executionReport" => {
-                        let state = ["X", "q", "z", "Z", "g", "w"].map(|name| event[name].clone());
-                        orders.insert(event["i"].to_string(), state);
-                    }
-                    "listStatus" => drop(lists.insert(event["g"].to_string(), event["L"].clone())),
-                    "outboundAccountPosition" => balances.extend(
-                        rows(&event["B"])
-                            .iter()
-                            .map(|it| (it["a"].to_string(), json!([it["f"], it["l"]]))),
-                    ),
-                    _ => {}
-                }
-            }
-            let state = |order: &Value| {
-                let is_open =
-                    matches!(order["status"].as_str().unwrap(), "NEW" | "PARTIALLY_FILLED");
-                let names = [
-                    "status",
-                    "origQty",
-                    "executedQty",
-                    "cummulativeQuoteQty",
-                    "orderListId",
-                    "isWorking",
-                ];
-                let mut state = names.map(|name| order[name].clone());
-                state[5] = json!(is_open && state[5] == true);
-                (order["orderId"].to_string(), state)
-            };
-            assert_eq!(
-                orders,
-                rows(&ask("allOrders", "symbol=BTCUSD")).iter().map(state).collect()
-            );
-            let state =
-                |list: &Value| (list["orderListId"].to_string(), list["listOrderStatus"].clone());
-            assert_eq!(lists, rows(&ask("allOrderList", "")).iter().map(state).collect());
-            for balance in rows(&ask("account", "")["balances"]) {
-                let told = balances.get(&balance["asset"].to_string());
-                assert!(
-                    told.is_none_or(|told| *told == json!([balance["free"], balance["locked"]])),
-                    "{balance}"
-                );
-            }
-        }
-        assert!(
-            orders.len() > 40 && lists.len() > 2 && balances.len() == 3,
-            "{lists:?} {balances:?}"
-        );
-    }
+    check_user_stream(URING, 0);
+}
+
+#[test]
+#[ignore = "full tier: another seed and transport"]
+fn depth_and_user_streams_hold_for_another_workload() {
+    check_depth_stream(MIO_SPLIT, 1);
+    check_user_stream(MIO_SPLIT, 1);
 }
 
 #[test]
 fn each_candle_is_closed_with_its_final_values() {
-    let (venue, mut workload) = (venue(), Workload::new(0));
-    let web = Web::start_with(&venue, "WEB1", &UNLIMITED);
+    let (venue, mut workload) = (venue(URING), Workload::new(0));
+    let web = Web::start(&venue);
     let mut stream = subscribe(&web, "btcusd@kline_1s");
     (0..100).for_each(|_| workload.step(&venue, &web));
     // The first candle without trades closes by the clock alone.
-    let quiet = (crate::web::now_ms() as u64 / 1000 + 1) * 1000;
+    let quiet = (now_ms() / 1000 + 1) * 1000;
     let messages =
         until(&mut stream, |message| message["k"]["x"] == true && message["k"]["t"] == quiet);
     let closed = messages.iter().map(|message| &message["k"]).filter(|candle| candle["x"] == true);
@@ -162,11 +160,12 @@ fn each_candle_is_closed_with_its_final_values() {
 
 #[test]
 fn requests_on_one_websocket_reach_the_venue_in_order() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
-    let mut socket = authenticated(&web, "CLIENT1", "session.logon");
+    let mut socket = logged_on(&venue, &web);
     let mut send = |method: &str, mut params: Value| {
         params["symbol"] = "BTCUSD".into();
+        params["recvWindow"] = RECV_WINDOW_MS.into();
         socket
             .write(json!({"id": 1, "method": method, "params": params}).to_string().into())
             .unwrap();
@@ -196,7 +195,7 @@ fn requests_on_one_websocket_reach_the_venue_in_order() {
 
 #[test]
 fn a_logout_ends_the_user_stream_and_a_close_frame_gets_its_response() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let mut socket = authenticated(&web, "CLIENT1", "session.logon");
     for method in ["userDataStream.subscribe", "session.logout"] {
@@ -211,12 +210,10 @@ fn a_logout_ends_the_user_stream_and_a_close_frame_gets_its_response() {
 
 #[test]
 fn a_stream_starts_when_its_instrument_is_listed_and_can_have_microseconds() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
-    let url = format!("ws://{}/stream?streams=new@trade&timeUnit=MICROSECOND", web.address);
-    let (mut socket, _) =
-        tungstenite::client(url, TcpStream::connect(&web.address).unwrap()).unwrap();
-    operate(&venue, "create instrument NEW tick=1 lot=1 quantity_max=100");
+    let mut socket = connect(&web, "stream?streams=new@trade&timeUnit=MICROSECOND");
+    venue.operate_ok("create instrument NEW tick=1 lot=1 quantity_max=100");
     catch_up(&web);
     for side in ["BUY", "SELL"] {
         let order = format!("symbol=NEW&type=LIMIT&timeInForce=GTC&side={side}&quantity=1&price=5");
@@ -224,8 +221,7 @@ fn a_stream_starts_when_its_instrument_is_listed_and_can_have_microseconds() {
     }
     let time = web.get("trades?symbol=NEW")[0]["time"].as_u64().unwrap();
     assert_eq!(next(&mut socket).unwrap()["data"]["T"], time * 1000);
-    let request = format!(
-        "GET /api/v3/aggTrades?symbol=NEW&endTime={time}000 HTTP/1.1\r\nX-MBX-TIME-UNIT: MICROSECOND"
-    );
-    assert_eq!(crate::web::exchange(&web.address, &request).unwrap().1[0]["T"], time * 1000);
+    let request = Request::get(&format!("/api/v3/aggTrades?symbol=NEW&endTime={time}000"));
+    let (_, trades) = request.header("X-MBX-TIME-UNIT", "MICROSECOND").send(&web.address);
+    assert_eq!(trades[0]["T"], time * 1000);
 }

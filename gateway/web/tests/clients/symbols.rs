@@ -1,22 +1,18 @@
 //! Instruments whose symbols differ only in punctuation are never confused.
 
+use crate::socket::{next, subscribe};
 use crate::web::{Web, venue};
 use serde_json::{Value, json};
-use std::net::TcpStream;
-use std::process::Command;
-use std::time::Instant;
-use testkit::{PATIENCE, Venue, wait_until};
-use tungstenite::{Message, WebSocket};
+use testkit::internal::MIO;
+use testkit::{Venue, wait_until};
 
 /// Lists an instrument while the venue runs.
 fn list(venue: &Venue, web: &Web, symbol: &str) {
     let before = names(web).len();
     let steps = "tick = \"0.01\"\nlot = \"1\"\nquantity_max = \"1000\"";
-    venue.reconfigure(|file| format!("{file}\n[[instrument]]\nsymbol = \"{symbol}\"\n{steps}\n"));
-    let mut operate = Command::new(testkit::program());
-    operate.args(["operate", "--data"]).arg(venue.data()).arg("add-instruments");
-    let output = operate.output().unwrap();
-    assert!(output.status.success(), "{output:?}");
+    let instrument = format!("[[instrument]]\nsymbol = \"{symbol}\"\n{steps}");
+    venue.config().merge(&instrument).write(&venue.config_file());
+    venue.operate_ok("add-instruments");
     wait_until("the instrument is published", || names(web).len() > before);
 }
 
@@ -32,30 +28,9 @@ fn buy(web: &Web, name: &str, price: u32) {
     assert_eq!((status, &response["symbol"]), (200, &json!(name)), "{response}");
 }
 
-/// Returns when the subscription is in effect.
-pub(crate) fn subscribe(web: &Web, stream: &str) -> WebSocket<TcpStream> {
-    let connection = TcpStream::connect(&web.address).unwrap();
-    let url = format!("ws://{}/ws/{stream}", web.address);
-    let (mut socket, _) = tungstenite::client(url, connection).unwrap();
-    socket.send(r#"{"method":"LIST_SUBSCRIPTIONS","id":1}"#.into()).unwrap();
-    assert_eq!(next(&mut socket).unwrap()["result"], json!([stream]));
-    socket
-}
-
-/// The next message; `None`: the connection was closed.
-pub(crate) fn next(socket: &mut WebSocket<TcpStream>) -> Option<Value> {
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        assert!(Instant::now() < deadline, "nothing but pings");
-        if let Message::Text(text) = socket.read().ok()? {
-            return Some(serde_json::from_str(&text).unwrap());
-        }
-    }
-}
-
 #[test]
 fn orders_streams_and_history_belong_to_the_named_instrument_in_any_listing_order() {
-    let venue = venue();
+    let venue = venue(MIO);
     let mut web = Web::start(&venue);
     for symbol in ["MET$A", "META", "GLD", "GL$D"] {
         list(&venue, &web, symbol);
@@ -91,7 +66,7 @@ fn orders_streams_and_history_belong_to_the_named_instrument_in_any_listing_orde
 
 #[test]
 fn a_renamed_instrument_keeps_its_orders_and_disconnects_its_subscribers() {
-    let venue = venue();
+    let venue = venue(MIO);
     let web = Web::start(&venue);
     list(&venue, &web, "MET$A");
     buy(&web, "META", 25);

@@ -1,17 +1,18 @@
 //! Orders of clients with API keys: each is executed once, whatever is killed.
 
-use crate::web::{Web, exchange, keep_ports, signed, signed_at, venue};
+use crate::request::{Request, now_ms, replaced, signature, signed, signed_at};
+use crate::web::{Web, venue};
 use serde_json::{Value, json};
 use std::collections::HashSet;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use testkit::internal::URING;
 use testkit::wait_until;
 
 pub(crate) const LIMIT: &str = "symbol=BTCUSD&type=LIMIT&timeInForce=GTC";
 
 #[test]
 fn orders_of_the_api_meet_those_of_fix_and_everybody_is_told() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let mut seller = venue.log_on("CLIENT2");
     seller.send("D", "11=s1|55=BTC-USD|54=2|60=NOW|38=0.3|40=2|44=60000|");
@@ -58,7 +59,7 @@ fn orders_of_the_api_meet_those_of_fix_and_everybody_is_told() {
 
 #[test]
 fn order_lists_are_entered_shown_and_cancelled() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let mut other = venue.log_on("CLIENT2");
     let ask = |method: &str, path: &str, of: &str| {
@@ -96,7 +97,7 @@ fn order_lists_are_entered_shown_and_cancelled() {
     assert_eq!(ask("GET", "allOrderList", "").as_array().unwrap().len(), 2);
 
     // A wrong one names the reason of the order that is wrong.
-    let wrong = oco.replace("50000", "65000");
+    let wrong = replaced(oco, "50000", "65000");
     let (status, error) = web.ask("POST", "CLIENT1", "orderList/oco", &wrong);
     assert_eq!((status, &error["msg"]), (400, &json!("Stop price would trigger immediately.")));
 
@@ -109,7 +110,7 @@ fn order_lists_are_entered_shown_and_cancelled() {
 
 #[test]
 fn an_amended_order_keeps_its_priority_and_its_terms() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let ask = |method: &str, path: &str, of: &str| {
         web.ask(method, "CLIENT1", path, &format!("symbol=BTCUSD&{of}")).1
@@ -142,7 +143,7 @@ fn an_amended_order_keeps_its_priority_and_its_terms() {
 
 #[test]
 fn wrong_orders_get_the_errors_that_clients_know() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let order = |rest: &str| format!("symbol=BTCUSD&side=BUY&{rest}");
     let cases = [
@@ -168,18 +169,15 @@ fn wrong_orders_get_the_errors_that_clients_know() {
     }
     let right = order("type=LIMIT&timeInForce=GTC&quantity=1&price=1");
     assert_eq!(web.ask("POST", "CLIENT1", "order/test", &right), (200, json!({})));
-    let sent = |request: String| exchange(&web.address, &request).unwrap().1["code"].clone();
+    let sent = |request: Request| request.send(&web.address).1["code"].clone();
     let good = signed("POST", "CLIENT1", "order", &right);
-    assert_eq!(sent(good.replace("quantity=1", "quantity=2")), -1022);
-    assert_eq!(sent(good.replace("X-MBX-APIKEY: CLIENT1", "X-MBX-APIKEY: NOBODY")), -2015);
-    let long = format!("recvWindow=70000&timestamp={}", crate::web::now_ms());
-    let long = format!("{long}&signature={}", crate::web::signature("CLIENT1", &long));
-    assert_eq!(
-        sent(format!("GET /api/v3/account?{long} HTTP/1.1\r\nX-MBX-APIKEY: CLIENT1")),
-        -1131
-    );
-    assert_eq!(sent(good.replace("X-MBX-APIKEY: CLIENT1", "Accept: */*")), -2014);
-    for time in [0, crate::web::now_ms() - 61_000, crate::web::now_ms() + 60_000] {
+    assert_eq!(sent(good.altered("quantity=1", "quantity=2")), -1022);
+    assert_eq!(sent(good.clone().key("NOBODY")), -2015);
+    let long = format!("recvWindow=70000&timestamp={}", now_ms());
+    let long = format!("{long}&signature={}", signature("CLIENT1", &long));
+    assert_eq!(sent(Request::get(&format!("/api/v3/account?{long}")).key("CLIENT1")), -1131);
+    assert_eq!(sent(Request::new("POST", &good.target)), -2014);
+    for time in [0, now_ms() - 61_000, now_ms() + 3_600_000] {
         assert_eq!(sent(signed_at(time, "POST", "CLIENT1", "order", &right)), -1021);
     }
     assert_eq!(web.ask("GET", "CLIENT1", "allOrders", "symbol=BTCUSD").1, json!([]));
@@ -187,7 +185,7 @@ fn wrong_orders_get_the_errors_that_clients_know() {
 
 #[test]
 fn an_operator_sees_the_venue_and_changes_it() {
-    let venue = venue();
+    let venue = venue(URING);
     let web = Web::start(&venue);
     let status = || web.ask("GET", "OPERATOR", "operator/status", "").1;
     let sessions = status()["sessions"].clone();
@@ -215,30 +213,58 @@ fn an_operator_sees_the_venue_and_changes_it() {
     }
 }
 
-/// Enters orders until `stop`, and repeats each until it has an answer. Returns how many.
-pub(crate) fn trade(address: &str, member: &str, stop: &AtomicBool) -> usize {
-    for n in 0.. {
-        if stop.load(Ordering::Relaxed) {
-            return n;
+/// Enters the `n`th order of a member, and repeats it until it has a response.
+pub(crate) fn place_until_answered(address: &str, member: &str, n: usize) {
+    let price = 100 + n % 7;
+    let order = format!("{LIMIT}&side=BUY&quantity=1&price={price}&newClientOrderId={member}-{n}");
+    // Byte by byte the same, as HTTP clients do by themselves.
+    let request = signed("POST", member, "order", &order);
+    wait_until("the order has a response", || match request.try_send(address, "") {
+        Ok((200, response)) => {
+            assert_eq!(response["clientOrderId"], format!("{member}-{n}"));
+            true
         }
-        let price = 100 + n % 7;
-        let order =
-            format!("{LIMIT}&side=BUY&quantity=1&price={price}&newClientOrderId={member}-{n}");
-        // Byte by byte the same, as HTTP clients do by themselves.
-        let request = signed("POST", member, "order", &order);
-        wait_until("the order has an answer", || match exchange(address, &request) {
-            Ok((200, answer)) => {
-                assert_eq!(answer["clientOrderId"], format!("{member}-{n}"));
-                true
-            }
-            Ok((status, answer)) => {
-                assert!(status >= 500, "{status}: {answer}");
-                false
-            }
-            Err(_) => false,
-        });
+        Ok((status, response)) => {
+            assert!(status >= 500, "{status}: {response}");
+            false
+        }
+        Err(_) => false,
+    });
+}
+
+/// Lets `N` members call `place(member, n)` without a pause while `faults` runs. That gets a
+/// function which waits for some further orders of each. Returns their numbers of orders.
+pub(crate) fn trade_during<const N: usize>(
+    members: [&str; N],
+    place: impl Fn(&str, usize) + Sync,
+    faults: impl FnOnce(&dyn Fn()),
+) -> [usize; N] {
+    /// Also ends the trading if `faults` fails.
+    struct Stop<'a>(&'a AtomicBool);
+    impl Drop for Stop<'_> {
+        fn drop(&mut self) {
+            self.0.store(true, Relaxed);
+        }
     }
-    0
+    let (stop, counts) = (AtomicBool::new(false), members.map(|_| AtomicUsize::new(0)));
+    std::thread::scope(|scope| {
+        let (stop, place, _guard) = (&stop, &place, Stop(&stop));
+        for (member, count) in members.into_iter().zip(&counts) {
+            scope.spawn(move || {
+                while !stop.load(Relaxed) {
+                    place(member, count.load(Relaxed));
+                    count.fetch_add(1, Relaxed);
+                }
+            });
+        }
+        faults(&|| {
+            for count in &counts {
+                let wanted = count.load(Relaxed) + 5;
+                wait_until("orders are executed", || count.load(Relaxed) >= wanted);
+            }
+        });
+    });
+    counts.map(AtomicUsize::into_inner)
 }
 
 /// Each of `count` orders is there exactly once.
@@ -254,25 +280,20 @@ pub(crate) fn assert_all(web: &Web, member: &str, count: usize) {
 
 #[test]
 fn an_order_is_executed_once_while_web_process_and_venue_are_killed() {
-    let mut venue = venue();
-    keep_ports(&venue);
+    let mut venue = venue(URING);
     let mut web = Web::start(&venue);
-    let (address, stop) = (web.address.clone(), AtomicBool::new(false));
-    std::thread::scope(|scope| {
-        let members = ["CLIENT1", "CLIENT2", "CLIENT3"];
-        let (address, stop) = (&address, &stop);
-        let traders = members.map(|member| scope.spawn(move || trade(address, member, stop)));
+    let (address, members) = (web.address.clone(), ["CLIENT1", "CLIENT2", "CLIENT3"]);
+    let place = |member: &str, n| place_until_answered(&address, member, n);
+    let counts = trade_during(members, place, |await_orders| {
         for _ in 0..3 {
-            std::thread::sleep(Duration::from_millis(300));
+            await_orders();
             web.kill_9();
             web.launch();
-            std::thread::sleep(Duration::from_millis(300));
+            await_orders();
             venue.kill_9();
             venue.launch();
         }
-        std::thread::sleep(Duration::from_millis(500));
-        stop.store(true, Ordering::Relaxed);
-        let counts = traders.map(|trader| trader.join().unwrap());
-        members.iter().zip(counts).for_each(|(member, count)| assert_all(&web, member, count));
+        await_orders();
     });
+    members.iter().zip(counts).for_each(|(member, count)| assert_all(&web, member, count));
 }

@@ -1,82 +1,30 @@
-//! `portcullis-web` as a process, and requests to it.
+//! `portcullis-web` as a process beside a venue.
 
-use hmac::{Hmac, KeyInit, Mac};
+use crate::request::{Request, signed};
+use crate::workload::UNLIMITED;
 use serde_json::Value;
-use sha2::Sha256;
 use std::fs::File;
-use std::io::{Read, Write};
-use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::time::{SystemTime, UNIX_EPOCH};
+use testkit::internal::{Cluster, Config, LOG_KEY, Setup, Transport, http};
 use testkit::{FixClient, Venue, free_address, wait_until};
 
-pub(crate) const LOG_KEY: &str = "text:the key of the tests";
-
-pub(crate) fn venue() -> Venue {
-    Venue::start("auto", "auto", |demo| {
-        demo + &format!("\n[log_stream]\nlisten = \"127.0.0.1:0\"\nkey = \"{LOG_KEY}\"\n")
-    })
+/// A venue with a log stream, which keeps its ports when it starts again.
+pub(crate) fn setup(transport: Transport) -> Setup {
+    crate::load::setup(transport).set("fix.listen", free_address())
 }
 
-/// The next starts of the venue use the same ports as this one.
-pub(crate) fn keep_ports(venue: &Venue) {
-    let (orders, log) = (venue.address().to_owned(), venue.log_stream().to_owned());
-    venue.reconfigure(|file| {
-        let (before, after) = file.split_once("[log_stream]").unwrap();
-        let after = after.replace("127.0.0.1:0", &log);
-        let (start, rest) = before.split_once("[fix]").unwrap();
-        let rest = rest.replacen("127.0.0.1:0", &orders, 1);
-        format!("{start}[fix]{rest}[log_stream]{after}")
-    });
+pub(crate) fn venue(transport: Transport) -> Venue {
+    setup(transport).start()
 }
 
-pub(crate) fn now_ms() -> u128 {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis()
+/// The `--accounts` file of the instance that uses this session.
+pub(crate) fn accounts_file(venue: &Venue, session: &str) -> PathBuf {
+    venue.directory().join(format!("{session}.toml"))
 }
 
-/// A request as clients sign it. Their secrets are their names in lower case.
-pub(crate) fn signed(request: &str, member: &str, path: &str, parameters: &str) -> String {
-    signed_at(now_ms(), request, member, path, parameters)
-}
-
-/// The same, at this time.
-pub(crate) fn signed_at(
-    time: u128,
-    method: &str,
-    member: &str,
-    path: &str,
-    parameters: &str,
-) -> String {
-    let query = format!("{parameters}&recvWindow=60000&timestamp={time}");
-    let query = query.trim_start_matches('&');
-    let digits = signature(member, query);
-    format!("{method} /api/v3/{path}?{query}&signature={digits} HTTP/1.1\r\nX-MBX-APIKEY: {member}")
-}
-
-pub(crate) fn signature(member: &str, message: &str) -> String {
-    let mac = Hmac::<Sha256>::new_from_slice(member.to_lowercase().as_bytes()).unwrap();
-    admin::secrets::hex(&mac.chain_update(message).finalize().into_bytes())
-}
-
-/// Sends a request and reads its answer: status and body.
-pub(crate) fn exchange(address: &str, request: &str) -> std::io::Result<(u16, Value)> {
-    exchange_with_body(address, request, "")
-}
-
-pub(crate) fn exchange_with_body(
-    address: &str,
-    head: &str,
-    body: &str,
-) -> std::io::Result<(u16, Value)> {
-    let mut connection = TcpStream::connect(address)?;
-    let request = format!("{head}\r\nHost: a\r\nConnection: close\r\n\r\n{body}");
-    connection.write_all(request.as_bytes())?;
-    let mut answer = String::new();
-    connection.read_to_string(&mut answer)?;
-    let (head, body) = answer.split_once("\r\n\r\n").ok_or(std::io::ErrorKind::UnexpectedEof)?;
-    let status = head.split(' ').nth(1).and_then(|status| status.parse().ok()).unwrap_or(0);
-    Ok((status, serde_json::from_str(body).unwrap_or_default()))
+pub(crate) fn accounts(venue: &Venue, session: &str) -> Config {
+    Config::of_other_program(&std::fs::read_to_string(accounts_file(venue, session)).unwrap())
 }
 
 /// A process that ends with this.
@@ -95,6 +43,7 @@ pub(crate) struct Web {
     child: Child,
     pub(crate) address: String,
     pub(crate) command: Command,
+    log_file: PathBuf,
 }
 
 impl Web {
@@ -102,68 +51,59 @@ impl Web {
         Self::start_as(venue, "WEB1")
     }
 
-    /// Sends orders through this session of the demo venue.
+    /// Sends orders through this session of the demo venue. Polling reaches no rate limit.
     pub(crate) fn start_as(venue: &Venue, session: &str) -> Self {
-        Self::start_with(venue, session, &[])
+        Self::start_with(venue, session, &UNLIMITED)
     }
 
-    /// The same with further options.
+    /// With this session and only these options.
     pub(crate) fn start_with(venue: &Venue, session: &str, options: &[&str]) -> Self {
-        let orders = [venue.address().to_owned()];
-        Self::with_options(venue.directory(), (venue.log_stream(), &orders), session, options)
+        Self::with_accounts(std::slice::from_ref(venue), session, options)
     }
 
-    /// For a venue with these log streams and addresses of order entry. `directory` is that of one
-    /// of its hosts.
-    pub(crate) fn with(directory: &Path, streams: &str, orders: &[String], session: &str) -> Self {
-        Self::with_options(directory, (streams, orders), session, &[])
+    pub(crate) fn beside_cluster(cluster: &Cluster, options: &[&str]) -> Self {
+        Self::with_accounts(&cluster.hosts, "WEB1", options)
     }
 
-    fn with_options(
-        directory: &Path,
-        (streams, orders): (&str, &[String]),
-        session: &str,
-        options: &[&str],
-    ) -> Self {
-        let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/examples");
-        let keys = std::fs::read_to_string(example.join("web-accounts.toml")).unwrap();
-        let keys = keys
-            .replace(r#"["127.0.0.1:9001"]"#, &format!("{orders:?}"))
-            .replace("WEB1", session)
-            .replace("text:web1", &format!("text:{}", session.to_lowercase()))
-            .replace(r#""portcullis-data""#, &format!("{:?}", directory.join("data")));
-        let file = directory.join(format!("{session}.toml"));
-        std::fs::write(&file, keys).unwrap();
+    fn with_accounts(hosts: &[Venue], session: &str, options: &[&str]) -> Self {
+        let file = accounts_file(&hosts[0], session);
+        Config::of_other_program(include_str!("../../../../docs/examples/web-accounts.toml"))
+            .set("venue.hosts", hosts.iter().map(Venue::address).collect::<Vec<_>>())
+            .set("venue.session", session)
+            .set("venue.password", format!("text:{}", session.to_lowercase()))
+            .set("venue.data", hosts[0].data())
+            .write(&file);
+        let streams = hosts.iter().map(Venue::log_stream).collect::<Vec<_>>().join(",");
+        let options = [&["--accounts", file.to_str().unwrap()], options].concat();
+        Self::run(hosts[0].directory(), &streams, &options)
+    }
+
+    /// With these log streams and options.
+    pub(crate) fn without_accounts(venue: &Venue, streams: &str, options: &[&str]) -> Self {
+        Self::run(venue.directory(), streams, options)
+    }
+
+    fn run(directory: &Path, streams: &str, options: &[&str]) -> Self {
         // A port of its own, which it keeps when it starts again.
         let address = free_address();
-        let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis-web"));
-        command.args(["--listen", &address, "--key", LOG_KEY, "--from", streams]);
-        command.arg("--accounts").arg(file).args(options).stdout(Stdio::null());
-        let web = Self { child: command.spawn().unwrap(), address, command };
-        web.wait();
-        web
-    }
-
-    /// With these log streams and options. Keeps its [`Self::log`].
-    pub(crate) fn without_accounts(venue: &Venue, streams: &str, options: &[&str]) -> Self {
-        let address = free_address();
+        let log_file = directory.join(format!("web-{address}.log"));
         let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis-web"));
         command.args(["--listen", &address, "--key", LOG_KEY, "--from", streams]).args(options);
-        command.stdout(Stdio::null()).stderr(File::create(log_file(venue, &address)).unwrap());
-        let web = Self { child: command.spawn().unwrap(), address, command };
-        web.wait();
+        command.stdout(Stdio::null()).stderr(File::create(&log_file).unwrap());
+        let web = Self { child: command.spawn().unwrap(), address, command, log_file };
+        web.await_ready();
         web
     }
 
-    /// Starts again with further options, and keeps its [`Self::log`].
-    pub(crate) fn restart_with(&mut self, venue: &Venue, options: &[&str]) {
+    /// Starts again with further options, and with an empty [`Self::log`].
+    pub(crate) fn restart_with(&mut self, options: &[&str]) {
         self.kill_9();
-        self.command.args(options).stderr(File::create(log_file(venue, &self.address)).unwrap());
+        self.command.args(options).stderr(File::create(&self.log_file).unwrap());
         self.launch();
     }
 
-    pub(crate) fn log(&self, venue: &Venue) -> String {
-        std::fs::read_to_string(log_file(venue, &self.address)).unwrap()
+    pub(crate) fn log(&self) -> String {
+        std::fs::read_to_string(&self.log_file).unwrap()
     }
 
     /// Sends SIGHUP.
@@ -176,9 +116,9 @@ impl Web {
         assert!(Command::new("sh").args(["-c", &kill]).status().unwrap().success());
     }
 
-    fn wait(&self) {
-        let ready = "GET /ready HTTP/1.1";
-        wait_until("it is ready", || exchange(&self.address, ready).is_ok_and(|(s, _)| s == 200));
+    pub(crate) fn await_ready(&self) {
+        let status = || http::try_get(&self.address, "/ready").map(|response| response.status);
+        wait_until("it is ready", || status().is_ok_and(|status| status == 200));
     }
 
     pub(crate) fn pid(&self) -> u32 {
@@ -192,7 +132,7 @@ impl Web {
 
     pub(crate) fn launch(&mut self) {
         self.spawn();
-        self.wait();
+        self.await_ready();
     }
 
     /// Starts again without waiting until it is ready.
@@ -204,20 +144,15 @@ impl Web {
         self.child.wait().unwrap()
     }
 
-    /// The whole answer to a request for market data; empty while the process starts.
-    pub(crate) fn request(&self, request: &str) -> String {
-        let whole = || {
-            let mut connection = TcpStream::connect(&self.address)?;
-            write!(connection, "{request} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")?;
-            let mut answer = String::new();
-            connection.read_to_string(&mut answer).map(|_| answer)
-        };
-        whole().unwrap_or_default()
+    /// The body of a response; empty while the process starts.
+    pub(crate) fn text(&self, path: &str) -> String {
+        http::try_get(&self.address, path).map(|response| response.body).unwrap_or_default()
     }
 
+    /// A public request; null while the process starts.
     pub(crate) fn get(&self, path: &str) -> Value {
-        let answer = exchange(&self.address, &format!("GET /api/v3/{path} HTTP/1.1"));
-        answer.map(|(_, body)| body).unwrap_or_default()
+        let response = Request::get(&format!("/api/v3/{path}")).try_send(&self.address, "");
+        response.map(|(_, body)| body).unwrap_or_default()
     }
 
     /// A signed request: status and body.
@@ -228,12 +163,8 @@ impl Web {
         path: &str,
         parameters: &str,
     ) -> (u16, Value) {
-        exchange(&self.address, &signed(method, member, path, parameters)).unwrap()
+        signed(method, member, path, parameters).send(&self.address)
     }
-}
-
-fn log_file(venue: &Venue, address: &str) -> PathBuf {
-    venue.directory().join(format!("web-{address}.log"))
 }
 
 impl Drop for Web {

@@ -1,6 +1,5 @@
 //! Random trading over REST, for the property tests. A seed gives the same requests every time.
 
-use crate::admin_rig::operate;
 use crate::web::Web;
 use serde_json::Value;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -87,9 +86,9 @@ impl Workload {
             20 => ask("POST", "order", &format!("{order}&type=STOP_LOSS&trailingDelta=10")),
             _ => {
                 let trades = ask("GET", "myTrades", "limit=1");
-                rows(&trades)
-                    .first()
-                    .inspect(|trade| operate(venue, &format!("bust {}", trade["id"])));
+                if let Some(trade) = rows(&trades).first() {
+                    venue.operate_ok(&format!("bust {}", trade["id"]));
+                }
                 catch_up(web)
             }
         };

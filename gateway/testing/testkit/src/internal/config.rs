@@ -71,6 +71,16 @@ impl Config {
         self
     }
 
+    /// Adds a key that is absent, for another program. That must reject keys that it does not know.
+    #[must_use]
+    #[track_caller]
+    pub fn add(mut self, path: &str, value: impl Serialize) -> Self {
+        assert!(!self.is_venue && self.find(path).is_none(), "use `set` for {path}");
+        let (table, key) = self.parent(path);
+        table.insert(key.into(), Value::try_from(value).unwrap());
+        self
+    }
+
     /// Removes a key, a table, a list or an entry of a list.
     #[must_use]
     #[track_caller]

@@ -1,0 +1,82 @@
+//! Three hosts, of which the leader is killed: orders and a book that a client keeps go on.
+
+use crate::socket::{Socket, next, subscribe};
+use crate::trading::{assert_all, place_until_answered, trade_during};
+use crate::web::Web;
+use crate::workload::UNLIMITED;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use testkit::internal::{Cluster, Setup, Transport, URING};
+
+pub(crate) fn cluster_setup(transport: Transport) -> Setup {
+    Setup::on(transport).set("host.durability", "process").set("limits.orders_max", 20_000)
+}
+
+/// A book as the API's manual says to keep it: levels by price, from changes and one whole book.
+struct KeptBook {
+    changes: Socket,
+    bids: BTreeMap<String, String>,
+    /// `u` of the last message.
+    last: u64,
+}
+
+impl KeptBook {
+    fn begin(web: &Web) -> Self {
+        let changes = subscribe(web, "btcusd@depth@100ms");
+        let whole = web.get("depth?symbol=BTCUSD&limit=5000");
+        let last = whole["lastUpdateId"].as_u64().unwrap();
+        Self { changes, bids: levels(&whole["bids"]).collect(), last }
+    }
+
+    /// Whether it is this whole book.
+    fn is(&self, whole: &Value) -> bool {
+        levels(&whole["bids"]).collect::<BTreeMap<_, _>>() == self.bids
+    }
+
+    /// Applies the next change.
+    fn next(&mut self) {
+        let change = next(&mut self.changes).unwrap();
+        let [first, last] = ["U", "u"].map(|name| change[name].as_u64().unwrap());
+        if last <= self.last {
+            return; // It is in the whole book.
+        }
+        assert!(first <= self.last + 1, "a gap between {} and {first}", self.last);
+        self.last = last;
+        for (price, quantity) in levels(&change["b"]) {
+            if quantity.bytes().all(|byte| matches!(byte, b'0' | b'.')) {
+                self.bids.remove(&price);
+            } else {
+                self.bids.insert(price, quantity);
+            }
+        }
+    }
+}
+
+fn levels(side: &Value) -> impl Iterator<Item = (String, String)> {
+    let text = |value: &Value| value.as_str().unwrap().to_owned();
+    side.as_array().unwrap().iter().map(move |level| (text(&level[0]), text(&level[1])))
+}
+
+#[test]
+fn orders_and_a_kept_book_go_on_when_a_leader_is_killed() {
+    let mut cluster = Cluster::start(cluster_setup(URING));
+    let web = Web::beside_cluster(&cluster, &UNLIMITED);
+    let (members, mut book) = (["CLIENT1", "CLIENT2"], None);
+    let place = |member: &str, n| place_until_answered(&web.address, member, n);
+    let counts = trade_during(members, place, |await_orders| {
+        await_orders();
+        book = Some(KeptBook::begin(&web));
+        for _ in 0..2 {
+            let leader = cluster.await_redundancy();
+            cluster.hosts[leader].kill_9();
+            await_orders();
+            cluster.start_all();
+        }
+        await_orders();
+    });
+    members.iter().zip(counts).for_each(|(member, count)| assert_all(&web, member, count));
+    let (mut book, whole) = (book.unwrap(), web.get("depth?symbol=BTCUSD&limit=5000"));
+    while !book.is(&whole) {
+        book.next();
+    }
+}
