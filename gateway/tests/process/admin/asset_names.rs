@@ -150,3 +150,20 @@ fn a_file_and_an_import_pay_each_first_deposit_in_its_own_asset() {
         [["1", "2"], ["3", "4"]]
     );
 }
+
+#[test]
+fn a_truncation_names_the_assets_of_the_deposits_that_it_drops() {
+    let mut venue = setup().start();
+    for name in [FIRST, SECOND] {
+        done(&venue, &format!("create asset {name}"));
+    }
+    let from = done(&venue, &format!("deposit 1 {SECOND} 1/CLIENT1"))["sequence"].take();
+    done(&venue, &format!("ledger deposit 2 {FIRST} to=1/CLIENT1 reference=r"));
+    venue.stop();
+    let preview = venue.journal("truncate", &["--from", &from.to_string()]);
+    let preview = String::from_utf8(preview.stdout).unwrap();
+    for (command, name) in [(" Transfer ", SECOND), (" LedgerPost ", FIRST)] {
+        let end = format!("(asset {name})");
+        assert!(preview.lines().any(|it| it.contains(command) && it.ends_with(&end)), "{preview}");
+    }
+}

@@ -29,8 +29,8 @@ pub(super) struct Dropped {
     last_time: u64,
     by_template: BTreeMap<u16, u64>,
     by_session: BTreeMap<u32, u64>,
-    /// Transfers, operator commands and definitions, in full.
-    administrative: Vec<String>,
+    /// Transfers, operator commands and definitions, in full, each with the asset that it moves.
+    administrative: Vec<(String, Option<[u8; 8]>)>,
 }
 
 impl Dropped {
@@ -47,7 +47,9 @@ impl Dropped {
             } else if !ROUTINE.contains(&template) {
                 let mut line = format!("{seq} ");
                 let _ = j::describe(command, &mut line); // Writing to a string cannot fail.
-                self.administrative.push(line);
+                let asset = j::Transfer::read(command).map(|transfer| transfer.asset);
+                let asset = asset.or_else(|_| j::LedgerPost::read(command).map(|post| post.asset));
+                self.administrative.push((line, asset.ok()));
             }
         }
     }
@@ -85,7 +87,14 @@ pub(super) fn print(
     }
     let lines = &dropped.administrative;
     writeln!(out, "\nDeposits, withdrawals, operator commands and definitions: {}", lines.len())?;
-    lines.iter().try_for_each(|line| writeln!(out, "  {line}"))?;
+    for (line, asset) in lines {
+        // The operator repeats it with the asset's name, and the log has only its code.
+        let names = asset.as_ref().map(|code| (text(code), engine.risk().money().name_for(code)));
+        match names.filter(|(code, name)| code != name) {
+            Some((_, name)) => writeln!(out, "  {line} (asset {})", String::from_utf8_lossy(name))?,
+            None => writeln!(out, "  {line}")?,
+        }
+    }
     writeln!(out, "\nFiles:")?;
     for (path, change) in &truncation.changes {
         let action = match change {
