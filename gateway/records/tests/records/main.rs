@@ -6,6 +6,7 @@
 #![allow(clippy::unwrap_used, missing_docs, unreachable_pub, reason = "a test")]
 #![cfg_attr(not(feature = "stores"), allow(dead_code, reason = "helpers of the other stores"))]
 
+mod administered;
 #[cfg(feature = "archive")]
 mod archive;
 mod books;

@@ -44,7 +44,7 @@ pub fn fork(venue: &mut Venue, lost: impl FnOnce(&Venue)) {
     venue.launch();
 }
 
-/// The running venue and the stopped recorder of a fixture, which has two trades. Of its stores
+/// The running venue and the stopped recorder of a fixture. Of its stores
 /// `sqlite` and `archive`, the recorder gets the one with this `name`.
 pub fn from_fixture(
     transport: Transport,
