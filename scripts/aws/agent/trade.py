@@ -13,7 +13,9 @@ from pathlib import Path
 from .system import Failure, operate, settings
 
 NAME = "PORTCULLIS-TEST"
-"""Of the instrument and of the session."""
+"""Of the instrument, the account and the session."""
+FIRM = 2**31 - 1
+"""The highest firm number, which members are the least likely to have."""
 
 
 def test_trade(host: str, port: int) -> dict[str, int | str]:
@@ -23,7 +25,10 @@ def test_trade(host: str, port: int) -> dict[str, int | str]:
     try:
         define("instrument", "tick=1", "lot=1", "quantity_max=1", "price_max=1")
         opened.append("instrument")
-        options = [f"instruments={NAME}", "hours=always", "cancel_on_disconnect=true"]
+        create_once("firm", str(FIRM))
+        create_once("account", f"{FIRM}/{NAME}")
+        options = [f"firm={FIRM}", f"account={NAME}", f"instruments={NAME}"]
+        options += ["hours=always", "cancel_on_disconnect=true"]
         define("session", "password=env:PASSWORD", *options, env={"PASSWORD": password})
         opened.append("session")
         operate("phase", NAME, "continuous")
@@ -37,6 +42,14 @@ def test_trade(host: str, port: int) -> dict[str, int | str]:
         for kind in reversed(opened):
             operate("close", kind, NAME)
     return {"symbol": NAME, "tradeId": trade_id, "sequence": sequence}
+
+
+def create_once(kind: str, name: str) -> None:
+    try:
+        operate("create", kind, name)
+    except Failure as failure:
+        if '"result":"AlreadyExists"' not in str(failure):
+            raise
 
 
 def define(kind: str, *fields: str, env: dict[str, str] | None = None) -> None:

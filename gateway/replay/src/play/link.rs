@@ -19,8 +19,10 @@ use std::time::Duration;
 use sys::tcp::client::TcpClient;
 use sys::threads::clock::monotonic_ns;
 
-/// CompID of the replay's session.
+/// Name of the replay's session and of its account.
 const COMP_ID: &str = "SANDBOX-REPLAY";
+/// The highest firm number, which members are the least likely to have.
+const FIRM: i32 = i32::MAX;
 const MARKER: &[u8] = b"marker";
 const BATCH_REQUESTS_MAX: u64 = 128;
 const BATCHES_IN_FLIGHT_MAX: u64 = 3;
@@ -47,12 +49,18 @@ pub(super) struct Link {
 }
 
 impl Link {
-    /// Creates the session, with a firm of its own and a random key, and logs on.
+    /// Creates the session, with a firm, an unfunded account and a random key, and logs on.
     pub(super) fn open(venue: &mut dyn Venue) -> anyhow::Result<Self> {
         let key = admin::secrets::random_id();
-        let session =
-            json!({"session": [{"comp_id": COMP_ID, "protocol": "sbe", "hmac_key": key}]});
-        venue.admin(Operation::Command(Command::Import(serde_json::from_value(session)?)))?;
+        let tables = json!({
+            "firm": [{"number": FIRM}],
+            "account": [{"firm": FIRM, "name": COMP_ID, "funded": false}],
+            "session": [{
+                "comp_id": COMP_ID, "firm": FIRM, "account": COMP_ID,
+                "protocol": "sbe", "hmac_key": key,
+            }],
+        });
+        venue.admin(Operation::Command(Command::Import(serde_json::from_value(tables)?)))?;
         let settings = admin::Query::Get(admin::Key::new(admin::Kind::Venue, ""));
         let settings = venue.admin(Operation::Query(settings))?.data.unwrap_or_default();
         // It sends nothing while the replay is paused.
