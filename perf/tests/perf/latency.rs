@@ -58,50 +58,49 @@ fn with_floors_there_is_a_ratio_or_the_reason_why_not() {
 
 #[test]
 fn a_started_venue_is_held_against_its_own_skeleton_and_says_where_the_time_goes() {
+    check_skeleton_and_stages("fused", "process", "fused skeleton");
+    check_skeleton_and_stages("split", "process", "split skeleton");
+}
+
+#[test]
+#[ignore = "full tier: thousands of durable writes"]
+fn the_skeleton_of_a_durable_venue_writes_too() {
+    check_skeleton_and_stages("split", "disk", "split skeleton + durable write");
+    check_skeleton_and_stages("fused", "disk", "fused skeleton + durable write");
+}
+
+fn check_skeleton_and_stages(placement: &str, durability: &str, floor: &str) {
     testkit::program();
-    for (placement, durability, floor) in [
-        ("fused", "process", "fused skeleton"),
-        ("split", "disk", "split skeleton + durable write"),
-        ("fused", "disk", "fused skeleton + durable write"),
-    ] {
-        let mut command = Command::new(PERF);
-        command.args(["latency", "--start", "--protocol", "sbe", "--with-floor", "--rounds", "1"]);
-        command.args(["--orders", "200", "--warmup", "20", "--json"]);
-        command.args([
-            "--placement",
-            placement,
-            "--durability",
-            durability,
-            "--transport",
-            "uring",
-        ]);
-        let output = command.output().unwrap();
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        let told: Value = serde_json::from_slice(&output.stdout).unwrap();
-        assert_eq!(told["floor"], floor);
-        check_distribution(&told["floor_before"]["skeleton"], 200);
-        assert_eq!(told["floor_after"]["durable_write"].is_object(), durability == "disk");
-        // Both in one process: where the transport writes files, which is the gateway's ring.
-        let writing = &told["floor_after"]["writing_skeleton"];
-        if (placement, durability) == ("fused", "disk") {
-            check_distribution(writing, 200);
-        } else {
-            assert!(writing.is_null(), "{writing}");
-        }
-        if told["unreliable"] == false {
-            let [p50, p99] = ["p50", "p99"].map(|key| told["ratio"]["order_to_ack"][key].as_f64());
-            assert!(p50.is_some_and(|ratio| ratio > 0.0) && p99.is_some(), "{told}");
-        }
-        let sum: u64 = ["to_the_gateway", "to_the_engine", "commit_match_and_back"]
-            .map(|stage| {
-                assert_eq!(told["stages"][stage]["count"], 200, "{stage}: {told}");
-                told["stages"][stage]["p50_ns"].as_u64().unwrap()
-            })
-            .iter()
-            .sum();
-        let whole = told["order_to_ack"]["p90_ns"].as_u64().unwrap();
-        assert!(sum > 0 && sum < whole * 2, "stages of {sum} ns in {whole} ns: {told}");
+    let mut command = Command::new(PERF);
+    command.args(["latency", "--start", "--protocol", "sbe", "--with-floor", "--rounds", "1"]);
+    command.args(["--orders", "200", "--warmup", "20", "--json"]);
+    command.args(["--placement", placement, "--durability", durability, "--transport", "uring"]);
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let told: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(told["floor"], floor);
+    check_distribution(&told["floor_before"]["skeleton"], 200);
+    assert_eq!(told["floor_after"]["durable_write"].is_object(), durability == "disk");
+    // Both in one process: where the transport writes files, which is the gateway's ring.
+    let writing = &told["floor_after"]["writing_skeleton"];
+    if (placement, durability) == ("fused", "disk") {
+        check_distribution(writing, 200);
+    } else {
+        assert!(writing.is_null(), "{writing}");
     }
+    if told["unreliable"] == false {
+        let [p50, p99] = ["p50", "p99"].map(|key| told["ratio"]["order_to_ack"][key].as_f64());
+        assert!(p50.is_some_and(|ratio| ratio > 0.0) && p99.is_some(), "{told}");
+    }
+    let sum: u64 = ["to_the_gateway", "to_the_engine", "commit_match_and_back"]
+        .map(|stage| {
+            assert_eq!(told["stages"][stage]["count"], 200, "{stage}: {told}");
+            told["stages"][stage]["p50_ns"].as_u64().unwrap()
+        })
+        .iter()
+        .sum();
+    let whole = told["order_to_ack"]["p90_ns"].as_u64().unwrap();
+    assert!(sum > 0 && sum < whole * 2, "stages of {sum} ns in {whole} ns: {told}");
 }
 
 #[test]

@@ -35,6 +35,7 @@ fn must_be_well_formed(page: &str) {
 }
 
 #[test]
+#[ignore = "full tier: benchmarks of the device and of spinning threads"]
 fn two_measurements_become_a_page_and_a_plot_that_need_nothing_else() {
     let directory = directory("page");
     let (a, b) = (directory.join("before.json"), directory.join("after.json"));

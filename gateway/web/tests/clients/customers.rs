@@ -84,6 +84,7 @@ fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
 }
 
 #[test]
+#[ignore = "full tier: four starts with hundreds of trades"]
 fn history_beyond_the_configured_limits_comes_from_the_records() {
     const TRADES: usize = 210;
     let (recorded, key) = (Recorded::beside(venue(URING), None), KEYS[0]);

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use testkit::internal::{Cluster, Setup, Transport, URING};
 
 pub(crate) fn cluster_setup(transport: Transport) -> Setup {
-    Setup::on(transport).set("host.durability", "process").set("limits.orders_max", 20_000)
+    crate::load::setup(transport).set("limits.orders_max", 20_000)
 }
 
 /// A book as the API's manual says to keep it: levels by price, from changes and one whole book.

@@ -37,7 +37,8 @@ fn await_sequence(web: &Web, of: &Web) {
     wait_until("the instance has caught up", || seq(web) >= wanted);
 }
 
-fn assert_same(old: &Web, new: &Web, workload: &mut Workload) {
+/// Compares the pages around `samples` trades, and about as many lists and orders.
+fn assert_same(old: &Web, new: &Web, workload: &mut Workload, samples: usize) {
     await_sequence(new, old);
     let same = |member: &str, path: &str, more: &str| {
         let query = format!("symbol=BTCUSD&{more}");
@@ -64,7 +65,7 @@ fn assert_same(old: &Web, new: &Web, workload: &mut Workload) {
         same("CLIENT1", "myTrades", &bound);
     }
     let trades = same("", "historicalTrades", "fromId=0&limit=1000");
-    for _ in 0..10 {
+    for _ in 0..samples {
         let (trade, limit) =
             (&rows(&trades)[workload.below(rows(&trades).len())], 1 + workload.below(20));
         let (id, time, member) = (&trade["id"], &trade["time"], MEMBERS[workload.below(2)]);
@@ -91,7 +92,7 @@ fn assert_same(old: &Web, new: &Web, workload: &mut Workload) {
         same_lists("openOrderList", "");
         let lists = same_lists("allOrderList", "");
         assert!(rows(&lists).iter().any(|list| list["listOrderStatus"] == "ALL_DONE"));
-        for list in rows(&lists).iter().step_by(2) {
+        for list in rows(&lists).iter().step_by(20 / samples) {
             let (id, time) = (&list["orderListId"], &list["transactionTime"]);
             let name = list["listClientOrderId"].as_str().unwrap();
             assert_eq!(&same_lists("orderList", &format!("orderListId={id}")), list);
@@ -102,7 +103,7 @@ fn assert_same(old: &Web, new: &Web, workload: &mut Workload) {
                 same_lists("allOrderList", &format!("{from}&limit=2"));
             }
         }
-        for order in rows(&same(member, "allOrders", "")).iter().step_by(3) {
+        for order in rows(&same(member, "allOrders", "")).iter().step_by(30 / samples) {
             let (id, name) = (&order["orderId"], order["clientOrderId"].as_str().unwrap());
             assert_eq!(&same(member, "order", &format!("origClientOrderId={name}")), order);
             assert_eq!(&same(member, "order", &format!("orderId={id}")), order);
@@ -142,11 +143,11 @@ fn assert_paging(web: &Web, limit: usize) {
     }
 }
 
-fn compare_instances(seed: u64, postgres: Option<&str>) {
+fn compare_instances(seed: u64, samples: usize, postgres: Option<&str>) {
     let recorded = Recorded::start(URING, postgres);
     let (venue, mut workload) = (&recorded.venue, Workload::new(seed));
     let old = Web::start_with(venue, "WEB1", &UNLIMITED);
-    (0..150).for_each(|_| workload.step(venue, &old));
+    (0..70 + 8 * samples).for_each(|_| workload.step(venue, &old));
     // The entry of this list has ended, so the engine knows only its exits.
     let entry = "workingType=LIMIT&workingSide=BUY&workingQuantity=1&workingPrice=10&workingTimeInForce=GTC";
     let exits = "pendingSide=SELL&pendingQuantity=1&pendingAboveType=LIMIT_MAKER&pendingAbovePrice=20\
@@ -161,21 +162,27 @@ fn compare_instances(seed: u64, postgres: Option<&str>) {
         "WEB2",
         &[&UNLIMITED[..], &["--records", &recorded.database]].concat(),
     );
-    assert_same(&old, &new, &mut workload);
+    if samples > 1 {
+        // With all history in the records. Below, a part of it is in memory.
+        assert_same(&old, &new, &mut workload, samples);
+    }
+    await_sequence(&new, &old);
     let open = get(&old, "CLIENT3", "openOrderList", "");
     assert_eq!((&get(&new, "CLIENT3", "openOrderList", ""), rows(&open).len()), (&open, 1));
     let id = format!("symbol=ETHUSD&orderListId={}", list["orderListId"]);
     assert_eq!(new.ask("DELETE", "CLIENT3", "orderList", &id).1["listOrderStatus"], "ALL_DONE");
 
-    (0..80).for_each(|_| workload.step(venue, &old));
-    assert_same(&old, &new, &mut workload);
+    (0..10 + 7 * samples).for_each(|_| workload.step(venue, &old));
+    recorded.catch_up_with(&old);
+    assert_same(&old, &new, &mut workload, samples);
     for web in [&old, &new] {
-        assert_paging(web, 1 + workload.below(7));
+        assert_paging(web, 10 / samples + workload.below(7));
     }
     let first = get(&old, "", "historicalTrades", "symbol=BTCUSD&fromId=0&limit=1");
     venue.operate_ok(&format!("bust {}", first[0]["id"]));
     catch_up(&old);
     catch_up(&new);
+    recorded.catch_up_with(&new);
     assert_ne!(get(&new, "", "historicalTrades", "symbol=BTCUSD&fromId=0&limit=1"), first);
     for path in ["ticker/24hr", "ticker/price"] {
         let [old, new] = [&old, &new].map(|web| get(web, "", path, "symbol=BTCUSD"));
@@ -185,7 +192,13 @@ fn compare_instances(seed: u64, postgres: Option<&str>) {
 
 #[test]
 fn a_new_instance_responds_as_an_old_one_and_paging_gives_each_row_once() {
-    compare_instances(0, None);
+    compare_instances(0, 1, None);
+}
+
+#[test]
+#[ignore = "full tier: thousands of queries"]
+fn the_same_holds_for_more_orders_and_pages() {
+    compare_instances(1, 10, None);
 }
 
 #[test]
@@ -194,6 +207,7 @@ fn the_same_holds_with_postgresql() {
     if let Some(server) = crate::servers::postgres() {
         compare_instances(
             7,
+            10,
             Some(&format!("postgres://postgres@127.0.0.1:{}/postgres", server.port)),
         );
     }
@@ -201,13 +215,23 @@ fn the_same_holds_with_postgresql() {
 
 #[test]
 fn evicted_orders_and_fills_come_from_the_records() {
+    check_eviction(&["--history-orders=100"], 200, 199);
+}
+
+#[test]
+#[ignore = "full tier: 10 000 orders"]
+fn the_same_holds_at_the_default_limits() {
+    check_eviction(&[], web::accounts::orders::FILLS_KEPT, 999);
+}
+
+fn check_eviction(limits: &[&str], fills_kept: usize, page_rows: usize) {
     let recorded = Recorded::beside(crate::web::venue(URING), None);
-    let options = [&UNLIMITED[..], &["--records", &recorded.database]].concat();
+    let options = [&UNLIMITED[..], &["--records", &recorded.database], limits].concat();
     let web = Web::start_with(&recorded.venue, "WEB1", &options);
     let mut client = recorded.venue.log_on("CLIENT1");
     order(&mut client, "oldest", 1, "1", "1");
     // Self-trades: two orders and two fills each.
-    let count = web::accounts::orders::FILLS_KEPT + 400;
+    let count = fills_kept + 400;
     for n in 0..count {
         client.send(
             "D",
@@ -218,18 +242,14 @@ fn evicted_orders_and_fills_come_from_the_records() {
             catch_up(&web);
         }
     }
+    recorded.catch_up_with(&web);
     for (path, from, key, expected) in
         [("allOrders", "orderId", "orderId", count + 1), ("myTrades", "fromId", "id", count)]
     {
         let (mut seen, mut next) = (0, 0);
         loop {
-            let mut page = Value::Null;
-            wait_until("the recorder has caught up", || {
-                page = web
-                    .ask("GET", "CLIENT1", path, &format!("symbol=BTCUSD&{from}={next}&limit=999"))
-                    .1;
-                page["code"] != -1001
-            });
+            let query = format!("symbol=BTCUSD&{from}={next}&limit={page_rows}");
+            let (_, page) = web.ask("GET", "CLIENT1", path, &query);
             let Some(last) = rows(&page).last() else { break };
             (seen, next) = (seen + rows(&page).len(), last[key].as_u64().unwrap() + 1);
         }

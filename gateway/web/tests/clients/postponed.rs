@@ -156,6 +156,7 @@ fn a_postponed_request_is_not_resent_and_is_answered_after_a_reconnect() {
     let (entry, queue) = Entry::new();
     let (entry, runtime) = (Arc::new(entry), tokio::runtime::Runtime::new().unwrap());
     let running = Arc::clone(&entry);
+    #[expect(deprecated, reason = "the only public way to run an `Entry` without a venue")]
     runtime.spawn(async move { running.run(&venue, queue).await });
     let ask = |name: &str| {
         let (entry, until) = (Arc::clone(&entry), tokio::time::Instant::now() + PATIENCE);

@@ -1,6 +1,6 @@
 //! A venue with small log files, and `portcullis-records` beside it.
 
-use crate::web::{Running, setup};
+use crate::web::{Running, Web, setup};
 use records::facts::Value;
 use records::facts::tables::{Column, Kind, Merge, Table};
 use records::history::History;
@@ -41,6 +41,12 @@ impl Recorded {
         recorded
     }
 
+    /// Waits until the database has all that this instance has. A query waits only briefly for it.
+    pub(crate) fn catch_up_with(&self, web: &Web) {
+        let seq = web.get("depth?symbol=BTCUSD")["lastUpdateId"].as_u64().unwrap();
+        self.await_position(seq.into());
+    }
+
     /// Waits until the database has this log sequence. Returns the one that it has.
     fn await_position(&self, seq: i128) -> i128 {
         static PROGRESS: Table = Table {
@@ -76,12 +82,13 @@ impl Recorded {
         let (first, mut client) =
             (self.venue.data().join("journal/000000000000.log"), self.venue.log_on("CLIENT6"));
         let start = self.await_position(1);
-        for sent in 0.. {
+        for sent in (0..).step_by(10) {
             if sent > 1500 && !first.exists() {
                 return;
             }
-            client.send("1", "112=a|");
-            client.expect_skipping("35=0 112=a");
+            let requests: Vec<_> = (0..10).flat_map(|_| client.message("1", "112=a|")).collect();
+            client.send_bytes(&requests);
+            (0..10).for_each(|_| drop(client.expect_skipping("35=0 112=a")));
             if sent % 250 == 0 {
                 self.await_position(start + sent);
                 keep_up();

@@ -11,7 +11,18 @@ const KEY: &str = "aKeyOfSixtyFourCharactersAsBinanceHasThem00000000000000000000
 
 #[test]
 fn any_key_trades_with_past_candles_on_the_venues_clock() {
-    let sandbox = Sandbox::start("--web --clock manual --history 20h");
+    check_sandbox("5m", [6, 2, 2]);
+}
+
+#[test]
+#[ignore = "full tier: 20 hours of trades"]
+fn a_long_history_fills_a_page_of_candles() {
+    check_sandbox("20h", [1000, 241, 21]);
+}
+
+/// `counts`: of the candles of one, five and sixty minutes.
+fn check_sandbox(history: &str, counts: [usize; 3]) {
+    let sandbox = Sandbox::start(&format!("--web --clock manual --history {history}"));
     let address = sandbox.address("/web").trim_start_matches("http://");
     let get = |path: &str| Request::get(&format!("/api/v3/{path}")).send(address).1;
     let ask = |method, path, terms: &str| signed(method, KEY, path, terms).send(address);
@@ -21,7 +32,7 @@ fn any_key_trades_with_past_candles_on_the_venues_clock() {
     };
     let start_ms = 1_767_607_200_000_u64;
     wait_until("the last candle", || candles("1m").last().unwrap()[0] == start_ms);
-    for (interval, count) in [("1m", 1000), ("5m", 241), ("1h", 21)] {
+    for (interval, count) in ["1m", "5m", "1h"].into_iter().zip(counts) {
         let candles = candles(interval);
         assert!(candles.len() == count && candles.iter().all(|it| it[8] != 0), "{interval}");
     }

@@ -70,14 +70,14 @@ fn every_snapshot_plus_the_depth_stream_equals_the_book() {
     check_depth_stream(URING, 0);
 }
 
-fn check_user_stream(transport: Transport, seed: u64) {
+fn check_user_stream(transport: Transport, seed: u64, rounds: usize) {
     let (venue, mut workload) = (venue(transport), Workload::new(seed));
     let web = Web::start(&venue);
     let mut stream = user_stream(&web, "CLIENT1");
     let ask = |path: &str, query: &str| web.ask("GET", "CLIENT1", path, query).1;
     let (mut orders, mut lists, mut balances) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-    for round in 1..=20 {
-        (0..12).for_each(|_| workload.step(&venue, &web));
+    for round in 1..=rounds {
+        (0..240 / rounds).for_each(|_| workload.step(&venue, &web));
         // A deposit marks the end of the round.
         venue.operate_ok(&format!("deposit {round} ETH 1/CLIENT1"));
         let mut events = until(&mut stream, |message| message["event"]["e"] == "balanceUpdate");
@@ -128,14 +128,14 @@ fn check_user_stream(transport: Transport, seed: u64) {
 
 #[test]
 fn the_user_stream_reports_every_change() {
-    check_user_stream(URING, 0);
+    check_user_stream(URING, 0, 4);
 }
 
 #[test]
 #[ignore = "full tier: another seed and transport"]
 fn depth_and_user_streams_hold_for_another_workload() {
     check_depth_stream(MIO_SPLIT, 1);
-    check_user_stream(MIO_SPLIT, 1);
+    check_user_stream(MIO_SPLIT, 1, 20);
 }
 
 #[test]
@@ -143,7 +143,7 @@ fn each_candle_is_closed_with_its_final_values() {
     let (venue, mut workload) = (venue(URING), Workload::new(0));
     let web = Web::start(&venue);
     let mut stream = subscribe(&web, "btcusd@kline_1s");
-    (0..100).for_each(|_| workload.step(&venue, &web));
+    (0..40).for_each(|_| workload.step(&venue, &web));
     // The first candle without trades closes by the clock alone.
     let quiet = (now_ms() / 1000 + 1) * 1000;
     let messages =

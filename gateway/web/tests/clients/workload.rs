@@ -43,10 +43,13 @@ impl Workload {
         let order = format!("side={side}&quantity=0.{}0001", 1 + self.below(9));
         let limit = format!("{order}&type=LIMIT&price={price}&timeInForce");
         let (stop, target) = (1000 - 2 * sign, 1000 + 3 * sign);
-        let open = ask("GET", "openOrders", "");
-        let open = rows(&open);
-        let id =
-            open.get(self.below(open.len() + 1)).map_or(1, |it| it["orderId"].as_u64().unwrap());
+        let pick = self.below(1 << 16);
+        // An open order, or sometimes an unknown one.
+        let id = || {
+            let open = ask("GET", "openOrders", "");
+            let picked = rows(&open).get(pick % (rows(&open).len() + 1));
+            picked.map_or(1, |order| order["orderId"].as_u64().unwrap())
+        };
         match self.below(22) {
             0..=7 => ask("POST", "order", &format!("{limit}=GTC")),
             8 => ask("POST", "order", &format!("{limit}=IOC")),
@@ -56,10 +59,10 @@ impl Workload {
                     format!("type=STOP_LOSS_LIMIT&stopPrice={stop}&price={price}&timeInForce=GTC");
                 ask("POST", "order", &format!("{order}&{terms}"))
             }
-            11 | 12 => ask("DELETE", "order", &format!("orderId={id}")),
-            13 => ask("PUT", "order/amend/keepPriority", &format!("orderId={id}&newQty=0.1")),
+            11 | 12 => ask("DELETE", "order", &format!("orderId={}", id())),
+            13 => ask("PUT", "order/amend/keepPriority", &format!("orderId={}&newQty=0.1", id())),
             14 => {
-                let old = format!("cancelReplaceMode=ALLOW_FAILURE&cancelOrderId={id}");
+                let old = format!("cancelReplaceMode=ALLOW_FAILURE&cancelOrderId={}", id());
                 ask("POST", "order/cancelReplace", &format!("{old}&{limit}=GTC"))
             }
             15 if self.below(4) == 0 => ask("DELETE", "openOrders", ""),
