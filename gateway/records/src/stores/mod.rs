@@ -19,7 +19,9 @@ pub mod writer;
 #[allow(deprecated)]
 pub use crate::compat::own_directory;
 pub use crate::failure::Failure;
-pub use crate::health::{self as status, Progress, Status};
+#[doc(hidden)]
+pub use crate::health as status;
+pub use crate::health::{Progress, Status};
 
 use crate::config::{Config, StoreTable};
 use crate::facts::{Changes, Wants};

@@ -10,6 +10,7 @@ mod administered;
 #[cfg(feature = "archive")]
 mod archive;
 mod books;
+mod compat;
 mod health;
 mod history;
 #[cfg(feature = "kafka")]
