@@ -1,0 +1,103 @@
+"""Finds what breaks a program that was written against an earlier surface."""
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from listing import Surface
+
+PATH = re.compile(r"\w+(?:::\w+)+")
+MEMBER = re.compile(r"variant (\w+)|(\w+): ")
+
+
+class Break(NamedTuple):
+    path: str
+    problem: str
+    # Only such a break can be an exception.
+    is_growth: bool = False
+
+
+def aliased(surface: Surface, path: str) -> str | None:
+    """What a type alias without parameters stands for."""
+    declaration = surface.items.get(path, [""])[0]
+    return declaration.removeprefix("type Self = ") if declaration.startswith("type Self = ") else None
+
+
+def expanded(surface: Surface, text: str) -> str:
+    def expand(found: re.Match[str]) -> str:
+        target = aliased(surface, found[0])
+        return expanded(surface, target) if target else found[0]
+
+    return PATH.sub(expand, text)
+
+
+def stand_in(old: Surface, before: str, new: Surface, after: str) -> str:
+    """A type alias can replace a struct with named fields. It offers no constructor or variants."""
+    facts = old.items.get(before, [""])
+    if "struct Self" in facts[0] and not {"closed", "closed ()"} & set(facts):
+        return expanded(new, after) if expanded(new, after) in new.items else after
+    return after
+
+
+def follow_paths(old: Surface, new: Surface, moved: dict[str, str]) -> Iterator[Break]:
+    """Follows each old path in both surfaces, and notes the new main paths in `moved`."""
+    old_names, new_names = old.names(), new.names()
+    waiting, seen = [("", "", "")], {("", "")}
+    for prefix, old_module, new_module in waiting:
+        for name, before in old_names.get(old_module, {}).items():
+            path, after = prefix + name, new_names.get(new_module, {}).get(name)
+            if after is None:
+                yield Break(path, "is gone")
+                continue
+            after = stand_in(old, before, new, after)
+            if before not in old.items or after not in new.items:
+                if before != after:
+                    yield Break(path, f"was {before}, and is {after}")
+            elif old.items[before][0] == "mod Self" and new.items[after][0] == "mod Self":
+                if (before, after) not in seen:
+                    seen.add((before, after))
+                    waiting.append((f"{path}::", before, after))
+            elif moved.setdefault(before, after) != after:
+                yield Break(path, f"is no longer the same item as {moved[before]}")
+    moved |= {path: path for path in old.items if "::_::" in path and path in new.items}
+
+
+def facts_of(surface: Surface, path: str, own: str, moved: dict[str, str]) -> set[str]:
+    """The facts of an item, comparable across moves and type aliases."""
+    facts: set[str] = set()
+    for fact in surface.items[path]:
+        fact = PATH.sub(lambda found: moved.get(found[0], found[0]), expanded(surface, fact))
+        fact = PATH.sub(lambda found: "Self" if found[0] == own else found[0], fact)
+        facts |= {f"is {name}" for name in fact[3:].split(" + ")} if fact.startswith("is ") else {fact}
+    return facts
+
+
+def compare(path: str, before: set[str], after: set[str]) -> Iterator[Break]:
+    # A function may become `const`, and a required method may gain a default.
+    offered = after | {fact.replace("const fn ", "fn ", 1) for fact in after}
+    for fact in sorted(before - offered):
+        if not fact.startswith("requires "):
+            is_closed = fact.split(" ")[0] == "closed"
+            yield Break(path, "can no longer be constructed or matched in full" if is_closed else f"lost `{fact}`")
+    members = {found[1] or found[2] for fact in before if (found := MEMBER.match(fact))}
+    is_closed = any(fact.split(" ")[0] == "closed" for fact in before)
+    for fact in sorted(after - before):
+        if fact.startswith("requires "):
+            yield Break(f"{path}::{fact.removeprefix('requires ')}", "is a new required item of its trait")
+        elif is_closed and (found := MEMBER.match(fact)) and (name := found[1] or found[2]) not in members:
+            yield Break(f"{path}::{name}", "is new in a closed type", is_growth=True)
+
+
+def find(old: Surface, new: Surface) -> list[Break]:
+    moved: dict[str, str] = {}
+    found = list(follow_paths(old, new, moved))
+    for before, after in moved.items():
+        found += compare(before, facts_of(old, before, after, moved), facts_of(new, after, after, {}))
+    return sorted(found)
+
+
+def exceptions(notes: str) -> set[str]:
+    """The paths in the table of exceptions, if their row gives a reason."""
+    section = notes.partition("\n#### Types that have grown\n")[2].partition("\n#")[0]
+    rows = re.findall(r"(?m)^\|([^|]*)\|\s*[^|\s][^|]*\|$", section)
+    return {path for row in rows for path in re.findall(r"`([\w:]+)`", row)}
