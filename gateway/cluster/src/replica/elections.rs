@@ -25,6 +25,7 @@ impl<D: Disk> Replica<D> {
         while self.next_tick <= now && ticks < ticks_max {
             self.choose_timeout();
             self.hurry();
+            self.repeat_vote_requests();
             let was = self.node.raft.state;
             self.node.tick();
             self.elections += u64::from(was != self.node.raft.state);
@@ -66,6 +67,19 @@ impl<D: Disk> Replica<D> {
             self.hurry();
         }
         self.report();
+    }
+
+    /// Raft requests each vote once. A request that is lost, for example on a connection that is
+    /// just being opened, would cost a whole election timeout.
+    fn repeat_vote_requests(&mut self) {
+        let raft = &self.node.raft;
+        self.vote_requests.retain(|request| {
+            let is_open = !raft.prs().votes().contains_key(&request.to);
+            raft.state == StateRole::Candidate && request.term == raft.term && is_open
+        });
+        if self.ticks.is_multiple_of(HURRY_EVERY) {
+            self.vote_requests.iter().for_each(|request| self.network.send(request.clone()));
+        }
     }
 
     pub(super) fn hurry_ticks(&self) -> u64 {

@@ -118,6 +118,8 @@ pub struct Replica<D: Disk = RealDisk> {
     elections: u64,
     /// Ticks for which elections are begun at once.
     hurry: u64,
+    /// Sent in this campaign, and not answered yet.
+    vote_requests: Vec<Message>,
     phase: Phase,
     /// Last batch that is committed, as far as this host knows.
     committed: u64,
@@ -198,6 +200,7 @@ impl<D: Disk> Replica<D> {
             lost_leader: 0,
             elections: 0,
             hurry: 0,
+            vote_requests: Vec::new(),
             phase: Phase::Replaying { restored: false, left: committed.wrapping_sub(begin) },
             committed,
             told: committed,
@@ -389,6 +392,9 @@ impl<D: Disk> Replica<D> {
                 continue;
             }
             self.add_chain(&mut message);
+            if message.get_msg_type() == MessageType::MsgRequestVote {
+                self.vote_requests.push(message.clone());
+            }
             if message.get_msg_type() == MessageType::MsgSnapshot {
                 // Otherwise Raft waits for ever if it is lost. So it asks again after a heartbeat.
                 self.node.report_snapshot(message.to, SnapshotStatus::Failure);
