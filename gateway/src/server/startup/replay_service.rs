@@ -25,6 +25,8 @@ use sys::RealDisk;
 use sys::threads::clock;
 use sys::threads::thread::spawn;
 
+const PORT_RETRIES_MAX: usize = 16;
+
 /// Packets that may wait for this thread: a tenth of a second at a million messages per second.
 const TAP_PACKETS: usize = 1024;
 /// Packets of the snapshot channel that may wait for this thread.
@@ -64,9 +66,15 @@ pub(super) fn open_replay(
         send_bytes: tcp::SEND_BYTES,
         linger: Duration::from_secs(1),
     };
-    let (mut transport, _) = net::open(net::TransportKind::Mio, limits).map_err(refused)?;
-    let address = transport.listen(wanted).map_err(refused)?;
-    let mut datagrams = UnicastPort::bind(address).map_err(refused)?;
+    let bind = || {
+        let (mut transport, _) = net::open(net::TransportKind::Mio, limits)?;
+        let address = transport.listen(wanted)?;
+        Ok((transport, address, UnicastPort::bind(address)?))
+    };
+    // The free TCP port that the kernel chooses for port 0 may be in use for UDP.
+    let retries = if wanted.port() == 0 { PORT_RETRIES_MAX } else { 0 };
+    let bound: std::io::Result<_> = (0..retries).fold(bind(), |bound, _| bound.or_else(|_| bind()));
+    let (transport, address, mut datagrams) = bound.map_err(refused)?;
     let has_unicast = !feed.unicast.is_empty() || feed.unicast_leases_max > 0;
     if has_unicast && feed.transport == FeedTransport::Xdp {
         // A queue takes one socket, and that of the lines belongs to another thread.
