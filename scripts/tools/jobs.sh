@@ -4,12 +4,23 @@
 logs=
 groups=()
 
-open_logs() { # DIRECTORY
+# With KEEP=true, the logs of the previous run move to DIRECTORY.before.
+open_logs() { # DIRECTORY KEEP
     logs=$1
-    rm -rf "$logs"
+    rm -rf "$logs.before"
+    if $2 && [ -d "$logs" ]; then mv "$logs" "$logs.before"; else rm -rf "$logs"; fi
     mkdir -p "$logs"
     export PORTCULLIS_SKIPS=$logs/skipped # Tests append to it: gateway/testing/testkit/src/tier.rs.
-    touch "$PORTCULLIS_SKIPS" "$logs/failed"
+    touch "$PORTCULLIS_SKIPS" "$logs/failed" "$logs/passed"
+}
+
+has_passed() { grep -qsx "$1" "$logs.before/passed"; } # JOB
+
+# The tests of a job that passed in the previous run, and were not skipped at run time.
+passed_before() { # JOB
+    [ -f "$logs.before/$1.log" ] || return 0
+    sed -nE 's/^test (\S+)( - should panic)? \.\.\. ok$/\1/p' "$logs.before/$1.log" |
+        grep -vxFf <(sed -nE 's/^SKIPPED \(\S+\) (\S+):.*/\1/p' "$logs.before/skipped") || true
 }
 
 step() { printf '\n== %s (%d s so far)\n' "$*" "$SECONDS"; }
@@ -20,7 +31,7 @@ job() { # NAME COMMAND...
     local name=$1 status=0 result=ok times TIMEFORMAT='%0R s (CPU: %0U s user, %0S s system)'
     times=$({ time "${@:2}" >"$logs/$name.log" 2>&1 </dev/null; } 2>&1) || status=$?
     case $status in
-    0) ;;
+    0) echo "$name" >>"$logs/passed" ;;
     75) result=skipped && skip "$name: $(tail -1 "$logs/$name.log")" ;;
     *) result=FAILED && echo "$name" >>"$logs/failed" ;;
     esac
