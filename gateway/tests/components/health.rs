@@ -3,7 +3,7 @@
 use app::health::{Answer, CONNECTIONS_MAX, HealthListener};
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 const READY: &str = "GET /ready HTTP/1.1\r\n\r\n";
 
@@ -16,8 +16,7 @@ fn server() -> (HealthListener, SocketAddr) {
 
 fn send(address: SocketAddr, request: &str) -> TcpStream {
     let mut stream = TcpStream::connect(address).unwrap();
-    // Shorter than the server's timeout, which must not be what lets a test pass.
-    stream.set_read_timeout(Some(Duration::from_secs(5))).unwrap();
+    stream.set_read_timeout(Some(testkit::PATIENCE)).unwrap();
     stream.write_all(request.as_bytes()).unwrap();
     stream
 }
@@ -29,8 +28,9 @@ fn response(mut stream: &TcpStream) -> String {
 }
 
 #[test]
+#[ignore = "full tier: a race with the server's timeout"]
 fn idle_connections_and_a_slow_scrape_do_not_delay_a_health_check() {
-    let (listener, address) = server();
+    let (begun, (listener, address)) = (Instant::now(), server());
     let scrape = send(address, "GET /metrics HTTP/1.1\r\n\r\n");
     let idle = Vec::from_iter((0..2 * CONNECTIONS_MAX).map(|_| send(address, "")));
     let mut slow = send(address, &READY[..7]);
@@ -45,6 +45,7 @@ fn idle_connections_and_a_slow_scrape_do_not_delay_a_health_check() {
     listener.answer(|_| Answer { is_ok: true, text: text.clone() });
     assert!(response(&send(address, READY)).ends_with("ready\n"));
     assert!(response(&scrape).ends_with(&text));
+    assert!(begun.elapsed() < Duration::from_secs(10), "the server's timeout made room");
 }
 
 #[test]

@@ -9,19 +9,17 @@ use testkit::{FixClient, Venue, program, wait_until};
 
 const LOGOUT_TEXT: &str = "disconnected by the operator";
 
-fn start(name: &str, snapshot_commands: u64) -> Venue {
-    let mut venue = copy::venue(name, "process", snapshot_commands);
-    venue.reconfigure(|config| {
+fn start(snapshot_commands: u64) -> Venue {
+    let mut venue = copy::venue("process", snapshot_commands);
+    venue.configure(|config| {
         config
-            .replace(
-                "\n[host]",
-                "\n[host]\nsecrets_key = \"text:0123456789abcdef0123456789abcdef\"",
-            )
-            .replace("text:binary1", "text:secret-key")
-            .replace("snapshot_ms = 1000", "snapshot_ms = 50")
-            .replace("instruments_max = 64", "instruments_max = 3")
-            .replace("sessions_max = 64", "sessions_max = 14")
-            .replace("orders_max = 20000", "orders_max = 64")
+            .set("host.secrets_key", "text:0123456789abcdef0123456789abcdef")
+            .set("session[BINARY1].hmac_key", "text:secret-key")
+            .set("feed.snapshot_ms", 50)
+            .set("fix_market_data.rate", 10_000)
+            .set("limits.instruments_max", 3)
+            .set("limits.sessions_max", 14)
+            .set("limits.orders_max", 64)
     });
     venue.launch();
     venue
@@ -89,7 +87,7 @@ fn market_data(venue: &Venue, comp_id: &str) -> FixClient {
 #[test]
 fn skipped_numbers_are_gap_filled_also_after_a_crash_and_on_a_copy() {
     const FAR: u64 = 900_000_000_000;
-    let mut venue = start("sequence-raised", 20);
+    let mut venue = start(20);
     let mut client = venue.log_on("CLIENT1");
     rest_order(&mut client, "before");
     operate(&venue, "sequence CLIENT1 next_out=5");
@@ -112,10 +110,10 @@ fn skipped_numbers_are_gap_filled_also_after_a_crash_and_on_a_copy() {
     resend(&mut client);
     check_journal(&venue);
 
-    let mut other = copy::venue("sequence-copied", "process", 20);
+    let mut other = copy::venue("process", 20);
     Copy::start(&venue, &other.data(), &["--once"]).wait();
     venue.kill_9();
-    other.reconfigure(|_| std::fs::read_to_string(venue.directory().join("venue.toml")).unwrap());
+    other.configure(|_| venue.config());
     other.launch();
     resend(&mut other.reconnect(&client));
     check_journal(&other);
@@ -123,7 +121,7 @@ fn skipped_numbers_are_gap_filled_also_after_a_crash_and_on_a_copy() {
 
 #[test]
 fn lowered_numbers_leave_the_older_snapshot_usable() {
-    let mut venue = start("sequence-lowered", 60);
+    let mut venue = start(60);
     let (mut client, mut other) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     (0..5).for_each(|n| rest_order(&mut client, &format!("o{n}")));
     await_snapshot(&venue, &mut other);
@@ -142,7 +140,7 @@ fn lowered_numbers_leave_the_older_snapshot_usable() {
 
 #[test]
 fn journal_tools_print_no_secrets_and_a_truncation_undoes_a_skip() {
-    let mut venue = start("sequence-truncated", 0);
+    let mut venue = start(0);
     operate(&venue, "sequence CLIENT1 next_out=1000");
     let from = (end_of_log(&venue.data()) + 1).to_string();
     let mut client = venue.reconnect(&venue.connect("CLIENT1"));
@@ -172,7 +170,7 @@ fn journal_tools_print_no_secrets_and_a_truncation_undoes_a_skip() {
 
 #[test]
 fn invalid_sequence_numbers_change_nothing() {
-    let venue = start("sequence-invalid", 0);
+    let venue = start(0);
     let mut client = venue.log_on("CLIENT1");
     for words in [
         "CLIENT1 next_in=9 next_out=1000000000001",
@@ -186,7 +184,7 @@ fn invalid_sequence_numbers_change_nothing() {
 
 #[test]
 fn the_operator_ends_order_entry_and_market_data_connections() {
-    let venue = start("session-ended", 0);
+    let venue = start(0);
     let mut bystander = market_data(&venue, "CLIENT4");
     for (comp_id, words, may_return) in [
         ("CLIENT1", "disconnect CLIENT1", true),
@@ -224,7 +222,7 @@ fn expect_terminate(client: &mut SbeClient, schema: &Schema) {
 
 #[test]
 fn a_new_key_ends_every_kind_of_binary_connection() {
-    let (venue, schema) = (start("session-binary", 0), &Schema::read(XML));
+    let (venue, schema) = (start(0), &Schema::read(XML));
     let [client, reader] = &mut [(); 2].map(|()| SbeClient::new("BINARY1".into(), true));
     client.log_on(schema, venue.sbe_address()).unwrap();
     operate(&venue, "disconnect BINARY1");
@@ -247,7 +245,7 @@ fn a_new_key_ends_every_kind_of_binary_connection() {
 
 #[test]
 fn a_session_changes_its_protocol_while_it_is_connected() {
-    let (mut venue, schema) = (start("session-protocol", 20), &Schema::read(XML));
+    let (mut venue, schema) = (start(20), &Schema::read(XML));
     let mut fix = venue.log_on("CLIENT1");
     rest_order(&mut fix, "a");
     operate(&venue, "set session CLIENT1 protocol=sbe hmac_key=text:secret-key");
@@ -271,7 +269,7 @@ fn a_session_changes_its_protocol_while_it_is_connected() {
 
 #[test]
 fn gateways_and_market_data_grow_beyond_the_limits_of_the_start() {
-    let mut venue = start("session-growth", 50);
+    let mut venue = start(50);
     let mut watcher = market_data(&venue, "CLIENT1");
     let mut listener = venue.listen(&["--print"]);
     operate(&venue, "set limits instruments_max=8 sessions_max=32 orders_max=1024");
@@ -289,7 +287,6 @@ fn gateways_and_market_data_grow_beyond_the_limits_of_the_start() {
     listener.wait_until_live("NEW");
     let sees_everything = |watcher: &mut FixClient| {
         wait_until("the new tick", || {
-            std::thread::sleep(std::time::Duration::from_millis(20)); // Below the rate limit.
             watcher.send("x", "320=l|559=0|55=NEW|");
             let list = watcher.expect("35=y");
             list.has("15=USD") && list.get("58").is_some_and(|text| text.contains("tick=0.005"))

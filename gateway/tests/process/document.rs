@@ -13,7 +13,7 @@
 use codecs::fix::frame::checksum;
 use std::path::Path;
 use testkit::FixClient;
-use testkit::Venue;
+use testkit::internal::{MIO, Setup};
 
 /// Fields that this test fills in.
 const FILLED: [&str; 8] = ["8", "9", "35", "49", "56", "34", "52", "10"];
@@ -89,7 +89,7 @@ fn blocks(document: &str) -> Vec<&str> {
 }
 
 fn play(story: &str) {
-    let venue = Venue::start("mio", "fused", |config| config);
+    let venue = Setup::on(MIO).start();
     let version = ["FIX.4.2", "FIXT.1.1"].into_iter().find(|version| story.contains(version));
     let mut client = venue.connect("CLIENT1").in_version(version.unwrap_or("FIX.4.4"));
     let mut other = None;

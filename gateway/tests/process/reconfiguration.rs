@@ -1,14 +1,12 @@
 //! Settings that change between two starts on the same data.
 
+use testkit::internal::{AUTO, Config, Setup};
 use testkit::{FixClient, Venue};
 
-/// Restarts with one piece of the configuration replaced, and logs on as CLIENT1.
-fn restart(venue: &mut Venue, from: &str, to: &str) -> FixClient {
+/// Restarts with a changed configuration, and logs on as CLIENT1.
+fn restart(venue: &mut Venue, change: impl FnOnce(Config) -> Config) -> FixClient {
     venue.kill_9();
-    venue.reconfigure(|config| {
-        assert!(config.contains(from), "{from}");
-        config.replace(from, to)
-    });
+    venue.configure(change);
     venue.launch();
     let mut client = venue.connect("CLIENT1");
     client.log_on_with("141=Y|");
@@ -17,28 +15,29 @@ fn restart(venue: &mut Venue, from: &str, to: &str) -> FixClient {
 
 #[test]
 fn an_account_stays_funded_without_its_deposit_line() {
-    let deposit = "deposit = { USD = \"100\" }";
-    let account = |name| format!("\n[[account]]\nname = \"{name}\"\nfirm = 1\n");
-    let mut venue =
-        Venue::start("auto", "auto", |demo| demo + &account("CREDIT") + &account("CASH") + deposit);
+    let (deposit, funded) = ("account[CASH].deposit", "account[CASH].funded");
+    let cash = serde_json::json!({"USD": "100"});
+    let account = |name| format!("[[account]]\nname = '{name}'\nfirm = 1");
+    let setup = Setup::on(AUTO).merge(&account("CREDIT")).merge(&account("CASH"));
+    let mut venue = setup.set(deposit, &cash).start();
     let buy =
         |id, account| format!("11={id}|1={account}|55=BTC-USD|54=1|60=NOW|38=10|40=2|44=60000|");
 
-    let mut client = restart(&mut venue, deposit, "# paid");
+    let mut client = restart(&mut venue, |config| config.remove(deposit));
     client.send("D", &buy("a", "CASH"));
     client.expect("35=8 150=8 58=insufficient balance of the account");
     client.send("D", &buy("b", "CREDIT"));
     client.expect("35=8 150=0");
 
-    let mut client = restart(&mut venue, "# paid", "funded = false");
+    let mut client = restart(&mut venue, |config| config.set(funded, false));
     client.send("D", &buy("c", "CASH"));
     client.expect("35=8 150=0");
     assert!(!venue.stderr().contains("1/CASH"), "{}", venue.stderr());
 
     // Neither can turn the check on again: the first is no instruction, and an order is open.
-    restart(&mut venue, "\nfunded = false", &format!("\n{deposit}"));
+    restart(&mut venue, |config| config.remove(funded).set(deposit, &cash));
     assert!(venue.stderr().contains("account 1/CASH has a deposit, but"), "{}", venue.stderr());
-    restart(&mut venue, deposit, "funded = true");
+    restart(&mut venue, |config| config.remove(deposit).set(funded, true));
     assert!(venue.stderr().contains("account 1/CASH keeps funded = false"), "{}", venue.stderr());
 }
 
@@ -48,7 +47,7 @@ fn the_iceberg_slice_limit_follows_the_configuration() {
     let iceberg = |id, display| {
         format!("11={id}|55=BTC-USD|54=2|60=NOW|38=1000|40=2|44=60000|59=1|111={display}|")
     };
-    let mut venue = Venue::start("auto", "auto", |demo| demo);
+    let mut venue = Setup::on(AUTO).start();
     let mut client = venue.log_on("CLIENT1");
     client.send("D", &iceberg("a", "0.00001"));
     client.expect(&format!("35=8 150=8 103=99 {TEXT}"));
@@ -60,7 +59,7 @@ fn the_iceberg_slice_limit_follows_the_configuration() {
     client.send("G", &(iceberg("c", "0.09999") + "41=b|"));
     client.expect(&format!("35=9 102=99 {TEXT}"));
 
-    let mut client = restart(&mut venue, "iceberg_slices_max = 10000", "iceberg_slices_max = 10");
+    let mut client = restart(&mut venue, |config| config.set("limits.iceberg_slices_max", 10));
     client.send("H", "11=b|55=BTC-USD|54=2|");
     client.expect("35=8 150=I 39=4");
     client.send("D", &iceberg("d", "99"));

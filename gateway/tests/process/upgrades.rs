@@ -7,7 +7,8 @@ mod administered;
 use engine::log::RULES_VERSION;
 use serde_json::Value;
 use std::net::TcpListener;
-use testkit::{FixClient, Venue, unpack_fixture, wait_until};
+use testkit::internal::{Cluster, Setup, URING};
+use testkit::{FixClient, Venue, free_address, unpack_fixture, wait_until};
 
 #[test]
 fn a_directory_of_05ce2ad_replays_exactly_and_continues() {
@@ -42,31 +43,33 @@ fn a_cluster_of_e73eab6_elects_a_leader_and_moves_to_the_newest_rules() {
         lock = TcpListener::bind("127.77.0.1:19000").ok();
         lock.is_some()
     });
-    let mut hosts = ["a", "b", "c"].map(|name| unpack("cluster-e73eab6", name));
-    let addresses = [1, 2, 3].map(|host| format!("127.77.0.{host}:19001"));
-    for (host, address) in hosts.iter().zip(&addresses) {
+    let mut cluster = Cluster::new(Setup::on(URING));
+    for (n, host) in cluster.hosts.iter_mut().enumerate() {
+        unpack_into(host, "cluster-e73eab6", Cluster::name(n));
         assert_eq!(adopted_hashes(&replay_as_recorded(host)), 0);
-        host.reconfigure(|config| config.replacen("127.0.0.1:0", address, 1));
     }
-    hosts.iter_mut().for_each(Venue::spawn);
-    let mut leader = None;
-    wait_until("a host accepts clients", || {
-        leader = addresses.iter().find(|address| std::net::TcpStream::connect(address).is_ok());
-        leader.is_some()
-    });
+    cluster.hosts.iter_mut().for_each(Venue::spawn);
+    let leader = cluster.leader();
+    let hosts = &mut cluster.hosts;
     wait_until("every host has the newest rules", || hosts.iter().all(has_newest_rules));
-    trade_with_the_old_order(leader.unwrap());
+    trade_with_the_old_order(hosts[leader].address());
     hosts.iter_mut().for_each(Venue::kill_9);
     hosts.iter().for_each(assert_replays_agree);
 }
 
 fn unpack(fixture: &str, folder: &str) -> Venue {
-    let venue = Venue::new("upgrade", &[], |demo| demo);
-    unpack_fixture(fixture, folder, venue.directory());
-    venue.reconfigure(|config| {
-        config.replace("snapshot_commands = 1000000", "snapshot_commands = 20")
-    });
+    let mut venue = Setup::on(URING).prepare();
+    unpack_into(&mut venue, fixture, folder);
     venue
+}
+
+/// The venue continues with the configuration of the fixture.
+fn unpack_into(venue: &mut Venue, fixture: &str, folder: &str) {
+    unpack_fixture(fixture, folder, venue.directory());
+    venue.configure(|config| {
+        let config = config.with_long_timeouts().set("host.transport", URING.name);
+        config.set("host.snapshot_commands", 20).set("fix.listen", free_address())
+    });
 }
 
 /// Returns the result of the replay from the start, before the directory was continued.
@@ -94,8 +97,7 @@ fn replay_as_recorded(venue: &Venue) -> Value {
 fn continue_alone(venue: &mut Venue) {
     venue.launch();
     trade_with_the_old_order(venue.address());
-    venue.signal("TERM");
-    assert_eq!(venue.wait_for_exit(), Some(0));
+    venue.stop();
     assert!(has_newest_rules(venue));
     assert_replays_agree(venue);
 }

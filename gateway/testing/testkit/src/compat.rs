@@ -25,6 +25,15 @@ pub fn placed(placement: &str) -> [&str; 2] {
     }
 }
 
+/// Whether to run a step with the third-party `program`: only if `PORTCULLIS_FULL=1`.
+#[deprecated(note = "make the step an ignored test, which calls `has_program`")]
+pub fn runs_step_with(program: &str) -> bool {
+    if !tier::is_full() {
+        tier::report("full tier", &format_args!("the step with {program}"));
+    }
+    tier::is_full() && tier::has_program(program)
+}
+
 impl Venue {
     /// The demo venue, changed by `change` and started.
     #[deprecated(note = "a text replacement can miss silently")]

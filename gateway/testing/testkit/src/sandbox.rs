@@ -46,6 +46,16 @@ impl Sandbox {
         self.try_control(words).expect(words)
     }
 
+    /// Runs `portcullis operate` on its venue, which must succeed.
+    #[doc(hidden)]
+    #[track_caller]
+    pub fn operate(&self, arguments: &str) {
+        let mut command = Command::new(program());
+        command.args(["operate", "--data", self.address("/data")]);
+        let output = command.args(arguments.split_whitespace()).output().unwrap();
+        assert!(output.status.success(), "{arguments}: {output:?}");
+    }
+
     /// A FIX client that has logged on.
     pub fn log_on(&self, comp_id: &str) -> FixClient {
         let mut client = FixClient::connect(self.address("/fix"), comp_id);

@@ -1,37 +1,33 @@
 //! The two test tiers, and tests that cannot run on this host.
 //!
-//! `scripts/test` runs the basic tier. `scripts/test --full` sets `PORTCULLIS_FULL=1` and also runs
-//! the tests marked `#[ignore = "full tier: …"]`. The test harness has no result "skipped" and
-//! hides the output of a test that returns early, so every such test calls [`skip`] or
-//! [`skip_for_kernel`].
+//! `scripts/test` runs the default tier. `scripts/test --full` adds the tests marked
+//! `#[ignore = "full tier: …"]`. Both play a fixed share of the seeds of a random test;
+//! `scripts/soak` sets `PORTCULLIS_FULL=1` and plays all.
+//!
+//! The test harness has no result "skipped" and hides the output of a test that returns early, so
+//! every such test calls [`skip`] or [`skip_for_kernel`].
 
 use std::fmt::Display;
 use std::fs::File;
 use std::io::Write;
 
-/// Whether this is a run of the full tier.
+#[allow(deprecated)]
+pub use crate::compat::runs_step_with;
+
+/// Whether this run plays all seeds.
 pub fn is_full() -> bool {
     std::env::var_os("PORTCULLIS_FULL").is_some_and(|value| value == "1")
 }
 
-/// Number of seeds or cases of a random test: `full` in the full tier, otherwise a tenth.
+/// Number of seeds or cases of a random test: `full` if [`is_full`], otherwise a tenth.
 pub fn cases(full: u64) -> u64 {
     if is_full() { full } else { full.div_ceil(10) }
 }
 
-/// Fault positions of an exhaustive test: all in the full tier, otherwise every eleventh. That is
+/// Fault positions of an exhaustive test: all if [`is_full`], otherwise every eleventh. That is
 /// prime, so it does not follow a period of the workload.
 pub fn sample<I: Iterator>(all: I) -> impl Iterator<Item = I::Item> {
     all.step_by(if is_full() { 1 } else { 11 })
-}
-
-/// Whether a test that is in both tiers runs its step with the third-party `program`: only in the
-/// full tier, where a missing program is reported.
-pub fn runs_step_with(program: &str) -> bool {
-    if !is_full() {
-        report("full tier", &format_args!("the step with {program}"));
-    }
-    is_full() && has_program(program)
 }
 
 /// Whether `program` is installed. If not, reports that the calling test is skipped.
@@ -64,7 +60,7 @@ pub fn skip_for_kernel(reason: impl Display) {
 }
 
 /// Appends a line to the file `PORTCULLIS_SKIPS`, which `scripts/test` prints at its end.
-fn report(kind: &str, reason: &dyn Display) {
+pub(crate) fn report(kind: &str, reason: &dyn Display) {
     let thread = std::thread::current();
     let test = thread.name().unwrap_or("a test");
     let line = format!("SKIPPED ({kind}) {test}: {}\n", reason.to_string().replace('\n', " "));

@@ -152,10 +152,11 @@ impl Venue {
         self.child = Some(self.command().stdout(Stdio::piped()).stderr(log).spawn().unwrap());
     }
 
-    /// Begins to start with further options. All output goes to [`Self::log`].
+    /// Begins to start in its directory, with further options. All output goes to [`Self::log`].
     #[doc(hidden)]
     pub fn spawn_with(&mut self, options: &str) {
-        self.spawn_command(self.command().args(options.split_whitespace()));
+        let mut command = self.command();
+        self.spawn_command(command.args(options.split_whitespace()).current_dir(&self.directory));
     }
 
     /// The same with any command that becomes the venue.
@@ -367,6 +368,19 @@ impl Venue {
     pub fn signal(&self, name: &str) {
         let pid = self.pid().to_string();
         assert!(Command::new("kill").args([&format!("-{name}"), &pid]).status().unwrap().success());
+    }
+
+    /// Sends `STOP`, and waits until no thread runs any more.
+    #[doc(hidden)]
+    pub fn pause(&self) {
+        self.signal("STOP");
+        wait_until("every thread has stopped", || {
+            let mut tasks = std::fs::read_dir(format!("/proc/{}/task", self.pid())).unwrap();
+            tasks.all(|task| {
+                let status = std::fs::read_to_string(task.unwrap().path().join("status"));
+                status.map_or(true, |status| status.contains("State:\tT"))
+            })
+        });
     }
 
     /// `kill -9`

@@ -178,7 +178,7 @@ fn names(responses: &str, tag: u16) -> bool {
     })
 }
 
-/// The basic tier tries all values only of the followed tags.
+/// Only `scripts/soak` tries all values of the tags that are not followed.
 fn tier_sample<T>(treated: Option<Treatment>, all: Vec<T>) -> Vec<T> {
     if treated == Some(Treatment::Followed) { all } else { tier::sample(all.into_iter()).collect() }
 }

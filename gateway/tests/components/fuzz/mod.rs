@@ -1,9 +1,9 @@
 //! Fuzzing of order entry with a stable compiler: generated input against the properties of
 //! `gateway/fuzz/src`, and one run over the corpus in `gateway/fuzz/corpus`.
 //!
-//! `generate.rs` (FIX) and `generate_sbe.rs` (SBE) generate the input. A run takes [`SECONDS`], or
-//! `FUZZ_SECONDS` if set, and starts at `FUZZ_SEED`, which it prints. A failure prints the seed of
-//! its case. `FUZZ_SEED=n FUZZ_CASES=1 cargo test -p gateway fuzz::` repeats it.
+//! `generate.rs` (FIX) and `generate_sbe.rs` (SBE) generate the input. A run plays a fixed number of
+//! seeds from `FUZZ_SEED`, or as many as fit into `FUZZ_SECONDS`. A failure prints the seed of its
+//! case. `FUZZ_SEED=n FUZZ_CASES=1 cargo test -p gateway fuzz::` repeats it.
 
 mod generate;
 mod generate_sbe;
@@ -14,11 +14,9 @@ use generate::Generator;
 use properties::venue::Told;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
-/// Default duration in the full tier.
-const SECONDS: u64 = 10;
-/// Enough cases for every kind of response to occur. The full tier runs at least so many.
+/// Enough cases for every kind of response to occur.
 const FIX_CASES: u64 = 5000;
 const SBE_CASES: u64 = 25_000;
 
@@ -31,7 +29,7 @@ fn whatever_a_client_sends_the_properties_hold() {
     assert!(played >= 30, "a corpus of {played}");
     planted_faults_are_found();
     let mut all = Told::default();
-    let cases = for_a_while("whatever_a_client", FIX_CASES, |seed| {
+    let cases = for_each_seed("whatever_a_client", FIX_CASES, |seed| {
         let (told, length) = catch_unwind(|| play(seed))
             .map_err(|_| Generator::new(seed).stream().bytes.escape_ascii().to_string())?;
         all.messages += told.messages;
@@ -51,7 +49,7 @@ fn whatever_a_client_sends_the_properties_hold() {
 #[test]
 fn whatever_an_sbe_client_sends_the_properties_hold() {
     let mut all = properties::sbe::Told::default();
-    let cases = for_a_while("whatever_an_sbe", SBE_CASES, |seed| {
+    let cases = for_each_seed("whatever_an_sbe", SBE_CASES, |seed| {
         let (told, length) = catch_unwind(|| play_sbe(seed))
             .map_err(|_| format!("{:02x?}", generate_sbe::Generator::new(seed).stream().bytes))?;
         all.frames += told.frames;
@@ -74,21 +72,19 @@ fn whatever_an_sbe_client_sends_the_properties_hold() {
     }
 }
 
-/// Runs one seed after another until the time is over. The error of a case has its input. Returns
-/// the number of cases.
-fn for_a_while(name: &str, enough: u64, mut case: impl FnMut(u64) -> Result<usize, String>) -> u64 {
-    let first = number("FUZZ_SEED").unwrap_or_else(|| {
-        SystemTime::now().duration_since(UNIX_EPOCH).map_or(1, |since| since.as_secs())
-    });
-    let seconds =
-        Duration::from_secs(number("FUZZ_SECONDS").unwrap_or(testkit::tier::cases(SECONDS)));
-    let cases_max = number("FUZZ_CASES").unwrap_or(u64::MAX);
+/// Runs one seed after another. The error of a case has its input. Returns the number of cases.
+fn for_each_seed(
+    name: &str,
+    enough: u64,
+    mut case: impl FnMut(u64) -> Result<usize, String>,
+) -> u64 {
+    let first = number("FUZZ_SEED").unwrap_or(1);
+    let seconds = Duration::from_secs(number("FUZZ_SECONDS").unwrap_or(0));
+    let cases_min = number("FUZZ_CASES").unwrap_or(testkit::tier::cases(enough));
     println!("FUZZ_SEED={first}");
     let begun = Instant::now();
     let (mut cases, mut bytes) = (0, 0);
-    // A busy host takes longer in the full tier; it does not try less.
-    let cases_min = if testkit::tier::is_full() { enough } else { 1 };
-    while cases < cases_max && (cases < cases_min || begun.elapsed() < seconds) {
+    while cases < cases_min || begun.elapsed() < seconds {
         let seed = first.wrapping_add(cases);
         bytes += case(seed).unwrap_or_else(|input| {
             let again = format!("FUZZ_SEED={seed} FUZZ_CASES=1 cargo test -p gateway fuzz::");

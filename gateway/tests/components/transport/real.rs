@@ -146,6 +146,7 @@ fn polling_an_idle_ring_makes_no_system_call() {
 }
 
 #[test]
+#[ignore = "full tier: real timers"]
 fn a_transport_dropped_in_full_flight_hangs_up_and_frees_its_memory() {
     for kind in real_kinds() {
         let open = match kind {

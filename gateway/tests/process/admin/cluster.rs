@@ -1,32 +1,28 @@
 //! Administration of three hosts: failovers change nothing, and files apply when all agree.
 
 use super::*;
-use crate::kill::cluster::Cluster;
+use testkit::internal::{Cluster, MIO};
 use testkit::wait_until;
 
 #[test]
 fn what_was_changed_through_any_host_survives_a_failover() {
-    let mut cluster = Cluster::new(1);
+    let mut cluster = Cluster::new(small(MIO));
     let leader = cluster.settle();
-    let follower = &cluster.hosts[(leader + 1) % 3];
+    let mut revoked = log_on(cluster.hosts[leader].address(), "CLIENT1", "client1").unwrap();
+    let follower = &mut cluster.hosts[(leader + 1) % 3];
     onboard(follower);
-    let original = std::fs::read_to_string(follower.directory().join("venue.toml")).unwrap();
-    let hash = acceptors::auth::hash("reloaded").unwrap();
-    follower.reconfigure(|config| {
-        let old = config.lines().find(|line| line.starts_with("password_hash")).unwrap();
-        config.replacen(old, &format!("password_hash = '{hash}'"), 1)
-            + "[[instrument]]\nsymbol = 'WIDGET'\ntick = '1'\nlot = '1'\nquantity_max = '9'\n"
-    });
-    let mut revoked = log_on(&cluster.addresses[leader], "CLIENT1", "client1").unwrap();
+    let (original, hash) = (follower.config(), acceptors::auth::hash("reloaded").unwrap());
+    let widget = "[[instrument]]\nsymbol = 'WIDGET'\ntick = '1'\nlot = '1'\nquantity_max = '9'";
+    follower.configure(|config| config.set("session[CLIENT1].password_hash", hash).merge(widget));
     done(follower, "reload-secrets");
     done(follower, "add-instruments");
     revoked.expect_skipping("35=5");
     // Even if all hosts come back with the file from before.
-    cluster.kill(leader);
-    cluster.kill((leader + 1) % 3);
-    cluster.hosts[(leader + 1) % 3].reconfigure(|_| original.clone());
+    cluster.hosts[leader].kill_9();
+    cluster.hosts[(leader + 1) % 3].kill_9();
+    cluster.hosts[(leader + 1) % 3].configure(|_| original);
     let leader = cluster.settle();
-    let address = &cluster.addresses[leader];
+    let address = cluster.hosts[leader].address();
     assert!(
         log_on(address, "CLIENT1", "client1").is_none()
             && log_on(address, "CLIENT1", "reloaded").is_some()
@@ -36,7 +32,7 @@ fn what_was_changed_through_any_host_survives_a_failover() {
 
 #[test]
 fn an_edited_file_is_drift_until_all_voters_have_it() {
-    let mut cluster = Cluster::new(1);
+    let mut cluster = Cluster::new(small(MIO));
     cluster.settle();
     let fee = |host: &Venue| response(host, "get fees")["data"]["tiers"][0]["taker_ppm"].clone();
     for (edited, host) in [1, 0, 2].into_iter().enumerate() {
@@ -51,24 +47,21 @@ fn an_edited_file_is_drift_until_all_voters_have_it() {
                 .count(),
             edited
         );
-        cluster.kill(host);
-        cluster.hosts[host]
-            .reconfigure(|config| config.replace("taker_ppm = 0", "taker_ppm = 900"));
+        cluster.hosts[host].kill_9();
+        cluster.hosts[host].configure(|config| config.set("fee_tier[#0].taker_ppm", 900));
         cluster.settle();
     }
     wait_until("the file is applied", || fee(&cluster.hosts[0]) == 900);
 
-    cluster.kill(2);
-    cluster.hosts[2].reconfigure(|config| config.replace("text:binary1", "file:/nonexistent"));
+    cluster.hosts[2].kill_9();
+    cluster.hosts[2]
+        .configure(|config| config.set("session[BINARY1].hmac_key", "file:/nonexistent"));
     assert!(cluster.hosts[2].start_another().contains("hmac_key"));
 }
 
 #[test]
 fn a_command_in_doubt_has_its_own_exit_code_and_a_safe_retry() {
-    let mut cluster = Cluster::new(1);
-    cluster.hosts.iter().for_each(|host| {
-        host.reconfigure(|config| config.replace("election_ms = 300", "election_ms = 1500"))
-    });
+    let mut cluster = Cluster::new(small(MIO));
     let leader = cluster.settle();
     onboard(&cluster.hosts[leader]);
     let followers = [1, 2].map(|n| &cluster.hosts[(leader + n) % 3]);

@@ -1,6 +1,7 @@
 //! The three-way merge of a single host's file, and `portcullis check`.
 
 use super::*;
+use testkit::internal::{AUTO, Config, Setup};
 
 #[test]
 fn a_restart_applies_only_the_fields_that_were_edited() {
@@ -8,10 +9,8 @@ fn a_restart_applies_only_the_fields_that_were_edited() {
     onboard(&venue);
     done(&venue, "set instrument ACME tick=0.05 quantity_max=7");
     done(&venue, "set session CLIENT1 password=text:rotated");
-    venue.reconfigure(|config| {
-        config
-            .replace("quantity_max = \"1000000\"", "quantity_max = \"9\"")
-            .replace("comp_id = \"CLIENT1\"", "comp_id = \"CLIENT1\"\nvenue_tags = true")
+    venue.configure(|config| {
+        config.set("instrument[ACME].quantity_max", "9").set("session[CLIENT1].venue_tags", true)
     });
     restart(&mut venue);
     let preview =
@@ -40,30 +39,30 @@ fn a_restart_applies_only_the_fields_that_were_edited() {
 
 #[test]
 fn permissions_survive_the_removal_and_return_of_an_instrument() {
+    let rename = |config: Config, from: &str, to: &str| {
+        config.set(&format!("instrument[{from}].symbol"), to).set("firm[1].instruments", [to])
+    };
     let mut venue = start();
     assert!(bids(&mut venue.log_on("CLIENT2"), "BTC-USD", "1"));
-    venue.reconfigure(|config| {
-        config
-            .replace("\"BTC-USD\"", "\"XBT-USD\"")
-            .replace("number = 1\n", "number = 1\ninstruments = ['XBT-USD']\n")
-    });
+    venue.configure(|config| rename(config, "BTC-USD", "XBT-USD"));
     restart(&mut venue);
     assert!(bids(&mut venue.log_on("CLIENT1"), "XBT-USD", "1"));
     assert_eq!(get(&venue, "instrument BTC-USD")["status"], "closed");
     assert_eq!(done(&venue, "show orders CLIENT2")["rows"].as_array().unwrap().len(), 1);
-    venue.reconfigure(|config| config.replace("XBT-USD", "BTC-USD"));
+    venue.configure(|config| rename(config, "XBT-USD", "BTC-USD"));
     restart(&mut venue);
     assert!(bids(&mut log_on(venue.address(), "CLIENT1", "client1").unwrap(), "BTC-USD", "1"));
 }
 
 #[test]
 fn check_reports_the_errors_of_tables_and_of_the_engine_together() {
-    let venue = Venue::new("check", &[], |config| {
-        config
-            .replace("assets_max = 32", "assets_max = 2")
-            .replace("price_max = \"100000\"", "price_min = \"-1\"\ncollar_bps = 1")
-            .replace("maker_ppm = 0 ", "maker_ppm = 999999 ")
-    });
+    let venue = Setup::on(AUTO)
+        .set("limits.assets_max", 2)
+        .remove("instrument[ACME].price_max")
+        .set("instrument[ACME].price_min", "-1")
+        .set("instrument[ACME].collar_bps", 1)
+        .set("fee_tier[#0].maker_ppm", 999_999)
+        .prepare();
     let output = Command::new(program())
         .args(["check", "--json"])
         .arg(venue.directory().join("venue.toml"))
@@ -78,10 +77,10 @@ fn check_reports_the_errors_of_tables_and_of_the_engine_together() {
 /// Each reload makes a merge of the whole file due, which then races with the next reload.
 #[test]
 fn a_merge_never_undoes_a_reload() {
-    let venue = start();
+    let mut venue = start();
     for number in 0..20 {
         let table = format!("[[instrument]]\nsymbol = 'NEW{number}'\ntick = '1'\nlot = '1'");
-        venue.reconfigure(|config| format!("{config}\n{table}\nquantity_max = '10'\n"));
+        venue.configure(|config| config.merge(&format!("{table}\nquantity_max = '10'")));
         done(&venue, "add-instruments");
     }
     let audit = response(&venue, "audit").to_string();

@@ -197,7 +197,7 @@ fn a_request_for_trades_says_if_some_are_no_longer_kept() {
 #[test]
 fn expired_messages_free_their_space_and_are_resent_as_a_gap() {
     let mut venue = start();
-    venue.reconfigure(|config| config.replace("\n[host]", "\n[host]\nmessages_kept = 1024"));
+    venue.configure(|config| config.set("host.messages_kept", 1024));
     restart(&mut venue);
     let mut client = member(&venue, "A", "");
     let sessions = done(&venue, "show sessions")["rows"].as_array().unwrap().len();

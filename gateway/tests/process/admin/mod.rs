@@ -9,23 +9,21 @@ mod markets;
 mod outdated_fields;
 mod session_accounts;
 
+use crate::kill::venue::small;
 use serde_json::Value;
 use std::process::{Command, Output};
+use testkit::internal::URING;
 use testkit::{FixClient, Venue, program};
 
 const WIDGET: &str = "instrument WIDGET tick=0.01 lot=1 quantity_max=100 price_max=100";
 
 fn start() -> Venue {
-    let mut venue = Venue::new("admin", &["--durability", "process"], |config| {
-        let key = "\n[host]\nsecrets_key = \"text:0123456789abcdef0123456789abcdef\"";
-        config
-            .replace("\n[host]", key)
-            .replace("# replay = \"127.0.0.1:9104\"", "replay = \"127.0.0.1:0\"")
-            .replace("orders_max = 262144", "orders_max = 1000")
-            .replace("snapshot_commands = 1000000", "snapshot_commands = 40")
-    });
-    venue.launch();
-    venue
+    small(URING)
+        .set("host.secrets_key", "text:0123456789abcdef0123456789abcdef")
+        .set("feed.replay", "127.0.0.1:0")
+        .set("limits.orders_max", 1000)
+        .set("host.snapshot_commands", 40)
+        .start()
 }
 
 fn restart(venue: &mut Venue) {

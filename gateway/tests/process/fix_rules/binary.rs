@@ -10,6 +10,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use testkit::Venue;
+use testkit::internal::Setup;
 
 /// Cases that run at the same time; they mostly wait.
 const PLAYERS: usize = 24;
@@ -25,15 +26,9 @@ pub struct Binary {
 }
 
 impl Binary {
-    pub fn start(
-        (transport, placement): (&str, &str),
-        cases: &[Case],
-        neighbours: usize,
-        change: impl Fn(String) -> String,
-    ) -> Self {
-        let venue = Venue::start(transport, placement, |demo| {
-            change(cast::config(&demo, cases.iter().enumerate(), neighbours))
-        });
+    pub fn start(setup: Setup, cases: &[Case], neighbours: usize) -> Self {
+        let venue =
+            setup.edit(|demo| cast::config(demo, cases.iter().enumerate(), neighbours)).start();
         let address = venue.address().to_owned();
         Self { venue, address }
     }

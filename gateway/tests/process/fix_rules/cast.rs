@@ -16,6 +16,7 @@ use crate::fix_rules::script::{Case, Of, Who};
 use argon2::{Algorithm, Argon2, Params, PasswordHasher, Version};
 use std::fmt::Write;
 use std::sync::OnceLock;
+use testkit::internal::Config;
 
 pub const VENUE: &str = "PORTCULLIS";
 
@@ -45,29 +46,28 @@ fn password_hash() -> &'static str {
 /// The demo configuration, extended for the cases. `neighbours` is the number of sessions N000,
 /// N001 … that share an instrument.
 pub fn config<'a>(
-    demo: &str,
+    demo: Config,
     cases: impl Iterator<Item = (usize, &'a Case)>,
     neighbours: usize,
-) -> String {
-    let head = demo.split("\n[[instrument]]").next().unwrap();
-    let mut text = head
-        .replace("sending_time_tolerance_s = 3600", "sending_time_tolerance_s = 120")
-        .replace("connections_max = 64", "connections_max = 256")
+) -> Config {
+    let lists = ["instrument", "firm", "account", "session"];
+    let mut config = lists
+        .into_iter()
+        .fold(demo, Config::remove)
+        .set("fix.sending_time_tolerance_s", 120)
+        .set("fix.connections_max", 256)
         // Unused features would only slow down every start.
-        .replace("orders_max = 262144", "orders_max = 4096")
-        .replace("pages_max = 16384", "pages_max = 2048")
-        .replace("disk_reserve_mib = 256", "disk_reserve_mib = 0");
-    text.push_str(&hours());
-    text.push_str("\n[[fee_tier]]\nmaker_ppm = 0\ntaker_ppm = 0\n");
+        .set("limits.orders_max", 4096)
+        .set("limits.pages_max", 2048)
+        .set("host.disk_reserve_mib", 0);
+    let mut text = hours();
     add_instrument(&mut text, "NEXT", "spare", "");
     for n in 0..neighbours {
         add_firm(&mut text, 1 + n as u32, "", "");
         add_session(&mut text, &comp_id(n, 'N'), 1 + n as u32, 0, "MAIN", "");
     }
     for (n, case) in cases {
-        for setting in case.settings_of(Of::Venue).lines() {
-            set_venue(&mut text, setting);
-        }
+        config = config.merge(&format!("[venue]\n{}", case.settings_of(Of::Venue)));
         for line in case.settings_of(Of::Timetable).lines() {
             writeln!(text, "[[schedule]]\n{}", line.replace(", ", "\n")).unwrap();
         }
@@ -117,13 +117,13 @@ pub fn config<'a>(
             add_session(&mut text, &comp_id(n, who), firm(who), user, account, &more);
         }
     }
+    config = config.merge(&text);
     // Memory grows with accounts times instruments, and each start pays for it.
     for (table, of_demo) in [("session", 64), ("instrument", 64), ("account", 256)] {
-        let needed = text.matches(&format!("[[{table}]]")).count();
-        let setting = |count: usize| format!("{table}s_max = {count}");
-        text = text.replace(&setting(of_demo), &setting(of_demo + needed));
+        let needed = config.get(table).as_array().unwrap().len();
+        config = config.set(&format!("limits.{table}s_max"), of_demo + needed);
     }
-    text
+    config
 }
 
 /// `shut` has its hours on a day that is neither today nor the simulator's day (a Tuesday,
@@ -139,14 +139,6 @@ fn hours() -> String {
          \"wednesday\", \"thursday\", \"friday\", \"saturday\", \"sunday\"]\nstart = \"22:13:30\"\n\
          end = \"22:13:30\"\ntime_zone = \"UTC\"\nreset = \"daily\"\n"
     )
-}
-
-/// Replaces a key of `[venue]`.
-fn set_venue(text: &mut String, setting: &str) {
-    let key = setting.split(' ').next().unwrap();
-    let at = text.find(&format!("\n{key} = ")).expect("the demo says it") + 1;
-    let end = at + text[at..].find('\n').unwrap();
-    text.replace_range(at..end, setting);
 }
 
 fn add_instrument(text: &mut String, symbol: &str, group: &str, more: &str) {

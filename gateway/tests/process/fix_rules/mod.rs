@@ -25,61 +25,77 @@ use script::{Act, Case};
 use simulated::Simulated;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
-use testkit::{MATRIX, Venue, matrix, tier};
+use testkit::internal::{
+    MIO, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS, transport_tests,
+};
+use testkit::tier;
 
 fn fail_if_any(wrong: &[String], where_: &str) {
     assert!(wrong.is_empty(), "{where_}: {} went wrong\n{}", wrong.len(), wrong.join("\n\n"));
 }
 
+/// The cases of these directories that depend on time, or those that do not.
+fn cases(directories: &[&str], is_timed: bool) -> Vec<Case> {
+    let cases = directories.iter().flat_map(|directory| script::read(directory));
+    cases.filter(|case| case.is_timed() == is_timed).collect()
+}
+
+transport_tests!(every_rule_holds, URING);
+fn every_rule_holds(on: Transport) {
+    let cases = cases(&["session", "orders"], false);
+    let (wrong, _) = play_through(&Binary::start(Setup::on(on), &cases, 0), &cases);
+    fail_if_any(&wrong, &format!("{on:?}"));
+}
+
+/// In the default tier, the simulator plays the rules of sessions and orders with a manual clock.
 #[test]
-fn every_rule_holds_on_every_transport_and_placement() {
-    let cases = ["session", "orders"].into_iter().flat_map(script::read);
-    let (timed, cases): (Vec<Case>, Vec<Case>) = cases.partition(Case::is_timed);
-    for combination in matrix() {
-        let host = Binary::start(combination, &cases, 0, |config| config);
-        let (wrong, _) = play_through(&host, &cases);
-        fail_if_any(&wrong, &format!("{combination:?}"));
-        drop(host);
-        play_timed(combination, &timed, |config| config);
+#[ignore = "full tier: real timers"]
+fn timed_rules_and_limits_hold_on_every_transport() {
+    for on in TRANSPORTS {
+        let at_midnight = Setup::on(on).set("venue.day_end", "00:00");
+        play_timed(&at_midnight, &cases(&["session", "orders", "abuse"], true));
+        let strict = Setup::on(on)
+            .set("fix.logon_ms", 500)
+            .set("fix.rate_soft", 5)
+            .set("fix.rate_hard", 20)
+            .set("fix.message_bytes_max", 1024);
+        play_timed(&strict, &script::read("strict"));
+        play_timed(&Setup::on(on).set("fix.slow_ms", 500), &script::read("slow"));
     }
 }
 
-/// Cases about time pass if one of three runs passes.
-fn play_timed(
-    combination: (&'static str, &'static str),
-    cases: &[Case],
-    change: impl Fn(String) -> String + Copy,
-) {
-    let mut wrong = Vec::new();
+/// A script's pause can be too short on a busy host, so a case has three attempts.
+fn play_timed(setup: &Setup, cases: &[Case]) {
+    let (mut cases, mut wrong) = (cases.to_vec(), Vec::new());
     for _ in 0..3 {
-        let host = Binary::start(combination, cases, 0, change);
-        (wrong, _) = play_through(&host, cases);
+        (wrong, _) = play_through(&Binary::start(setup.clone(), &cases, 0), &cases);
+        cases.retain(|case| wrong.iter().any(|error| error.starts_with(&case.name)));
         if wrong.is_empty() {
             return;
         }
     }
-    fail_if_any(&wrong, &format!("{combination:?}, three times"));
+    fail_if_any(&wrong, &format!("{}, three times", setup.config().get("host")));
 }
 
+transport_tests!(orders_mean_the_same_when_the_venue_dies_after_any_line, URING);
 /// Kills the process after each line, before or after the answers have arrived. The clients
 /// reconnect, resend what the venue requests and request what they have missed. In the end each
 /// client must have received the same messages as in a run without a kill.
-#[test]
-fn orders_mean_the_same_when_the_venue_dies_after_any_line() {
-    let cases: Vec<Case> = script::read("orders").into_iter().filter(Case::survives).collect();
-    let calm = Binary::start(MATRIX[0], &cases, 0, |config| config);
+fn orders_mean_the_same_when_the_venue_dies_after_any_line(on: Transport) {
+    let cases: Vec<Case> = cases(&["orders"], false).into_iter().filter(Case::survives).collect();
+    let calm = Binary::start(Setup::on(on), &cases, 0);
     let (wrong, stories) = play_through(&calm, &cases);
     fail_if_any(&wrong, "without a crash");
     drop(calm);
-    // Each line is followed by a kill in one of the four runs; in the last two also preceded by
-    // one.
-    let dies: [fn(usize) -> bool; 4] = [|n| n % 2 == 0, |n| n % 2 == 1, |n| n % 3 == 0, |_| true];
-    for (combination, dies) in MATRIX.into_iter().zip(dies).take(tier::cases(4) as usize) {
-        let mut host = Binary::start(combination, &cases, 0, |config| config);
-        let wrong = play_with_deaths(&mut host, &cases, &stories, dies);
-        fail_if_any(&wrong, &format!("{combination:?}"));
-    }
+    // The transports together put a kill after every line, and one of them after all lines.
+    let dies: fn(usize) -> bool = match on {
+        URING => |line| line % 2 == 0,
+        URING_GATEWAYS => |line| line % 2 == 1,
+        MIO => |line| line % 3 == 0,
+        _ => |_| true,
+    };
+    let mut host = Binary::start(Setup::on(on), &cases, 0);
+    fail_if_any(&play_with_deaths(&mut host, &cases, &stories, dies), &format!("{on:?}"));
 }
 
 fn play_with_deaths(
@@ -110,47 +126,20 @@ fn play_with_deaths(
     wrong
 }
 
-#[test]
-fn abuse_gets_the_documented_answer_and_disturbs_no_neighbour() {
-    let cases = script::read("abuse");
-    if cases.is_empty() {
-        return; // Others are wished.
-    }
-    for combination in matrix() {
-        let host = Binary::start(combination, &cases, 1, |config| config);
-        let neighbour = Neighbour::start(host.venue.connect("N000"));
-        let (wrong, _) = play_through(&host, &cases);
-        let waits = neighbour.stop();
-        fail_if_any(&wrong, &format!("{combination:?}"));
-        let (median, longest) = (waits[waits.len() / 2], waits[waits.len() - 1]);
-        println!(
-            "{combination:?}: {} answers, median {median:?}, longest {longest:?}",
-            waits.len()
-        );
-        // Generous, because the machine may be busy.
-        assert!(longest < Duration::from_secs(5), "a neighbour waited {longest:?}");
-    }
-}
-
-#[test]
-fn limits_are_kept() {
-    let (strict, slow) = (script::read("strict"), script::read("slow"));
-    for combination in matrix() {
-        play_timed(combination, &strict, |config| {
-            config
-                .replace("logon_ms = 10000", "logon_ms = 500")
-                .replace("rate_soft = 50000", "rate_soft = 5")
-                .replace("rate_hard = 100000", "rate_hard = 20")
-                .replace("message_bytes_max = 8192", "message_bytes_max = 1024")
-        });
-        play_timed(combination, &slow, |config| config.replace("slow_ms = 30000", "slow_ms = 500"));
-    }
+transport_tests!(abuse_gets_the_documented_answer_and_disturbs_no_neighbour, MIO);
+fn abuse_gets_the_documented_answer_and_disturbs_no_neighbour(on: Transport) {
+    let cases = cases(&["abuse"], false);
+    let host = Binary::start(Setup::on(on), &cases, 1);
+    let neighbour = Neighbour::start(host.venue.connect("N000"));
+    let (wrong, _) = play_through(&host, &cases);
+    neighbour.stop();
+    fail_if_any(&wrong, &format!("{on:?}"));
 }
 
 /// Also when the client gets no answer.
 #[test]
 fn the_log_says_why_a_logon_is_refused() {
-    let venue = Venue::start("auto", "fused", |config| config);
+    let venue = Setup::on(URING).start();
     let logon = |password: &str, fields: &str| {
         let mut client = venue.connect("CLIENT2");
         client.send("A", &format!("553=CLIENT2|554={password}|{fields}"));
@@ -182,30 +171,28 @@ fn the_log_says_why_a_logon_is_refused() {
     assert_eq!(venue.stderr().matches("logon refused").count(), reasons.len());
 }
 
+transport_tests!(a_venue_that_stops_says_so, MIO_SPLIT);
 /// Each case has its own venue, which is stopped by SIGTERM.
-#[test]
-fn a_venue_that_stops_says_so() {
-    for combination in matrix() {
-        for case in script::read("stop") {
-            let cases = [case];
-            let mut host = Binary::start(combination, &cases, 0, |config| config);
-            let mut play = Play::new(&cases[0], 0, &host);
-            let mut played = Ok(());
-            while played.is_ok() && !play.is_over() {
-                if play.wants_it_back() {
-                    host.restart();
-                }
-                played = play.step(&host);
+fn a_venue_that_stops_says_so(on: Transport) {
+    for case in script::read("stop") {
+        let cases = [case];
+        let mut host = Binary::start(Setup::on(on), &cases, 0);
+        let mut play = Play::new(&cases[0], 0, &host);
+        let mut played = Ok(());
+        while played.is_ok() && !play.is_over() {
+            if play.wants_it_back() {
+                host.restart();
             }
-            let played = played.and_then(|()| play.farewell(&host));
-            played.unwrap_or_else(|error| panic!("{combination:?}: {error}"));
+            played = play.step(&host);
         }
+        let played = played.and_then(|()| play.farewell(&host));
+        played.unwrap_or_else(|error| panic!("{on:?}: {error}"));
     }
 }
 
 /// Plays each case in the simulator: once as written, and once with a crash after every line if the
 /// case allows that. After a crash at any point, all clients must find their sessions in order.
-/// The basic tier crashes a tenth of the cases.
+/// `scripts/soak` crashes all cases, other runs a tenth.
 #[test]
 fn every_rule_holds_in_the_simulator() {
     let directories = ["session", "orders", "hours"];

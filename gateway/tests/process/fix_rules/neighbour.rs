@@ -2,13 +2,13 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use testkit::FixClient;
 
 /// It orders, cancels and waits for each answer until `stop`.
 pub struct Neighbour {
     stop: &'static AtomicBool,
-    thread: JoinHandle<Vec<Duration>>,
+    thread: JoinHandle<()>,
 }
 
 impl Neighbour {
@@ -18,29 +18,23 @@ impl Neighbour {
         let thread = std::thread::spawn(move || {
             peer.send("A", "98=0|108=30|554=secret|");
             peer.expect("35=A");
-            let mut waits = Vec::new();
             for n in 0.. {
+                peer.send("D", &format!("11=n{n}|55=NEXT|54=1|60=NOW|38=1|40=2|44=1|"));
+                peer.expect(&format!("35=8 150=0 11=n{n}"));
+                peer.send("F", &format!("11=c{n}|41=n{n}|55=NEXT|54=1|60=NOW|"));
+                peer.expect(&format!("35=8 150=4 41=n{n}"));
                 if stop.load(Ordering::Relaxed) {
                     break;
                 }
-                let begun = Instant::now();
-                peer.send("D", &format!("11=n{n}|55=NEXT|54=1|60=NOW|38=1|40=2|44=1|"));
-                peer.expect(&format!("35=8 150=0 11=n{n}"));
-                waits.push(begun.elapsed());
-                peer.send("F", &format!("11=c{n}|41=n{n}|55=NEXT|54=1|60=NOW|"));
-                peer.expect(&format!("35=8 150=4 41=n{n}"));
                 std::thread::sleep(Duration::from_millis(2));
             }
-            waits
         });
         Self { stop, thread }
     }
 
-    /// How long it waited for each answer, shortest first.
-    pub fn stop(self) -> Vec<Duration> {
+    /// Fails unless every request had its response.
+    pub fn stop(self) {
         self.stop.store(true, Ordering::Relaxed);
-        let mut waits = self.thread.join().expect("the neighbour was answered");
-        waits.sort_unstable();
-        waits
+        self.thread.join().expect("the neighbour was answered");
     }
 }

@@ -151,8 +151,10 @@ impl Case {
     pub fn is_timed(&self) -> bool {
         let asks_often = |said: &[Said]| said.iter().any(|field| field.tag == "108");
         self.lines.iter().any(|line| match &line.act {
-            Act::Waits(_) | Act::HoldsBack(_) => true,
+            Act::Waits(_) | Act::HoldsBack(_) | Act::Nothing(_) | Act::HangsUp(_) => true,
             Act::LogsOn(_, said) => asks_often(said),
+            // ExpireDate: the result depends on the end of the trading day.
+            Act::Sends(_, draft) => draft.said.iter().any(|field| field.tag == "432"),
             _ => false,
         })
     }

@@ -6,7 +6,7 @@ use crate::fix_rules::play::Host;
 use crate::fix_rules::player::Wire;
 use crate::fix_rules::script::{Case, Who};
 use engine::log::simulated::Faults;
-use gateway::server::config::{Config, DEMO};
+use gateway::server::config::Config;
 use net::stream::sim::SimClient;
 use sbe_schemas::types::Decimal8;
 use simulator::venue::fake::Fake;
@@ -21,7 +21,9 @@ pub struct Simulated(Rc<RefCell<World<Fake>>>);
 
 impl Simulated {
     pub fn new(index: usize, case: &Case) -> Self {
-        let text = cast::config(DEMO, std::iter::once((index, case)), 0);
+        let text =
+            cast::config(testkit::internal::Config::demo(), std::iter::once((index, case)), 0)
+                .to_string();
         let config = Config::parse(&text, "(a case)").unwrap_or_else(|error| panic!("{error}"));
         let mut reference_data = config.reference_data().unwrap();
         // The world sets its own sizes.

@@ -186,7 +186,8 @@ impl Client {
         }
     }
 
-    fn order(&mut self) {
+    /// Sends an order, whatever the window allows.
+    pub fn order(&mut self) {
         let side = if self.dice.below(2) == 0 { '1' } else { '2' };
         let tif = ['1', '1', '0', '3'][self.dice.below(4) as usize];
         let (symbol, price) = match self.dice.below(4) {

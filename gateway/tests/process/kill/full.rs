@@ -5,7 +5,7 @@
 
 use crate::kill::client::Client;
 use crate::kill::listener::Listener;
-use crate::kill::venue::MATRIX;
+use crate::kill::venue::VARIANTS;
 use crate::kill::{Run, setting};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
@@ -66,8 +66,8 @@ impl Drop for Mount {
 #[ignore = "full tier: root"]
 fn a_full_disk_stops_the_venue_with_words_and_nothing_answered_is_missing() {
     // Both durabilities, back ends and placements.
-    for (seed, options) in (setting("KILL_SEED", 1)..).zip(&MATRIX[..3]) {
-        let run = Run::with(seed, "full", *options);
+    for (seed, options) in (setting("KILL_SEED", 1)..).zip(&VARIANTS[..3]) {
+        let run = Run::with(seed, *options);
         let _mount = match Mount::tmpfs(&run.venue.data(), ENOUGH) {
             Ok(mount) => mount,
             Err(why) => return testkit::tier::skip(format!("cannot mount a tmpfs: {why}")),

@@ -12,7 +12,7 @@
 
 mod checks;
 mod client;
-pub(crate) mod cluster;
+mod cluster;
 mod full;
 mod history;
 mod listener;
@@ -32,7 +32,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 use testkit::{PATIENCE, Venue};
-use venue::MATRIX;
+use venue::VARIANTS;
 
 const CLIENTS: usize = 4;
 
@@ -43,13 +43,21 @@ fn setting(name: &str, default: u64) -> u64 {
     }
 }
 
+/// Seeds 1 and 2 are epoll, split, and io_uring, fused: see [`VARIANTS`].
 #[test]
 fn whatever_is_killed_when_nobody_outside_notices() {
-    let (first, runs) = (
-        setting("KILL_SEED", 1),
-        setting("KILL_RUNS", if testkit::tier::is_full() { 8 } else { 2 }),
-    );
-    let kills = setting("KILL_KILLS", 3);
+    kill_repeatedly(1, 2);
+}
+
+#[test]
+#[ignore = "full tier: the other transports and durabilities"]
+fn whatever_is_killed_in_the_other_variants() {
+    kill_repeatedly(3, 6);
+}
+
+fn kill_repeatedly(first: u64, runs: u64) {
+    let (first, runs) = (setting("KILL_SEED", first), setting("KILL_RUNS", runs));
+    let kills = setting("KILL_KILLS", 2);
     let mut all = Seen::default();
     for seed in first..first + runs {
         let mut run = Run::new(seed);
@@ -60,7 +68,7 @@ fn whatever_is_killed_when_nobody_outside_notices() {
             Err(panic) => {
                 run.venue.keep();
                 eprintln!(
-                    "failed: {told} cargo test -p gateway --test process -- whatever_is_killed"
+                    "failed: {told} cargo test -p gateway --test process -- whatever_is_killed_when"
                 );
                 eprintln!("its data: {}", run.venue.directory().display());
                 std::panic::resume_unwind(panic);
@@ -68,10 +76,7 @@ fn whatever_is_killed_when_nobody_outside_notices() {
         }
     }
     println!("all: {all:?}");
-    // A single run may miss some of these situations; all runs together may not.
-    let happened = all.fills > 0 && all.feed > 0 && all.resends > 0;
-    let lost = all.asked > 0 && all.known > 0 && all.new > 0;
-    assert!(runs * kills < 20 || (happened && lost), "too little has happened: {all:?}");
+    all.assert_coverage();
 }
 
 /// A planted fault in a real venue: the end of the log is overwritten after it was acknowledged.
@@ -121,12 +126,12 @@ struct Run {
 
 impl Run {
     fn new(seed: u64) -> Self {
-        Self::with(seed, "kill", MATRIX[(seed % MATRIX.len() as u64) as usize])
+        Self::with(seed, VARIANTS[(seed % VARIANTS.len() as u64) as usize])
     }
 
-    fn with(seed: u64, name: &str, options: venue::Options) -> Self {
+    fn with(seed: u64, options: venue::Options) -> Self {
         let clients = (0..CLIENTS).map(|n| Client::new(n, seed << 8 | n as u64)).collect();
-        let venue = venue::venue(name, options);
+        let venue = venue::venue(options);
         Self { dice: Dice(seed), options, venue, clients, life: 0 }
     }
 
@@ -141,6 +146,9 @@ impl Run {
                 assert_eq!(code, 0, "the journal of a killed venue: {lines:?}");
             }
         }
+        listener.life.store(self.life, Ordering::Relaxed);
+        self.live_and_lose_requests();
+        self.life += 1;
         listener.life.store(self.life, Ordering::Relaxed);
         self.live_and_stop();
         self.check(&self.history(listener.finish()))
@@ -180,6 +188,21 @@ impl Run {
         self.clients.iter_mut().for_each(Client::drain);
     }
 
+    /// A life that causes every situation of [`Seen`], whatever the timing of the others was.
+    fn live_and_lose_requests(&mut self) {
+        self.venue.launch();
+        self.connect();
+        self.turn_until("everybody trades", Client::is_trading);
+        while self.requests() < 300 {
+            self.turn(true);
+        }
+        self.turn_until("everything is answered", Client::is_quiet);
+        self.venue.pause();
+        self.clients.iter_mut().for_each(Client::order);
+        self.venue.kill_9();
+        self.clients.iter_mut().for_each(Client::drain);
+    }
+
     /// Stops the process with SIGSTOP for a while; clients go on sending.
     fn pause(&mut self) {
         self.venue.signal("STOP");
@@ -195,13 +218,11 @@ impl Run {
         self.venue.launch();
         self.connect();
         self.turn_until("everybody trades", |client| client.is_trading());
-        let load = Instant::now() + Duration::from_millis(100);
-        while Instant::now() < load {
+        while self.requests() < 200 {
             self.turn(true);
         }
         self.turn_until("everything is answered", |client| client.is_quiet());
         self.venue.signal("TERM");
-        std::thread::sleep(Duration::from_millis(20));
         self.clients.iter_mut().for_each(Client::read);
         self.clients.iter_mut().for_each(Client::log_out);
         assert_eq!(self.venue.wait_for_exit(), Some(0), "{}", self.venue.stderr());
@@ -300,6 +321,11 @@ impl Seen {
             }
         }
         seen
+    }
+
+    fn assert_coverage(&self) {
+        let counts = [self.fills, self.feed, self.resends, self.asked, self.known, self.new];
+        assert!(!counts.contains(&0), "too little has happened: {self:?}");
     }
 
     fn add(&mut self, other: &Self) {

@@ -2,6 +2,7 @@
 
 use super::story;
 use testkit::fix::Message;
+use testkit::internal::{MIO, Setup};
 use testkit::{FixClient, Venue};
 
 const ORDERS: usize = 1000;
@@ -9,6 +10,7 @@ const ORDERS: usize = 1000;
 const ATTEMPTS_MAX: usize = 5;
 
 #[test]
+#[ignore = "full tier: a race with the mass cancel"]
 fn a_restart_finishes_a_mass_cancel_and_none_of_its_orders_trades() {
     let (mut venue, maker, taker) = (0..ATTEMPTS_MAX)
         .find_map(|_| kill_during_mass_cancel())
@@ -34,9 +36,7 @@ fn a_restart_finishes_a_mass_cancel_and_none_of_its_orders_trades() {
 /// Returns the killed venue, the owner of the orders, and a client whose crossing order is in the
 /// log. `None`: the log has all cancels.
 fn kill_during_mass_cancel() -> Option<(Venue, FixClient, FixClient)> {
-    let mut venue = Venue::start("mio", "fused", |config| {
-        config.replace("slice_steps = 512", "slice_steps = 1")
-    });
+    let mut venue = Setup::on(MIO).set("limits.slice_steps", 1).start();
     let (mut maker, mut taker) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     for order in 0..ORDERS {
         maker.order(&order.to_string(), "1", "1", "10");

@@ -1,8 +1,9 @@
 //! The process that holds the memory of a cluster's host: it has nothing else, and it never
 //! outlives the program that started it.
 
-use super::cluster::Cluster;
+use super::venue::small;
 use std::fs::{read_dir, read_link, read_to_string};
+use testkit::internal::{Cluster, MIO, URING};
 use testkit::{Venue, wait_until};
 
 /// A field of `/proc/PID/status`; `None`: there is no such process.
@@ -37,29 +38,25 @@ fn holder(host: &Venue, previous: Option<u32>) -> u32 {
 
 #[test]
 fn the_holder_of_the_memory_ends_with_a_step_down_a_crash_and_a_stop() {
-    let mut cluster = Cluster::new(1);
+    let mut cluster = Cluster::new(small(MIO));
     let leader = cluster.settle();
     let first = holder(&cluster.hosts[leader], None);
-    cluster.hosts[leader].signal("STOP");
-    cluster.leader(Some(leader));
-    cluster.hosts[leader].signal("CONT");
+    cluster.hand_over(Cluster::name((leader + 1) % 3));
     let second = holder(&cluster.hosts[leader], Some(first));
 
     // From here on, reaping them is up to init.
     let has_ended = |pid| status(pid, "State:").is_none_or(|state| state.starts_with('Z'));
-    cluster.kill(leader);
+    cluster.hosts[leader].kill_9();
     wait_until("it ends after a crash", || has_ended(second));
     let other = (leader + 1) % 3;
     cluster.settle();
     let third = holder(&cluster.hosts[other], None);
-    cluster.hosts[other].signal("TERM");
-    assert_eq!(cluster.hosts[other].wait_for_exit(), Some(0));
+    cluster.hosts[other].stop();
     wait_until("it ends after a stop", || has_ended(third));
 }
 
 #[test]
 fn a_single_server_is_one_process() {
-    let mut venue = Venue::new("teardown", &["--durability", "process"], |config| config);
-    venue.launch();
+    let venue = small(URING).start();
     assert_eq!(children(&venue), [0; 0]);
 }

@@ -1,50 +1,48 @@
 //! The ways in which a venue runs that is killed, stopped and started again on the same data.
 
-use testkit::{Venue, placed};
+use testkit::Venue;
+use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, URING, URING_GATEWAYS};
 
 /// Settings of a venue.
 #[derive(Clone, Copy, Debug)]
 pub struct Options {
     pub durability: &'static str,
-    pub transport: &'static str,
-    pub placement: &'static str,
+    pub transport: Transport,
     /// Commands between two snapshots; 0: none.
     pub snapshot_commands: u64,
 }
 
 const fn options(
     durability: &'static str,
-    transport: &'static str,
-    placement: &'static str,
+    transport: Transport,
     snapshot_commands: u64,
 ) -> Options {
-    Options { durability, transport, placement, snapshot_commands }
+    Options { durability, transport, snapshot_commands }
 }
 
 /// Every combination of durability, transport and placement.
-pub const MATRIX: [Options; 8] = [
-    options("disk", "uring", "fused", 40),
-    options("process", "mio", "split", 0),
-    options("process", "uring", "fused", 0),
-    options("disk", "mio", "3 gateways", 40),
-    options("disk", "uring", "split", 40),
-    options("process", "mio", "fused", 0),
-    options("disk", "mio", "fused", 0),
-    options("process", "uring", "split", 40),
+pub const VARIANTS: [Options; 8] = [
+    options("disk", URING, 40),
+    options("process", MIO_SPLIT, 0),
+    options("process", URING, 0),
+    options("disk", Transport { name: "mio", ..URING_GATEWAYS }, 40),
+    options("disk", Transport { name: "uring", ..MIO_SPLIT }, 40),
+    options("process", MIO, 0),
+    options("disk", MIO, 0),
+    options("process", Transport { name: "uring", ..MIO_SPLIT }, 40),
 ];
 
-/// The demo venue with less memory, not started yet. It accepts orders even if the disk is nearly
-/// full.
-pub fn venue(name: &str, options: Options) -> Venue {
-    let Options { durability, transport, placement, snapshot_commands } = options;
-    let [option, value] = placed(placement);
-    let arguments = ["--durability", durability, "--transport", transport, option, value];
-    Venue::new(name, &arguments, |config| {
-        let snapshots = format!("snapshot_commands = {snapshot_commands}");
-        config
-            .replace("orders_max = 262144", "orders_max = 20000")
-            .replace("pages_max = 16384", "pages_max = 4096")
-            .replace("snapshot_commands = 1000000", &snapshots)
-            .replace("disk_reserve_mib = 256", "disk_reserve_mib = 0")
-    })
+/// The demo venue with less memory and no fsync. It accepts orders even if the disk is nearly full.
+pub fn small(on: Transport) -> Setup {
+    Setup::on(on)
+        .set("host.durability", "process")
+        .set("host.disk_reserve_mib", 0)
+        .set("limits.orders_max", 20_000)
+        .set("limits.pages_max", 4096)
+}
+
+/// The same with these options, not started yet.
+pub fn venue(options: Options) -> Venue {
+    let setup = small(options.transport).set("host.durability", options.durability);
+    setup.set("host.snapshot_commands", options.snapshot_commands).prepare()
 }

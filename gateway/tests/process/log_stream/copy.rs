@@ -5,25 +5,26 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
-use std::time::Duration;
+use testkit::internal::{LOG_KEY, Setup, URING};
 use testkit::{Venue, program, wait_until};
 
+/// The value of [`LOG_KEY`].
 pub const KEY: &str = "the key of the tests";
 
 /// The demo venue with a log stream on a free port, not started yet.
-pub fn venue(name: &str, durability: &str, snapshot_commands: u64) -> Venue {
-    venue_at(name, "127.0.0.1:0", durability, snapshot_commands)
+pub fn venue(durability: &str, snapshot_commands: u64) -> Venue {
+    venue_at("127.0.0.1:0", durability, snapshot_commands)
 }
 
 /// The same with a log stream at `address`.
-pub fn venue_at(name: &str, address: &str, durability: &str, snapshot_commands: u64) -> Venue {
-    Venue::new(name, &["--durability", durability], |config| {
-        let snapshots = format!("snapshot_commands = {snapshot_commands}");
-        config
-            .replace("orders_max = 262144", "orders_max = 20000")
-            .replace("snapshot_commands = 1000000", &snapshots)
-            + &format!("\n[log_stream]\nlisten = \"{address}\"\nkey = \"text:{KEY}\"\n")
-    })
+pub fn venue_at(address: &str, durability: &str, snapshot_commands: u64) -> Venue {
+    Setup::on(URING)
+        .set("host.durability", durability)
+        .set("host.snapshot_commands", snapshot_commands)
+        .set("limits.orders_max", 20_000)
+        .set("log_stream.listen", address)
+        .set("log_stream.key", LOG_KEY)
+        .prepare()
 }
 
 /// The program. Dropped, it is killed.
@@ -35,7 +36,7 @@ pub struct Copy {
 impl Copy {
     /// Follows `venue` into `data`.
     pub fn start(venue: &Venue, data: &Path, arguments: &[&str]) -> Self {
-        Self::with_key(venue, data, &format!("text:{KEY}"), arguments)
+        Self::with_key(venue, data, LOG_KEY, arguments)
     }
 
     pub fn with_key(venue: &Venue, data: &Path, key: &str, arguments: &[&str]) -> Self {
@@ -84,7 +85,6 @@ impl Copy {
     pub fn kill(mut self) {
         self.child.kill().unwrap();
         self.child.wait().unwrap();
-        std::thread::sleep(Duration::from_millis(1));
     }
 }
 

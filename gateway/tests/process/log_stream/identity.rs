@@ -18,7 +18,7 @@ pub fn log_of(data: &Path) -> Identity {
 
 #[test]
 fn a_copy_follows_only_its_own_log_into_later_timelines() {
-    let mut venue = venue("identity", "process", 0);
+    let mut venue = venue("process", 0);
     let [data, behind, ahead] = ["data", "behind", "ahead"].map(|n| venue.directory().join(n));
     venue.launch();
     let log = log_of(&data);
@@ -47,7 +47,7 @@ fn a_copy_follows_only_its_own_log_into_later_timelines() {
 
 #[test]
 fn a_damaged_snapshot_is_neither_sent_nor_accepted() {
-    let mut venue = venue("damaged-snapshot", "process", 100);
+    let mut venue = venue("process", 100);
     venue.launch();
     let mut client = venue.log_on("CLIENT1");
     rest_orders(&mut client, "kept", 100);
@@ -55,9 +55,7 @@ fn a_damaged_snapshot_is_neither_sent_nor_accepted() {
     wait_until("there is a snapshot", || !snapshots(&venue.data()).is_empty());
     // No later snapshot may take the place of the damaged one.
     venue.kill_9();
-    venue.reconfigure(|config| {
-        config.replace("snapshot_commands = 100", "snapshot_commands = 100000")
-    });
+    venue.configure(|config| config.set("host.snapshot_commands", 100_000));
     venue.launch();
     let key = SharedKey::new(KEY.as_bytes());
     let subscribe = |host: String| {

@@ -1,7 +1,7 @@
 //! Read-only keys, and the rotations of "Log stream keys" in docs/operating.md.
 
 use super::copy::{Copy, KEY, end_of_log, venue};
-use crate::kill::cluster::Cluster;
+use crate::kill::venue::small;
 use crate::tools::truncate::{assert_has, rest_orders};
 use admin::{Caller, Operation, Query, Request};
 use serde_json::{Value, json};
@@ -10,7 +10,8 @@ use storage::log_stream::messages::HELLO;
 use storage::log_stream::subscription::status_of;
 use storage::membership::members::Hello;
 use sys::tcp::encrypted::{SharedKey, connect};
-use testkit::{FixClient, PATIENCE, program, wait_until};
+use testkit::internal::{Cluster, MIO};
+use testkit::{PATIENCE, program, wait_until};
 
 const READER: &str = "the key of a log consumer";
 const NEW: &str = "the key after the rotation";
@@ -21,13 +22,10 @@ fn key(text: &str) -> SharedKey {
 
 /// A running cluster with a read-only key, and the log stream address of its first host.
 fn cluster() -> (Cluster, String) {
-    let mut cluster = Cluster::new(1);
-    let table = format!("\nread_keys = ['text:{READER}']\n[cluster]");
-    cluster.hosts.iter().for_each(|host| host.reconfigure(|c| c.replace("\n[cluster]", &table)));
-    cluster.settle();
-    let config = std::fs::read_to_string(cluster.hosts[0].directory().join("venue.toml")).unwrap();
-    let address = config.split_once("\n[log_stream]").unwrap().1.split('"').nth(1).unwrap();
-    (cluster, address.into())
+    let cluster =
+        Cluster::start(small(MIO).set("log_stream.read_keys", [format!("text:{READER}")]));
+    let address = cluster["a"].log_stream().to_owned();
+    (cluster, address)
 }
 
 #[test]
@@ -66,9 +64,11 @@ fn a_read_only_key_neither_joins_nor_administers_without_a_token() {
 
 #[test]
 fn a_read_only_key_rotates_while_the_venue_runs() {
-    let mut venue = venue("read-keys", "process", 0);
+    let mut venue = venue("process", 0);
     let [file, standby] = ["keys", "standby"].map(|name| venue.directory().join(name));
-    venue.reconfigure(|config| format!("{config}read_keys = ['file:{}']\n", file.display()));
+    venue.configure(|config| {
+        config.set("log_stream.read_keys", [format!("file:{}", file.display())])
+    });
     assert_has(&venue.start_another(), "log_stream.read_keys");
     std::fs::write(&file, READER).unwrap();
     venue.launch();
@@ -97,19 +97,17 @@ fn a_read_only_key_rotates_while_the_venue_runs() {
 #[ignore = "full tier: nine restarts"]
 fn the_member_key_rotates_by_rolling_restarts() {
     let (mut cluster, address) = cluster();
-    let stages = [
-        format!("key = \"text:{KEY}\""),
-        format!("key = 'text:{KEY}'\naccepted_keys = ['text:{NEW}']"),
-        format!("key = 'text:{NEW}'\naccepted_keys = ['text:{KEY}']"),
-        format!("key = 'text:{NEW}'"),
-    ];
-    for (stage, change) in stages.windows(2).enumerate() {
+    let (old, new) = (format!("text:{KEY}"), format!("text:{NEW}"));
+    let stages = [(&old, vec![&new]), (&new, vec![&old]), (&new, vec![])];
+    for (stage, (key, accepted)) in stages.into_iter().enumerate() {
         for host in 0..3 {
-            cluster.kill(host);
-            cluster.hosts[host].reconfigure(|config| config.replace(&change[0], &change[1]));
+            cluster.hosts[host].kill_9();
+            cluster.hosts[host].configure(|config| {
+                config.set("log_stream.key", key).set("log_stream.accepted_keys", &accepted)
+            });
             let leader = cluster.settle();
             let name = format!("CLIENT{}", host + 1);
-            let mut client = FixClient::connect(&cluster.addresses[leader], &name);
+            let mut client = cluster.hosts[leader].connect(&name);
             client.log_on_with("141=Y|");
             rest_orders(&mut client, &format!("{stage}-{host}-"), 1);
         }

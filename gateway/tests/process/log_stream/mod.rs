@@ -39,7 +39,7 @@ fn clients(venue: &Venue) -> (FixClient, FixClient) {
 #[test]
 fn a_copy_has_the_same_log_and_takes_over_from_a_lost_host() {
     for (durability, snapshot_commands) in [("process", 0), ("disk", 100)] {
-        let mut lost = venue("lost", durability, snapshot_commands);
+        let mut lost = venue(durability, snapshot_commands);
         lost.launch();
         let (mut one, mut other) = clients(&lost);
         trade(&mut one, &mut other, 0..40);
@@ -48,7 +48,7 @@ fn a_copy_has_the_same_log_and_takes_over_from_a_lost_host() {
         }
 
         // Its data directory is where the copy goes.
-        let mut standby = venue("standby", durability, 0);
+        let mut standby = venue(durability, 0);
         let copy = Copy::start(&lost, &standby.data(), &["--durability", durability]);
         copy.wait_for("current at");
         trade(&mut one, &mut other, 40..80);
@@ -85,8 +85,8 @@ fn a_copy_has_the_same_log_and_takes_over_from_a_lost_host() {
 #[test]
 fn a_copy_goes_on_after_every_kill_of_either_side() {
     let port = free_port();
-    let mut source = venue_at("source", &format!("127.0.0.1:{port}"), "process", 150);
-    let standby = venue("standby", "process", 0);
+    let mut source = venue_at(&format!("127.0.0.1:{port}"), "process", 150);
+    let standby = venue("process", 0);
     source.launch();
     let (mut one, mut other) = clients(&source);
     trade(&mut one, &mut other, 0..30);
@@ -116,16 +116,16 @@ fn a_copy_goes_on_after_every_kill_of_either_side() {
 
 #[test]
 fn a_copy_that_does_not_belong_there_is_refused_and_kept() {
-    let mut source = venue("source", "process", 0);
+    let mut source = venue("process", 0);
     source.launch();
     let _client = source.log_on("CLIENT1");
 
-    let standby = venue("standby", "process", 0);
+    let standby = venue("process", 0);
     let wrong =
         Copy::with_key(&source, &standby.data(), "text:another key of the same length", &[]);
     assert!(wrong.failure().contains("another key"));
 
-    let mut other = venue("other", "process", 0);
+    let mut other = venue("process", 0);
     other.launch();
     drop(other.log_on("CLIENT3"));
     other.kill_9();
@@ -179,8 +179,8 @@ impl Seen {
 
 #[test]
 fn a_follower_continues_where_a_batch_skips_the_end_of_a_segment() {
-    let mut source = venue("skipping", "process", 0);
-    source.reconfigure(|config| config.replace("\n[host]", "\n[host]\nsegment_kib = 128"));
+    let mut source = venue("process", 0);
+    source.configure(|config| config.set("host.segment_kib", 128));
     source.launch();
     let mut client = source.log_on("CLIENT1");
     // Batches of many sectors, which rarely fill a segment exactly.
@@ -202,7 +202,7 @@ fn a_follower_continues_where_a_batch_skips_the_end_of_a_segment() {
 #[test]
 fn a_follower_sees_every_event_once_while_the_venue_is_killed() {
     let address = format!("127.0.0.1:{}", free_port());
-    let mut source = venue_at("source", &address, "process", 0);
+    let mut source = venue_at(&address, "process", 0);
     source.launch();
     let (mut one, mut other) = clients(&source);
     let source_of_log = Source { hosts: vec![address], key: SharedKey::new(KEY.as_bytes()) };
@@ -244,7 +244,7 @@ fn a_follower_sees_every_event_once_while_the_venue_is_killed() {
 #[test]
 fn a_new_follower_does_not_take_a_hang_up_for_a_wrong_key() {
     let address = format!("127.0.0.1:{}", free_port());
-    let mut source = venue_at("source", &address, "process", 0);
+    let mut source = venue_at(&address, "process", 0);
     let (hosts, key) = (vec![address.clone()], SharedKey::new(KEY.as_bytes()));
     let mut follower = Follower::new(Source { hosts, key }, StartAt::Newest);
     // As a load balancer without a target does, once for each cipher.

@@ -1,7 +1,8 @@
 //! With `host.waiting = "poll"` the gateway fetches packets from the receive queue itself.
 
 use super::*;
-use testkit::{tier, wait_until};
+use testkit::internal::{MIO, Setup, Transport, URING};
+use testkit::tier;
 
 /// Gives the venue's end a NAPI queue. Its interrupts are deferred, so that packets wait for the
 /// gateway even if that shares its core.
@@ -16,23 +17,21 @@ fn enable_napi(cable: &Cable) -> Result<(), String> {
 }
 
 /// `BusyPollRxPackets` in the namespace of this process.
-fn polled_packets(process: &Process) -> u64 {
-    let netstat = std::fs::read_to_string(format!("/proc/{}/net/netstat", process.0.id())).unwrap();
+fn polled_packets(venue: &Venue) -> u64 {
+    let netstat = std::fs::read_to_string(format!("/proc/{}/net/netstat", venue.pid())).unwrap();
     let mut rows = netstat.lines().map(str::split_whitespace);
     let mut counters = rows.next().unwrap().zip(rows.next().unwrap());
     counters.find(|(name, _)| *name == "BusyPollRxPackets").unwrap().1.parse().unwrap()
 }
 
-fn check(tag: char, transport: &str) {
+fn check(tag: char, on: Transport) {
     let cable = match Cable::new(tag).and_then(|cable| enable_napi(&cable).map(|()| cable)) {
         Ok(cable) => cable,
         Err(error) => return tier::skip_for_error(&error),
     };
-    let directory = directory(tag);
-    let polling = format!("transport = '{transport}'\nwaiting = 'poll'");
-    let (server, banner) = venue(&cable, &directory, ("transport = \"auto\"", &polling));
-    assert!(banner.iter().any(|line| line.ends_with("busy polling")), "{banner:?}");
-    let log = std::fs::read_to_string(directory.join("venue.log")).unwrap();
+    let server = venue(&cable, Setup::on(on).set("host.waiting", "poll"));
+    let log = server.log();
+    assert!(log.lines().any(|line| line.ends_with("busy polling")), "{log}");
     if log.contains("cannot poll the network card") {
         return tier::skip_for_kernel(log);
     }
@@ -49,18 +48,16 @@ fn check(tag: char, transport: &str) {
         send("1", "112=poll|");
         polled_packets(&server) >= 20
     });
-    drop(server);
-    std::fs::remove_dir_all(directory).unwrap();
 }
 
 #[test]
 #[ignore = "full tier: needs root, ip and ethtool"]
 fn io_uring_polls_the_receive_queue() {
-    check('U', "uring");
+    check('U', URING);
 }
 
 #[test]
 #[ignore = "full tier: needs root, ip and ethtool"]
 fn mio_polls_the_receive_queue() {
-    check('M', "mio");
+    check('M', MIO);
 }

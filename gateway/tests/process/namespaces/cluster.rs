@@ -2,12 +2,13 @@
 //! others, in one direction or both, but not from its client: it must answer nothing, and another
 //! host goes on. Lines A and B of the feed leave different hosts and have the same packets.
 
-use crate::namespaces::{Process, alone, directory, must, run};
-use std::fs::File;
+use crate::kill::venue::small;
+use crate::namespaces::{Process, alone, move_to, must, run};
 use std::io::{Read, Write};
-use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
+use testkit::internal::{Cluster, URING};
+use testkit::{program, wait_until};
 
 const NAMES: [&str; 3] = ["a", "b", "c"];
 
@@ -77,122 +78,56 @@ impl Drop for Bridge {
 
 struct Hosts<'a> {
     bridge: &'a Bridge,
-    directory: PathBuf,
-    processes: Vec<Process>,
+    cluster: Cluster,
 }
 
 impl<'a> Hosts<'a> {
     fn start(bridge: &'a Bridge) -> Self {
-        let mut hosts = Self { bridge, directory: directory('c'), processes: Vec::new() };
-        for (n, name) in NAMES.iter().enumerate() {
+        let setup = small(URING).set("host.disk_reserve_mib", 64).set("cluster.election_ms", 500);
+        let mut hosts = Self { bridge, cluster: Cluster::new(setup) };
+        for n in 0..NAMES.len() {
             let own = format!("10.78.0.{}", n + 1);
-            let config = gateway::server::config::DEMO
-                .replace("127.0.0.1:900", &format!("{own}:900"))
-                .replace("interface = \"127.0.0.1\"", &format!("interface = \"{own}\""))
-                .replace("ttl = 0 ", "ttl = 1 ")
-                .replace("orders_max = 262144", "orders_max = 20000")
-                .replace("disk_reserve_mib = 256", "disk_reserve_mib = 64")
-                .replace("durability = \"disk\"", "durability = \"process\"");
-            let cluster = format!(
-                "\n[log_stream]\nlisten = \"{own}:9005\"\nkey = \"text:the key of the tests\"\n[cluster]\n\
-                 name = \"{name}\"\nhosts = {{ a = \"10.78.0.1:9005\", b = \"10.78.0.2:9005\", c = \
-                 \"10.78.0.3:9005\" }}\nelection_ms = 200\n"
-            );
-            std::fs::write(hosts.directory.join(format!("{name}.toml")), config + &cluster)
-                .unwrap();
+            hosts.cluster.move_host(n, &format!("{own}:9005"));
+            hosts.cluster.hosts[n].configure(|config| move_to(&own, config));
             // A disk of its own, small enough to fill.
-            let data = hosts.data(n);
+            let data = hosts.cluster.hosts[n].data();
             std::fs::create_dir(&data).unwrap();
             must(&format!("mount -t tmpfs -o size=900m tmpfs {}", data.display())).unwrap();
-            let process =
-                hosts.serve(n, if n == 0 { "--first-host" } else { "" }, "the first boot");
-            hosts.processes.push(process);
         }
+        (0..NAMES.len()).for_each(|n| hosts.serve(n, "the first boot"));
         hosts
-    }
-
-    fn data(&self, n: usize) -> PathBuf {
-        self.directory.join(NAMES[n])
     }
 
     /// Fills the disk of host `n` until less than its reserve is left, waits for another leader, and
     /// makes room again.
-    fn fill_disk(&self, n: usize) {
-        let disk = rustix::fs::statvfs(self.data(n)).unwrap();
+    fn fill_disk(&mut self, n: usize) {
+        let data = self.cluster.hosts[n].data();
+        let disk = rustix::fs::statvfs(&data).unwrap();
         let bytes = disk.f_bavail * disk.f_frsize - (32 << 20);
-        let filler = self.data(n).join("filler");
-        must(&format!("fallocate -l {bytes} {}", filler.display())).unwrap();
-        let deadline = Instant::now() + Duration::from_secs(30);
-        while self.whole() == n {
-            assert!(Instant::now() < deadline, "a host with a full disk leads");
-        }
-        std::fs::remove_file(filler).unwrap();
+        must(&format!("fallocate -l {bytes} {}/filler", data.display())).unwrap();
+        wait_until("another host leads", || self.cluster.await_redundancy() != n);
+        std::fs::remove_file(data.join("filler")).unwrap();
     }
 
     /// Starts host `n` on a machine that has been up since `boot`.
-    fn serve(&self, n: usize, words: &str, boot: &str) -> Process {
-        let path = |kind: &str| self.directory.join(NAMES[n]).with_extension(kind);
-        std::fs::write(path("boot"), boot).unwrap();
-        let log = File::options().create(true).append(true).open(path("log")).unwrap();
-        let script = format!(
-            "mount --bind {} /proc/sys/kernel/random/boot_id && exec {} serve {} --data {} {words}",
-            path("boot").display(),
-            env!("CARGO_BIN_EXE_portcullis"),
-            path("toml").display(),
-            path("").display(),
-        );
+    fn serve(&mut self, n: usize, boot: &str) {
+        let host = &mut self.cluster.hosts[n];
+        std::fs::write(host.directory().join("boot"), boot).unwrap();
+        let script = "mount --bind boot /proc/sys/kernel/random/boot_id && \
+                      exec \"$0\" serve venue.toml --data data --first-host";
         let mut shell = Bridge::command(&self.bridge.hosts[n], "sh");
-        shell.args(["-c", &script]).stdout(log.try_clone().unwrap()).stderr(log);
-        Process(shell.spawn().unwrap())
-    }
-
-    /// The machine of host `n` loses power and starts again.
-    fn lose_power(&mut self, n: usize) {
-        let _ = self.processes[n].0.kill();
-        let _ = self.processes[n].0.wait();
-        self.processes[n] = self.serve(n, "", "the second boot");
-    }
-
-    /// The cluster as host `n` sees it.
-    fn status(&self, n: usize) -> serde_json::Value {
-        self.operate(n, &["cluster"])["cluster"].take()
-    }
-
-    /// The answer of host `n` to an operator.
-    fn operate(&self, n: usize, words: &[&str]) -> serde_json::Value {
-        let mut operate = Command::new(env!("CARGO_BIN_EXE_portcullis"));
-        operate.args(["operate", "--json", "--data"]).arg(self.directory.join(NAMES[n]));
-        serde_json::from_slice(&operate.args(words).output().unwrap().stdout).unwrap_or_default()
-    }
-
-    /// Waits until all hosts follow one leader and are current; returns it.
-    fn whole(&self) -> usize {
-        let deadline = Instant::now() + Duration::from_secs(60);
-        loop {
-            let leads = (0..3).find(|n| self.status(*n)["leader"] == NAMES[*n]);
-            let is_whole = |leader: &usize| {
-                let hosts = self.status(*leader)["hosts"].as_array().cloned().unwrap_or_default();
-                let current = |host: &serde_json::Value| {
-                    host["part"] == "voter"
-                        && host["batchesBehind"].as_u64().is_some_and(|n| n < 20)
-                };
-                let all_follow = (0..3).all(|n| self.status(n)["leader"] == NAMES[*leader]);
-                hosts.len() == 3 && hosts.iter().all(current) && all_follow
-            };
-            if let Some(leader) = leads.filter(is_whole) {
-                return leader;
-            }
-            assert!(Instant::now() < deadline, "the hosts do not agree: {:?}", self.status(0));
-            std::thread::sleep(Duration::from_millis(50));
-        }
+        shell.args(["-c", script]).arg(program()).current_dir(host.directory());
+        host.spawn_command(&mut shell);
     }
 }
 
 impl Drop for Hosts<'_> {
     fn drop(&mut self) {
-        self.processes.clear();
-        for n in 0..3 {
-            let _ = run(&format!("umount -l {}", self.data(n).display()));
+        for host in &mut self.cluster.hosts {
+            if host.is_running() {
+                host.kill_9();
+            }
+            let _ = run(&format!("umount -l {}", host.data().display()));
         }
     }
 }
@@ -208,7 +143,7 @@ fn lines_leave_two_hosts(hosts: &Hosts<'_>, leader: usize) {
     let begun = Instant::now();
     while begun.elapsed() < Duration::from_secs(2) {
         for phase in ["halted", "continuous"] {
-            hosts.operate(leader, &["phase", "ETH-USD", phase]);
+            hosts.cluster.hosts[leader].operate(&format!("phase ETH-USD {phase}"));
         }
     }
     let listened = listener.wait_with_output().unwrap();
@@ -230,34 +165,34 @@ fn a_leader_that_is_cut_off_answers_nothing_and_another_one_goes_on() {
     };
     let mut hosts = Hosts::start(&bridge);
     let example = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/examples/keep_trading.py");
-    hosts.whole();
+    hosts.cluster.await_redundancy();
     let mut client = Bridge::command(&bridge.hub, "python3");
     client.args([example, "10.78.0.1:9001", "10.78.0.2:9001", "10.78.0.3:9001"]);
     let mut client = Process(client.stdout(Stdio::piped()).spawn().unwrap());
     for (to, from) in [(true, true), (true, false), (false, true)] {
         std::thread::sleep(Duration::from_millis(500));
-        let leader = hosts.whole();
+        let leader = hosts.cluster.await_redundancy();
         if to && from {
             lines_leave_two_hosts(&hosts, leader);
         }
         bridge.cut(leader, to, from);
-        std::thread::sleep(Duration::from_millis(1500));
-        let others = (0..3).filter(|n| *n != leader);
-        let leads: Vec<_> = others.map(|n| hosts.status(n)["leader"].clone()).collect();
-        assert!(
-            leads.iter().all(|l| !l.is_null() && *l != NAMES[leader]),
-            "{to} {from}: {leads:?}"
-        );
+        for other in (0..3).filter(|n| *n != leader) {
+            wait_until("the others have a new leader", || {
+                let seen = &hosts.cluster.hosts[other].operate("cluster")["cluster"]["leader"];
+                !seen.is_null() && seen != NAMES[leader]
+            });
+        }
         bridge.cut(leader, false, false);
-        hosts.whole();
+        hosts.cluster.await_redundancy();
     }
-    hosts.fill_disk(hosts.whole());
-    let leader = hosts.whole();
-    hosts.lose_power(leader);
-    std::thread::sleep(Duration::from_millis(1500));
-    lines_leave_two_hosts(&hosts, hosts.whole());
-    let log = std::fs::read_to_string(hosts.directory.join(NAMES[leader]).with_extension("log"));
-    assert!(log.unwrap().contains("has lost power"), "it takes part as another host");
+    let leader = hosts.cluster.await_redundancy();
+    hosts.fill_disk(leader);
+    let leader = hosts.cluster.await_redundancy();
+    hosts.cluster.hosts[leader].kill_9();
+    hosts.serve(leader, "the second boot");
+    hosts.cluster.hosts[leader].await_log("has lost power");
+    let leader = hosts.cluster.await_redundancy();
+    lines_leave_two_hosts(&hosts, leader);
     // `ip netns exec` has become the program.
     assert!(run(&format!("kill -TERM {}", client.0.id())).unwrap().status.success());
     let mut text = String::new();

@@ -11,12 +11,13 @@ mod cluster;
 mod xdp;
 mod xdp_orders;
 
-use std::io::{BufRead, BufReader, Write};
-use std::path::PathBuf;
+use std::io::Write;
 use std::process::{Child, Command, Output, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use testkit::fix::{Route, now_ns};
+use testkit::internal::{Config, Setup, URING};
+use testkit::{Venue, program, wait_until};
 
 /// Two network namespaces connected by a cable; dropping this removes them.
 struct Cable {
@@ -60,6 +61,13 @@ impl Cable {
         command
     }
 
+    /// At the highest priority: a subscriber gives up on a replay service that responds late.
+    fn portcullis(&self, side: usize) -> Command {
+        let mut command = self.command(side, "nice");
+        command.args(["-n", "-20"]).arg(program());
+        command
+    }
+
     /// Drops UDP packets to the subscriber at these ports, as `rule` says.
     fn drops(&self, rules: &[&str]) {
         let text: String = rules.iter().map(|rule| format!("  {rule} drop\n")).collect();
@@ -90,53 +98,30 @@ impl Drop for Process {
     }
 }
 
-fn directory(tag: char) -> PathBuf {
-    let name = format!("namespaces-{tag}{}", std::process::id());
-    let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
-    let _ = std::fs::remove_dir_all(&directory);
-    std::fs::create_dir_all(&directory).unwrap();
-    directory
+/// Moves a venue to this address of a namespace, with the ports and groups of the demo.
+fn move_to(address: &str, mut config: Config) -> Config {
+    for key in ["feed.a", "feed.b", "feed.snapshot"] {
+        config = config.set(key, Config::demo().get(key));
+    }
+    config
+        .set("fix.listen", format!("{address}:9001"))
+        .set("feed.interface", address)
+        .set("feed.ttl", 1)
 }
 
-/// Starts a venue on the cable with a changed configuration. Returns its start-up output; its log
-/// is in `venue.log`.
-fn venue(
-    cable: &Cable,
-    directory: &std::path::Path,
-    (from, to): (&str, &str),
-) -> (Process, Vec<String>) {
-    let config = gateway::server::config::DEMO
-        .replace("127.0.0.1:9001", "10.77.0.1:9001")
-        .replace("# replay = \"127.0.0.1:9104\"", "replay = \"10.77.0.1:9104\"")
-        .replace("interface = \"127.0.0.1\"", "interface = \"10.77.0.1\"")
-        .replace("ttl = 0 ", "ttl = 1 ")
-        .replace("heartbeat_ms = 1000", "heartbeat_ms = 50")
-        .replacen(from, to, 1);
-    std::fs::write(directory.join("venue.toml"), config).unwrap();
-    let mut command = cable.command(0, env!("CARGO_BIN_EXE_portcullis"));
-    command
-        .arg("serve")
-        .arg(directory.join("venue.toml"))
-        .arg("--data")
-        .arg(directory.join("data"));
-    let log = std::fs::File::create(directory.join("venue.log")).unwrap();
-    let mut child = command.stdout(Stdio::piped()).stderr(log).spawn().unwrap();
-    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
-    let mut said = Vec::new();
-    loop {
-        match lines.next() {
-            Some(Ok(line)) if line == "ready" => break,
-            Some(Ok(line)) => said.push(line),
-            _ => panic!("the venue did not start: {said:?}"),
-        }
-    }
-    std::thread::spawn(move || lines.count());
-    (Process(child), said)
+/// Starts a venue on the cable.
+fn venue(cable: &Cable, setup: Setup) -> Venue {
+    let mut venue =
+        setup.set("feed.replay", "10.77.0.1:9104").set("feed.heartbeat_ms", 50).prepare();
+    venue.configure(|config| move_to("10.77.0.1", config));
+    venue.spawn_command(cable.portcullis(0).args(venue.serve_with(program()).get_args()));
+    venue.await_log("\nready\n");
+    venue
 }
 
 /// Sends `orders` limit orders over FIX from inside the venue's namespace through the shell's
 /// /dev/tcp, because this process is in neither namespace. Returns when the feed has them.
-fn trade(cable: &Cable, directory: &std::path::Path, client: &str, orders: usize) {
+fn trade(cable: &Cable, venue: &Venue, client: &str, orders: usize) {
     let route = Route::new(client, "PORTCULLIS");
     let mut messages = Vec::new();
     let mut push =
@@ -169,11 +154,7 @@ fn trade(cable: &Cable, directory: &std::path::Path, client: &str, orders: usize
     drop(stdin);
     assert!(shell.wait().unwrap().success());
     // A query waits for the shadow engine, which writes the feed's history.
-    testkit::wait_until("the shadow engine has the orders", || {
-        let mut show = Command::new(env!("CARGO_BIN_EXE_portcullis"));
-        show.args(["operate", "show", "firms", "--data"]).arg(directory.join("data"));
-        show.output().unwrap().status.success()
-    });
+    wait_until("the shadow engine has the orders", || venue.operate("show firms")["ok"] == true);
 }
 
 /// A subscriber, and the thread that reads its output: on a full pipe it would stop receiving.
@@ -181,7 +162,7 @@ struct Listener(Process, std::thread::JoinHandle<String>);
 
 impl Listener {
     fn start(cable: &Cable, words: &[&str]) -> Self {
-        let mut command = cable.command(1, env!("CARGO_BIN_EXE_portcullis"));
+        let mut command = cable.portcullis(1);
         command.args(["listen", "--interface", "10.77.0.2", "--json", "--orders", "--verify"]);
         let mut child = command.args(words).stdout(Stdio::piped()).spawn().unwrap();
         let stdout = child.stdout.take().unwrap();
@@ -221,8 +202,7 @@ fn what_nft_drops_on_both_lines_is_asked_for_and_every_book_is_the_venues() {
         Ok(cable) => cable,
         Err(why) => return testkit::tier::skip_for_error(&why),
     };
-    let directory = directory('n');
-    let (_venue, _) = venue(&cable, &directory, ("", ""));
+    let venue = venue(&cable, Setup::on(URING));
     // Both processes stop when the market is quiet. This ends them if the test fails before that.
     let seconds = ["--seconds", "60"];
     let replay = ["--replay", "10.77.0.1:9104"];
@@ -233,26 +213,19 @@ fn what_nft_drops_on_both_lines_is_asked_for_and_every_book_is_the_venues() {
         "udp dport 9102 numgen inc mod 5 == 2",
         "udp sport 9104 numgen inc mod 3 == 1",
     ]);
-    // A subscriber gives up on a service that responds late, and recovers from snapshots instead.
-    // That is correct on a busy host, but not what this test is for, so it then tries again.
-    let has_asked = (1..=8).any(|client| {
-        // The first subscriber reads everything from the beginning over TCP. Both must have the
-        // same books.
-        let truth = Listener::start(&cable, &[&seconds[..], &replay, &["--tcp"]].concat());
-        let listener = Listener::start(&cable, &[&seconds[..], &replay].concat());
-        std::thread::sleep(Duration::from_millis(700));
-        trade(&cable, &directory, &format!("CLIENT{client}"), 3000);
-        // Longer than an answer takes, than the venue's heartbeats, which reveal a gap at the end,
-        // and than the pause after a request without an answer on a busy host.
-        std::thread::sleep(Duration::from_secs(8));
-        let (told, orders) = listener.finish();
-        let (whole, truly) = truth.finish();
-        println!("{told}");
-        assert!(orders.len() > 20 && orders == truly, "{} and {}", orders.len(), truly.len());
-        assert_eq!(whole["gaps"], 0, "{whole}");
-        let count = |name: &str| told[name].as_u64().unwrap();
-        count("asked") > 20 && count("messagesReplayed") > 50 && count("gaps") == 0
-    });
-    assert!(has_asked, "no subscriber has recovered by requests alone");
-    let _ = std::fs::remove_dir_all(&directory);
+    // The first subscriber reads everything from the beginning over TCP. Both must have the
+    // same books.
+    let truth = Listener::start(&cable, &[&seconds[..], &replay, &["--tcp"]].concat());
+    let listener = Listener::start(&cable, &[&seconds[..], &replay].concat());
+    std::thread::sleep(Duration::from_millis(700));
+    trade(&cable, &venue, "CLIENT1", 3000);
+    // Longer than the venue's heartbeats, which reveal a gap at the end, and a response.
+    std::thread::sleep(Duration::from_secs(2));
+    let (told, orders) = listener.finish();
+    let (whole, truly) = truth.finish();
+    println!("{told}");
+    assert!(orders.len() > 20 && orders == truly, "{} and {}", orders.len(), truly.len());
+    assert_eq!(whole["gaps"], 0, "{whole}");
+    let count = |name: &str| told[name].as_u64().unwrap();
+    assert!(count("asked") > 20 && count("messagesReplayed") > 50 && count("gaps") == 0, "{told}");
 }

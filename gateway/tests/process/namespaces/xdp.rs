@@ -4,7 +4,7 @@
 //! The packets pass the other side's kernel, which drops those with a wrong checksum, length or
 //! address.
 
-use super::{Cable, Listener, Process, alone, directory, must, trade, venue};
+use super::{Cable, Listener, alone, must, trade, venue};
 use marketdata::packet::{Packet, PacketBuffer};
 use sbe_schemas::types::PacketFlags;
 use std::collections::BTreeMap;
@@ -12,17 +12,19 @@ use std::path::Path;
 use std::time::Duration;
 use storage::derived::feed_history::{HistoryReader, Limit};
 use sys::RealDisk;
+use testkit::Venue;
+use testkit::internal::{Setup, URING};
 
 const PCAP_HEADER: usize = 24;
 const RECORD_HEADER: usize = 16;
 const IP_AND_UDP: usize = 28;
 
 /// Starts a venue whose lines use AF_XDP; `None`: this host does not allow it.
-fn venue_by_xdp(cable: &Cable, directory: &Path) -> Option<Process> {
-    let by_xdp = ("# transport = \"socket\"", "transport = \"xdp\"");
-    let (venue, said) = venue(cable, directory, by_xdp);
+fn venue_by_xdp(cable: &Cable) -> Option<Venue> {
+    let venue = venue(cable, Setup::on(URING).set("feed.transport", "xdp"));
+    let log = venue.log();
     let by =
-        said.iter().find(|line| line.trim_start().starts_with("lines by ")).expect("who sends");
+        log.lines().find(|line| line.trim_start().starts_with("lines by ")).expect("who sends");
     if by.contains("AF_XDP is refused") {
         testkit::tier::skip_for_error(by.trim());
         return None;
@@ -66,16 +68,15 @@ fn lines_by_af_xdp_are_the_historys_packets_and_every_book_is_the_venues() {
         Ok(cable) => cable,
         Err(why) => return testkit::tier::skip_for_error(&why),
     };
-    let directory = directory('x');
-    let Some(venue) = venue_by_xdp(&cable, &directory) else { return };
-    let file = directory.join("lines.pcap");
+    let Some(mut venue) = venue_by_xdp(&cable) else { return };
+    let file = venue.directory().join("lines.pcap");
     let seconds = ["--seconds", "60"];
     let replay = ["--replay", "10.77.0.1:9104"];
     let truth = Listener::start(&cable, &[&seconds[..], &replay, &["--tcp"]].concat());
     let record = ["--record", file.to_str().unwrap()];
     let listener = Listener::start(&cable, &[&seconds[..], &replay, &record].concat());
     std::thread::sleep(Duration::from_millis(700));
-    trade(&cable, &directory, "CLIENT1", 3000);
+    trade(&cable, &venue, "CLIENT1", 3000);
     std::thread::sleep(Duration::from_secs(2));
     let (told, orders) = listener.finish();
     let (_, truly) = truth.finish();
@@ -84,9 +85,8 @@ fn lines_by_af_xdp_are_the_historys_packets_and_every_book_is_the_venues() {
     // No message was requested before both lines had delivered it, and none had to be replayed.
     assert_eq!(told["gaps"], 0, "{told}");
 
-    let data = directory.join("data");
-    drop(venue);
-    let mut history = HistoryReader::open(RealDisk, &data);
+    venue.kill_9();
+    let mut history = HistoryReader::open(RealDisk, &venue.data());
     let recorded = recorded(&file);
     let told = |line: u8| recorded[&line].iter().filter(|packet| has_messages(packet));
     let (a, b): (Vec<_>, Vec<_>) = (told(1).collect(), told(2).collect());
@@ -100,7 +100,6 @@ fn lines_by_af_xdp_are_the_historys_packets_and_every_book_is_the_venues() {
         next = Some(first + u64::from(packet.header.message_count.get()));
         assert_eq!(*bytes, made_again(&mut history, &packet), "the packet of {first}");
     }
-    let _ = std::fs::remove_dir_all(&directory);
 }
 
 fn has_messages(packet: &[u8]) -> bool {
@@ -115,19 +114,15 @@ fn what_a_link_without_carrier_loses_is_said_and_asked_for() {
         Ok(cable) => cable,
         Err(why) => return testkit::tier::skip_for_error(&why),
     };
-    let directory = directory('c');
-    let Some(venue) = venue_by_xdp(&cable, &directory) else { return };
+    let Some(venue) = venue_by_xdp(&cable) else { return };
     let words = ["--seconds", "60", "--replay", "10.77.0.1:9104"];
     let listener = Listener::start(&cable, &words);
     std::thread::sleep(Duration::from_millis(700));
-    trade(&cable, &directory, "CLIENT1", 300);
+    trade(&cable, &venue, "CLIENT1", 300);
     let far = &cable.names[1];
     must(&format!("ip -n {far} link set v0 down")).unwrap();
-    trade(&cable, &directory, "CLIENT2", 500);
-    testkit::wait_until("the loss is logged", || {
-        let log = std::fs::read_to_string(directory.join("venue.log")).unwrap();
-        log.contains("packets of the feed could not be sent")
-    });
+    trade(&cable, &venue, "CLIENT2", 500);
+    venue.await_log("packets of the feed could not be sent");
     must(&format!("ip -n {far} link set v0 up")).unwrap();
     // Heartbeats reveal a gap, and a request without an answer is repeated after five seconds.
     std::thread::sleep(Duration::from_secs(7));
@@ -137,6 +132,4 @@ fn what_a_link_without_carrier_loses_is_said_and_asked_for() {
     let (_, truly) = truth.finish();
     println!("{told}");
     assert!(orders.len() > 20 && orders == truly, "{} and {} orders", orders.len(), truly.len());
-    drop(venue);
-    let _ = std::fs::remove_dir_all(&directory);
 }

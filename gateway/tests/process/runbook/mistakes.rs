@@ -12,22 +12,23 @@ fn first_host_left_in_the_options_founds_one_cluster_once() {
     ["b", "c"].into_iter().for_each(|name| rig.kill(name));
     rig.wipe("a");
     rig.start("a", "--first-host");
-    rig.await_log("a", "ready to found");
-    assert_eq!(rig.leader(), None);
+    rig["a"].await_log("ready to found");
+    assert!(!rig.has_leader());
     ["b", "c"].into_iter().for_each(|name| rig.start(name, "--first-host"));
     rig.await_voters(&["a", "b", "c"]);
     rig.trade();
 }
 
 #[test]
+#[ignore = "full tier: election timeouts"]
 fn changes_that_would_stop_the_cluster_are_rejected() {
-    let mut rig = Rig::founded();
+    let mut rig = Rig::with_short_timeout().found();
     rig.kill("c");
     rig.rejected("a", "cluster remove b", "no quorum");
     rig.rejected("b", "cluster hand-over c", "unreachable");
     assert!(rig.members("b").iter().any(|member| member["state"] == "unreachable"));
-    rig.done("b", "cluster remove c");
-    rig.done("a", "cluster remove b");
+    rig["b"].operate_ok("cluster remove c");
+    rig["a"].operate_ok("cluster remove b");
     rig.await_exit("b", "was removed");
     rig.rejected("a", "cluster remove a", "no quorum");
     rig.trade();
@@ -35,11 +36,9 @@ fn changes_that_would_stop_the_cluster_are_rejected() {
 
 #[test]
 fn a_directory_in_the_wrong_place_stops_with_the_fix() {
-    let (mut rig, mut other) = (Rig::founded(), Rig::new());
+    let (mut rig, mut other) = (Rig::new().found(), Rig::new());
     // An empty host of another cluster has an address of this one.
-    other.hosts["c"]
-        .files
-        .reconfigure(|config| config.replace(&other.hosts["b"].stream, &rig.hosts["b"].stream));
+    other["c"].configure(|config| config.set("cluster.hosts.b", rig["b"].log_stream()));
     other.start("c", "");
     other.await_exit("c", "host c of this cluster is running");
 
@@ -47,9 +46,7 @@ fn a_directory_in_the_wrong_place_stops_with_the_fix() {
     rig.copy(("b", "data"), ("c", "data"));
     rig.start("c", "");
     rig.await_exit("c", "the data directory of host b");
-    rig.hosts["c"]
-        .files
-        .reconfigure(|config| config.split("\n[cluster]\nname = '").next().unwrap().into());
+    rig["c"].configure(|config| config.remove("cluster"));
     rig.start("c", "");
     rig.await_exit("c", "second venue");
     rig.start("b", "");
@@ -58,7 +55,7 @@ fn a_directory_in_the_wrong_place_stops_with_the_fix() {
 
 #[test]
 fn a_restored_backup_forms_no_quorum_and_rejoins_as_a_new_member() {
-    let mut rig = Rig::founded();
+    let mut rig = Rig::new().found();
     rig.kill("c");
     rig.copy(("c", "data"), ("c", "backup"));
     rig.start("c", "");
@@ -79,8 +76,8 @@ fn a_restored_backup_forms_no_quorum_and_rejoins_as_a_new_member() {
     ["a", "c"].into_iter().for_each(|name| rig.kill(name));
     rig.copy(("c", "backup"), ("c", "data"));
     ["c", "b"].into_iter().for_each(|name| rig.start(name, ""));
-    rig.await_log("c", "rejoins as a new member");
-    assert_eq!(rig.leader(), None);
+    rig["c"].await_log("rejoins as a new member");
+    assert!(!rig.has_leader());
     rig.start("a", "");
     rig.await_voters(&["a", "b", "c"]);
     rig.trade();
@@ -88,7 +85,7 @@ fn a_restored_backup_forms_no_quorum_and_rejoins_as_a_new_member() {
 
 #[test]
 fn a_host_with_another_history_stops_and_stays_stopped() {
-    let mut rig = Rig::founded();
+    let mut rig = Rig::new().found();
     rig.await_voters(&["a", "b", "c"]);
     for name in ["b", "c"] {
         rig.kill(name);
@@ -114,17 +111,15 @@ fn a_host_with_another_history_stops_and_stays_stopped() {
 }
 
 #[test]
+#[ignore = "full tier: election timeouts"]
 fn a_host_that_only_sends_does_not_count_as_healthy() {
-    let mut rig = Rig::founded();
+    let mut rig = Rig::with_short_timeout().found();
     rig.kill("c");
-    let own = format!("c = '{}'", rig.hosts["c"].stream);
-    rig.hosts["c"]
-        .files
-        .reconfigure(|config| config.replace(&own, &format!("c = '{}'", free_address())));
+    rig["c"].configure(|config| config.set("cluster.hosts.c", free_address()));
     rig.start("c", "");
-    rig.await_log("c", "but it listens on port");
+    rig["c"].await_log("but it listens on port");
     let is_cut_off = |m: &Value| {
-        m["name"] == "c" && m["address"] != rig.hosts["c"].stream && m["batchesBehind"].is_null()
+        m["name"] == "c" && m["address"] != rig["c"].log_stream() && m["batchesBehind"].is_null()
     };
     wait_until("it is cut off", || rig.members("a").iter().any(is_cut_off));
     rig.trade();
@@ -150,18 +145,18 @@ fn fast_clock() -> Option<Vec<(&'static str, String)>> {
 #[test]
 #[ignore = "full tier: libfaketime"]
 fn only_a_majority_advances_the_log_by_a_wrong_clock_and_elections_outlast_it() {
-    let (Some(fast), mut rig) = (fast_clock(), Rig::new()) else { return };
-    rig.hosts.get_mut("a").unwrap().files.environment = fast.clone();
+    let (Some(fast), mut rig) = (fast_clock(), Rig::with_short_timeout()) else { return };
+    rig["a"].environment = fast.clone();
     rig.start("a", "--first-host");
     rig.start("b", "");
-    rig.await_log("a", "the clocks of a and b differ");
-    assert_eq!(rig.leader(), None);
-    rig.hosts.get_mut("c").unwrap().files.environment = fast;
+    rig["a"].await_log("the clocks of a and b differ");
+    assert!(!rig.has_leader());
+    rig["c"].environment = fast;
     rig.start("c", "");
     rig.await_voters(&["a", "b", "c"]);
-    for host in rig.hosts.values_mut() {
-        host.kill();
-        host.files.environment.clear();
+    for host in &mut rig.hosts {
+        host.kill_9();
+        host.environment.clear();
     }
     ["b", "c"].into_iter().for_each(|name| rig.start(name, ""));
     rig.trade();
@@ -171,9 +166,9 @@ fn only_a_majority_advances_the_log_by_a_wrong_clock_and_elections_outlast_it() 
 #[ignore = "full tier: libfaketime"]
 fn a_host_with_a_wrong_clock_does_not_lead() {
     let Some(fast) = fast_clock() else { return };
-    let mut rig = Rig::founded();
+    let mut rig = Rig::with_short_timeout().found();
     rig.kill("b");
-    rig.hosts.get_mut("b").unwrap().files.environment = fast;
+    rig["b"].environment = fast;
     rig.start("b", "");
     rig.await_voters(&["a", "b", "c"]);
     rig.rejected("a", "cluster hand-over b", "clock skewed");
@@ -183,5 +178,5 @@ fn a_host_with_a_wrong_clock_does_not_lead() {
     rig.kill("a");
     rig.start("c", "");
     rig.trade();
-    assert_eq!(rig.done("c", "status")["rows"][0]["logAheadOfClockSeconds"], 0);
+    assert_eq!(rig["c"].operate_ok("status")["rows"][0]["logAheadOfClockSeconds"], 0);
 }

@@ -14,23 +14,18 @@ fn two_cores() -> Option<(usize, usize)> {
 
 /// Number of the host's threads that can run only on `core`.
 fn threads_on(rig: &Rig, name: &str, core: usize) -> usize {
-    let pid = rig.hosts[name].process.as_ref().unwrap().id();
+    let pid = rig[name].pid();
     let tasks = std::fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
     let statuses =
         tasks.filter_map(|task| std::fs::read_to_string(task.path().join("status")).ok());
     statuses.filter(|status| status.contains(&format!("Cpus_allowed_list:\t{core}\n"))).count()
 }
 
-fn pin_gateway(rig: &Rig, name: &str, core: usize) {
-    let pinned = format!("gateway_core = {core}");
-    rig.hosts[name].files.reconfigure(|config| config.replace("# gateway_core = 0", &pinned));
-}
-
 #[test]
 fn only_the_hot_thread_is_pinned_before_and_after_a_step_down() {
     let Some((_, core)) = two_cores() else { return };
     let mut rig = Rig::new();
-    pin_gateway(&rig, "a", core);
+    rig["a"].configure(|config| config.set("host.gateway_core", core));
     // The kernel's io_uring workers would count as threads.
     rig.start("a", "--first-host --transport mio --placement fused");
     ["b", "c"].into_iter().for_each(|name| rig.start(name, ""));
@@ -45,13 +40,13 @@ fn only_the_hot_thread_is_pinned_before_and_after_a_step_down() {
 fn an_isolated_core_counts_when_the_configuration_names_it() {
     let Some((shared, isolated)) = two_cores() else { return };
     let mut rig = Rig::new();
-    pin_gateway(&rig, "a", isolated);
+    rig["a"].configure(|config| config.set("host.gateway_core", isolated));
     cpu::pin(shared).unwrap(); // The host inherits this mask.
     rig.start("a", "--first-host --transport mio");
     cpu::unpin();
     ["b", "c"].into_iter().for_each(|name| rig.start(name, ""));
     rig.await_voters(&["a", "b", "c"]);
     rig.hand_over("a");
-    rig.await_log("a", "· 2 cores ·");
+    rig["a"].await_log("· 2 cores ·");
     wait_until("the gateway is pinned", || threads_on(&rig, "a", isolated) == 1);
 }

@@ -10,12 +10,10 @@ fn a_preloaded_stack_sees_every_socket_call_of_three_hosts() {
     let mut cc = Command::new("cc");
     cc.args(["-shared", "-fPIC", "-Wall", "-Wextra", source, "-ldl", "-o"]).arg(&library);
     assert!(cc.status().unwrap().success());
-    for host in rig.hosts.values_mut() {
-        host.files.environment.push(("LD_PRELOAD", library.display().to_string()));
-        host.files.reconfigure(|config| {
-            config.replace("# transport = \"socket\"", "transport = 'burst'")
-        });
+    for host in &mut rig.hosts {
+        host.environment.push(("LD_PRELOAD", library.display().to_string()));
     }
+    rig.configure(|config| config.set("host.transport", "auto").set("feed.transport", "burst"));
     rig.start("a", "--first-host --placement fused");
     rig.start("b", "--placement split");
     rig.start("c", "--placement fused");
@@ -23,8 +21,8 @@ fn a_preloaded_stack_sees_every_socket_call_of_three_hosts() {
         rig.await_voters(&["a", "b", "c"]);
         rig.hand_over(leader);
         rig.trade();
-        rig.await_log(leader, "transport   mio (Onload is preloaded)");
-        rig.await_log(leader, "Onload is preloaded: packets are sent one by one");
+        rig[leader].await_log("transport   mio (Onload is preloaded)");
+        rig[leader].await_log("Onload is preloaded: packets are sent one by one");
     }
     rig.await_voters(&["a", "b", "c"]);
     for name in ["a", "b", "c"] {

@@ -11,9 +11,12 @@ fn follow(rig: &mut Rig, heading: &str) {
     assert!(!steps.is_empty());
     for (host, command) in steps {
         if let Some(options) = command.strip_prefix("portcullis serve venue.toml --data data") {
-            rig.start(host, options);
+            let mut serve = Command::new(program());
+            serve.args(["serve", "venue.toml", "--data", "data"]).args(options.split_whitespace());
+            serve.current_dir(rig[host].directory());
+            rig[host].spawn_command(&mut serve);
         } else if let Some(words) = command.strip_prefix("portcullis ") {
-            let output = rig.run(host, words);
+            let output = rig[host].run(words);
             assert!(output.status.success(), "{command}: {output:?}");
         } else {
             assert!(
@@ -36,7 +39,7 @@ fn a_cluster_keeps_its_orders_through_every_change_of_its_hosts() {
     rig.trade();
 
     follow(&mut rig, "Transfer leadership");
-    assert_eq!(rig.operate("b", "cluster")["cluster"]["leader"], "b");
+    assert_eq!(rig["b"].operate("cluster")["cluster"]["leader"], "b");
     rig.await_voters(&["a", "b", "c"]);
 
     rig.kill("c");
@@ -45,16 +48,16 @@ fn a_cluster_keeps_its_orders_through_every_change_of_its_hosts() {
     rig.trade();
 
     rig.kill("c");
-    rig.configure("c");
+    rig.move_host(2, &free_address());
     follow(&mut rig, "Change an address");
     rig.await_voters(&["a", "b", "c"]);
 
     // Host a is away meanwhile, and must follow a leader that it has never heard of.
     rig.kill("a");
-    rig.configure("d");
+    rig.add_host();
     follow(&mut rig, "Add a host");
     rig.await_voters(&["b", "c", "d"]);
-    rig.done("c", "cluster hand-over d");
+    rig["c"].operate_ok("cluster hand-over d");
     rig.start("a", "");
     rig.await_voters(&["a", "b", "c", "d"]);
 
@@ -66,14 +69,14 @@ fn a_cluster_keeps_its_orders_through_every_change_of_its_hosts() {
 
 #[test]
 fn one_survivor_recovers_from_a_lost_quorum() {
-    let mut rig = Rig::founded();
+    let mut rig = Rig::new().found();
     rig.await_voters(&["a", "b", "c"]);
-    let before = rig.operate("a", "cluster")["cluster"].take();
+    let before = rig["a"].operate("cluster")["cluster"].take();
     ["a", "b", "c"].into_iter().for_each(|name| rig.kill(name));
     follow(&mut rig, "Recover from a lost quorum");
     rig.await_voters(&["a", "b", "c"]);
     rig.trade();
-    let after = rig.operate("c", "cluster")["cluster"].take();
+    let after = rig["c"].operate("cluster")["cluster"].take();
     assert_eq!((&after["logId"], after["timeline"].as_u64()), (&before["logId"], Some(2)));
 
     rig.kill("c");
@@ -90,11 +93,8 @@ fn a_leader_whose_program_was_replaced_steps_down_with_the_program_that_it_runs(
     let installed = format!("{}/installed-{}", env!("CARGO_TARGET_TMPDIR"), std::process::id());
     std::fs::hard_link(program(), &installed).unwrap();
     let mut rig = Rig::new();
-    let mut serve = Command::new(&installed);
-    serve.args(["serve", "venue.toml", "--data", "data", "--first-host"]);
-    let log = std::fs::File::create(rig.path("a", "log")).unwrap();
-    serve.current_dir(rig.path("a", "")).stdout(log.try_clone().unwrap()).stderr(log);
-    rig.hosts.get_mut("a").unwrap().process = Some(serve.spawn().unwrap());
+    let mut serve = rig["a"].serve_with(&installed);
+    rig["a"].spawn_command(serve.arg("--first-host"));
     ["b", "c"].into_iter().for_each(|name| rig.start(name, ""));
     rig.await_voters(&["a", "b", "c"]);
     rig.hand_over("a");
@@ -106,5 +106,5 @@ fn a_leader_whose_program_was_replaced_steps_down_with_the_program_that_it_runs(
         rig.await_voters(&["a", "b", "c"]);
     }
     std::fs::remove_file(&installed).unwrap();
-    assert!(rig.log("a").contains("Starting again as a follower"), "{}", rig.log("a"));
+    assert!(rig["a"].log().contains("Starting again as a follower"), "{}", rig["a"].log());
 }

@@ -34,6 +34,17 @@ fn a_correct_client_passes_every_case() {
 
 #[test]
 fn each_planted_bug_fails_its_case_at_its_step() {
+    plant_bugs(false);
+}
+
+#[test]
+#[ignore = "full tier: real timers"]
+fn each_planted_omission_times_out_at_its_step() {
+    plant_bugs(true);
+}
+
+/// `by_timeout`: those bugs that show only when a step times out; otherwise the rest.
+fn plant_bugs(by_timeout: bool) {
     let bugs = [
         ("logon", "time.gmtime()", "time.gmtime(time.time() + 3600)", "SendingTime (52)"),
         ("logon", "client.log_on()", "sys.exit()", "the client has exited"),
@@ -97,18 +108,15 @@ fn each_planted_bug_fails_its_case_at_its_step() {
     std::thread::scope(|scope| {
         for (case, right, wrong, cause) in bugs {
             assert_eq!(CLIENT.matches(right).count(), 1, "{right}");
+            if by_timeout != (cause.starts_with("no ") || cause.starts_with("reports ")) {
+                continue;
+            }
             scope.spawn(move || {
-                // Some bugs show only as a timeout. On a busy host an earlier step can take it.
-                let mut text = String::new();
-                let is_found = ["2s", "30s"].into_iter().any(|timeout| {
-                    let (options, code);
-                    options = ["--case", case, "--timeout", timeout];
-                    (code, text) = certify(&options, &CLIENT.replace(right, wrong));
-                    code == Some(1)
-                        && text.starts_with(&format!("FAIL {case}"))
-                        && text.contains(cause)
-                });
-                assert!(is_found, "{wrong}: {text}");
+                let options =
+                    ["--case", case, "--timeout", if by_timeout { "15s" } else { "120s" }];
+                let (code, text) = certify(&options, &CLIENT.replace(right, wrong));
+                let is_found = text.starts_with(&format!("FAIL {case}")) && text.contains(cause);
+                assert!(code == Some(1) && is_found, "{wrong}: {text}");
             });
         }
     });

@@ -1,8 +1,9 @@
 //! The simulated market, the clock, and the controls of orders and trades.
 
 use crate::sandbox::MANUAL;
+use testkit::internal::{Setup, URING};
 use testkit::sandbox::Sandbox;
-use testkit::{FixClient, Venue, program};
+use testkit::{FixClient, program};
 
 fn order(client: &mut FixClient, name: &str, symbol: &str, terms: &str) {
     client.send("D", &format!("11={name}|55={symbol}|60=NOW|{terms}|"));
@@ -141,9 +142,8 @@ fn only_the_next_orders_are_rejected_and_a_halt_ends() {
 
 #[test]
 fn the_market_of_the_demo_trades_on_a_real_venue_and_returns_after_a_restart() {
-    let keys = |config: String| config.replace("text:binary4", "text:binary3");
-    let mut venue = Venue::new("simulate", &[], keys);
-    venue.launch();
+    let setup = Setup::on(URING).set("sbe.listen", testkit::free_address());
+    let mut venue = setup.set("session[BINARY4].hmac_key", "text:binary3").start();
     let mut command = std::process::Command::new(program());
     command.args(["simulate", "--maker", "BINARY3", "--taker", "BINARY4", "--key", "text:binary3"]);
     // Only for its `Drop`, which ends the process.
@@ -152,11 +152,6 @@ fn the_market_of_the_demo_trades_on_a_real_venue_and_returns_after_a_restart() {
     let mut client = venue.log_on("CLIENT1");
     order(&mut client, "a", "BTC-USD", "54=1|38=0.001|40=2|44=400000");
     client.expect_skipping("11=a 150=F");
-    let port = format!("[sbe]\nlisten = \"{}\"", venue.sbe_address());
-    venue.reconfigure(|config| {
-        let (before, sbe) = config.split_once("[sbe]").unwrap();
-        format!("{before}{port}{}", sbe.split_once(":0\"").unwrap().1)
-    });
     venue.kill_9();
     venue.launch();
     let mut client = venue.log_on("CLIENT2");

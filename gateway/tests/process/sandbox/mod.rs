@@ -8,8 +8,9 @@ use std::io::Write;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use testkit::internal::{Config, Setup, URING};
 use testkit::sandbox::Sandbox;
-use testkit::{FixClient, Venue, program, wait_until};
+use testkit::{FixClient, program, wait_until};
 
 const MANUAL: &str = "--clock manual";
 
@@ -37,8 +38,7 @@ fn sandboxes_are_small_share_nothing_and_leave_nothing() {
 #[test]
 fn a_new_log_is_small_and_grows_without_losing_an_order() {
     for durability in ["disk", "process"] {
-        let mut venue = Venue::new("young", &["--durability", durability], |config| config);
-        venue.launch();
+        let mut venue = Setup::on(URING).set("host.durability", durability).start();
         let journal = venue.data().join("journal");
         assert!(disk_bytes(&journal) < 9 << 20, "{}", disk_bytes(&journal));
         let mut client = venue.log_on("CLIENT1");
@@ -65,10 +65,7 @@ fn a_new_log_is_small_and_grows_without_losing_an_order() {
 
 #[test]
 fn a_preallocated_log_grows_without_an_order() {
-    let mut venue = Venue::new("preallocated", &["--durability", "process"], |config| {
-        config.replace("# preallocate_log", "preallocate_log")
-    });
-    venue.launch();
+    let venue = Setup::on(URING).set("host.preallocate_log", true).start();
     let journal = venue.data().join("journal");
     wait_until("the next segments exist", || disk_bytes(&journal) >= 3 * (64 << 20));
 }
@@ -93,11 +90,10 @@ fn a_reset_gives_a_new_venue_on_the_same_ports() {
 
 #[test]
 fn the_venue_of_a_sandbox_refuses_the_data_of_a_real_one() {
-    let mut venue = Venue::new("real", &[], |config| config);
-    venue.launch();
+    let mut venue = Setup::on(URING).start();
     venue.kill_9();
     let data = venue.data().display().to_string();
-    let config = gateway::server::config::DEMO.replace("./portcullis-data", &data);
+    let config = Config::demo().set("host.data", &data).to_string();
     let clock = serde_json::json!({"time_ns": u64::MAX / 4});
     let start = serde_json::json!({"config": config, "clock": clock, "directory": data});
     let mut command = Command::new(program());

@@ -8,8 +8,6 @@ use std::time::{Duration, Instant};
 use testkit::{PATIENCE, fix::now_ns};
 
 pub const KEY: &[u8] = b"secret-key";
-/// All answers arrive within this time.
-const QUIET: Duration = Duration::from_millis(500);
 const KEEPALIVE_MS: &str = "60000";
 
 pub struct SbeClient {
@@ -191,13 +189,6 @@ impl SbeClient {
                 (self.is_established, self.may_be_bound) = (true, false);
             }
             return Ok(message);
-        }
-    }
-
-    pub fn expect_nothing(&mut self, schema: &Schema) -> Result<(), String> {
-        match self.message(QUIET)? {
-            None => Ok(()),
-            Some(message) => Err(format!("{:?} came", schema.decode(&message)?)),
         }
     }
 

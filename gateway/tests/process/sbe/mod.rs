@@ -13,7 +13,7 @@ use script::Play;
 use std::fmt::Write;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, RwLock};
-use testkit::{MATRIX, Venue};
+use testkit::internal::{MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS};
 use wireshark::Frame;
 
 /// Number of instruments in the demo venue; those of the scripts follow.
@@ -23,7 +23,7 @@ const PLAYS_AT_ONCE: usize = 8;
 /// Scripts that send messages which are in no schema.
 const WRONG_ON_PURPOSE: [&str; 3] = ["credentials", "fields", "malformed"];
 
-fn scripts() -> Vec<(String, String)> {
+fn all_scripts() -> Vec<(String, String)> {
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/process/sbe/rules");
     let word = std::env::var("SBE_RULES").unwrap_or_default();
     let mut scripts: Vec<_> = std::fs::read_dir(folder)
@@ -41,10 +41,8 @@ fn scripts() -> Vec<(String, String)> {
 }
 
 /// The demo venue with an instrument and three sessions for each script.
-fn stage(demo: &str, scripts: usize, wide: bool) -> String {
-    let mut text = demo.replace("wide_frames = false", &format!("wide_frames = {wide}"));
-    text = text.replace("sessions_max = 64", "sessions_max = 512");
-    text = text.replace("accounts_max = 256", "accounts_max = 1024");
+fn stage(on: Transport, scripts: usize) -> Setup {
+    let mut text = String::new();
     for n in 0..scripts {
         let _ = write!(
             text,
@@ -60,17 +58,23 @@ fn stage(demo: &str, scripts: usize, wide: bool) -> String {
             );
         }
     }
-    text
+    Setup::on(on).set("limits.sessions_max", 512).set("limits.accounts_max", 1024).merge(&text)
 }
 
-fn play_all(transport: &str, placement: &str, wide: bool) {
-    play_as(XML, &scripts(), transport, placement, wide);
+/// Scripts that wait for a timer of the venue.
+fn is_timed((_, text): &(String, String)) -> bool {
+    text.lines().any(|line| line.starts_with("wait "))
 }
 
-fn play_as(xml: &str, scripts: &[(String, String)], transport: &str, placement: &str, wide: bool) {
+/// The scripts that need no timer.
+fn scripts() -> Vec<(String, String)> {
+    all_scripts().into_iter().filter(|script| !is_timed(script)).collect()
+}
+
+/// Returns the frames of both sides, without those that are wrong on purpose.
+fn play_as(xml: &str, scripts: &[(String, String)], on: Transport, wide: bool) -> Vec<Frame> {
     let schema = Schema::read(xml);
-    let stage = |demo: String| stage(&demo, scripts.len(), wide);
-    let venue = RwLock::new(Venue::start(transport, placement, stage));
+    let venue = RwLock::new(stage(on, scripts.len()).set("sbe.wide_frames", wide).start());
     let (failed, frames) = (Mutex::new(String::new()), Mutex::new(Vec::new()));
     let play = |n: usize| {
         let (name, text) = &scripts[n];
@@ -106,14 +110,11 @@ fn play_as(xml: &str, scripts: &[(String, String)], transport: &str, placement: 
     });
     killing.into_iter().for_each(play);
     let (failed, frames) = (failed.into_inner().unwrap(), frames.into_inner().unwrap());
-    assert!(failed.is_empty(), "{transport}, {placement}:{failed}");
-    if !wide && std::env::var("SBE_RULES").is_err() {
-        let name = |(_, frame): &Frame| schema.decode(&frame[4..]).expect("as in the schema").name;
-        let names: Vec<String> = frames.iter().map(name).collect();
-        if xml == XML {
-            wireshark::understands(&frames, &names);
-        }
+    assert!(failed.is_empty(), "{on:?}:{failed}");
+    for (_, frame) in frames.iter().filter(|_| !wide) {
+        schema.decode(&frame[4..]).expect("as in the schema");
     }
+    frames
 }
 
 /// A client of version 1 knows neither accounts nor TooManySlices; everything else works.
@@ -125,7 +126,7 @@ fn rules_hold_for_a_client_of_an_earlier_version() {
         .into_iter()
         .map(|(name, text)| (name, text.replace(" priceMin=0.01", "")))
         .collect();
-    play_as(XML_1, &scripts, MATRIX[0].0, MATRIX[0].1, false);
+    play_as(XML_1, &scripts, URING, false);
 }
 
 /// The same for version 0, without quotes and assets.
@@ -134,7 +135,7 @@ fn rules_hold_for_a_client_of_the_first_version() {
     let mut scripts = scripts();
     scripts.retain(|(name, _)| name != "quotes" && name != "accounts" && name != "iceberg_slices");
     let scripts: Vec<_> = scripts.into_iter().map(|(name, text)| (name, without(&text))).collect();
-    play_as(XML_0, &scripts, MATRIX[0].0, MATRIX[0].1, false);
+    play_as(XML_0, &scripts, URING, false);
 }
 
 /// The schema without the additions of later versions.
@@ -167,25 +168,44 @@ fn rules_hold_for_a_client_of_a_later_version() {
     let mut scripts = scripts();
     let asks = "A logs on\nA> Later\nA< BusinessReject refSeqNum=1 refTemplate=35 reason=3\n";
     scripts.push(("later".into(), asks.into()));
-    play_as(&xml, &scripts, MATRIX[0].0, MATRIX[0].1, false);
+    play_as(&xml, &scripts, URING, false);
 }
 
 #[test]
 fn rules_hold_over_io_uring_fused() {
-    play_all(MATRIX[0].0, MATRIX[0].1, false);
+    play_as(XML, &scripts(), URING, false);
 }
 
 #[test]
-fn rules_hold_over_io_uring_split_in_wide_frames() {
-    play_all(MATRIX[1].0, MATRIX[1].1, true);
+fn rules_hold_over_io_uring_gateways_in_wide_frames() {
+    play_as(XML, &scripts(), URING_GATEWAYS, true);
 }
 
 #[test]
 fn rules_hold_over_mio_fused() {
-    play_all(MATRIX[2].0, MATRIX[2].1, false);
+    play_as(XML, &scripts(), MIO, false);
 }
 
 #[test]
 fn rules_hold_over_mio_split() {
-    play_all(MATRIX[3].0, MATRIX[3].1, false);
+    play_as(XML, &scripts(), MIO_SPLIT, false);
+}
+
+#[test]
+#[ignore = "full tier: real timers"]
+fn timed_rules_hold_in_every_version_and_on_every_transport() {
+    let scripts: Vec<_> = all_scripts().into_iter().filter(is_timed).collect();
+    for (on, xml) in TRANSPORTS.into_iter().zip([XML_0, XML_1, XML, XML]) {
+        play_as(xml, &scripts, on, false);
+    }
+}
+
+#[test]
+#[ignore = "full tier: tshark"]
+fn wireshark_decodes_every_message() {
+    if testkit::tier::has_program("tshark") {
+        let (schema, frames) = (Schema::read(XML), play_as(XML, &all_scripts(), URING, false));
+        let name = |(_, frame): &Frame| schema.decode(&frame[4..]).expect("as in the schema").name;
+        wireshark::understands(&frames, &frames.iter().map(name).collect::<Vec<_>>());
+    }
 }

@@ -8,7 +8,7 @@
 //! A>> 2a00ffff                          bytes
 //! A>| 0800e703                          bytes in a frame
 //! A< ExecutionReportNew clOrdId=a orderId=$x   the next message: only what is named is compared
-//! A< closed      A< nothing             within half a second
+//! A< closed
 //! wait 300                              waits 300 ms
 //! ```
 //! `I` is the script's own instrument, `S_A` the name of A's session; `$x` keeps a value, or gives
@@ -92,7 +92,6 @@ impl Play<'_> {
             " logs on" => return client.log_on(self.schema, &address),
             " comes back" => return client.come_back(self.schema, &address),
             "< closed" => return client.expect_closed(self.schema),
-            "< nothing" => return client.expect_nothing(self.schema),
             _ => {}
         }
         let words = rest.strip_prefix("< ").ok_or("not a line of a script")?;

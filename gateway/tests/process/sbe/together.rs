@@ -10,7 +10,9 @@ use sbe_schemas::types::{Decimal8, Decimal8Null, OrdType, Side, TimeInForce};
 use std::io::ErrorKind;
 use std::net::TcpStream;
 use std::time::Duration;
-use testkit::{PATIENCE, Venue, fix, wait_until};
+use testkit::internal::{MIO, Transport, URING};
+use testkit::sandbox::Sandbox;
+use testkit::{PATIENCE, Venue, wait_until};
 
 fn session(memory: Memory) -> Session {
     Session::new("S0A", Key::Hmac(KEY.to_vec()), Width::Narrow, Wants::default(), memory)
@@ -40,7 +42,11 @@ fn report(driver: &mut Driver) -> Report {
 }
 
 fn connect(venue: &Venue, session: Session) -> Driver {
-    let mut driver = Driver::connect(venue.sbe_address().parse().unwrap(), session).unwrap();
+    connect_to(venue.sbe_address(), session)
+}
+
+fn connect_to(address: &str, session: Session) -> Driver {
+    let mut driver = Driver::connect(address.parse().unwrap(), session).unwrap();
     let heard = driver.hear(PATIENCE).unwrap();
     assert!(matches!(heard, Some(Heard::Established { .. })), "{heard:?}");
     driver
@@ -48,7 +54,7 @@ fn connect(venue: &Venue, session: Session) -> Driver {
 
 #[test]
 fn fix_and_sbe_clients_trade_on_one_book_and_the_feed_says_the_same() {
-    let venue = Venue::start("mio", "fused", |demo| stage(&demo, 1, false));
+    let venue = stage(MIO, 1).start();
     let mut listener = venue.listen(&["--print"]);
     listener.wait_until_live("R0");
     let mut binary = connect(&venue, session(Memory::default()));
@@ -76,13 +82,8 @@ fn fix_and_sbe_clients_trade_on_one_book_and_the_feed_says_the_same() {
 /// as not logged on.
 #[test]
 fn connections_without_a_logon_keep_no_binary_client_out() {
-    for transport in ["uring", "mio"] {
-        let venue = Venue::start(transport, "fused", |demo| {
-            // No connection was closed because of a missing logon.
-            stage(&demo, 1, false)
-                .replace("connections_max = 64", "connections_max = 1")
-                .replace("logon_ms = 10000", "logon_ms = 3600000")
-        });
+    for on in [URING, MIO] {
+        let venue = stage(on, 1).set("fix.connections_max", 1).start();
         let doors = [venue.address(), venue.sbe_address()];
         let pending = (0..60).map(|n| TcpStream::connect(doors[n % 2]).unwrap());
         let pending: Vec<TcpStream> = pending.collect();
@@ -103,10 +104,8 @@ fn connections_without_a_logon_keep_no_binary_client_out() {
 /// The client has shown the right secret, so the newcomers are closed before it.
 #[test]
 fn newcomers_do_not_end_a_session_that_has_negotiated() {
-    for transport in ["uring", "mio"] {
-        let venue = Venue::start(transport, "fused", |demo| {
-            stage(&demo, 1, false).replace("connections_max = 64", "connections_max = 1")
-        });
+    for on in [URING, MIO] {
+        let venue = stage(on, 1).set("fix.connections_max", 1).start();
         let address = venue.sbe_address().parse().unwrap();
         let mut binary = Driver::connect(address, session(Memory::default())).unwrap();
         wait_until("the Negotiate is in the journal", || {
@@ -115,7 +114,8 @@ fn newcomers_do_not_end_a_session_that_has_negotiated() {
         });
         let newcomers: Vec<TcpStream> =
             (0..60).map(|_| TcpStream::connect(address).unwrap()).collect();
-        std::thread::sleep(Duration::from_millis(300)); // The venue accepts and closes them.
+        // The oldest newcomers are closed to admit the later ones.
+        assert!(!newcomers[30].peek(&mut [0]).is_ok_and(|bytes| bytes > 0));
         let heard = binary.hear(PATIENCE).unwrap();
         assert!(matches!(heard, Some(Heard::Established { .. })), "{heard:?}");
         drop(newcomers);
@@ -124,7 +124,7 @@ fn newcomers_do_not_end_a_session_that_has_negotiated() {
 
 #[test]
 fn the_library_goes_on_after_kills_without_missing_or_repeating_a_report() {
-    let mut venue = Venue::start("uring", "fused", |demo| stage(&demo, 1, false));
+    let mut venue = stage(URING, 1).start();
     let (mut memory, mut seen) = (Memory::default(), Vec::new());
     for life in 0..4_u64 {
         let mut driver = connect(&venue, session(memory));
@@ -163,7 +163,7 @@ fn the_library_goes_on_after_kills_without_missing_or_repeating_a_report() {
 fn a_retransmission_comes_in_announced_pieces_while_new_orders_are_entered() {
     const AGAIN: u64 = 900;
     const ORDERS: u64 = 1000;
-    let venue = Venue::start("uring", "split", |demo| stage(&demo, 1, false));
+    let venue = stage(Transport { placement: "split", ..URING }, 1).start();
     let xml = schema::Schema::read(schema::XML);
     let mut client = SbeClient::new("S0A".into(), true);
     client.log_on(&xml, venue.sbe_address()).unwrap();
@@ -204,15 +204,17 @@ fn a_retransmission_comes_in_announced_pieces_while_new_orders_are_entered() {
 
 #[test]
 fn an_order_whose_time_is_over_is_told_to_have_expired() {
-    let venue = Venue::start("mio", "fused", |demo| stage(&demo, 1, false));
-    let mut driver = connect(&venue, session(Memory::default()));
+    let sandbox = Sandbox::start("--clock manual --no-market");
+    let mut driver = connect_to(sandbox.address("/sbe"), session(Memory::default()));
     let request = oe::NewOrder {
         time_in_force: TimeInForce::GoodTillDate.into(),
-        expire_time: (fix::now_ns() + 1_500_000_000).into(),
+        instrument: 3.into(),
+        expire_time: 1_767_607_202_000_000_000.into(), // Two seconds after the sandbox's start.
         ..order("gtd", Side::Buy, 1, 1)
     };
     driver.send(request).unwrap();
     assert!(report(&mut driver).get::<oe::ExecutionReportNew>().is_some());
+    sandbox.control("advance 2s");
     let told = report(&mut driver);
     let expired = told.get::<oe::ExecutionReportExpired>().expect("it has expired");
     assert_eq!(text(&expired.cl_ord_id), b"gtd");
@@ -223,11 +225,8 @@ fn an_order_whose_time_is_over_is_told_to_have_expired() {
 /// that fits any value.
 #[test]
 fn a_binary_drop_copy_of_a_fix_order_is_as_the_schema_says_whatever_was_asked_for() {
-    let of_firm_100 = |demo: String| {
-        let demo = demo.replacen("firm = 1 ", "firm = 100 ", 1);
-        stage(&demo, 1, false)
-    };
-    let venue = Venue::start("mio", "fused", of_firm_100);
+    let venue =
+        stage(MIO, 1).set("session[CLIENT1].firm", 100).remove("session[CLIENT1].account").start();
     let xml = schema::Schema::read(schema::XML);
     let mut copy = SbeClient::new("S0D".into(), true);
     copy.log_on(&xml, venue.sbe_address()).unwrap();

@@ -1,7 +1,6 @@
 //! Wireshark, with the published dissector, decodes the messages of both sides.
 //!
-//! The test writes a capture file with each message in its own TCP segment. Without `tshark`
-//! (Debian package of that name) it prints that and checks nothing.
+//! The test writes a capture file with each message in its own TCP segment.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -20,9 +19,6 @@ pub type Frame = (bool, Vec<u8>);
 
 /// Wireshark decodes every message, with our names and without an error.
 pub fn understands(frames: &[Frame], names: &[String]) {
-    if !testkit::tier::runs_step_with("tshark") {
-        return;
-    }
     let directory = Path::new(env!("CARGO_TARGET_TMPDIR"));
     // Tests of a process run at the same time.
     let number = CAPTURES.fetch_add(1, Ordering::Relaxed);

@@ -19,8 +19,8 @@ const EVERY: u64 = 40;
 
 /// A venue with small segments whose log begins in the middle, and its two newest snapshots. Also
 /// returns the hashes of a replay of the whole log.
-fn begins_later(name: &str) -> (Venue, [Value; 2]) {
-    let venue = traded_with(name, PROCESS, 300);
+fn begins_later() -> (Venue, [Value; 2]) {
+    let venue = traded_with(PROCESS, 300);
     let (code, lines) = venue.journal_json("replay", &[]);
     assert_eq!(code, 0);
     let whole = venue.directory().join("whole");
@@ -76,7 +76,7 @@ fn stderr(venue: &Venue, what: &str, words: &[&str]) -> String {
 #[test]
 fn from_the_beginning_from_every_snapshot_and_live_are_one_state() {
     let options = Options { snapshot_commands: EVERY, ..PROCESS };
-    let mut venue = traded_with("tools-snapshots", options, 150);
+    let mut venue = traded_with(options, 150);
     let paths = snapshots(&venue);
     assert_eq!(paths.len(), 2);
     let (code, whole) = replay(&venue, &["--check-outboxes"]);
@@ -110,7 +110,7 @@ fn from_the_beginning_from_every_snapshot_and_live_are_one_state() {
 
 #[test]
 fn a_log_that_begins_in_the_middle_is_whole_with_its_snapshots() {
-    let (venue, live) = begins_later("tools-later");
+    let (venue, live) = begins_later();
     let (numbers, paths) = (segments(&venue.data()), snapshots(&venue));
     let (code, told) = verify(&venue);
     let first_seq = told["firstSeq"].as_u64().unwrap();
@@ -147,7 +147,7 @@ fn a_log_that_begins_in_the_middle_is_whole_with_its_snapshots() {
 
 #[test]
 fn rot_and_loss_are_found_there_as_well_and_matter_from_the_snapshot_on() {
-    let (venue, live) = begins_later("tools-later-rot");
+    let (venue, live) = begins_later();
     let (numbers, paths) = (segments(&venue.data()), snapshots(&venue));
     // The first segment is before the newest snapshot: only a start does not need it.
     let (first, newest) = (segment(&venue, numbers[0]), ["--from-snapshot", "newest"]);
@@ -182,7 +182,7 @@ fn rot_and_loss_are_found_there_as_well_and_matter_from_the_snapshot_on() {
 
 #[test]
 fn a_damaged_snapshot_is_named_with_its_section_and_passed_over() {
-    let (venue, live) = begins_later("tools-damaged");
+    let (venue, live) = begins_later();
     let paths = snapshots(&venue);
     let whole = fs::read(&paths[1]).unwrap();
     // Damages the file's header, the snapshot's header and the first section, and truncates the
@@ -220,7 +220,7 @@ fn a_damaged_snapshot_is_named_with_its_section_and_passed_over() {
 /// Every CRC is right, but the state is a different one.
 #[test]
 fn a_snapshot_of_another_state_is_found_on_the_way() {
-    let (venue, _) = begins_later("tools-other-state");
+    let (venue, _) = begins_later();
     let paths = snapshots(&venue);
     let mut bytes = fs::read(&paths[1]).unwrap();
     // docs/wire/snapshot.md: after the file's header follows the snapshot's, with its CRC at 8 and
@@ -242,7 +242,7 @@ fn a_snapshot_of_another_state_is_found_on_the_way() {
 
 #[test]
 fn what_a_snapshot_counts_on_in_an_outbox_is_asked_for() {
-    let (venue, live) = begins_later("tools-behind");
+    let (venue, live) = begins_later();
     let path = venue.data().join("sessions/1/1.out");
     let whole = fs::read(&path).unwrap();
     let words = ["--check-outboxes", "--from-snapshot", "newest"];
@@ -263,7 +263,7 @@ fn what_a_snapshot_counts_on_in_an_outbox_is_asked_for() {
 
 #[test]
 fn newer_rules_are_refused_by_a_replay_and_by_a_start() {
-    let mut venue = traded("tools-rules");
+    let mut venue = traded();
     let end = verify(&venue).1["end"].clone();
     let (path, at) = (end["file"].as_str().unwrap(), end["at"].as_u64().unwrap() as usize - 512);
     let mut bytes = fs::read(path).unwrap();
@@ -291,7 +291,7 @@ fn newer_rules_are_refused_by_a_replay_and_by_a_start() {
 
 #[test]
 fn beside_segments_that_are_used_again_nothing_is_called_damaged() {
-    let venue = venue("tools-recycling", PROCESS);
+    let venue = venue(PROCESS);
     let limits =
         Limits { sessions_max: 2, instruments_max: 2, orders_max: 16, ..Limits::default() };
     let mut small = Small::new(&venue.data(), 1, limits, EVERY);

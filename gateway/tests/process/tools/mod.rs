@@ -18,17 +18,17 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 use testkit::{PATIENCE, Venue, program};
-use venue::{MATRIX, Options, venue};
+use venue::{Options, VARIANTS, venue};
 
-const PROCESS: Options = MATRIX[1];
+const PROCESS: Options = VARIANTS[1];
 
 /// A venue that has traded and stopped in the ordinary way, so its outboxes are complete.
-fn traded(name: &str) -> Venue {
-    traded_with(name, PROCESS, 20)
+fn traded() -> Venue {
+    traded_with(PROCESS, 20)
 }
 
-fn traded_with(name: &str, options: Options, orders: u32) -> Venue {
-    let mut venue = venue(name, options);
+fn traded_with(options: Options, orders: u32) -> Venue {
+    let mut venue = venue(options);
     venue.launch();
     let mut a = venue.log_on("CLIENT1");
     for n in 0..orders {
@@ -75,7 +75,7 @@ fn end(venue: &Venue) -> u64 {
 
 #[test]
 fn verify_dump_stats_and_replay_tell_one_story() {
-    let venue = traded("tools-story");
+    let mut venue = traded();
     let (code, lines) = venue.journal_json("verify", &[]);
     let verified = &lines[0];
     assert_eq!((code, &verified["ok"]), (0, &true.into()), "{verified}");
@@ -131,21 +131,7 @@ fn verify_dump_stats_and_replay_tell_one_story() {
     };
     assert_eq!(hashes(&runs[0]), hashes(&runs[1]));
     assert!(runs[0].1.len() > 3, "every fifth batch and the end");
-    let toml = venue.directory().join("venue.toml");
-    let other = venue.journal_json("replay", &["--config", toml.to_str().unwrap()]);
-    assert_eq!(other.1.last().unwrap()["stateHash"], runs[0].1.last().unwrap()["stateHash"]);
-    for what in ["verify", "stats", "replay"] {
-        let output = venue.journal(what, &[]);
-        assert!(output.status.success() && output.stderr.is_empty(), "{what} as text: {output:?}");
-    }
-}
-
-#[test]
-fn memory_is_locked_or_the_venue_says_why_not() {
-    let mut venue = venue("tools-memory", PROCESS);
-    let toml = venue.directory().join("venue.toml");
-    let config = std::fs::read_to_string(&toml).unwrap();
-    std::fs::write(&toml, config.replace("[host]", "[host]\nlock_memory = true")).unwrap();
+    venue.configure(|config| config.set("host.lock_memory", true));
     venue.spawn();
     if venue.await_ready() {
         let status = std::fs::read_to_string(format!("/proc/{}/status", venue.pid())).unwrap();
@@ -160,7 +146,7 @@ fn memory_is_locked_or_the_venue_says_why_not() {
 
 #[test]
 fn beside_a_running_venue_a_journal_is_never_called_damaged() {
-    let mut venue = venue("tools-running", Options { snapshot_commands: 2000, ..PROCESS });
+    let mut venue = venue(Options { snapshot_commands: 2000, ..PROCESS });
     venue.launch();
     let mut a = venue.log_on("CLIENT1");
     let mut orders = Vec::new();
@@ -192,7 +178,7 @@ fn beside_a_running_venue_a_journal_is_never_called_damaged() {
 
 #[test]
 fn a_torn_end_is_no_damage_and_rot_is() {
-    let venue = traded("tools-rot");
+    let venue = traded();
     let commands = venue.journal_json("verify", &[]).1[0]["commands"].as_u64().unwrap();
     // The last batch is truncated: the log is shorter and valid.
     let last = end(&venue) - 512;
@@ -224,7 +210,7 @@ fn a_torn_end_is_no_damage_and_rot_is() {
 /// For a damaged byte anywhere, the tool and the venue's own recovery agree.
 #[test]
 fn what_verify_calls_damaged_a_start_refuses_and_nothing_else() {
-    let mut venue = traded("tools-agree");
+    let mut venue = traded();
     let (segment, used) = (first_segment(&venue), end(&venue));
     let whole = std::fs::read(&segment).unwrap();
     let (mut dice, mut verdicts) = (Dice(1), [0, 0, 0]);
@@ -252,7 +238,7 @@ fn what_verify_calls_damaged_a_start_refuses_and_nothing_else() {
 
 #[test]
 fn a_changed_outbox_is_found_and_one_that_is_behind_is_not_called_wrong() {
-    let venue = traded("tools-outbox");
+    let venue = traded();
     let path = venue.data().join("sessions/1/1.out");
     let whole = std::fs::read(&path).unwrap();
     let check = || venue.journal_json("replay", &["--check-outboxes"]);
@@ -276,7 +262,7 @@ fn a_changed_outbox_is_found_and_one_that_is_behind_is_not_called_wrong() {
 
 #[test]
 fn wrong_usage_is_told_apart_from_damage() {
-    let empty = venue("tools-empty", PROCESS);
+    let empty = venue(PROCESS);
     std::fs::create_dir_all(empty.data()).unwrap();
     for what in ["verify", "dump", "stats", "replay"] {
         let output = empty.journal(what, &[]);

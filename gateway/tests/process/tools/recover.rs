@@ -14,7 +14,7 @@ use testkit::program;
 
 #[test]
 fn a_recovered_member_is_served_alone_on_a_new_timeline() {
-    let mut venue = venue("recover", "process", 20);
+    let mut venue = venue("process", 20);
     let data = venue.data();
     venue.launch();
     let mut client = venue.log_on("CLIENT1");

@@ -1,14 +1,14 @@
 //! Snapshots become due by events and by log bytes, unless they are disabled.
 
 use super::truncate::{rest_orders, stop};
-use testkit::Venue;
+use testkit::internal::{Setup, URING};
 
 /// Snapshots on disk after these orders, each in its own batch of 512 bytes.
 fn snapshots_with(orders: u32, settings: &str) -> usize {
-    let mut venue = Venue::new("snapshot-interval", &["--durability", "process"], |config| {
-        config.replace("snapshot_commands = 1000000", settings)
-    });
-    venue.launch();
+    let mut venue = Setup::on(URING)
+        .set("host.durability", "process")
+        .merge(&format!("[host]\n{settings}"))
+        .start();
     rest_orders(&mut venue.log_on("CLIENT1"), "a", orders);
     stop(&mut venue);
     std::fs::read_dir(venue.data().join("snapshots")).map_or(0, Iterator::count)

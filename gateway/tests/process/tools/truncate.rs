@@ -17,7 +17,7 @@ use testkit::{FixClient, Venue, program};
 
 #[test]
 fn a_poison_command_is_named_and_dropped() {
-    let mut venue = venue("poison", "disk", 20);
+    let mut venue = venue("disk", 20);
     venue.launch();
     let data = venue.data();
     let mut client = venue.log_on("CLIENT1");
@@ -46,10 +46,9 @@ fn a_poison_command_is_named_and_dropped() {
     std::fs::remove_dir(obstacle).unwrap();
     run(&data, seq, &confirm).unwrap();
 
-    let pinned = format!("\nepoch = {old_epoch}");
-    venue.reconfigure(|config| config.replace("\n# epoch = 0", &pinned));
+    venue.configure(|config| config.set("feed.epoch", old_epoch));
     assert_has(&venue.start_another(), "raise feed.epoch");
-    venue.reconfigure(|config| config.replace(&pinned, "\n"));
+    venue.configure(|config| config.remove("feed.epoch"));
     venue.launch();
     assert!(epoch(&venue) > old_epoch);
     rest_orders(&mut venue.reconnect(&client), "new", 1);
@@ -62,7 +61,7 @@ fn a_poison_command_is_named_and_dropped() {
 
 #[test]
 fn derived_data_and_copies_keep_nothing_of_dropped_commands() {
-    let mut venue = venue("truncate", "process", 100);
+    let mut venue = venue("process", 100);
     let [data, behind, ahead] = ["data", "behind", "ahead"].map(|n| venue.directory().join(n));
     venue.launch();
     let mut client = venue.log_on("CLIENT1");
@@ -111,7 +110,7 @@ fn derived_data_and_copies_keep_nothing_of_dropped_commands() {
 
 #[test]
 fn a_log_without_its_beginning_is_truncated_only_after_a_snapshot() {
-    let venue = super::traded_with("truncate-recycled", super::PROCESS, 600);
+    let venue = super::traded_with(super::PROCESS, 600);
     let data = venue.directory().join("small");
     small::copy(&venue.data(), &data, Limits::default(), 100);
     let first = JournalFiles::open(&data).unwrap().first_seq();

@@ -1,14 +1,16 @@
 //! Continues a cluster whose credentials, holds and long asset names 135b187a has logged.
 
-use super::{adopted_hashes, assert_replays_agree, has_newest_rules, replay_as_recorded};
+use super::{
+    adopted_hashes, assert_replays_agree, has_newest_rules, replay_as_recorded, unpack_into,
+};
 use crate::sbe::client::SbeClient;
 use crate::sbe::schema::{Schema, XML};
 use hmac::{Hmac, KeyInit, Mac};
 use serde_json::Value;
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpListener;
 use std::process::{Child, Command, Stdio};
-use testkit::internal::{LOG_KEY, MIO, Setup, http};
-use testkit::{FixClient, Venue, free_address, unpack_fixture, wait_until};
+use testkit::internal::{Cluster, LOG_KEY, Setup, URING, http};
+use testkit::{FixClient, Venue, free_address, wait_until};
 
 const SHARE: &str = "GB00BK1PKQ95";
 /// Its name has the same hash.
@@ -22,15 +24,16 @@ fn a_cluster_of_135b187a_keeps_its_credentials_holds_and_asset_names() {
         lock = TcpListener::bind("127.77.1.1:19000").ok();
         lock.is_some()
     });
-    let mut hosts = ["a", "b", "c"].map(unpack_host);
-    hosts.iter_mut().for_each(Venue::spawn);
+    let mut cluster = Cluster::new(Setup::on(URING));
+    for (n, host) in cluster.hosts.iter_mut().enumerate() {
+        unpack_into(host, "cluster-135b187a", Cluster::name(n));
+        assert_eq!(adopted_hashes(&replay_as_recorded(host)), 0);
+        host.configure(|config| config.set("sbe.listen", free_address()));
+    }
+    let leader = cluster.settle();
+    let hosts = &mut cluster.hosts;
     wait_until("every host has the newest rules", || hosts.iter().all(has_newest_rules));
-    let mut leader = None;
-    wait_until("a host accepts clients and requests", || {
-        leader = hosts.iter().find(|host| TcpStream::connect(host.address()).is_ok());
-        leader.is_some_and(|host| host.operate("get venue")["ok"] == true)
-    });
-    let leader = leader.unwrap();
+    let leader = &hosts[leader];
 
     assert_eq!(funds(leader, "70/DESK"), [format!("{SHARE} 490 90"), "USD 100 0".into()]);
     assert_eq!(funds(leader, "70/ANN"), ["USD 1000 200"]);
@@ -44,24 +47,6 @@ fn a_cluster_of_135b187a_keeps_its_credentials_holds_and_asset_names() {
 
     hosts.iter_mut().for_each(Venue::kill_9);
     hosts.iter().for_each(assert_replays_agree);
-}
-
-fn unpack_host(name: &str) -> Venue {
-    let setup = Setup::on(MIO);
-    let mut host = setup.prepare();
-    let own = host.config();
-    unpack_fixture("cluster-135b187a", name, host.directory());
-    assert_eq!(adopted_hashes(&replay_as_recorded(&host)), 0);
-    host.configure(|recorded| {
-        let keys = ["host.transport", "host.stall_ms", "fix.logon_ms", "feed.a", "feed.b"];
-        let keys = keys.into_iter().chain(["feed.snapshot", "fix.sending_time_tolerance_s"]);
-        keys.fold(recorded, |config, key| config.set(key, own.get(key)))
-            .set("fix.listen", free_address())
-            .set("sbe.listen", free_address())
-            .set("cluster.election_ms", 10_000)
-            .set("cluster.clock_skew_ms", 60_000)
-    });
-    host
 }
 
 /// `ASSET BALANCE RESERVED` for each asset of an account.

@@ -4,7 +4,8 @@
 use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
-use testkit::{Venue, python};
+use testkit::internal::{MIO, Setup};
+use testkit::python;
 
 /// Books and trades that the library finds in a file.
 fn read(python: &Path, file: &Path) -> Value {
@@ -44,9 +45,7 @@ fn sorted(orders: &Value) -> Vec<Value> {
 #[ignore = "full tier: Databento's library"]
 fn a_dbn_file_has_the_books_and_trades_of_the_feed() {
     let Some(python) = python(&["databento-dbn"]) else { return };
-    let venue = Venue::start("mio", "fused", |config| {
-        config.replace("# replay = \"127.0.0.1:9104\"", "replay = \"127.0.0.1:0\"")
-    });
+    let venue = Setup::on(MIO).set("feed.replay", "127.0.0.1:0").start();
     let file = |name: &str| {
         let name = format!("{name}-{}.dbn", std::process::id());
         Path::new(env!("CARGO_TARGET_TMPDIR")).join(name)

@@ -1,13 +1,14 @@
 //! Several gateways on one host: a client does not notice which one it has got.
 
-use testkit::{FixClient, Venue, wait_until};
+use testkit::internal::{Setup, Transport, URING_GATEWAYS};
+use testkit::{FixClient, wait_until};
 
 const CLIENTS: [&str; 4] = ["CLIENT1", "CLIENT2", "CLIENT3", "CLIENT4"];
 
 #[test]
 fn a_client_that_connects_again_at_once_is_let_in_and_gets_what_it_missed() {
-    for transport in ["uring", "mio"] {
-        let venue = Venue::start(transport, "3 gateways", |config| config);
+    for name in ["uring", "mio"] {
+        let venue = Setup::on(Transport { name, ..URING_GATEWAYS }).start();
         let mut other = venue.log_on("CLIENT2");
         let mut client = venue.log_on("CLIENT1");
         for n in 0..50 {
@@ -30,12 +31,7 @@ fn a_client_that_connects_again_at_once_is_let_in_and_gets_what_it_missed() {
 
 #[test]
 fn limits_of_connections_hold_for_all_gateways_together() {
-    let start = |limit: &'static str| {
-        Venue::start("uring", "3 gateways", |config| {
-            config.replace("connections_max = 64        #", &format!("{limit} #"))
-        })
-    };
-    let venue = start("connections_max = 4");
+    let venue = Setup::on(URING_GATEWAYS).set("fix.connections_max", 4).start();
     let clients = CLIENTS.map(|name| venue.log_on(name));
     for _ in 0..20 {
         let mut fifth = venue.connect("CLIENT5");
@@ -45,14 +41,14 @@ fn limits_of_connections_hold_for_all_gateways_together() {
     last.hang_up();
     wait_until("a place is free", || venue.connect("CLIENT5").try_log_on());
 
-    let venue = start("connections_max = 64\nconnections_per_address_max = 2");
+    let venue = Setup::on(URING_GATEWAYS).set("fix.connections_per_address_max", 2).start();
     let _clients = ["CLIENT1", "CLIENT2"].map(|name| venue.log_on(name));
     (0..20).for_each(|_| venue.connect("CLIENT3").expect_end());
 }
 
 #[test]
 fn each_gateway_has_a_thread_and_a_planned_stop_logs_out_all_clients() {
-    let mut venue = Venue::start("uring", "3 gateways", |config| config);
+    let mut venue = Setup::on(URING_GATEWAYS).start();
     let threads = || {
         let tasks = std::fs::read_dir(format!("/proc/{}/task", venue.pid())).unwrap();
         let names = tasks.map(|task| std::fs::read_to_string(task.unwrap().path().join("comm")));

@@ -2,6 +2,7 @@
 
 use crate::admin_sessions::operate;
 use std::process::Command;
+use testkit::internal::{Setup, URING};
 use testkit::{FixClient, Venue, program, wait_until};
 
 /// The output of `portcullis messages`, once it has `last`.
@@ -26,7 +27,7 @@ fn ping(client: &mut FixClient, id: &str) {
 
 #[test]
 fn it_is_switched_while_running_masks_passwords_and_outlasts_a_restart() {
-    let mut venue = Venue::start("auto", "fused", |config| config);
+    let mut venue = Setup::on(URING).start();
     let (mut logged, mut other) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     ping(&mut logged, "hidden");
     operate(&venue, "set session CLIENT1 message_log=true");
@@ -56,9 +57,7 @@ fn it_is_switched_while_running_masks_passwords_and_outlasts_a_restart() {
 
 #[test]
 fn its_files_stay_within_their_limit() {
-    let venue = Venue::start("auto", "fused", |config| {
-        config.replace("# message_log_mib = 128", "message_log_mib = 1")
-    });
+    let venue = Setup::on(URING).set("host.message_log_mib", 1).start();
     operate(&venue, "set session CLIENT1 message_log=true");
     let mut client = venue.log_on("CLIENT1");
     (0..500).for_each(|_| client.send("0", &format!("9999={}|", "x".repeat(4000))));
@@ -69,9 +68,11 @@ fn its_files_stay_within_their_limit() {
 
 #[test]
 fn rejects_of_a_client_are_logged_at_a_bounded_rate() {
-    let venue = Venue::start("auto", "fused", |config| config);
+    let venue = Setup::on(URING).start();
     let mut client = venue.log_on("CLIENT1");
-    (0..200).for_each(|_| client.send("3", "45=1|371=753|373=1|58=Required tag missing|"));
+    let reject = |_| client.message("3", "45=1|371=753|373=1|58=Required tag missing|");
+    let rejects: Vec<u8> = (0..200).flat_map(reject).collect();
+    client.send_bytes(&rejects);
     wait_until("the rest is counted", || venue.stderr().contains(" more messages"));
     let line = "CLIENT1 has rejected a message: 35=3 45=1 371=753 373=1 58=Required tag missing";
     assert!((10..=20).contains(&venue.stderr().matches(line).count()), "{}", venue.stderr());

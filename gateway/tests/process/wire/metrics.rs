@@ -1,20 +1,10 @@
 //! `host.ready` tells load balancers and Prometheus about a running venue. `promtool` checks the format, and a
 //! real Prometheus collects it, where they are installed.
 
-use std::io::{Read, Write};
-use std::net::TcpStream;
+use std::io::Write;
 use std::process::{Child, Command, Stdio};
-use testkit::{MATRIX, Venue, free_address, scratch, wait_until};
-
-/// Status line and body.
-fn get(address: &str, path: &str) -> (String, String) {
-    let mut socket = TcpStream::connect(address).unwrap();
-    write!(socket, "GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n").unwrap();
-    let mut answer = String::new();
-    socket.read_to_string(&mut answer).unwrap();
-    let (head, body) = answer.split_once("\r\n\r\n").unwrap();
-    (head.lines().next().unwrap().to_owned(), body.to_owned())
-}
+use testkit::internal::{Setup, URING, http};
+use testkit::{Venue, free_address, scratch, wait_until};
 
 fn value(metrics: &str, name: &str) -> f64 {
     let line = metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
@@ -22,14 +12,31 @@ fn value(metrics: &str, name: &str) -> f64 {
 }
 
 #[test]
-fn a_venue_tells_how_it_is() {
+fn a_venue_reports_its_health_and_counts() {
+    trade_and_scrape();
+}
+
+#[test]
+#[ignore = "full tier: Prometheus"]
+fn promtool_and_prometheus_accept_the_metrics() {
+    if !testkit::tier::has_program("promtool") {
+        return;
+    }
+    let (venue, metrics) = trade_and_scrape();
+    let mut tool = Command::new("promtool");
+    let mut tool = tool.args(["check", "metrics"]).stdin(Stdio::piped()).spawn().unwrap();
+    tool.stdin.take().unwrap().write_all(metrics.as_bytes()).unwrap();
+    assert!(tool.wait().unwrap().success(), "{metrics}");
+    prometheus_collects_it(&venue.config().text("host.ready"));
+}
+
+/// A venue with one open order, and its checked metrics.
+fn trade_and_scrape() -> (Venue, String) {
     let ready = free_address();
-    let (transport, placement) = MATRIX[0];
-    let venue = Venue::start(transport, placement, |config| {
-        config.replace("[host]", &format!("[host]\nready = \"{ready}\""))
-    });
-    assert_eq!(get(&ready, "/ready"), ("HTTP/1.1 200 OK".into(), "ready\n".into()));
-    assert_eq!(get(&ready, "/live").1, "live\n");
+    let venue = Setup::on(URING).set("host.ready", &ready).start();
+    let response = http::get(&ready, "/ready");
+    assert_eq!((response.status, response.body.as_str()), (200, "ready\n"));
+    assert_eq!(http::get(&ready, "/live").body, "live\n");
     let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     a.order("a1", "1", "10", "5");
     a.expect("35=8 150=0");
@@ -42,8 +49,8 @@ fn a_venue_tells_how_it_is() {
 
     // The shadow engine counts, a moment later.
     let rejected = "portcullis_rejected_orders_total{reason=\"IncorrectQuantity\"}";
-    wait_until("the reject is counted", || get(&ready, "/metrics").1.contains(rejected));
-    let (_, metrics) = get(&ready, "/metrics");
+    wait_until("the reject is counted", || http::get(&ready, "/metrics").body.contains(rejected));
+    let metrics = http::get(&ready, "/metrics").body;
     let of_stage = "portcullis_request_stage_seconds_count{stage=\"commit_and_match\"}";
     for (name, wanted) in [
         ("portcullis_ready", 1.0),
@@ -60,17 +67,7 @@ fn a_venue_tells_how_it_is() {
     for name in ["resident_memory_bytes", "disk_free_bytes", "log_bytes_total"] {
         assert!(value(&metrics, &format!("portcullis_{name}")) > 1e3, "{metrics}");
     }
-
-    if testkit::tier::runs_step_with("promtool") {
-        let mut tool = Command::new("promtool")
-            .args(["check", "metrics"])
-            .stdin(Stdio::piped())
-            .spawn()
-            .unwrap();
-        tool.stdin.take().unwrap().write_all(metrics.as_bytes()).unwrap();
-        assert!(tool.wait().unwrap().success(), "{metrics}");
-        prometheus_collects_it(&ready);
-    }
+    (venue, metrics)
 }
 
 struct Prometheus(Child);
@@ -96,8 +93,8 @@ fn prometheus_collects_it(venue: &str) {
     command.arg(format!("--web.listen-address={address}"));
     let process = Prometheus(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
     wait_until("Prometheus has the open orders", || {
-        TcpStream::connect(&address).is_ok()
-            && get(&address, "/api/v1/query?query=portcullis_open_orders").1.contains(",\"1\"]")
+        let response = http::try_get(&address, "/api/v1/query?query=portcullis_open_orders");
+        response.is_ok_and(|response| response.body.contains(",\"1\"]"))
     });
     // Every question of the dashboard has an answer, though it may be empty.
     let dashboard = include_str!("../../../../docs/examples/grafana.json");
@@ -106,8 +103,8 @@ fn prometheus_collects_it(venue: &str) {
     for target in panels.flat_map(|panel| panel["targets"].as_array().unwrap()) {
         let escaped = target["expr"].as_str().unwrap().bytes().map(|byte| format!("%{byte:02x}"));
         let path = format!("/api/v1/query?query={}", escaped.collect::<String>());
-        let (status, answer) = get(&address, &path);
-        assert_eq!(status, "HTTP/1.1 200 OK", "{target}: {answer}");
+        let response = http::get(&address, &path);
+        assert_eq!(response.status, 200, "{target}: {}", response.body);
     }
     drop(process);
     std::fs::remove_dir_all(directory).unwrap();

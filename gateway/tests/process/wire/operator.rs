@@ -3,7 +3,8 @@
 
 use std::os::unix::process::ExitStatusExt;
 use std::process::{Command, Stdio};
-use testkit::{MATRIX, Venue, matrix, wait_until};
+use testkit::internal::{Setup, Transport, URING, transport_tests};
+use testkit::{Venue, wait_until};
 
 /// The answer, and whether the exit code says that it was done.
 pub fn operate(venue: &Venue, words: &str) -> (serde_json::Value, bool) {
@@ -19,63 +20,60 @@ fn done(venue: &Venue, words: &str, affected: u64) {
     assert!(ok && answer["affected"] == affected, "{words}: {answer}");
 }
 
-#[test]
-fn operator_commands_take_effect_and_clients_get_reports() {
-    for (transport, placement) in matrix() {
-        let mut venue = Venue::start(transport, placement, |config| config);
-        let mut listener = venue.listen(&["--print"]);
-        listener.wait_until_live("ACME");
-        let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
-        a.order("a1", "1", "10", "5");
-        a.expect("35=8 150=0");
-        b.order("b1", "2", "4", "5");
-        b.expect("35=8 150=0");
-        let (sold, bought) = (b.expect("35=8 150=F"), a.expect("35=8 150=F"));
-        let trade = bought.get("527").unwrap();
-        assert_eq!(sold.get("527"), Some(trade));
+transport_tests!(operator_commands_take_effect_and_clients_get_reports, MIO_SPLIT);
+fn operator_commands_take_effect_and_clients_get_reports(on: Transport) {
+    let mut venue = Setup::on(on).start();
+    let mut listener = venue.listen(&["--print"]);
+    listener.wait_until_live("ACME");
+    let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
+    a.order("a1", "1", "10", "5");
+    a.expect("35=8 150=0");
+    b.order("b1", "2", "4", "5");
+    b.expect("35=8 150=0");
+    let (sold, bought) = (b.expect("35=8 150=F"), a.expect("35=8 150=F"));
+    let trade = bought.get("527").unwrap();
+    assert_eq!(sold.get("527"), Some(trade));
 
-        // A bust: both sides get a report with the ExecID of the trade, once, and with their order as it
-        // is now.
-        done(&venue, &format!("bust {trade}"), 0);
-        let busted = format!("35=8 150=H 39=0 11=a1 527={trade} 32=4 31=5 38=6 14=0 151=6");
-        a.expect(&format!("{busted} 19={}", bought.get("17").unwrap()));
-        b.expect(&format!("35=8 150=H 39=4 11=b1 527={trade} 19={}", sold.get("17").unwrap()));
-        let (answer, ok) = operate(&venue, &format!("bust {trade}"));
-        assert!(!ok && answer["result"] == "UnknownTrade", "{answer}");
+    // A bust: both sides get a report with the ExecID of the trade, once, and with their order as it
+    // is now.
+    done(&venue, &format!("bust {trade}"), 0);
+    let busted = format!("35=8 150=H 39=0 11=a1 527={trade} 32=4 31=5 38=6 14=0 151=6");
+    a.expect(&format!("{busted} 19={}", bought.get("17").unwrap()));
+    b.expect(&format!("35=8 150=H 39=4 11=b1 527={trade} 19={}", sold.get("17").unwrap()));
+    let (answer, ok) = operate(&venue, &format!("bust {trade}"));
+    assert!(!ok && answer["result"] == "UnknownTrade", "{answer}");
 
-        // A kill: the open order ends, new ones are refused, after a kill of the venue too.
-        done(&venue, "kill session CLIENT1", 1);
-        a.expect("35=8 150=4 11=a1");
-        a.order("a2", "1", "1", "5");
-        a.expect("35=8 150=8 11=a2");
-        done(&venue, "phase ACME halted", 0);
-        b.order("b2", "1", "1", "5");
-        b.expect("35=8 150=8 11=b2");
-        let (answer, ok) = operate(&venue, "phase NONE halted");
-        assert!(!ok && answer["error"] == "there is no instrument NONE", "{answer}");
-        listener.wait_for("the bust", |line| {
-            line["type"] == "TradeBust"
-                && line["tradeId"] == trade.parse::<u64>().unwrap()
-                && line["qty"] == "4"
-        });
-        listener.finish();
-        venue.kill_9();
-        venue.launch();
-        let mut back = venue.connect("CLIENT2");
-        (back.next_out, back.next_in) = (b.next_out, b.next_in);
-        back.log_on_after_gap();
-        back.order("b3", "1", "1", "5");
-        back.expect_skipping("35=8 150=8 11=b3");
-        done(&venue, "phase ACME continuous", 0);
-        back.order("b4", "1", "1", "5");
-        back.expect("35=8 150=0 11=b4");
-    }
+    // A kill: the open order ends, new ones are refused, after a kill of the venue too.
+    done(&venue, "kill session CLIENT1", 1);
+    a.expect("35=8 150=4 11=a1");
+    a.order("a2", "1", "1", "5");
+    a.expect("35=8 150=8 11=a2");
+    done(&venue, "phase ACME halted", 0);
+    b.order("b2", "1", "1", "5");
+    b.expect("35=8 150=8 11=b2");
+    let (answer, ok) = operate(&venue, "phase NONE halted");
+    assert!(!ok && answer["error"] == "there is no instrument NONE", "{answer}");
+    listener.wait_for("the bust", |line| {
+        line["type"] == "TradeBust"
+            && line["tradeId"] == trade.parse::<u64>().unwrap()
+            && line["qty"] == "4"
+    });
+    listener.finish();
+    venue.kill_9();
+    venue.launch();
+    let mut back = venue.connect("CLIENT2");
+    (back.next_out, back.next_in) = (b.next_out, b.next_in);
+    back.log_on_after_gap();
+    back.order("b3", "1", "1", "5");
+    back.expect_skipping("35=8 150=8 11=b3");
+    done(&venue, "phase ACME continuous", 0);
+    back.order("b4", "1", "1", "5");
+    back.expect("35=8 150=0 11=b4");
 }
 
 #[test]
 fn an_operator_sees_orders_positions_and_members() {
-    let (transport, placement) = MATRIX[0];
-    let venue = Venue::start(transport, placement, |config| config);
+    let venue = Setup::on(URING).start();
     let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     a.order("a1", "1", "10", "5");
     a.expect("35=8 150=0");
@@ -85,7 +83,7 @@ fn an_operator_sees_orders_positions_and_members() {
     a.expect("35=8 150=F");
     // The answers follow the log by some milliseconds.
     let shown = |words: &str, wanted: &dyn Fn(&serde_json::Value) -> bool| {
-        let until = std::time::Instant::now() + std::time::Duration::from_secs(10);
+        let until = std::time::Instant::now() + testkit::PATIENCE;
         loop {
             let (answer, ok) = operate(&venue, words);
             assert!(ok, "{words}: {answer}");
@@ -120,8 +118,7 @@ lot = "10"
 quantity_max = "50000"
 price_max = "2000"
 "#;
-    let (transport, placement) = MATRIX[0];
-    let mut venue = Venue::start(transport, placement, |config| config);
+    let mut venue = Setup::on(URING).start();
     let mut listener = venue.listen(&["--print"]);
     listener.wait_until_live("ACME");
     let mut client = venue.log_on("CLIENT1");
@@ -132,8 +129,11 @@ price_max = "2000"
     assert!(ok && answer["added"].as_array().unwrap().is_empty(), "{answer}");
 
     // Its position in the file does not matter.
-    let first = format!("{WIDGET}\n[[instrument]]");
-    venue.reconfigure(|config| config.replacen("[[instrument]]", &first, 1));
+    venue.configure(|config| {
+        let others = config.get("instrument").clone();
+        let others = toml::Table::from_iter([("instrument".into(), others)]);
+        config.remove("instrument").merge(WIDGET).merge(&others.to_string())
+    });
     let (answer, ok) = operate(&venue, "add-instruments");
 
     assert!(ok && answer["added"] == serde_json::json!(["WIDGET"]), "{answer}");
@@ -162,16 +162,12 @@ fn a_reader_that_has_seen_enough_ends_the_program_without_a_message() {
 
 #[test]
 fn a_changed_password_is_used_without_a_restart() {
-    let venue = Venue::start("auto", "fused", |config| config);
+    let mut venue = Setup::on(URING).start();
     let mut connected = venue.log_on("CLIENT1");
     let secret = venue.directory().join("client1.hash");
     std::fs::write(&secret, acceptors::auth::hash("a new one").unwrap() + "\n").unwrap();
-    venue.reconfigure(|config| {
-        let (before, rest) = config.split_once("comp_id = \"CLIENT1\"").unwrap();
-        let (between, rest) = rest.split_once("password_hash = ").unwrap();
-        let (_, after) = rest.split_once('\n').unwrap();
-        let place = format!("file:{}", secret.display());
-        format!("{before}comp_id = \"CLIENT1\"{between}password_hash = {place:?}\n{after}")
+    venue.configure(|config| {
+        config.set("session[CLIENT1].password_hash", format!("file:{}", secret.display()))
     });
     let (answer, ok) = operate(&venue, "reload-secrets");
     assert!(ok && answer["result"] == "Done", "{answer}");
@@ -190,7 +186,7 @@ fn a_changed_password_is_used_without_a_restart() {
 
 #[test]
 fn the_level_of_the_log_changes_while_the_venue_runs() {
-    let venue = Venue::start(MATRIX[0].0, MATRIX[0].1, |config| config);
+    let venue = Setup::on(URING).start();
     let logon = |comp_id: &str| format!("logon: {comp_id} from 127.0.0.1 has the right secret");
     venue.log_on("CLIENT1");
     assert!(operate(&venue, "log-level debug").1);
@@ -206,7 +202,7 @@ fn the_level_of_the_log_changes_while_the_venue_runs() {
 
 #[test]
 fn one_screen_shows_how_the_venue_is() {
-    let venue = Venue::start(MATRIX[0].0, MATRIX[0].1, |config| config);
+    let venue = Setup::on(URING).start();
     let mut client = venue.log_on("CLIENT1");
     client.order("a1", "1", "10", "5");
     client.expect("35=8 150=0");

@@ -1,12 +1,13 @@
 //! Every kind of order over the wire: the reports are as in docs/fix/messages.md, and the feed
 //! shows the order.
 
-use testkit::Venue;
-use testkit::fix::{self, Message};
+use testkit::fix::Message;
+use testkit::internal::{MIO, Setup, URING};
+use testkit::sandbox::Sandbox;
 
 #[test]
 fn a_client_that_does_not_ask_for_more_gets_only_tags_of_fix_4_4() {
-    let venue = Venue::start("mio", "fused", |demo| demo);
+    let venue = Setup::on(MIO).start();
     let mut stock = venue.connect("CLIENT1");
     stock.send("A", "98=0|108=30|554=client1|5023=60000|");
     stock.expect("35=A");
@@ -31,8 +32,8 @@ fn a_client_that_does_not_ask_for_more_gets_only_tags_of_fix_4_4() {
 }
 
 #[test]
-fn post_only_iceberg_stop_and_good_till_date_do_what_they_say_and_a_mass_cancel_ends_the_rest() {
-    let venue = Venue::start("mio", "fused", |config| config);
+fn post_only_iceberg_and_stop_orders_do_what_they_say_and_a_mass_cancel_ends_the_rest() {
+    let venue = Setup::on(MIO).start();
     let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     a.order("a1", "2", "10", "10");
     a.expect("35=8 150=0 11=a1 1=CLIENT1");
@@ -59,10 +60,6 @@ fn post_only_iceberg_stop_and_good_till_date_do_what_they_say_and_a_mass_cancel_
 
     b.send("D", "11=b5|1=NOBODY|55=ACME|54=1|60=NOW|38=1|40=2|44=1|");
     b.expect("35=8 150=8 11=b5 103=15 58=unknown account");
-    let soon = fix::timestamp(fix::now_ns() + 1_500_000_000);
-    b.send("D", &format!("11=b6|55=ACME|54=1|60=NOW|38=1|40=2|44=1|59=6|126={soon}|"));
-    b.expect(&format!("35=8 150=0 11=b6 59=6 126={soon}"));
-    b.expect("35=8 150=C 39=C 11=b6 58=ExpireTime");
 
     a.send("AF", "584=s1|585=7|");
     a.expect("35=8 150=I 11=a1 39=1 151=7 584=s1 912=N");
@@ -84,13 +81,25 @@ fn post_only_iceberg_stop_and_good_till_date_do_what_they_say_and_a_mass_cancel_
 }
 
 #[test]
+fn a_good_till_date_order_expires_at_its_time() {
+    let sandbox = Sandbox::start("--clock manual --no-market");
+    let mut client = sandbox.log_on("FIRM");
+    let time = "20260105-10:00:02.000";
+    client.send("D", &format!("11=a|55=ACME|54=1|60=NOW|38=1|40=2|44=90|59=6|126={time}|"));
+    client.expect("35=8 150=0 11=a 59=6");
+    sandbox.control("advance 1999ms");
+    client.expect_silence();
+    sandbox.control("advance 1ms");
+    client.expect("35=8 150=C 39=C 11=a 58=ExpireTime");
+}
+
+#[test]
 fn a_drop_copy_session_hears_what_its_firm_hears_before_and_after_a_kill() {
-    let mut venue = Venue::start("uring", "fused", |config| {
-        let of_two = "comp_id = \"CLIENT2\"\naccount = \"CLIENT2\"\nfirm = 2\n";
-        assert!(config.contains(of_two));
-        let copies = "comp_id = \"CLIENT2\"\nfirm = 1\ndrop_copy = true\n";
-        config.replace(of_two, copies)
-    });
+    let mut venue = Setup::on(URING)
+        .remove("session[CLIENT2].account")
+        .set("session[CLIENT2].firm", 1)
+        .set("session[CLIENT2].drop_copy", true)
+        .start();
     let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT3"));
     a.order("a1", "1", "10", "10");
     a.expect("35=8 150=0 11=a1");
@@ -119,7 +128,7 @@ fn a_drop_copy_session_hears_what_its_firm_hears_before_and_after_a_kill() {
 
 #[test]
 fn a_session_sends_orders_for_others_and_they_are_theirs() {
-    let venue = Venue::start("uring", "fused", |demo| demo);
+    let venue = Setup::on(URING).start();
     let (mut web, mut other) = (venue.log_on("WEB1"), venue.log_on("WEB2"));
     let mut owner = venue.log_on("CLIENT1");
     web.send("D", "115=CLIENT1|11=a1|55=ACME|54=1|60=NOW|38=5|40=2|44=10|");
@@ -157,15 +166,12 @@ fn a_session_sends_orders_for_others_and_they_are_theirs() {
 
 #[test]
 fn a_trade_outside_the_band_becomes_an_auction_and_the_feed_tells_all_of_it() {
-    let venue = Venue::start("mio", "fused", |config| {
-        let acme = "lot = \"1\"\n";
-        assert!(config.contains(acme));
-        let band = "reference_price = \"10\"\nstatic_band_bps = 1000\nband_action = \"auction\"\n";
-        config.replace(acme, &format!("{acme}{band}volatility_auction_ms = 2500\n"))
-    });
-    let mut listener = venue.listen(&["--trades", "--verify"]);
+    let sandbox = Sandbox::start("--clock manual --no-market");
+    let band = "reference_price=10 static_band_bps=1000 band_action=auction";
+    sandbox.operate(&format!("set instrument ACME {band} volatility_auction_ms=2500"));
+    let mut listener = sandbox.listen(&["--trades"]);
     ["ACME", "ETH-USD"].iter().for_each(|symbol| listener.wait_until_live(symbol));
-    let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
+    let (mut a, mut b) = (sandbox.log_on("CLIENT1"), sandbox.log_on("CLIENT2"));
     a.order("a1", "2", "5", "12");
     a.expect("35=8 150=0 11=a1");
     b.order("b1", "1", "2", "12");
@@ -179,6 +185,9 @@ fn a_trade_outside_the_band_becomes_an_auction_and_the_feed_tells_all_of_it() {
     b.expect("35=8 150=0 11=b3");
     b.expect("35=8 150=F 11=b3 31=3000");
     a.expect("35=8 150=F 11=a2 31=3000");
+    sandbox.control("advance 1500ms");
+    b.expect_silence();
+    sandbox.control("advance 1s");
     b.expect("35=8 150=F 11=b1 31=12 32=2");
     a.expect("35=8 150=F 11=a1 31=12 32=2 151=3");
 

@@ -14,7 +14,8 @@ use std::net::{Ipv4Addr, TcpStream, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
-use testkit::{FixClient, PATIENCE, Venue, matrix, wait_until};
+use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, transport_tests};
+use testkit::{FixClient, PATIENCE, Venue, wait_until};
 
 type Told = BTreeMap<u64, Vec<u8>>;
 
@@ -204,15 +205,8 @@ fn check_shown(venue: &Venue) {
 
 #[test]
 fn views_are_told_by_tcp_and_survive_a_restart() {
-    let mut venue = Venue::start("mio", "fused", |config| {
-        // The trading day must not end during this test: it ends in twelve hours.
-        let now = sys::threads::clock::utc_now_ns() / 1_000_000_000;
-        let end = format!("day_end = \"{:02}:00\"", (now / 3600 + 12) % 24);
-        let config = config
-            .replace("day_end = \"00:00\"", &end)
-            .replace("snapshot_ms = 1000", "snapshot_ms = 100");
-        config.replace("# replay = \"127.0.0.1:9104\"", "replay = \"127.0.0.1:0\"")
-    });
+    let mut venue =
+        Setup::on(MIO).set("feed.replay", "127.0.0.1:0").set("feed.snapshot_ms", 100).start();
     let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     trade(&mut a, &mut b, 0..60);
     a.order("bid", "1", "5", "9.5");
@@ -240,93 +234,87 @@ fn trade(a: &mut FixClient, b: &mut FixClient, rounds: std::ops::Range<u32>) -> 
     trade_id
 }
 
-#[test]
-fn lines_replay_and_a_second_life_say_the_same() {
-    for (transport, placement) in matrix() {
-        // Requests one message at a time and in bursts; the answers are the same.
-        let by = if placement == "split" { "burst" } else { "socket" };
-        let mut venue = Venue::start(transport, placement, |config| {
-            config
-                .replace("# replay = \"127.0.0.1:9104\"", "replay = \"127.0.0.1:0\"")
-                .replace("# transport = \"socket\"", &format!("transport = \"{by}\""))
-                .replace("heartbeat_ms = 1000", "heartbeat_ms = 100")
-        });
-        let lines = [0, 1]
-            .map(|line| MulticastReceiver::join(venue.group(line), Ipv4Addr::LOCALHOST).unwrap());
-        let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
-        let trade_id = trade(&mut a, &mut b, 0..60);
-        let is_last_trade = |_, message: &[u8]| {
-            let execute = md::OrderExecute::decode(message);
-            execute.is_ok_and(|(execute, ..)| execute.trade_id.get() == trade_id)
-        };
-        let sequence = |packet: &Vec<u8>| Packet::parse(packet).unwrap().header.sequence.get();
-        let on_lines = [0, 1].map(|line| packets_until_idle(&lines[line], is_last_trade));
-        // The venue may have sent its first packet after one line was joined and before the other.
-        let both_from = on_lines.iter().map(|packets| sequence(&packets[0])).max().unwrap();
-        let [on_a, on_b] = on_lines.map(|mut packets| {
-            packets.retain(|packet| sequence(packet) >= both_from);
-            packets
-        });
-        assert!(on_a == on_b, "byte for byte");
-        let mut told = Told::new();
-        on_a.iter().for_each(|packet| {
-            put(packet, &mut told);
-        });
-        let last = *told.keys().last().unwrap();
-        assert!(last > 120, "{last}");
+transport_tests!(lines_replay_and_a_second_life_say_the_same, MIO_SPLIT);
+fn lines_replay_and_a_second_life_say_the_same(on: Transport) {
+    // Requests one message at a time and in bursts; the answers are the same.
+    let by = if on == MIO_SPLIT { "burst" } else { "socket" };
+    let mut venue = Setup::on(on)
+        .set("feed.replay", "127.0.0.1:0")
+        .set("feed.transport", by)
+        .set("feed.heartbeat_ms", 100)
+        .start();
+    let lines =
+        [0, 1].map(|line| MulticastReceiver::join(venue.group(line), Ipv4Addr::LOCALHOST).unwrap());
+    let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
+    let trade_id = trade(&mut a, &mut b, 0..60);
+    let is_last_trade = |_, message: &[u8]| {
+        let execute = md::OrderExecute::decode(message);
+        execute.is_ok_and(|(execute, ..)| execute.trade_id.get() == trade_id)
+    };
+    let sequence = |packet: &Vec<u8>| Packet::parse(packet).unwrap().header.sequence.get();
+    let on_lines = [0, 1].map(|line| packets_until_idle(&lines[line], is_last_trade));
+    // The venue may have sent its first packet after one line was joined and before the other.
+    let both_from = on_lines.iter().map(|packets| sequence(&packets[0])).max().unwrap();
+    let [on_a, on_b] = on_lines.map(|mut packets| {
+        packets.retain(|packet| sequence(packet) >= both_from);
+        packets
+    });
+    assert!(on_a == on_b, "byte for byte");
+    let mut told = Told::new();
+    on_a.iter().for_each(|packet| {
+        put(packet, &mut told);
+    });
+    let last = *told.keys().last().unwrap();
+    assert!(last > 120, "{last}");
 
-        // TCP: the whole day, and live messages after it.
-        let replayed = replay(&venue, last);
-        assert_eq!(replayed.len() as u64, last, "every message from 1 on");
-        assert!(told.iter().all(|(sequence, bytes)| replayed[sequence] == *bytes));
+    // TCP: the whole day, and live messages after it.
+    let replayed = replay(&venue, last);
+    assert_eq!(replayed.len() as u64, last, "every message from 1 on");
+    assert!(told.iter().all(|(sequence, bytes)| replayed[sequence] == *bytes));
 
-        // UDP: the same messages, marked as resent.
-        let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
-        socket.set_read_timeout(Some(PATIENCE)).unwrap();
-        socket.send_to(&request(20, 29), venue.replay()).unwrap();
-        let (mut again, mut buffer) = (Told::new(), [0; 2000]);
-        while again.len() < 10 {
-            let (length, _) = socket.recv_from(&mut buffer).unwrap();
-            put(&buffer[..length], &mut again);
+    // UDP: the same messages, marked as resent.
+    let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
+    socket.set_read_timeout(Some(PATIENCE)).unwrap();
+    socket.send_to(&request(20, 29), venue.replay()).unwrap();
+    let (mut again, mut buffer) = (Told::new(), [0; 2000]);
+    while again.len() < 10 {
+        let (length, _) = socket.recv_from(&mut buffer).unwrap();
+        put(&buffer[..length], &mut again);
+    }
+    assert!(again.iter().all(|(sequence, bytes)| replayed[sequence] == *bytes));
+    assert_eq!((again.keys().next(), again.keys().last()), (Some(&20), Some(&29)));
+
+    // After a restart, the feed begins with the last packets of the earlier process.
+    venue.kill_9();
+    venue.launch();
+    let mut told = replayed;
+    let second = packets_until_idle(&lines[0], |sequence, _| sequence > last);
+    assert!(sequence(&second[0]) < last);
+    let repeated: Vec<_> = second.iter().filter(|packet| sequence(packet) <= last).collect();
+    assert!(repeated.len() > 30, "{}", repeated.len());
+    assert!(repeated.iter().all(|packet| on_a.contains(packet)), "the very same packets");
+    second.iter().for_each(|packet| {
+        put(packet, &mut told);
+    });
+    let end = *told.keys().last().unwrap();
+    assert!(end > last && told.len() as u64 == end, "and goes on without a hole");
+    assert!(replay(&venue, end) == told);
+
+    // Both lines announce the end of the feed.
+    venue.stop();
+    for line in &lines {
+        let (mut buffer, mut last) = ([0; 2000], None);
+        while let Some(length) = line.receive(&mut buffer).unwrap() {
+            let header = *Packet::parse(&buffer[..length]).unwrap().header;
+            last = Some((header.flags, header.message_count.get(), header.sequence.get()));
         }
-        assert!(again.iter().all(|(sequence, bytes)| replayed[sequence] == *bytes));
-        assert_eq!((again.keys().next(), again.keys().last()), (Some(&20), Some(&29)));
-
-        // After a restart, the feed begins with the last packets of the earlier process.
-        venue.kill_9();
-        venue.launch();
-        let mut told = replayed;
-        let second = packets_until_idle(&lines[0], |sequence, _| sequence > last);
-        assert!(sequence(&second[0]) < last);
-        let repeated: Vec<_> = second.iter().filter(|packet| sequence(packet) <= last).collect();
-        assert!(repeated.len() > 30, "{}", repeated.len());
-        assert!(repeated.iter().all(|packet| on_a.contains(packet)), "the very same packets");
-        second.iter().for_each(|packet| {
-            put(packet, &mut told);
-        });
-        let end = *told.keys().last().unwrap();
-        assert!(end > last && told.len() as u64 == end, "and goes on without a hole");
-        assert!(replay(&venue, end) == told);
-
-        // Both lines announce the end of the feed.
-        venue.signal("TERM");
-        assert_eq!(venue.wait_for_exit(), Some(0));
-        for line in &lines {
-            let (mut buffer, mut last) = ([0; 2000], None);
-            while let Some(length) = line.receive(&mut buffer).unwrap() {
-                let header = *Packet::parse(&buffer[..length]).unwrap().header;
-                last = Some((header.flags, header.message_count.get(), header.sequence.get()));
-            }
-            assert_eq!(last, Some((PacketFlags::END_OF_SESSION, 0, end + 1)));
-        }
+        assert_eq!(last, Some((PacketFlags::END_OF_SESSION, 0, end + 1)));
     }
 }
 
 #[test]
 fn floods_and_garbage_at_the_replay_address_disturb_nobody() {
-    let venue = Venue::start("mio", "fused", |config| {
-        config.replace("# replay = \"127.0.0.1:9104\"", "replay = \"127.0.0.1:0\"")
-    });
+    let venue = Setup::on(MIO).set("feed.replay", "127.0.0.1:0").start();
     let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     trade(&mut a, &mut b, 0..10);
     let stop = Arc::new(AtomicBool::new(false));

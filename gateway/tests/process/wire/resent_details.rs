@@ -9,7 +9,7 @@ fn content(message: &Message) -> Vec<(&str, &str)> {
 
 #[test]
 fn a_copy_of_the_data_resends_them_exactly_in_every_version() {
-    let mut venue = copy::venue("details", "process", 170);
+    let mut venue = copy::venue("process", 170);
     let mut sessions = [1, 2, 3].map(|n| (format!("CLIENT{n}"), VERSIONS[n - 1], 1, Vec::new()));
     for life in 0..3 {
         venue.launch();

@@ -2,8 +2,9 @@
 
 use base64ct::{Base64, Encoding};
 use ed25519_dalek::{Signer, SigningKey};
+use testkit::FixClient;
 use testkit::fix::{frame, now_ns, timestamp};
-use testkit::{FixClient, MATRIX, Venue};
+use testkit::internal::{Setup, URING};
 
 /// Fields 95 and 96 of a Logon with the next number.
 fn signed(key: &SigningKey, client: &FixClient, time: &str) -> String {
@@ -18,14 +19,10 @@ fn a_fix_client_logs_on_with_its_key() {
     let key = SigningKey::from_bytes(&[9; 32]);
     let digits: Vec<String> =
         key.verifying_key().as_bytes().iter().map(|byte| format!("{byte:02x}")).collect();
-    let (transport, placement) = MATRIX[0];
-    let venue = Venue::start(transport, placement, |config| {
-        let (before, rest) = config.split_once("comp_id = \"CLIENT1\"").unwrap();
-        let (between, rest) = rest.split_once("password_hash = ").unwrap();
-        let (_, after) = rest.split_once('\n').unwrap();
-        let key = format!("ed25519_key = \"{}\"", digits.concat());
-        format!("{before}comp_id = \"CLIENT1\"{between}{key}\n{after}")
-    });
+    let venue = Setup::on(URING)
+        .remove("session[CLIENT1].password_hash")
+        .set("session[CLIENT1].ed25519_key", digits.concat())
+        .start();
     let log_on = |key: &SigningKey, address: &str| {
         let mut client = FixClient::connect(address, "CLIENT1");
         let time = timestamp(now_ns());

@@ -12,6 +12,7 @@ use std::io::{BufRead, BufReader};
 use std::net::{Ipv4Addr, UdpSocket};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
+use testkit::internal::{MIO, Setup};
 use testkit::{PATIENCE, Venue, is_live, orders};
 
 /// Is this a packet of the lines with messages? Heartbeats depend on time, and snapshots never end.
@@ -73,12 +74,11 @@ fn lease(socket: &UdpSocket, venue: &Venue, token: u64) -> (u16, u64) {
 fn unicast_and_what_is_behind_a_relay_are_the_same_packets() {
     let listed = subscriber();
     let address = listed.local_addr().unwrap();
-    let venue = Venue::start("mio", "fused", |config| {
-        config
-            .replace("# replay = \"127.0.0.1:9104\"", "replay = \"127.0.0.1:0\"")
-            .replace("# unicast = [\"10.0.0.7:9101\"]", &format!("unicast = [\"{address}\"]"))
-            .replace("# unicast_leases_max", "unicast_leases_max")
-    });
+    let venue = Setup::on(MIO)
+        .set("feed.replay", "127.0.0.1:0")
+        .set("feed.unicast", [address])
+        .set("feed.unicast_leases_max", 16)
+        .start();
     let leased = subscriber();
     leased.set_read_timeout(Some(PATIENCE)).unwrap();
     let (none, token) = lease(&leased, &venue, 0);
@@ -138,19 +138,34 @@ fn unicast_and_what_is_behind_a_relay_are_the_same_packets() {
 
 #[test]
 fn a_listener_by_unicast_has_every_book() {
-    let free = subscriber().local_addr().unwrap();
-    let venue = Venue::start("mio", "fused", |config| {
-        config
-            .replace("# replay = \"127.0.0.1:9104\"", "replay = \"127.0.0.1:0\"")
-            .replace("# unicast = [\"10.0.0.7:9101\"]", &format!("unicast = [\"{free}\"]"))
-            .replace("snapshot_ms = 1000", "snapshot_ms = 200")
-    });
+    std::fs::remove_file(record_by_unicast().0).unwrap();
+}
+
+#[test]
+#[ignore = "full tier: tshark"]
+fn wireshark_decodes_a_recording_of_the_feed() {
+    if testkit::tier::has_program("tshark") {
+        let (file, port) = record_by_unicast();
+        check_record(&file, port);
+        check_dissected(&file, port);
+        std::fs::remove_file(file).unwrap();
+    }
+}
+
+/// Returns the listener's recording and its port.
+fn record_by_unicast() -> (std::path::PathBuf, u16) {
+    let free: std::net::SocketAddr = testkit::free_address().parse().unwrap();
+    let venue = Setup::on(MIO)
+        .set("feed.replay", "127.0.0.1:0")
+        .set("feed.unicast", [free])
+        .set("feed.snapshot_ms", 200)
+        .start();
     let mut a = venue.log_on("CLIENT1");
     a.order("before", "1", "4", "9");
     a.expect("35=8 150=0");
     let words = ["--unicast", &free.to_string(), "--replay", venue.replay()];
     let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"))
-        .join(format!("spread-{}.pcap", std::process::id()));
+        .join(format!("spread-{}.pcap", free.port()));
     let record = ["--stats", "--record", file.to_str().unwrap()];
     let words = [&words[..], &["--print", "--orders", "--verify"], &record].concat();
     let mut listener = venue.listen(&words);
@@ -163,11 +178,7 @@ fn a_listener_by_unicast_has_every_book() {
         seconds().count() >= 2 && seconds().any(|line| line["delayUsMax"].as_u64().unwrap() > 0)
     });
     assert_eq!(orders(&listener.finish(), "ACME").len(), 2);
-    if testkit::tier::runs_step_with("tshark") {
-        check_record(&file, free.port());
-        check_dissected(&file, free.port());
-    }
-    std::fs::remove_file(&file).unwrap();
+    (file, free.port())
 }
 
 /// Wireshark with the published dissector decodes every message without an error.
@@ -211,18 +222,14 @@ fn check_record(file: &std::path::Path, port: u16) {
 
 #[test]
 fn a_subscriber_begins_anew_when_the_venue_has_a_new_log() {
-    let replay = |config: String| {
-        config.replace("# replay = \"127.0.0.1:9104\"", "replay = \"127.0.0.1:0\"")
-    };
-    let mut venue = Venue::start("mio", "fused", replay);
+    let mut venue = Setup::on(MIO).set("feed.replay", "127.0.0.1:0").start();
     let mut listener = venue.listen(&["--print", "--orders", "--verify"]);
     listener.wait_until_live("ACME");
     let mut a = venue.log_on("CLIENT1");
     a.order("of the old log", "1", "4", "9");
     let id = a.expect("35=8 150=0");
     listener.wait_for_order("OrderAdd", id.get("37").unwrap());
-    venue.signal("TERM");
-    assert_eq!(venue.wait_for_exit(), Some(0));
+    venue.stop();
     std::fs::remove_dir_all(venue.data()).unwrap();
     venue.launch();
     let mut a = venue.log_on("CLIENT1");

@@ -1,6 +1,7 @@
 //! The statistics of the trading day in FIX market data.
 
 use crate::admin_sessions::operate;
+use testkit::internal::{Setup, URING};
 use testkit::{FixClient, Venue};
 
 /// Subscribes to full refreshes, and waits for open, high, low, average price and volume.
@@ -18,12 +19,7 @@ fn expect(venue: &Venue, [open, high, low, average, volume]: [u32; 5]) {
 
 #[test]
 fn they_include_trades_before_a_restart_and_exclude_busted_volume() {
-    // The day must not end during the test.
-    let hour = (testkit::fix::now_ns() / 3_600_000_000_000 + 12) % 24;
-    let mut venue = Venue::start("auto", "fused", |config| {
-        config.replace("snapshot_ms = 1000", "snapshot_ms = 50")
-    });
-    operate(&venue, &format!("set venue day_end={hour:02}:00"));
+    let mut venue = Setup::on(URING).set("feed.snapshot_ms", 50).start();
     let mut client = venue.log_on("CLIENT1");
     for price in ["11", "14", "8", "12", "10"] {
         client.order(&format!("b{price}"), "1", "2", price);

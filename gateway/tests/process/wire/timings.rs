@@ -1,19 +1,15 @@
 //! Stage times with receive timestamps, and hot threads that never sleep.
 
 use super::operator::operate;
-use testkit::{Venue, matrix, wait_until};
+use testkit::internal::{MIO, Setup, Transport, URING, transport_tests};
+use testkit::wait_until;
 
 #[test]
 fn no_stage_of_a_request_reads_zero() {
     let core = sys::threads::cpu::allowed_cores().unwrap()[0];
     // A pinned gateway uses the processor's counter.
-    for (transport, pinned) in [("uring", String::new()), ("mio", format!("gateway_core = {core}"))]
-    {
-        let venue = Venue::start(transport, "fused", |config| {
-            config
-                .replace("# receive_timestamps", "receive_timestamps")
-                .replace("# gateway_core = 0", &pinned)
-        });
+    for setup in [Setup::on(URING), Setup::on(MIO).set("host.gateway_core", core)] {
+        let venue = setup.set("host.receive_timestamps", "software").start();
         wait_until("the counter is calibrated", || {
             let tasks = std::fs::read_dir(format!("/proc/{}/task", venue.pid())).unwrap().flatten();
             let mut names = tasks.filter_map(|task| std::fs::read(task.path().join("comm")).ok());
@@ -27,30 +23,29 @@ fn no_stage_of_a_request_reads_zero() {
         let timings = &operate(&venue, "timings").0["timings"];
         for stage in ["receive", "to_engine", "commit_and_match", "write"] {
             let p50_ns = timings[stage]["p50_ns"].as_u64().unwrap();
-            assert!((100..10_000_000_000).contains(&p50_ns), "{transport} {stage}: {timings}");
+            assert!(
+                (100..testkit::PATIENCE.as_nanos() as u64).contains(&p50_ns),
+                "{stage}: {timings}"
+            );
         }
     }
 }
 
-#[test]
-fn a_polling_venue_trades_never_sleeps_and_stops() {
-    for (transport, placement) in matrix() {
-        let mut venue =
-            Venue::start(transport, placement, |config| config.replace("# waiting", "waiting"));
-        let mut client = venue.log_on("CLIENT1");
-        client.order("o", "1", "1", "10");
-        client.expect("35=8 150=0");
-        let sleeps = || {
-            let status = std::fs::read_to_string(format!("/proc/{}/status", venue.pid())).unwrap();
-            status.lines().find(|line| line.starts_with("voluntary_ctxt")).unwrap().to_owned()
-        };
-        wait_until("the gateway stays awake", || {
-            let before = sleeps();
-            std::thread::sleep(std::time::Duration::from_millis(100));
-            sleeps() == before
-        });
-        drop(client);
-        venue.signal("TERM");
-        assert_eq!(venue.wait_for_exit(), Some(0));
-    }
+transport_tests!(a_polling_venue_trades_never_sleeps_and_stops, MIO);
+fn a_polling_venue_trades_never_sleeps_and_stops(on: Transport) {
+    let mut venue = Setup::on(on).set("host.waiting", "poll").start();
+    let mut client = venue.log_on("CLIENT1");
+    client.order("o", "1", "1", "10");
+    client.expect("35=8 150=0");
+    let sleeps = || {
+        let status = std::fs::read_to_string(format!("/proc/{}/status", venue.pid())).unwrap();
+        status.lines().find(|line| line.starts_with("voluntary_ctxt")).unwrap().to_owned()
+    };
+    wait_until("the gateway stays awake", || {
+        let before = sleeps();
+        std::thread::sleep(std::time::Duration::from_millis(100));
+        sleeps() == before
+    });
+    drop(client);
+    venue.stop();
 }

@@ -9,7 +9,8 @@ use std::io::{BufReader, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use testkit::fix::{Message, Reader, Route, now_ns};
-use testkit::{MATRIX, Venue, scratch, wait_until};
+use testkit::internal::{Setup, TRANSPORTS, Transport, URING};
+use testkit::{scratch, wait_until};
 
 /// An issuer, and the certificates that it has signed: PEM files in a folder.
 struct Authority {
@@ -44,14 +45,13 @@ impl Authority {
         self.folder.join(file)
     }
 
-    /// The demo configuration with these files of the folder.
-    fn configure(&self, demo: &str, certificate: &str, key: &str, more: &str) -> String {
-        let [certificate, key] = [certificate, key].map(|file| self.path(file));
-        let tls = format!(
-            "[tls]\ncertificate = {certificate:?}\nkey = {key:?}\nfix = \"127.0.0.1:0\"\n\
-             sbe = \"127.0.0.1:0\"\nfix_market_data = \"127.0.0.1:0\"\n{more}\n"
-        );
-        format!("{demo}\n{tls}")
+    /// The demo venue with these files of the folder.
+    fn setup(&self, on: Transport, certificate: &str, key: &str) -> Setup {
+        let setup = Setup::on(on).set("tls.certificate", self.path(certificate));
+        let ports = ["tls.fix", "tls.sbe", "tls.fix_market_data"].into_iter();
+        ports.fold(setup.set("tls.key", self.path(key)), |setup, port| {
+            setup.set(port, "127.0.0.1:0")
+        })
     }
 }
 
@@ -126,11 +126,8 @@ fn orders_and_market_data_go_over_tls() {
     }
     let authority = Authority::new();
     authority.sign("venue", 2999);
-    for ((transport, placement), version) in
-        MATRIX.into_iter().zip(["-tls1_2", "-tls1_3"].repeat(2))
-    {
-        let with_tls = |demo: String| authority.configure(&demo, "venue.crt", "venue.key", "");
-        let venue = Venue::start(transport, placement, with_tls);
+    for (on, version) in TRANSPORTS.into_iter().zip(["-tls1_2", "-tls1_3"].repeat(2)) {
+        let venue = authority.setup(on, "venue.crt", "venue.key").start();
         let [fix, sbe, data] = venue.tls_addresses();
         let mut plain = venue.log_on("CLIENT2");
         let mut client = Client::connect(&authority, fix, &[version]);
@@ -171,10 +168,8 @@ fn only_clients_with_a_certificate_get_in_if_the_venue_wants_one() {
     let authority = Authority::new();
     authority.sign("venue", 2999);
     authority.sign("member", 2999);
-    let issuer = format!("client_ca = {:?}", authority.path("ca.crt"));
-    let venue = Venue::start("auto", "fused", |demo| {
-        authority.configure(&demo, "venue.crt", "venue.key", &issuer)
-    });
+    let setup = authority.setup(URING, "venue.crt", "venue.key");
+    let venue = setup.set("tls.client_ca", authority.path("ca.crt")).start();
     let address = venue.tls_addresses()[0];
     let (certificate, key) = (authority.path("member.crt"), authority.path("member.key"));
     let own = ["-cert", certificate.to_str().unwrap(), "-key", key.to_str().unwrap()];
@@ -198,9 +193,7 @@ fn a_replaced_certificate_is_used_without_a_restart() {
     }
     let authority = Authority::new();
     ["venue", "next"].iter().for_each(|name| authority.sign(name, 2999));
-    let venue = Venue::start("auto", "fused", |demo| {
-        authority.configure(&demo, "venue.crt", "venue.key", "")
-    });
+    let venue = authority.setup(URING, "venue.crt", "venue.key").start();
     let address = venue.tls_addresses()[0];
     let mut client = Client::connect(&authority, address, &[]);
     assert!(client.log_on().expect("a Logon").has("35=A"));
@@ -239,9 +232,8 @@ fn a_certificate_that_cannot_be_used_is_found_by_check() {
         ("venue.crt", "empty.key", "has no private key"),
         ("venue.crt", "other.key", "is not the key of"),
     ] {
-        let with_tls = |demo: String| authority.configure(&demo, certificate, key, "");
-        let venue = Venue::new("tls", &[], with_tls);
-        let found = check(&venue.directory().join("venue.toml"));
+        let venue = authority.setup(URING, certificate, key).prepare();
+        let found = check(&venue.config_file());
         assert!(found.contains(wanted) && found.is_empty() == wanted.is_empty(), "{found}");
     }
 }

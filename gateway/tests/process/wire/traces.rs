@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use testkit::{MATRIX, Venue, free_address, python, scratch, wait_until};
+use testkit::internal::{Setup, URING};
+use testkit::{Venue, free_address, python, scratch, wait_until};
 
 /// Rotel, which prints what it gets.
 struct Collector {
@@ -43,16 +44,17 @@ impl Drop for Collector {
     }
 }
 
+fn traced_venue(collector: &str) -> Venue {
+    let setup = Setup::on(URING).set("host.traces", format!("http://{collector}"));
+    setup.set("host.traces_one_in", 1).start()
+}
+
 #[test]
 #[ignore = "full tier: an OTLP collector"]
 fn a_collector_gets_every_report_of_a_traced_order() {
     let Some(python) = python(&["rotel"]) else { return };
     let collector = Collector::start(&python);
-    let (transport, placement) = MATRIX[0];
-    let venue = Venue::start(transport, placement, |config| {
-        let traces = format!("traces = \"http://{}\"\ntraces_one_in = 1", collector.address);
-        config.replace("[host]", &format!("[host]\n{traces}"))
-    });
+    let venue = traced_venue(&collector.address);
     let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     a.order("a1", "1", "10", "5");
     let accepted = a.expect("35=8 150=0");
@@ -80,11 +82,7 @@ fn a_collector_gets_every_report_of_a_traced_order() {
 
 #[test]
 fn a_collector_that_does_not_answer_delays_nobody() {
-    let (transport, placement) = MATRIX[0];
-    let venue = Venue::start(transport, placement, |config| {
-        let traces = format!("traces = \"http://{}\"\ntraces_one_in = 1", free_address());
-        config.replace("[host]", &format!("[host]\n{traces}"))
-    });
+    let venue = traced_venue(&free_address());
     let mut client = venue.log_on("CLIENT1");
     for n in 0..500 {
         client.order(&format!("a{n}"), "1", "1", "5");

@@ -137,6 +137,7 @@ impl Config {
 mod tests {
     use crate::server::config::{Config, DEMO};
     use jiff::Timestamp;
+    use testkit::internal::Config as Builder;
 
     /// US equities: a half day on the day after Thanksgiving, Christmas, and the change of the clocks.
     const YEAR: &str = r#"
@@ -171,8 +172,8 @@ phase = "pre-open"
 "#;
 
     fn config(more: &str) -> Config {
-        let holidays = "[venue]\nholidays = [\"2026-11-26\", \"2026-11-27\", \"2026-12-25\"]";
-        let text = DEMO.replacen("[venue]", holidays, 1) + more;
+        let holidays = ["2026-11-26", "2026-11-27", "2026-12-25"];
+        let text = Builder::demo().set("venue.holidays", holidays).merge(more).to_string();
         Config::parse(&text, "x.toml").expect("valid")
     }
 
@@ -237,7 +238,7 @@ phase = "pre-open"
             let text = DEMO.to_owned() + &YEAR.replacen(right, wrong, 1);
             assert_eq!(Config::parse(&text, "x.toml").expect_err(wrong).key, key);
         }
-        let text = DEMO.replacen("[venue]", "[venue]\nholidays = [\"Christmas\"]", 1);
+        let text = Builder::demo().set("venue.holidays", ["Christmas"]).to_string();
         assert_eq!(Config::parse(&text, "x.toml").expect_err("a name").key, "venue.holidays");
     }
 }

@@ -8,7 +8,6 @@
 )]
 
 mod client;
-mod cluster;
 mod dictionaries;
 mod java;
 mod market_data;

@@ -10,8 +10,9 @@ use crate::server;
 use crate::wireshark;
 
 use client::{Client, Dictionary, Fix, History};
-use server::{Server, Way};
+use server::{Server, small};
 use std::collections::BTreeMap;
+use testkit::internal::MIO_SPLIT;
 
 /// Orders of each trader.
 const ORDERS: usize = 120;
@@ -23,8 +24,7 @@ type Orders = BTreeMap<u64, (u8, u64, u64)>;
 
 #[test]
 fn books_made_of_market_data_are_what_the_traders_know() {
-    let way = Way { transport: "auto", placement: "split", durability: "process" };
-    let mut server = Server::start(way);
+    let mut server = Server::start(small(MIO_SPLIT));
     let client = |comp_id: &str, dictionary, port| {
         let mut client = Client::new(comp_id, dictionary, &server.directory, port);
         client.log_on();

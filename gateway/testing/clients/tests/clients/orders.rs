@@ -10,9 +10,10 @@ use crate::server;
 use crate::wireshark;
 
 use client::{Client, Dictionary, Fix, History};
-use server::{Server, Way};
+use server::{Server, small};
 use std::collections::{HashMap, HashSet};
 use testkit::Veth;
+use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, URING};
 
 /// Resting orders of each client when the venue is killed.
 const RESTING: usize = 150;
@@ -25,22 +26,22 @@ const MISSED: usize = 20;
 
 #[test]
 fn uring_fused() {
-    the_whole_story("uring", "fused", "disk", ["CLIENT1", "CLIENT2"]);
+    the_whole_story(small(URING).set("host.durability", "disk"), ["CLIENT1", "CLIENT2"]);
 }
 
 #[test]
 fn uring_split() {
-    the_whole_story("uring", "split", "process", ["CLIENT3", "CLIENT4"]);
+    the_whole_story(small(Transport { placement: "split", ..URING }), ["CLIENT3", "CLIENT4"]);
 }
 
 #[test]
 fn mio_fused() {
-    the_whole_story("mio", "fused", "process", ["CLIENT5", "CLIENT6"]);
+    the_whole_story(small(MIO), ["CLIENT5", "CLIENT6"]);
 }
 
 #[test]
 fn mio_split() {
-    the_whole_story("mio", "split", "process", ["CLIENT7", "CLIENT8"]);
+    the_whole_story(small(MIO_SPLIT), ["CLIENT7", "CLIENT8"]);
 }
 
 #[test]
@@ -74,13 +75,8 @@ fn xdp_with_lost_frames() {
 }
 
 /// QuickFIX identifies sessions by their CompIDs within a process, so each run has its own two.
-fn the_whole_story(
-    transport: &'static str,
-    placement: &'static str,
-    durability: &'static str,
-    comp_ids: [&str; 2],
-) {
-    let mut server = Server::start(Way { transport, placement, durability });
+fn the_whole_story(setup: Setup, comp_ids: [&str; 2]) {
+    let mut server = Server::start(setup);
     let [of_a, of_b] = comp_ids;
     let mut a = Client::new(of_a, Dictionary::Venues, &server.directory, server.port);
     let mut b = Client::new(of_b, Dictionary::Fix44, &server.directory, server.port);

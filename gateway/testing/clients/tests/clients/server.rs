@@ -2,15 +2,8 @@
 
 use std::path::PathBuf;
 use std::process::Command;
+use testkit::internal::{Config, Setup, Transport, XDP};
 use testkit::{Venue, Veth, free_port, program};
-
-/// Settings of a venue.
-#[derive(Clone, Copy, Debug)]
-pub struct Way {
-    pub transport: &'static str,
-    pub placement: &'static str,
-    pub durability: &'static str,
-}
 
 pub struct Server {
     venue: Venue,
@@ -24,28 +17,20 @@ pub struct Server {
 }
 
 impl Server {
-    /// Starts the demo venue on free ports.
-    pub fn start(way: Way) -> Self {
+    /// Starts the venue on free ports.
+    pub fn start(setup: Setup) -> Self {
         let [port, market_data_port] = [free_port(), free_port()];
-        let Way { transport, placement, durability } = way;
-        let arguments =
-            ["--transport", transport, "--placement", placement, "--durability", durability];
-        let mut venue = Venue::new("quickfix", &arguments, |config| {
-            with_ports(&config, [port, market_data_port])
-        });
-        venue.launch();
+        let venue = with_ports(setup, "127.0.0.1", [port, market_data_port]).start();
         Self { directory: venue.directory().to_owned(), venue, port, market_data_port, veth: None }
     }
 
     /// Starts it with `--transport xdp`, and with the sessions CLIENTn renamed to XDPn.
     pub fn start_with_xdp(veth: Veth) -> Self {
         let [port, market_data_port] = [9001, 9003];
-        let arguments = ["--transport", "xdp", "--durability", "process"];
-        let mut venue = Venue::new("quickfix", &arguments, |config| {
-            with_ports(&config, [port, market_data_port])
-                .replace("127.0.0.1:", &format!("{}:", Veth::SERVER))
-                .replace("comp_id = \"CLIENT", "comp_id = \"XDP")
+        let setup = (1..=8).fold(small(XDP), |setup, n| {
+            setup.set(&format!("session[CLIENT{n}].comp_id"), format!("XDP{n}"))
         });
+        let mut venue = with_ports(setup, Veth::SERVER, [port, market_data_port]).prepare();
         veth.on_server(|| venue.launch());
         let directory = venue.directory().to_owned();
         Self { directory, venue, port, market_data_port, veth: Some(veth) }
@@ -53,6 +38,10 @@ impl Server {
 
     pub fn venue(&self) -> &Venue {
         &self.venue
+    }
+
+    pub fn configure(&mut self, change: impl FnOnce(Config) -> Config) {
+        self.venue.configure(change);
     }
 
     pub fn kill_9(&mut self) {
@@ -78,19 +67,18 @@ impl Server {
     }
 }
 
-/// The configuration with these ports for FIX order entry and FIX market data.
-pub fn with_ports(config: &str, [orders, data]: [u16; 2]) -> String {
-    let parts: Vec<&str> = config.split("127.0.0.1:0").collect();
-    let [fix, sbe, market_data, rest] = parts[..] else { panic!("three ports: {config}") };
-    let ports = [orders, 0, data].map(|port| format!("127.0.0.1:{port}"));
-    [fix, &ports[0], sbe, &ports[1], market_data, &ports[2], rest].concat()
+/// Sets the ports of FIX order entry and FIX market data.
+fn with_ports(setup: Setup, host: &str, [orders, data]: [u16; 2]) -> Setup {
+    let ports = [("fix.listen", orders), ("sbe.listen", 0), ("fix_market_data.listen", data)];
+    ports.into_iter().fold(setup, |setup, (key, port)| setup.set(key, format!("{host}:{port}")))
 }
 
-/// The configuration with less preallocated memory, which starts faster.
-pub fn with_small_limits(config: &str) -> String {
-    config
-        .replace("orders_max = 262144", "orders_max = 4096")
-        .replace("pages_max = 16384", "pages_max = 2048")
+/// The demo venue without fsync and with less preallocated memory, which starts faster.
+pub fn small(on: Transport) -> Setup {
+    Setup::on(on)
+        .set("host.durability", "process")
+        .set("limits.orders_max", 20_000)
+        .set("limits.pages_max", 2048)
 }
 
 /// Runs `portcullis operate`. Returns its output, which is an error if the command has failed.

@@ -1,7 +1,8 @@
 //! QuickFIX C++ with the published settings files for FIX 4.2 and FIX 5.0 SP2.
 
 use crate::client::{Client, Dictionary};
-use crate::server::{Server, Way};
+use crate::server::{Server, small};
+use testkit::internal::URING;
 
 #[test]
 fn quickfix_trades_and_receives_market_data_in_fix_4_2() {
@@ -17,8 +18,7 @@ fn quickfix_trades_and_receives_market_data_in_fix_5_0_sp2() {
 
 /// `fill`: how this version reports the fill of a resting order.
 fn trade(example: &'static str, fill: &str) {
-    let server =
-        Server::start(Way { transport: "auto", placement: "fused", durability: "process" });
+    let server = Server::start(small(URING));
     let log_on = |comp_id, dictionary, port| {
         let mut client = Client::new(comp_id, dictionary, &server.directory, port);
         client.example = example;

@@ -1,7 +1,7 @@
 //! Wireshark's FIX dissector decodes the messages of the venue.
 //!
 //! The test writes a capture file with each message in its own TCP segment. Without `tshark`
-//! (Debian package of that name) it prints that and checks nothing.
+//! (Debian package of that name) the test reports a skip.
 
 use crate::client::Fix;
 use std::path::Path;
@@ -19,7 +19,7 @@ const TCP_BYTES: usize = 20;
 /// Wireshark recognises every message as FIX, with the right MsgType and MsgSeqNum, and reports no
 /// bad checksum, malformed field or unknown FIX tag.
 pub fn understands(messages: &[Fix], directory: &Path) {
-    if !testkit::tier::runs_step_with("tshark") {
+    if !testkit::tier::has_program("tshark") {
         return;
     }
     let file = directory.join("venue.pcap");

@@ -31,7 +31,7 @@ fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().and_then(|text| text.parse().ok())
 }
 
-/// The seeds of a test that has `full` of them in the full tier.
+/// The seeds of a test that has `full` of them in `scripts/soak`.
 fn seeds(full: u64) -> Vec<u64> {
     let default = if tier::is_full() { full } else { tier::cases(full).min(40) };
     match number("SIM_SEED") {
@@ -43,7 +43,7 @@ fn seeds(full: u64) -> Vec<u64> {
     }
 }
 
-/// Whether all seeds of the full tier run. Only then do the tests also check that all situations occur.
+/// Whether all seeds run. Only then do the tests also check that the rare situations occur.
 fn plays_all() -> bool {
     tier::is_full() && number("SIM_SEED").is_none() && number("SIM_SEEDS").is_none()
 }

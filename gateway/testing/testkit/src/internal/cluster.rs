@@ -11,10 +11,6 @@ pub const LOG_KEY: &str = "text:the key of the tests";
 
 const NAMES: [&str; 5] = ["a", "b", "c", "d", "e"];
 
-/// Long enough for a busy host. The death of a leader starts an election without it, so only a test
-/// that pauses or isolates a host sets `cluster.election_ms`.
-const ELECTION_MS: u32 = 10_000;
-
 /// Under load, a host that lacks fewer batches counts as current.
 const LAG_MAX: u64 = 100;
 
@@ -29,9 +25,14 @@ pub struct Cluster {
 impl Cluster {
     /// Three hosts, not started yet.
     pub fn new(setup: Setup) -> Self {
-        let defaults = [("cluster.election_ms", ELECTION_MS), ("cluster.clock_skew_ms", 60_000)];
-        let setup = defaults.into_iter().fold(setup, |setup, (key, value)| {
-            if setup.config().find(key).is_some() { setup } else { setup.set(key, value) }
+        let defaults = Config::demo().set("cluster.name", NAMES[0]).with_long_timeouts();
+        let keys = ["cluster.election_ms", "cluster.clock_skew_ms"];
+        let setup = keys.into_iter().fold(setup, |setup, key| {
+            if setup.config().find(key).is_some() {
+                setup
+            } else {
+                setup.set(key, defaults.get(key))
+            }
         });
         let setup = setup.set("log_stream.key", LOG_KEY);
         let mut cluster = Self { hosts: Vec::new(), setup };

@@ -14,6 +14,20 @@ const REFERENCE: &str = include_str!("../../../../../docs/configuration.md");
 /// Keys that identify an entry of a list.
 const IDENTIFIERS: [&str; 4] = ["comp_id", "symbol", "name", "number"];
 
+/// The death of a leader starts an election at once, so only a test that pauses or isolates a host
+/// needs a short election timeout.
+const LONG_TIMEOUTS: [(&str, u32); 9] = [
+    ("cluster.election_ms", 10_000),
+    ("cluster.clock_skew_ms", 60_000),
+    ("host.stall_ms", 60_000),
+    ("fix.logon_ms", 600_000),
+    ("fix.slow_ms", 600_000),
+    ("fix.sending_time_tolerance_s", 3600),
+    ("sbe.timestamp_tolerance_s", 3600),
+    ("fix_market_data.slow_ms", 600_000),
+    ("feed.replay_slow_ms", 600_000),
+];
+
 /// The configuration of a venue, or of another program.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Config {
@@ -46,6 +60,16 @@ impl Config {
     #[track_caller]
     pub fn of_other_program(text: &str) -> Self {
         Self { root: parse_table(text), is_venue: false }
+    }
+
+    /// Raises the timeouts that a busy host could let expire. A test of one of them sets it again.
+    #[must_use]
+    pub fn with_long_timeouts(self) -> Self {
+        LONG_TIMEOUTS.into_iter().fold(self, |config, (path, timeout)| {
+            let has_table =
+                path.split_once('.').is_some_and(|(table, _)| config.find(table).is_some());
+            if has_table { config.set(path, timeout) } else { config }
+        })
     }
 
     /// Writes it to a file.

@@ -69,17 +69,6 @@ macro_rules! __transport_tests {
     };
 }
 
-/// Timeouts that must not expire on a busy host. A test of one of them sets it.
-const LONG_TIMEOUTS: [(&str, u32); 7] = [
-    ("host.stall_ms", 60_000),
-    ("fix.logon_ms", 600_000),
-    ("fix.slow_ms", 600_000),
-    ("fix.sending_time_tolerance_s", 3600),
-    ("sbe.timestamp_tolerance_s", 3600),
-    ("fix_market_data.slow_ms", 600_000),
-    ("feed.replay_slow_ms", 600_000),
-];
-
 /// The demo venue on ports that the kernel chooses, with long timeouts.
 #[derive(Clone, Debug)]
 pub struct Setup {
@@ -98,10 +87,7 @@ impl Setup {
         for table in ["fix", "sbe", "fix_market_data"] {
             config = config.set(&format!("{table}.listen"), "127.0.0.1:0");
         }
-        for (key, timeout) in LONG_TIMEOUTS {
-            config = config.set(key, timeout);
-        }
-        Self { config, options: Vec::new() }
+        Self { config: config.with_long_timeouts(), options: Vec::new() }
     }
 
     /// See [`Config::set`].

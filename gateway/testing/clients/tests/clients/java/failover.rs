@@ -1,8 +1,9 @@
 //! QuickFIX/J in all three FIX versions, with the published settings files, through a failover.
 
 use super::{SETTINGS, Trader, libraries};
-use crate::cluster::Cluster;
-use crate::server::operate;
+use crate::server::{operate, small};
+use std::net::SocketAddr;
+use testkit::internal::{Cluster, URING};
 
 /// CompID, settings file, and how its version reports a partial fill.
 const SESSIONS: [(&str, &str, &str); 3] = [
@@ -18,17 +19,20 @@ const SESSIONS: [(&str, &str, &str); 3] = [
 #[test]
 fn quickfix_j_gets_missed_fills_from_the_new_leader_in_every_version() {
     let Some(libraries) = libraries() else { return };
-    let mut cluster = Cluster::start();
+    let mut cluster = Cluster::start(small(URING));
+    let port = |address: &str| address.parse::<SocketAddr>().unwrap().port();
+    let ports: Vec<_> =
+        cluster.hosts.iter().map(|host| [host.address(), host.market_data()].map(port)).collect();
     let settings = SESSIONS.map(|(comp_id, settings, _)| settings.replace("CLIENT3", comp_id));
     let folder = cluster.hosts[0].directory().join("quickfix-j");
-    let mut trader = Trader::with(libraries, &folder, &settings, &cluster.ports, 0);
+    let mut trader = Trader::with(libraries, &folder, &settings, &ports, 0);
     subscribe(&mut trader, "55=ACME");
     // Icebergs take turns, so a sale of 30 fills 10 of each.
     send_all(&mut trader, "D|11=a|21=1|55=ACME|54=1|38=50|111=10|40=2|44=5|59=1");
     expect_all(&mut trader, "application", "35=8 150=0 11=a");
     send_all(&mut trader, "G|11=b|41=a|21=1|55=ACME|54=1|38=60|111=10|40=2|44=6");
     expect_all(&mut trader, "application", "35=8 150=5 11=b 41=a 38=60 44=6");
-    sell(&cluster, "CLIENT1");
+    sell(&mut cluster, "CLIENT1");
     expect_fills(&mut trader, "14=10");
     expect_all(&mut trader, "data application", "35=X 269=2 270=6");
 
@@ -38,9 +42,9 @@ fn quickfix_j_gets_missed_fills_from_the_new_leader_in_every_version() {
     for (comp_id, ..) in SESSIONS {
         operate(&cluster.hosts[leader], &format!("disconnect {comp_id}")).unwrap();
     }
-    sell(&cluster, "CLIENT2");
+    sell(&mut cluster, "CLIENT2");
     cluster.hosts[leader].kill_9();
-    sell(&cluster, "CLIENT6");
+    sell(&mut cluster, "CLIENT6");
     trader.story.clear();
     trader.signal("CONT");
     expect_fills(&mut trader, "43=Y 14=20");
@@ -61,7 +65,7 @@ fn subscribe(trader: &mut Trader, book: &str) {
     expect_all(trader, "data application", &format!("35=W 262=md {book}"));
 }
 
-fn sell(cluster: &Cluster, comp_id: &str) {
+fn sell(cluster: &mut Cluster, comp_id: &str) {
     let mut seller = cluster.log_on(comp_id);
     seller.order("sale", "2", "30", "6");
     seller.expect_skipping("35=8 39=2");

@@ -8,7 +8,7 @@ mod philadelphia;
 use crate::dictionaries::ROOT;
 use crate::server;
 
-use server::{Server, Way};
+use server::{Server, small};
 use std::io::{BufRead, BufReader, Write};
 use std::net::SocketAddr;
 use std::path::Path;
@@ -16,7 +16,8 @@ use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::OnceLock;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
-use testkit::{FixClient, Venue};
+use testkit::FixClient;
+use testkit::internal::URING;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const SETTINGS: &str = include_str!("../../../../../../docs/examples/quickfix-j.cfg");
@@ -154,8 +155,7 @@ fn matches(line: &str, kind: &str, fields: &str) -> bool {
 #[test]
 fn quickfix_j_trades_on_whatever_happens() {
     let Some(libraries) = libraries() else { return };
-    let way = Way { transport: "auto", placement: "fused", durability: "process" };
-    let mut server = Server::start(way);
+    let mut server = Server::start(small(URING));
     let mut trader = Trader::start(libraries, &server, 0);
     trader.expect("logged on", "");
 
@@ -185,11 +185,7 @@ fn quickfix_j_trades_on_whatever_happens() {
     if Command::new("faketime").arg("--version").output().is_err() {
         return testkit::tier::skip("midnight: faketime is missing");
     }
-    server.venue().reconfigure(|config| {
-        let (before, after) = config.split_once("sending_time_tolerance_s = ").unwrap();
-        let (_, after) = after.split_once('\n').unwrap();
-        format!("{before}sending_time_tolerance_s = {}\n{after}", 2 * DAY_S)
-    });
+    server.configure(|config| config.set("fix.sending_time_tolerance_s", 2 * DAY_S));
     server.kill_9();
     server.restart();
     let now = || SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
@@ -224,15 +220,12 @@ fn quickfix_j_trades_over_tls() {
         "-importcert -noprompt -alias venue -file venue.crt -keystore trust.p12 -storetype PKCS12 \
          -storepass changeit",
     );
-    let venue = Venue::start("auto", "fused", |demo| {
-        let file = |name: &str| folder.join(name).display().to_string();
-        format!(
-            "{demo}\n[tls]\ncertificate = {:?}\nkey = {:?}\nfix = \"127.0.0.1:0\"\n\
-             fix_market_data = \"127.0.0.1:0\"\n",
-            file("venue.crt"),
-            file("venue.key")
-        )
-    });
+    let venue = small(URING)
+        .set("tls.certificate", folder.join("venue.crt"))
+        .set("tls.key", folder.join("venue.key"))
+        .set("tls.fix", "127.0.0.1:0")
+        .set("tls.fix_market_data", "127.0.0.1:0")
+        .start();
     let settings = SETTINGS.replace(
         "[default]",
         &format!(

@@ -1,14 +1,14 @@
 //! Philadelphia with its default configuration, which is FIX 4.2.
 
 use super::{arguments, libraries, matches};
-use crate::server::{Server, Way};
+use crate::server::{Server, small};
 use std::process::Command;
+use testkit::internal::URING;
 
 #[test]
 fn philadelphia_logs_on_and_trades_with_its_defaults() {
     let Some(libraries) = libraries() else { return };
-    let server =
-        Server::start(Way { transport: "auto", placement: "fused", durability: "process" });
+    let server = Server::start(small(URING));
     let mut seller = server.venue().log_on("CLIENT1");
     seller.order("sale", "2", "10", "5");
     seller.expect("35=8 150=0");

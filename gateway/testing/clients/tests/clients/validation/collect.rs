@@ -1,9 +1,10 @@
 //! Plays `script.txt`, which explains its own syntax, against a venue, and records what it sends.
 
 use super::Sample;
-use crate::server::{operate, with_small_limits};
+use crate::server::{operate, small};
 use std::collections::BTreeMap;
 use testkit::fix::{Message, now_ns, timestamp};
+use testkit::internal::URING;
 use testkit::{FixClient, Venue};
 
 const SCRIPT: &str = include_str!("script.txt");
@@ -25,13 +26,12 @@ const SOON_NS: u64 = 3_000_000_000;
 
 /// What the order entry port and the market data port send during the script.
 pub(super) fn samples(version: &'static str, venue_tags: bool) -> [Sample; 2] {
-    let mut venue = Venue::new("samples", &["--durability", "process"], |config| {
-        with_small_limits(&config)
-            .replace("\nrate = 100 ", "\nrate = 10000 ")
-            .replace("indicative_ms = 1000", "indicative_ms = 100")
-            .replace("taker_ppm = 0", "taker_ppm = 1000")
-    });
-    venue.launch();
+    let mut setup =
+        small(URING).set("fix_market_data.rate", 10_000).set("fee_tier[#0].taker_ppm", 1000);
+    for symbol in ["BTC-USD", "ETH-USD", "ACME"] {
+        setup = setup.set(&format!("instrument[{symbol}].indicative_ms"), 100);
+    }
+    let venue = setup.start();
     let mut player = Player { venue, version, venue_tags, clients: BTreeMap::new() };
     for line in SCRIPT.replace("\n    ", " ").lines() {
         let is_skipped = line.starts_with('+') && version == "FIX.4.2" && !venue_tags;
