@@ -46,8 +46,8 @@ pub(crate) fn haproxy(
 fn no_request_fails_behind_haproxy_while_one_of_two_instances_is_killed() {
     let venue = venue(URING);
     let [mut one, two] = ["WEB1", "WEB2"].map(|session| Web::start_as(&venue, session));
-    // The key must not stay with the instance that survives.
-    let Some((_haproxy, address)) = haproxy(&venue, [&one, &two], Some("roundrobin")) else {
+    // Orders must not stay with the instance that survives, as they could with round robin.
+    let Some((_haproxy, address)) = haproxy(&venue, [&one, &two], Some("random")) else {
         return;
     };
     let place = |member: &str, n: usize| {
