@@ -114,6 +114,7 @@ fn a_bucket_brings_back_the_exchange() {
 
 /// The venue has used the files of its first commands again before anybody kept them.
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn a_log_without_its_beginning_comes_back_as_well() {
     let mut venue =
         setup(URING).set("host.snapshot_commands", 500).set("host.segment_kib", 256).start();
@@ -139,6 +140,7 @@ fn a_log_without_its_beginning_comes_back_as_well() {
 }
 
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn an_archive_of_e73eab6_is_restored_and_continued() {
     let store = "archive = \"archive\"\nevery_s = 0";
     let (mut venue, mut recorder) = from_fixture(URING, "records-e73eab6", "archive", store);
@@ -216,6 +218,7 @@ fn archived() -> (Venue, Recorder) {
 }
 
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn a_restore_needs_only_the_log_after_a_recent_base() {
     let (mut venue, recorder) = archived();
     let state_hash = hashes(&venue.data())[0].as_str().unwrap().to_owned();
@@ -237,6 +240,7 @@ fn a_restore_needs_only_the_log_after_a_recent_base() {
 }
 
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn a_damaged_archive_restores_nothing_but_what_is_asked_for() {
     let (_venue, recorder) = archived();
     std::fs::remove_dir_all(recorder.directory.join("archive/bases")).unwrap();
@@ -290,6 +294,7 @@ fn a_damaged_archive_restores_nothing_but_what_is_asked_for() {
 }
 
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn verify_finds_a_parquet_file_that_is_missing_damaged_or_doubled() {
     let (_venue, recorder) = archived();
     let day = files(&recorder, "fills").pop().unwrap();
@@ -310,6 +315,7 @@ fn verify_finds_a_parquet_file_that_is_missing_damaged_or_doubled() {
 }
 
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn a_damaged_base_is_skipped() {
     let (venue, recorder) = archived();
     files(&recorder, "bases")
@@ -323,6 +329,7 @@ fn a_damaged_base_is_skipped() {
 }
 
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn an_archive_that_has_vanished_is_reported_or_filled_again() {
     let (mut venue, mut recorder) = archived();
     venue.launch();
@@ -337,6 +344,7 @@ fn an_archive_that_has_vanished_is_reported_or_filled_again() {
 }
 
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn an_interrupted_write_is_completed_with_the_same_files() {
     let (mut venue, mut recorder) = archived();
     let progress = recorder.directory.join("archive/progress.json");
@@ -355,6 +363,7 @@ fn an_interrupted_write_is_completed_with_the_same_files() {
 }
 
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn stores_are_refilled_from_the_archive_when_the_venue_has_reused_its_log() {
     let venue = forgetful(URING).start();
     let mut members = Members::of(&venue);
@@ -385,6 +394,7 @@ fn stores_are_refilled_from_the_archive_when_the_venue_has_reused_its_log() {
 }
 
 #[test]
+#[ignore = "full tier: the archive feature"]
 fn an_archive_that_is_ahead_of_a_restore_is_rewound_and_continued() {
     let (mut venue, mut recorder) = archived();
     recorder.configure(|config| config.set("store[test].every_s", 1));
