@@ -75,6 +75,7 @@ mod archive {
     }
 
     #[test]
+    #[ignore = "full tier: the archive feature"]
     fn an_archive_of_135b187a_is_restored_and_continued_without_gap_or_duplicate() {
         let (mut venue, mut recorder) = from_fixture(MIO, FIXTURE, "archive", STORE);
         let expected = std::fs::read(venue.directory().join("expected.json")).unwrap();
