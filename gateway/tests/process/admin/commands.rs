@@ -212,6 +212,7 @@ fn pages_list_each_item_once() {
 }
 
 #[test]
+#[ignore = "full tier: two thousand requests"]
 fn no_value_of_any_field_stops_the_venue_or_spoils_its_log() {
     let mut venue = start();
     onboard(&venue);

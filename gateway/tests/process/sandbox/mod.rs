@@ -36,6 +36,7 @@ fn sandboxes_are_small_share_nothing_and_leave_nothing() {
 }
 
 #[test]
+#[ignore = "full tier: a long load"]
 fn a_new_log_is_small_and_grows_without_losing_an_order() {
     for durability in ["disk", "process"] {
         let mut venue = Setup::on(URING).set("host.durability", durability).start();
