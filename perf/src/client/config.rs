@@ -4,17 +4,15 @@
 //! a preallocated log, and the needed number of sessions: SESSION1, SESSION2 …, whose password or
 //! key is the name in lower case.
 
-use crate::client::Protocol;
 use crate::client::hosts::binary;
 use crate::client::venue::SESSION;
+use crate::client::{ANY_PORT, Protocol};
 use anyhow::{Context, ensure};
 use argon2::password_hash::PasswordHasher;
 use argon2::{Algorithm, Argon2, Params, Version};
 use std::process::Command;
 use toml::{Table, Value};
 
-/// Any free port on loopback.
-pub(crate) const ANY_PORT: &str = "127.0.0.1:0";
 /// Number of accounts and firms of the demo venue. Sessions share them.
 const ACCOUNTS: u32 = 8;
 /// Sessions and connections that the demo configuration adds.

@@ -16,6 +16,9 @@ pub(crate) mod venue;
 use clap::Args;
 use cores::Cores;
 
+/// Any free port on loopback.
+pub(crate) const ANY_PORT: &str = "127.0.0.1:0";
+
 /// The protocol of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Protocol {

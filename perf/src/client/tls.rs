@@ -1,6 +1,6 @@
 //! TLS for `latency --tls`: a certificate that the started venue shows and this client trusts.
 
-use crate::client::config::ANY_PORT;
+use crate::client::ANY_PORT;
 use anyhow::Context;
 use rcgen::{CertifiedKey, generate_simple_self_signed};
 use rustls::pki_types::ServerName;

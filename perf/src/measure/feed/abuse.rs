@@ -5,8 +5,8 @@
 //! shares the cores, and this shows what it costs by itself); and each kind of abuse. The result
 //! has the medians of the rounds.
 
+use crate::client::ANY_PORT;
 use crate::client::Protocol;
-use crate::client::config::ANY_PORT;
 use crate::client::venue::{SESSION, StartArgs, Venue};
 use crate::measure::latency::{self, LatencyArgs};
 use crate::measure::rounds::{Rounds, alternate};
