@@ -33,7 +33,7 @@ struct UnknownAsset(String);
 impl fmt::Display for UnknownAsset {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let fix = "`list assets` shows the names; `create asset` adds one";
-        write!(f, "there is no such asset: {}\n  fix: {fix}", self.0)
+        write!(f, "there is no such asset: {} ({fix})", self.0)
     }
 }
 

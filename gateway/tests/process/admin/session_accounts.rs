@@ -31,6 +31,7 @@ fn no_command_creates_an_implicit_account() {
         ("create session S firm=1", UNNAMED),
         ("create session S account=MAIN", UNNAMED),
         ("create session S", UNNAMED),
+        ("create session S account=MAIN acts_for_others=true", UNNAMED),
         ("set session CLIENT1 firm=20 account=MAIN", MISSING),
         ("set session CLIENT1 firm=20", "no account CLIENT1"),
         ("set session CLIENT1 account=", UNNAMED),

@@ -5,7 +5,7 @@ use marketdata::packet::Packet;
 use std::collections::BTreeSet;
 use std::net::{TcpStream, UdpSocket};
 use std::process::Command;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use testkit::internal::{AUTO, Cluster, Config, Setup, Transport, URING, XDP};
 use testkit::{PATIENCE, Veth, program, wait_until};
 
@@ -99,15 +99,16 @@ fn the_unicast_feed_bypasses_the_kernel() {
     let mut trader = venue.log_on("CLIENT1");
     let (mut orders, mut buffer, mut sequences) = (0, [0; 2048], BTreeSet::new());
     // The socket sends until ARP has an answer, and one packet per second after that.
-    wait_until("packets that the kernel has not sent", || {
+    let deadline = Instant::now() + PATIENCE;
+    while sequences.len() <= veth.server_counter("Udp", "OutDatagrams") as usize + ORDERS {
+        assert!(Instant::now() < deadline, "the kernel sends every packet");
         orders += 1;
         trader.order(&format!("o{orders}"), "1", "1", "10");
         trader.expect_skipping("35=8 150=0");
         let bytes = subscriber.recv(&mut buffer).unwrap();
         let header = Packet::parse(&buffer[..bytes]).unwrap().header;
         sequences.insert(header.sequence.get());
-        sequences.len() > veth.server_counter("Udp", "OutDatagrams") as usize + ORDERS
-    });
+    }
 }
 
 #[test]

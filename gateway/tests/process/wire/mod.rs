@@ -518,17 +518,20 @@ fn a_second_process_on_the_same_data_is_refused() {
     assert!(told.contains("another portcullis process uses this data directory"), "{told}");
 }
 
-transport_tests!(one_address_gets_its_share_of_the_connections, MIO);
-fn one_address_gets_its_share_of_the_connections(on: Transport) {
-    let venue = Setup::on(on).set("fix.connections_per_address_max", 3).start();
-    let mut a = venue.log_on("CLIENT1");
-    let pending = [venue.connect("CLIENT3"), venue.connect("CLIENT3")];
-    let mut one_more = venue.connect("CLIENT2");
-    one_more.expect_end();
-    a.order("a1", "1", "1", "1");
-    a.expect("35=8 150=0 11=a1");
-    drop(pending);
-    wait_until("there is room again", || venue.connect("CLIENT2").try_log_on());
+/// Several gateways accept in any order, so `gateways.rs` tests them with clients that log on.
+#[test]
+fn one_address_gets_its_share_of_the_connections() {
+    for on in [URING, MIO] {
+        let venue = Setup::on(on).set("fix.connections_per_address_max", 3).start();
+        let mut a = venue.log_on("CLIENT1");
+        let pending = [venue.connect("CLIENT3"), venue.connect("CLIENT3")];
+        let mut one_more = venue.connect("CLIENT2");
+        one_more.expect_end();
+        a.order("a1", "1", "1", "1");
+        a.expect("35=8 150=0 11=a1");
+        drop(pending);
+        wait_until("there is room again", || venue.connect("CLIENT2").try_log_on());
+    }
 }
 
 #[test]

@@ -30,7 +30,7 @@ impl Planner<'_> {
         let known = risk.find_account(session.firm, &define.account);
         let trades = !session.drop_copy && !session.acts_for_others;
         // Other sessions of the firm could trade for a named account, even if this one cannot.
-        let is_unused = !trades && (session.account.is_none() || session.firm == 0);
+        let is_unused = !trades && session.account.is_none();
         if is_unused || known.is_some_and(|at| risk.accounts().get(at).funded) {
             return Ok(());
         }
