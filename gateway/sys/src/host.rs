@@ -58,7 +58,7 @@ pub fn start_again() -> ! {
     use std::os::unix::process::CommandExt;
     IS_RESTARTING.store(true, Ordering::SeqCst);
     // All threads of the new process would inherit the core of this one.
-    crate::threads::cpu::unpin();
+    crate::threads::cpu::release_all();
     // WHY: io_uring and other libraries may have opened descriptors that a new program would keep,
     // and clients would wait on connections that nobody reads.
     // SAFETY: marks descriptors above the standard ones as closed by `exec`; touches no memory.

@@ -132,6 +132,7 @@ fn serve_on(
             config.file
         );
     }
+    placement::reserve_cores(config)?;
     let _teardown = cluster::defer_teardown(config);
     let data = lock_data_directory(config)?;
     ensure_finished(&RealDisk, data.path())?;

@@ -16,13 +16,28 @@ pub(super) fn count_cores(config: &Config) -> anyhow::Result<usize> {
     Ok(cores.len())
 }
 
-pub(super) fn place(config: &Config, cores: usize) -> anyhow::Result<Placement> {
+/// Keeps all other threads off the cores of the pinned ones. Called before any thread starts.
+pub(super) fn reserve_cores(config: &Config) -> anyhow::Result<()> {
     let host = &config.host;
-    let placement = match host.placement {
-        Placement::Auto if cores <= 2 && host.gateways == 1 => Placement::Fused,
+    let mut hot = Vec::from_iter(host.gateway_core.iter().flat_map(Cores::all).copied());
+    let is_split = choose(config, count_cores(config)?) == Placement::Split;
+    hot.extend(host.engine_core.filter(|_| is_split));
+    if !cpu::internal::reserve(&hot).context("cannot reserve the cores of the hot threads")? {
+        tracing::warn!("hot threads are pinned to every core, so other threads will delay them");
+    }
+    Ok(())
+}
+
+fn choose(config: &Config, cores: usize) -> Placement {
+    match config.host.placement {
+        Placement::Auto if cores <= 2 && config.host.gateways == 1 => Placement::Fused,
         Placement::Auto => Placement::Split,
         chosen => chosen,
-    };
+    }
+}
+
+pub(super) fn place(config: &Config, cores: usize) -> anyhow::Result<Placement> {
+    let (host, placement) = (&config.host, choose(config, cores));
     config.check_placement(placement)?;
     if placement == Placement::Fused && host.engine_core.is_some() {
         tracing::warn!("host.engine_core is ignored with fused placement");
@@ -56,7 +71,7 @@ pub(super) fn calibrate_stopwatch(config: &Config) {
     }
 }
 
-/// Pins the calling thread to `core`, or gives it the cores of the process.
+/// Pins the calling thread to `core`, or gives it the cores that are not reserved.
 pub(super) fn pin(core: Option<usize>) -> anyhow::Result<()> {
     let Some(core) = core else {
         cpu::unpin();

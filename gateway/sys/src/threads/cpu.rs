@@ -6,13 +6,17 @@
 use std::cell::Cell;
 use std::fmt;
 use std::io;
+use std::sync::OnceLock;
 
-use rustix::thread::{CpuSet, sched_getaffinity, sched_setaffinity};
+use rustix::thread::{CpuSet, Pid, sched_getaffinity, sched_setaffinity};
 
 thread_local! {
     /// The mask that this thread had before it was pinned.
     static UNPINNED: Cell<Option<CpuSet>> = const { Cell::new(None) };
 }
+
+/// The mask of the process before cores were reserved.
+static UNRESERVED: OnceLock<CpuSet> = OnceLock::new();
 
 /// Why a thread could not be pinned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,6 +94,42 @@ pub fn pin(core: usize) -> Result<(), PinError> {
 /// Gives the calling thread the cores that it had before [`pin`].
 pub fn unpin() {
     restore(UNPINNED.take());
+}
+
+/// Gives the calling thread the cores that the process started with, before an `exec`.
+pub(crate) fn release_all() {
+    unpin();
+    restore(UNRESERVED.get().copied());
+}
+
+/// For the server. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    use super::{CpuSet, Pid, UNRESERVED, io, sched_getaffinity, sched_setaffinity};
+
+    /// Removes `cores` from the mask of every thread of this process, and so from those that start
+    /// later. Only a thread that is [pinned](super::pin) afterwards runs there. `false`: no other
+    /// core would remain, and nothing has changed.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn reserve(cores: &[usize]) -> io::Result<bool> {
+        let whole = sched_getaffinity(None)?;
+        let mut rest = whole;
+        cores.iter().filter(|core| **core < CpuSet::MAX_CPU).for_each(|core| rest.unset(*core));
+        if rest.count() == 0 || rest == whole {
+            return Ok(rest == whole);
+        }
+        UNRESERVED.get_or_init(|| whole);
+        for task in std::fs::read_dir("/proc/self/task")? {
+            let id = task?.file_name().to_str().and_then(|id| Pid::from_raw(id.parse().ok()?));
+            match sched_setaffinity(id, &rest) {
+                Ok(()) | Err(rustix::io::Errno::SRCH) => {} // The thread has ended.
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Ok(true)
+    }
 }
 
 /// The mask for a thread that the calling one starts; `None`: the inherited one.

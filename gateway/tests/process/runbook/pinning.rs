@@ -12,17 +12,18 @@ fn two_cores() -> Option<(usize, usize)> {
     None
 }
 
-/// Number of the host's threads that can run only on `core`.
+/// Number of the host's threads that may run on `core`.
 fn threads_on(rig: &Rig, name: &str, core: usize) -> usize {
-    let pid = rig[name].pid();
-    let tasks = std::fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
-    let statuses =
-        tasks.filter_map(|task| std::fs::read_to_string(task.path().join("status")).ok());
-    statuses.filter(|status| status.contains(&format!("Cpus_allowed_list:\t{core}\n"))).count()
+    let tasks = std::fs::read_dir(format!("/proc/{}/task", rig[name].pid())).unwrap().flatten();
+    let masks = tasks.filter_map(|task| {
+        let status = std::fs::read_to_string(task.path().join("status")).ok()?;
+        cpu::parse_core_list(status.split_once("Cpus_allowed_list:")?.1.lines().next()?)
+    });
+    masks.filter(|cores| cores.contains(&core)).count()
 }
 
 #[test]
-fn only_the_hot_thread_is_pinned_before_and_after_a_step_down() {
+fn only_the_hot_thread_may_run_on_its_core_before_and_after_a_step_down() {
     let Some((_, core)) = two_cores() else { return };
     let mut rig = Rig::new();
     rig["a"].configure(|config| config.set("host.gateway_core", core));
@@ -32,8 +33,10 @@ fn only_the_hot_thread_is_pinned_before_and_after_a_step_down() {
     for (leader, pinned) in [("a", 1), ("b", 0), ("a", 1)] {
         rig.await_voters(&["a", "b", "c"]);
         rig.hand_over(leader);
-        wait_until("no other thread is pinned", || threads_on(&rig, "a", core) == pinned);
+        wait_until("no other thread is there", || threads_on(&rig, "a", core) == pinned);
     }
+    let cores = format!("· {} cores ·", cpu::allowed_cores().unwrap().len());
+    assert_eq!(rig["a"].log().matches(&cores).count(), 2, "{}", rig["a"].log());
 }
 
 #[test]
