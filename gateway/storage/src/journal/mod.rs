@@ -43,6 +43,7 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use sys::fs::disk::DISK_BLOCK;
 use sys::threads::signal::Signal;
 use sys::threads::thread;
 use sys::{Access, Blocks, Disk, DiskFile, DiskWrite, DiskWritten, Doorbell, RealDisk};
@@ -256,7 +257,7 @@ impl<D: Disk> Journal<D> {
             filling: None,
             under_way: None,
             committed: VecDeque::with_capacity(GROUPS),
-            idle: (0..GROUPS).map(|_| Blocks::zeroed(GROUP_BYTES)).collect(),
+            idle: (0..GROUPS).map(|_| Blocks::zeroed(GROUP_BYTES + DISK_BLOCK)).collect(),
             thread: None,
             commit_point: Arc::new(CommitPoint {
                 next_seq: AtomicU64::new(tail.next_seq),
@@ -410,8 +411,15 @@ impl<D: Disk> Journal<D> {
 
     /// Writes the current group to the kernel, which is sufficient for `process`.
     fn write_through(&mut self) {
-        let Some(group) = self.filling.take() else { return };
-        let written = self.segments.current().write_at(&group.buffer[..group.bytes], group.offset);
+        let Some(mut group) = self.filling.take() else { return };
+        // The kernel reads a block from the device before it changes a part of it. So the write
+        // that enters a block fills it with zeros, and later ones find it in the cache.
+        let (end, block) = (group.offset + group.bytes as u64, DISK_BLOCK as u64);
+        let enters_block = group.offset.next_multiple_of(block) < end;
+        let block_end = end.next_multiple_of(block).min(self.layout.segment_bytes);
+        let bytes = if enters_block { (block_end - group.offset) as usize } else { group.bytes };
+        group.buffer[group.bytes..bytes].fill(0);
+        let written = self.segments.current().write_at(&group.buffer[..bytes], group.offset);
         if let Err(error) = written {
             // After a failed write the process must stop: it cannot keep what it has acknowledged.
             panic!(

@@ -147,6 +147,24 @@ fn a_log_longer_than_a_segment_goes_on_in_the_next() {
     remove(&path);
 }
 
+/// A partial write into a block that is not cached would wait for a read from the device.
+#[test]
+fn an_append_overwrites_every_block_that_it_enters() {
+    let path = directory("blocks");
+    let mut journal = open(&path, Durability::Process);
+    lead(&mut journal);
+    append(&mut journal, 1, 1);
+    let file = OpenOptions::new().read(true).write(true).open(first_segment(&path)).unwrap();
+    file.write_all_at(&[0xEE; 8192], 4096).unwrap(); // As in a reused segment.
+    (2..=9).for_each(|time| append(&mut journal, 1, time)); // One sector each.
+    let mut old = [1; 8192 - 512];
+    file.read_exact_at(&mut old, 4096 + 512).unwrap();
+    let (entered, later) = old.split_at(4096 - 512);
+    assert!(entered.iter().all(|byte| *byte == 0) && later.iter().all(|byte| *byte == 0xEE));
+    drop(journal);
+    remove(&path);
+}
+
 #[test]
 fn a_commit_wakes_a_waiting_reader() {
     let path = directory("wake");
