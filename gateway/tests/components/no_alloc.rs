@@ -96,8 +96,9 @@ fn venue(kind: TransportKind, directory: PathBuf) -> (String, Arc<AtomicBool>, A
         while Arc::strong_count(&switch) > 1 {
             let before = allocations::count();
             let now = clock::utc_now_ns();
-            gateway.turn(now);
-            partition.turn(now, &mut rings, &mut events);
+            gateway.receive(now);
+            (0..2).for_each(|_| _ = partition.turn(now, &mut rings, &mut events));
+            gateway.respond(now);
             publisher.turn(now);
             if switch.load(Ordering::Relaxed) {
                 result.fetch_add(allocations::count() - before, Ordering::Relaxed);

@@ -8,7 +8,7 @@
 //! each batch to the device before it answers.
 //!
 //! ```text
-//! fused   edge.turn, echo.turn, edge.turn …       one thread (gateway/src/server/threads.rs)
+//! fused   edge.receive, echo.turn, edge.respond … one thread (gateway/src/server/threads.rs)
 //! split   edge.turn … ◄─ rings, doorbells ─► echo.turn …     two threads
 //! ```
 
@@ -143,7 +143,11 @@ struct Edge {
 
 impl Edge {
     fn turn(&mut self) -> usize {
-        let mut done = self.transport.poll(&mut self.net_events);
+        self.receive() + self.respond()
+    }
+
+    fn receive(&mut self) -> usize {
+        let done = self.transport.poll(&mut self.net_events);
         for event in &self.net_events {
             match *event {
                 NetEvent::Accepted { conn, .. } => self.conn = Some(conn),
@@ -154,9 +158,11 @@ impl Edge {
                 NetEvent::Readable { .. } | NetEvent::Writable { .. } => {}
             }
         }
-        if let Some(conn) = self.conn {
-            done += self.read(conn) + self.reply(conn);
-        }
+        done + self.conn.map_or(0, |conn| self.read(conn))
+    }
+
+    fn respond(&mut self) -> usize {
+        let done = self.conn.map_or(0, |conn| self.reply(conn));
         self.commands.ring_bell();
         self.transport.flush();
         done
@@ -295,12 +301,12 @@ fn run_fused(mut edge: Edge, mut echo: Echo, mut log: Option<Log>, waiting: Wait
     let (mut idle, mut clock) = (Idle::new(waiting), SteadyClock::default());
     while !edge.ended {
         let now = clock.now_ns();
-        let done = edge.turn();
+        let done = edge.receive();
         let echoed = match &mut log {
             None => echo.turn(),
             Some(log) => echo.turn_with(log, &mut edge.transport),
         };
-        if done + echoed > 0 {
+        if done + echoed + edge.respond() > 0 {
             idle.worked(now);
         } else if idle.should_sleep(now, log.as_ref().is_some_and(Log::is_writing)) {
             edge.transport.wait(SLEEP_MAX);

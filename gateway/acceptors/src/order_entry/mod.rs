@@ -273,6 +273,13 @@ impl Gateway {
 
     /// Runs one turn at time `now`. Returns the amount of work done.
     pub fn turn(&mut self, now: u64) -> usize {
+        self.receive(now) + self.respond(now)
+    }
+
+    /// The first half of a turn: reads requests, and offers them as commands. An engine on this
+    /// thread runs between the halves.
+    #[doc(hidden)]
+    pub fn receive(&mut self, now: u64) -> usize {
         if let Some(stages) = &mut self.stages {
             stages.begin_turn(now);
         }
@@ -296,8 +303,13 @@ impl Gateway {
         done += self.offer_obligations();
         done += self.read_queued(now);
         self.make_room();
-        done += self.write_events(now);
-        done += self.write_pieces(now);
+        done
+    }
+
+    /// The second half of a turn: encodes events and resends, runs timers, and sends.
+    #[doc(hidden)]
+    pub fn respond(&mut self, now: u64) -> usize {
+        let done = self.write_events(now) + self.write_pieces(now);
         if now >= self.next_tick {
             self.next_tick = now + TICK_NS;
             self.tick(now);

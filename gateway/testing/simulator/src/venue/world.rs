@@ -376,13 +376,15 @@ impl<S: Store> World<S> {
                 false => abuser.leave(Some(&life.net)),
             }
         }
-        life.gateway.turn(now);
+        // The order of `run_fused`.
+        life.gateway.receive(now);
         while life.checker.turn() {}
         self.store.carry(&mut life.partition.log_mut().log)?;
         life.decide(now);
         let waits = !life.partition.is_idle() || self.store.is_busy(&life.partition.log().log);
         life.stall.look(now, life.partition.engine().seq(), waits, &life.health);
         self.store.carry(&mut life.partition.log_mut().log)?;
+        life.gateway.respond(now);
         life.publisher.turn(now);
         // The shadow engine lags behind: it does not get everything at once.
         if self.dice.hits(500) {
@@ -579,7 +581,9 @@ impl<S: Store> Life<S> {
 
     /// The engine's part of a turn, as in `server/threads.rs`.
     fn decide(&mut self, now: u64) {
-        self.partition.turn(now, &mut self.rings, &mut self.events);
+        if self.partition.turn(now, &mut self.rings, &mut self.events) > 0 {
+            self.partition.turn(now, &mut self.rings, &mut self.events);
+        }
         assert!(self.partition.refused().is_none());
         let released = self.released.swap(0, Ordering::Relaxed);
         if released > 0 {
