@@ -1,7 +1,7 @@
 //! Depth messages from the differences between two books, for programs that use this crate.
 //!
-//! The server uses `streams/topics.rs` instead: a difference omits a level that came and went in between,
-//! so a subscriber's snapshot must be taken at the time of a message.
+//! The server uses `streams/topics.rs` instead: a difference omits a level that came and went in
+//! between, so a subscriber's snapshot must be taken at the time of a message.
 
 use super::untyped::levels_text;
 use crate::market::Exchange;
