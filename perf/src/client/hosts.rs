@@ -8,19 +8,17 @@ use app::operator::request;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::fs::File;
-use std::net::{SocketAddr, TcpListener};
-use std::ops::Range;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
+use sys::tcp::internal::ReservedPort;
 
 const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// Lines of each host's output in an error.
 const OUTPUT_LINES: usize = 15;
-/// Below the ephemeral range, so that no outgoing connection takes the port of a host that is down.
-const PORTS: Range<u16> = 10_000..20_000;
 
 /// Where the hosts' standard error goes.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -218,15 +216,10 @@ pub(crate) fn clustered(
     named().map(of_host).collect()
 }
 
-/// Unused loopback addresses. Concurrent runs begin their search at different ports.
+/// Loopback addresses that belong to this process until it ends, also while their host is down.
 pub(crate) fn free_addresses(count: usize) -> anyhow::Result<Vec<SocketAddr>> {
-    let first = std::process::id() as usize * 97 % PORTS.len();
-    let ports = PORTS.cycle().skip(first).take(PORTS.len());
-    let addresses = ports.map(|port| SocketAddr::from(([127, 0, 0, 1], port)));
-    let free: Vec<_> =
-        addresses.filter(|address| TcpListener::bind(address).is_ok()).take(count).collect();
-    ensure!(free.len() == count, "fewer than {count} ports in {PORTS:?} are free");
-    Ok(free)
+    let ports: Result<Vec<_>, _> = (0..count).map(|_| ReservedPort::find()).collect();
+    Ok(ports.context("cannot find a free port")?.leak().iter().map(|port| port.address).collect())
 }
 
 /// The name of a host in `cluster.hosts`.

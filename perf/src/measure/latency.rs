@@ -360,8 +360,7 @@ mod tests {
 
     #[test]
     fn without_a_venue_the_error_says_how_to_start_one() {
-        // The port was bound and is free again, so no process listens there.
-        let nobody = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let nobody = crate::client::hosts::free_addresses(1).unwrap()[0];
         let error = run(&args(nobody)).unwrap_err().to_string();
         assert!(error.contains("portcullis serve") && error.contains("--connect"), "{error}");
     }

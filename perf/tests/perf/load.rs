@@ -3,7 +3,7 @@
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
-use std::net::TcpListener;
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 use std::time::Duration;
@@ -31,7 +31,7 @@ fn number(told: &Value, name: &str) -> u64 {
 #[test]
 #[ignore = "full tier: a timed load"]
 fn the_floor_of_a_fix_server_answers_every_request_after_a_stall_in_the_warm_up() {
-    let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let address = SocketAddr::from(([127, 0, 0, 1], testkit::free_port()));
     let mut command = Command::new(PERF);
     let floor = command.args(["answers", &address.port().to_string()]).stdout(Stdio::piped());
     let mut floor = floor.spawn().unwrap();

@@ -161,6 +161,7 @@ mod tests {
     use crate::multicast::udp::MulticastReceiver;
     use std::net::{Ipv4Addr, SocketAddrV4};
     use std::time::Duration;
+    use sys::tcp::internal::ReservedPort;
 
     #[test]
     fn a_link_that_is_down_is_no_refusal() {
@@ -170,8 +171,7 @@ mod tests {
     }
 
     fn route(last: u8) -> DatagramRoute {
-        let free = std::net::UdpSocket::bind("127.0.0.1:0").unwrap();
-        let port = free.local_addr().unwrap().port();
+        let port = Box::leak(Box::new(ReservedPort::find().unwrap())).address.port();
         let group = |n| SocketAddrV4::new(Ipv4Addr::new(239, 255, 78, n), port);
         DatagramRoute {
             groups: vec![group(last), group(last + 1)],

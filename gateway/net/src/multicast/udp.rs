@@ -300,11 +300,11 @@ fn forbid_fragments(socket: impl std::os::fd::AsFd) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use sys::tcp::internal::ReservedPort;
 
     /// A free port. Parallel tests must not share a port, but may share groups.
     fn free_port() -> u16 {
-        let socket = std::net::UdpSocket::bind("127.0.0.1:0").unwrap();
-        socket.local_addr().unwrap().port()
+        Box::leak(Box::new(ReservedPort::find().unwrap())).address.port()
     }
 
     fn group(last: u8, port: u16) -> SocketAddrV4 {

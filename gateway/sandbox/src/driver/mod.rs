@@ -23,6 +23,7 @@ use anyhow::ensure;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
+use sys::tcp::internal::ReservedPort;
 
 /// Longest sleep, which bounds how late a signal or the end of the venue is noticed.
 const SLEEP_MAX: Duration = Duration::from_millis(50);
@@ -44,6 +45,7 @@ pub(crate) struct Sandbox {
     pub(crate) venue: Venue,
     /// Counts the venues, from 1.
     epoch: u32,
+    _reserved_ports: Vec<ReservedPort>,
     /// Last, so that the processes have ended before it is deleted.
     pub(crate) directory: Directory,
 }

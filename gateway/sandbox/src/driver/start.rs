@@ -19,6 +19,7 @@ use sbe_client::Wants;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::time::{Duration, Instant};
+use sys::tcp::internal::ReservedPort;
 use sys::threads::clock::{monotonic_ns, utc_now_ns};
 
 const NS_PER_DAY: u64 = 86_400 * NS_PER_S;
@@ -39,16 +40,27 @@ impl Sandbox {
         }
         let (directory, feed, proxy) =
             (Directory::create()?, Feed::open()?, Proxy::open(&options)?);
+        let mut reserved_ports = Vec::new();
+        // A reset restarts the processes that listen on these.
+        let mut lasting_address = |service| -> anyhow::Result<SocketAddr> {
+            if options.port.is_some() {
+                return Ok(options.address(service));
+            }
+            let port = ReservedPort::find().context("cannot find a free port; use --port")?;
+            let address = port.address;
+            reserved_ports.push(port);
+            Ok(address)
+        };
         let web_addresses = match control.filter(|_| options.web) {
             None => None,
             Some(control) => {
-                let address = options.address(Service::Web);
+                let address = lasting_address(Service::Web)?;
                 let listen = sys::tcp::free_address(address)
                     .with_context(|| format!("cannot listen on {address}"))?;
                 Some(web::Addresses { listen, fix: proxy.address(Service::Fix), control })
             }
         };
-        let feed_replay = options.address(Service::FeedReplay);
+        let feed_replay = lasting_address(Service::FeedReplay)?;
         let (venue, market, clock) = new_venue(&options, &directory, &feed, feed_replay, 1)?;
         let (web, members, epoch) = (None, Members::default(), 1);
         let mut sandbox = Self {
@@ -63,6 +75,7 @@ impl Sandbox {
             members,
             venue,
             epoch,
+            _reserved_ports: reserved_ports,
             directory,
         };
         sandbox.open(clock)?;

@@ -5,6 +5,8 @@ pub mod client;
 pub mod encrypted;
 pub mod fence;
 pub mod inbox;
+#[doc(hidden)]
+pub mod internal;
 mod listener;
 mod noise_crypto;
 mod readiness;

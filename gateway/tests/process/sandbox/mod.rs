@@ -75,6 +75,9 @@ fn a_preallocated_log_grows_without_an_order() {
 fn a_reset_gives_a_new_venue_on_the_same_ports() {
     let sandbox = Sandbox::start(MANUAL);
     let before = sandbox.control("status");
+    // During a reset, any socket on the host could get a port of the kernel's ephemeral range.
+    let replay: std::net::SocketAddr = sandbox.address("/feed/replay").parse().unwrap();
+    assert!(replay.port() < 32_768, "{replay}");
     let trade = |client: &mut FixClient| {
         client.order("same", "1", "3", "101");
         [client.expect("150=0").0, client.expect("150=F").0]

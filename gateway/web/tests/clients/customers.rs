@@ -79,6 +79,7 @@ fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
     venue.operate_ok("close account 70/A");
     await_status(&two, a, 401);
     await_status(&two, b, 200);
+    venue.stop(); // The shadow engine writes the stores in the background.
     let stores = std::fs::read_dir(venue.data().join("sessions")).unwrap().count();
     assert_eq!(stores, 2, "only the sessions of the two instances store messages");
 }
