@@ -1,11 +1,14 @@
 //! Sparse rows of bits: finds the few quotes of a session, or owners in an instrument, 64 at a time.
 
+use crate::collections::extent::tables;
 use crate::collections::sparse_grid::SparseGrid;
 
 #[derive(Default)]
 pub(crate) struct BitGrid {
     words: SparseGrid<u64>,
 }
+
+tables!(BitGrid: words);
 
 impl BitGrid {
     /// Grows to at least this number of rows, with room for `bits_max` bits in all.

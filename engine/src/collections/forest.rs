@@ -4,6 +4,7 @@
 //! can also summarise its subtree, and hold an update for all of it. No result depends on the shape
 //! of a tree, so snapshots do not store it. Next: `ordered_map.rs`.
 
+use crate::collections::extent::tables;
 use std::cmp::Ordering;
 use zerocopy::{FromZeros, Immutable, IntoBytes};
 
@@ -46,6 +47,8 @@ pub(crate) struct Forest<T> {
     nodes: Vec<Node<T>>,
     free: Tree,
 }
+
+tables!(Forest<T>: nodes);
 
 impl<T> Default for Forest<T> {
     fn default() -> Self {

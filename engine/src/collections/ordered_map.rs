@@ -1,5 +1,6 @@
 //! An ordered map and a multimap in preallocated memory. Every operation takes logarithmic time.
 
+use crate::collections::extent::tables;
 use crate::collections::forest::{Forest, Item, Tree};
 
 impl<K: Ord + Copy, V: Copy> Item for (K, V) {
@@ -15,6 +16,8 @@ pub(crate) struct OrderedMap<K, V> {
     forest: Forest<(K, V)>,
     tree: Tree,
 }
+
+tables!(OrderedMap<K, V>: forest);
 
 impl<K, V> Default for OrderedMap<K, V> {
     fn default() -> Self {

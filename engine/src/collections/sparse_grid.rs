@@ -5,6 +5,8 @@
 //! lines, and a row that grows moves only its own cells. A column is its own hash: a row that uses
 //! most columns is a plain array. A cell with the default value counts as absent, and is reused.
 
+use crate::collections::extent::tables;
+
 /// Cells that a lookup reads at most. A row doubles when they are all in use.
 const PROBES_MAX: u32 = 16;
 
@@ -49,6 +51,8 @@ pub(crate) struct SparseGrid<T> {
     /// The first free block of each size, by its logarithm.
     free: [u32; 32],
 }
+
+tables!(SparseGrid<T>: rows, cells);
 
 impl<T: Copy + Default + PartialEq> Default for SparseGrid<T> {
     fn default() -> Self {

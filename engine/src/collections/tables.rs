@@ -1,6 +1,7 @@
 //! [`Table`] maps names to indices, [`Grid`] is a dense array over two kinds of indices. Neither is
 //! iterated in hash order.
 
+use crate::collections::extent::tables;
 use std::ops::{Index, IndexMut};
 use zerocopy::{FromZeros, Immutable, IntoBytes};
 
@@ -32,6 +33,8 @@ pub struct Table {
     /// The entries from before the table grew.
     earlier: Option<Box<Self>>,
 }
+
+tables!(Table: slots);
 
 impl Table {
     /// Allocates room for `entries_max`.

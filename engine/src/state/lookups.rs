@@ -3,6 +3,7 @@
 //! They follow from the rest of the state. Snapshots and the state hash do not include them.
 
 use crate::collections::bit_grid::BitGrid;
+use crate::collections::extent::{Extent, Tables};
 use crate::collections::ordered_map::{Groups, OrderedMap};
 use crate::limits::{Limits, owners_max};
 use crate::state::book::Kind;
@@ -41,6 +42,17 @@ pub(crate) struct Lookups {
     pub(crate) auction_orders: Groups<(InstrumentIndex, EndsWith)>,
     /// By session: bid and offer of each instrument, where it may have a quote.
     pub(crate) quoted_sides: BitGrid,
+}
+
+impl Lookups {
+    /// As [`Tables::visit_tables`], for this many order slots.
+    pub(crate) fn visit_tables(&self, slots: usize, visit: &mut impl FnMut(Extent)) {
+        self.sessions.visit_tables(visit);
+        self.owners.visit_tables(visit);
+        self.auction_orders.visit_tables(visit);
+        self.quoted_sides.visit_tables(visit);
+        self.orders.visit_tables(slots, visit);
+    }
 }
 
 impl Lookups {

@@ -4,6 +4,7 @@
 //! and `Session`, so the queue is rebuilt from a snapshot. Orders have their own heap
 //! (`orders/expiry.rs`), whose layout is part of the state hash. Next: `rules/timers.rs`.
 
+use crate::collections::extent::tables;
 use crate::collections::ordered_map::OrderedMap;
 use crate::limits::Limits;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
@@ -30,6 +31,8 @@ pub(crate) struct Timers {
     of_instruments: Vec<Option<Entry>>,
     of_sessions: Vec<Option<Entry>>,
 }
+
+tables!(Timers: queue);
 
 impl Timers {
     pub(crate) fn resize(&mut self, limits: &Limits) {

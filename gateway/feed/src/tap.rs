@@ -9,6 +9,7 @@ use crate::publisher::Lines;
 use marketdata::packet::PACKET_BYTES_MAX;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use sys::internal::populate;
 
 const GRANULE_BYTES: usize = 64;
 /// Bytes of the length before a packet.
@@ -41,7 +42,8 @@ pub struct TapOut {
 
 /// A closed tap with room for `packets` packets of the largest size.
 pub fn tap(packets: usize) -> (TapIn, TapOut) {
-    let (producer, consumer) = rtrb::RingBuffer::new(packets.max(1) * GRANULES_MAX);
+    let (producer, consumer) =
+        populate::allocations_of(|| rtrb::RingBuffer::new(packets.max(1) * GRANULES_MAX));
     let shared = Arc::<Shared>::default();
     let scratch = [[0; GRANULE_BYTES]; GRANULES_MAX];
     let into = TapIn { ring: producer, scratch, shared: Arc::clone(&shared) };

@@ -45,10 +45,13 @@ pub fn user_id() -> u32 {
 pub fn resident_bytes() -> u64 {
     let pages = std::fs::read_to_string("/proc/self/statm").ok();
     let pages = pages.and_then(|pages| pages.split(' ').nth(1)?.parse::<u64>().ok());
+    pages.unwrap_or(0) * page_bytes() as u64
+}
+
+pub(crate) fn page_bytes() -> usize {
     // WHY: rustix's `page_size` inspects the vDSO, which crashes under valgrind.
     // SAFETY: the call takes no pointer.
-    let page_bytes = unsafe { libc::sysconf(libc::_SC_PAGESIZE) };
-    pages.unwrap_or(0) * page_bytes.unsigned_abs()
+    unsafe { libc::sysconf(libc::_SC_PAGESIZE) }.unsigned_abs() as usize
 }
 
 pub(crate) static IS_RESTARTING: AtomicBool = AtomicBool::new(false);

@@ -5,6 +5,7 @@
 //! Allocations of 1 MiB and more get their own mapping on 2 MiB boundaries, with a hint to the
 //! kernel. All others go to the system allocator. Without huge pages, only speed is lost.
 
+use crate::populate::on_allocated;
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::ptr::null_mut;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -95,18 +96,18 @@ fn map(bytes: usize) -> *mut u8 {
 unsafe impl GlobalAlloc for HugePages {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         if is_large(layout) {
-            return map(layout.size());
+            return on_allocated(map(layout.size()), layout.size());
         }
         // WHY/SAFETY: the caller's promises, passed on.
-        unsafe { System.alloc(layout) }
+        on_allocated(unsafe { System.alloc(layout) }, layout.size())
     }
 
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         if is_large(layout) {
-            return map(layout.size()); // New mappings are zero.
+            return on_allocated(map(layout.size()), layout.size()); // New mappings are zero.
         }
         // WHY/SAFETY: the caller's promises, passed on.
-        unsafe { System.alloc_zeroed(layout) }
+        on_allocated(unsafe { System.alloc_zeroed(layout) }, layout.size())
     }
 
     unsafe fn dealloc(&self, memory: *mut u8, layout: Layout) {

@@ -19,6 +19,7 @@ pub mod host;
 pub mod huge;
 pub mod local;
 pub mod memory;
+mod populate;
 pub mod preload;
 pub mod tcp;
 pub mod teardown;
@@ -27,3 +28,12 @@ pub mod threads;
 pub use fs::disk::{Access, Blocks, Disk, DiskFile, DiskWrite, DiskWritten};
 pub use fs::file::RealDisk;
 pub use threads::doorbell::{Doorbell, Sleeper};
+
+/// For the other crates of portcullis. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    /// Resident memory for the hot threads.
+    pub mod populate {
+        pub use crate::populate::{allocations_of, request, stack, start};
+    }
+}

@@ -1,8 +1,9 @@
 //! Packs market events for the incremental channel.
 //!
-//! A packet ends when the next message does not fit, or with the batch; never after a time. So the
-//! packets depend only on the log, and every process that packs the same batches sends the same
-//! bytes. Heartbeats are the exception; they have no message.
+//! A packet ends when the next message does not fit, or with the batch; with pacing, with a window
+//! of log time instead. No clock is read. So the packets depend only on the log, and every process
+//! that packs the same batches sends the same bytes. Heartbeats are the exception; they have no
+//! message.
 
 use crate::event_assembler::{Assembled, EventAssembler};
 use crate::packet::PacketBuffer;
@@ -15,18 +16,37 @@ pub struct Packer {
     packet: PacketBuffer,
     /// `None` until the first message: after a start, only the log has the next sequence.
     next_sequence: Option<u64>,
+    is_paced: bool,
 }
 
 impl Packer {
     /// For this channel. Nothing is sent yet.
     pub fn new(channel: u16, epoch: u32) -> Self {
         let packet = PacketBuffer::new(channel, epoch, PacketFlags::EMPTY);
-        Self { event_assembler: EventAssembler::default(), packet, next_sequence: None }
+        Self {
+            event_assembler: EventAssembler::default(),
+            packet,
+            next_sequence: None,
+            is_paced: false,
+        }
+    }
+
+    /// For the events of a partition that paces its feed: only that one ends packets.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn paced(self, is_paced: bool) -> Self {
+        Self { is_paced, ..self }
+    }
+
+    /// Ends the packet that is held, if there is one.
+    #[doc(hidden)]
+    pub fn release(&mut self, mut send: impl FnMut(&[u8])) {
+        close(&mut self.packet, &mut send);
     }
 
     /// Takes an event and calls `send` for each complete packet.
     pub fn on_event(&mut self, event: &Event, mut send: impl FnMut(&[u8])) {
-        let Self { event_assembler, packet, next_sequence } = self;
+        let Self { event_assembler, packet, next_sequence, is_paced } = self;
         event_assembler.on_event(event, |gathered| match gathered {
             Assembled::Message(told) => {
                 if !packet.fits(told.message.len()) {
@@ -35,6 +55,7 @@ impl Packer {
                 packet.push(told.message, told.sequence, told.time);
                 *next_sequence = Some(told.sequence + 1);
             }
+            Assembled::BatchEnd if *is_paced && !event.ends_paced_packet() => {}
             Assembled::BatchEnd => close(packet, &mut send),
         });
     }

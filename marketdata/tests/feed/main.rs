@@ -4,7 +4,7 @@
 //! `venue.rs` drives an engine with random orders, `network.rs` simulates the network. The tests:
 //! `loss.rs` (recovery under random loss), `events.rs` (ends of events), `scripts.rs` (single
 //! cases), `books.rs` (messages that a book accepts and refuses), `hostile.rs` (damaged bytes),
-//! `document.rs` (docs/wire/feed.md), `golden.rs` (packets that never change).
+//! `document.rs` (docs/wire/feed.md), `golden.rs` (packets that never change), `pacing.rs`.
 
 mod books;
 mod document;
@@ -14,6 +14,7 @@ mod golden;
 mod hostile;
 mod loss;
 mod network;
+mod pacing;
 mod scripts;
 mod venue;
 mod views;

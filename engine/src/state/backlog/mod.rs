@@ -8,6 +8,7 @@ pub(crate) mod queue;
 pub(crate) mod request;
 pub(super) mod save;
 
+use crate::collections::extent::tables;
 use crate::limits::Limits;
 use crate::log::command::COMMAND_BYTES_MAX;
 use crate::log::event::Conn;
@@ -128,6 +129,8 @@ pub(crate) struct Backlog {
     pub(crate) has_overdue_timers: bool,
     pub(crate) progress: Progress,
 }
+
+tables!(Backlog: jobs, requests, follow_ups);
 
 /// State within a batch; no snapshot needs it.
 #[derive(Default)]

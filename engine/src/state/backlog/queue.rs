@@ -4,6 +4,7 @@
 
 use super::Origin;
 use super::request::instruments_of;
+use crate::collections::extent::tables;
 use crate::limits::Limits;
 use crate::log::command::GRANULE_BYTES;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
@@ -53,6 +54,8 @@ pub(crate) struct RequestQueue {
     /// Number of the current pass over the queue.
     pub(crate) pass: u64,
 }
+
+tables!(RequestQueue: entries, commands);
 
 impl RequestQueue {
     pub(crate) fn resize(&mut self, limits: &Limits) {

@@ -5,6 +5,7 @@
 
 use super::ladder::PAGE_PRICES;
 use super::{Books, Kind, LADDERS};
+use crate::collections::extent::{Extent, Tables};
 use crate::collections::forest::{Forest, Item, Tree};
 use crate::collections::tables::grow_zeroed;
 use crate::state::book::slot::Slot;
@@ -40,6 +41,15 @@ pub(super) struct SizeIndex {
     /// By slot: rises with the place in the queue; 0: it has no entry.
     serials: Vec<u64>,
     last_serial: u64,
+}
+
+impl SizeIndex {
+    /// As [`Tables::visit_tables`], for this many order slots and price levels.
+    pub(crate) fn visit_tables(&self, slots: usize, levels: usize, visit: &mut impl FnMut(Extent)) {
+        self.forest.visit_tables(visit);
+        visit(Extent::prefix(&self.trees, levels));
+        visit(Extent::prefix(&self.serials, slots));
+    }
 }
 
 impl SizeIndex {

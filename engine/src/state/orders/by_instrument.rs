@@ -5,6 +5,7 @@
 //! and the first owners keep it even if it is empty. Used by `rules/orders/mass_actions.rs`.
 
 use crate::collections::bit_grid::BitGrid;
+use crate::collections::extent::{Extent, Tables};
 use crate::collections::hash::mix;
 use crate::collections::hash_index::HashIndex;
 use crate::collections::tables::grow_zeroed;
@@ -47,6 +48,17 @@ pub(crate) struct OrdersByInstrument {
     /// By instrument: the owners that have a list.
     owners: BitGrid,
     seed: u64,
+}
+
+impl OrdersByInstrument {
+    /// As [`Tables::visit_tables`], for this many order slots.
+    pub(crate) fn visit_tables(&self, slots: usize, visit: &mut impl FnMut(Extent)) {
+        visit(Extent::prefix(&self.links, slots));
+        self.lists.visit_tables(visit);
+        self.current.visit_tables(visit);
+        self.index.visit_tables(visit);
+        self.owners.visit_tables(visit);
+    }
 }
 
 impl OrdersByInstrument {

@@ -2,6 +2,7 @@
 //!
 //! A plain order has no entry. Finished orders keep theirs in a ring, for status requests.
 
+use crate::collections::extent::{Extent, Tables};
 use crate::collections::ordered_map::OrderedMap;
 use crate::collections::tables::grow_zeroed;
 use crate::limits::Limits;
@@ -50,6 +51,18 @@ pub(crate) struct Details {
     evicted: usize,
     lists: OrderedMap<ListKey, OrderId>,
     last_serial: u64,
+}
+
+impl Details {
+    /// As [`Tables::visit_tables`], for this many order slots.
+    pub(crate) fn visit_tables(&self, slots: usize, visit: &mut impl FnMut(Extent)) {
+        visit(Extent::prefix(&self.marks, slots));
+        // The entries are large, and some venues never need one.
+        visit(Extent::prefix(&self.open, if self.last_serial == 0 { 0 } else { slots }));
+        self.finished.visit_tables(visit);
+        self.positions.visit_tables(visit);
+        self.lists.visit_tables(visit);
+    }
 }
 
 impl Details {

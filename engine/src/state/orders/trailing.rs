@@ -4,6 +4,7 @@
 //! for a seller, the lowest for a buyer. This file counts the open ones, triggered or not. Those
 //! that wait are in `trailing_groups.rs`; under earlier rules they rest among the other stops.
 
+use crate::collections::extent::{Extent, Tables};
 use crate::collections::hash::mix;
 use crate::collections::ordered_map::OrderedMap;
 use crate::collections::tables::grow_zeroed;
@@ -62,6 +63,16 @@ pub(crate) struct Trailing {
     by_account: Vec<u32>,
     /// By instrument, for earlier rules: trades within this range move no order.
     pub(crate) settled: Vec<Option<(Ticks, Ticks)>>,
+}
+
+impl Trailing {
+    /// As [`Tables::visit_tables`], for this many order slots.
+    pub(crate) fn visit_tables(&self, slots: usize, visit: &mut impl FnMut(Extent)) {
+        self.waiting.visit_tables(slots, visit);
+        self.by_age.visit_tables(visit);
+        self.by_account.visit_tables(visit);
+        visit(Extent::prefix(&self.serials, slots));
+    }
 }
 
 impl Trailing {

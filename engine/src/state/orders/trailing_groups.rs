@@ -4,6 +4,7 @@
 //! in its subtree, which give the nearest StopPx after any move. So a new high or low changes only
 //! the root, and reaches an order when that is read. Next: `rules/orders/matching/trailing.rs`.
 
+use crate::collections::extent::{Extent, Tables};
 use crate::collections::forest::{Forest, Item, Tree};
 use crate::collections::tables::grow_zeroed;
 use crate::limits::Limits;
@@ -105,6 +106,15 @@ pub(crate) struct TrailingGroups {
     /// By slot: rises with each order that begins to wait; 0: it does not wait here.
     serials: Vec<u64>,
     last_serial: u64,
+}
+
+impl TrailingGroups {
+    /// As [`Tables::visit_tables`], for this many order slots.
+    pub(crate) fn visit_tables(&self, slots: usize, visit: &mut impl FnMut(Extent)) {
+        self.forest.visit_tables(visit);
+        self.trees.visit_tables(visit);
+        visit(Extent::prefix(&self.serials, slots));
+    }
 }
 
 const fn group(at: InstrumentIndex, side: Side) -> usize {

@@ -4,6 +4,7 @@
 //! `rules/account_queries.rs` reports those that are different. Between two commands there are
 //! none.
 
+use crate::collections::extent::tables;
 use crate::collections::ordered_map::OrderedMap;
 use crate::state::risk::balances::Balance;
 use crate::state::risk::exposure::Position;
@@ -39,6 +40,8 @@ pub(crate) struct Changes {
     queue: VecDeque<(u32, Before)>,
     known: OrderedMap<Key, ()>,
 }
+
+tables!(Changes: queue, known);
 
 impl Changes {
     /// Allocates room for one order that trades with every watched account.

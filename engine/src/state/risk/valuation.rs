@@ -8,11 +8,18 @@
 use super::accounts::{Party, RiskLimits};
 use super::exposure::{Exposure, Terms};
 use super::{Blocked, Risk};
+use crate::collections::extent::{Extent, Tables};
 use crate::collections::sparse_grid::SparseGrid;
 
 /// Open notional by account or firm, and by [`column`].
 #[derive(Default)]
 pub(super) struct OpenNotionals([SparseGrid<i128>; 2]);
+
+impl Tables for OpenNotionals {
+    fn visit_tables(&self, visit: &mut impl FnMut(Extent)) {
+        self.0.iter().for_each(|grid| grid.visit_tables(visit));
+    }
+}
 
 impl OpenNotionals {
     pub(super) fn reserve(&mut self, parties_max: usize) {

@@ -3,6 +3,7 @@
 //! A volume is a notional in the valuation currency, 10^-16. Only days with trades take memory, and
 //! the end of a day touches no account.
 
+use crate::collections::extent::tables;
 use crate::collections::hash::{mix, mix_i128};
 use crate::collections::sparse_grid::SparseGrid;
 use crate::snapshot::{Reader, SnapshotError, Writer};
@@ -27,6 +28,8 @@ pub(super) struct Volumes {
     /// At least [`DAYS`]. Only differences of days are part of the state.
     today: u32,
 }
+
+tables!(Volumes: days);
 
 impl Volumes {
     pub(super) fn new() -> Self {

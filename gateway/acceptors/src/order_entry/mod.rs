@@ -303,6 +303,7 @@ impl Gateway {
         done += self.offer_obligations();
         done += self.read_queued(now);
         self.make_room();
+        self.ring.ring_bell(); // An engine on another thread works while this one responds.
         done
     }
 

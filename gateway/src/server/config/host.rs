@@ -314,6 +314,9 @@ pub struct Feed {
     /// Queue of the interface, for `xdp`.
     #[serde(default)]
     pub xdp_queue: u32,
+    /// Log batches share a packet for up to this long; 0: each ends its own.
+    #[serde(default)]
+    pub pacing_us: u64,
     /// A heartbeat is sent after this long without a packet.
     pub heartbeat_ms: u64,
     /// Interval of snapshot cycles.

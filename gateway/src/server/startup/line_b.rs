@@ -13,11 +13,18 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use storage::membership::Shared;
 
+/// A leader with the same pacing has ended a packet long before this.
+const HELD_NS_MAX: u64 = 1_000_000_000;
+
 /// The line; see the top of this file.
 pub(super) struct LineB {
     line: OutLines,
     elsewhere: Arc<AtomicBool>,
     epoch: u32,
+    is_paced: bool,
+    /// The end of the window that is held, and since when by this host's clock.
+    held: (Option<u64>, u64),
+    has_warned: bool,
     heartbeat_ns: u64,
     next_heartbeat: u64,
     /// `None` while another host sends the line.
@@ -34,6 +41,9 @@ impl LineB {
             line: open_line_b(config)?,
             elsewhere: shared.line_b_elsewhere(),
             epoch: config.feed.epoch,
+            is_paced: config.feed.pacing_us != 0,
+            held: (None, 0),
+            has_warned: false,
             heartbeat_ns: config.feed.heartbeat_ms * 1_000_000,
             next_heartbeat: 0,
             packer: None,
@@ -42,6 +52,11 @@ impl LineB {
 
     /// Sends what the partition has applied since the last turn, if this host sends the line.
     pub(super) fn turn(&mut self, partition: &mut Partition<VenueLog>, now: u64) {
+        let held_until = partition.packet_held_until();
+        if held_until != self.held.0 {
+            self.held = (held_until, now);
+        }
+        let is_overdue = held_until.is_some() && now > self.held.1 + HELD_NS_MAX;
         let events = partition.recent_events_mut();
         if self.elsewhere.load(Ordering::Relaxed) {
             if self.packer.take().is_some() {
@@ -49,10 +64,12 @@ impl LineB {
             }
             return;
         }
-        let Self { line, packer, next_heartbeat, heartbeat_ns, epoch, .. } = self;
+        let Self {
+            line, packer, next_heartbeat, heartbeat_ns, epoch, is_paced, has_warned, ..
+        } = self;
         let packer = packer.get_or_insert_with(|| {
             // Others have sent these. The packer learns the next sequence from them.
-            let mut packer = Packer::new(CHANNEL_INCREMENTAL, *epoch);
+            let mut packer = Packer::new(CHANNEL_INCREMENTAL, *epoch).paced(*is_paced);
             events.events().for_each(|event| packer.on_event(event, |_| {}));
             packer
         });
@@ -62,6 +79,17 @@ impl LineB {
                 *next_heartbeat = now + *heartbeat_ns;
             });
         });
+        if is_overdue {
+            packer.release(|packet| {
+                line.send(packet);
+                if !std::mem::replace(has_warned, true) {
+                    tracing::warn!(
+                        "line B: the leader has not ended a packet for a second; check that \
+                         feed.pacing_us is the same on all hosts"
+                    );
+                }
+            });
+        }
         if now >= *next_heartbeat
             && let Some(heartbeat) = packer.heartbeat(now)
         {

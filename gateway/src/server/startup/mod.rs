@@ -77,6 +77,7 @@ use storage::recovery::{Start, start};
 use storage::truncation::ensure_finished;
 use sys::fs::file::DataDir;
 use sys::host::{keep_files_private, raise_open_files};
+use sys::internal::populate::{self, allocations_of};
 use sys::threads::clock::{self, SteadyClock};
 use sys::threads::event_ring::{EventReader, event_ring};
 use sys::threads::idle::Waiting;
@@ -91,6 +92,8 @@ const CHANNEL_SNAPSHOT: u16 = 2;
 const CHECKPOINTS: usize = 65_536;
 /// Packets from before the restart that the publisher sends again.
 const PACKETS_SENT_AGAIN: usize = 64;
+const POPULATE_UNSUPPORTED: &str =
+    "orders will wait for page faults: use Linux 5.14 or newer, or set host.lock_memory";
 
 /// Runs the venue until SIGTERM or SIGINT, then stops it in good order.
 ///
@@ -170,7 +173,10 @@ fn serve_on(
 
     // 1. State: load the newest snapshot and replay the log after it until this process leads.
     let limits = config.engine_limits(hash_seed());
-    let mut host = Host::open(config)?;
+    if simulated.is_none() {
+        populate::start(|| tracing::warn!("{POPULATE_UNSUPPORTED}"));
+    }
+    let mut host = allocations_of(|| Host::open(config))?;
     let waiting = placement::waiting(config, host.cores);
     placement::calibrate_stopwatch(config);
     let consumers = consumers::open(config)?;
@@ -242,18 +248,23 @@ fn serve_on(
     let replay_ms = begun.elapsed().as_millis();
 
     // 2. Clients: order entry.
-    let addresses = listen(config, &mut host.transports)?;
+    let addresses = allocations_of(|| listen(config, &mut host.transports))?;
     let Host { cores, placement, transports, fallback, engine_sleeper } = host;
     let back_end = transports[0].name();
     let (auth, checker) = auth_ways_of(Arc::clone(&admin.reference), transports.len());
     let rings = ends.gateways.into_iter().zip(outboxes).zip(auth);
     let ends_of_gateways =
         rings.map(|(((commands, events), outbox), auth)| Ends { commands, events, outbox, auth });
-    let mut gateways = open_gateways(config, transports, ends_of_gateways.collect(), &health);
-    gateways.iter_mut().for_each(|gateway| gateway.follow_reference(Arc::clone(&admin.reference)));
+    let mut gateways = allocations_of(|| {
+        let mut gateways = open_gateways(config, transports, ends_of_gateways.collect(), &health);
+        gateways
+            .iter_mut()
+            .for_each(|gateway| gateway.follow_reference(Arc::clone(&admin.reference)));
+        gateways
+    });
     gateways[0].answers(answers);
 
-    let stages = time_stages(config, &mut gateways, &admin, &mut cold);
+    let stages = allocations_of(|| time_stages(config, &mut gateways, &admin, &mut cold));
     let mut to_tell = Metrics {
         stages: stages.clone(),
         health: Arc::clone(&health),
@@ -474,7 +485,7 @@ fn recover(
         Some(cluster) => {
             let bell = host.engine_doorbell();
             let (replica, batch, links) =
-                cluster.open_log(data.path(), journal, begun_batch, bell)?;
+                allocations_of(|| cluster.open_log(data.path(), journal, begun_batch, bell))?;
             let in_cluster = (batch, replica.vote_file());
             (VenueLog::Replicated(Box::new(replica)), Some(in_cluster), Some(links))
         }
@@ -492,7 +503,7 @@ fn recover(
     let (mut to_shadow, servers): (Vec<_>, _) = (0..config.host.gateways).map(way).unzip();
     let sleeper = Sleeper::new().context("cannot create a doorbell (eventfd)")?;
     to_shadow.iter_mut().for_each(|outbox| outbox.wakes(sleeper.doorbell()));
-    let (checkpoints, of_hot_engine) = rtrb::RingBuffer::new(CHECKPOINTS);
+    let (checkpoints, of_hot_engine) = allocations_of(|| rtrb::RingBuffer::new(CHECKPOINTS));
     let interval = SnapshotInterval {
         events: config.host.snapshot_events,
         log_bytes: config.host.snapshot_log_mib.saturating_mul(1 << 20),
@@ -585,11 +596,13 @@ fn connect_engine(
         }
         (commands, events)
     };
-    let gateways = readers.into_iter().map(connect).collect();
+    let gateways = allocations_of(|| readers.into_iter().map(connect).collect());
 
     let sleeping = if is_split { host.gateway_doorbells() } else { Vec::new() };
+    let mut partition = Partition::administered(limits, log);
+    partition.pace_feed(config.feed.pacing_us * 1000);
     let engine = EnginePart {
-        partition: Partition::administered(limits, log),
+        partition,
         admin,
         rings,
         events: EventSender::new(events, sleeping),
@@ -624,7 +637,7 @@ impl Feed {
         events: EventReader<Event>,
         evicted: Vec<Arc<AtomicU64>>,
     ) -> anyhow::Result<Self> {
-        let OpenFeed { mut lines, mut snapshots, fallback } = open_feed(config)?;
+        let OpenFeed { mut lines, mut snapshots, fallback } = allocations_of(|| open_feed(config))?;
         let sent_by = lines.describe();
         let unsent = Counted::new(vec![lines.unsent(), snapshots.unsent()]);
         let mut evicted = Counted::new(evicted);
@@ -636,7 +649,8 @@ impl Feed {
                 opened
             });
         let replay = open_replay(config, reference, &mut lines, &mut snapshots)?;
-        let packer = Packer::new(CHANNEL_INCREMENTAL, config.feed.epoch);
+        let packer = allocations_of(|| Packer::new(CHANNEL_INCREMENTAL, config.feed.epoch))
+            .paced(config.feed.pacing_us != 0);
         let publisher = Publisher::new(events, packer, lines, config.feed.heartbeat_ms * 1_000_000);
         Ok(Self { publisher, snapshots, over_fix, replay, sent_by, fallback, unsent, evicted })
     }

@@ -9,6 +9,8 @@ mod message_log;
 mod metrics;
 pub mod operator;
 mod orders;
+mod pacing;
+mod page_faults;
 mod replay;
 mod resent_details;
 mod signed_logon;

@@ -8,6 +8,7 @@
 
 mod save;
 
+use crate::collections::extent::{Extent, Tables};
 use crate::collections::hash::{mix, mix_bytes, name_hash};
 use crate::collections::hash_index::HashIndex;
 use crate::collections::tables::{grow_zeroed, zeroed};
@@ -172,9 +173,26 @@ pub struct Ids {
     selected: (u32, u32),
 }
 
+impl Ids {
+    /// As [`Tables::visit_tables`], for this many sessions.
+    pub(crate) fn visit_tables(&self, sessions: usize, visit: &mut impl FnMut(Extent)) {
+        self.places.visit_tables(visit);
+        self.entries.visit_tables(visit);
+        self.outcomes.visit_tables(visit);
+        visit(Extent::prefix(
+            &self.finished,
+            sessions.min(POPULATED_SESSIONS_MAX) * self.finished_kept as usize,
+        ));
+        visit(Extent::prefix(&self.customers, self.entries.len()));
+    }
+}
+
 /// Names for which the table has room at first. Few venues use more, and a larger table would
 /// become resident as a whole.
 const FIRST_ROOM: usize = 1 << 21;
+
+/// Sessions whose rings of finished names are made resident. Of more, most are probably idle.
+const POPULATED_SESSIONS_MAX: usize = 2048;
 
 /// Entries by which prefetching is ahead while a table is filled.
 const PLACES_AHEAD: usize = 16;

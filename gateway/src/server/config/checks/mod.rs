@@ -246,6 +246,7 @@ impl Config {
     fn check_replay(&self) -> Result<(), ConfigError> {
         let feed = &self.feed;
         let least = [
+            ("pacing_us", feed.pacing_us, 0, 1000),
             ("replay_connections_max", u64::from(feed.replay_connections_max), 1, 4096),
             ("replay_mib_s", u64::from(feed.replay_mib_s), 1, 10_000),
             ("replay_slow_ms", feed.replay_slow_ms, 100, 600_000),

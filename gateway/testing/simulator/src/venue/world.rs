@@ -41,6 +41,8 @@ const START_NS: u64 = 1_700_000_000_000_000_000;
 const CONNECTIONS_MAX: u16 = 16;
 /// A log without progress for this time is stalled, and clients are not read.
 const STALL_NS: u64 = 10_000_000;
+/// Five steps share a packet of the feed, in a quarter of the lives.
+const PACING_NS: u64 = 5_000_000;
 
 /// Events of a run. Chances are per step, out of 1000.
 #[derive(Clone, Copy, Debug)]
@@ -441,6 +443,7 @@ impl<S: Store> World<S> {
         };
         self.clients.iter().map(Box::as_ref).enumerate().all(knows_all)
             && life.partition.is_idle()
+            && life.partition.packet_held_until().is_none()
             && !self.store.is_busy(&life.partition.log().log)
             && life.shadow_engine.engine().seq() == engine.seq()
     }
@@ -546,19 +549,19 @@ impl<S: Store> Life<S> {
         let released = Arc::clone(&keeping.released);
         let read = Rc::default();
         let source = ReadWitness { source, life: number, given: Rc::clone(&read) };
+        let mut partition =
+            Partition::new(limits(), Witness::new(log, number), cast.reference_data.clone());
+        let is_paced = seed.is_multiple_of(4);
+        partition.pace_feed(if is_paced { PACING_NS } else { 0 });
         Self {
             net,
             gateway,
-            partition: Partition::new(
-                limits(),
-                Witness::new(log, number),
-                cast.reference_data.clone(),
-            ),
+            partition,
             rings,
             events,
             publisher: Publisher::new(
                 feed_reader,
-                Packer::new(1, 1),
+                Packer::new(1, 1).paced(is_paced),
                 Wire::default(),
                 1_000_000_000,
             ),

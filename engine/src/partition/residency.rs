@@ -1,0 +1,108 @@
+//! Decides which memory of the engine's tables must become resident next.
+//!
+//! A page fault on the engine's thread can take milliseconds, but making all of `Limits` resident
+//! would take gigabytes. So each table is populated a margin beyond its use. This file only
+//! computes ranges; another thread asks the kernel (`gateway/sys/src/populate.rs`).
+
+use crate::Engine;
+use crate::collections::extent::Extent;
+use std::ops::Range;
+
+/// At a million new orders a second, the largest table uses the smallest margin in 7 ms.
+const SURVEY_INTERVAL_NS: u64 = 2_000_000;
+const MARGIN_BYTES_MIN: usize = 1 << 20;
+const MARGIN_BYTES_MAX: usize = 8 << 20;
+/// Large tables are aligned to huge pages.
+const HUGE_PAGE_BYTES: usize = 2 << 20;
+const TABLES_MAX: usize = 128;
+
+/// What has been requested so far.
+pub(super) struct Residency {
+    /// By table, in the order of their visits.
+    requested: [Range<usize>; TABLES_MAX],
+    /// The sequence up to which all requests were accepted.
+    surveyed_seq: Option<u64>,
+    surveyed_ns: u64,
+}
+
+impl Residency {
+    pub(super) const fn new() -> Self {
+        Self { requested: [const { 0..0 }; TABLES_MAX], surveyed_seq: None, surveyed_ns: 0 }
+    }
+
+    /// Calls `request` with each new range of addresses. One that it declines is offered again.
+    #[inline]
+    pub(super) fn turn(
+        &mut self,
+        engine: &Engine,
+        now: u64,
+        request: impl FnMut(Range<usize>) -> bool,
+    ) {
+        if now.abs_diff(self.surveyed_ns) >= SURVEY_INTERVAL_NS
+            && self.surveyed_seq != Some(engine.seq())
+        {
+            self.surveyed_ns = now;
+            self.surveyed_seq = self.survey(engine, request).then(|| engine.seq());
+        }
+    }
+
+    #[cold]
+    fn survey(&mut self, engine: &Engine, mut request: impl FnMut(Range<usize>) -> bool) -> bool {
+        let (mut requested, mut is_complete) = (self.requested.iter_mut(), true);
+        engine.visit_tables(&mut |table| {
+            let requested = requested.next().expect("no more than TABLES_MAX");
+            if requested.start != table.address {
+                *requested = table.address..table.address; // It has moved to a larger allocation.
+            }
+            let end = table.address + wanted_bytes(table);
+            if end > requested.end {
+                let is_accepted = request(requested.end..end);
+                requested.end = if is_accepted { end } else { requested.end };
+                is_complete &= is_accepted;
+            }
+        });
+        is_complete
+    }
+}
+
+fn wanted_bytes(table: Extent) -> usize {
+    let margin = (table.used_bytes / 2).clamp(MARGIN_BYTES_MIN, MARGIN_BYTES_MAX);
+    (table.used_bytes + margin).next_multiple_of(HUGE_PAGE_BYTES).min(table.capacity_bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Limits;
+
+    const MIB: usize = 1 << 20;
+
+    #[test]
+    fn a_table_is_populated_a_bounded_margin_beyond_its_use() {
+        let wanted = |used_bytes, capacity_bytes| {
+            wanted_bytes(Extent { address: 0, used_bytes, capacity_bytes })
+        };
+        assert_eq!(wanted(0, 1000), 1000);
+        assert_eq!(wanted(0, 900 * MIB), 2 * MIB);
+        assert_eq!(wanted(MIB + 1, 900 * MIB), 4 * MIB);
+        assert_eq!(wanted(800 * MIB, 900 * MIB), 808 * MIB);
+        assert_eq!(wanted(899 * MIB, 900 * MIB), 900 * MIB);
+    }
+
+    #[test]
+    fn large_limits_cost_little_and_only_declined_ranges_are_offered_again() {
+        let engine = Engine::new(Limits { orders_max: 10_000_000, ..Limits::default() });
+        let mut residency = Residency::new();
+        let mut offered = |interval, accepts| {
+            let mut bytes = 0;
+            residency.turn(&engine, interval * SURVEY_INTERVAL_NS, |range| {
+                bytes += range.len();
+                accepts
+            });
+            bytes
+        };
+        let bytes = offered(1, false);
+        assert!((32 * MIB..128 * MIB).contains(&bytes), "{} MiB", bytes / MIB);
+        assert_eq!([offered(1, true), offered(2, true), offered(3, true)], [0, bytes, 0]);
+    }
+}
