@@ -49,6 +49,8 @@ pub struct XdpTransport {
     sleeper: Sleeper,
     /// What a wait polls; kept for its capacity.
     descriptors: Vec<libc::pollfd>,
+    /// A poll has left its acknowledgements and expired timers to the next flush.
+    is_send_due: bool,
 }
 
 impl XdpTransport {
@@ -64,6 +66,7 @@ impl XdpTransport {
             reservations: Vec::new(),
             sleeper: Sleeper::new()?,
             descriptors: Vec::new(),
+            is_send_due: false,
         })
     }
 
@@ -74,9 +77,15 @@ impl XdpTransport {
         streams::accept(&mut self.streams, &mut stack.tcp, now_ns);
     }
 
-    fn send(&mut self, now_ns: u64) {
+    fn settle(&mut self, now_ns: u64) {
         let Some(stack) = &mut self.stack else { return };
         streams::settle(&mut self.streams, &mut stack.tcp.flows, now_ns);
+    }
+
+    fn send(&mut self, now_ns: u64) {
+        self.is_send_due = false;
+        self.settle(now_ns);
+        let Some(stack) = &mut self.stack else { return };
         self.streams.stats.enters += stack.send(now_ns);
     }
 
@@ -137,8 +146,13 @@ impl StreamTransport for XdpTransport {
     fn poll(&mut self, events: &mut Vec<NetEvent>) -> usize {
         events.clear();
         let now_ns = clock::monotonic_ns();
+        if self.is_send_due {
+            self.send(now_ns); // The caller has not flushed.
+        }
         self.receive(now_ns);
-        self.send(now_ns);
+        self.settle(now_ns);
+        // Responses carry the acknowledgements, so that a pass transmits once.
+        self.is_send_due = true;
         self.streams.take_events(events)
     }
 
@@ -159,7 +173,7 @@ impl StreamTransport for XdpTransport {
     }
 
     fn flush(&mut self) {
-        if self.streams.touched() > 0 {
+        if self.is_send_due || self.streams.touched() > 0 {
             self.send(clock::monotonic_ns());
         }
     }

@@ -18,8 +18,6 @@ const SEND_FRAMES: u32 = 1024;
 /// Larger than the number of frames, so that no ring is ever full.
 const RING_ENTRIES: u32 = 4096;
 const _: () = assert!(RING_ENTRIES > RECEIVE_FRAMES + SEND_FRAMES);
-/// Frames received in one poll. Bounds how long a flood delays the rest of a turn.
-const RECEIVE_BATCH: usize = 64;
 /// The kernel frees a queue asynchronously after its previous process has exited.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(5);
 const RELEASE_RETRY: Duration = Duration::from_millis(20);
@@ -95,10 +93,11 @@ impl Queue {
         self.socket.as_raw_fd()
     }
 
-    /// Calls `on_frame` for a batch of received frames, with this queue for replies.
+    /// Calls `on_frame` for each received frame, with this queue for replies. A flood delays the
+    /// rest of a turn by at most one ring of frames.
     pub(super) fn receive(&mut self, mut on_frame: impl FnMut(&[u8], &mut Self)) {
         let mut received = StackSlab::<1>::new();
-        for _ in 0..RECEIVE_BATCH {
+        for _ in 0..RECEIVE_FRAMES {
             // WHY: frames live in shared memory, which the crate cannot tie to a lifetime.
             // SAFETY: the frame is returned to `memory` below.
             unsafe { self.rx.recv(&self.memory, &mut received) };
