@@ -2,6 +2,13 @@
 
 pub mod disk;
 pub mod file;
+mod mounts;
 pub mod reading;
 pub mod rotating;
 pub mod sim_disk;
+
+/// For the server. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::mounts::Mount;
+}

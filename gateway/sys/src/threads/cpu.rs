@@ -6,7 +6,9 @@
 use std::cell::Cell;
 use std::fmt;
 use std::io;
+use std::os::unix::thread::JoinHandleExt;
 use std::sync::OnceLock;
+use std::thread::JoinHandle;
 
 use rustix::thread::{CpuSet, Pid, sched_getaffinity, sched_setaffinity};
 
@@ -105,7 +107,32 @@ pub(crate) fn release_all() {
 /// For the server. Not supported.
 #[doc(hidden)]
 pub mod internal {
-    use super::{CpuSet, Pid, UNRESERVED, io, sched_getaffinity, sched_setaffinity};
+    use super::{CpuSet, Pid, UNPINNED, UNRESERVED, io, sched_getaffinity, sched_setaffinity};
+    pub use crate::threads::quota::read_quota;
+    pub use crate::threads::topology::{Cpu, read_topology};
+
+    /// The online cores to which a thread can be pinned, including those outside its mask.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn cpuset() -> io::Result<Vec<usize>> {
+        let (before, mut all) = (sched_getaffinity(None)?, CpuSet::new());
+        (0..CpuSet::MAX_CPU).for_each(|core| all.set(core));
+        // The kernel reduces a mask to the cpuset, even where no control group is mounted.
+        sched_setaffinity(None, &all)?;
+        let granted = super::allowed_cores();
+        sched_setaffinity(None, &before)?;
+        granted
+    }
+
+    /// The mask for threads that work for the calling one: its own, as it was before pinning.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn helper_mask() -> io::Result<libc::cpu_set_t> {
+        let mask = UNPINNED.get().map_or_else(|| sched_getaffinity(None), Ok)?;
+        Ok(super::for_libc(&mask))
+    }
 
     /// Removes `cores` from the mask of every thread of this process, and so from those that start
     /// later. Only a thread that is [pinned](super::pin) afterwards runs there. `false`: no other
@@ -141,6 +168,27 @@ pub(super) fn restore(mask: Option<CpuSet>) {
     if let Some(mask) = mask {
         // Fails only if the cpuset has lost all of these cores, which leaves the current ones.
         let _ = sched_setaffinity(None, &mask);
+    }
+}
+
+/// The same for another thread, which must not have ended.
+pub(super) fn restore_other(thread: &JoinHandle<()>, mask: &CpuSet) {
+    let (id, mask) = (thread.as_pthread_t() as libc::pthread_t, for_libc(mask));
+    // WHY: std and rustix cannot set the mask of a thread by its handle.
+    // SAFETY: the handle keeps `id` valid, and the call only reads `mask`, whose size it is given.
+    unsafe { libc::pthread_setaffinity_np(id, size_of_val(&mask), &raw const mask) };
+}
+
+fn for_libc(mask: &CpuSet) -> libc::cpu_set_t {
+    const _: () = assert!(CpuSet::MAX_CPU <= 8 * size_of::<libc::cpu_set_t>());
+    // WHY: libc has no safe way to build a mask.
+    // SAFETY: it is an array of integers, and has a bit for each core below `MAX_CPU`.
+    unsafe {
+        let mut set = std::mem::zeroed();
+        for core in (0..CpuSet::MAX_CPU).filter(|&core| mask.is_set(core)) {
+            libc::CPU_SET(core, &mut set);
+        }
+        set
     }
 }
 
@@ -184,6 +232,34 @@ mod tests {
         .join()
         .unwrap();
         assert_eq!(allowed_cores().unwrap(), before);
+    }
+
+    #[test]
+    fn a_thread_has_left_the_core_of_its_pinned_parent_when_spawn_returns() {
+        let before = allowed_cores().unwrap();
+        pin(before[0]).unwrap();
+        let (finish, finished) = std::sync::mpsc::channel();
+        let child = crate::threads::thread::spawn("child", move || finished.recv().unwrap());
+        let (id, mut mask) = (child.as_pthread_t() as libc::pthread_t, for_libc(&CpuSet::new()));
+        // SAFETY: the thread is waiting, and the call is given the size of `mask`.
+        let cores = unsafe {
+            assert_eq!(libc::pthread_getaffinity_np(id, size_of_val(&mask), &raw mut mask), 0);
+            libc::CPU_COUNT(&mask)
+        };
+        assert_eq!(cores as usize, before.len());
+        finish.send(()).unwrap();
+        child.join().unwrap();
+        unpin();
+    }
+
+    #[test]
+    fn the_cpuset_is_found_from_a_narrower_mask_which_stays() {
+        let before = allowed_cores().unwrap();
+        pin(before[0]).unwrap();
+        let cpuset = internal::cpuset().unwrap();
+        assert!(before.iter().all(|core| cpuset.contains(core)));
+        assert_eq!(allowed_cores().unwrap(), [before[0]]);
+        unpin();
     }
 
     #[test]

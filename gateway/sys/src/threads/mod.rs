@@ -8,6 +8,8 @@ pub mod event_ring;
 mod event_sink;
 pub mod idle;
 pub mod poll;
+mod quota;
 pub mod signal;
 pub mod stopwatch;
 pub mod thread;
+mod topology;

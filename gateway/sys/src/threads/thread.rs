@@ -3,6 +3,7 @@
 use super::cpu;
 use rustix::process::setpriority_process;
 use std::sync::atomic::Ordering;
+use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 
 /// `nice` of a thread that gives way. It still gets a tenth of a core that another thread always
@@ -21,10 +22,20 @@ pub fn give_way() {
 /// If the host cannot create a thread; the venue could not run then.
 pub fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> JoinHandle<()> {
     let mask = cpu::unpinned_mask();
+    let moved = Arc::new(OnceLock::new());
+    let awaited = Arc::clone(&moved);
     let spawned = std::thread::Builder::new().name(name.into()).spawn(move || {
-        cpu::restore(mask);
+        // The work may pin this thread, which the caller must not undo.
+        if mask.is_some() {
+            awaited.wait();
+        }
         work();
     });
+    // The caller moves it: to move itself, the thread would have to take the caller's core.
+    if let (Ok(thread), Some(mask)) = (&spawned, &mask) {
+        cpu::restore_other(thread, mask);
+    }
+    moved.get_or_init(|| ());
     // Linux refuses new threads while another thread is in `exec`, which is about to end this one.
     while spawned.is_err() && crate::host::IS_RESTARTING.load(Ordering::SeqCst) {
         std::thread::park();

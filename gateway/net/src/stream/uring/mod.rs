@@ -169,6 +169,9 @@ impl UringTransport {
         if !self.enabled {
             self.ring.submitter().register_enable_rings()?;
             self.enabled = true;
+            if let Err(error) = setup::confine_workers(&self.ring) {
+                tracing::warn!("io_uring's worker threads may run on any core: {error}");
+            }
             self.arm_bell();
         }
         self.connections.stats.enters += 1;

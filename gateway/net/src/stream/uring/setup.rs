@@ -9,7 +9,7 @@ use io_uring::types::{SubmitArgs, Timespec};
 use io_uring::{IoUring, Probe, cqueue, opcode};
 
 use crate::stream::uring::provided::{Counts, Provided};
-use sys::threads::clock;
+use sys::threads::{clock, cpu};
 
 /// Why io_uring cannot be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -126,6 +126,17 @@ fn build(submissions: u32, completions: u32) -> io::Result<IoUring> {
     }
 }
 
+/// Keeps the kernel's workers for the calling thread (`iou-wrk`) on the cores of unpinned threads.
+/// They inherit no mask, and would run on reserved cores too. Call it before the first submission:
+/// a worker keeps the mask that it started with.
+pub(super) fn confine_workers(ring: &IoUring) -> io::Result<()> {
+    let mask = cpu::internal::helper_mask()?;
+    // Workers belong to the thread, not to the ring. The kernel knows a thread only once it has
+    // submitted something or created a ring.
+    let register = |ring: &IoUring| ring.submitter().register_iowq_aff(&mask);
+    register(ring).or_else(|_| register(&IoUring::new(1)?))
+}
+
 /// Submits `cancel`, which must cancel everything, and processes completions until nothing is in
 /// flight. False: something still is (timeout, or called on another thread than the ring's).
 pub(super) fn cancel_all(
@@ -163,6 +174,33 @@ pub(super) fn cancel_all(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// As that of a second gateway.
+    #[test]
+    fn a_thread_that_did_not_create_its_ring_confines_its_workers_too() {
+        if probe().is_err() {
+            return testkit::tier::skip_for_kernel("io_uring is not available here");
+        }
+        let (mut ring, cores) = (build(8, 32).unwrap(), cpu::allowed_cores().unwrap());
+        let work = move || {
+            ring.submitter().register_enable_rings().unwrap();
+            let mut mask = rustix::thread::CpuSet::new();
+            mask.set(cores[0]);
+            rustix::thread::sched_setaffinity(None, &mask).unwrap();
+            confine_workers(&ring).unwrap();
+            let entry = opcode::Nop::new().build().flags(io_uring::squeue::Flags::ASYNC);
+            // SAFETY: a no-op points to no memory.
+            unsafe { ring.submission().push(&entry) }.unwrap();
+            ring.submit_and_wait(1).unwrap();
+            let name = format!("iou-wrk-{}\n", rustix::thread::gettid().as_raw_nonzero());
+            let tasks = std::fs::read_dir("/proc/self/task").unwrap().flatten();
+            let mut statuses =
+                tasks.filter_map(|task| std::fs::read_to_string(task.path().join("status")).ok());
+            let worker = statuses.find(|status| status.contains(&name)).unwrap();
+            assert!(worker.contains(&format!("Cpus_allowed_list:\t{}\n", cores[0])), "{worker}");
+        };
+        std::thread::spawn(work).join().unwrap();
+    }
 
     #[test]
     fn only_forbidden_or_unknown_means_unsupported() {
