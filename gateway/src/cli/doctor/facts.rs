@@ -4,6 +4,7 @@
 use net::stream::uring;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
@@ -20,6 +21,10 @@ pub trait Facts {
     fn file(&self, path: &str) -> Option<String>;
     /// Sorted names in a directory; none if it does not exist.
     fn names(&self, directory: &str) -> Vec<String>;
+    /// The absolute path, without symbolic links, of `path` or of its nearest existing parent.
+    fn resolve(&self, path: &Path) -> PathBuf {
+        path.into()
+    }
     /// Cloud metadata at this path below `/latest/meta-data/`. `None`: no entry, or no metadata
     /// service.
     fn metadata(&self, path: &str) -> Option<String>;
@@ -56,6 +61,11 @@ impl Facts for ThisHost {
         let mut names: Vec<_> = entries.filter_map(|entry| name(entry.ok()?)).collect();
         names.sort();
         names
+    }
+
+    fn resolve(&self, path: &Path) -> PathBuf {
+        let path = Path::new(".").join(path);
+        path.ancestors().find_map(|path| path.canonicalize().ok()).unwrap_or(path)
     }
 
     fn metadata(&self, path: &str) -> Option<String> {
@@ -147,6 +157,9 @@ mod tests {
         assert!(host.file("/proc/sys/kernel/osrelease").is_some_and(|text| !text.ends_with('\n')));
         assert!(host.names("/sys/class/net").contains(&"lo".to_owned()));
         assert!(host.file("/nowhere").is_none() && host.names("/nowhere").is_empty());
+        let of_process = PathBuf::from(format!("/proc/{}", std::process::id()));
+        assert_eq!(host.resolve(Path::new("/proc/self/not/yet")), of_process);
+        assert_eq!(host.resolve(Path::new("not-yet")), std::env::current_dir().unwrap());
         assert!(host.output_of("no-such-program", &[]).is_none());
     }
 }

@@ -5,6 +5,7 @@ use crate::cli::doctor::facts::Facts;
 use crate::cli::doctor::system::{TUNE, isolated, number, process_file};
 use crate::server::config::WaitingMode;
 use serde::Deserialize;
+use std::path::PathBuf;
 
 const WHAT: &str = "busy polling";
 /// First kernel with NAPI for io_uring.
@@ -17,6 +18,7 @@ const SOCKET_KERNEL_MIN: (u32, u32) = (6, 4);
 #[serde(default)]
 pub(super) struct HostSettings {
     pub(super) transport: Option<String>,
+    pub(super) data: Option<PathBuf>,
     waiting: WaitingMode,
 }
 
