@@ -2,6 +2,7 @@
 
 use crate::cli::end_with_reader;
 use crate::server::config::{Change, Config, ConfigError};
+use crate::server::startup::placement::describe_plan;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -50,13 +51,21 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
 
 fn print_valid(config: &Config, changes: Option<&[Change]>, as_json: bool) {
     let (instruments, sessions) = (config.instrument.len(), config.session.len());
-    let warnings = config.warnings();
+    let mut warnings = config.warnings();
+    // Only a warning: the file may be meant for another host.
+    let warn = |ConfigError { key, problem, fix, .. }| {
+        warnings.push(format!("{key}: the venue would not start on this host: {problem}; {fix}"));
+    };
+    let plan = config.host.dedicated.then(|| describe_plan(config).map_err(warn).ok()).flatten();
     if as_json {
         let file = &config.file;
         let mut told =
             json!({"ok": true, "file": file, "instruments": instruments, "sessions": sessions});
         if !warnings.is_empty() {
             told["warnings"] = json!(warnings);
+        }
+        if let Some(plan) = plan {
+            told["cpus"] = json!(plan);
         }
         if let Some(changes) = changes {
             told["calendar"] = json!(changes);
@@ -66,6 +75,9 @@ fn print_valid(config: &Config, changes: Option<&[Change]>, as_json: bool) {
     }
     warnings.iter().for_each(|warning| eprintln!("{}: warning: {warning}", config.file));
     println!("{}: valid: {instruments} instruments, {sessions} sessions", config.file);
+    if let Some(plan) = plan {
+        println!("CPUs on this host: {plan}");
+    }
     for Change { time, local, phase, instrument } in changes.unwrap_or_default() {
         let phase = json!(phase);
         let (phase, of) = (phase.as_str().unwrap_or(""), instrument.as_deref().unwrap_or("all"));

@@ -46,6 +46,12 @@ pub struct Host {
     /// Gateways for order entry, each on its own thread; more than one need `split`.
     #[serde(default = "gateways")]
     pub gateways: u16,
+    /// The venue has the host to itself: choose the threads and their cores from the topology.
+    #[serde(default)]
+    pub dedicated: bool,
+    /// The host is dedicated, and neither the file nor an option has set `gateways`. Not a key.
+    #[serde(skip)]
+    pub plans_gateways: bool,
     /// Core of the gateway thread, or a list with one for each; if fused, of the only hot thread.
     pub gateway_core: Option<Cores>,
     /// Core of the engine thread.
@@ -106,6 +112,19 @@ impl Cores {
 
 fn gateways() -> u16 {
     1
+}
+
+/// Whether a file has the key `host.gateways`. [`Host`] cannot tell 1 from its default.
+pub(super) fn sets_gateways(text: &str) -> bool {
+    #[derive(Deserialize)]
+    struct File {
+        host: Keys,
+    }
+    #[derive(Deserialize)]
+    struct Keys {
+        gateways: Option<u16>,
+    }
+    toml::from_str(text).is_ok_and(|file: File| file.host.gateways.is_some())
 }
 
 fn snapshot_commands() -> u64 {
@@ -198,7 +217,7 @@ impl From<Transport> for TransportKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
 pub enum Placement {
-    /// Fused with one or two available cores, otherwise split.
+    /// Fused with one or two available cores, otherwise split. A dedicated host splits from eight.
     Auto,
     /// Gateway, engine and publisher on one thread.
     Fused,

@@ -23,6 +23,8 @@ pub(super) struct Started<'a> {
     pub(super) placement: Placement,
     pub(super) waiting: Waiting,
     pub(super) cores: usize,
+    /// The CPUs of the threads on a dedicated host.
+    pub(super) plan: Option<String>,
     pub(super) addresses: &'a [SocketAddr],
     /// Market data over FIX: its address, and that over TLS.
     pub(super) market_data: Option<(SocketAddr, Option<SocketAddr>)>,
@@ -110,6 +112,9 @@ pub(super) fn announce(
         s.fallback.map_or(String::new(), |why| format!(" ({why})"))
     )?;
     writeln!(out, "  placement   {placement} · {} cores · {}", s.cores, s.waiting.describe())?;
+    if let Some(plan) = &s.plan {
+        writeln!(out, "  CPUs        {plan}")?;
+    }
     if config.host.lock_memory {
         writeln!(out, "  memory      locked")?;
     }

@@ -19,7 +19,7 @@ mod gateways;
 mod line_b;
 mod log_stream;
 pub mod open_feed;
-mod placement;
+pub(crate) mod placement;
 mod replay;
 mod replay_service;
 mod shadow_thread;
@@ -54,7 +54,7 @@ use log_stream::open_log_stream;
 use marketdata::packer::Packer;
 use marketdata::snapshot::SnapshotCycle;
 use net::BoxedTransport;
-use placement::{pin, place};
+use placement::{Layout, pin};
 use replay::{Follower, replay};
 use replay_service::{Service, open_replay, spawn_service};
 use sandbox::venue::protocol::Clock;
@@ -124,7 +124,8 @@ fn serve_on(
 ) -> anyhow::Result<()> {
     let (begun, out) = (Instant::now(), &mut out);
     keep_files_private();
-    let needed = config.open_files();
+    let layout = Layout::reserve(config)?;
+    let needed = config.open_files_with(layout.gateways(config));
     if let Err(limit) = raise_open_files(needed) {
         bail!(
             "{}: its connections_max need {needed} open files, and this process may have {limit}\n  \
@@ -132,7 +133,6 @@ fn serve_on(
             config.file
         );
     }
-    placement::reserve_cores(config)?;
     let _teardown = cluster::defer_teardown(config);
     let data = lock_data_directory(config)?;
     ensure_finished(&RealDisk, data.path())?;
@@ -166,11 +166,11 @@ fn serve_on(
         Err(error) if flags.stop.load(Ordering::Relaxed) => return Ok(writeln!(out, "{error:#}")?),
         prepared => prepared?,
     };
-    let config = &with_feed_epoch(&loaded.host, &data)?;
+    let config = &layout.apply(with_feed_epoch(&loaded.host, &data)?);
 
     // 1. State: load the newest snapshot and replay the log after it until this process leads.
     let limits = config.engine_limits(hash_seed());
-    let mut host = Host::open(config)?;
+    let mut host = Host::open(config, &layout)?;
     let waiting = placement::waiting(config, host.cores);
     placement::calibrate_stopwatch(config);
     let consumers = consumers::open(config)?;
@@ -216,6 +216,7 @@ fn serve_on(
         Duration::from_millis(config.feed.snapshot_ms),
         // A sandbox's logons and controls wait for this thread, often on a busy host.
         (config.host.durability, simulated.is_none()),
+        layout.shadow_core(),
         Arc::clone(&cold.stop),
     );
     cold.add("shadow engine", shadow_thread);
@@ -312,6 +313,7 @@ fn serve_on(
         placement,
         waiting,
         cores,
+        plan: layout.describe(),
         addresses: &addresses,
         market_data: feed.over_fix.as_ref().map(|over_fix| (over_fix.address, over_fix.over_tls)),
         snapshot_seq,
@@ -524,9 +526,8 @@ struct Host {
 }
 
 impl Host {
-    fn open(config: &Config) -> anyhow::Result<Self> {
-        let cores = placement::count_cores(config)?;
-        let placement = place(config, cores)?;
+    fn open(config: &Config, layout: &Layout) -> anyhow::Result<Self> {
+        let (cores, placement) = (layout.cores, layout.placement);
         let (transport, fallback) = open_transport(config)?;
         let mut transports = vec![transport];
         for _ in 1..config.host.gateways {

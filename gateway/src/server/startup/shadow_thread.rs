@@ -4,6 +4,7 @@
 
 use crate::server::monitoring::monitor::Monitor;
 use crate::server::operator::Question;
+use crate::server::startup::placement::pin;
 use feed::channels::OutLines;
 use feed::publisher::Lines;
 use marketdata::snapshot::SnapshotCycle;
@@ -58,11 +59,13 @@ pub(super) fn spawn_shadow_engine(
     (to_come, questions): (Receiver<SnapshotFeed>, Receiver<Question>),
     every: Duration,
     (durability, is_background): (Durability, bool),
+    core: Option<usize>,
     stop: Arc<AtomicBool>,
 ) -> JoinHandle<()> {
     let shared = Arc::new(FairMutex::new(shadow_engine));
     spawn_queries(Arc::downgrade(&shared), questions);
     let work = move || {
+        pin(core).unwrap_or_else(|error| panic!("{error:#}"));
         // At normal priority, this thread raises the tail latency of orders on a shared core.
         if is_background {
             give_way();

@@ -97,6 +97,7 @@ impl Config {
             let fix = format!("choose 1 to {GATEWAYS_MAX}");
             return Err(self.error("host.gateways", problem, &fix));
         }
+        self.check_dedicated()?;
         let cores = host.gateway_core.as_ref().map_or(&[][..], Cores::all);
         if cores.len() > host.gateways.into() {
             let problem = format!("{} cores for {} gateways", cores.len(), host.gateways);
@@ -111,6 +112,17 @@ impl Config {
             return Ok(()); // The start may be told another placement than the file's.
         }
         self.check_placement(host.placement)
+    }
+
+    pub(crate) fn check_dedicated(&self) -> Result<(), ConfigError> {
+        let key = match &self.host {
+            host if !host.dedicated => return Ok(()),
+            host if host.gateway_core.is_some() => "host.gateway_core",
+            host if host.engine_core.is_some() => "host.engine_core",
+            _ => return Ok(()),
+        };
+        let fix = "remove gateway_core and engine_core, or remove dedicated";
+        Err(self.error(key, "host.dedicated chooses all cores", fix))
     }
 
     /// Whether the hot threads can be placed so. The start asks again, when options and the number

@@ -1,52 +1,161 @@
 //! Decides which hot threads there are, on which cores they run, and how they wait.
+//!
+//! The cores are those that the configuration names, or with `host.dedicated` those that `plan.rs`
+//! chooses. [`Layout::apply`] writes a plan into the same keys, so startup knows only those.
 
-use crate::server::config::{Config, Cores, Placement, WaitingMode};
+mod plan;
+
+use crate::server::config::{Config, ConfigError, Cores, Host, Placement, Transport, WaitingMode};
 use anyhow::Context;
+use plan::{Constraints, Machine, Plan, PlanError, Thread};
 use std::collections::BTreeSet;
+use std::io;
+use std::path::Path;
+use sys::threads::cpu::internal::{cpuset, read_quota, read_topology, reserve};
 use sys::threads::idle::Waiting;
 use sys::threads::{cpu, stopwatch, thread};
 
-/// Number of cores for this process. Isolated ones are not in its mask, but it can pin to them.
-pub(super) fn count_cores(config: &Config) -> anyhow::Result<usize> {
-    let host = &config.host;
-    let allowed = cpu::allowed_cores().context("cannot read the cores of this process")?;
-    let mut cores = BTreeSet::from_iter(allowed);
-    cores.extend(host.gateway_core.iter().flat_map(Cores::all));
-    cores.extend(host.engine_core.filter(|_| host.placement != Placement::Fused));
-    Ok(cores.len())
+/// The threads of this process and their cores.
+pub(super) struct Layout {
+    /// Physical cores that the process can keep busy.
+    pub(super) cores: usize,
+    /// Never `Auto`.
+    pub(super) placement: Placement,
+    plan: Option<Plan>,
 }
 
-/// Keeps all other threads off the cores of the pinned ones. Called before any thread starts.
-pub(super) fn reserve_cores(config: &Config) -> anyhow::Result<()> {
-    let host = &config.host;
-    let mut hot = Vec::from_iter(host.gateway_core.iter().flat_map(Cores::all).copied());
-    let is_split = choose(config, count_cores(config)?) == Placement::Split;
-    hot.extend(host.engine_core.filter(|_| is_split));
-    if !cpu::internal::reserve(&hot).context("cannot reserve the cores of the hot threads")? {
-        tracing::warn!("hot threads are pinned to every core, so other threads will delay them");
+impl Layout {
+    /// Decides, and keeps all other threads off the cores of the pinned ones. Called before any
+    /// thread starts.
+    pub(super) fn reserve(config: &Config) -> anyhow::Result<Self> {
+        let host = &config.host;
+        let mut reserved = cpu::allowed_cores().context("cannot read the cores of this process")?;
+        let layout = if host.dedicated {
+            let plan = plan_this_host(config)?;
+            tracing::info!("host.dedicated: {plan}");
+            reserved.retain(|cpu| !plan.shared.contains(cpu));
+            let is_fused = plan.cpus_of(Thread::Fused).next().is_some();
+            let placement = if is_fused { Placement::Fused } else { Placement::Split };
+            Self { cores: plan.cores, placement, plan: Some(plan) }
+        } else {
+            let layout = Self::as_configured(config, &reserved)?;
+            reserved = named_cores(host, layout.placement).collect();
+            layout
+        };
+        if !reserve(&reserved).context("cannot reserve the cores of the hot threads")? {
+            tracing::warn!(
+                "hot threads are pinned to every core, so other threads will delay them"
+            );
+        }
+        Ok(layout)
     }
-    Ok(())
+
+    fn as_configured(config: &Config, mask: &[usize]) -> Result<Self, ConfigError> {
+        let host = &config.host;
+        // Isolated cores are not in the mask, but the process can pin to them.
+        let cpus = mask.iter().copied().chain(named_cores(host, host.placement));
+        let cpus = Vec::from_iter(BTreeSet::from_iter(cpus));
+        let cores = match read_machine(&cpus) {
+            Ok(machine) => machine.count_cores(&machine.cpus),
+            Err(error) => {
+                tracing::warn!("each CPU counts as a core without a quota: {error}");
+                cpus.len()
+            }
+        };
+        let placement = choose(host, cores, cpus.len());
+        config.check_placement(placement)?;
+        if placement == Placement::Fused && host.engine_core.is_some() {
+            tracing::warn!("host.engine_core is ignored with fused placement");
+        }
+        let hot = usize::from(host.gateways) + usize::from(placement == Placement::Split);
+        if host.waiting == WaitingMode::Poll && cores <= hot {
+            tracing::warn!("host.waiting: busy polling leaves none of {cores} cores to others");
+        }
+        Ok(Self { cores, placement, plan: None })
+    }
+
+    /// Sets the keys that the plan has decided.
+    pub(super) fn apply(&self, mut config: Config) -> Config {
+        if let Some(plan) = &self.plan {
+            let gateways = plan.cpus_of(Thread::Fused).chain(plan.cpus_of(Thread::Gateway));
+            config.host.gateway_core = Some(Cores::Each(gateways.collect()));
+            config.host.gateways = self.gateways(&config);
+            config.host.engine_core = plan.cpus_of(Thread::Engine).next();
+        }
+        config
+    }
+
+    pub(super) fn gateways(&self, config: &Config) -> u16 {
+        let planned = |plan: &Plan| plan.cpus_of(Thread::Gateway).count().max(1) as u16;
+        self.plan.as_ref().map_or(config.host.gateways, planned)
+    }
+
+    pub(super) fn shadow_core(&self) -> Option<usize> {
+        self.plan.as_ref()?.cpus_of(Thread::Shadow).next()
+    }
+
+    /// The plan as text, if there is one.
+    pub(super) fn describe(&self) -> Option<String> {
+        self.plan.as_ref().map(Plan::to_string)
+    }
 }
 
-fn choose(config: &Config, cores: usize) -> Placement {
-    match config.host.placement {
-        Placement::Auto if cores <= 2 && config.host.gateways == 1 => Placement::Fused,
+/// The plan that `host.dedicated` would give this process, as text.
+///
+/// # Errors
+/// Why the venue would not start here.
+pub(crate) fn describe_plan(config: &Config) -> Result<String, ConfigError> {
+    plan_this_host(config).map(|plan| plan.to_string())
+}
+
+fn plan_this_host(config: &Config) -> Result<Plan, ConfigError> {
+    let error = |problem: String, fix| config.error("host.dedicated", problem, fix);
+    // Options may have overridden the file.
+    config.check_dedicated()?;
+    config.check_placement(config.host.placement)?;
+    let machine = cpuset().and_then(|cpus| read_machine(&cpus)).map_err(|cause| {
+        let fix = "let the process read /sys and /proc, or use gateway_core and engine_core";
+        error(format!("cannot read the topology: {cause}"), fix)
+    })?;
+    let is_preloaded = sys::preload::network_stack().is_some();
+    plan::plan(&machine, constraints(&config.host, is_preloaded)).map_err(|cause| match cause {
+        PlanError::TooFewCpus { needed, usable } => error(
+            format!("the threads need {needed} CPUs, and this process has {usable}"),
+            "give it more, use fewer gateways or placement = \"auto\", or remove the key",
+        ),
+        PlanError::OnlyIsolated => error(
+            "the affinity mask has only isolated CPUs, and unpinned threads need another".into(),
+            "add a CPU that is not isolated (taskset, CPUAffinity=), or remove the mask",
+        ),
+    })
+}
+
+fn read_machine(cpus: &[usize]) -> io::Result<Machine> {
+    let root = Path::new("/");
+    let (mask, quota) = (cpu::allowed_cores()?, read_quota(root)?);
+    Ok(Machine { cpus: read_topology(root, cpus)?, mask, quota })
+}
+
+fn constraints(host: &Host, is_preloaded: bool) -> Constraints {
+    // Gateways share their ports. AF_XDP cannot, and a preloaded stack needs its own setup for it.
+    let can_share = host.transport != Transport::Xdp && !is_preloaded;
+    let is_open = host.plans_gateways && host.gateways == 1 && can_share;
+    Constraints { placement: host.placement, gateways: (!is_open).then_some(host.gateways) }
+}
+
+fn named_cores(host: &Host, placement: Placement) -> impl Iterator<Item = usize> {
+    let engine = host.engine_core.filter(|_| placement != Placement::Fused);
+    host.gateway_core.iter().flat_map(Cores::all).copied().chain(engine)
+}
+
+/// Resolves `auto`. Siblings and a quota do not cancel an `engine_core`.
+fn choose(host: &Host, cores: usize, cpus: usize) -> Placement {
+    let available = if host.engine_core.is_some() { cpus } else { cores };
+    match host.placement {
+        Placement::Auto if available <= 2 && host.gateways == 1 => Placement::Fused,
         Placement::Auto => Placement::Split,
         chosen => chosen,
     }
-}
-
-pub(super) fn place(config: &Config, cores: usize) -> anyhow::Result<Placement> {
-    let (host, placement) = (&config.host, choose(config, cores));
-    config.check_placement(placement)?;
-    if placement == Placement::Fused && host.engine_core.is_some() {
-        tracing::warn!("host.engine_core is ignored with fused placement");
-    }
-    let hot = usize::from(host.gateways) + usize::from(placement == Placement::Split);
-    if host.waiting == WaitingMode::Poll && cores <= hot {
-        tracing::warn!("host.waiting: busy polling leaves none of {cores} cores to other threads");
-    }
-    Ok(placement)
 }
 
 pub(super) fn waiting(config: &Config, cores: usize) -> Waiting {
@@ -56,12 +165,13 @@ pub(super) fn waiting(config: &Config, cores: usize) -> Waiting {
     }
 }
 
-/// A follower that polls takes the core that its engine will have as the leader.
+/// A follower that polls or has the host to itself takes the core that its engine will have as the
+/// leader.
 pub(super) fn follower_core(config: &Config, placement: Placement) -> Option<usize> {
     let host = &config.host;
     let is_split = placement == Placement::Split;
     let core = if is_split { host.engine_core } else { host.core_of_gateway(0) };
-    core.filter(|_| host.waiting == WaitingMode::Poll)
+    core.filter(|_| host.waiting == WaitingMode::Poll || host.dedicated)
 }
 
 /// Pinned gateways time stages with their core's counter. Startup does not wait for its calibration.
@@ -78,4 +188,62 @@ pub(super) fn pin(core: Option<usize>) -> anyhow::Result<()> {
         return Ok(());
     };
     cpu::pin(core).with_context(|| format!("cannot pin a thread to core {core}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use testkit::internal::Config as Builder;
+
+    fn parsed(builder: Builder) -> Result<Config, ConfigError> {
+        Config::parse(&builder.to_string(), "venue.toml")
+    }
+
+    fn dedicated() -> Builder {
+        Builder::demo().set("host.dedicated", true)
+    }
+
+    #[test]
+    fn the_plan_chooses_gateways_only_if_the_key_is_absent_and_ports_can_be_shared() {
+        let gateways = |builder| constraints(&parsed(builder).unwrap().host, false).gateways;
+        assert_eq!(gateways(dedicated()), None);
+        assert_eq!(gateways(dedicated().set("host.gateways", 1)), Some(1));
+        assert_eq!(gateways(dedicated().set("host.gateways", 4)), Some(4));
+        let mut host = parsed(dedicated()).unwrap().host;
+        assert_eq!(constraints(&host, true).gateways, Some(1));
+        host.transport = Transport::Xdp;
+        assert_eq!(constraints(&host, false).gateways, Some(1));
+    }
+
+    #[test]
+    fn a_named_core_conflicts_with_a_dedicated_host() {
+        for key in ["host.gateway_core", "host.engine_core"] {
+            let error = parsed(dedicated().set(key, 1)).unwrap_err();
+            assert_eq!(error.key, key);
+            assert!(error.line.is_some() && error.fix.contains("dedicated"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_plan_becomes_the_keys_that_startup_reads() {
+        use Thread::{Engine, Gateway, Shadow};
+        let pinned = vec![(Engine, 2), (Gateway, 4), (Gateway, 6), (Shadow, 8)];
+        let plan = Some(Plan { pinned, shared: vec![0], cores: 8 });
+        let layout = Layout { cores: 8, placement: Placement::Split, plan };
+        let config = layout.apply(parsed(dedicated()).unwrap());
+        let host = &config.host;
+        assert_eq!((host.gateways, host.engine_core, layout.shadow_core()), (2, Some(2), Some(8)));
+        assert_eq!([0, 1].map(|at| host.core_of_gateway(at)), [Some(4), Some(6)]);
+        assert_eq!(follower_core(&config, layout.placement), Some(2));
+    }
+
+    #[test]
+    fn auto_goes_by_cores_unless_the_engine_is_pinned() {
+        let mut host = Config::demo().host;
+        assert_eq!(choose(&host, 2, 64), Placement::Fused);
+        assert_eq!(choose(&host, 3, 3), Placement::Split);
+        host.engine_core = Some(3);
+        assert_eq!(choose(&host, 2, 4), Placement::Split);
+        assert_eq!(choose(&host, 2, 2), Placement::Fused);
+    }
 }
