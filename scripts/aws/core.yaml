@@ -88,10 +88,10 @@ Parameters:
   VolumeOfC: { Type: String, Default: "", AllowedPattern: "(vol-[0-9a-f]+|none)?", Description: The same for host c }
 
 Mappings:
-  Sizes: # Processors of their own. Hot: the cores that the gateway and the engine have to themselves
+  Sizes: # Processors of their own. Hot: the cores to isolate, on which host.dedicated places the threads
     trial: { amd64: c7i.xlarge, arm64: c7g.xlarge, Cores: "2", Threads: "2", Hot: "", Volume: gp3, Gigabytes: "100", Iops: "3000" }
     small: { amd64: c7i.2xlarge, arm64: c7g.2xlarge, Cores: "4", Threads: "1", Hot: 2-3, Volume: gp3, Gigabytes: "500", Iops: "16000" }
-    production: { amd64: c7i.8xlarge, arm64: c7g.8xlarge, Cores: "16", Threads: "1", Hot: 2-3, Volume: io2, Gigabytes: "1000", Iops: "16000" }
+    production: { amd64: c7i.8xlarge, arm64: c7g.8xlarge, Cores: "16", Threads: "1", Hot: 2-6, Volume: io2, Gigabytes: "1000", Iops: "16000" }
 
 Conditions:
   IsClose: !Equals [!Ref Zones, one]

@@ -34,7 +34,7 @@ class Place:
     name: str
     hosts: list[str]
     hot_cores: str = ""
-    """`2-3`: the isolated cores of the gateway and the engine."""
+    """`2-6`: the cores to isolate. The venue places its threads on them."""
     xdp_address: str = ""
     """Of the second interface, if order entry uses AF_XDP."""
 
@@ -70,11 +70,10 @@ def for_host(venue: Table, place: Place, secrets_directory: str) -> Table:
     host, feed = venue.setdefault("host", {}), venue.setdefault("feed", {})
     host |= {"data": "/var/lib/portcullis", "ready": f"0.0.0.0:{READY_PORT}"}
     host.setdefault("traces", "http://127.0.0.1:4318")
-    if place.hot_cores:
-        gateway, engine = map(int, place.hot_cores.split("-"))
-        if not host.keys() & {"gateway_core", "engine_core", "gateways"}:
-            host |= {"gateway_core": gateway, "engine_core": engine}
-            host.setdefault("waiting", "poll")
+    if place.hot_cores and not host.keys() & {"gateway_core", "engine_core", "gateways"}:
+        host.setdefault("dedicated", True)
+    if place.hot_cores and host.get("dedicated"):
+        host.setdefault("waiting", "poll")
     if place.xdp_address:
         host["transport"] = "xdp"
     elif host.get("transport") == "xdp":

@@ -28,8 +28,9 @@ def mount(volume: str) -> None:
         raise Failure(f"cannot tell whether {volume} has a file system: {probe.stderr}")
     data.mkdir(exist_ok=True)
     # With `nofail`, a host without its volume still boots and has a shell. The services require the mount.
+    # Without `lazytime`, an append to the log can wait for the file system's journal.
     others = [line for line in Path("/etc/fstab").read_text().splitlines() if f" {data} " not in line]
-    write("/etc/fstab", "\n".join([*others, f"{disk} {data} ext4 noatime,nofail 0 2", ""]))
+    write("/etc/fstab", "\n".join([*others, f"{disk} {data} ext4 noatime,lazytime,nofail 0 2", ""]))
     if not data.is_mount():
         run("mount", data)
     run("resize2fs", disk)

@@ -12,7 +12,7 @@ from collections import defaultdict
 from pathlib import Path
 from unittest import mock
 
-from agent import metrics, records, tuning
+from agent import metrics, records, tuning, volume
 from agent.configuration import Place, for_host, to_toml
 from real_cli import misuses
 from templates import FOLDER
@@ -29,11 +29,27 @@ class Configuration(unittest.TestCase):
             self.assertEqual(tomllib.loads(to_toml(document)), document)
 
     def test_isolated_cores_poll_unless_the_operator_has_chosen(self):
-        host = for_host(DEMO, Place("b", HOSTS, "2-3"), "")["host"]
-        self.assertEqual((host["gateway_core"], host["engine_core"], host["waiting"]), (2, 3, "poll"))
-        chosen = DEMO | {"host": DEMO["host"] | {"waiting": "auto"}}
-        self.assertEqual(for_host(chosen, Place("b", HOSTS, "2-3"), "")["host"]["waiting"], "auto")
-        self.assertNotIn("waiting", for_host(DEMO, Place("b", HOSTS), "")["host"])
+        for cores, chosen, expected in [
+            ("2-6", {}, (True, "poll")),
+            ("2-6", {"waiting": "auto"}, (True, "auto")),
+            ("2-6", {"dedicated": True, "gateways": 2}, (True, "poll")),
+            ("2-6", {"dedicated": False}, (False, None)),
+            ("2-6", {"gateways": 2}, (None, None)),
+            ("2-6", {"engine_core": 3}, (None, None)),
+            ("", {}, (None, None)),
+        ]:
+            host = for_host(DEMO | {"host": DEMO["host"] | chosen}, Place("b", HOSTS, cores), "")["host"]
+            self.assertEqual((host.get("dedicated"), host.get("waiting")), expected, chosen)
+            self.assertEqual(host.keys() & {"gateway_core", "engine_core"}, chosen.keys() & {"engine_core"})
+
+    def test_the_data_volume_is_mounted_with_lazytime(self):
+        stand_ins = dict.fromkeys(["Path", "run", "settings", "subprocess", "write"], mock.DEFAULT)
+        with mock.patch.multiple(volume, **stand_ins) as calls:
+            calls["subprocess"].run.return_value.returncode = 0
+            volume.mount("vol-1")
+        file, table = calls["write"].call_args.args
+        self.assertEqual(file, "/etc/fstab")
+        self.assertIn("lazytime", table.split()[-3].split(","))
 
     def test_only_order_entry_moves_to_the_second_interface(self):
         venue = for_host(DEMO, Place("b", HOSTS, "", "10.40.16.12"), "")
