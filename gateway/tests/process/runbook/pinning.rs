@@ -86,27 +86,30 @@ fn a_dedicated_host_with_one_cpu_gets_a_warning_from_check_and_does_not_start() 
 
 #[test]
 fn the_workers_of_io_uring_stay_off_the_core_of_a_follower_and_a_leader() {
-    let Some((_, core)) = two_cores() else { return };
+    if two_cores().is_none() {
+        return;
+    }
     if net::stream::uring::probe().is_err() {
         return testkit::tier::skip_for_kernel("io_uring is not available here");
     }
     let mut rig = Rig::new();
-    rig["a"].configure(|config| config.set("host.gateway_core", core));
-    rig.start("a", "--first-host --transport uring --placement fused");
+    // Such a host is pinned while it follows, so every worker starts from a pinned thread.
+    rig["a"].configure(|config| config.set("host.dedicated", true).set("host.placement", "fused"));
+    let core = plan_of(&rig["a"]).1[0];
+    rig.start("a", "--first-host --transport uring");
     ["b", "c"].into_iter().for_each(|name| rig.start(name, ""));
     let mut has_seen_worker = false;
-    for (leader, pinned) in [("a", 1), ("b", 0), ("a", 1)] {
+    for leader in ["a", "b", "a"] {
         rig.await_voters(&["a", "b", "c"]);
         rig.hand_over(leader);
         rig.trade();
-        // A step-down restarts the process, which has its whole mask for a moment.
-        rig.await_voters(&["a", "b", "c"]);
-        if pinned == 0 {
+        if leader == "b" {
+            // A step-down restarts the process, which has its whole mask for a moment.
             rig["a"].await_log("following b");
         }
         let tasks = tasks(rig["a"].pid());
         let there = tasks.iter().filter(|(_, mask)| mask.contains(&core));
-        assert_eq!(there.count(), pinned, "{tasks:?}");
+        assert_eq!(there.count(), 1, "{tasks:?}");
         has_seen_worker |= tasks.iter().any(|(name, _)| name.starts_with("iou-wrk"));
     }
     if !has_seen_worker {

@@ -127,8 +127,8 @@ fn build(submissions: u32, completions: u32) -> io::Result<IoUring> {
 }
 
 /// Keeps the kernel's workers for the calling thread (`iou-wrk`) on the cores of unpinned threads.
-/// They inherit no mask, and would run on reserved cores too. Call it before the first submission:
-/// a worker keeps the mask that it started with.
+/// Depending on the kernel, they would get the core of a pinned caller, or all cores. Call it
+/// before the first submission: a worker keeps the mask that it started with.
 pub(super) fn confine_workers(ring: &IoUring) -> io::Result<()> {
     let mask = cpu::internal::helper_mask()?;
     // Workers belong to the thread, not to the ring. The kernel knows a thread only once it has
@@ -187,6 +187,7 @@ mod tests {
             let mut mask = rustix::thread::CpuSet::new();
             mask.set(cores[0]);
             rustix::thread::sched_setaffinity(None, &mask).unwrap();
+            cpu::pin(cores[cores.len() - 1]).unwrap();
             confine_workers(&ring).unwrap();
             let entry = opcode::Nop::new().build().flags(io_uring::squeue::Flags::ASYNC);
             // SAFETY: a no-op points to no memory.
