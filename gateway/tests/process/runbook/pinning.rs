@@ -147,3 +147,17 @@ fn an_isolated_core_counts_when_the_configuration_names_it() {
     rig["a"].await_log(&cores_in_banner(&[shared, isolated]));
     wait_until("the gateway is pinned", || threads_on(&rig, "a", isolated) == 1);
 }
+
+/// Dedicated hosts of different sizes choose different numbers.
+#[test]
+fn hosts_with_different_numbers_of_gateways_take_over_from_each_other() {
+    let mut rig = Rig::new();
+    rig.start("a", "--first-host --placement split --gateways 3");
+    rig.start("b", "--placement fused");
+    rig.start("c", "--placement split --gateways 2");
+    for leader in ["a", "b", "c", "a"] {
+        rig.await_voters(&["a", "b", "c"]);
+        rig.hand_over(leader);
+        (0..4).for_each(|_| rig.trade());
+    }
+}
