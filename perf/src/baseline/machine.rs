@@ -25,7 +25,8 @@ const PACKETS: u64 = 20_000;
 const PACKET_BYTES: usize = 200;
 /// A multicast group without receivers.
 const GROUP: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::new(239, 255, 99, 99), 9199);
-const HOPS: u64 = 50_000;
+/// On a busy host each hop costs a time slice, so the tests make few.
+const HOPS: u64 = if cfg!(test) { 200 } else { 50_000 };
 /// Checks of an empty ring before the thread yields its core, which other threads may need.
 const SPINS: u32 = 200;
 const READS: u32 = 1_000_000;

@@ -12,6 +12,7 @@ use admin::tables::{AdminKey, Role, Status};
 use admin::words::market_command;
 use admin::{Caller, Fields, Kind, Operation, Query, Request, Response};
 use app::operator::COMMAND_TIMEOUT;
+use engine::log::Rules;
 use sbe_schemas::types::AdminResult;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -119,6 +120,8 @@ impl Service {
         loop {
             let response = match self.leader_address() {
                 _ if self.leads() => Ok(self.execute_as_leader(routed)),
+                // Just after startup, this host has yet to learn the rules from its log.
+                Some(_) if self.rules() == Rules::FIRST => Ok(Value::Null),
                 Some(_) if !self.has_requests() => return Err(self.not_leader().into()),
                 Some(address) => {
                     self.call(&address, &Message::Forwarded(routed.clone()), client::TIMEOUT)

@@ -68,6 +68,17 @@ fn a_cluster_keeps_its_orders_through_every_change_of_its_hosts() {
 }
 
 #[test]
+fn a_follower_forwards_a_command_as_soon_as_it_knows_the_leader() {
+    let mut rig = Rig::new().found();
+    rig.await_voters(&["a", "b", "c"]);
+    rig.hand_over("a");
+    rig.kill("c");
+    rig.start("c", "");
+    wait_until("c follows", || rig["c"].operate("cluster")["cluster"]["leader"] == "a");
+    rig["c"].operate_ok("phase ACME halted");
+}
+
+#[test]
 fn one_survivor_recovers_from_a_lost_quorum() {
     let mut rig = Rig::new().found();
     rig.await_voters(&["a", "b", "c"]);
