@@ -60,7 +60,7 @@ enum Command {
     /// --with-floor`.
     #[command(hide = true)]
     Skeleton(skeleton::SkeletonArgs),
-    /// Run a minimal FIX responder. Used by `scripts/perf-rival`.
+    /// Run a minimal FIX responder. Used by `load --with-floor` and `scripts/perf-rival`.
     #[command(hide = true)]
     Answers(answers::AnswersArgs),
     /// Generate a deterministic workload file for `match` and `recover`.

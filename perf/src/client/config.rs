@@ -78,6 +78,16 @@ impl Config {
         Ok(())
     }
 
+    /// Adds or changes a key. The venue rejects one that it does not know.
+    ///
+    /// # Errors
+    /// The table around it is absent.
+    pub(crate) fn set(&mut self, path: &str, value: Value) -> anyhow::Result<()> {
+        let (table, key) = self.table_of(path)?;
+        table.insert(key.to_owned(), value);
+        Ok(())
+    }
+
     /// Appends to an array of tables, such as `instrument`.
     ///
     /// # Errors

@@ -43,6 +43,8 @@ pub(crate) enum Heard {
     Incomplete,
     /// The answer to the request with this number, and its length in bytes.
     Answer { number: u64, bytes: usize },
+    /// Only in the mix `market`: a fill of the order with this number, and the ID of the trade.
+    Fill { number: u64, trade: u64, bytes: usize },
     /// Another message, already handled; its length in bytes.
     Aside { bytes: usize },
 }
@@ -200,7 +202,7 @@ impl<T: Talk> Drive<'_, T> {
         loop {
             match self.talk.hear(self.line.received(), &mut self.out)? {
                 Heard::Incomplete => return Ok(()),
-                Heard::Aside { bytes } => self.line.take(bytes),
+                Heard::Aside { bytes } | Heard::Fill { bytes, .. } => self.line.take(bytes),
                 Heard::Answer { number, bytes } => {
                     self.line.take(bytes);
                     self.on_answer(number, came)?;

@@ -8,7 +8,7 @@
 //! 4 (NewOrderSingle, OrderCancelRequest, ExecutionReport).
 
 use crate::client::drive::{Heard, Request, Talk};
-use crate::workload::mix::{BID, Mix, OFFER, ONE, STEPS};
+use crate::workload::mix::{Act, BID, Mix, OFFER, ONE, STEPS};
 use anyhow::{Context, anyhow, bail, ensure};
 use codecs::fix::SOH;
 use codecs::fix::decimal::{Printed, parse_uint};
@@ -41,8 +41,7 @@ pub(crate) struct Identity {
     pub(crate) venue: String,
     /// Symbols (55) of the instruments that it trades.
     pub(crate) symbols: Vec<String>,
-    /// The kind of requests. With [`Mix::Trade`] the lowest bit of a request's number must be its
-    /// step.
+    /// The kind of requests. [`Mix::trades`] says what their numbers mean.
     pub(crate) mix: Mix,
 }
 
@@ -93,19 +92,14 @@ impl Client {
         })
     }
 
-    /// Writes a Logout.
-    pub(crate) fn logout(&mut self, out: &mut Vec<u8>) -> anyhow::Result<()> {
-        self.session.say(msg_type::LOGOUT, out, |_, _, _| {})
-    }
-}
-
-impl Talk for Client {
-    const STEPS: usize = STEPS;
-
-    fn ask(&mut self, request: &Request, out: &mut Vec<u8>) -> anyhow::Result<()> {
-        let &Request { number, previous, round, step } = request;
-        let Identity { symbols, mix, .. } = &self.session.identity;
-        let act = mix.act(round, step, symbols.len());
+    /// Writes the request with this `number`. A cancel is for the order with the number `previous`.
+    pub(crate) fn send(
+        &mut self,
+        act: Act,
+        number: u64,
+        previous: u64,
+        out: &mut Vec<u8>,
+    ) -> anyhow::Result<()> {
         let (mut id, mut original) = ([0; 36], [0; 36]);
         let (kind, suffix) = match act.cancels {
             false => (msg_type::NEW_ORDER_SINGLE, ORDER),
@@ -122,13 +116,29 @@ impl Talk for Client {
             w.text(tag::SYMBOL, symbol.unwrap_or_default());
             w.char(tag::SIDE, if act.is_buyer { b'1' } else { b'2' });
             w.timestamp(tag::TRANSACT_TIME, now, Precision::Millis);
-            w.decimal(tag::ORDER_QTY, ONE);
+            w.decimal(tag::ORDER_QTY, act.quantity);
             if !act.cancels {
                 w.char(tag::ORD_TYPE, b'2');
                 w.decimal(tag::PRICE, act.price);
-                w.char(tag::TIME_IN_FORCE, b'0');
+                w.char(tag::TIME_IN_FORCE, if act.is_immediate { b'3' } else { b'0' });
             }
         })
+    }
+
+    /// Writes a Logout.
+    pub(crate) fn logout(&mut self, out: &mut Vec<u8>) -> anyhow::Result<()> {
+        self.session.say(msg_type::LOGOUT, out, |_, _, _| {})
+    }
+}
+
+impl Talk for Client {
+    const STEPS: usize = STEPS;
+
+    fn ask(&mut self, request: &Request, out: &mut Vec<u8>) -> anyhow::Result<()> {
+        let &Request { number, previous, round, step } = request;
+        let Identity { symbols, mix, .. } = &self.session.identity;
+        let act = mix.act(round, step, symbols.len());
+        self.send(act, number, previous, out)
     }
 
     fn hear(&mut self, received: &[u8], out: &mut Vec<u8>) -> anyhow::Result<Heard> {
@@ -191,15 +201,21 @@ impl Session {
         let suffix = match exec_type {
             b"0" => ORDER,
             b"4" => CANCEL,
-            b"F" if self.identity.mix == Mix::Trade => ORDER,
+            b"F" if self.identity.mix.trades() => ORDER,
             _ => return None,
         };
         let digits = id?.strip_prefix(self.run.as_bytes())?.strip_suffix(suffix.as_bytes())?;
         let number = parse_uint(digits).ok()?;
+        if exec_type == b"F" && self.identity.mix == Mix::Market {
+            let mut all = fields.split(|byte| *byte == SOH);
+            let trade = parse_uint(all.find_map(|field| field.strip_prefix(b"527="))?).ok()?;
+            self.next_in += 1;
+            return Some(Heard::Fill { number, trade, bytes });
+        }
         self.next_in += 1;
         // A resting order is answered by its acknowledgement, an order that trades by its
         // execution.
-        let answers = self.identity.mix != Mix::Trade || (exec_type == b"F") == (number % 2 == 1);
+        let answers = !self.identity.mix.trades() || (exec_type == b"F") == (number % 2 == 1);
         Some(if answers { Heard::Answer { number, bytes } } else { Heard::Aside { bytes } })
     }
 
@@ -240,13 +256,16 @@ impl Session {
     fn complaint(&self, fields: &Fields<'_>) -> anyhow::Error {
         match fields.get(tag::EXEC_TYPE).unwrap_or_default() {
             b"8" => anyhow!("an order was rejected: {}", words(fields)),
-            b"F" if self.identity.mix != Mix::Trade => anyhow!(
+            b"F" if !self.identity.mix.trades() => anyhow!(
                 "an order traded: somebody else's orders lie between {} and {} {}. Measure with --symbol \
                  of an empty book",
                 BID / ONE,
                 OFFER / ONE,
                 self.identity.symbols.join(" ")
             ),
+            b"4" if fields.get(tag::ORIG_CL_ORD_ID).is_none() && self.identity.mix.trades() => {
+                anyhow!("the venue has cancelled an order: {}", words(fields))
+            }
             b"0" | b"4" | b"F" => anyhow!(
                 "an ExecutionReport of a strange ClOrdID {}",
                 String::from_utf8_lossy(fields.get(tag::CL_ORD_ID).unwrap_or(b"(none)"))
@@ -372,6 +391,16 @@ mod tests {
             let told = heard(&mut client, "8", number, &[(11, id), (150, kind)]).unwrap();
             assert_eq!(matches!(told, Heard::Answer { .. }), answers, "{kind} {id}");
         }
+    }
+
+    #[test]
+    fn in_a_market_every_fill_names_its_trade_and_an_unfilled_order_ends_the_run() {
+        let mut client = client();
+        client.session.identity.mix = Mix::Market;
+        let fill = heard(&mut client, "8", 1, &[(11, "abc-70n"), (150, "F"), (527, "9")]).unwrap();
+        assert!(matches!(fill, Heard::Fill { number: 70, trade: 9, .. }), "{fill:?}");
+        let error = heard(&mut client, "8", 2, &[(11, "abc-71n"), (150, "4")]).unwrap_err();
+        assert!(error.contains("the venue has cancelled an order"), "{error}");
     }
 
     #[test]

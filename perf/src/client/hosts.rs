@@ -37,6 +37,8 @@ pub(crate) struct Hosts {
     warnings: Warnings,
     directory: PathBuf,
     processes: Vec<Child>,
+    /// The network namespace in which they start; `None`: ours.
+    pub(crate) namespace: Option<String>,
 }
 
 impl Hosts {
@@ -46,7 +48,7 @@ impl Hosts {
         let directory = parent.join(format!("portcullis-perf-{}", std::process::id()));
         std::fs::create_dir_all(&directory)
             .with_context(|| format!("cannot make {}", directory.display()))?;
-        Ok(Self { args: args.clone(), warnings, directory, processes: Vec::new() })
+        Ok(Self { args: args.clone(), warnings, directory, processes: Vec::new(), namespace: None })
     }
 
     /// Starts a host for each configuration, and does not wait for them.
@@ -162,7 +164,7 @@ impl Hosts {
     fn serve(&self, host: usize, founds: bool) -> anyhow::Result<Child> {
         let (args, data) = (&self.args, self.data(host));
         let log = File::options().create(true).append(true).open(data.with_extension("log"))?;
-        let mut serve = Command::new(binary()?);
+        let mut serve = command_in(self.namespace.as_deref(), &binary()?);
         serve.arg("serve").arg(data.with_extension("toml")).arg("--data").arg(data);
         serve.args(["--durability", &args.durability, "--placement", &args.placement]);
         serve.args(["--transport", &args.transport]).args(founds.then_some("--first-host"));
@@ -232,6 +234,14 @@ pub(crate) fn free_addresses(count: usize) -> anyhow::Result<Vec<SocketAddr>> {
 /// The name of a host in `cluster.hosts`.
 pub(crate) fn name(host: usize) -> String {
     format!("host{}", host + 1)
+}
+
+/// A command that runs `program` in a network namespace; `None`: in ours.
+pub(crate) fn command_in(namespace: Option<&str>, program: &Path) -> Command {
+    let Some(namespace) = namespace else { return Command::new(program) };
+    let mut command = Command::new("ip");
+    command.args(["netns", "exec", namespace]).arg(program);
+    command
 }
 
 /// The `portcullis` beside this program.

@@ -3,7 +3,7 @@
 
 use crate::client::drive::{Heard, Request, Talk};
 use crate::report::stages::Stamps;
-use crate::workload::mix::{Mix, ONE, STEPS};
+use crate::workload::mix::{Act, Mix, STEPS};
 use anyhow::{Context, anyhow, bail, ensure};
 use sbe_client::{self as client, Key, Memory, Report, Wants, Width};
 use sbe_schemas::header::{Message, fill_text, text};
@@ -30,7 +30,7 @@ pub(crate) struct Client {
 
 impl Client {
     /// A client before its connection. The time `started` makes ClOrdIDs that no earlier run has
-    /// used. With [`Mix::Trade`] the lowest bit of a request's number must be its step.
+    /// used. [`Mix::trades`] says what the numbers of requests mean.
     pub(crate) fn new(
         name: &str,
         key: &str,
@@ -76,25 +76,60 @@ impl Client {
         self.session.on_time(ns(SystemTime::now()), out);
     }
 
-    /// Handles what the client library has received. Returns the number of the request that it
-    /// answers, if any.
-    fn on_heard(&mut self, heard: client::Heard, out: &mut Vec<u8>) -> anyhow::Result<Option<u64>> {
+    /// Writes the request with this `number`. A cancel is for the order with the number `previous`.
+    pub(crate) fn send(&mut self, act: Act, number: u64, previous: u64, out: &mut Vec<u8>) {
+        let instrument = self.instruments.get(act.instrument).copied().unwrap_or_default().into();
+        let side = if act.is_buyer { Side::Buy } else { Side::Sell };
+        let now = ns(SystemTime::now());
+        if !act.cancels {
+            let time_in_force =
+                if act.is_immediate { TimeInForce::ImmediateOrCancel } else { TimeInForce::Day };
+            let order = oe::NewOrderShort {
+                cl_ord_id: (self.run + number).into(),
+                price: Decimal8Null::new(Some(act.price)),
+                order_qty: Decimal8::new(act.quantity),
+                instrument,
+                side: side.into(),
+                time_in_force: time_in_force.into(),
+                ..oe::NewOrderShort::ZERO
+            };
+            self.session.send(now, order, out);
+            return;
+        }
+        let mut name = Name::default();
+        let cancel = oe::Cancel {
+            cl_ord_id: name.write(self.run + number, "c"),
+            orig_cl_ord_id: name.write(self.run + previous, ""),
+            instrument,
+            side: side.into(),
+            ..oe::Cancel::ZERO
+        };
+        self.session.send(now, cancel, out);
+    }
+
+    /// Handles a message of this length that the client library has received.
+    fn on_heard(
+        &mut self,
+        heard: client::Heard,
+        bytes: usize,
+        out: &mut Vec<u8>,
+    ) -> anyhow::Result<Heard> {
         match heard {
             client::Heard::Established { .. } => {
                 let list = oe::InstrumentListRequest::ZERO;
                 self.session.send(ns(SystemTime::now()), list, out);
-                Ok(None)
+                Ok(Heard::Aside { bytes })
             }
-            client::Heard::Report(report) => self.on_report(&report),
+            client::Heard::Report(report) => self.on_report(&report, bytes),
             client::Heard::Terminated(_) => {
                 self.terminated = true;
-                Ok(None)
+                Ok(Heard::Aside { bytes })
             }
             refused => bail!("the venue refuses the session: {refused:?}"),
         }
     }
 
-    fn on_report(&mut self, report: &Report) -> anyhow::Result<Option<u64>> {
+    fn on_report(&mut self, report: &Report, bytes: usize) -> anyhow::Result<Heard> {
         if let Some(info) = report.get::<oe::InstrumentInfo>() {
             for (symbol, instrument) in self.symbols.iter().zip(&mut self.instruments) {
                 if text(&info.symbol) == symbol.as_bytes() {
@@ -102,9 +137,9 @@ impl Client {
                 }
                 ensure!(info.is_last.0 == 0 || *instrument != 0, "the venue has no {symbol}");
             }
-            return Ok(None);
+            return Ok(Heard::Aside { bytes });
         }
-        let trades = self.mix == Mix::Trade;
+        let trades = self.mix.trades();
         let trade = report.get::<oe::ExecutionReportTrade>().filter(|_| trades);
         let name = if let Some(trade) = trade {
             text(&trade.cl_ord_id)
@@ -113,7 +148,9 @@ impl Client {
             self.stamps = Some(Stamps { received, engine });
             text(&new.cl_ord_id)
         } else if let Some(canceled) = report.get::<oe::ExecutionReportCanceled>() {
-            text(&canceled.cl_ord_id).strip_suffix(b"c").unwrap_or_default()
+            text(&canceled.cl_ord_id)
+                .strip_suffix(b"c")
+                .context("the venue has cancelled an order")?
         } else if let Some(rejected) = report.get::<oe::BusinessReject>() {
             ensure!(
                 rejected.throttled == 0,
@@ -126,10 +163,13 @@ impl Client {
         let digits = std::str::from_utf8(name).ok().and_then(|digits| digits.parse::<u64>().ok());
         let number = digits.and_then(|number| number.checked_sub(self.run));
         let number = number.context("a report of a strange ClOrdID")?;
+        if let Some(trade) = trade.filter(|_| self.mix == Mix::Market) {
+            return Ok(Heard::Fill { number, trade: trade.trade_id.get(), bytes });
+        }
         // A resting order is answered by its acknowledgement, an order that trades by its
         // execution.
         let answers = !trades || trade.is_some() == (number % 2 == 1);
-        Ok(answers.then_some(number))
+        Ok(if answers { Heard::Answer { number, bytes } } else { Heard::Aside { bytes } })
     }
 }
 
@@ -139,31 +179,7 @@ impl Talk for Client {
     fn ask(&mut self, request: &Request, out: &mut Vec<u8>) -> anyhow::Result<()> {
         let &Request { number, previous, round, step } = request;
         let act = self.mix.act(round, step, self.symbols.len());
-        let instrument = self.instruments.get(act.instrument).copied().unwrap_or_default().into();
-        let side = if act.is_buyer { Side::Buy } else { Side::Sell };
-        let now = ns(SystemTime::now());
-        if !act.cancels {
-            let order = oe::NewOrderShort {
-                cl_ord_id: (self.run + number).into(),
-                price: Decimal8Null::new(Some(act.price)),
-                order_qty: Decimal8::new(ONE),
-                instrument,
-                side: side.into(),
-                time_in_force: TimeInForce::Day.into(),
-                ..oe::NewOrderShort::ZERO
-            };
-            self.session.send(now, order, out);
-            return Ok(());
-        }
-        let mut name = Name::default();
-        let cancel = oe::Cancel {
-            cl_ord_id: name.write(self.run + number, "c"),
-            orig_cl_ord_id: name.write(self.run + previous, ""),
-            instrument,
-            side: side.into(),
-            ..oe::Cancel::ZERO
-        };
-        self.session.send(now, cancel, out);
+        self.send(act, number, previous, out);
         Ok(())
     }
 
@@ -177,10 +193,7 @@ impl Talk for Client {
         Ok(match heard {
             (0, None) => Heard::Incomplete,
             (bytes, None) => Heard::Aside { bytes },
-            (bytes, Some(heard)) => match self.on_heard(heard, out)? {
-                Some(number) => Heard::Answer { number, bytes },
-                None => Heard::Aside { bytes },
-            },
+            (bytes, Some(heard)) => self.on_heard(heard, bytes, out)?,
         })
     }
 }

@@ -12,7 +12,7 @@ use crate::client::tls::Certificate;
 use anyhow::Context;
 use clap::Args;
 use std::collections::BTreeMap;
-use std::net::{SocketAddr, SocketAddrV4};
+use std::net::{IpAddr, SocketAddr, SocketAddrV4};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -50,6 +50,32 @@ pub(crate) struct StartArgs {
     pub(crate) hosts: u8,
 }
 
+/// The argument `NAME,ADDRESS`: a network namespace, and the address at which we reach it.
+#[derive(Clone, Debug)]
+pub(crate) struct Namespace {
+    pub(crate) name: String,
+    pub(crate) address: IpAddr,
+}
+
+impl std::str::FromStr for Namespace {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let wrong = || format!("{text:?} is not a name and an address, as in venue,10.0.0.1");
+        let (name, address) = text.split_once(',').ok_or_else(wrong)?;
+        Ok(Self { name: name.to_owned(), address: address.parse().map_err(|_| wrong())? })
+    }
+}
+
+/// The surroundings of a temporary venue.
+#[derive(Debug, Default)]
+pub(crate) struct Launch {
+    /// `None`: it listens on our loopback.
+    pub(crate) namespace: Option<Namespace>,
+    /// Its first host serves metrics.
+    pub(crate) has_metrics: bool,
+}
+
 /// A running venue.
 pub(crate) struct Venue {
     hosts: Hosts,
@@ -63,6 +89,8 @@ pub(crate) struct Venue {
     pub(crate) feed_a: SocketAddrV4,
     /// Address of the replay service of its feed.
     pub(crate) replay: Option<SocketAddr>,
+    /// Address of its metrics, if [`Launch::has_metrics`].
+    pub(crate) metrics: Option<SocketAddr>,
     /// Lines of its output: durability, placement, transport.
     pub(crate) described: Vec<String>,
 }
@@ -104,13 +132,39 @@ impl Venue {
         sessions: usize,
         edit: impl FnOnce(&mut Config, &Path) -> anyhow::Result<()>,
     ) -> anyhow::Result<Self> {
-        let mut config = Config::new(protocol, sessions)?;
+        Self::launch(args, Config::new(protocol, sessions)?, &Launch::default(), edit)
+    }
+
+    /// [`Self::start_edited`] with the given configuration and surroundings.
+    ///
+    /// # Errors
+    /// The errors of [`Self::start_edited`].
+    pub(crate) fn launch(
+        args: &StartArgs,
+        mut config: Config,
+        launch: &Launch,
+        edit: impl FnOnce(&mut Config, &Path) -> anyhow::Result<()>,
+    ) -> anyhow::Result<Self> {
         let mut hosts = Hosts::new(args, Warnings::Shown)?;
         edit(&mut config, hosts.directory())?;
-        hosts.start(&match args.hosts {
-            1 => vec![config],
-            count => clustered(&config, &free_addresses(count.into())?, ELECTION_MS)?,
-        })?;
+        let members = if args.hosts > 1 { usize::from(args.hosts) } else { 0 };
+        let mut addresses = free_addresses(members + usize::from(launch.has_metrics))?;
+        let mut metrics = addresses.split_off(members).pop();
+        if let Some(Namespace { name, address }) = &launch.namespace {
+            // Fixed, because AF_XDP has no kernel that would choose them.
+            config.replace("fix.listen", SocketAddr::new(*address, 9001).to_string())?;
+            config.replace("sbe.listen", SocketAddr::new(*address, 9002).to_string())?;
+            metrics = metrics.map(|_| SocketAddr::new(*address, 9006));
+            hosts.namespace = Some(name.clone());
+        }
+        let mut configs = match members {
+            0 => vec![config],
+            _ => clustered(&config, &addresses, ELECTION_MS)?,
+        };
+        if let Some(metrics) = metrics {
+            configs[0].add("host.ready", metrics.to_string())?;
+        }
+        hosts.start(&configs)?;
         let said = hosts.wait_until_ready().context("the venue did not start; see above")?;
         let labels = ["durability", "transport", "placement"];
         let lines = said.iter().map(|line| line.trim().to_owned());
@@ -128,6 +182,7 @@ impl Venue {
             tls: tls.map(Into::into),
             feed_a: told(&said, "feed", 1)?,
             replay: told(&said, "replay", 0).ok(),
+            metrics,
             described,
         })
     }

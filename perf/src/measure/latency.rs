@@ -313,7 +313,7 @@ fn exchange<T: Talk>(
     while !done(client) {
         match client.hear(line.received(), out)? {
             Heard::Incomplete => line.receive().map(drop)?,
-            Heard::Aside { bytes } => line.take(bytes),
+            Heard::Aside { bytes } | Heard::Fill { bytes, .. } => line.take(bytes),
             Heard::Answer { number, .. } => {
                 return Err(anyhow!("an answer to request {number}, which was not asked"));
             }

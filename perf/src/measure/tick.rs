@@ -161,7 +161,7 @@ fn one_round<T: Talk>(
             loop {
                 match talk.hear(line.received(), &mut out)? {
                     Heard::Incomplete => break,
-                    Heard::Aside { bytes } => line.take(bytes),
+                    Heard::Aside { bytes } | Heard::Fill { bytes, .. } => line.take(bytes),
                     Heard::Answer { number: answered, bytes } => {
                         line.take(bytes);
                         ensure!(

@@ -5,3 +5,4 @@ pub(crate) mod host;
 pub(crate) mod latency;
 pub(crate) mod page;
 pub(crate) mod stages;
+pub(crate) mod steal;

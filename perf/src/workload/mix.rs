@@ -1,4 +1,4 @@
-//! The requests of a measuring client: rounds of two requests each.
+//! The requests of a measuring client: `market.rs`, or rounds of two requests each.
 //!
 //! ```text
 //! order-cancel   an order that rests ─► its cancel            sides alternate, one instrument
@@ -9,6 +9,8 @@
 //! every buy order follows a sell order of its own session. So there is always a resting order to
 //! trade with, however many sessions share the book, and after all rounds the book is empty again.
 
+use super::random::Rng;
+
 /// Requests of a round.
 pub(crate) const STEPS: usize = 2;
 /// One unit of price or quantity: decimals are counted in 10⁻⁸.
@@ -16,12 +18,12 @@ pub(crate) const ONE: i64 = 100_000_000;
 /// Buy orders pay at most 115 and sell orders ask at least 200, so they never trade.
 pub(crate) const BID: i64 = 100 * ONE;
 pub(crate) const OFFER: i64 = 200 * ONE;
-/// Price of the orders of `trade`.
-const MEETING: i64 = 150 * ONE;
+/// Price of the orders of `trade`, and the middle of the book of `market`.
+pub(crate) const MEETING: i64 = 150 * ONE;
 /// Number of price levels that orders are spread over.
 const LEVELS: u64 = 16;
 
-/// A kind of round.
+/// A flow of requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Mix {
     /// A resting order followed by its cancel, alternating between buy and sell.
@@ -30,6 +32,8 @@ pub(crate) enum Mix {
     LimitCancel,
     /// A resting order followed by an aggressive order that fills it.
     Trade,
+    /// Orders, cancels and trades between different sessions, on a full book with many prices.
+    Market,
 }
 
 /// One request, independent of the protocol.
@@ -37,22 +41,29 @@ pub(crate) enum Mix {
 pub(crate) struct Act {
     /// The request cancels the round's order; otherwise it is an order.
     pub(crate) cancels: bool,
+    /// An IOC order; otherwise a day order.
+    pub(crate) is_immediate: bool,
     pub(crate) is_buyer: bool,
-    /// Price in 10⁻⁸.
+    /// Price and quantity in 10⁻⁸.
     pub(crate) price: i64,
+    pub(crate) quantity: i64,
     /// Index of the instrument among those of the session.
     pub(crate) instrument: usize,
 }
 
 impl Mix {
     /// The request `step` of `round`, for a session that trades this number of `instruments`.
+    ///
+    /// # Panics
+    /// For [`Self::Market`], which has no rounds.
     pub(crate) fn act(self, round: u64, step: usize, instruments: usize) -> Act {
         let level = (round / 2 % LEVELS) as i64 * ONE;
         let (is_buyer, instrument) = match self {
             Self::OrderCancel => (round.is_multiple_of(2), 0),
             Self::Trade => (step == 1, 0),
+            Self::Market => unreachable!("a market has no rounds"),
             Self::LimitCancel => {
-                let drawn = scattered(round);
+                let drawn = Rng(round.wrapping_mul(Rng::STEP)).next();
                 (drawn & 1 == 0, (drawn >> 1) as usize % instruments.max(1))
             }
         };
@@ -61,7 +72,13 @@ impl Mix {
             _ if is_buyer => BID + level,
             _ => OFFER + level,
         };
-        Act { cancels: step == 1 && self != Self::Trade, is_buyer, price, instrument }
+        let cancels = step == 1 && self != Self::Trade;
+        Act { cancels, is_immediate: false, is_buyer, price, quantity: ONE, instrument }
+    }
+
+    /// Whether requests with an odd number are orders that trade on arrival.
+    pub(crate) fn trades(self) -> bool {
+        matches!(self, Self::Trade | Self::Market)
     }
 
     /// Its name on the command line.
@@ -70,17 +87,9 @@ impl Mix {
             Self::OrderCancel => "order-cancel",
             Self::LimitCancel => "limit-cancel",
             Self::Trade => "trade",
+            Self::Market => "market",
         }
     }
-}
-
-/// A pseudo-random number that is the same in every run. Source: SplitMix64, Steele, Lea, Flood
-/// 2014.
-fn scattered(n: u64) -> u64 {
-    let n = n.wrapping_add(1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
-    let n = (n ^ (n >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-    let n = (n ^ (n >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-    n ^ (n >> 31)
 }
 
 #[cfg(test)]
@@ -106,6 +115,16 @@ mod tests {
             let [sell, buy] = [0, 1].map(|step| Mix::Trade.act(round, step, 1));
             assert!(!sell.is_buyer && buy.is_buyer && !sell.cancels && !buy.cancels);
             assert_eq!(sell.price, buy.price);
+        }
+    }
+
+    #[test]
+    fn the_draws_of_limit_cancel_never_change() {
+        // The first outputs of SplitMix64 with seed 0.
+        let drawn = [0xE220_A839_7B1D_CDAF_u64, 0x6E78_9E6A_A1B9_65F4, 0x06C4_5D18_8009_454F];
+        for (drawn, round) in drawn.into_iter().zip(0..) {
+            let act = Mix::LimitCancel.act(round, 0, 1000);
+            assert_eq!((act.is_buyer, act.instrument as u64), (drawn % 2 == 0, drawn / 2 % 1000));
         }
     }
 

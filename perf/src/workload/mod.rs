@@ -1,4 +1,7 @@
-//! The workloads: files of orders to match, and the request mix of a client.
+//! The workloads: files of orders to match, and a client's requests and their arrival times.
 
+pub(crate) mod arrivals;
 pub(crate) mod flow;
+pub(crate) mod market;
 pub(crate) mod mix;
+mod random;

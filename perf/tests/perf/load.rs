@@ -70,7 +70,7 @@ fn check_open(told: &Value, rate: u64) {
 #[ignore = "full tier: a timed load"]
 fn in_the_open_loop_all_that_is_due_is_asked_and_answered_once() {
     for (words, second) in [
-        ("--rate 400 --sessions 3", "cancel"),
+        ("--rate 400 --sessions 3 --mix order-cancel", "cancel"),
         ("--rate 400 --sessions 7 --mix trade", "trade"),
         ("--rate 400 --sessions 7 --mix trade --funded", "trade"),
         ("--rate 400 --sessions 2 --mix limit-cancel", "cancel"),
@@ -84,6 +84,79 @@ fn in_the_open_loop_all_that_is_due_is_asked_and_answered_once() {
     }
 }
 
+/// The seed fixes the number of requests, however long the machine takes for them.
+#[test]
+fn the_default_open_loop_trades_between_sessions_on_a_full_book() {
+    let mut due = Vec::new();
+    for words in ["--protocol fix --funded", "--protocol sbe"] {
+        let told = told(&format!("--rate 2000 --seconds 0.1 --book 2000 {words}"));
+        assert_eq!((&told["mix"], &told["arrivals"]), (&"market".into(), &"poisson".into()));
+        let counts = ["order", "cancel", "trade"].map(|kind| number(&told[kind], "count"));
+        assert!(!counts.contains(&0), "{told}");
+        assert_eq!(counts.iter().sum::<u64>(), number(&told, "due"));
+        let verified = &told["verified"];
+        assert!(number(verified, "trades") >= counts[2], "{verified}");
+        assert!(number(verified, "open_orders_min") > 1900, "{verified}");
+        assert!(number(verified, "open_orders_max") < 2100, "{verified}");
+        let background = &told["background"];
+        assert_eq!(
+            (number(background, "snapshots"), number(background, "segments_reused")),
+            (0, 0)
+        );
+        due.push(number(&told, "due"));
+    }
+    assert_eq!(due[0], due[1]);
+}
+
+#[test]
+fn the_floor_gets_the_same_arrivals_in_every_mix() {
+    let allowed = sys::threads::cpu::allowed_cores().unwrap();
+    let cores = format!("--cores {},{}", allowed[0], allowed[allowed.len() - 1]);
+    for mix in ["market --book 1000", "trade", "limit-cancel"] {
+        let load = "--rate 2000 --seconds 0.1 --sessions 3 --arrivals poisson --with-floor";
+        let told = told(&format!("{load} {cores} --mix {mix}"));
+        let floor = &told["floor"];
+        assert_eq!(number(floor, "due"), number(&told, "due"));
+        for run in [&told, floor] {
+            assert_eq!(number(run, "answered"), number(run, "due"));
+            assert!(run["steal_ms"].is_u64(), "{run}");
+        }
+        let p99 = |run: &Value| number(&run["latency"], "p99_ns") as f64;
+        let ratio = told["ratio"]["latency"]["p99"].as_f64().unwrap();
+        assert!((ratio * p99(floor) / p99(&told) - 1.0).abs() < 1e-6, "{told}");
+    }
+}
+
+#[test]
+#[ignore = "full tier: a timed load"]
+fn a_long_run_has_timestamps_snapshots_and_reused_segments() {
+    let small = "--set host.segment_kib=128 --set host.snapshot_commands=1000";
+    let told = told(&format!("--rate 2000 --seconds 4 --book 1000 {small}"));
+    let background = &told["background"];
+    assert!(number(background, "snapshots") > 0, "{background}");
+    assert!(number(background, "segments_reused") > 0, "{background}");
+    assert_eq!(number(&told["wire"], "count") + number(&told, "unstamped"), number(&told, "due"));
+    assert!(number(&told, "unstamped") * 2 < number(&told, "due"), "{told}");
+    assert!(number(&told["wire"], "p50_ns") <= number(&told["service"], "p50_ns"), "{told}");
+    assert_eq!(told["spread"]["wire_p99"]["each_ns"].as_array().unwrap().len(), 4);
+}
+
+/// The floor fills an order without a counterparty.
+#[test]
+#[ignore = "full tier: waits for the timeout of the missing reports"]
+fn a_server_that_only_pretends_to_trade_fails_the_audit() {
+    let mut command = Command::new(PERF);
+    command.args(["answers", "0", "--attached"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut floor = command.spawn().unwrap();
+    let address = BufReader::new(floor.stdout.take().unwrap()).lines().next().unwrap().unwrap();
+    let load = "load --mix market --sessions 2 --book 1000 --rate 1000 --seconds 0.2 --connect";
+    let output = Command::new(PERF).args(load.split(' ')).arg(address).output().unwrap();
+    // Waiting closes its standard input.
+    assert!(floor.wait().unwrap().success());
+    let error = String::from_utf8(output.stderr).unwrap();
+    assert!(!output.status.success() && error.contains("only one side of trade"), "{error}");
+}
+
 #[test]
 fn in_the_closed_loop_every_session_has_its_requests_and_idle_ones_none() {
     for protocol in ["fix", "sbe"] {
@@ -92,6 +165,7 @@ fn in_the_closed_loop_every_session_has_its_requests_and_idle_ones_none() {
         assert_eq!((&told["idle"], &told["depth"]), (&20.into(), &3.into()));
         assert!(told["rate"].is_null() && number(&told, "lost") == 0, "{told}");
         assert_eq!(number(&told, "answered"), 400);
+        assert!(told["wire"].is_null() && told["background"].is_null(), "{told}");
         let (orders, trades) = (number(&told["order"], "count"), number(&told["trade"], "count"));
         assert!(orders.abs_diff(trades) <= 12, "{orders} and {trades}");
         assert!(told["memory"]["logon_bytes"].is_u64(), "{told}");
@@ -108,7 +182,7 @@ fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
     let tried = found["search"]["tried"].as_array().unwrap();
     assert!(tried.len() > 1, "{found}");
     let held = tried.iter().filter(|step| {
-        number(step, "answered_per_s") * 100 >= number(step, "rate") * 98
+        number(step, "answered_per_s") * 100 >= number(step, "due_per_s") * 98
             && number(step, "lost") == 0
             && number(step, "p99_ns") <= 10_000_000_000
     });
@@ -139,6 +213,10 @@ fn what_cannot_be_loaded_is_an_error_with_its_fix() {
         ("--placement sideways", "the venue did not start"),
         ("--rate 5 --depth 1", "cannot be used with"),
         ("--rate 5 --requests 1", "cannot be used with"),
+        ("--rate 400 --book 1000 --set limits.orders_max=500", "an order was rejected"),
+        ("--rate 400 --book 1000 --set limits.orders_max=500 --protocol sbe", "Rejected"),
+        ("--cores 1000,0", "core 1000 does not exist"),
+        ("--set host.no_such_key=1", "the venue did not start"),
     ] {
         let output = load(words);
         assert!(!output.status.success() && output.stdout.is_empty(), "{words}");

@@ -79,3 +79,25 @@ pub(super) const fn message_header() -> libc::msghdr {
     header.msg_controllen = CONTROL_BYTES as _;
     header
 }
+
+/// For the load generator. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    use super::{AsFd, TimestampSource, io};
+
+    /// Requests the kernel's receive timestamps.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn enable(socket: impl AsFd) -> io::Result<()> {
+        TimestampSource::Software.enable(socket)
+    }
+
+    /// Reads into `buffer`. Returns the number of bytes, and when the last of them arrived, UTC.
+    ///
+    /// # Errors
+    /// Those of `recvmsg`.
+    pub fn read(socket: impl AsFd, buffer: &mut [u8]) -> io::Result<(usize, Option<u64>)> {
+        TimestampSource::Software.read(socket, buffer)
+    }
+}

@@ -6,14 +6,15 @@
 //! milliseconds).
 
 use crate::client::Protocol;
-use crate::client::drive::{Heard, Request, Talk};
+use crate::client::drive::{Heard, Talk};
 use crate::client::fix::{self, Identity};
 use crate::client::sbe;
-use crate::workload::mix::Mix;
+use crate::workload::mix::{Act, Mix};
 use anyhow::{Context, bail, ensure};
 use mio::net::TcpStream;
 use mio::unix::SourceFd;
 use mio::{Events, Interest, Poll, Token};
+use net::stream::timestamps::internal as timestamps;
 use rustix::fd::{AsRawFd, OwnedFd};
 use rustix::time::{
     Itimerspec, TimerfdClockId, TimerfdFlags, TimerfdTimerFlags, Timespec, timerfd_create,
@@ -22,7 +23,7 @@ use rustix::time::{
 use std::io::{ErrorKind, Read, Write};
 use std::net::SocketAddr;
 use std::time::{Duration, SystemTime};
-use sys::threads::clock::monotonic_ns;
+use sys::threads::clock::{monotonic_ns, utc_now_ns};
 
 const NS_PER_S: u64 = 1_000_000_000;
 /// Capacity for received bytes that are not handled yet.
@@ -34,6 +35,8 @@ const LOGONS_MAX: usize = 32;
 /// Time limits for all logons, and for the logouts.
 const PATIENCE_NS: u64 = 120 * NS_PER_S;
 const GOODBYE_NS: u64 = 5 * NS_PER_S;
+/// How long before a deadline [`Waiting::Yield`] stops sleeping.
+const YIELD_NS: u64 = 200_000;
 const TIMER: Token = Token(usize::MAX);
 
 /// Names of the sessions, the venue and the instruments.
@@ -48,14 +51,38 @@ pub(crate) struct Names {
     pub(crate) mix: Mix,
 }
 
+/// How the thread waits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Waiting {
+    Sleep,
+    /// Polls shortly before a deadline, and yields between polls. A timer and a wakeup for each
+    /// request would cost more than the request, and pure spinning would starve a shadow engine on
+    /// the same core.
+    Yield,
+    Spin,
+}
+
+/// A report about a request. Times are on the monotonic clock.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Received {
+    pub(crate) number: u64,
+    /// The trade ID of a [`Heard::Fill`].
+    pub(crate) trade: Option<u64>,
+    /// The kernel's receive timestamp.
+    pub(crate) stamped: Option<u64>,
+    pub(crate) read: u64,
+}
+
 /// All sessions, and the poller that wakes their thread.
 pub(crate) struct Fleet {
     poll: Poll,
     events: Events,
     timer: OwnedFd,
-    spin: bool,
+    waiting: Waiting,
+    /// UTC minus the monotonic clock. `None`: no receive timestamps.
+    utc_offset_ns: Option<u64>,
     address: SocketAddr,
-    names: Names,
+    pub(crate) names: Names,
     pub(crate) seats: Vec<Seat>,
     /// Seats with news since the last [`Fleet::sleep`].
     pub(crate) woken: Vec<usize>,
@@ -63,11 +90,16 @@ pub(crate) struct Fleet {
 }
 
 impl Fleet {
-    /// A fleet without sessions. With `spin` it never sleeps.
+    /// A fleet without sessions.
     ///
     /// # Errors
     /// Errors of the operating system.
-    pub(crate) fn new(address: SocketAddr, names: Names, spin: bool) -> anyhow::Result<Self> {
+    pub(crate) fn new(
+        address: SocketAddr,
+        names: Names,
+        waiting: Waiting,
+        has_timestamps: bool,
+    ) -> anyhow::Result<Self> {
         let poll = Poll::new()?;
         let timer = timerfd_create(
             TimerfdClockId::Monotonic,
@@ -77,7 +109,19 @@ impl Fleet {
         poll.registry().register(&mut SourceFd(&timer.as_raw_fd()), TIMER, interest)?;
         let (seats, woken) = (Vec::new(), Vec::new());
         let events = Events::with_capacity(1024);
-        Ok(Self { poll, events, timer, spin, address, names, seats, woken, kept_alive: 0 })
+        let utc_offset_ns = has_timestamps.then(utc_offset_ns);
+        Ok(Self {
+            poll,
+            events,
+            timer,
+            waiting,
+            utc_offset_ns,
+            address,
+            names,
+            seats,
+            woken,
+            kept_alive: 0,
+        })
     }
 
     /// Logs on sessions until `wanted` are logged on.
@@ -120,6 +164,10 @@ impl Fleet {
             })?;
         stream.set_nodelay(true)?;
         stream.set_nonblocking(true)?;
+        let utc_offset_ns = self.utc_offset_ns;
+        if utc_offset_ns.is_some() {
+            timestamps::enable(&stream).context("cannot request receive timestamps")?;
+        }
         let mut stream = TcpStream::from_std(stream);
         let interest = Interest::READABLE | Interest::WRITABLE;
         self.poll.registry().register(&mut stream, Token(n), interest)?;
@@ -127,8 +175,17 @@ impl Fleet {
         let mut out = Vec::with_capacity(4096);
         speaker.open(&mut out)?;
         let inbound = vec![0; INBOUND_BYTES];
-        let mut seat =
-            Seat { name, stream, speaker, inbound, have: 0, out, gone: 0, pushed_back: 0 };
+        let mut seat = Seat {
+            name,
+            stream,
+            utc_offset_ns,
+            speaker,
+            inbound,
+            have: 0,
+            out,
+            gone: 0,
+            pushed_back: 0,
+        };
         seat.flush()?;
         self.seats.push(seat);
         Ok(())
@@ -141,7 +198,9 @@ impl Fleet {
     pub(crate) fn sleep(&mut self, until: Option<u64>) -> anyhow::Result<()> {
         let now = monotonic_ns();
         self.keep_alive(now)?;
-        let at_once = self.spin || until.is_some_and(|until| until <= now);
+        let early = if self.waiting == Waiting::Yield { YIELD_NS } else { 0 };
+        let (deadline, until) = (until, until.map(|until| until.saturating_sub(early)));
+        let at_once = self.waiting == Waiting::Spin || until.is_some_and(|until| until <= now);
         if let Some(until) = until.filter(|_| !at_once) {
             let nanos = (until % NS_PER_S) as i64;
             let at = Timespec { tv_sec: (until / NS_PER_S) as i64, tv_nsec: nanos };
@@ -156,6 +215,10 @@ impl Fleet {
         self.woken.clear();
         self.woken
             .extend(self.events.iter().map(|e| e.token()).filter(|t| *t != TIMER).map(|t| t.0));
+        let is_idle = self.woken.is_empty() && deadline.is_none_or(|deadline| now < deadline);
+        if is_idle && at_once && self.waiting == Waiting::Yield {
+            std::thread::yield_now();
+        }
         Ok(())
     }
 
@@ -196,10 +259,19 @@ impl Fleet {
     }
 }
 
+/// UTC minus the monotonic clock. The two differ by a constant unless the system clock is stepped.
+fn utc_offset_ns() -> u64 {
+    // An interruption between the two readings makes the difference smaller.
+    let offset = |_| utc_now_ns().saturating_sub(monotonic_ns());
+    (0..16).map(offset).max().unwrap_or_default()
+}
+
 /// One session.
 pub(crate) struct Seat {
     pub(crate) name: String,
     stream: TcpStream,
+    /// As in [`Fleet`].
+    utc_offset_ns: Option<u64>,
     speaker: Speaker,
     /// Received bytes: `inbound[..have]`.
     inbound: Vec<u8>,
@@ -217,14 +289,17 @@ impl Seat {
         self.out.len() < OUT_BYTES_MAX
     }
 
-    /// Appends a request to the unsent bytes.
+    /// Appends a request to the unsent bytes. A cancel is for the order with the number `previous`.
     ///
     /// # Errors
     /// Names that are too long for a message.
-    pub(crate) fn ask(&mut self, request: &Request) -> anyhow::Result<()> {
+    pub(crate) fn ask(&mut self, act: Act, number: u64, previous: u64) -> anyhow::Result<()> {
         match &mut self.speaker {
-            Speaker::Fix(client) => client.ask(request, &mut self.out),
-            Speaker::Sbe(client) => client.ask(request, &mut self.out),
+            Speaker::Fix(client) => client.send(act, number, previous, &mut self.out),
+            Speaker::Sbe(client) => {
+                client.send(act, number, previous, &mut self.out);
+                Ok(())
+            }
         }
     }
 
@@ -252,21 +327,25 @@ impl Seat {
         Ok(())
     }
 
-    /// Reads all available bytes. For each answer, `answers` gets the request's number and the time
-    /// of its arrival.
+    /// Reads all available bytes. Answers and fills are appended to `answers`.
     ///
     /// # Errors
     /// The venue has disconnected, or has sent an unexpected message.
-    pub(crate) fn receive(&mut self, answers: &mut Vec<(u64, u64)>) -> anyhow::Result<()> {
+    pub(crate) fn receive(&mut self, answers: &mut Vec<Received>) -> anyhow::Result<()> {
         loop {
             let room = self.inbound.get_mut(self.have..).unwrap_or_default();
             ensure!(!room.is_empty(), "{INBOUND_BYTES} bytes came and are no whole message");
             let wanted = room.len();
-            match self.stream.read(room) {
-                Ok(0) => bail!("the venue hung up on {}", self.name),
-                Ok(bytes) => {
+            let read = match self.utc_offset_ns {
+                Some(offset) => timestamps::read(&self.stream, room)
+                    .map(|(bytes, utc)| (bytes, utc.and_then(|utc| utc.checked_sub(offset)))),
+                None => self.stream.read(room).map(|bytes| (bytes, None)),
+            };
+            match read {
+                Ok((0, _)) => bail!("the venue hung up on {}", self.name),
+                Ok((bytes, stamped)) => {
                     self.have += bytes;
-                    self.hear(monotonic_ns(), answers).with_context(|| self.name.clone())?;
+                    self.hear(stamped, answers).with_context(|| self.name.clone())?;
                     if bytes < wanted {
                         return Ok(());
                     }
@@ -281,8 +360,8 @@ impl Seat {
         }
     }
 
-    fn hear(&mut self, came: u64, answers: &mut Vec<(u64, u64)>) -> anyhow::Result<()> {
-        let mut taken = 0;
+    fn hear(&mut self, stamped: Option<u64>, answers: &mut Vec<Received>) -> anyhow::Result<()> {
+        let (mut taken, read) = (0, monotonic_ns());
         loop {
             let received = self.inbound.get(taken..self.have).unwrap_or_default();
             let heard = match &mut self.speaker {
@@ -294,7 +373,11 @@ impl Seat {
                 Heard::Aside { bytes } => taken += bytes,
                 Heard::Answer { number, bytes } => {
                     taken += bytes;
-                    answers.push((number, came));
+                    answers.push(Received { number, trade: None, stamped, read });
+                }
+                Heard::Fill { number, trade, bytes } => {
+                    taken += bytes;
+                    answers.push(Received { number, trade: Some(trade), stamped, read });
                 }
             }
         }

@@ -1,30 +1,45 @@
 //! `portcullis-perf load`: many sessions at a given rate, or at a given depth.
 //!
 //! ```text
-//! mod.rs      arguments and runs
+//! args.rs     the options
+//! mod.rs      the runs against the venue and against its floor
 //! fleet.rs    the sessions, served by one thread
-//! play.rs     when requests are sent, and how long they take: open and closed loop
+//! play.rs     when requests are sent: open and closed loop
+//! outcome.rs  how long they take
+//! audit.rs    checks of the work that the venue reports
+//! watch.rs    the venue's background work: shadow engine, snapshots, log segments
 //! result.rs   the result as text and JSON
 //! search.rs   the rates that `--find-max` tries
 //! ```
 
+mod args;
+mod audit;
 mod fleet;
+mod outcome;
 mod play;
 mod result;
 mod search;
+mod watch;
 
-use crate::client::Protocol;
-use crate::client::venue::{self, StartArgs, Venue};
-use crate::workload::mix::Mix;
+use crate::baseline::answers::Responder;
+use crate::client::config::Config;
+use crate::client::cores::Cores;
+use crate::client::venue::{self, Launch, Venue};
+use crate::report::steal::Steal;
+use crate::workload::arrivals::Arrivals;
+use crate::workload::market::Market;
+use crate::workload::mix::ONE;
 use anyhow::{Context, ensure};
-use clap::Args;
-use fleet::{Fleet, Names};
-use play::{Outcome, Pace, Play, Span};
+pub(crate) use args::LoadArgs;
+use audit::Audit;
+use fleet::Fleet;
+use outcome::Outcome;
+use play::{Pace, Play, Span};
 use result::{LoadReport, Memory, Step};
 use search::Search;
-use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Duration;
+use watch::{Probe, Watch};
 
 /// The first rate of a search, requests a second.
 const FIRST_RATE: u64 = 1_000;
@@ -32,141 +47,17 @@ const RATE_MAX: u64 = 10_000_000;
 /// A rate holds if at least this share of the due requests is answered in time, percent.
 const ACHIEVED_PERCENT: u64 = 98;
 
-const HELP: &str = "\
-Load models
-  --rate R    Open loop: R evenly spaced requests per second, regardless of responses. Latency is measured
-              from the scheduled send time, which corrects for coordinated omission.
-  --depth D   Closed loop: each session keeps D requests in flight, so slow responses reduce the load.
-              Measures throughput, not latency at a given rate.
-
-Output
-  order, cancel (or trade)   Scheduled send time to response.
-  service                    Actual send time to response (uncorrected).
-  client late                Scheduled to actual send time. If close to the latency, the client is the bottleneck.
-  lost                       Requests without a response.
-  held back                  Requests delayed because 8192 were already in flight.
-  pushed back                Sends that found the socket buffer full.
-  venue                      CPU time per request, total memory, memory per logon and memory per configured
-                             session. Requires --start; --pid provides all but the last.
-
-Examples
-  portcullis-perf load --start --durability process --rate 5000
-  portcullis-perf load --start --sessions 1000 --rate 20000 --mix trade --protocol sbe
-  portcullis-perf load --start --sessions 1 --idle 999 --rate 5000
-  portcullis-perf load --start --sessions 16 --find-max --p99-us 1000 --json > max.json
-  portcullis-perf load --connect 10.0.0.5:9001 --prefix CLIENT --sessions 8 --mix limit-cancel --depth 1
-
-limit-cancel with --depth 1 is the workload of AWS's trading-latency-benchmark: a limit order with a random
-side and instrument, cancelled as soon as it is acknowledged.";
-
-/// How many, how much, how long.
-#[derive(Args, Debug)]
-#[command(after_long_help = HELP)]
-pub(crate) struct LoadArgs {
-    #[command(flatten)]
-    venue: StartArgs,
-    /// Address of a running venue. Default: the demo venue's port for the protocol.
-    #[arg(long, value_name = "ADDRESS:PORT", conflicts_with = "start")]
-    connect: Option<SocketAddr>,
-    /// Order entry protocol.
-    #[arg(long, value_enum, default_value_t = Protocol::Fix)]
-    protocol: Protocol,
-    /// Number of active sessions.
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=4000))]
-    sessions: u16,
-    /// Number of additional sessions that log on but stay idle.
-    #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u16).range(0..=4000))]
-    idle: u16,
-    /// Session name prefix; sessions are numbered from 1. The password or key is the name in lower
-    /// case. Default: the demo venue's sessions.
-    #[arg(long, value_name = "NAME", conflicts_with = "start")]
-    prefix: Option<String>,
-    /// TargetCompID (56).
-    #[arg(long, value_name = "NAME", default_value = "PORTCULLIS")]
-    comp_id: String,
-    /// Request mix.
-    #[arg(long, value_enum, default_value_t = Mix::OrderCancel)]
-    mix: Mix,
-    /// Instruments to trade; their order books must be empty. Default: ACME, or all three demo
-    /// instruments for limit-cancel.
-    #[arg(long, value_name = "SYMBOL,…", value_delimiter = ',')]
-    symbols: Option<Vec<String>>,
-    /// Trade ETH-USD, for which the demo's accounts are funded: every order reserves funds, and
-    /// every trade moves them.
-    #[arg(long, conflicts_with = "symbols")]
-    funded: bool,
-    /// Open loop: total requests per second across all sessions.
-    #[arg(long, value_name = "R", value_parser = clap::value_parser!(u64).range(1..=RATE_MAX), conflicts_with = "depth")]
-    rate: Option<u64>,
-    /// Closed loop: requests in flight per session. Default without --rate: 1.
-    #[arg(long, value_name = "D", value_parser = clap::value_parser!(u16).range(1..=1024))]
-    depth: Option<u16>,
-    /// Measurement duration in seconds; with --find-max, per rate tested.
-    #[arg(long, value_name = "S", default_value_t = 5.0, value_parser = seconds)]
-    seconds: f64,
-    /// Closed loop: measure this many requests, however long they take, instead of --seconds.
-    #[arg(long, value_name = "N", conflicts_with_all = ["rate", "find_max", "seconds"], value_parser = clap::value_parser!(u64).range(1..))]
-    requests: Option<u64>,
-    /// Warm-up duration in seconds.
-    #[arg(long, value_name = "S", default_value_t = 1.0, value_parser = seconds)]
-    warmup: f64,
-    /// Find the highest rate with p99 below --p99-us and no lost requests.
-    #[arg(long, conflicts_with = "depth")]
-    find_max: bool,
-    /// The p99 limit for --find-max, in microseconds from scheduled send time to response.
-    #[arg(long, value_name = "US", default_value_t = 1_000, requires = "find_max", value_parser = clap::value_parser!(u64).range(1..=60_000_000))]
-    p99_us: u64,
-    /// Process ID of a local venue, to report its memory and CPU time.
-    #[arg(long, value_name = "PID", conflicts_with = "start")]
-    pid: Option<u32>,
-    /// Busy-poll for responses. Requires a dedicated core.
-    #[arg(long)]
-    spin: bool,
-    /// Write latency percentiles to this file in HdrHistogram format.
-    #[arg(long, value_name = "FILE")]
-    hgrm: Option<PathBuf>,
-    /// Print only JSON.
-    #[arg(long)]
-    json: bool,
-}
-
-fn seconds(text: &str) -> Result<f64, String> {
-    match text.parse::<f64>() {
-        Ok(s) if (0.05..=86_400.0).contains(&s) => Ok(s),
-        _ => Err("not a number of seconds from 0.05 to 86400".into()),
-    }
-}
-
 /// Runs the command and returns its output.
 ///
 /// # Errors
 /// The venue cannot be reached, refuses a logon or a request, or closes a connection; a file cannot
 /// be written.
 pub(crate) fn run(args: &LoadArgs) -> anyhow::Result<String> {
-    let sessions = usize::from(args.sessions) + usize::from(args.idle);
-    let small_kib = small_kib(args, sessions)?;
-    let started = match args.venue.start {
-        true => Some(Venue::start(&args.venue, args.protocol, sessions)?),
-        false => None,
-    };
-    let pid = started.as_ref().map(Venue::pid).or(args.pid);
-    let mut fleet = Fleet::new(args.address(started.as_ref()), args.names(), args.spin)?;
-    let memory = log_on(&mut fleet, sessions, pid, small_kib)?;
-    let mut play = Play::new(usize::from(args.sessions));
-    let (steps, found) = match args.find_max {
-        true => find_max(args, &mut play, &mut fleet, pid)?,
-        false => (vec![step(args, &mut play, &mut fleet, args.pace(), pid)?], None),
-    };
-    let memory = match (memory, pid) {
-        (Some(memory), Some(pid)) => {
-            Some(Memory { after_kib: venue::resident_kib(pid)?, ..memory })
-        }
-        _ => None,
-    };
-    let pushed_back = fleet.seats.iter().map(|seat| seat.pushed_back).sum();
-    fleet.log_out()?;
-    let described = started.as_ref().map(|v| v.described.clone()).unwrap_or_default();
-    let report = LoadReport { args, steps, found, memory, pushed_back, venue: described };
+    args.check()?;
+    let mut report = load_venue(args)?;
+    if args.with_floor {
+        report.floor = Some(load_floor(args, report.told().pace).context("the floor")?);
+    }
     if let Some(file) = &args.hgrm {
         std::fs::write(file, report.told().outcome.all().hgrm())
             .with_context(|| format!("cannot write {}", file.display()))?;
@@ -174,15 +65,90 @@ pub(crate) fn run(args: &LoadArgs) -> anyhow::Result<String> {
     Ok(if args.json { report.json().to_string() } else { report.text() })
 }
 
+/// A started venue has ended when this returns, so it takes nothing from the floor.
+fn load_venue(args: &LoadArgs) -> anyhow::Result<LoadReport<'_>> {
+    let sessions = args.sessions() + usize::from(args.idle);
+    let small_kib = small_kib(args, sessions)?;
+    let started = args.venue.start.then(|| start(args, sessions)).transpose()?;
+    let pid = started.as_ref().map(Venue::pid).or(args.pid);
+    let metrics = started.as_ref().map_or(args.metrics, |venue| venue.metrics);
+    let probe = metrics.map(|metrics| Probe { metrics, data: started.as_ref().map(Venue::data) });
+    let mut fleet = fleet(args, args.address(started.as_ref()))?;
+    let memory = log_on(&mut fleet, sessions, pid, small_kib)?;
+    let audit = args.book().map(|book| Audit::new(book, args.sessions()));
+    let mut target = Target { args, name: "", fleet, play: play(args, audit), pid, probe };
+    target.play.fill_book(&mut target.fleet)?;
+    let (steps, found) = match args.find_max {
+        true => find_max(&mut target)?,
+        false => (vec![target.step(args.pace())?], None),
+    };
+    let memory = match (memory, pid) {
+        (Some(memory), Some(pid)) => {
+            Some(Memory { after_kib: venue::resident_kib(pid)?, ..memory })
+        }
+        _ => None,
+    };
+    let pushed_back = target.fleet.seats.iter().map(|seat| seat.pushed_back).sum();
+    if started.is_none() && steps.iter().all(|step| step.outcome.lost == 0) {
+        target.play.empty_book(&mut target.fleet)?;
+    }
+    target.fleet.log_out()?;
+    let described = started.as_ref().map(|v| v.described.clone()).unwrap_or_default();
+    Ok(LoadReport { args, steps, found, floor: None, memory, pushed_back, venue: described })
+}
+
+/// The same sessions, requests and arrival times against a responder that does no work.
+fn load_floor(args: &LoadArgs, pace: Pace) -> anyhow::Result<Step> {
+    let (namespace, ip) = match &args.namespace {
+        Some(namespace) => (Some(namespace.name.as_str()), namespace.address),
+        None => (None, Ipv4Addr::LOCALHOST.into()),
+    };
+    let start = || Responder::start(namespace, ip, args.has_separate_cores());
+    let responder = Cores::start_venue(args.cores, start)?;
+    let (mut fleet, mut play) = (fleet(args, responder.address)?, play(args, None));
+    fleet.log_on(args.sessions() + usize::from(args.idle))?;
+    play.fill_book(&mut fleet)?;
+    Target { args, name: "floor, ", fleet, play, pid: Some(responder.pid()), probe: None }
+        .step(pace)
+}
+
+fn start(args: &LoadArgs, sessions: usize) -> anyhow::Result<Venue> {
+    let (mut options, mut config) = (args.venue.clone(), Config::new(args.protocol, sessions)?);
+    for (key, value) in &args.settings {
+        config.set(key, value.clone())?;
+    }
+    if let Some(cores) = args.cores {
+        config.add("host.gateway_core", u32::try_from(cores.venue)?)?;
+        if options.placement == "auto" {
+            options.placement = "fused".into();
+        }
+    }
+    let has_metrics = args.is_open() || args.watch;
+    let launch = Launch { namespace: args.namespace.clone(), has_metrics };
+    let start = || Venue::launch(&options, config, &launch, |_, _| Ok(()));
+    Cores::start_pinned_venue(args.cores, start)
+}
+
+fn fleet(args: &LoadArgs, address: SocketAddr) -> anyhow::Result<Fleet> {
+    Fleet::new(address, args.names(), args.waiting(), args.is_open())
+}
+
+fn play(args: &LoadArgs, audit: Option<Audit>) -> Play {
+    // Small enough for the balances of the demo's accounts to cover the whole book.
+    let quantity = if args.funded { ONE / 100 } else { ONE };
+    let market = args.book().map(|book| Market::new(args.sessions(), book, quantity, args.seed));
+    Play::new(args.sessions(), market, audit)
+}
+
 /// Resident memory of a venue with capacity for one session and with one logged on. The difference
 /// to this is the memory of all other sessions, including what is allocated for them at the start.
-/// `None`: the venue was not started here, or there is only one session.
+/// `None`: the venue was not started here, there is only one session, or the ports are fixed.
 fn small_kib(args: &LoadArgs, sessions: usize) -> anyhow::Result<Option<u64>> {
-    if !args.venue.start || sessions == 1 {
+    if !args.venue.start || sessions == 1 || args.namespace.is_some() {
         return Ok(None);
     }
-    let venue = Venue::start(&args.venue, args.protocol, 1)?;
-    let mut fleet = Fleet::new(venue.address(args.protocol), args.names(), args.spin)?;
+    let venue = start(args, 1)?;
+    let mut fleet = fleet(args, venue.address(args.protocol))?;
     fleet.log_on(1)?;
     let kib = venue::resident_kib(venue.pid())?;
     fleet.log_out()?;
@@ -210,54 +176,73 @@ fn log_on(
     }))
 }
 
-/// One run at one rate or depth.
-fn step(
-    args: &LoadArgs,
-    play: &mut Play,
-    fleet: &mut Fleet,
-    pace: Pace,
+/// A server under load: the venue or its floor.
+struct Target<'a> {
+    args: &'a LoadArgs,
+    /// Start of the progress line.
+    name: &'static str,
+    fleet: Fleet,
+    play: Play,
     pid: Option<u32>,
-) -> anyhow::Result<Step> {
-    let span = Span {
-        warmup: Duration::from_secs_f64(args.warmup),
-        measured: Duration::from_secs_f64(args.seconds),
-        requests: args.requests,
-    };
-    let title = match pace {
-        Pace::Open(rate) => format!("{rate} requests/s"),
-        Pace::Closed(depth) => format!("depth {depth}"),
-    };
-    let cpu = || pid.map(venue::cpu_ns).transpose();
-    let before = cpu()?;
-    let outcome = play.run(fleet, pace, span, (!args.json).then_some(title.as_str()))?;
-    ensure!(
-        outcome.answered > 0,
-        "nothing was answered in the measured time: {} requests are lost",
-        outcome.lost
-    );
-    let used = before.zip(cpu()?).map(|(before, mut after)| {
-        for (thread, ns) in &mut after {
-            let used = ns.saturating_sub(before.get(thread).copied().unwrap_or(0));
-            *ns = used / outcome.sent.max(1);
+    probe: Option<Probe>,
+}
+
+impl Target<'_> {
+    /// One run at one rate or depth.
+    fn step(&mut self, pace: Pace) -> anyhow::Result<Step> {
+        let Self { args, name, fleet, play, pid, probe } = self;
+        let span = Span {
+            warmup: Duration::from_secs_f64(args.warmup),
+            measured: Duration::from_secs_f64(args.seconds),
+            requests: args.requests,
+        };
+        let title = (!args.json).then(|| match pace {
+            Pace::Open(offer) => format!("{name}{} requests/s", offer.rate),
+            Pace::Closed(depth) => format!("{name}depth {depth}"),
+        });
+        let watch =
+            Cores::start_aside(args.cores, || probe.as_ref().map(Watch::start).transpose())?;
+        let cpu = || pid.map(venue::cpu_ns).transpose();
+        let (before, steal) = (cpu()?, Steal::read()?);
+        let outcome =
+            Cores::on_client(args.cores, || play.run(fleet, pace, span, title.as_deref()))?;
+        let steal = Steal::read()?.since(steal);
+        ensure!(
+            outcome.answered > 0,
+            "nothing was answered in the measured time: {} requests are lost",
+            outcome.lost
+        );
+        let used = before.zip(cpu()?).map(|(before, mut after)| {
+            for (thread, ns) in &mut after {
+                let used = ns.saturating_sub(before.get(thread).copied().unwrap_or(0));
+                *ns = used / outcome.sent.max(1);
+            }
+            after
+        });
+        let watched = watch.map(|watch| watch.finish(&outcome.measured)).transpose()?;
+        // A running venue may have the orders of others too.
+        if let Some((audit, (_, at_rest))) = play.audit.as_ref().zip(watched)
+            && args.venue.start
+            && outcome.lost == 0
+        {
+            audit.verify_open_orders(at_rest.open_orders)?;
         }
-        after
-    });
-    Ok(Step { pace, outcome, cpu_ns_per_request: used })
+        let background = watched.map(|(background, _)| background);
+        Ok(Step { pace, outcome, cpu_ns_per_request: used, steal, background })
+    }
 }
 
 /// Returns all runs, and which of them had the highest rate that held.
-fn find_max(
-    args: &LoadArgs,
-    play: &mut Play,
-    fleet: &mut Fleet,
-    pid: Option<u32>,
-) -> anyhow::Result<(Vec<Step>, Option<usize>)> {
+fn find_max(target: &mut Target<'_>) -> anyhow::Result<(Vec<Step>, Option<usize>)> {
+    let args = target.args;
     let (mut steps, mut best): (Vec<Step>, Option<usize>) = (Vec::new(), None);
     let mut search = Search::new(args.seconds);
     let mut next = Some(args.rate.unwrap_or(FIRST_RATE));
     while let Some(rate) = next {
-        let step = step(args, play, fleet, Pace::Open(rate), pid)?;
-        let held = is_held(&step.outcome, rate, args.p99_us);
+        let step = target.step(args.open_loop(rate))?;
+        let offered =
+            if args.arrivals() == Arrivals::Even { rate } else { step.outcome.due_rate() };
+        let held = is_held(&step.outcome, offered, args.p99_us);
         if held {
             best = Some(steps.len());
         }
@@ -272,37 +257,4 @@ fn is_held(outcome: &Outcome, rate: u64, p99_us: u64) -> bool {
     outcome.lost == 0
         && outcome.rate() * 100 >= rate * ACHIEVED_PERCENT
         && outcome.all().at_ns(0.99) <= p99_us * 1_000
-}
-
-impl LoadArgs {
-    fn address(&self, started: Option<&Venue>) -> SocketAddr {
-        let port = if self.protocol == Protocol::Fix { 9001 } else { 9002 };
-        let demo = self.connect.unwrap_or(SocketAddr::from(([127, 0, 0, 1], port)));
-        started.map_or(demo, |venue| venue.address(self.protocol))
-    }
-
-    fn names(&self) -> Names {
-        let demo = if self.protocol == Protocol::Fix { "CLIENT" } else { "BINARY" };
-        let usual = if self.venue.start { venue::SESSION } else { demo };
-        let symbols: &[&str] = match self.mix {
-            _ if self.funded => &["ETH-USD"],
-            Mix::LimitCancel => &["ACME", "BTC-USD", "ETH-USD"],
-            _ => &["ACME"],
-        };
-        let symbols = symbols.iter().map(|symbol| (*symbol).to_owned()).collect();
-        Names {
-            protocol: self.protocol,
-            prefix: self.prefix.clone().unwrap_or_else(|| usual.to_owned()),
-            venue: self.comp_id.clone(),
-            symbols: self.symbols.clone().unwrap_or(symbols),
-            mix: self.mix,
-        }
-    }
-
-    fn pace(&self) -> Pace {
-        match (self.rate, self.depth) {
-            (Some(rate), _) => Pace::Open(rate),
-            (None, depth) => Pace::Closed(depth.unwrap_or(1)),
-        }
-    }
 }

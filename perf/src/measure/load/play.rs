@@ -1,21 +1,19 @@
-//! Sends requests in an open or closed loop, and measures how long the answers take.
+//! Sends requests in an open or closed loop. `outcome.rs` records how long the answers take.
 //!
 //! ```text
-//! open loop     due ─── the client is late ───► sent ─── service ───► answered
-//!               └───────────────── latency ─────────────────────────┘
-//!               request k is due at k / rate, and belongs to session k mod sessions
+//! open loop     requests are sent when they are due, whether or not earlier ones are answered
 //! closed loop   each session has `depth` outstanding requests; every answer makes the next one due
 //! ```
-//! In the open loop requests are sent when they are due, whether or not earlier ones are answered.
-//! *Latency* counts from the time when a request was due. If the venue (or the client) stalls for a
-//! millisecond, all requests due in that time are late, and all of them are counted: this corrects
-//! coordinated omission. *Service* counts from the time when the request was sent.
 
-use super::fleet::Fleet;
-use crate::client::drive::Request;
-use crate::report::distribution::Distribution;
-use crate::workload::mix::STEPS;
-use anyhow::Context;
+use super::audit::{Audit, Party};
+use super::fleet::{Fleet, Received, Seat};
+use super::outcome::{Kind, Outcome, Times};
+use crate::workload::arrivals::{Offer, Schedule};
+use crate::workload::market::{Choice, Market};
+use crate::workload::mix::Act;
+use anyhow::{Context, ensure};
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 use std::io::IsTerminal;
 use std::time::Duration;
 use sys::threads::clock::monotonic_ns;
@@ -23,6 +21,8 @@ use sys::threads::clock::monotonic_ns;
 const NS_PER_S: u64 = 1_000_000_000;
 /// Most outstanding requests of a session in the open loop. Further requests wait, and are counted.
 const WINDOW_MAX: u64 = 8192;
+/// Outstanding requests of a session while the book is filled or emptied.
+const SETUP_DEPTH: u64 = 64;
 /// An answer that arrives later than this after the end counts as lost.
 const DRAIN_NS: u64 = 10 * NS_PER_S;
 const PROGRESS_NS: u64 = NS_PER_S / 2;
@@ -30,8 +30,7 @@ const PROGRESS_NS: u64 = NS_PER_S / 2;
 /// When requests are due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pace {
-    /// This many requests per second, of all sessions together.
-    Open(u64),
+    Open(Offer),
     /// This many outstanding requests for each session.
     Closed(u16),
 }
@@ -45,38 +44,16 @@ pub(crate) struct Span {
     pub(crate) requests: Option<u64>,
 }
 
-/// The result of a run.
-#[derive(Debug)]
-pub(crate) struct Outcome {
-    /// Time from when a request was due to its answer, by step: orders, and the requests after
-    /// them.
-    pub(crate) latency: [Distribution; STEPS],
-    /// Time from when a request was sent to its answer.
-    pub(crate) service: Distribution,
-    /// Time from when a request was due to when it was sent: how late the client itself was.
-    pub(crate) late: Distribution,
-    /// Requests that were due in the measured time.
-    pub(crate) due: u64,
-    /// How many of them were answered, and how long that took.
-    pub(crate) answered: u64,
-    pub(crate) elapsed: Duration,
-    /// Requests that were never answered, of all that were sent.
-    pub(crate) lost: u64,
-    /// All requests that were sent.
-    pub(crate) sent: u64,
-    /// How often a request had to wait because its session had too many outstanding ones.
-    pub(crate) held_back: u64,
-}
-
 /// An outstanding request.
 #[derive(Clone, Copy)]
 struct Waiting {
     number: u64,
+    kind: Kind,
     due: u64,
     sent: u64,
-    round: u64,
-    step: usize,
     measured: bool,
+    /// The round of which it is the first request.
+    begins: Option<u64>,
 }
 
 /// The outstanding requests of a session, and the state for its next one.
@@ -89,8 +66,6 @@ struct Hand {
     rounds: u64,
     /// Open loop: the round whose second request is still to be sent, and its first one's number.
     half: Option<(u64, u64)>,
-    /// Open loop: requests of this run that were sent.
-    turns: u64,
 }
 
 impl Hand {
@@ -98,136 +73,192 @@ impl Hand {
         (self.waiting.len() - self.free.len()) as u64
     }
 
-    fn slot(&mut self) -> usize {
-        self.free.pop().unwrap_or_else(|| {
-            self.waiting.push(None);
-            self.waiting.len() - 1
-        })
+    /// The number of the next request: unique, and with its slot in it. The lowest bit is left for
+    /// the mix.
+    fn next_number(&self) -> u64 {
+        let slot = self.free.last().copied().unwrap_or(self.waiting.len());
+        (self.asked * WINDOW_MAX + slot as u64) << 1
+    }
+
+    fn push(&mut self, waiting: Waiting) {
+        self.asked += 1;
+        match self.free.pop() {
+            Some(slot) => self.waiting[slot] = Some(waiting),
+            None => self.waiting.push(Some(waiting)),
+        }
+    }
+
+    fn take(&mut self, number: u64) -> Option<Waiting> {
+        let slot = ((number >> 1) % WINDOW_MAX) as usize;
+        let waiting = self.waiting.get_mut(slot)?.take_if(|held| held.number == number)?;
+        self.free.push(slot);
+        Some(waiting)
     }
 }
 
 /// The sessions that trade.
-pub(crate) struct Play {
+pub(super) struct Play {
     hands: Vec<Hand>,
+    /// `None`: the mix consists of rounds.
+    market: Option<Market>,
+    /// `None`: there is no market, or the server is the floor.
+    pub(super) audit: Option<Audit>,
 }
 
 impl Play {
     /// Sessions for the first seats of a fleet.
-    pub(crate) fn new(sessions: usize) -> Self {
-        Self { hands: (0..sessions).map(|_| Hand::default()).collect() }
+    pub(super) fn new(sessions: usize, market: Option<Market>, audit: Option<Audit>) -> Self {
+        Self { hands: (0..sessions).map(|_| Hand::default()).collect(), market, audit }
+    }
+
+    /// Sends the orders with which a market begins.
+    pub(super) fn fill_book(&mut self, fleet: &mut Fleet) -> anyhow::Result<()> {
+        Run::unmeasured(self, fleet).send_all(Market::opening).context("cannot fill the book")
+    }
+
+    /// Cancels the orders of a market.
+    pub(super) fn empty_book(&mut self, fleet: &mut Fleet) -> anyhow::Result<()> {
+        let closing = |market: &mut Market, session, _| market.closing(session);
+        Run::unmeasured(self, fleet).send_all(closing).context("cannot empty the book")
     }
 
     /// Plays one run. Rounds that have begun are completed, so the books end as they were.
     ///
     /// # Errors
-    /// A reject, a lost connection, or an answer without a request.
-    pub(crate) fn run(
+    /// A reject, a lost connection, an answer without a request, or a failed [`Audit`].
+    pub(super) fn run(
         &mut self,
         fleet: &mut Fleet,
         pace: Pace,
         span: Span,
         title: Option<&str>,
     ) -> anyhow::Result<Outcome> {
-        let start = monotonic_ns() + 1_000_000;
-        let from = start + span.warmup.as_nanos() as u64;
+        self.audit.iter_mut().for_each(Audit::begin_run);
         let length = span.measured.as_nanos() as u64;
-        let pending_length = matches!(pace, Pace::Closed(_)).then_some(length);
-        let end = from + length + pending_length.map_or(0, |_| DRAIN_NS);
-        self.hands.iter_mut().for_each(|hand| hand.turns = 0);
-        let run = Run {
-            fleet,
-            hands: &mut self.hands,
-            pace,
-            start,
-            from,
-            end,
-            pending_length,
-            requests_left: span.requests,
-            last: from,
-            next: 0,
-            answers: Vec::new(),
-            outcome: Outcome::new(),
-        };
+        let mut run = Run::unmeasured(self, fleet);
+        // Allocated before the first request is due.
+        run.outcome = Outcome::new(0..length, matches!(pace, Pace::Open(_)));
+        run.start = monotonic_ns() + 1_000_000;
+        let from = run.start + span.warmup.as_nanos() as u64;
+        run.outcome.measured = from..from + length;
+        match pace {
+            Pace::Open(offer) => run.begin_open(offer),
+            Pace::Closed(depth) => run.begin_closed(depth, span.requests)?,
+        }
         run.whole(title)
     }
 }
 
-impl Outcome {
-    fn new() -> Self {
-        Self {
-            latency: [Distribution::new(), Distribution::new()],
-            service: Distribution::new(),
-            late: Distribution::new(),
-            due: 0,
-            answered: 0,
-            elapsed: Duration::ZERO,
-            lost: 0,
-            sent: 0,
-            held_back: 0,
-        }
-    }
-
-    /// Latency of all requests together.
-    pub(crate) fn all(&self) -> Distribution {
-        let mut all = Distribution::new();
-        self.latency.iter().for_each(|one| all.add(one));
-        all
-    }
-
-    /// Answers per second.
-    pub(crate) fn rate(&self) -> u64 {
-        let per_s = u128::from(self.answered) * u128::from(NS_PER_S);
-        (per_s / self.elapsed.as_nanos().max(1)) as u64
-    }
+/// The arrivals of one session in the open loop.
+struct Source {
+    schedule: Schedule,
+    /// It is in [`Run::timetable`].
+    is_listed: bool,
+    /// A request is due, and waits for room.
+    is_blocked: bool,
+    /// Requests that were due before this time have waited for room.
+    blocked_until: u64,
 }
 
 struct Run<'a> {
     fleet: &'a mut Fleet,
-    hands: &'a mut Vec<Hand>,
-    pace: Pace,
+    play: &'a mut Play,
     start: u64,
-    from: u64,
-    end: u64,
+    is_closed: bool,
     /// Closed loop: the length of a measurement that has not begun yet. It begins with the first
     /// request after the warm-up, so a stall in the warm-up cannot leave it empty.
     pending_length: Option<u64>,
     /// Of [`Span::requests`].
     requests_left: Option<u64>,
-    /// Time of the last measured answer.
-    last: u64,
-    /// Open loop: the next request to become due.
-    next: u64,
-    answers: Vec<(u64, u64)>,
+    /// Open loop: one for each session.
+    sources: Vec<Source>,
+    /// Open loop: the next due time of each session that is neither blocked nor finished.
+    timetable: BinaryHeap<Reverse<(u64, usize)>>,
+    received: Vec<Received>,
     outcome: Outcome,
 }
 
-impl Run<'_> {
-    fn whole(mut self, title: Option<&str>) -> anyhow::Result<Outcome> {
-        let mut shown = self.start;
-        let title = title.filter(|_| std::io::stderr().is_terminal());
-        if let Pace::Closed(depth) = self.pace {
-            for n in 0..self.hands.len() {
-                for _ in 0..depth {
-                    self.begin_round(n, monotonic_ns())?;
+impl<'a> Run<'a> {
+    /// A run in which nothing is due.
+    fn unmeasured(play: &'a mut Play, fleet: &'a mut Fleet) -> Self {
+        Self {
+            fleet,
+            play,
+            start: 0,
+            is_closed: false,
+            pending_length: None,
+            requests_left: None,
+            sources: Vec::new(),
+            timetable: BinaryHeap::new(),
+            received: Vec::new(),
+            outcome: Outcome::new(0..0, false),
+        }
+    }
+
+    /// Sends the requests that `next` has for each session and number, and waits for the answers.
+    fn send_all(
+        mut self,
+        next: impl Fn(&mut Market, usize, u64) -> Option<Choice>,
+    ) -> anyhow::Result<()> {
+        loop {
+            let now = monotonic_ns();
+            for n in 0..self.play.hands.len() {
+                while let Play { hands, market: Some(market), .. } = &mut *self.play
+                    && hands[n].in_flight() < SETUP_DEPTH
+                    && let Some(choice) = next(market, n, hands[n].next_number())
+                {
+                    self.ask_market(n, choice, now, now)?;
                 }
                 self.seat(n)?.flush()?;
             }
+            let before = self.in_flight();
+            if before == 0 {
+                return Ok(());
+            }
+            self.wait_while(|run| run.in_flight() == before)?;
+            ensure!(self.in_flight() < before, "{before} requests got no response");
         }
+    }
+
+    fn begin_open(&mut self, offer: Offer) {
+        let sessions = self.play.hands.len();
+        for n in 0..sessions {
+            let schedule = Schedule::new(offer, n, sessions);
+            let source = Source { schedule, is_listed: false, is_blocked: false, blocked_until: 0 };
+            self.sources.push(source);
+            self.list(n);
+        }
+    }
+
+    fn begin_closed(&mut self, depth: u16, requests: Option<u64>) -> anyhow::Result<()> {
+        let measured = &mut self.outcome.measured;
+        self.pending_length = Some(measured.end - measured.start);
+        measured.end += DRAIN_NS;
+        (self.is_closed, self.requests_left) = (true, requests);
+        for n in 0..self.play.hands.len() {
+            for _ in 0..depth {
+                let now = monotonic_ns();
+                self.ask_round(n, None, now, now)?;
+            }
+            self.seat(n)?.flush()?;
+        }
+        Ok(())
+    }
+
+    fn whole(mut self, title: Option<&str>) -> anyhow::Result<Outcome> {
+        let mut shown = self.start;
+        let title = title.filter(|_| std::io::stderr().is_terminal());
         loop {
             let now = monotonic_ns();
-            if now >= self.end {
+            if now >= self.end() {
                 break;
             }
             self.send_due(now)?;
-            let until = if let Pace::Open(rate) = self.pace {
-                self.due_at(self.next, rate)
-            } else {
-                self.end
-            };
-            self.fleet.sleep(Some(until.min(self.end)))?;
+            let until = self.timetable.peek().map_or(self.end(), |Reverse((due, _))| *due);
+            self.fleet.sleep(Some(until))?;
             self.hear()?;
             if let Some(title) = title.filter(|_| now >= shown + PROGRESS_NS) {
-                let done = now.saturating_sub(self.start) * 100 / (self.end - self.start).max(1);
+                let done = now.saturating_sub(self.start) * 100 / (self.end() - self.start).max(1);
                 eprint!("\r{title}: {done} %, {} requests sent ", self.outcome.sent);
                 shown = now;
             }
@@ -241,176 +272,232 @@ impl Run<'_> {
     /// Sends all requests that were due before the end, however late, completes rounds that have
     /// begun, and waits for the answers.
     fn finish(mut self) -> anyhow::Result<Outcome> {
-        let until = monotonic_ns() + DRAIN_NS;
-        self.send_due(self.end - 1)?;
-        while self.is_behind() && monotonic_ns() < until {
-            self.fleet.sleep(Some(until))?;
-            self.hear()?;
+        self.send_due(monotonic_ns())?;
+        self.wait_while(|run| run.sources.iter().any(|source| source.is_blocked))?;
+        for Source { mut schedule, .. } in std::mem::take(&mut self.sources) {
+            while self.start + schedule.due_ns() < self.end() {
+                let due = self.start + schedule.due_ns();
+                self.outcome.due += u64::from(self.outcome.measured.contains(&due));
+                schedule.advance();
+            }
         }
-        for n in 0..self.hands.len() {
-            let now = monotonic_ns();
-            if let Some((round, first)) = self.hand(n)?.half.take() {
-                self.ask(n, Some((round, first)), 1, now, now)?;
+        for n in 0..self.play.hands.len() {
+            if let Some(half) = self.play.hands[n].half.take() {
+                self.wait_while(|run| run.play.hands[n].in_flight() >= WINDOW_MAX)?;
+                if self.play.hands[n].in_flight() == WINDOW_MAX {
+                    break;
+                }
+                let now = monotonic_ns();
+                self.ask_round(n, Some(half), now, now)?;
                 self.seat(n)?.flush()?;
             }
         }
-        let until = monotonic_ns() + DRAIN_NS;
-        while self.in_flight() > 0 && monotonic_ns() < until {
-            self.fleet.sleep(Some(until))?;
-            self.hear()?;
-        }
+        self.wait_while(|run| {
+            run.in_flight() > 0 || run.play.audit.as_ref().is_some_and(Audit::awaits_fills)
+        })?;
         self.outcome.lost = self.in_flight();
-        self.outcome.elapsed = Duration::from_nanos(self.last - self.from);
-        if let Pace::Open(rate) = self.pace {
-            let of = |at: u64| (at - self.start) as u128 * u128::from(rate) / u128::from(NS_PER_S);
-            self.outcome.due = (of(self.end) - of(self.from)) as u64;
+        let audit = self.play.audit.as_ref().filter(|_| self.outcome.lost == 0);
+        self.outcome.work = audit.map(Audit::verify).transpose()?;
+        if let Some(market) = &mut self.play.market {
+            self.outcome.trades_skipped = std::mem::take(&mut market.trades_skipped);
         }
         Ok(self.outcome)
     }
 
-    /// Open loop: whether a session has not yet sent all requests that were due before the end.
-    fn is_behind(&self) -> bool {
-        let Pace::Open(rate) = self.pace else { return false };
-        let sessions = self.hands.len() as u64;
-        let mut next = self.hands.iter().zip(0..).map(|(hand, n)| hand.turns * sessions + n);
-        next.any(|turn| self.due_at(turn, rate) < self.end)
+    /// Handles answers while the condition holds, for at most [`DRAIN_NS`].
+    fn wait_while(&mut self, condition: impl Fn(&Self) -> bool) -> anyhow::Result<()> {
+        let until = monotonic_ns() + DRAIN_NS;
+        while condition(self) && monotonic_ns() < until {
+            self.fleet.sleep(Some(until))?;
+            self.hear()?;
+        }
+        Ok(())
+    }
+
+    fn end(&self) -> u64 {
+        self.outcome.measured.end
     }
 
     fn in_flight(&self) -> u64 {
-        self.hands.iter().map(Hand::in_flight).sum()
+        self.play.hands.iter().map(Hand::in_flight).sum()
     }
 
-    fn due_at(&self, turn: u64, rate: u64) -> u64 {
-        self.start + (u128::from(turn) * u128::from(NS_PER_S) / u128::from(rate)) as u64
+    /// When the next request of a session is due. `None`: not before the end.
+    fn due(&self, n: usize) -> Option<u64> {
+        Some(self.start + self.sources[n].schedule.due_ns()).filter(|due| *due < self.end())
+    }
+
+    fn list(&mut self, n: usize) {
+        if let Some(due) = self.due(n).filter(|_| !self.sources[n].is_listed) {
+            self.sources[n].is_listed = true;
+            self.timetable.push(Reverse((due, n)));
+        }
     }
 
     fn send_due(&mut self, now: u64) -> anyhow::Result<()> {
-        let Pace::Open(rate) = self.pace else { return Ok(()) };
-        while self.due_at(self.next, rate) <= now {
-            let n = self.next % self.hands.len() as u64;
-            self.next += 1;
-            self.pump(n as usize, rate, now)?;
+        let sent = self.outcome.sent;
+        while let Some(&Reverse((due, n))) = self.timetable.peek()
+            && due <= now
+        {
+            self.timetable.pop();
+            self.sources[n].is_listed = false;
+            self.pump(n)?;
+        }
+        if self.outcome.sent > sent {
+            self.outcome.busy_ns += monotonic_ns() - now;
         }
         Ok(())
     }
 
     /// Sends all due requests of a session for which there is room.
-    fn pump(&mut self, n: usize, rate: u64, now: u64) -> anyhow::Result<()> {
-        let sessions = self.hands.len() as u64;
-        loop {
-            let hand = self.hand(n)?;
-            let (turn, in_flight) = (hand.turns * sessions + n as u64, hand.in_flight());
-            let due = self.due_at(turn, rate);
-            if due > now || due >= self.end {
-                break;
-            }
-            if in_flight >= WINDOW_MAX || !self.seat(n)?.has_room() {
-                self.outcome.held_back += 1;
-                break;
-            }
-            let hand = self.hand(n)?;
-            hand.turns += 1;
-            let half = hand.half.take();
-            self.ask(n, half, usize::from(half.is_some()), due, now)?;
+    fn pump(&mut self, n: usize) -> anyhow::Result<()> {
+        self.seat(n)?.flush()?;
+        // Read for each session, so that a send time does not include the sends of others.
+        let now = monotonic_ns();
+        if std::mem::take(&mut self.sources[n].is_blocked) {
+            self.sources[n].blocked_until = now;
         }
+        while let Some(due) = self.due(n).filter(|due| *due <= now) {
+            if self.play.hands[n].in_flight() >= WINDOW_MAX || !self.seat(n)?.has_room() {
+                // An answer or free space in the socket wakes the session again.
+                self.sources[n].is_blocked = true;
+                return self.seat(n)?.flush();
+            }
+            self.sources[n].schedule.advance();
+            self.outcome.held_back += u64::from(due < self.sources[n].blocked_until);
+            self.outcome.due += u64::from(self.outcome.measured.contains(&due));
+            let hand = &mut self.play.hands[n];
+            if let Some(market) = &mut self.play.market {
+                let choice = market.next(n, hand.next_number());
+                self.ask_market(n, choice, due, now)?;
+            } else {
+                let half = hand.half.take();
+                self.ask_round(n, half, due, now)?;
+            }
+        }
+        self.list(n);
         self.seat(n)?.flush()
     }
 
-    fn begin_round(&mut self, n: usize, now: u64) -> anyhow::Result<()> {
-        self.ask(n, None, 0, now, now)
+    fn ask_market(&mut self, n: usize, choice: Choice, due: u64, now: u64) -> anyhow::Result<()> {
+        let (act, order) = choice;
+        let (number, kind) = match act {
+            Act { cancels: true, .. } => (self.play.hands[n].next_number(), Kind::Cancel),
+            Act { is_immediate: true, .. } => (order, Kind::Trade),
+            _ => (order, Kind::Order),
+        };
+        let measured = self.outcome.measured.contains(&due);
+        self.ask(n, act, order, Waiting { number, kind, due, sent: now, measured, begins: None })
     }
 
-    /// Sends a request. `begun` is the round and its first request's number; `None` begins a new
-    /// round.
-    fn ask(
+    /// Sends a request of a round. `begun` is the round and its first request's number; `None`
+    /// begins a new round.
+    fn ask_round(
         &mut self,
         n: usize,
         begun: Option<(u64, u64)>,
-        step: usize,
         due: u64,
         now: u64,
     ) -> anyhow::Result<()> {
-        let measured = (self.from..self.end).contains(&due) && self.requests_left != Some(0);
+        let measured = self.outcome.measured.contains(&due) && self.requests_left != Some(0);
         if let Some(length) = self.pending_length.take_if(|_| measured) {
-            (self.from, self.last, self.end) = (due, due, due + length);
+            self.outcome.measured = due..due + length;
         }
         if let Some(left) = self.requests_left.as_mut().filter(|_| measured) {
             *left -= 1;
             // Until the last one, only a venue that stops responding ends the run.
-            self.end = if *left == 0 { due } else { due + DRAIN_NS };
+            self.outcome.measured.end = if *left == 0 { due } else { due + DRAIN_NS };
         }
-        let is_open = matches!(self.pace, Pace::Open(_));
-        let hand = self.hand(n)?;
-        let slot = hand.slot();
-        // The number is unique. It contains the slot, and its lowest bit is the step.
-        let number = ((hand.asked * WINDOW_MAX + slot as u64) << 1) | step as u64;
-        hand.asked += 1;
-        let (round, previous) = begun.unwrap_or_else(|| {
+        let (hand, step) = (&mut self.play.hands[n], usize::from(begun.is_some()));
+        let number = hand.next_number() | step as u64;
+        let (round, first) = begun.unwrap_or_else(|| {
             hand.rounds += 1;
             (((n as u64) << 40) + hand.rounds, number)
         });
-        if is_open && step == 0 {
+        if !self.is_closed && step == 0 {
             hand.half = Some((round, number));
         }
-        let waiting = Waiting { number, due, sent: now, round, step, measured };
-        *hand.waiting.get_mut(slot).context("a slot")? = Some(waiting);
+        let names = &self.fleet.names;
+        let act = names.mix.act(round, step, names.symbols.len());
+        let (kind, begins) = match step {
+            0 => (Kind::Order, Some(round)),
+            _ if act.cancels => (Kind::Cancel, None),
+            _ => (Kind::Trade, None),
+        };
+        self.ask(n, act, first, Waiting { number, kind, due, sent: now, measured, begins })
+    }
+
+    fn ask(&mut self, n: usize, act: Act, order: u64, waiting: Waiting) -> anyhow::Result<()> {
+        self.play.hands[n].push(waiting);
         self.outcome.sent += 1;
-        self.seat(n)?.ask(&Request { number, previous, round, step })
+        self.seat(n)?.ask(act, waiting.number, order)
     }
 
     fn hear(&mut self) -> anyhow::Result<()> {
         let woken = std::mem::take(&mut self.fleet.woken);
+        let began = (!woken.is_empty() && !self.is_closed).then(monotonic_ns);
         for &n in &woken {
-            let mut answers = std::mem::take(&mut self.answers);
-            self.seat(n)?.receive(&mut answers)?;
-            for (number, came) in answers.drain(..) {
-                self.on_answer(n, number, came)?;
+            let mut received = std::mem::take(&mut self.received);
+            self.seat(n)?.receive(&mut received)?;
+            for one in received.drain(..) {
+                self.on_received(n, one)?;
             }
-            self.answers = answers;
-            // Idle sessions are in the fleet, but not in `hands`.
-            match self.pace {
-                Pace::Open(rate) if n < self.hands.len() => self.pump(n, rate, monotonic_ns())?,
+            self.received = received;
+            // Idle sessions are in the fleet, but have no source.
+            match self.sources.get(n) {
+                Some(source) if source.is_blocked => self.pump(n)?,
                 _ => self.seat(n)?.flush()?,
             }
         }
+        self.outcome.busy_ns += began.map_or(0, |began| monotonic_ns() - began);
         self.fleet.woken = woken;
         Ok(())
     }
 
-    fn on_answer(&mut self, n: usize, number: u64, came: u64) -> anyhow::Result<()> {
-        let hand = self.hand(n)?;
-        let slot = ((number >> 1) % WINDOW_MAX) as usize;
-        let waiting =
-            hand.waiting.get_mut(slot).and_then(|held| held.take_if(|w| w.number == number));
-        let Waiting { due, sent, round, step, measured, .. } = waiting
-            .with_context(|| format!("an answer to request {number}, which waits for none"))?;
-        hand.free.push(slot);
-        if measured {
-            let since = |then: u64| Duration::from_nanos(came.saturating_sub(then));
-            if let Some(latency) = self.outcome.latency.get_mut(step) {
-                latency.record(since(due));
+    fn on_received(&mut self, n: usize, received: Received) -> anyhow::Result<()> {
+        let Received { number, trade, stamped, read } = received;
+        let Play { hands, market, audit } = &mut *self.play;
+        let hand = hands.get_mut(n).context("a session that asks for nothing was answered")?;
+        if let Some((trade, market)) = trade.zip(market.as_mut()) {
+            let party = Party { session: n, is_taker: number % 2 == 1 };
+            audit.iter_mut().try_for_each(|audit| audit.on_fill(trade, party))?;
+            if !party.is_taker {
+                ensure!(
+                    market.on_maker_filled(n, number),
+                    "an order far from the best prices has traded\n  fix: use an instrument that \
+                     nobody else trades"
+                );
+                return Ok(());
             }
-            self.outcome.service.record(since(sent));
-            self.outcome.late.record(Duration::from_nanos(sent.saturating_sub(due)));
-            self.outcome.answered += 1;
-            self.last = self.last.max(came);
         }
-        if matches!(self.pace, Pace::Open(_)) {
+        let Waiting { kind, due, sent, measured, begins, .. } = hand
+            .take(number)
+            .with_context(|| format!("an answer to request {number}, which waits for none"))?;
+        if measured {
+            self.outcome.record(kind, Times { due, sent, stamped, read });
+        }
+        if let Some(market) = market {
+            match kind {
+                Kind::Order => {
+                    market.on_order_accepted(n, number);
+                    audit.iter_mut().for_each(Audit::on_order_accepted);
+                }
+                Kind::Cancel => audit.iter_mut().try_for_each(Audit::on_order_removed)?,
+                Kind::Trade => market.on_taker_filled(),
+            }
+        }
+        if !self.is_closed {
             return Ok(());
         }
         let now = monotonic_ns();
-        match step {
-            0 => self.ask(n, Some((round, number)), 1, now, now),
-            _ if now < self.end => self.begin_round(n, now),
-            _ => Ok(()),
+        match begins {
+            Some(round) => self.ask_round(n, Some((round, number)), now, now),
+            None if now < self.end() => self.ask_round(n, None, now, now),
+            None => Ok(()),
         }
     }
 
-    fn hand(&mut self, n: usize) -> anyhow::Result<&mut Hand> {
-        self.hands.get_mut(n).context("a session that asks for nothing was answered")
-    }
-
-    fn seat(&mut self, n: usize) -> anyhow::Result<&mut super::fleet::Seat> {
+    fn seat(&mut self, n: usize) -> anyhow::Result<&mut Seat> {
         self.fleet.seats.get_mut(n).context("a seat for every session")
     }
 }

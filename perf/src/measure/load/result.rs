@@ -1,14 +1,20 @@
 //! Results of a load as text and JSON. Times are in nanoseconds, and printed in microseconds.
 
 use super::LoadArgs;
-use super::play::{Outcome, Pace};
-use crate::report::distribution::{head, micros};
+use super::outcome::{Kind, Outcome, Window};
+use super::play::Pace;
+use super::watch::Background;
+use crate::client::cores::Cores;
+use crate::report::distribution::{Distribution, head, micros};
+use crate::report::steal::Steal;
 use crate::workload::mix::Mix;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// Threads with less processor time for each request are not printed.
 const THREAD_NS_MIN: u64 = 20;
+/// The percentiles that are compared with the floor, and their names in JSON.
+const COMPARED: [(&str, f64); 3] = [("p50", 0.5), ("p99", 0.99), ("p99_9", 0.999)];
 
 /// Resident memory of the venue, KiB.
 #[derive(Clone, Copy, Debug)]
@@ -49,11 +55,120 @@ pub(crate) struct Step {
     /// Processor time of the venue's threads per request; `None`: its process is not on this
     /// machine.
     pub(crate) cpu_ns_per_request: Option<BTreeMap<String, u64>>,
+    /// During the run and its warm-up.
+    pub(crate) steal: Steal,
+    /// `None`: the metrics were not sampled.
+    pub(crate) background: Option<Background>,
 }
 
 impl Step {
     fn cpu_ns(&self) -> Option<u64> {
         self.cpu_ns_per_request.as_ref().map(|threads| threads.values().sum())
+    }
+
+    fn rate(&self) -> Option<u64> {
+        if let Pace::Open(offer) = self.pace { Some(offer.rate) } else { None }
+    }
+
+    /// `None`: a closed loop, or the kernel gave no timestamps.
+    fn wire(&self) -> Option<&Distribution> {
+        Some(&self.outcome.wire).filter(|wire| wire.count() > 0)
+    }
+
+    /// Open loop: responses that have no wire time.
+    fn unstamped(&self) -> Option<u64> {
+        self.rate().map(|_| self.outcome.answered - self.outcome.wire.count())
+    }
+
+    /// Open loop: the generator's own time for each request.
+    fn client_ns(&self) -> Option<u64> {
+        self.rate().map(|_| self.outcome.busy_ns / self.outcome.sent.max(1))
+    }
+
+    /// The lowest, median and highest p99 of the windows.
+    fn spread_ns(&self, of: impl Fn(&Window) -> &Distribution) -> Option<[u64; 3]> {
+        let all = self.outcome.windows.iter().map(of).filter(|times| times.count() > 0);
+        let mut p99s: Vec<_> = all.map(|times| times.at_ns(0.99)).collect();
+        p99s.sort_unstable();
+        Some([*p99s.first()?, p99s[p99s.len() / 2], *p99s.last()?])
+    }
+
+    /// Lines about the conditions of the run.
+    fn conditions(&self) -> Vec<String> {
+        let Outcome { window_s, work, trades_skipped, .. } = self.outcome;
+        let spread = |name: &str, spread: Option<[u64; 3]>| {
+            let [min, median, max] = spread?.map(micros);
+            Some(format!(
+                "spread: {name} p99 of each {window_s} s: {min} to {max} us, median {median}"
+            ))
+        };
+        let mut lines = Vec::new();
+        lines.extend(spread("wire", self.spread_ns(|window| &window.wire)));
+        lines.extend(spread("latency", self.spread_ns(|window| &window.latency)));
+        if let Some((ns, unstamped)) = self.client_ns().zip(self.unstamped()) {
+            let us = micros(ns);
+            lines.push(format!(
+                "client: busy {us} us a request · {unstamped} responses without a timestamp"
+            ));
+        }
+        lines.extend(work.map(|work| {
+            format!(
+                "verified: {} trades between different sessions ({trades_skipped} skipped) · {} to {} open orders",
+                work.trades, work.open_orders_min, work.open_orders_max
+            )
+        }));
+        lines.extend(self.background.map(|background| {
+            let reused = background.segments_reused.map(|n| format!(" · {n} reused segments"));
+            format!(
+                "background: shadow engine {} commands behind (at most {}), caught up {} ms after the load · {} snapshots{}",
+                background.lag_commands_p50,
+                background.lag_commands_max,
+                background.catch_up.as_millis(),
+                background.snapshots,
+                reused.unwrap_or_default(),
+            )
+        }));
+        lines.push(format!("steal time: {} ms ({:.1} %)", self.steal.ms(), self.steal.percent()));
+        lines
+    }
+
+    /// The keys that the venue and its floor have in common.
+    fn json(&self, kinds: &[Kind]) -> Value {
+        let outcome = &self.outcome;
+        let spread = |of: fn(&Window) -> &Distribution| {
+            let p99 = |times: &Distribution| (times.count() > 0).then(|| times.at_ns(0.99));
+            let each: Vec<_> = outcome.windows.iter().map(of).map(p99).collect();
+            self.spread_ns(of).map(|[min, median, max]| {
+                json!({ "min_ns": min, "median_ns": median, "max_ns": max, "each_ns": each })
+            })
+        };
+        let mut json = json!({
+            "due": self.rate().map(|_| outcome.due),
+            "due_per_s": self.rate().map(|_| outcome.due_rate()),
+            "answered": outcome.answered,
+            "answered_per_s": outcome.rate(),
+            "lost": outcome.lost,
+            "held_back": outcome.held_back,
+            "latency": outcome.all().json(),
+            "service": outcome.service.json(),
+            "wire": self.wire().map(Distribution::json),
+            "unstamped": self.unstamped(),
+            "client_late": outcome.late.json(),
+            "client_busy_ns_per_request": self.client_ns(),
+            "spread": self.rate().map(|_| json!({
+                "window_s": outcome.window_s,
+                "wire_p99": spread(|window| &window.wire),
+                "latency_p99": spread(|window| &window.latency),
+            })),
+            "steal_ms": self.steal.ms(),
+            "steal_percent": self.steal.percent(),
+            "venue_cpu_ns_per_request": self.cpu_ns(),
+            "venue_cpu_ns_per_request_by_thread": self.cpu_ns_per_request,
+        });
+        for kind in kinds {
+            json[kind.name()] = outcome.latency(*kind).json();
+        }
+        json
     }
 }
 
@@ -64,6 +179,8 @@ pub(crate) struct LoadReport<'a> {
     pub(crate) steps: Vec<Step>,
     /// The run with the highest rate that held, if it was a search.
     pub(crate) found: Option<usize>,
+    /// The reported run, repeated against a responder that does no work.
+    pub(crate) floor: Option<Step>,
     pub(crate) memory: Option<Memory>,
     pub(crate) pushed_back: u64,
     /// The started venue's description of itself.
@@ -77,8 +194,42 @@ impl LoadReport<'_> {
         found.or(self.steps.last()).expect("a load has a run")
     }
 
-    fn names(&self) -> [&'static str; 2] {
-        if self.args.mix == Mix::Trade { ["order", "trade"] } else { ["order", "cancel"] }
+    fn kinds(&self) -> &'static [Kind] {
+        match self.args.mix() {
+            Mix::OrderCancel | Mix::LimitCancel => &[Kind::Order, Kind::Cancel],
+            Mix::Trade => &[Kind::Order, Kind::Trade],
+            Mix::Market => &[Kind::Order, Kind::Cancel, Kind::Trade],
+        }
+    }
+
+    /// The venue's times divided by the floor's, at each of [`COMPARED`].
+    fn ratios(&self, floor: &Step) -> Vec<(&'static str, [f64; 3])> {
+        let divide = |venue: &Distribution, floor: &Distribution| {
+            COMPARED.map(|(_, at)| venue.at_ns(at) as f64 / floor.at_ns(at).max(1) as f64)
+        };
+        let venue = self.told();
+        let wire =
+            venue.wire().zip(floor.wire()).map(|(venue, floor)| ("wire", divide(venue, floor)));
+        wire.into_iter()
+            .chain([("latency", divide(&venue.outcome.all(), &floor.outcome.all()))])
+            .collect()
+    }
+
+    fn floor_text(&self, floor: &Step) -> Vec<String> {
+        let mut lines = vec!["floor: a responder that does no work".to_owned(), head()];
+        lines.push(floor.outcome.all().row("latency"));
+        lines.extend(floor.wire().map(|wire| wire.row("wire")));
+        lines.push(floor.outcome.late.row("client late"));
+        lines.push(format!(
+            "{} requests/s answered · {} lost",
+            floor.outcome.rate(),
+            floor.outcome.lost
+        ));
+        lines.extend(floor.conditions());
+        for (name, [p50, p99, p99_9]) in self.ratios(floor) {
+            lines.push(format!("{name} / floor: p50 {p50:.1} · p99 {p99:.1} · p99.9 {p99_9:.1}"));
+        }
+        lines
     }
 
     /// The result as text.
@@ -96,15 +247,15 @@ impl LoadReport<'_> {
         lines.push(format!(
             "{} over TCP, {} sessions{idle}, {}, {}",
             self.args.protocol.name(),
-            self.args.sessions,
-            self.args.mix.name(),
+            self.args.sessions(),
+            self.args.mix().name(),
             described(step.pace),
         ));
+        lines.extend(self.args.cores.map(|cores| Cores::describe(Some(cores))));
         lines.push(head());
-        for (name, times) in self.names().into_iter().zip(&outcome.latency) {
-            lines.push(times.row(name));
-        }
+        lines.extend(self.kinds().iter().map(|kind| outcome.latency(*kind).row(kind.name())));
         lines.push(outcome.service.row("service"));
+        lines.extend(step.wire().map(|wire| wire.row("wire")));
         lines.push(outcome.late.row("client late"));
         lines.push(format!(
             "{} requests/s answered · {} lost · {} held back · {} pushed back",
@@ -113,6 +264,7 @@ impl LoadReport<'_> {
             outcome.held_back,
             self.pushed_back,
         ));
+        lines.extend(step.conditions());
         if let Some((ns, threads)) = step.cpu_ns().zip(step.cpu_ns_per_request.as_ref()) {
             let busy = threads.iter().filter(|(_, ns)| **ns >= THREAD_NS_MIN);
             let busy = busy.map(|(name, ns)| format!("{name} {}", micros(*ns)));
@@ -136,6 +288,7 @@ impl LoadReport<'_> {
                 memory.after_kib >> 10,
             ));
         }
+        lines.extend(self.floor.iter().flat_map(|floor| self.floor_text(floor)));
         lines.join("\n")
     }
 
@@ -145,7 +298,7 @@ impl LoadReport<'_> {
             "requests/s", "answered/s", "p99 us", "lost"
         )];
         for (n, step) in self.steps.iter().enumerate() {
-            let Pace::Open(rate) = step.pace else { continue };
+            let Some(rate) = step.rate() else { continue };
             lines.push(format!(
                 "{rate:>12} {:>12} {:>12} {:>8}{}",
                 step.outcome.rate(),
@@ -162,63 +315,100 @@ impl LoadReport<'_> {
 
     /// The result as JSON. Unknown figures of the venue are null.
     pub(crate) fn json(&self) -> Value {
-        let step = self.told();
-        let outcome = &step.outcome;
-        let [first, second] = self.names();
-        let [of_first, of_second] = &outcome.latency;
-        let rate = |pace| if let Pace::Open(rate) = pace { Some(rate) } else { None };
+        let (args, step) = (self.args, self.told());
         let depth = if let Pace::Closed(depth) = step.pace { Some(depth) } else { None };
         let tried = |step: &Step| {
             json!({
-                "rate": rate(step.pace),
+                "rate": step.rate(),
+                "due_per_s": step.outcome.due_rate(),
                 "answered_per_s": step.outcome.rate(),
                 "p99_ns": step.outcome.all().at_ns(0.99),
                 "lost": step.outcome.lost,
             })
         };
-        json!({
-            "command": "load",
-            "protocol": self.args.protocol.name(),
-            "mix": self.args.mix.name(),
-            "sessions": self.args.sessions,
-            "idle": self.args.idle,
-            "rate": rate(step.pace),
-            "depth": depth,
-            "spin": self.args.spin,
-            "venue": self.venue,
-            "host": crate::report::host::json(),
-            "due": rate(step.pace).map(|_| outcome.due),
-            "answered": outcome.answered,
-            "answered_per_s": outcome.rate(),
-            "lost": outcome.lost,
-            "held_back": outcome.held_back,
-            "pushed_back": self.pushed_back,
-            "latency": outcome.all().json(),
-            first: of_first.json(),
-            second: of_second.json(),
-            "service": outcome.service.json(),
-            "client_late": outcome.late.json(),
-            "venue_cpu_ns_per_request": step.cpu_ns(),
-            "venue_cpu_ns_per_request_by_thread": step.cpu_ns_per_request,
-            "memory": self.memory.map(|memory| json!({
-                "one_session_kib": memory.one_kib,
-                "all_sessions_kib": memory.all_kib,
-                "after_kib": memory.after_kib,
-                "logon_bytes": memory.logon_bytes(),
-                "session_bytes": memory.session_bytes(),
-            })),
-            "search": self.args.find_max.then(|| json!({
-                "p99_us": self.args.p99_us,
-                "highest_rate": self.found.and_then(|n| rate(self.steps.get(n)?.pace)),
-                "tried": self.steps.iter().map(tried).collect::<Vec<_>>(),
-            })),
-        })
+        let ratios = |floor| -> Value {
+            let named = |ratios| -> Value {
+                COMPARED.map(|(name, _)| name).into_iter().zip(ratios).collect()
+            };
+            self.ratios(floor).into_iter().map(|(name, ratios)| (name, named(ratios))).collect()
+        };
+        let settings = args.settings.iter().map(|(key, value)| format!("{key} = {value}"));
+        let mut json = step.json(self.kinds());
+        for (key, value) in [
+            ("command", json!("load")),
+            ("protocol", json!(args.protocol.name())),
+            ("mix", json!(args.mix().name())),
+            ("book", json!(args.book())),
+            ("sessions", json!(args.sessions())),
+            ("idle", json!(args.idle)),
+            ("rate", json!(step.rate())),
+            ("arrivals", json!(step.rate().map(|_| args.arrivals().name()))),
+            ("seed", json!(args.seed)),
+            ("depth", json!(depth)),
+            ("spin", json!(args.spin)),
+            (
+                "cores",
+                json!(
+                    args.cores.map(|cores| json!({ "client": cores.client, "venue": cores.venue }))
+                ),
+            ),
+            ("venue", json!(self.venue)),
+            ("settings", settings.collect()),
+            ("host", crate::report::host::json()),
+            ("pushed_back", json!(self.pushed_back)),
+            ("verified", verified_json(&step.outcome)),
+            ("background", json!(step.background.map(background_json))),
+            ("floor", json!(self.floor.as_ref().map(|floor| floor.json(&[])))),
+            ("ratio", json!(self.floor.as_ref().map(ratios))),
+            ("memory", json!(self.memory.map(memory_json))),
+        ] {
+            json[key] = value;
+        }
+        json["search"] = json!(args.find_max.then(|| json!({
+            "p99_us": args.p99_us,
+            "highest_rate": self.found.and_then(|n| self.steps.get(n)?.rate()),
+            "tried": self.steps.iter().map(tried).collect::<Vec<_>>(),
+        })));
+        json
     }
+}
+
+fn verified_json(outcome: &Outcome) -> Value {
+    let Some(work) = outcome.work else { return Value::Null };
+    json!({
+        "trades": work.trades,
+        "trades_skipped": outcome.trades_skipped,
+        "open_orders_min": work.open_orders_min,
+        "open_orders_max": work.open_orders_max,
+    })
+}
+
+fn background_json(background: Background) -> Value {
+    json!({
+        "samples": background.samples,
+        "shadow_lag_commands_p50": background.lag_commands_p50,
+        "shadow_lag_commands_max": background.lag_commands_max,
+        "shadow_catch_up_ms": background.catch_up.as_millis() as u64,
+        "snapshots": background.snapshots,
+        "segments_reused": background.segments_reused,
+    })
+}
+
+fn memory_json(memory: Memory) -> Value {
+    json!({
+        "one_session_kib": memory.one_kib,
+        "all_sessions_kib": memory.all_kib,
+        "after_kib": memory.after_kib,
+        "logon_bytes": memory.logon_bytes(),
+        "session_bytes": memory.session_bytes(),
+    })
 }
 
 fn described(pace: Pace) -> String {
     match pace {
-        Pace::Open(rate) => format!("{rate} requests/s due (open loop)"),
+        Pace::Open(offer) => {
+            format!("{} requests/s due (open loop, {} arrivals)", offer.rate, offer.arrivals.name())
+        }
         Pace::Closed(depth) => format!("{depth} at a time each (closed loop)"),
     }
 }

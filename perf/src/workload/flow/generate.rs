@@ -10,6 +10,7 @@
 
 use super::reference::{Books, opposite};
 use super::{Flow, Header, Kind, Op, SYMBOLS_MAX, Tape};
+use crate::workload::random::Rng;
 use clap::Args;
 use sbe_schemas::types::Side;
 use std::path::{Path, PathBuf};
@@ -119,27 +120,7 @@ pub(crate) fn draw(args: &FlowArgs) -> Drawn {
     Drawn { flow: Flow { header, ops }, tape, book: venue.tape }
 }
 
-struct Rng(u64);
-
 impl Rng {
-    /// The next number of splitmix64.
-    fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        z ^ (z >> 31)
-    }
-
-    /// A number from 0 to n - 1.
-    fn below(&mut self, n: u32) -> u32 {
-        (((self.next() >> 32) * u64::from(n)) >> 32) as u32
-    }
-
-    fn one_in(&mut self, n: u32) -> bool {
-        self.below(n) == 0
-    }
-
     fn qty(&mut self) -> u32 {
         1 + self.below(100)
     }

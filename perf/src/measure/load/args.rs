@@ -1,0 +1,335 @@
+//! The options of `portcullis-perf load`, and the defaults that depend on other options.
+
+use super::RATE_MAX;
+use super::fleet::{Names, Waiting};
+use super::play::Pace;
+use crate::client::Protocol;
+use crate::client::cores::Cores;
+use crate::client::venue::{self, Namespace, StartArgs, Venue};
+use crate::workload::arrivals::{Arrivals, Offer};
+use crate::workload::mix::Mix;
+use anyhow::ensure;
+use clap::Args;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+const BOOK: u64 = 100_000;
+/// With fewer requests than this, Poisson arrivals might leave the measured time empty.
+const MARKET_REQUESTS_MIN: f64 = 20.0;
+/// Keys that the command line of `portcullis serve` would override.
+const OWN_OPTIONS: [&str; 5] = ["durability", "placement", "gateways", "transport", "data"];
+
+const HELP: &str = "\
+Load models
+  --rate R    Open loop: R requests per second, regardless of responses. Latency is measured from the
+              scheduled send time, which corrects for coordinated omission.
+  --depth D   Closed loop: each session keeps D requests in flight, so slow responses reduce the load.
+              Measures throughput, not latency at a given rate.
+
+Output
+  order, cancel, trade       Scheduled send time to response.
+  service                    Actual send time to response (uncorrected).
+  wire                       Open loop: actual send time to the kernel's receive timestamp. Leaves out the
+                             client's own delays, and so also the time for which a request was held back.
+  client late                Scheduled to actual send time. If close to the latency, the client is the bottleneck.
+  lost                       Requests without a response.
+  held back                  Requests delayed because 8192 were already in flight.
+  pushed back                Sends that found the socket buffer full.
+  spread                     Open loop: the lowest, median and highest p99 of the run's seconds.
+  verified                   market: trades and open orders, from the venue's reports. A reject, a trade within
+                             one session, or a book that is 15 % off its size fails the run.
+  background                 The shadow engine's lag, snapshots and reused log segments, sampled every 250 ms.
+  venue                      CPU time per request, total memory, memory per logon and memory per configured
+                             session. Requires --start; --pid provides all but the last.
+
+Examples
+  portcullis-perf load --start --durability process --rate 50000 --cores 1,0 --with-floor
+  portcullis-perf load --start --sessions 1000 --rate 20000 --mix trade --protocol sbe
+  portcullis-perf load --start --sessions 1 --idle 999 --rate 5000
+  portcullis-perf load --start --sessions 16 --find-max --p99-us 1000 --json > max.json
+  portcullis-perf load --connect 10.0.0.5:9001 --prefix CLIENT --sessions 8 --mix limit-cancel --depth 1
+
+limit-cancel with --depth 1 is the workload of AWS's trading-latency-benchmark: a limit order with a random
+side and instrument, cancelled as soon as it is acknowledged.";
+
+/// How many, how much, how long.
+#[derive(Args, Debug)]
+#[command(after_long_help = HELP)]
+pub(crate) struct LoadArgs {
+    #[command(flatten)]
+    pub(super) venue: StartArgs,
+    /// Address of a running venue. Default: the demo venue's port for the protocol.
+    #[arg(long, value_name = "ADDRESS:PORT", conflicts_with = "start")]
+    pub(super) connect: Option<SocketAddr>,
+    /// Order entry protocol.
+    #[arg(long, value_enum, default_value_t = Protocol::Fix)]
+    pub(super) protocol: Protocol,
+    /// Number of active sessions. Default: 1; for market 16, or 4 without --start.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=4000))]
+    sessions: Option<u16>,
+    /// Number of additional sessions that log on but stay idle.
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u16).range(0..=4000))]
+    pub(super) idle: u16,
+    /// Session name prefix; sessions are numbered from 1. The password or key is the name in lower
+    /// case. Default: the demo venue's sessions.
+    #[arg(long, value_name = "NAME", conflicts_with = "start")]
+    pub(super) prefix: Option<String>,
+    /// TargetCompID (56).
+    #[arg(long, value_name = "NAME", default_value = "PORTCULLIS")]
+    pub(super) comp_id: String,
+    /// Request mix. Default: market for an open loop with --start, unless it has --sessions 1,
+    /// --symbols or fewer than 20 requests; otherwise order-cancel.
+    #[arg(long, value_enum)]
+    mix: Option<Mix>,
+    /// Open orders of the mix market. Default: 100000.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1000..=10_000_000))]
+    book: Option<u64>,
+    /// Open loop: how requests are spread over time. Default: poisson for market, otherwise even.
+    #[arg(long, value_enum)]
+    arrivals: Option<Arrivals>,
+    /// Seed of Poisson arrivals and of the mix market.
+    #[arg(long, value_name = "N", default_value_t = 1)]
+    pub(super) seed: u64,
+    /// Instruments to trade; their order books must be empty. Default: ACME, or all three demo
+    /// instruments for limit-cancel.
+    #[arg(long, value_name = "SYMBOL,…", value_delimiter = ',')]
+    pub(super) symbols: Option<Vec<String>>,
+    /// Trade ETH-USD, for which the demo's accounts are funded: every order reserves funds, and
+    /// every trade moves them.
+    #[arg(long, conflicts_with = "symbols")]
+    pub(super) funded: bool,
+    /// Open loop: total requests per second across all sessions.
+    #[arg(long, value_name = "R", value_parser = clap::value_parser!(u64).range(1..=RATE_MAX), conflicts_with = "depth")]
+    pub(super) rate: Option<u64>,
+    /// Closed loop: requests in flight per session. Default without --rate: 1.
+    #[arg(long, value_name = "D", value_parser = clap::value_parser!(u16).range(1..=1024))]
+    pub(super) depth: Option<u16>,
+    /// Measurement duration in seconds; with --find-max, per rate tested.
+    #[arg(long, value_name = "S", default_value_t = 5.0, value_parser = seconds)]
+    pub(super) seconds: f64,
+    /// Closed loop: measure this many requests, however long they take, instead of --seconds.
+    #[arg(long, value_name = "N", conflicts_with_all = ["rate", "find_max", "seconds"], value_parser = clap::value_parser!(u64).range(1..))]
+    pub(super) requests: Option<u64>,
+    /// Warm-up duration in seconds.
+    #[arg(long, value_name = "S", default_value_t = 1.0, value_parser = seconds)]
+    pub(super) warmup: f64,
+    /// Find the highest rate with p99 below --p99-us and no lost requests.
+    #[arg(long, conflicts_with = "depth")]
+    pub(super) find_max: bool,
+    /// The p99 limit for --find-max, in microseconds from scheduled send time to response.
+    #[arg(long, value_name = "US", default_value_t = 1_000, requires = "find_max", value_parser = clap::value_parser!(u64).range(1..=60_000_000))]
+    pub(super) p99_us: u64,
+    /// Process ID of a local venue, to report its memory and CPU time.
+    #[arg(long, value_name = "PID", conflicts_with = "start")]
+    pub(super) pid: Option<u32>,
+    /// Pin the client and the started venue's hot thread to these cores. The venue's other threads
+    /// get the remaining cores, or share the client's. Default: unpinned.
+    #[arg(long, value_name = "CLIENT,VENUE")]
+    pub(super) cores: Option<Cores>,
+    /// Repeat the load against a FIX responder that does no work, and print the ratios. It spins
+    /// if --cores gives it a core of its own.
+    #[arg(long)]
+    pub(super) with_floor: bool,
+    /// With --start: sample the venue's background work in a closed loop too.
+    #[arg(long, requires = "start")]
+    pub(super) watch: bool,
+    /// Metrics address (`host.ready`) of a running venue, to report its background work.
+    #[arg(long, value_name = "ADDRESS:PORT", conflicts_with = "start")]
+    pub(super) metrics: Option<SocketAddr>,
+    /// With --start: set a configuration key, as in host.snapshot_commands=500000. Repeatable.
+    #[arg(long = "set", value_name = "KEY=VALUE", requires = "start", value_parser = setting)]
+    pub(super) settings: Vec<(String, toml::Value)>,
+    /// With --start: run the venue and the floor in this network namespace (ip netns), listening
+    /// on this address.
+    #[arg(long, value_name = "NAME,ADDRESS", requires = "start", conflicts_with = "hosts")]
+    pub(super) namespace: Option<Namespace>,
+    /// Busy-poll for responses. Requires a dedicated core.
+    #[arg(long)]
+    pub(super) spin: bool,
+    /// Write latency percentiles to this file in HdrHistogram format.
+    #[arg(long, value_name = "FILE")]
+    pub(super) hgrm: Option<PathBuf>,
+    /// Print only JSON.
+    #[arg(long)]
+    pub(super) json: bool,
+}
+
+fn seconds(text: &str) -> Result<f64, String> {
+    match text.parse::<f64>() {
+        Ok(s) if (0.05..=86_400.0).contains(&s) => Ok(s),
+        _ => Err("not a number of seconds from 0.05 to 86400".into()),
+    }
+}
+
+fn setting(text: &str) -> Result<(String, toml::Value), String> {
+    let (key, value) = text.split_once('=').ok_or("not KEY=VALUE")?;
+    if let Some(option) = key.strip_prefix("host.").filter(|key| OWN_OPTIONS.contains(key)) {
+        return Err(format!("use --{option}"));
+    }
+    Ok((key.to_owned(), value.parse().unwrap_or_else(|_| value.into())))
+}
+
+impl LoadArgs {
+    pub(super) fn address(&self, started: Option<&Venue>) -> SocketAddr {
+        let port = if self.protocol == Protocol::Fix { 9001 } else { 9002 };
+        let demo = self.connect.unwrap_or(SocketAddr::from(([127, 0, 0, 1], port)));
+        started.map_or(demo, |venue| venue.address(self.protocol))
+    }
+
+    pub(super) fn names(&self) -> Names {
+        let demo = if self.protocol == Protocol::Fix { "CLIENT" } else { "BINARY" };
+        let usual = if self.venue.start { venue::SESSION } else { demo };
+        let symbols: &[&str] = match self.mix() {
+            _ if self.funded => &["ETH-USD"],
+            Mix::LimitCancel => &["ACME", "BTC-USD", "ETH-USD"],
+            _ => &["ACME"],
+        };
+        let symbols = symbols.iter().map(|symbol| (*symbol).to_owned()).collect();
+        Names {
+            protocol: self.protocol,
+            prefix: self.prefix.clone().unwrap_or_else(|| usual.to_owned()),
+            venue: self.comp_id.clone(),
+            symbols: self.symbols.clone().unwrap_or(symbols),
+            mix: self.mix(),
+        }
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        self.rate.is_some() || self.find_max
+    }
+
+    /// A market is the default only where it is sure to work: on a venue of our own.
+    pub(super) fn mix(&self) -> Mix {
+        let requests = self.rate.map_or(f64::MAX, |rate| rate as f64 * self.seconds);
+        let suits = self.venue.start && self.is_open() && requests >= MARKET_REQUESTS_MIN;
+        let is_market = suits && self.sessions != Some(1) && self.symbols.is_none();
+        self.mix.unwrap_or(if is_market { Mix::Market } else { Mix::OrderCancel })
+    }
+
+    /// Number of sessions that trade.
+    pub(super) fn sessions(&self) -> usize {
+        let usual = match self.mix() {
+            Mix::Market if self.venue.start => 16,
+            // The demo venue has no more for SBE.
+            Mix::Market => 4,
+            _ => 1,
+        };
+        self.sessions.map_or(usual, usize::from)
+    }
+
+    /// Open orders of a market. `None`: it is another mix.
+    pub(super) fn book(&self) -> Option<u64> {
+        (self.mix() == Mix::Market).then(|| self.book.unwrap_or(BOOK))
+    }
+
+    pub(super) fn arrivals(&self) -> Arrivals {
+        let usual = if self.mix() == Mix::Market { Arrivals::Poisson } else { Arrivals::Even };
+        self.arrivals.unwrap_or(usual)
+    }
+
+    pub(super) fn open_loop(&self, rate: u64) -> Pace {
+        Pace::Open(Offer { rate, arrivals: self.arrivals(), seed: self.seed })
+    }
+
+    pub(super) fn pace(&self) -> Pace {
+        self.rate.map_or(Pace::Closed(self.depth.unwrap_or(1)), |rate| self.open_loop(rate))
+    }
+
+    pub(super) fn has_separate_cores(&self) -> bool {
+        self.cores.is_some_and(|cores| cores.client != cores.venue)
+    }
+
+    pub(super) fn waiting(&self) -> Waiting {
+        match (self.spin, self.is_open() && self.has_separate_cores()) {
+            (true, _) => Waiting::Spin,
+            (false, true) => Waiting::Yield,
+            (false, false) => Waiting::Sleep,
+        }
+    }
+
+    /// Rejects the combinations that clap cannot express.
+    pub(super) fn check(&self) -> anyhow::Result<()> {
+        if self.mix() == Mix::Market {
+            ensure!(self.is_open(), "--mix market is an open loop\n  fix: add --rate");
+            ensure!(self.sessions() > 1, "--mix market needs two sessions or more");
+            ensure!(self.names().symbols.len() == 1, "--mix market trades one instrument");
+        } else {
+            ensure!(self.book.is_none(), "--book needs --mix market");
+        }
+        ensure!(self.is_open() || self.arrivals.is_none(), "--arrivals needs --rate");
+        ensure!(
+            !self.with_floor || self.protocol == Protocol::Fix,
+            "--with-floor needs --protocol fix: the responder has no SBE"
+        );
+        let StartArgs { placement, gateways, hosts, .. } = &self.venue;
+        ensure!(
+            self.cores.is_none() || (placement != "split" && *gateways == 1 && *hosts == 1),
+            "--cores pins one hot thread\n  fix: remove --placement split, --gateways and --hosts"
+        );
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use clap::Parser;
+
+    #[derive(Parser)]
+    struct Line {
+        #[command(flatten)]
+        args: LoadArgs,
+    }
+
+    fn parse(words: &str) -> Result<LoadArgs, String> {
+        let line = Line::try_parse_from(["load"].into_iter().chain(words.split_whitespace()));
+        let args = line.map_err(|error| error.to_string())?.args;
+        args.check().map_err(|error| error.to_string())?;
+        Ok(args)
+    }
+
+    #[test]
+    fn a_market_is_the_default_of_an_open_loop_on_a_started_venue() {
+        for (words, mix, sessions) in [
+            ("--start --rate 50000", Mix::Market, 16),
+            ("--start --find-max --sessions 8 --funded", Mix::Market, 8),
+            ("--rate 5000 --mix market", Mix::Market, 4),
+            ("--start --rate 5000 --mix trade", Mix::Trade, 1),
+            ("--start --rate 5000 --sessions 1 --idle 999", Mix::OrderCancel, 1),
+            ("--start --rate 5000 --symbols ACME,BTC-USD", Mix::OrderCancel, 1),
+            ("--start --rate 1", Mix::OrderCancel, 1),
+            ("--start --depth 256", Mix::OrderCancel, 1),
+            ("--rate 5000 --sessions 8", Mix::OrderCancel, 8),
+        ] {
+            let args = parse(words).unwrap();
+            assert_eq!((args.mix(), args.sessions()), (mix, sessions), "{words}");
+            assert_eq!(args.arrivals() == Arrivals::Poisson, mix == Mix::Market, "{words}");
+        }
+    }
+
+    #[test]
+    fn an_option_that_would_have_no_effect_is_rejected() {
+        for (words, reason) in [
+            ("--mix market --depth 4", "add --rate"),
+            ("--mix market --rate 500 --sessions 1", "two sessions"),
+            ("--mix market --rate 500 --symbols A,B", "one instrument"),
+            ("--mix trade --rate 500 --book 1000", "needs --mix market"),
+            ("--arrivals poisson", "needs --rate"),
+            ("--with-floor --protocol sbe", "needs --protocol fix"),
+            ("--start --cores 0,1 --placement split", "one hot thread"),
+            ("--start --cores 0,1 --hosts 3", "one hot thread"),
+            ("--start --set host.durability=none", "use --durability"),
+            ("--start --namespace venue", "not a name and an address"),
+        ] {
+            let error = parse(words).unwrap_err();
+            assert!(error.contains(reason), "{words}: {error}");
+        }
+    }
+
+    #[test]
+    fn a_setting_is_toml_or_else_text() {
+        assert_eq!(setting("host.segment_kib=128").unwrap().1, 128.into());
+        assert_eq!(setting("host.lock_memory=true").unwrap().1, true.into());
+        assert_eq!(setting("host.waiting=poll").unwrap().1, "poll".into());
+    }
+}

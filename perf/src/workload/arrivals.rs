@@ -1,0 +1,115 @@
+//! When the requests of an open loop are due. Nothing here depends on a response or a clock, so a
+//! venue and its floor get the same times.
+
+use super::random::Rng;
+
+const NS_PER_S: u64 = 1_000_000_000;
+
+/// How requests are spread over time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub(crate) enum Arrivals {
+    /// At equal intervals, from one session after the other.
+    Even,
+    /// Each session is an independent Poisson process, so requests come in bursts.
+    Poisson,
+}
+
+impl Arrivals {
+    /// Its name on the command line.
+    pub(crate) fn name(self) -> &'static str {
+        if self == Self::Even { "even" } else { "poisson" }
+    }
+}
+
+/// The arrivals of all sessions together.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Offer {
+    /// Requests per second.
+    pub(crate) rate: u64,
+    pub(crate) arrivals: Arrivals,
+    pub(crate) seed: u64,
+}
+
+/// The due times of one session.
+#[derive(Clone, Debug)]
+pub(crate) struct Schedule {
+    offer: Offer,
+    sessions: u64,
+    /// Even arrivals: the position of the next request among those of all sessions.
+    turn: u64,
+    rng: Rng,
+    due_ns: u64,
+}
+
+impl Schedule {
+    pub(crate) fn new(offer: Offer, session: usize, sessions: usize) -> Self {
+        let (turn, sessions) = (session as u64, sessions as u64);
+        let rng = Rng::stream(offer.seed, turn);
+        let mut schedule = Self { offer, sessions, turn, rng, due_ns: 0 };
+        schedule.advance();
+        schedule
+    }
+
+    /// When the next request is due, from the start of the run.
+    pub(crate) fn due_ns(&self) -> u64 {
+        self.due_ns
+    }
+
+    pub(crate) fn advance(&mut self) {
+        let Offer { rate, arrivals, .. } = self.offer;
+        match arrivals {
+            Arrivals::Even => {
+                let due_ns = u128::from(self.turn) * u128::from(NS_PER_S) / u128::from(rate);
+                self.due_ns = due_ns as u64;
+                self.turn += self.sessions;
+            }
+            Arrivals::Poisson => {
+                // Above 0, so that its logarithm is finite.
+                let uniform = ((self.rng.next() >> 11) + 1) as f64 / (1_u64 << 53) as f64;
+                let mean_ns = (self.sessions * NS_PER_S) as f64 / rate as f64;
+                self.due_ns += (-uniform.ln() * mean_ns).round() as u64;
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The due times of 16 sessions in the first second, in order.
+    fn second(arrivals: Arrivals, seed: u64) -> Vec<u64> {
+        let mut times = Vec::new();
+        for session in 0..16 {
+            let mut schedule = Schedule::new(Offer { rate: 50_000, arrivals, seed }, session, 16);
+            while schedule.due_ns() < NS_PER_S {
+                times.push(schedule.due_ns());
+                schedule.advance();
+            }
+        }
+        times.sort_unstable();
+        times
+    }
+
+    #[test]
+    fn even_arrivals_have_equal_intervals() {
+        assert!(second(Arrivals::Even, 1).into_iter().eq((0..50_000).map(|n| n * 20_000)));
+    }
+
+    #[test]
+    fn poisson_arrivals_have_the_rate_and_exponential_intervals() {
+        let times = second(Arrivals::Poisson, 1);
+        assert!(times.len().abs_diff(50_000) < 700, "{}", times.len());
+        for means in [0.1, 1.0, 3.0_f64] {
+            let longer = times.windows(2).filter(|two| (two[1] - two[0]) as f64 > means * 2e4);
+            let share = longer.count() as f64 / times.len() as f64;
+            assert!((share - (-means).exp()).abs() < 0.01, "{share} above {means} means");
+        }
+    }
+
+    #[test]
+    fn the_seed_determines_poisson_arrivals() {
+        assert_eq!(second(Arrivals::Poisson, 1), second(Arrivals::Poisson, 1));
+        assert_ne!(second(Arrivals::Poisson, 1), second(Arrivals::Poisson, 2));
+    }
+}
