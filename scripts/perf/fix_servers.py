@@ -44,9 +44,9 @@ def philadelphia(launch: Launch) -> Command:
     return [*rivals.java("philadelphia", "512m"), "Acceptor", launch.port]
 
 
-def artio(launch: Launch, *options: str) -> Command:
+def artio(launch: Launch, *options: str, is_fused: bool = False) -> Command:
     # `split` needs a core each for the engine, the library, the client and the background threads.
-    placement = "split" if launch.bench.cores >= 4 else "fused"
+    placement = "split" if launch.bench.cores >= 4 and not is_fused else "fused"
     arguments = [launch.port, launch.data, f"{launch.shared_memory}/aeron", placement, *options]
     # Like the other rivals, it does not validate messages against a dictionary.
     return [*rivals.java("artio", "512m"), "-Dfix.codecs.no_validation=true", "Acceptor", *arguments]
@@ -107,20 +107,27 @@ def running(bench: Bench, server: Server, depth: int) -> Iterator[Command]:
     if server.command is None:
         yield bench.new_venue(server.durability)
         return
+    with launched(bench, server) as (target, pid):
+
+        def both_depths() -> None:
+            bench.load([*target, "--depth", str(depth)], seconds=0.3)
+            bench.load([*target, "--depth", "1"], seconds=0.05)
+
+        if server.java:
+            rivals.warm_up(server.name, [pid], both_depths)
+        yield target
+
+
+@contextmanager
+def launched(bench: Bench, server: Server) -> Iterator[tuple[Command, int]]:
+    """Starts a server that has a command. Yields the load generator's options for it, and its process ID."""
+    assert server.command
     [port] = free_ports(1, socket.SOCK_STREAM)
     with TemporaryDirectory(dir=bench.scratch) as data, rivals.aeron_directory() as shared_memory:
         command = server.command(Launch(bench, str(port), data, shared_memory))
         with spawn(server.name, [*bench.taskset, *command]) as child:
             child.wait_until_ready()
-            target = ["--connect", f"127.0.0.1:{port}", "--pid", str(child.pid)]
-
-            def both_depths() -> None:
-                bench.load([*target, "--depth", str(depth)], seconds=0.3)
-                bench.load([*target, "--depth", "1"], seconds=0.05)
-
-            if server.java:
-                rivals.warm_up(server.name, [child.pid], both_depths)
-            yield target
+            yield ["--connect", f"127.0.0.1:{port}", "--pid", str(child.pid)], child.pid
 
 
 def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int = DEPTH) -> str:

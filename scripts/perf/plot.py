@@ -11,8 +11,8 @@ from typing import Any
 from matplotlib import pyplot, ticker  # type: ignore[import-not-found]
 
 INK = "#7a828c"
-COLOURS = ("#2f81f7", "#d1720b", "#1f9e77")
-MARKERS = ("o", "s", "^")
+COLOURS = ("#2f81f7", "#d1720b", "#1f9e77", INK)
+MARKERS = ("o", "s", "^", "D")
 PANELS = ("p50", "p99", "p99.9", "maximum")
 STYLE = {
     "axes.edgecolor": INK,
@@ -65,7 +65,7 @@ def main() -> None:
         draw(axes, panel, curves)
     grid[0, 0].set_xlim(left=0)
     figure.supxlabel("offered rate, thousand requests/s", fontsize=11)
-    figure.legend(*grid[0, 0].get_legend_handles_labels(), loc="outside upper center", ncols=3, frameon=False)
+    figure.legend(*grid[0, 0].get_legend_handles_labels(), loc="outside upper center", ncols=4, frameon=False)
     figure.savefig(sys.argv[1], transparent=True, metadata={"Date": None, "Creator": None})
 
 

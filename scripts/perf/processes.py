@@ -110,6 +110,15 @@ def free_ports(count: int, kind: socket.SocketKind) -> list[int]:
         return [probe.getsockname()[1] for probe in probes]
 
 
+def cpu_ns_by_thread_id(pid: int) -> dict[int, int]:
+    """CPU time of each thread of a process so far."""
+    times: dict[int, int] = {}
+    for task in Path(f"/proc/{pid}/task").iterdir():
+        with suppress(FileNotFoundError, ProcessLookupError):  # The thread has ended meanwhile.
+            times[int(task.name)] = int((task / "schedstat").read_text().split()[0])
+    return times
+
+
 def cpu_ns_by_thread(pid: int, *, with_waiting: bool = False) -> dict[str, int]:
     """CPU time of a process so far, by thread name. `with_waiting` adds the time spent waiting for a core."""
     times: dict[str, int] = {}

@@ -22,16 +22,19 @@ def paragraph(*sentences: str) -> str:
 
 def figure(value: float) -> str:
     """Three significant digits. Thousands are separated from 10 000 on."""
-    rounded = float(f"{value:.3g}")
-    return f"{rounded:,.0f}".replace(",", " ") if rounded >= 10_000 else f"{rounded:.0f}"
+    return whole(float(f"{value:.3g}"))
+
+
+def whole(value: float) -> str:
+    return f"{value:,.0f}".replace(",", " ") if value >= 10_000 else f"{value:.0f}"
 
 
 def rate(rounds: Sequence[Result]) -> float:
     return float(statistics.median(result["answered_per_s"] for result in rounds))
 
 
-def latency_us(rounds: Sequence[Result], percentile: str) -> float:
-    return float(statistics.median(result["latency"][f"{percentile}_ns"] for result in rounds)) / 1000
+def latency_us(rounds: Sequence[Result], percentile: str, measure: str = "latency") -> float:
+    return float(statistics.median(result[measure][f"{percentile}_ns"] for result in rounds)) / 1000
 
 
 def rate_and_latency(rounds: Sequence[Result]) -> list[str]:

@@ -2,7 +2,7 @@
 // ExecutionReport Canceled. No book, no checks, no log. The responses to one read leave in one
 // write, as the venue's do. scripts/perf-rival builds and runs it.
 //
-//   Acceptor PORT    serves one connection at a time, on one thread
+//   Acceptor PORT [spin]    serves all connections on one thread; with `spin` it never sleeps
 import com.paritytrading.philadelphia.FIXConfig;
 import com.paritytrading.philadelphia.FIXConnection;
 import com.paritytrading.philadelphia.FIXConnectionStatusListener;
@@ -11,11 +11,15 @@ import com.paritytrading.philadelphia.FIXMessageListener;
 import com.paritytrading.philadelphia.FIXValue;
 import com.paritytrading.philadelphia.FIXVersion;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.GatheringByteChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.function.Consumer;
 
 public final class Acceptor implements FIXMessageListener, FIXConnectionStatusListener {
     /** ClOrdID, OrigClOrdID, Symbol, Side, OrderQty, OrdType, Price and TimeInForce. */
@@ -38,10 +42,13 @@ public final class Acceptor implements FIXMessageListener, FIXConnectionStatusLi
         report = connection.create();
     }
 
+    /** Answers the requests of one read. */
     private void serve() throws IOException {
-        while (connection.receive() >= 0) {
+        connection.setCurrentTimeMillis(System.currentTimeMillis());
+        if (connection.receive() < 0) {
+            output.close();
+        } else {
             output.flush();
-            connection.setCurrentTimeMillis(System.currentTimeMillis());
         }
     }
 
@@ -105,11 +112,28 @@ public final class Acceptor implements FIXMessageListener, FIXConnectionStatusLi
     public static void main(String[] arguments) throws IOException {
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[0]));
         ServerSocketChannel listener = ServerSocketChannel.open().bind(address);
+        Selector selector = Selector.open();
+        listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+        Consumer<SelectionKey> onReady = key -> {
+            try {
+                if (key.attachment() == null) {
+                    SocketChannel socket = listener.accept();
+                    socket.socket().setTcpNoDelay(true);
+                    socket.configureBlocking(false).register(selector, SelectionKey.OP_READ, new Acceptor(socket));
+                } else {
+                    ((Acceptor) key.attachment()).serve();
+                }
+            } catch (IOException error) {
+                throw new UncheckedIOException(error);
+            }
+        };
+        boolean spins = arguments.length > 1;
         System.out.println("ready");
         while (true) {
-            try (SocketChannel socket = listener.accept()) {
-                socket.socket().setTcpNoDelay(true);
-                new Acceptor(socket).serve();
+            if (spins) {
+                selector.selectNow(onReady);
+            } else {
+                selector.select(onReady);
             }
         }
     }

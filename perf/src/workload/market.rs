@@ -47,7 +47,7 @@ struct Quotes {
     available: u64,
 }
 
-/// Chooses the requests of all sessions. Each gets an even `number`; an IOC order uses the next one.
+/// Chooses the requests of all sessions. Each gets an even `number`; an IOC order adds one to it.
 pub(crate) struct Market {
     traders: Vec<Trader>,
     quantity: i64,

@@ -1,0 +1,87 @@
+"""What all open-loop benchmarks share: sessions, arrivals, cores, and the columns of their tables."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from . import tables
+from .bench import Bench, Result
+from .processes import Command, fail
+
+SESSIONS = 16
+# A rate is sustained if no request is lost, and responses arrive at this share of it.
+SUSTAINED_SHARE = 0.98
+SATURATION_DEFINITION = (
+    f"A server is saturated when it achieves less than {SUSTAINED_SHARE * 100:.0f} % of the offered rate or loses a "
+    "request. Its latency then depends on the length of the run."
+)
+# The kernel turns timestamps on a moment after the first socket has asked for them.
+UNSTAMPED_SHARE_MAX = 0.001
+HEADER = [
+    "offered requests/s",
+    "achieved requests/s",
+    "wire p50 µs",
+    "wire p99 µs",
+    "wire p99.9 µs",
+    "end-to-end p50 µs",
+    "end-to-end p99 µs",
+    "generator late, p99 µs",
+    "steal ms, each round",
+]
+
+
+@dataclass(frozen=True)
+class OpenLoop:
+    client_core: int
+    server_core: int
+    # Replaces each benchmark's own rates.
+    rates: Sequence[int] | None
+    # KEY=VALUE, for the configuration of portcullis.
+    settings: Sequence[str]
+
+    def options(self, rate: int) -> Command:
+        cores = f"{self.client_core},{self.server_core}"
+        return ["--sessions", str(SESSIONS), "--arrivals", "poisson", "--rate", str(rate), "--cores", cores]
+
+    def new_venue(self, bench: Bench, *own_settings: str) -> Command:
+        settings = [word for setting in [*own_settings, *self.settings] for word in ("--set", setting)]
+        return [*bench.new_venue("process"), *settings]
+
+    def note(self, *own_settings: str) -> str:
+        settings = dict(setting.split("=", 1) for setting in [*own_settings, *self.settings])
+        listed = ", ".join(f"`{key} = {value}`" for key, value in settings.items())
+        return f"portcullis ran with {listed}." if listed else ""
+
+
+def checked(result: Result) -> Result:
+    """Ends the script unless the kernel has timestamped the responses."""
+    if result["unstamped"] > UNSTAMPED_SHARE_MAX * result["answered"]:
+        cause = f"{result['unstamped']} of {result['answered']} responses have no receive timestamp"
+        fail(cause, "repeat the run; a step of the system clock invalidates the timestamps")
+    return result
+
+
+@dataclass(frozen=True)
+class Point:
+    """All rounds of one server at one rate."""
+
+    rate: int
+    rounds: list[Result]
+
+    @property
+    def lost(self) -> int:
+        return sum(result["lost"] for result in self.rounds)
+
+    @property
+    def is_sustained(self) -> bool:
+        # All rounds have the same arrivals, which only average the rate.
+        return not self.lost and bool(tables.rate(self.rounds) >= SUSTAINED_SHARE * self.rounds[0]["due_per_s"])
+
+    def cells(self) -> list[str]:
+        """For HEADER."""
+        achieved = tables.figure(tables.rate(self.rounds))
+        if not self.is_sustained:
+            achieved += f" (saturated, {self.lost} lost)" if self.lost else " (saturated)"
+        columns = {"wire": ["p50", "p99", "p99_9"], "latency": ["p50", "p99"], "client_late": ["p99"]}
+        times = [tables.latency_us(self.rounds, at, measure) for measure, ats in columns.items() for at in ats]
+        steal = ", ".join(str(result["steal_ms"]) for result in self.rounds)
+        return [tables.figure(self.rate), achieved, *map(tables.figure, times), steal]

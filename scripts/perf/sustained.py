@@ -1,0 +1,72 @@
+"""One long open-loop run beside its floor, which must include a snapshot and a reused log segment."""
+
+from . import tables
+from .bench import Bench, Result
+from .open_loop import OpenLoop, Point, checked
+from .processes import fail, progress
+
+RATE = 50_000
+# Segments are recycled after the second snapshot, and written three segments later. With the default
+# interval, a minute is barely enough for that.
+SNAPSHOT_INTERVAL = "host.snapshot_commands=500000"
+PERCENTILES = {"p50": "p50", "p99": "p99", "p99.9": "p99_9", "maximum": "max"}
+MEASURES = {"wire": "wire", "end-to-end": "latency"}
+
+
+def generate(bench: Bench, loop: OpenLoop, seconds: float) -> str:
+    rate = loop.rates[0] if loop.rates else RATE
+    progress(f"sustained load: {seconds:g} s, and as long for the floor")
+    options = [*loop.new_venue(bench, SNAPSHOT_INTERVAL), *loop.options(rate), "--mix", "market", "--funded"]
+    result = checked(bench.load([*options, "--with-floor"], seconds=seconds))
+    checked(result["floor"])
+    progress("")
+    text = f"{table(result)}\n\n{notes(result, loop, seconds)}"
+    if flaw := find_flaw(result):
+        cause, fix = flaw
+        fail(f"the run is not published, because {cause}:\n\n{text}\n", fix)
+    return text
+
+
+def find_flaw(result: Result) -> tuple[str, str] | None:
+    """Why the run does not show what the page claims, and the fix."""
+    for key, what in (("snapshots", "snapshot"), ("segments_reused", "reused segment")):
+        if not result["background"][key]:
+            return f"it had no {what}", "run longer, or --set a lower host.snapshot_commands or host.segment_kib"
+    for name, run in (("the venue", result), ("the floor", result["floor"])):
+        if not Point(result["rate"], [run]).is_sustained:
+            return f"{name} did not sustain the rate", "use an idle machine, or lower --rates"
+    return None
+
+
+def table(result: Result) -> str:
+    def times(name: str, run: Result, key: str) -> list[str]:
+        cells = [tables.figure(run[key][f"{at}_ns"] / 1000) for at in PERCENTILES.values()]
+        spread = run["spread"].get(f"{key}_p99")
+        windows = [tables.figure(spread[f"{at}_ns"] / 1000) for at in ("min", "median", "max")] if spread else []
+        return [f"{name}, µs", *cells, " / ".join(windows)]
+
+    rows = []
+    for name, key in MEASURES.items():
+        ratios = [f"{result['ratio'][key][at]:.1f}" if at != "max" else "" for at in PERCENTILES.values()]
+        rows += [times(f"{name}: portcullis", result, key), times(f"{name}: floor", result["floor"], key)]
+        rows.append([f"{name}: ratio", *ratios, ""])
+    rows.append(times("generator late: portcullis", result, "client_late"))
+    rows.append(times("generator late: floor", result["floor"], "client_late"))
+    spread = f"p99 of each {result['spread']['window_s']} s: lowest / median / highest"
+    return tables.table(["measure", *PERCENTILES, spread], rows)
+
+
+def notes(result: Result, loop: OpenLoop, seconds: float) -> str:
+    background, work, floor = result["background"], result["verified"], result["floor"]
+    whole = tables.whole
+    return tables.paragraph(
+        f"One run of {seconds:g} s at {whole(result['rate'])} requests/s.",
+        f"Snapshots: {background['snapshots']}. Reused log segments: {background['segments_reused']}.",
+        work and f"Trades between different sessions: {whole(work['trades'])} ({work['trades_skipped']} skipped).",
+        work and f"Open orders: {whole(work['open_orders_min'])} to {whole(work['open_orders_max'])}.",
+        f"The shadow engine's lag was {whole(background['shadow_lag_commands_p50'])} commands at the median,",
+        f"and at most {whole(background['shadow_lag_commands_max'])}.",
+        f"The generator was busy for {result['client_busy_ns_per_request'] / 1000:.1f} µs per request.",
+        f"Steal time was {result['steal_ms']} ms for portcullis and {floor['steal_ms']} ms for the floor.",
+        loop.note(SNAPSHOT_INTERVAL),
+    )
