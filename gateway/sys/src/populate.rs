@@ -32,7 +32,10 @@ thread_local! {
 
 /// Starts the thread, which first maps the program's code and constants. It calls `on_unsupported`
 /// if the kernel cannot populate memory (before Linux 5.14).
+#[inline(never)]
 pub fn start(on_unsupported: impl FnOnce() + Send + 'static) {
+    // The main thread's stack grows under a lock for which it would wait behind each request.
+    std::hint::black_box(&mut [0_u8; 2 * STACK_BYTES]);
     QUEUE.get_or_init(|| {
         let (queue, requests) = sync_channel(QUEUE_MAX);
         spawn("populate", move || {

@@ -311,8 +311,7 @@ fn serve_on(
     if config.host.lock_memory {
         lock_memory(config)?;
     }
-    let leads_alone = placement != Placement::Split && config.cluster.is_some();
-    let waiting = if leads_alone { waiting.of_leader(cores) } else { waiting };
+    let waiting = layout.leader_waiting(config);
     let started = Started {
         symbols: admin.symbols(),
         rules: engine.partition.engine().active_rules().version(),

@@ -95,7 +95,21 @@ impl Idle {
             std::thread::yield_now();
             return false;
         }
-        self.turns = 0;
+        self.turns = self.waiting.spins; // Only work is a reason to spin again.
         true
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_thread_spins_after_work_but_not_after_a_sleep() {
+        let mut idle = Idle::new(Waiting { spins: 100, yields: 2 });
+        let awake = |idle: &mut Idle| (0..).take_while(|_| !idle.should_sleep(0, false)).count();
+        assert_eq!([awake(&mut idle), awake(&mut idle)], [102, 2]);
+        idle.worked(0);
+        assert_eq!(awake(&mut idle), 102);
     }
 }

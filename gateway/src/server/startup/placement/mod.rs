@@ -15,12 +15,18 @@ use sys::threads::cpu::internal::{cpuset, read_quota, read_topology, reserve};
 use sys::threads::idle::Waiting;
 use sys::threads::{cpu, stopwatch, thread};
 
+/// Some tens of milliseconds. No other thread needs the core, and a sleep in a short pause of the
+/// traffic can take milliseconds to end, since a hypervisor gives a halted CPU to others.
+const ON_RESERVED_CORE: Waiting = Waiting { spins: 50_000, yields: 0 };
+
 /// The threads of this process and their cores.
 pub(super) struct Layout {
     /// Physical cores that the process can keep busy.
     pub(super) cores: usize,
     /// Never `Auto`.
     pub(super) placement: Placement,
+    /// Each hot thread has a reserved core.
+    is_exclusive: bool,
     plan: Option<Plan>,
 }
 
@@ -30,19 +36,20 @@ impl Layout {
     pub(super) fn reserve(config: &Config) -> anyhow::Result<Self> {
         let host = &config.host;
         let mut reserved = cpu::allowed_cores().context("cannot read the cores of this process")?;
-        let layout = if host.dedicated {
+        let mut layout = if host.dedicated {
             let plan = plan_this_host(config)?;
             tracing::info!("host.dedicated: {plan}");
             reserved.retain(|cpu| !plan.shared.contains(cpu));
             let is_fused = plan.cpus_of(Thread::Fused).next().is_some();
             let placement = if is_fused { Placement::Fused } else { Placement::Split };
-            Self { cores: plan.cores, placement, plan: Some(plan) }
+            Self { cores: plan.cores, placement, is_exclusive: true, plan: Some(plan) }
         } else {
             let layout = Self::as_configured(config, &reserved)?;
             reserved = named_cores(host, layout.placement).collect();
             layout
         };
         if !reserve(&reserved).context("cannot reserve the cores of the hot threads")? {
+            layout.is_exclusive = false;
             tracing::warn!(
                 "hot threads are pinned to every core, so other threads will delay them"
             );
@@ -71,7 +78,20 @@ impl Layout {
         if host.waiting == WaitingMode::Poll && cores <= hot {
             tracing::warn!("host.waiting: busy polling leaves none of {cores} cores to others");
         }
-        Ok(Self { cores, placement, plan: None })
+        let pinned = BTreeSet::from_iter(named_cores(host, placement)).len();
+        Ok(Self { cores, placement, is_exclusive: pinned == hot && cores > hot, plan: None })
+    }
+
+    /// How the hot threads wait while this host leads.
+    pub(super) fn leader_waiting(&self, config: &Config) -> Waiting {
+        let waiting = waiting(config, self.cores);
+        if self.is_exclusive && waiting != Waiting::POLL {
+            ON_RESERVED_CORE
+        } else if self.placement == Placement::Fused && config.cluster.is_some() {
+            waiting.of_leader(self.cores)
+        } else {
+            waiting
+        }
     }
 
     /// Sets the keys that the plan has decided.
@@ -229,7 +249,7 @@ mod tests {
         use Thread::{Engine, Gateway, Shadow};
         let pinned = vec![(Engine, 2), (Gateway, 4), (Gateway, 6), (Shadow, 8)];
         let plan = Some(Plan { pinned, shared: vec![0], cores: 8 });
-        let layout = Layout { cores: 8, placement: Placement::Split, plan };
+        let layout = Layout { cores: 8, placement: Placement::Split, is_exclusive: true, plan };
         let config = layout.apply(parsed(dedicated()).unwrap());
         let host = &config.host;
         assert_eq!((host.gateways, host.engine_core, layout.shadow_core()), (2, Some(2), Some(8)));
