@@ -54,8 +54,11 @@ fn packer() -> Packer {
     Packer::new(CHANNEL, EPOCH).paced(true)
 }
 
-/// Line A with the time at which each packet left, the number of commands, and the log.
-fn lead(seed: u64) -> (Vec<(u64, Vec<u8>)>, u64, Vec<u8>) {
+/// Packets with the times at which they left.
+type Line = Vec<(u64, Vec<u8>)>;
+
+/// Line A, the number of commands, and the log.
+fn lead(seed: u64) -> (Line, u64, Vec<u8>) {
     let faults = Faults { delay_turns_max: COMMIT_TURNS_MAX, ..Faults::default() };
     let mut leader = partition(FakeLog::new(Vec::new(), faults, seed));
     let (mut dice, mut inputs, mut packer) = (Dice(seed), Toggles::default(), packer());

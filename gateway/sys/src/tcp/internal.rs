@@ -24,13 +24,13 @@ impl ReservedPort {
     /// Finds a port. Each process begins its search at another.
     ///
     /// # Errors
-    /// The error of the last attempt, if all fail.
+    /// Why the lowest port cannot be used, if none can.
     pub fn find() -> io::Result<Self> {
         let first = std::process::id() as usize * 97 % PORTS.len();
-        let ports = PORTS.cycle().skip(first).take(PORTS.len());
-        ports.fold(Err(io::ErrorKind::AddrInUse.into()), |found, port| {
-            found.or_else(|_| Self::reserve(port))
-        })
+        let mut ports = PORTS.cycle().skip(first).take(PORTS.len());
+        ports
+            .find_map(|port| Self::reserve(port).ok())
+            .map_or_else(|| Self::reserve(PORTS.start), Ok)
     }
 
     fn reserve(port: u16) -> io::Result<Self> {

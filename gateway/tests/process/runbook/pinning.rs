@@ -65,6 +65,7 @@ fn on_a_dedicated_host_each_planned_cpu_has_one_thread() {
     };
     wait_until("each thread is pinned", || pinned.iter().all(is_alone_on));
     assert!(!pinned.is_empty(), "{plan}");
+    venue.await_log("spin 50000, yield 0");
 }
 
 #[test]
