@@ -9,10 +9,11 @@
 //! For the last two every host makes the batch itself. It follows from the entry and from the batch
 //! before, so all journals have the same bytes.
 
+use crate::chunks::Chunks;
 use crate::conf_change::{self, conf_change, conf_state};
 use bytes::Bytes;
 use engine::CommandBuffer;
-use engine::log::{BatchRef, Tail, encoded_bytes_under};
+use engine::log::{BATCH_ENCODED_MAX, BatchRef, Tail, encoded_bytes_under};
 use protobuf::Message as _;
 use raft::eraftpb::{Entry, EntryType, HardState, Snapshot};
 use raft::{GetEntriesContext, RaftState, Storage, StorageError};
@@ -20,6 +21,11 @@ use sbe_schemas::header::Message;
 use sbe_schemas::journal::{HostChange, Tick};
 use std::collections::VecDeque;
 use storage::membership::Member;
+use sys::internal::populate;
+
+/// A huge page.
+const CHUNK_BYTES_MAX: usize = 2 << 20;
+const SLOTS_MIN: usize = 256;
 
 /// A batch with its number.
 pub(super) struct Slot {
@@ -46,6 +52,7 @@ pub(super) struct Entries {
     /// Number and end of the batch before the first slot.
     before: (u64, Tail),
     slots: VecDeque<Slot>,
+    chunks: Chunks,
     bytes: usize,
     kept_bytes: usize,
     segment_bytes: u64,
@@ -65,8 +72,19 @@ impl Entries {
         members: Vec<Member>,
     ) -> Self {
         let (slots, applied) = (VecDeque::new(), before.0);
-        let bytes = 0;
-        Self { before, slots, bytes, kept_bytes, segment_bytes, hard_state, members, applied }
+        let (bytes, chunks) =
+            (0, Chunks::new(kept_bytes.clamp(BATCH_ENCODED_MAX, CHUNK_BYTES_MAX)));
+        Self {
+            before,
+            slots,
+            chunks,
+            bytes,
+            kept_bytes,
+            segment_bytes,
+            hard_state,
+            members,
+            applied,
+        }
     }
 
     /// Number of the last batch.
@@ -97,11 +115,14 @@ impl Entries {
     }
 
     /// Adds an entry after the last one. `is_own`: this host has encoded its batch.
-    pub(super) fn push(&mut self, entry: Entry, is_own: bool) {
+    pub(super) fn push(&mut self, mut entry: Entry, is_own: bool) {
         assert_eq!(entry.index, self.last() + 1, "entries have no gap");
         let before = self.end_of(self.last());
         let bytes = match commands_of(&entry) {
-            None => entry.data.clone(),
+            None => {
+                entry.data = self.chunks.copy(&entry.data);
+                entry.data.clone()
+            }
             Some(commands) => {
                 let mut end = self.place(before, encoded_bytes_under(1, &commands));
                 end.encode_unpadded(1, &commands, entry.term, before.time, 0).into()
@@ -113,7 +134,19 @@ impl Entries {
         assert!(end.continues(&batch), "entry {} does not continue the log", entry.index);
         end.advance(&batch);
         self.bytes += bytes.len();
+        if self.slots.len() >= self.slots.capacity() / 4 * 3 {
+            self.grow_slots();
+        }
         self.slots.push_back(Slot { entry, bytes, end });
+    }
+
+    /// Doubles them before they are full, so that the new ones are resident in time.
+    #[cold]
+    fn grow_slots(&mut self) {
+        self.slots.reserve_exact(SLOTS_MIN.max(2 * self.slots.capacity()) - self.slots.len());
+        // The second slice lies at the start of the buffer, also when it is empty.
+        let start = self.slots.as_slices().1.as_ptr().addr();
+        populate::request(start..start + self.slots.capacity() * size_of::<Slot>());
     }
 
     /// Adds a batch of this host's journal.

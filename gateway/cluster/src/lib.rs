@@ -15,6 +15,7 @@
 //! | `venue_log.rs` | the log that the engine sees: one journal, or a replica |
 #![forbid(unsafe_code)]
 
+mod chunks;
 mod conf_change;
 pub mod entries;
 pub mod network;

@@ -56,7 +56,7 @@ fn print_valid(config: &Config, changes: Option<&[Change]>, as_json: bool) {
     let warn = |ConfigError { key, problem, fix, .. }| {
         warnings.push(format!("{key}: the venue would not start on this host: {problem}; {fix}"));
     };
-    let plan = config.host.dedicated.then(|| describe_plan(config).map_err(warn).ok()).flatten();
+    let plan = describe_plan(config).map_err(warn).ok().flatten();
     if as_json {
         let file = &config.file;
         let mut told =

@@ -255,6 +255,22 @@ pub(crate) fn resident_kib(pid: u32) -> anyhow::Result<u64> {
     kib.context("a process without VmRSS")
 }
 
+/// The same once the venue's `populate` thread sleeps, having made its memory resident.
+///
+/// # Errors
+/// The process does not exist on this machine.
+pub(crate) fn settled_resident_kib(pid: u32) -> anyhow::Result<u64> {
+    let is_populating = |task: std::fs::DirEntry| {
+        let stat = std::fs::read_to_string(task.path().join("stat")).unwrap_or_default();
+        stat.contains("(populate) R") || stat.contains("(populate) D")
+    };
+    let tasks = || std::fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+    while tasks().any(is_populating) {
+        std::thread::sleep(std::time::Duration::from_millis(5));
+    }
+    resident_kib(pid)
+}
+
 /// Processor time of a process by the names of its threads, nanoseconds.
 ///
 /// # Errors

@@ -150,7 +150,7 @@ fn small_kib(args: &LoadArgs, sessions: usize) -> anyhow::Result<Option<u64>> {
     let venue = start(args, 1)?;
     let mut fleet = fleet(args, venue.address(args.protocol))?;
     fleet.log_on(1)?;
-    let kib = venue::resident_kib(venue.pid())?;
+    let kib = venue::settled_resident_kib(venue.pid())?;
     fleet.log_out()?;
     Ok(Some(kib))
 }
@@ -162,7 +162,7 @@ fn log_on(
     pid: Option<u32>,
     small_kib: Option<u64>,
 ) -> anyhow::Result<Option<Memory>> {
-    let resident = || pid.map(venue::resident_kib).transpose();
+    let resident = || pid.map(venue::settled_resident_kib).transpose();
     fleet.log_on(1)?;
     let one_kib = resident()?;
     fleet.log_on(sessions)?;

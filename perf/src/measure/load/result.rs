@@ -251,7 +251,10 @@ impl LoadReport<'_> {
             self.args.mix().name(),
             described(step.pace),
         ));
-        lines.extend(self.args.cores.map(|cores| Cores::describe(Some(cores))));
+        lines.extend(self.args.cores.map(|cores| match self.args.venue.start {
+            true => Cores::describe(Some(cores)),
+            false => format!("client on core {}", cores.client),
+        }));
         lines.push(head());
         lines.extend(self.kinds().iter().map(|kind| outcome.latency(*kind).row(kind.name())));
         lines.push(outcome.service.row("service"));
@@ -277,7 +280,8 @@ impl LoadReport<'_> {
         if let Some(memory) = self.memory {
             let each = memory.logon_bytes().map(|bytes| format!(", {bytes} bytes a logon"));
             let room = memory.session_bytes();
-            let room = room.map(|bytes| format!(", {bytes} bytes a session with its room"));
+            let room =
+                room.map(|bytes| format!(", {bytes} bytes a configured session and its buffers"));
             lines.push(format!(
                 "venue: {} MiB with one session, {} MiB with {}{}{}, {} MiB after the load",
                 memory.one_kib >> 10,

@@ -103,11 +103,13 @@ pub fn probe() -> Result<(), ProbeError> {
 ///
 /// The completion queue has room for the worst case of one enter: all offered buffers filled; per
 /// connection a send, the ends of its receive and of two cancels, and an accept; and the write of a
-/// file.
+/// file. From about 8000 connections on that exceeds the kernel's limit; it then keeps what
+/// overflows for the next enter.
 pub(super) fn ring(connections: u32, buffers: u32) -> io::Result<IoUring> {
+    const COMPLETIONS_MAX: u32 = 65_536;
     let submissions = (connections * 2).next_power_of_two().clamp(64, 4096);
     let completions = (buffers + connections * 5 + 64).next_power_of_two();
-    build(submissions, completions.max(submissions * 4))
+    build(submissions, completions.clamp(submissions * 4, COMPLETIONS_MAX))
 }
 
 fn build(submissions: u32, completions: u32) -> io::Result<IoUring> {
@@ -174,6 +176,14 @@ pub(super) fn cancel_all(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_ring_serves_the_largest_number_of_connections() {
+        if probe().is_err() {
+            return testkit::tier::skip_for_kernel("io_uring is not available here");
+        }
+        ring(u16::MAX.into(), Counts::for_connections(u16::MAX).offered.into()).unwrap();
+    }
 
     /// As that of a second gateway.
     #[test]

@@ -70,7 +70,7 @@ impl Layout {
             }
         };
         let placement = choose(host, cores, cpus.len());
-        config.check_placement(placement)?;
+        check_named_cores(config, placement)?;
         if placement == Placement::Fused && host.engine_core.is_some() {
             tracing::warn!("host.engine_core is ignored with fused placement");
         }
@@ -120,12 +120,27 @@ impl Layout {
     }
 }
 
-/// The plan that `host.dedicated` would give this process, as text.
+/// Checks the cores against this host. Returns the plan of `host.dedicated` as text.
 ///
 /// # Errors
 /// Why the venue would not start here.
-pub(crate) fn describe_plan(config: &Config) -> Result<String, ConfigError> {
-    plan_this_host(config).map(|plan| plan.to_string())
+pub(crate) fn describe_plan(config: &Config) -> Result<Option<String>, ConfigError> {
+    if config.host.dedicated {
+        return plan_this_host(config).map(|plan| Some(plan.to_string()));
+    }
+    check_named_cores(config, config.host.placement).map(|()| None)
+}
+
+fn check_named_cores(config: &Config, placement: Placement) -> Result<(), ConfigError> {
+    config.check_placement(placement)?;
+    let mut named = named_cores(&config.host, placement).peekable();
+    // Without a cpuset, pinning reports the kernel's error.
+    let Some(Ok(usable)) = named.peek().map(|_| cpuset()) else { return Ok(()) };
+    let Some(core) = named.find(|core| !usable.contains(core)) else { return Ok(()) };
+    let is_engine = config.host.engine_core == Some(core);
+    let key = if is_engine { "host.engine_core" } else { "host.gateway_core" };
+    let problem = format!("cannot pin a thread to core {core}: this process may use {usable:?}");
+    Err(config.error(key, problem, "choose one of these, or use dedicated = true instead"))
 }
 
 fn plan_this_host(config: &Config) -> Result<Plan, ConfigError> {
@@ -141,7 +156,7 @@ fn plan_this_host(config: &Config) -> Result<Plan, ConfigError> {
     plan::plan(&machine, constraints(&config.host, is_preloaded)).map_err(|cause| match cause {
         PlanError::TooFewCpus { needed, usable } => error(
             format!("the threads need {needed} CPUs, and this process has {usable}"),
-            "give it more, use fewer gateways or placement = \"auto\", or remove the key",
+            "give it more CPUs, remove placement and gateways if they are set, or remove the key",
         ),
         PlanError::OnlyIsolated => error(
             "the affinity mask has only isolated CPUs, and unpinned threads need another".into(),
@@ -242,6 +257,17 @@ mod tests {
             assert_eq!(error.key, key);
             assert!(error.line.is_some() && error.fix.contains("dedicated"), "{error}");
         }
+    }
+
+    #[test]
+    fn a_core_that_this_host_lacks_or_that_two_threads_share_is_found_before_startup() {
+        let split = || Builder::demo().set("host.placement", "split");
+        let key_of = |builder| describe_plan(&parsed(builder).unwrap()).unwrap_err().key;
+        for key in ["host.gateway_core", "host.engine_core"] {
+            assert_eq!(key_of(split().set(key, 1023)), key);
+        }
+        let shared = split().set("host.gateway_core", 0).set("host.engine_core", 0);
+        assert_eq!(key_of(shared), "host.gateway_core");
     }
 
     #[test]

@@ -1,0 +1,57 @@
+//! Memory for the recent batches of `entries.rs`.
+//!
+//! On the heap they would cause a page fault for every 4 KiB, until the window is full. A chunk is
+//! populated in the background while the previous one fills, and reused once its batches are gone.
+
+use bytes::{Bytes, BytesMut};
+use std::collections::VecDeque;
+use sys::internal::populate::allocations_of;
+
+pub(super) struct Chunks {
+    chunk_bytes: usize,
+    filling: BytesMut,
+    next: BytesMut,
+    /// Oldest first.
+    full: VecDeque<BytesMut>,
+}
+
+impl Chunks {
+    /// No batch may exceed `chunk_bytes`.
+    pub(super) fn new(chunk_bytes: usize) -> Self {
+        let (filling, next) = (allocate(chunk_bytes), allocate(chunk_bytes));
+        Self { chunk_bytes, filling, next, full: VecDeque::new() }
+    }
+
+    pub(super) fn copy(&mut self, batch: &[u8]) -> Bytes {
+        if self.filling.capacity() < batch.len() {
+            let is_free = self.full.front_mut().is_some_and(|it| it.try_reclaim(self.chunk_bytes));
+            let reused = if is_free { self.full.pop_front() } else { None };
+            let next = reused.unwrap_or_else(|| allocate(self.chunk_bytes));
+            let filling = std::mem::replace(&mut self.next, next);
+            self.full.push_back(std::mem::replace(&mut self.filling, filling));
+        }
+        self.filling.extend_from_slice(batch);
+        self.filling.split().freeze()
+    }
+}
+
+fn allocate(bytes: usize) -> BytesMut {
+    allocations_of(|| BytesMut::with_capacity(bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_chunk_is_reused_only_when_its_batches_are_gone() {
+        let (mut chunks, mut window) = (Chunks::new(1000), VecDeque::new());
+        for n in 0..10_000_usize {
+            window.push_back(chunks.copy(&[n as u8; 300]));
+            if let Some(gone) = n.checked_sub(30) {
+                assert_eq!(window.pop_front().unwrap(), [gone as u8; 300][..]);
+            }
+        }
+        assert!((10..=11).contains(&chunks.full.len()), "{}", chunks.full.len());
+    }
+}
