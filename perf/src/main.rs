@@ -9,6 +9,7 @@
 //!
 //! - `measure/`: the measurements of a venue and of its parts
 //! - `matching/`: the engine, or its book alone, on a flow
+//! - `instructions/`: the instructions of one operation on the order path, by `callgrind.rs`
 //! - `work_count/`: how the instructions of each command grow with the size of the venue
 //! - `workload/`: the flow, generated and replayed; the requests of a client
 //! - `client/`: FIX and SBE clients, the loop that times them, the venue that `--start` starts
@@ -18,7 +19,9 @@
 #![forbid(unsafe_code)]
 
 mod baseline;
+mod callgrind;
 mod client;
+mod instructions;
 mod matching;
 mod measure;
 mod report;
@@ -79,6 +82,9 @@ enum Command {
     WorstCase(worst_case::WorstCaseArgs),
     /// Check that no command's instruction count grows faster than its output. Requires valgrind.
     WorkCount(work_count::WorkCountArgs),
+    /// Count the instructions of matching, decoding and encoding. Used by `scripts/instructions`.
+    #[command(hide = true)]
+    Instructions(instructions::InstructionsArgs),
     Manual(ManualArgs),
 }
 
@@ -102,6 +108,7 @@ fn main() -> ExitCode {
         Command::Recover(args) => matching::recover::run(&args),
         Command::WorstCase(args) => worst_case::run(&args),
         Command::WorkCount(args) => work_count::run(&args),
+        Command::Instructions(args) => instructions::run(&args),
         Command::Manual(args) => {
             write(Arguments::command(), &args.directory).map(|()| "written".into())
         }

@@ -95,6 +95,7 @@ impl Layer for BookLayer {
         })
     }
 
+    #[inline(never)] // Callgrind finds it by its name.
     fn replay<W: Watch>(
         &mut self,
         _: &Flow,

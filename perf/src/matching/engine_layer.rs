@@ -100,7 +100,7 @@ impl Layer for EngineLayer {
             pages_max: plan.most.prices + SPARE,
             accounts_max: usize::from(sessions),
             assets_max: ASSETS.len(),
-            finished_kept: (FINISHED_KEPT / u32::from(sessions)).min(4096),
+            finished_kept: finished_kept(sessions),
             parked_max: 64,
             hash_seed: 0x9E37_79B9_7F4A_7C15,
         };
@@ -267,6 +267,7 @@ impl EngineLayer {
     }
 
     /// Applies one batch as a partition does. The timer stops only while the ring is read.
+    #[inline(never)] // Callgrind finds it by its name.
     fn apply<W: Watch>(&mut self, at: usize, watch: &mut W, tape: &mut Tape) -> anyhow::Result<()> {
         let Self { engine, ring, batches, .. } = self;
         let batch = &batches[at];
@@ -304,6 +305,11 @@ impl EngineLayer {
         self.time += BATCH_NS;
         Ok(())
     }
+}
+
+/// Length of the ClOrdID history of each session.
+pub(super) fn finished_kept(sessions: u16) -> u32 {
+    (FINISHED_KEPT / u32::from(sessions)).min(4096)
 }
 
 /// Reads the ring if it has too few free slots for the engine to continue.

@@ -9,6 +9,7 @@
 //! Next: `engine_layer.rs`, `book_layer.rs`, `floor_layer.rs`, `report.rs`.
 
 mod book_layer;
+pub(crate) mod counted;
 mod engine_layer;
 mod floor_layer;
 mod memory;

@@ -7,16 +7,15 @@
 //! - `population.rs`: the venue in which they run
 //! - `commands.rs`: constructors of commands
 //! - `rig.rs`: applies commands and checks their events
-//! - `callgrind.rs`: counts instructions
 //! - `growth.rs`: how much a count may grow
 
-mod callgrind;
 mod cases;
 mod commands;
 mod growth;
 mod population;
 mod rig;
 
+use crate::callgrind;
 use anyhow::{Context, ensure};
 use clap::Args;
 use growth::{FACTOR, Work, instructions_max};
@@ -83,7 +82,8 @@ impl Run {
     fn count(&self, size: u32) -> anyhow::Result<Vec<u64>> {
         let (size, dimension) = (size.to_string(), self.dimension.name());
         let words = ["work-count", "--list", "--size", &size, "--dimension", dimension];
-        callgrind::count_calls(rig::COUNTED_FUNCTION, &words, self.small.len() + self.large.len())
+        let calls = self.small.len() + self.large.len();
+        callgrind::count_calls(rig::COUNTED_FUNCTION, rig::COUNTED_FUNCTION, &words, calls)
     }
 }
 

@@ -4,4 +4,4 @@ pub(crate) mod arrivals;
 pub(crate) mod flow;
 pub(crate) mod market;
 pub(crate) mod mix;
-mod random;
+pub(crate) mod random;

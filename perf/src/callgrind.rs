@@ -6,12 +6,14 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-/// The instructions of each call of `function`, callees included, in a run with `arguments`.
+/// The instructions of each call of `function` in a run with `arguments`. Only those within
+/// `collected` count, callees included; it is `function` itself, or a pattern for one that it calls.
 ///
 /// # Errors
 /// Valgrind is missing, the run fails, or the number of calls is not `calls`.
-pub(super) fn count_calls(
+pub(crate) fn count_calls(
     function: &str,
+    collected: &str,
     arguments: &[&str],
     calls: usize,
 ) -> anyhow::Result<Vec<u64>> {
@@ -20,7 +22,7 @@ pub(super) fn count_calls(
     let directory = std::env::temp_dir().join(format!("portcullis-work-{pid}-{run}"));
     std::fs::create_dir(&directory)
         .with_context(|| format!("cannot create {}", directory.display()))?;
-    let profile = profile(function, arguments, &directory.join("callgrind.out"));
+    let profile = profile(function, collected, arguments, &directory.join("callgrind.out"));
     std::fs::remove_dir_all(&directory)?;
     let profile = profile?;
     let totals = profile.lines().filter_map(|line| line.strip_prefix("totals: "));
@@ -34,10 +36,16 @@ pub(super) fn count_calls(
     Ok(counts)
 }
 
-fn profile(function: &str, arguments: &[&str], file: &Path) -> anyhow::Result<String> {
+fn profile(
+    function: &str,
+    collected: &str,
+    arguments: &[&str],
+    file: &Path,
+) -> anyhow::Result<String> {
     let output = Command::new("valgrind")
         .args(["--tool=callgrind", "--quiet", "--combine-dumps=yes"])
-        .arg(format!("--toggle-collect={function}"))
+        .arg(format!("--toggle-collect={collected}"))
+        .arg(format!("--zero-before={function}"))
         .arg(format!("--dump-after={function}"))
         .arg(format!("--callgrind-out-file={}", file.display()))
         .arg(std::env::current_exe()?)

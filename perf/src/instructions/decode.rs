@@ -1,0 +1,208 @@
+//! Cases of decoding: NewOrderSingle (D), OrderCancelRequest (F) and OrderCancelReplaceRequest (G)
+//! in each FIX version, from received bytes to a command.
+
+use super::Cases;
+use super::traffic::{self, ACCOUNT, CLIENT, FIRM, Order, USER, VENUE, VERSIONS, padded};
+use anyhow::{Context, ensure};
+use codecs::command_slot::Slot;
+use codecs::directory::Directory;
+use codecs::fix::decimal::Printed;
+use codecs::fix::fields::Scanner;
+use codecs::fix::frame::{Frame, checksum, next_of};
+use codecs::fix::inbound::{Expected, command, msg_type_of};
+use codecs::fix::time::{Precision, Stamp};
+use codecs::fix::versions::FixVersion;
+use engine::log::command::extensions;
+use sbe_schemas::header::{Message, text};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{CommandHead, SelfTrade};
+use std::hint::black_box;
+
+const MESSAGE_BYTES_MAX: usize = 4096;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Request {
+    New,
+    Cancel,
+    Replace,
+}
+
+/// Fields besides those that every request has.
+#[derive(Clone, Copy, PartialEq)]
+enum Extra {
+    None,
+    /// The executing firm and trader.
+    Parties,
+    /// SelfTradePrevention (5019).
+    VenueTags,
+}
+
+/// None of the venue's own tags applies to a cancel.
+const CASES: [(&str, Request, Extra); 8] = [
+    ("new/plain", Request::New, Extra::None),
+    ("new/parties", Request::New, Extra::Parties),
+    ("new/venue-tags", Request::New, Extra::VenueTags),
+    ("cancel/plain", Request::Cancel, Extra::None),
+    ("cancel/parties", Request::Cancel, Extra::Parties),
+    ("replace/plain", Request::Replace, Extra::None),
+    ("replace/parties", Request::Replace, Extra::Parties),
+    ("replace/venue-tags", Request::Replace, Extra::VenueTags),
+];
+
+pub(super) fn run(cases: &mut Cases) -> anyhow::Result<()> {
+    let orders = traffic::orders();
+    for (case, request, extra) in CASES {
+        for (version, version_name) in VERSIONS {
+            let name = format!("decode/{case}/{version_name}");
+            let messages: Vec<_> =
+                orders.iter().map(|order| message(version, request, extra, order)).collect();
+            let mut gateway = Gateway::new(version);
+            for (order, bytes) in orders.iter().zip(&messages) {
+                let command = gateway.decode(bytes, order.time_ns).context("no frame")?;
+                check(command, request, extra, order)
+                    .with_context(|| format!("{name}: {}", bytes.escape_ascii()))?;
+            }
+            cases.count(name, orders.len(), || {
+                for (order, bytes) in orders.iter().zip(&messages) {
+                    black_box(gateway.decode(black_box(bytes), order.time_ns));
+                }
+            });
+        }
+    }
+    Ok(())
+}
+
+/// What a gateway and one of its connections keep for decoding.
+struct Gateway {
+    version: FixVersion,
+    directory: Directory,
+    scanner: Scanner,
+    slot: Slot,
+}
+
+impl Gateway {
+    fn new(version: FixVersion) -> Self {
+        let directory = traffic::directory();
+        Self { version, directory, scanner: Scanner::new(), slot: Slot::EMPTY }
+    }
+
+    /// The command for a message, by the steps of `acceptors/src/order_entry/connection.rs`.
+    #[inline(never)]
+    fn decode(&mut self, bytes: &[u8], now: u64) -> Option<&[u8]> {
+        let Frame::Message { body, .. } = next_of(self.version, bytes, MESSAGE_BYTES_MAX) else {
+            return None;
+        };
+        let expected = black_box(Expected {
+            client: CLIENT,
+            venue: VENUE,
+            now,
+            sending_time_tolerance_ns: 120 * 1_000_000_000,
+            throttled: false,
+            refuses_orders: false,
+            acts_for_others: false,
+        });
+        let fields = self.scanner.scan_in(self.version, body);
+        let kind = msg_type_of(body);
+        command(&fields, kind, CommandHead::ZERO, &expected, &self.directory, &mut self.slot);
+        Some(self.slot.bytes())
+    }
+}
+
+/// A request with its fields in the order in which QuickFIX sends them.
+fn message(version: FixVersion, request: Request, extra: Extra, order: &Order) -> Vec<u8> {
+    let mut body = Vec::new();
+    let mut field = |tag: u16, value: &[u8]| {
+        body.extend([format!("{tag}=").as_bytes(), value, b"\x01"].concat());
+    };
+    let time = Stamp::new(order.time_ns, Precision::Micros);
+    let has_terms = request != Request::Cancel;
+    let kind = match request {
+        Request::New => b"D",
+        Request::Cancel => b"F",
+        Request::Replace => b"G",
+    };
+    field(35, kind);
+    field(34, Printed::uint(order.msg_seq_num).as_bytes());
+    field(49, CLIENT);
+    field(52, time.as_bytes());
+    field(56, VENUE);
+    field(1, ACCOUNT);
+    field(11, text(&order.cl_ord_id));
+    if has_terms && version == FixVersion::Fix42 {
+        field(21, b"1"); // HandlInst, which FIX 4.2 requires.
+    }
+    field(38, Printed::decimal(order.qty).as_bytes());
+    if has_terms {
+        field(40, b"2");
+    }
+    if request != Request::New {
+        field(41, text(&order.orig_cl_ord_id));
+    }
+    if has_terms {
+        field(44, Printed::decimal(order.price).as_bytes());
+    }
+    field(54, &[b'0' + order.side.code()]);
+    field(55, order.symbol.as_bytes());
+    if has_terms {
+        field(59, &[b'0' + order.time_in_force.code()]);
+    }
+    field(60, time.as_bytes());
+    match extra {
+        Extra::None => {}
+        Extra::Parties => {
+            field(453, b"2");
+            for (id, role) in [(FIRM, "1"), (USER, "12")] {
+                field(448, Printed::uint(id.into()).as_bytes());
+                field(447, b"D");
+                field(452, role.as_bytes());
+            }
+        }
+        Extra::VenueTags => field(5019, &[b'0' + SelfTrade::CancelOldest.code()]),
+    }
+    let begin_string = match version {
+        FixVersion::Fix42 => "FIX.4.2",
+        FixVersion::Fix44 => "FIX.4.4",
+        FixVersion::Fix50Sp2 => "FIXT.1.1",
+    };
+    let mut bytes = format!("8={begin_string}\x019={}\x01", body.len()).into_bytes();
+    bytes.extend(body);
+    bytes.extend(format!("10={:03}\x01", checksum(&bytes)).bytes());
+    bytes
+}
+
+/// Fails unless the command has the values of the request, and no objection.
+fn check(command: &[u8], request: Request, extra: Extra, order: &Order) -> anyhow::Result<()> {
+    macro_rules! read {
+        ($message:ident) => {{
+            let m = j::$message::read(command).ok().context("rejected")?;
+            ensure!(m.head.msg_seq_num.get() == order.msg_seq_num);
+            ensure!(m.cl_ord_id == order.cl_ord_id);
+            ensure!(m.instrument.get() == order.instrument && m.side == order.side.into());
+            m
+        }};
+    }
+    ensure!(extensions::<j::OrderDetails>(command).next().is_none(), "an objection");
+    let (terms, account, parties, self_trade) = match request {
+        Request::Cancel => {
+            ensure!(read!(CancelOrder).orig_cl_ord_id == order.orig_cl_ord_id);
+            return Ok(());
+        }
+        Request::New => {
+            let m = read!(NewOrder);
+            let terms = (m.price.get(), m.order_qty.get(), m.time_in_force);
+            (terms, m.account, (m.party_firm.get(), m.party_user.get()), m.self_trade)
+        }
+        Request::Replace => {
+            let m = read!(ReplaceOrder);
+            ensure!(m.orig_cl_ord_id == order.orig_cl_ord_id);
+            let x = extensions::<j::ReplaceTerms>(command).next().context("no account")?;
+            let terms = (m.price.get(), m.order_qty.get(), m.time_in_force);
+            (terms, x.account, (x.firm.get(), x.user.get()), x.self_trade)
+        }
+    };
+    ensure!(terms == (Some(order.price), order.qty, order.time_in_force.into()));
+    ensure!(account == padded(ACCOUNT));
+    ensure!(parties == if extra == Extra::Parties { (FIRM, USER) } else { (0, 0) });
+    ensure!((self_trade == SelfTrade::CancelOldest.into()) == (extra == Extra::VenueTags));
+    Ok(())
+}

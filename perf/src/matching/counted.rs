@@ -1,0 +1,75 @@
+//! The cases of `portcullis-perf instructions` for the order book and the engine.
+//!
+//! The engine is counted in its steady state, in which the ClOrdID history of every session is full
+//! and each completed order evicts another. Few sessions reach that state soon.
+
+use super::book_layer::BookLayer;
+use super::engine_layer::{EngineLayer, finished_kept};
+use super::watch::Total;
+use super::{Checksums, Layer, Plan, Segments, check, plan};
+use crate::instructions::Cases;
+use crate::workload::flow::generate::{FlowArgs, draw};
+use crate::workload::flow::reference::Books;
+use crate::workload::flow::{Flow, Op, Tape};
+use anyhow::ensure;
+use std::path::PathBuf;
+
+const SESSIONS: u16 = 8;
+const WARM_UP_OPS: usize = 75_000;
+const COUNTED_OPS: usize = 30_000;
+
+pub(crate) fn book(cases: &mut Cases) -> anyhow::Result<()> {
+    count::<BookLayer>(cases, "book", &flow(), false)
+}
+
+pub(crate) fn engine(cases: &mut Cases) -> anyhow::Result<()> {
+    let flow = flow();
+    let completed = completed_min(&flow, &flow.ops[..flow.prefill().end + WARM_UP_OPS]);
+    ensure!(
+        completed >= finished_kept(SESSIONS),
+        "the warm-up does not fill the ClOrdID history: a session completes {completed} orders"
+    );
+    count::<EngineLayer>(cases, "engine/unfunded", &flow, false)?;
+    count::<EngineLayer>(cases, "engine/funded", &flow, true)
+}
+
+fn flow() -> Flow {
+    let ops = (WARM_UP_OPS + COUNTED_OPS) as u32;
+    draw(&FlowArgs { file: PathBuf::new(), seed: 1, live: 10_000, ops, depth: 20, symbols: 1 }).flow
+}
+
+fn count<L: Layer>(cases: &mut Cases, name: &str, flow: &Flow, funded: bool) -> anyhow::Result<()> {
+    let segments = Segments::of(flow, u64::MAX);
+    let plan = Plan { sessions: SESSIONS, funded, ..plan(flow, &segments) };
+    let wanted = plan.checksums;
+    let script = L::script(flow, plan)?;
+    let mut layer = L::new(&script)?;
+    let mut replay =
+        |ops, tape: &mut Tape| layer.replay(flow, &script, ops, &mut Total::default(), tape);
+
+    let Segments { prefill, measured, sweep } = segments;
+    let (warm, mut tape) = (measured.start + WARM_UP_OPS, Tape::default());
+    replay(prefill.start..warm, &mut tape)?;
+    let mut result = Ok(());
+    cases
+        .count(name.into(), measured.end - warm, || result = replay(warm..measured.end, &mut tape));
+    result?;
+    let mut book = tape;
+    replay(sweep, &mut book)?;
+    check(1, Checksums { tape, book }, wanted)
+}
+
+/// The least number of new orders that a session has completed after these operations.
+fn completed_min(flow: &Flow, ops: &[Op]) -> u32 {
+    let mut books = Books::new(flow.header.symbols, flow.header.max_id as usize);
+    for op in ops {
+        books.apply(op, &mut |_| {});
+    }
+    let mut completed = [0; SESSIONS as usize];
+    for op in ops.iter().filter(|op| op.old_id().is_none()) {
+        if op.new_id().is_some_and(|id| books.live(id).is_none()) {
+            completed[op.account as usize % completed.len()] += 1;
+        }
+    }
+    completed.into_iter().min().unwrap_or(0)
+}
