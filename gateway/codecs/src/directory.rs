@@ -25,6 +25,8 @@ pub struct Directory {
     currencies: Arc<HashMap<Vec<u8>, String>>,
     trading_day: TradingDay,
     specifications: Arc<Specifications>,
+    /// By instrument: the base asset of its specification, which saves a fill hashing the symbol.
+    bases: Vec<String>,
     /// `None`: the newest.
     rules: Option<Rules>,
 }
@@ -59,6 +61,22 @@ impl Directory {
     /// Replaces the specifications of all instruments.
     pub fn set_specifications(&mut self, specifications: Arc<Specifications>) {
         self.specifications = specifications;
+        for instrument in 0..self.symbols.len() as u32 {
+            self.copy_base(instrument);
+        }
+    }
+
+    /// The base asset of an instrument; empty: unknown.
+    #[inline]
+    pub(crate) fn base(&self, instrument: u32) -> &[u8] {
+        self.bases.get(instrument as usize).map_or(&[], String::as_bytes)
+    }
+
+    fn copy_base(&mut self, instrument: u32) {
+        self.bases.resize_with(self.symbols.len(), String::new);
+        let specification = self.specifications.get(name(&self.symbols, instrument));
+        let base = specification.and_then(|it| it.base.as_deref()).unwrap_or_default();
+        base.clone_into(&mut self.bases[instrument as usize]);
     }
 
     pub(crate) fn specification(&self, symbol: &[u8]) -> Option<&Specification> {
@@ -96,6 +114,7 @@ impl Directory {
         } else if let Some(definition) = event.get::<InstrumentDefinition>() {
             let instrument = definition.instrument.get();
             put(&mut self.symbols, instrument, definition.symbol);
+            self.copy_base(instrument);
             let key = u128::from_be_bytes(definition.symbol);
             match self.instruments.binary_search_by_key(&key, |(key, _)| *key) {
                 Ok(at) => self.instruments[at].1 = instrument,
@@ -158,4 +177,35 @@ fn put<const N: usize>(names: &mut Vec<[u8; N]>, number: u32, value: [u8; N]) {
 
 fn name<const N: usize>(names: &[[u8; N]], number: u32) -> &[u8] {
     names.get(number as usize).map_or(&[], |name| sbe_schemas::header::text(name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sbe_schemas::header::{Message, fill_text};
+
+    #[test]
+    fn the_base_asset_follows_definitions_and_specifications_in_any_order() {
+        let define = |directory: &mut Directory, instrument: u32, symbol: &[u8]| {
+            let (instrument, symbol) = (instrument.into(), fill_text(symbol).unwrap());
+            directory.learn(&Event::of(&InstrumentDefinition {
+                instrument,
+                symbol,
+                ..Message::ZERO
+            }));
+        };
+        let specify = |directory: &mut Directory, bases: &[(&str, &str)]| {
+            let all = bases.iter().map(|&(symbol, base)| {
+                (symbol.into(), Specification { base: Some(base.into()), has_zero_price: false })
+            });
+            directory.set_specifications(Arc::new(all.collect()));
+        };
+        let d = &mut Directory::default();
+        define(d, 1, b"A");
+        specify(d, &[("A", "BTC"), ("B", "ETH")]);
+        define(d, 2, b"B");
+        assert_eq!([d.base(1), d.base(2), d.base(3)], [&b"BTC"[..], b"ETH", b""]);
+        specify(d, &[("B", "SOL")]);
+        assert_eq!([d.base(1), d.base(2)], [&b""[..], b"SOL"]);
+    }
 }

@@ -26,7 +26,6 @@ pub mod frame;
 pub mod inbound;
 pub mod outbound;
 mod syntax;
-mod template;
 pub mod validate;
 pub mod values;
 pub mod versions;

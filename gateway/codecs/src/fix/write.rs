@@ -15,7 +15,6 @@
 use crate::fix::SOH;
 use crate::fix::decimal::{Printed, decimal_digits, uint_digits};
 use crate::fix::frame::checksum;
-use crate::fix::template::{Room, Template};
 use crate::fix::time::{Precision, Stamp};
 use crate::fix::versions::{FixVersion, start_of};
 use sbe_schemas::Amount;
@@ -49,13 +48,13 @@ const fn digits_of(tag: usize) -> usize {
 }
 
 #[inline(always)]
-pub(super) fn printable(byte: u8) -> u8 {
+fn printable(byte: u8) -> u8 {
     if matches!(byte, b' '..=b'~') { byte } else { b'?' }
 }
 
 /// Bytes before the first NUL.
 #[inline(always)]
-pub(super) fn text_length<const N: usize>(value: &[u8; N]) -> usize {
+fn text_length<const N: usize>(value: &[u8; N]) -> usize {
     const { assert!(N < 64) };
     let mut bytes = [0; 64];
     for (place, byte) in bytes.iter_mut().zip(value) {
@@ -249,16 +248,6 @@ impl<'a> Writer<'a> {
         if let Some(places) = self.buffer.get_mut(self.start..to) {
             places.copy_from_slice(digits);
         }
-    }
-
-    /// Writes a fixed run of fields.
-    #[inline(always)]
-    pub(super) fn template(&mut self, write: impl FnOnce(&mut Template<'_>)) {
-        self.push_block(|room: &mut Room| {
-            let mut template = Template::new(room);
-            write(&mut template);
-            template.finish()
-        });
     }
 
     /// Appends what `write` writes; it returns the length. Near the end of the buffer it writes to

@@ -1,6 +1,7 @@
 //! Answers about an account: PositionReport (AP), CollateralReport (BA) and TradeCaptureReport (AE),
 //! or their acknowledgements (AO, BG, AQ) if there is nothing to report.
 
+use crate::directory::Directory;
 use crate::fix::decimal::Printed;
 use crate::fix::inbound::NO_SYMBOL;
 use crate::fix::outbound::session::join;
@@ -204,17 +205,13 @@ pub(super) fn trade(w: &mut Writer<'_>, m: &oe::TradeReport, event: &Event, c: &
     w.text(tag::ACCOUNT, text(&m.account));
     w.decimal(tag::COMMISSION, m.fee.get());
     w.uint(tag::COMM_TYPE, ABSOLUTE);
-    fee_asset(w, m.instrument.get(), event.head.flags, c);
+    w.text(tag::COMM_CURRENCY, fee_asset(m.instrument.get(), event.head.flags, c.directory));
 }
 
-/// CommCurrency (479) of a fee that is not in the quote asset.
-pub(super) fn fee_asset(w: &mut Writer<'_>, instrument: u32, flags: EventFlags, c: &Context<'_>) {
-    if flags.has(EventFlags::FEE_IN_BASE)
-        && let Some(specification) = c.directory.specification(c.directory.symbol(instrument))
-        && let Some(base) = &specification.base
-    {
-        w.text(tag::COMM_CURRENCY, base.as_bytes());
-    }
+/// CommCurrency (479); empty: the fee is in the quote asset.
+#[inline]
+pub(super) fn fee_asset(instrument: u32, flags: EventFlags, directory: &Directory) -> &[u8] {
+    if flags.has(EventFlags::FEE_IN_BASE) { directory.base(instrument) } else { b"" }
 }
 
 /// The full name of an asset. Reports under earlier rules have only the short field.

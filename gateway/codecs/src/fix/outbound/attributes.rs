@@ -56,24 +56,27 @@ pub(super) fn terms(
     conditions: Conditions,
     notation: Notation,
 ) {
-    let has = |condition| conditions.has(condition);
-    if has(Conditions::HIDDEN) || display_qty != 0 {
+    if conditions.has(Conditions::HIDDEN) || display_qty != 0 {
         w.decimal(tag::MAX_FLOOR, display_qty);
     }
     if expire_time != 0 {
         w.timestamp(tag::EXPIRE_TIME, expire_time, Precision::Millis);
     }
+    w.text(tag::EXEC_INST, exec_inst(conditions, notation));
+}
+
+/// ExecInst (18); empty: absent.
+#[inline]
+pub(super) fn exec_inst(conditions: Conditions, notation: Notation) -> &'static [u8] {
+    let has = |condition| conditions.has(condition);
     let post_only = has(Conditions::POST_ONLY) || has(Conditions::POST_ONLY_SLIDE);
-    w.text(
-        tag::EXEC_INST,
-        match (post_only, has(Conditions::ALL_OR_NONE)) {
-            (true, true) => b"6 G",
-            (true, false) => b"6",
-            (false, true) => b"G",
-            (false, false) if notation.has(Notation::TRAILING_INSTRUCTION) => b"a",
-            (false, false) => b"",
-        },
-    );
+    match (post_only, has(Conditions::ALL_OR_NONE)) {
+        (true, true) => b"6 G",
+        (true, false) => b"6",
+        (false, true) => b"G",
+        (false, false) if notation.has(Notation::TRAILING_INSTRUCTION) => b"a",
+        (false, false) => b"",
+    }
 }
 
 fn nonzero(w: &mut Writer<'_>, tag: u16, value: Decimal8) {

@@ -5,8 +5,10 @@
 //! event. A resend has the current time in 52 and the first time in OrigSendingTime (122); all else
 //! is equal. While the log's time differs from the host's clock, 52 and 122 follow the clock.
 //!
-//! `session.rs` writes header and session messages, `reports.rs` the reports of orders,
-//! `accounts.rs` answers about accounts, `texts.rs` has every Text (58).
+//! `template/` writes the usual reports directly in each FIX version. The general encoder writes
+//! every other message in FIX 4.4, for `versions/` to translate: `session.rs` has the header and
+//! session messages, `reports.rs` the reports of orders, `accounts.rs` answers about accounts, and
+//! `texts.rs` every Text (58).
 
 mod accounts;
 mod attributes;
@@ -16,6 +18,7 @@ mod quotes;
 mod rejections;
 mod reports;
 pub mod session;
+mod template;
 pub mod texts;
 
 use crate::directory::Directory;
@@ -120,6 +123,21 @@ pub fn message<'b>(
 /// [`Full`]: `buffer` is smaller than [`MESSAGE_BYTES_MAX`].
 #[inline]
 pub fn message_in<'b>(
+    version: FixVersion,
+    report: (&Event, Option<&Event>),
+    envelope: &Envelope<'_>,
+    directory: &Directory,
+    buffer: &'b mut [u8],
+) -> Result<Option<&'b [u8]>, Full> {
+    match template::write(version, report, envelope, directory, buffer) {
+        Some(length) => buffer.get(..length).map(Some).ok_or(Full),
+        None => general(version, report, envelope, directory, buffer),
+    }
+}
+
+/// Writes any message, without a template.
+#[inline(never)]
+fn general<'b>(
     version: FixVersion,
     (event, details): (&Event, Option<&Event>),
     envelope: &Envelope<'_>,

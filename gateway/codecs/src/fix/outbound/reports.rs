@@ -1,5 +1,7 @@
-//! Reports of orders: execution reports (8),  mass cancels (r), and
+//! Reports of orders: execution reports (8), mass cancels (r), and
 //! BusinessMessageReject (j). Source of the field rules: FIX 4.4 vol. 4.
+//!
+//! `template/` writes the same bytes for the usual reports, and must follow every change here.
 
 use crate::directory::Directory;
 use crate::fix::inbound::PARTY_ROLES;
@@ -24,9 +26,9 @@ const PARTIAL_DECLINE: u64 = 5;
 /// ExecRestatementReason (378): other; a stop was triggered. FIX 4.4 has no 150=L yet.
 const OTHER: u64 = 99;
 /// CommType (13): Commission (12) is an amount.
-const ABSOLUTE: u8 = b'3';
+pub(super) const ABSOLUTE: u8 = b'3';
 /// PartyIDSource (447): the venue's own numbers and names.
-const PROPRIETARY: u8 = b'D';
+pub(super) const PROPRIETARY: u8 = b'D';
 
 /// Writes the body, which follows the header.
 pub(super) fn report(
@@ -38,7 +40,7 @@ pub(super) fn report(
     let Context { directory: d, time, .. } = *c;
     if let Some(m) = event.get::<oe::ExecutionReportTrade>() {
         trade(w, m, c);
-        accounts::fee_asset(w, m.instrument.get(), event.head.flags, c);
+        w.text(tag::COMM_CURRENCY, accounts::fee_asset(m.instrument.get(), event.head.flags, d));
     } else if let Some(m) = event.get::<oe::ExecutionReportNew>() {
         accepted(w, m, c);
     } else if let Some(m) = event.get::<oe::ExecutionReportCanceled>() {
@@ -57,7 +59,7 @@ pub(super) fn report(
         status(w, &m, c, event.head.flags);
     } else if let Some(m) = event.get::<oe::ExecutionReportTradeBust>() {
         bust(w, m, c);
-        accounts::fee_asset(w, m.instrument.get(), event.head.flags, c);
+        w.text(tag::COMM_CURRENCY, accounts::fee_asset(m.instrument.get(), event.head.flags, d));
     } else if let Some(m) = event.get::<oe::StatusUnknownOrder>() {
         rejections::unknown_order(w, m, event.head.flags, c);
     } else if let Some(m) = event.get::<oe::CancelReject>() {
@@ -86,26 +88,34 @@ pub(super) fn report(
 pub(super) struct OrderEcho<'a> {
     /// On a drop copy: the session that owns the order.
     pub(super) copy_of: Option<u32>,
-    capacity: u8,
-    parties: PartyRoles,
-    firm: u32,
-    user: u32,
-    account: &'a [u8; 16],
+    pub(super) capacity: u8,
+    pub(super) parties: PartyRoles,
+    pub(super) firm: u32,
+    pub(super) user: u32,
+    pub(super) account: &'a [u8; 16],
 }
+
+/// The [`OrderEcho`] of a report.
+macro_rules! echo_of {
+    ($m:ident) => {
+        OrderEcho {
+            copy_of: Some($m.copy_of.get()).filter(|session| *session != 0),
+            capacity: $m.capacity,
+            parties: $m.parties,
+            firm: $m.firm.get(),
+            user: $m.user.get(),
+            account: &$m.account,
+        }
+    };
+}
+pub(super) use echo_of;
 
 /// `None`: the event is not a report of an order.
 pub(super) fn order_echo(event: &Event) -> Option<OrderEcho<'_>> {
     macro_rules! first_of {
         ($($report:ident)*) => {
             $(if let Some(m) = event.get::<oe::$report>() {
-                return Some(OrderEcho {
-                    copy_of: Some(m.copy_of.get()).filter(|session| *session != 0),
-                    capacity: m.capacity,
-                    parties: m.parties,
-                    firm: m.firm.get(),
-                    user: m.user.get(),
-                    account: &m.account,
-                });
+                return Some(echo_of!(m));
             })*
         };
     }
@@ -192,25 +202,23 @@ macro_rules! common_of {
 
 fn common(w: &mut Writer<'_>, c: &Common<'_>) {
     let details = c.context.order();
-    w.template(|t| {
-        t.uint::<{ tag::ORDER_ID }>(c.order_id);
-        t.uint::<{ tag::EXEC_ID }>(c.exec_id);
-        t.char::<{ tag::EXEC_TYPE }>(c.exec_type);
-        t.char::<{ tag::ORD_STATUS }>(c.ord_status.0);
-        t.padded::<{ tag::CL_ORD_ID }, _>(c.cl_ord_id);
-        t.padded::<{ tag::ACCOUNT }, _>(c.account);
-        t.padded::<{ tag::SYMBOL }, _>(&c.symbol);
-        t.char::<{ tag::SIDE }>(side(c.side, details));
-        t.decimal::<{ tag::ORDER_QTY }>(c.order_qty);
-        t.char::<{ tag::ORD_TYPE }>(ord_type(c.ord_type, details));
-        if let Some(price) = c.price.get() {
-            t.decimal::<{ tag::PRICE }>(price);
-        }
-        t.char::<{ tag::TIME_IN_FORCE }>(char_of(c.time_in_force));
-        t.decimal::<{ tag::LEAVES_QTY }>(c.leaves_qty);
-        t.decimal::<{ tag::CUM_QTY }>(c.cum_qty);
-        t.decimal::<{ tag::AVG_PX }>(c.avg_px);
-    });
+    w.uint(tag::ORDER_ID, c.order_id);
+    w.uint(tag::EXEC_ID, c.exec_id);
+    w.char(tag::EXEC_TYPE, c.exec_type);
+    w.char(tag::ORD_STATUS, c.ord_status.0);
+    w.padded(tag::CL_ORD_ID, c.cl_ord_id);
+    w.padded(tag::ACCOUNT, c.account);
+    w.padded(tag::SYMBOL, &c.symbol);
+    w.char(tag::SIDE, side(c.side, details));
+    w.decimal(tag::ORDER_QTY, c.order_qty);
+    w.char(tag::ORD_TYPE, ord_type(c.ord_type, details));
+    if let Some(price) = c.price.get() {
+        w.decimal(tag::PRICE, price);
+    }
+    w.char(tag::TIME_IN_FORCE, char_of(c.time_in_force));
+    w.decimal(tag::LEAVES_QTY, c.leaves_qty);
+    w.decimal(tag::CUM_QTY, c.cum_qty);
+    w.decimal(tag::AVG_PX, c.avg_px);
     w.timestamp(tag::TRANSACT_TIME, c.context.time, Precision::Millis);
     if let Some(details) = details {
         attributes::write(w, details, (text(&c.symbol), c.instrument), c.leaves_qty != 0);
@@ -247,15 +255,13 @@ fn optional(w: &mut Writer<'_>, tag: u16, decimal: Decimal8Null) {
 
 fn trade(w: &mut Writer<'_>, m: &oe::ExecutionReportTrade, c: &Context<'_>) {
     common(w, &common_of!(m, b'F', c));
-    w.template(|t| {
-        t.decimal::<{ tag::LAST_QTY }>(m.last_qty.get());
-        t.decimal::<{ tag::LAST_PX }>(m.last_px.get());
-        t.uint::<{ tag::SECONDARY_EXEC_ID }>(m.trade_id.get());
-        // LastLiquidityInd: 1 added, 2 removed; absent in an auction, where neither applies.
-        if m.auction == 0 {
-            t.uint::<{ tag::LAST_LIQUIDITY_IND }>(u64::from(m.aggressor) + 1);
-        }
-    });
+    w.decimal(tag::LAST_QTY, m.last_qty.get());
+    w.decimal(tag::LAST_PX, m.last_px.get());
+    w.uint(tag::SECONDARY_EXEC_ID, m.trade_id.get());
+    // LastLiquidityInd: 1 added, 2 removed; absent in an auction, where neither applies.
+    if m.auction == 0 {
+        w.uint(tag::LAST_LIQUIDITY_IND, u64::from(m.aggressor) + 1);
+    }
     if m.fee.get() != 0 {
         w.decimal(tag::COMMISSION, m.fee.get());
         w.char(tag::COMM_TYPE, ABSOLUTE);

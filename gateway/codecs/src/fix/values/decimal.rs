@@ -14,6 +14,7 @@ use sbe_schemas::{Amount, AmountError};
 pub const ONE: i64 = 100_000_000;
 /// Number of decimals.
 const DECIMALS: usize = 8;
+const EIGHT_DIGITS: u64 = ONE.unsigned_abs();
 /// This many digits, or other bytes read as digits, never overflow a `u64`.
 const DIGITS_SAFE: usize = 16;
 const POWERS_OF_TEN: [u64; DECIMALS + 1] =
@@ -123,70 +124,136 @@ fn push_digit(value: u64, digit: u8) -> Result<u64, NumberError> {
         .ok_or(NumberError::Inexact)
 }
 
-/// Room for any number. Digits are stored eight at a time, so bytes after the number may change.
+/// Room for any number. Digits are stored four bytes at a time, so bytes after the number may change.
 pub(crate) const NUMBER_BYTES: usize = 24;
 
-const EIGHT_DIGITS: u64 = 100_000_000;
-const _: () = assert!(ONE.unsigned_abs() == EIGHT_DIGITS);
-const ZEROS: u64 = u64::from_le_bytes([b'0'; 8]);
+/// The numbers below 1000. The lowest byte has the shift that removes it and the leading zeros; the
+/// three digits follow.
+#[expect(clippy::indexing_slicing, reason = "runs in the compiler")]
+static TRIPLES: [u32; 1000] = {
+    let mut triples = [0; 1000];
+    let mut value = 0;
+    while value < triples.len() {
+        let shift = 8 * (1 + (value < 100) as u8 + (value < 10) as u8);
+        let [hundreds, tens, ones] =
+            [(value / 100) as u8, (value / 10 % 10) as u8, (value % 10) as u8];
+        triples[value] = u32::from_le_bytes([shift, b'0' + hundreds, b'0' + tens, b'0' + ones]);
+        value += 1;
+    }
+    triples
+};
 
 /// Writes an integer to the start of `out`; returns its length.
-#[inline]
+#[inline(never)] // One copy for all fields keeps the encoders in the instruction cache.
 pub(crate) fn uint_digits(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
-    uint_at(out, 0, value)
+    if value < 1_000_000_000_000 { twelve_digits(out, value) } else { long_uint(out, value) }
 }
 
 /// Writes a decimal, given in units of 10⁻⁸, in its shortest form; returns its length.
-#[inline]
+#[inline(never)]
 pub(crate) fn decimal_digits(out: &mut [u8; NUMBER_BYTES], units: i64) -> usize {
-    let (whole, fraction) =
-        (units.unsigned_abs() / EIGHT_DIGITS, units.unsigned_abs() % EIGHT_DIGITS);
-    store(out, 0, b'-'.into());
-    let point = uint_at(out, usize::from(units < 0), whole);
+    match u64::try_from(units) {
+        Ok(units) => magnitude(out, units),
+        Err(_) => negative(out, units.unsigned_abs()),
+    }
+}
+
+/// The three digits of a value below 1000, with leading zeros, the first in the lowest byte.
+#[inline(always)]
+pub(crate) fn three_digits(value: u64) -> u32 {
+    triple(value) >> 8
+}
+
+#[inline(always)]
+fn magnitude(out: &mut [u8; NUMBER_BYTES], units: u64) -> usize {
+    const { assert!(DECIMALS == 8) };
+    let (whole, fraction) = (units / EIGHT_DIGITS, units % EIGHT_DIGITS);
+    let point = twelve_digits(out, whole);
     if fraction == 0 {
         return point;
     }
-    let digits = spread(fraction);
     store(out, point, b'.'.into());
-    store(out, point + 1, digits | ZEROS);
-    point + 1 + DECIMALS - digits.leading_zeros() as usize / 8
-}
-
-/// Returns the offset after the last digit.
-#[inline(always)]
-fn uint_at(out: &mut [u8; NUMBER_BYTES], at: usize, value: u64) -> usize {
-    if value < 10 {
-        store(out, at, value | ZEROS);
-        return at + 1;
+    let (first, rest) = (fraction / 100_000, fraction % 100_000);
+    if rest == 0 {
+        return last_decimals(out, point + 1, first);
     }
-    long_uint_at(out, at, value)
-}
-
-fn long_uint_at(out: &mut [u8; NUMBER_BYTES], at: usize, value: u64) -> usize {
-    if value >= EIGHT_DIGITS {
-        let at = uint_at(out, at, value / EIGHT_DIGITS);
-        store(out, at, spread(value % EIGHT_DIGITS) | ZEROS);
-        return at + 8;
+    let (at, second, third) = (group(out, point + 1, first), rest / 100, rest % 100 * 10);
+    if third == 0 {
+        return last_decimals(out, at, second);
     }
-    let digits = spread(value);
-    let zeros = digits.trailing_zeros() / 8;
-    store(out, at, (digits | ZEROS) >> (8 * zeros));
-    at + 8 - zeros as usize
+    let at = group(out, at, second);
+    last_decimals(out, at, third)
 }
 
-/// The eight digits of a value below 10⁸, one per byte, the first in the lowest. It halves the
-/// groups of digits three times; each multiplication and shift divides all groups at once.
+#[inline(never)]
+fn negative(out: &mut [u8; NUMBER_BYTES], units: u64) -> usize {
+    let length = magnitude(out, units);
+    out.copy_within(..NUMBER_BYTES - 1, 1);
+    out[0] = b'-';
+    length + 1
+}
+
+#[inline(never)]
+fn long_uint(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
+    let at = twelve_digits(out, value / 1_000_000_000);
+    let rest = value % 1_000_000_000;
+    let at = group(out, at, rest / 1_000_000);
+    let at = group(out, at, rest / 1000 % 1000);
+    group(out, at, rest % 1000)
+}
+
+/// Writes a value below 10¹²; returns its length.
 #[inline(always)]
-fn spread(value: u64) -> u64 {
-    let fours = (value / 10_000) | ((value % 10_000) << 32);
-    let hundreds = ((fours * 10_486) >> 20) & 0x7F_0000_007F;
-    let twos = hundreds | ((fours - 100 * hundreds) << 16);
-    let tens = ((twos * 103) >> 10) & 0x000F_000F_000F_000F;
-    tens | ((twos - 10 * tens) << 8)
+fn twelve_digits(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
+    if value < 1000 {
+        return first_group(out, value);
+    }
+    if value < 1_000_000 {
+        let at = first_group(out, value / 1000);
+        return group(out, at, value % 1000);
+    }
+    let (millions, rest) = (value / 1_000_000, value % 1_000_000);
+    let at = if millions < 1000 {
+        first_group(out, millions)
+    } else {
+        let millions = millions as u32;
+        let at = first_group(out, (millions / 1000).into());
+        group(out, at, (millions % 1000).into())
+    };
+    let at = group(out, at, rest / 1000);
+    group(out, at, rest % 1000)
+}
+
+/// Writes a value below 1000 without leading zeros; returns its length.
+#[inline(always)]
+fn first_group(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
+    let triple = triple(value);
+    store(out, 0, triple >> (triple % 32));
+    4 - triple as usize % 32 / 8
+}
+
+/// Writes three digits; returns the offset after them.
+#[inline(always)]
+fn group(out: &mut [u8; NUMBER_BYTES], at: usize, value: u64) -> usize {
+    store(out, at, three_digits(value));
+    at + 3
+}
+
+/// The same without trailing zeros. `value` is not 0.
+#[inline(always)]
+fn last_decimals(out: &mut [u8; NUMBER_BYTES], at: usize, value: u64) -> usize {
+    let digits = three_digits(value);
+    store(out, at, digits);
+    at + 1 + ((digits & 0x0F_0F0F) | 1).ilog2() as usize / 8
 }
 
 #[inline(always)]
-fn store(out: &mut [u8; NUMBER_BYTES], at: usize, bytes: u64) {
+fn triple(value: u64) -> u32 {
+    TRIPLES.get(value as usize).copied().unwrap_or_default()
+}
+
+#[inline(always)]
+fn store(out: &mut [u8; NUMBER_BYTES], at: usize, bytes: u32) {
     if let Some(place) = out.get_mut(at..).and_then(<[u8]>::first_chunk_mut) {
         *place = bytes.to_le_bytes();
     }

@@ -5,6 +5,8 @@
 //! only at 23:59, where leap seconds occur, and means the last nanosecond of that minute. So it is
 //! after all of second 59 and before the next day, which the start of the next second would not be.
 
+use super::decimal::three_digits;
+
 /// Nanoseconds per second.
 const SECOND_NS: u64 = 1_000_000_000;
 const DAY_NS: u64 = 86_400 * SECOND_NS;
@@ -28,6 +30,21 @@ static PAIRS: [[u8; 2]; 100] = {
         value += 1;
     }
     pairs
+};
+
+/// `MMDD` by days since 1 March.
+#[expect(clippy::indexing_slicing, reason = "runs in the compiler")]
+static MONTH_DAYS: [[u8; 4]; 366] = {
+    let mut texts = [[0; 4]; 366];
+    let mut at = 0;
+    while at < texts.len() {
+        let months = 2_141 * at + 197_913;
+        let month = PAIRS[((months >> 16) - 1) % 12 + 1];
+        let day = PAIRS[(months & 0xFFFF) / 2_141 + 1];
+        texts[at] = [month[0], month[1], day[0], day[1]];
+        at += 1;
+    }
+    texts
 };
 
 /// Why bytes are not accepted as a time.
@@ -188,18 +205,20 @@ fn days_before_year(year: u32) -> i64 {
     i64::from(year * 365 + leap_days) - 719_528
 }
 
-/// Year, month and day from days since 1970-01-01; the inverse of [`parse_date`]. Source: Neri and
-/// Schneider, "Euclidean affine functions and their application to calendar algorithms".
-fn civil_from_days(days: u64) -> (u64, u64, u64) {
+/// `YYYYMMDD` from days since 1970-01-01; the inverse of [`parse_date`]. Source: Neri and Schneider,
+/// "Euclidean affine functions and their application to calendar algorithms".
+#[inline(always)]
+fn date_digits(days: u32) -> [u8; 8] {
     // Counted from March, so that a leap day is the last of its year.
     let days = 4 * (days + 719_468) + 3;
-    let (century, day_of_century) = (days / 146_097, days % 146_097 / 4);
-    let years = 2_939_745 * (4 * day_of_century + 3);
-    let (year, day_of_year) = (years >> 32, (years & 0xFFFF_FFFF) / 2_939_745 / 4);
-    let months = 2_141 * day_of_year + 197_913;
-    let (month, day) = (months >> 16, (months & 0xFFFF) / 2_141 + 1);
-    let is_next_year = u64::from(day_of_year >= 306);
-    (100 * century + year + is_next_year, month - 12 * is_next_year, day)
+    let (century, quarter_days) = (days / 146_097, (days % 146_097) | 3);
+    let (year, day_of_year) = (quarter_days / 1461, quarter_days % 1461 / 4);
+    let year = 100 * century + year + u32::from(day_of_year >= 306);
+    // Nanoseconds in a `u64` end in 2554.
+    let (thousands, rest) = if year < 2000 { (b'1', year - 1000) } else { (b'2', year - 2000) };
+    let year = u32::from(thousands) | (three_digits(rest.into()) << 8);
+    let month_day = MONTH_DAYS.get(day_of_year as usize).copied().unwrap_or_default();
+    (u64::from(year) | (u64::from(u32::from_le_bytes(month_day)) << 32)).to_le_bytes()
 }
 
 /// A time as text, on the stack.
@@ -215,24 +234,36 @@ impl Stamp {
     /// Formats nanoseconds since 1970 as a UTCTimestamp. Decimals beyond `precision` are truncated,
     /// never rounded, so a printed time is never later than the real one.
     pub fn new(time_ns: u64, precision: Precision) -> Self {
-        let (year, month, day) = civil_from_days(time_ns / DAY_NS);
-        let seconds = time_ns % DAY_NS / SECOND_NS;
-        let fraction_ns = time_ns % SECOND_NS;
+        Self { bytes: Self::digits(time_ns), len: Self::bytes_of(precision) }
+    }
+
+    /// The same in milliseconds, written in place.
+    #[inline(never)]
+    pub(crate) fn write_millis(out: &mut [u8; Self::bytes_of(Precision::Millis)], time_ns: u64) {
+        if let Some(text) = Self::digits(time_ns).first_chunk() {
+            *out = *text;
+        }
+    }
+
+    #[inline(always)] // Decimals that the caller drops are not calculated then.
+    fn digits(time_ns: u64) -> [u8; Self::BYTES] {
+        let (millis, nanos) = (time_ns / 1_000_000, time_ns % 1_000_000);
+        let (days, millis) = ((millis / 86_400_000) as u32, (millis % 86_400_000) as u32);
+        let (minutes, millis) = (millis / 60_000, millis % 60_000);
+        let pair = |value: u32| PAIRS.get(value as usize).copied().unwrap_or_default();
+        let decimals = |value: u64| {
+            let [digits @ .., _] = three_digits(value).to_le_bytes();
+            digits
+        };
         let mut bytes = *b"YYYYMMDD-HH:MM:SS.nnnnnnnnn";
-        put(&mut bytes, 0, year / 100);
-        put(&mut bytes, 2, year % 100);
-        put(&mut bytes, 4, month);
-        put(&mut bytes, 6, day);
-        put(&mut bytes, 9, seconds / 3_600);
-        put(&mut bytes, 12, seconds / 60 % 60);
-        put(&mut bytes, 15, seconds % 60);
-        put(&mut bytes, 18, fraction_ns / 10_000_000);
-        put(&mut bytes, 20, fraction_ns / 100_000 % 100);
-        put(&mut bytes, 22, fraction_ns / 1_000 % 100);
-        // Nine is odd, so the last two pairs share a digit.
-        put(&mut bytes, 24, fraction_ns / 10 % 100);
-        put(&mut bytes, 25, fraction_ns % 100);
-        Self { bytes, len: Self::bytes_of(precision) }
+        put(&mut bytes, 0, date_digits(days));
+        put(&mut bytes, 9, pair(minutes / 60));
+        put(&mut bytes, 12, pair(minutes % 60));
+        put(&mut bytes, 15, pair(millis / 1000));
+        put(&mut bytes, 18, decimals((millis % 1000).into()));
+        put(&mut bytes, 21, decimals(nanos / 1000));
+        put(&mut bytes, 24, decimals(nanos % 1000));
+        bytes
     }
 
     /// The text.
@@ -251,11 +282,10 @@ impl Stamp {
     }
 }
 
-/// Writes `value`, below 100, as two digits at `at`.
 #[inline(always)] // All places are known to the compiler then.
-fn put(bytes: &mut [u8; Stamp::BYTES], at: usize, value: u64) {
+fn put<const N: usize>(bytes: &mut [u8; Stamp::BYTES], at: usize, text: [u8; N]) {
     if let Some(place) = bytes.get_mut(at..).and_then(<[u8]>::first_chunk_mut) {
-        *place = PAIRS.get(value as usize).copied().unwrap_or_default();
+        *place = text;
     }
 }
 

@@ -5,7 +5,7 @@ use super::outbound::Level;
 use crate::fix::dictionary::borrowed::TAG_RULE_80A;
 use crate::fix::tables::{msg_type, tag};
 
-const TAG_EXEC_TRANS_TYPE: u16 = 20;
+pub(crate) const TAG_EXEC_TRANS_TYPE: u16 = 20;
 
 pub(super) fn foreign(tag: u16) -> Foreign {
     match tag {
@@ -31,6 +31,7 @@ pub(super) fn edit(kind: &[u8], m: &mut Level<'_>) {
     }
 }
 
+/// `outbound/template/` makes the same changes to the usual reports.
 fn execution_report(m: &mut Level<'_>) {
     let status = m.get(tag::ORD_STATUS);
     let (transaction, exec_type) = match m.get(tag::EXEC_TYPE) {

@@ -10,7 +10,7 @@ use crate::fix::tables::{msg_type, tag};
 use sbe_schemas::types::{Phase, RestateCause};
 
 const TAG_MIN_PRICE_INCREMENT: u16 = 969;
-const TAG_AGGRESSOR_INDICATOR: u16 = 1057;
+pub(crate) const TAG_AGGRESSOR_INDICATOR: u16 = 1057;
 const TAG_MASS_ACTION_REPORT_ID: u16 = 1369;
 const TAG_TRIGGER_PRICE: u16 = 1102;
 
@@ -68,6 +68,7 @@ pub(super) fn edit(kind: &[u8], m: &mut Level<'_>) {
     }
 }
 
+/// `outbound/template/` makes the same changes to the usual reports.
 fn execution_report(m: &mut Level<'_>) {
     m.set(TAG_DISPLAY_QTY, m.get(tag::MAX_FLOOR));
     m.set(tag::TRD_MATCH_ID, m.get(tag::SECONDARY_EXEC_ID));

@@ -13,6 +13,8 @@ mod outbound;
 #[rustfmt::skip]
 mod tables;
 
+pub(super) use fix42::TAG_EXEC_TRANS_TYPE;
+pub(super) use fix50::TAG_AGGRESSOR_INDICATOR;
 pub use outbound::from_fix44;
 pub use sbe_schemas::types::FixVersion;
 
@@ -23,7 +25,7 @@ use crate::fix::dictionary::{self, Values};
 const TAG_DEFAULT_APPL_VER_ID: u16 = 1137;
 const SP2: &[u8] = b"9";
 /// DisplayQty, which has replaced MaxFloor (111).
-const TAG_DISPLAY_QTY: u16 = 1138;
+pub(super) const TAG_DISPLAY_QTY: u16 = 1138;
 
 /// How a version differs from FIX 4.4. The lists are sorted.
 struct Table {
