@@ -35,12 +35,19 @@ pub struct GatewayHealth {
     pub events: AtomicU64,
     /// Clients that do not have all of their messages.
     pub clients_behind: AtomicU64,
+    shape_hits: AtomicU64,
+    shape_misses: AtomicU64,
 }
 
 impl GatewayHealth {
     /// The gateway's thread turns.
     pub fn turns_at(&self, now: u64) {
         self.turned_ns.store(now, Ordering::Relaxed);
+    }
+
+    pub(crate) fn add_shape_counts(&self, [hits, misses]: [u64; 2]) {
+        self.shape_hits.fetch_add(hits, Ordering::Relaxed);
+        self.shape_misses.fetch_add(misses, Ordering::Relaxed);
     }
 }
 
@@ -60,6 +67,12 @@ impl Health {
     /// A value of all gateways together.
     pub fn sum(&self, of: impl Fn(&GatewayHealth) -> &AtomicU64) -> u64 {
         self.gateways.iter().map(|gateway| of(gateway).load(Ordering::Relaxed)).sum()
+    }
+
+    /// FIX orders, cancels and replaces that a learned shape has decoded, and the others.
+    #[doc(hidden)]
+    pub fn shape_counts(&self) -> [u64; 2] {
+        [self.sum(|gateway| &gateway.shape_hits), self.sum(|gateway| &gateway.shape_misses)]
     }
 
     /// The engine's thread turns.

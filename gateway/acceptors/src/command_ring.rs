@@ -2,6 +2,7 @@
 //! of commands, in granules of 64 bytes; all of them read one ring of events.
 
 use crate::back_pressure::GATEWAYS_MAX;
+use codecs::fix::inbound::internal::SHAPED_BYTES_MAX;
 use engine::log::command::{CommandBuffer, GRANULE_BYTES, head};
 use engine::{Event, Inputs, Sink};
 use sbe_schemas::header::Message;
@@ -16,7 +17,8 @@ const RING_GRANULES: usize = 4096;
 /// Commands taken from one ring in a turn. Bounds how long the other rings wait.
 pub(super) const RING_COMMANDS_MAX: usize = 170;
 
-type Granule = [u8; GRANULE_BYTES];
+/// In halves, because the ring lends out only slots with a `Default`, which longer arrays lack.
+type Granule = [[u8; GRANULE_BYTES / 2]; 2];
 
 /// The gateway's end of a ring.
 pub struct CommandSender {
@@ -56,8 +58,8 @@ impl CommandSender {
 
 impl Ring for CommandSender {
     fn offer(&mut self, slot: &[u8]) -> bool {
-        let (granules, rest) = slot.as_chunks::<GRANULE_BYTES>();
-        assert!(rest.is_empty(), "slots are whole granules");
+        assert!(slot.len().is_multiple_of(GRANULE_BYTES), "slots are whole granules");
+        let granules: &[Granule] = slot.as_chunks().0.as_chunks().0;
         match self.ring.write_chunk_uninit(granules.len()) {
             Ok(chunk) => {
                 let filled = chunk.fill_from_iter(granules.iter().copied());
@@ -68,6 +70,27 @@ impl Ring for CommandSender {
             }
             Err(_) => false,
         }
+    }
+
+    #[inline]
+    fn offer_in_place(
+        &mut self,
+        bytes: usize,
+        write: impl FnOnce(&mut [u8]) -> Option<()>,
+    ) -> bool {
+        let granules = bytes / GRANULE_BYTES;
+        let Ok(mut chunk) = self.ring.write_chunk(granules) else { return false };
+        let (room, []) = chunk.as_mut_slices() else {
+            drop(chunk); // The command wraps around the end of the ring.
+            return offer_copy(self, bytes, write);
+        };
+        if write(room.as_flattened_mut().as_flattened_mut()).is_none() {
+            return false;
+        }
+        chunk.commit_all();
+        self.offered = true;
+        self.granules += granules as u64;
+        true
     }
 }
 
@@ -174,7 +197,7 @@ impl Inputs for CommandReceivers {
 fn take_some(ring: &mut rtrb::Consumer<Granule>, batch: &mut CommandBuffer) -> usize {
     for taken in 0..RING_COMMANDS_MAX {
         let Ok(first) = ring.peek() else { return taken };
-        let length = head(first).map_or(0, |head| usize::from(head.length.get()));
+        let length = head(first.as_flattened()).map_or(0, |head| usize::from(head.length.get()));
         let granules = length / GRANULE_BYTES;
         assert!(granules > 0, "a ring holds whole commands");
         if batch.free() < length {
@@ -182,7 +205,7 @@ fn take_some(ring: &mut rtrb::Consumer<Granule>, batch: &mut CommandBuffer) -> u
         }
         let chunk = ring.read_chunk(granules).expect("a command is offered as a whole");
         let (a, b) = chunk.as_slices();
-        assert!(batch.push_parts(a.as_flattened(), b.as_flattened()));
+        assert!(batch.push_parts(a.as_flattened().as_flattened(), b.as_flattened().as_flattened()));
         chunk.commit_all();
     }
     RING_COMMANDS_MAX
@@ -192,4 +215,24 @@ fn take_some(ring: &mut rtrb::Consumer<Granule>, batch: &mut CommandBuffer) -> u
 pub trait Ring {
     /// Offers one command. `false`: the ring is full; offer it again later.
     fn offer(&mut self, slot: &[u8]) -> bool;
+
+    /// Offers the command of a recognized shape, which `write` puts into `bytes` bytes. `false`: the
+    /// ring is full, or `write` has failed.
+    #[doc(hidden)]
+    fn offer_in_place(&mut self, bytes: usize, write: impl FnOnce(&mut [u8]) -> Option<()>) -> bool
+    where
+        Self: Sized,
+    {
+        offer_copy(self, bytes, write)
+    }
+}
+
+#[inline(never)]
+fn offer_copy(
+    ring: &mut impl Ring,
+    bytes: usize,
+    write: impl FnOnce(&mut [u8]) -> Option<()>,
+) -> bool {
+    let slot = &mut [0; SHAPED_BYTES_MAX][..bytes];
+    write(slot).is_some() && ring.offer(slot)
 }

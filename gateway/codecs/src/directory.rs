@@ -27,6 +27,7 @@ pub struct Directory {
     specifications: Arc<Specifications>,
     /// `None`: the newest.
     rules: Option<Rules>,
+    revision: u64,
 }
 
 /// What the feed's definition of an instrument leaves out.
@@ -54,11 +55,20 @@ impl Directory {
         trading_day: TradingDay,
     ) {
         (self.currencies, self.trading_day) = (currencies, trading_day);
+        self.revision += 1;
     }
 
     /// Replaces the specifications of all instruments.
     pub fn set_specifications(&mut self, specifications: Arc<Specifications>) {
         self.specifications = specifications;
+        self.revision += 1;
+    }
+
+    /// Changes with the instruments, their terms, the trading day and the rules. What was derived
+    /// from them is then outdated. Sessions and third parties do not count.
+    #[inline]
+    pub(crate) fn revision(&self) -> u64 {
+        self.revision
     }
 
     pub(crate) fn specification(&self, symbol: &[u8]) -> Option<&Specification> {
@@ -68,6 +78,7 @@ impl Directory {
     /// Sets the rules that hold until the engine announces others.
     pub fn assume_rules(&mut self, rules: Rules) {
         self.rules = Some(rules);
+        self.revision += 1;
     }
 
     /// The rules under which the engine applies commands. During a rolling upgrade they are older.
@@ -95,6 +106,9 @@ impl Directory {
             put(&mut self.third_parties, defined.number.get(), defined.comp_id);
         } else if let Some(definition) = event.get::<InstrumentDefinition>() {
             let instrument = definition.instrument.get();
+            let is_known = self.padded_symbol(instrument) == definition.symbol
+                && self.instrument_of(definition.symbol) == instrument;
+            self.revision += u64::from(!is_known);
             put(&mut self.symbols, instrument, definition.symbol);
             let key = u128::from_be_bytes(definition.symbol);
             match self.instruments.binary_search_by_key(&key, |(key, _)| *key) {
@@ -102,7 +116,7 @@ impl Directory {
                 Err(at) => self.instruments.insert(at, (key, instrument)),
             }
         } else if let Some(active) = event.get::<RulesActive>() {
-            self.rules = Some(Rules::new(active.rules.get()));
+            self.assume_rules(Rules::new(active.rules.get()));
         }
     }
 
@@ -114,7 +128,13 @@ impl Directory {
         }
         let text = symbol.iter().fold(0_u128, |text, byte| text << 8 | u128::from(*byte));
         let padding = size_of::<Symbol>() - symbol.len();
-        let key = text.checked_shl(8 * padding as u32).unwrap_or(0);
+        self.instrument_of(text.checked_shl(8 * padding as u32).unwrap_or(0).to_be_bytes())
+    }
+
+    /// The same for a padded symbol.
+    #[inline]
+    pub(crate) fn instrument_of(&self, symbol: Symbol) -> u32 {
+        let key = u128::from_be_bytes(symbol);
         let at = self.instruments.binary_search_by_key(&key, |(key, _)| *key);
         at.ok().and_then(|at| self.instruments.get(at)).map_or(0, |(_, instrument)| *instrument)
     }

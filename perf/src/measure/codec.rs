@@ -1,7 +1,7 @@
 //! `portcullis-perf codec`: measures the FIX and SBE codecs alone, on one core, from memory to
 //! memory.
 //!
-//! Decoding covers all that a gateway does between bytes and a command: framing with the checksum,
+//! Decoding covers the general decoder, without learned shapes: framing with the checksum,
 //! the scan, every check of header and dictionary, and the command with its decimals and names.
 //! Encoding covers all between an event and bytes. Orders and reports differ from one to the next
 //! in number, name, side, quantity and price, as they do on the wire. A batch is timed as a whole
@@ -175,7 +175,7 @@ fn time(batches: u32, mut one: impl FnMut(usize)) -> Cost {
     Cost { median_ns: at(times.len() / 2), fast_ns: at(times.len() / 10), allocations }
 }
 
-/// Decodes bytes to a command as a gateway does. False: the message was refused.
+/// Decodes bytes to a command with the general decoder. False: the message was refused.
 fn read(scanner: &mut Scanner, bytes: &[u8], directory: &Directory, slot: &mut Slot) -> bool {
     let Frame::Message { body, .. } = next(bytes, MESSAGE_BYTES_MAX) else { return false };
     let expected = Expected {

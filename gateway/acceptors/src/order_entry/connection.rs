@@ -24,6 +24,7 @@ use codecs::command_slot::Slot;
 use codecs::directory::Directory;
 use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{self, Frame};
+use codecs::fix::inbound::internal::{Shapes, can_have_shape};
 use codecs::fix::inbound::{self, TAG_VENUE_TAGS, msg_type_of};
 use codecs::fix::outbound::texts::reject_text;
 use codecs::fix::tables::{msg_type, tag};
@@ -131,7 +132,30 @@ pub struct Shared<'a> {
     pub acting: &'a [[u8; 24]],
 }
 
-impl Shared<'_> {
+impl<'a> Shared<'a> {
+    /// What a FIX message of this client is checked against.
+    #[inline]
+    fn expected<'b>(
+        &self,
+        now: u64,
+        client: &'b [u8],
+        acts_for_others: bool,
+        throttled: bool,
+    ) -> inbound::Expected<'b>
+    where
+        'a: 'b,
+    {
+        inbound::Expected {
+            client,
+            venue: self.venue,
+            now: self.utc(now),
+            sending_time_tolerance_ns: self.limits.sending_time_tolerance_ns,
+            throttled,
+            refuses_orders: self.refuses_orders,
+            acts_for_others,
+        }
+    }
+
     /// The host's clock at the log's time `now`, for times that clients send.
     fn utc(&self, now: u64) -> u64 {
         now.saturating_add_signed(self.log_ahead_ns.saturating_neg())
@@ -167,6 +191,12 @@ pub struct Connection {
     soft: Bucket,
     /// Hard rate: a message without a token is not read.
     hard: Bucket,
+    /// FIX, from the logon on. The session's settings are fixed by then.
+    shapes: Option<Box<Shapes>>,
+    /// Orders, cancels and replaces that a shape has decoded since this was last taken.
+    shape_hits: u64,
+    /// Those that the general decoder has read.
+    shape_misses: u64,
 }
 
 impl Connection {
@@ -194,6 +224,9 @@ impl Connection {
             garbage_bytes: 0,
             soft: Bucket::new(now, limits.rate_soft),
             hard: Bucket::new(now, limits.rate_hard),
+            shapes: None,
+            shape_hits: 0,
+            shape_misses: 0,
         }
     }
 
@@ -307,14 +340,38 @@ impl Connection {
         ring: &mut impl Ring,
     ) -> bool {
         self.head.received.set(now);
-        self.has_rejected |= is_reject(body);
-        self.command(now, body, throttled, shared);
-        ring.offer(shared.slot.bytes())
+        let expected = shared.expected(
+            now,
+            &self.comp_id[..self.comp_id_len],
+            self.acts_for_others,
+            throttled,
+        );
+        let Some(shapes) = self.shapes.as_mut().filter(|_| can_have_shape(body)) else {
+            self.has_rejected |= is_reject(body);
+            self.command(now, body, throttled, shared);
+            return ring.offer(shared.slot.bytes());
+        };
+        let Shared { scanner, slot, directory, .. } = shared;
+        if let Some(known) = shapes.recognize(scanner, body, &expected, directory)
+            && ring.offer_in_place(known.command_bytes(), |out| known.write(now, directory, out))
+        {
+            shapes.on_hit();
+            self.shape_hits += 1;
+            return true;
+        }
+        let fields = scanner.scan_in(self.version, body);
+        inbound::command(&fields, msg_type_of(body), self.head, &expected, directory, slot);
+        if !ring.offer(slot.bytes()) {
+            return false;
+        }
+        shapes.on_miss(scanner, body, &expected, directory, slot);
+        self.shape_misses += 1;
+        true
     }
 
     /// Writes the command for a message into the shared slot.
     fn command(&self, now: u64, body: &[u8], throttled: bool, shared: &mut Shared<'_>) {
-        let utc = shared.utc(now);
+        let expected = shared.expected(now, self.comp_id(), self.acts_for_others, throttled);
         let Shared { scanner, slot, directory, .. } = shared;
         if let WireProtocol::Sbe(_) = self.protocol {
             let expected = sbe::inbound::Expected {
@@ -324,15 +381,6 @@ impl Connection {
             };
             return sbe::inbound::command(body, self.head, &expected, directory, slot);
         }
-        let expected = inbound::Expected {
-            client: self.comp_id(),
-            venue: shared.venue,
-            now: utc,
-            sending_time_tolerance_ns: shared.limits.sending_time_tolerance_ns,
-            throttled,
-            refuses_orders: shared.refuses_orders,
-            acts_for_others: self.acts_for_others,
-        };
         let fields = scanner.scan_in(self.version, body);
         let kind = msg_type_of(body);
         inbound::command(&fields, kind, self.head, &expected, directory, slot);
@@ -460,6 +508,13 @@ impl Connection {
         std::mem::take(&mut self.has_rejected)
     }
 
+    /// Orders, cancels and replaces since the last call: those that a shape has decoded, and the
+    /// others.
+    #[doc(hidden)]
+    pub fn take_shape_counts(&mut self) -> [u64; 2] {
+        [&mut self.shape_hits, &mut self.shape_misses].map(std::mem::take)
+    }
+
     /// FIX: do messages have the venue's own tags?
     pub fn venue_tags(&self) -> bool {
         self.venue_tags
@@ -485,6 +540,7 @@ impl Connection {
 
     /// The log has accepted the Logon.
     pub fn on_logon_accepted(&mut self, now: u64, heartbeat_ns: u64) {
+        self.shapes = (self.protocol == WireProtocol::Fix).then(Box::default);
         self.state = State::Live(Live {
             heartbeat_ns,
             last_received: now,

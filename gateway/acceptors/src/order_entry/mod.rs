@@ -169,6 +169,8 @@ pub struct Gateway {
     /// Answers to the operator.
     operator: Option<rtrb::Producer<Answer>>,
     stages: Option<StageClock>,
+    /// Hits and misses of FIX shapes that the health does not have yet.
+    shape_counts: [u64; 2],
 }
 
 impl Gateway {
@@ -220,6 +222,7 @@ impl Gateway {
             health: Arc::default(),
             operator: None,
             stages: None,
+            shape_counts: [0; 2],
         }
     }
 
@@ -325,13 +328,14 @@ impl Gateway {
         done
     }
 
-    fn tell_health(&self, now: u64) {
+    fn tell_health(&mut self, now: u64) {
         let Some(health) = self.health.gateway(self.settings.number) else { return };
         let behind = self.clients.iter().flatten().filter(|client| !client.flow.is_live()).count();
         health.turns_at(now);
         health.command_bytes.store(self.ring.waiting_bytes() as u64, Ordering::Relaxed);
         health.events.store(self.events.len() as u64, Ordering::Relaxed);
         health.clients_behind.store(behind as u64, Ordering::Relaxed);
+        health.add_shape_counts(std::mem::take(&mut self.shape_counts));
     }
 
     /// The transport, for waiting and for its counters.
@@ -502,6 +506,8 @@ impl Gateway {
             &mut shared,
             &mut self.ring,
         );
+        let [hits, misses] = client.connection.take_shape_counts();
+        self.shape_counts = [self.shape_counts[0] + hits, self.shape_counts[1] + misses];
         let credentials = client.connection.take_credentials();
         let (gone, address) = (client.gone, client.address);
         if let Some(refused) = client.connection.take_refused() {

@@ -21,6 +21,7 @@ pub use crate::fix::syntax::{Reason, Refusal};
 use crate::fix::tables::{HEADER, TAG_MAX, tag};
 use crate::fix::versions::FixVersion;
 use crate::fix::versions::inbound::{Findings, to_fix44};
+use crate::fix::window::Window;
 use wide::u8x64;
 
 /// Fields per message. The longest messages that FIX 4.4 clients send to a venue have about a
@@ -50,7 +51,7 @@ struct OpenGroup {
     seen: TagSet,
 }
 
-/// The table for one scanned message, about five kilobytes.
+/// The table for one scanned message, about six kilobytes.
 pub struct Scanner {
     slots: Box<[Slot; FIELDS_MAX]>,
     len: usize,
@@ -71,6 +72,8 @@ pub struct Scanner {
     translated: Vec<u8>,
     /// An instruction that the translation has left out.
     unsupported: Option<u16>,
+    /// For a message that is decoded by its shape instead.
+    window: Box<Window>,
 }
 
 impl Default for Scanner {
@@ -96,7 +99,13 @@ impl Scanner {
             version: FixVersion::Fix44,
             translated: Vec::with_capacity(1 << 16),
             unsupported: None,
+            window: Box::new(Window::EMPTY),
         }
+    }
+
+    #[inline]
+    pub(super) fn window(&mut self) -> &mut Window {
+        &mut self.window
     }
 
     /// Scans `body`, which comes from

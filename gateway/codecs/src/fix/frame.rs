@@ -23,10 +23,9 @@
 //!   `skip` of consecutive garbled frames, and closes the connection beyond the same limit.
 
 use crate::fix::SOH;
-use crate::fix::versions::{FixVersion, body_of, start_of};
+use crate::fix::versions::{FixVersion, start_of};
+use wide::u8x32;
 
-/// Beginning of every message: BeginString (8), then BodyLength (9).
-const START: &[u8] = start_of(FixVersion::Fix44);
 /// Beginning of messages of any FIX version.
 const FAMILY: &[u8] = b"8=FIX";
 /// Longest known BeginString: `FIXT.1.1`.
@@ -90,7 +89,13 @@ pub enum Garbled {
 ///
 /// Repeated calls are cheap: of an incomplete message, only the beginning and the length are read.
 pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
-    let start_len = match start(bytes) {
+    next_of(FixVersion::Fix44, bytes, message_bytes_max)
+}
+
+/// The same on a connection of any version: a message of FIX 4.4 can be the other version then.
+pub fn next_of(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
+    let own_start = own_start(version, bytes);
+    let start_len = match own_start.map_or_else(|| start(bytes), |len| Ok(Some(len))) {
         Ok(Some(len)) => len,
         Ok(None) => return Frame::Incomplete { bytes_needed: bytes.len() + 1 },
         Err(()) => return resynchronise(bytes, Garbled::Start),
@@ -122,39 +127,39 @@ pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
     if sum != u16::from(checksum(summed)) {
         return Frame::Garbled { skip: len, why: Garbled::CheckSum };
     }
-    if bytes.starts_with(START) {
-        Frame::Message { body, len }
-    } else {
-        Frame::OtherVersion { len }
-    }
-}
-
-/// The same on a connection of any version: a message of FIX 4.4 can be the other version then.
-#[inline]
-pub fn next_of(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
-    if version == FixVersion::Fix44 {
-        return next(bytes, message_bytes_max);
-    }
-    match next(bytes, message_bytes_max) {
-        Frame::Message { len, .. } => Frame::OtherVersion { len },
-        Frame::OtherVersion { len } if bytes.starts_with(start_of(version)) => {
-            Frame::Message { body: body_of(bytes.get(..len).unwrap_or_default()), len }
-        }
-        frame => frame,
-    }
+    if own_start.is_some() { Frame::Message { body, len } } else { Frame::OtherVersion { len } }
 }
 
 /// The sum of all bytes modulo 256, as for CheckSum (10).
+#[inline]
 pub fn checksum(bytes: &[u8]) -> u8 {
-    // Without early exit and index, the compiler adds sixteen or more bytes at a time.
-    bytes.iter().fold(0, |sum: u8, &byte| sum.wrapping_add(byte))
+    const LANES: usize = 32;
+    static EDGE: [[u8; LANES]; 2] = [[0; LANES], [0xFF; LANES]];
+    let (chunks, rest) = bytes.as_chunks::<LANES>();
+    // The last vector overlaps the one before it; the mask keeps only the rest.
+    let mask = EDGE.as_flattened().get(rest.len()..).and_then(<[u8]>::first_chunk);
+    let (Some(last), Some(mask)) = (bytes.last_chunk(), mask) else {
+        return bytes.iter().fold(0, |sum: u8, &byte| sum.wrapping_add(byte));
+    };
+    let rest = u8x32::new(*last) & u8x32::new(*mask);
+    chunks.iter().fold(rest, |sum, chunk| sum + u8x32::new(*chunk)).reduce_add()
+}
+
+/// Length of `8=FIX…|9=`, if `bytes` begin with that of this version.
+#[inline(always)]
+fn own_start(version: FixVersion, bytes: &[u8]) -> Option<usize> {
+    // One arm for each, so that the compiler compares with constants.
+    let of = |version| bytes.starts_with(start_of(version)).then_some(start_of(version).len());
+    match version {
+        FixVersion::Fix44 => of(FixVersion::Fix44),
+        FixVersion::Fix42 => of(FixVersion::Fix42),
+        FixVersion::Fix50Sp2 => of(FixVersion::Fix50Sp2),
+    }
 }
 
 /// Length of `8=FIX…|9=`; `None`: there are too few bytes to decide.
+#[cold]
 fn start(bytes: &[u8]) -> Result<Option<usize>, ()> {
-    if bytes.starts_with(START) {
-        return Ok(Some(START.len()));
-    }
     let (family, rest) = bytes.split_at_checked(FAMILY.len()).unwrap_or((bytes, &[]));
     if !FAMILY.starts_with(family) {
         return Err(());
@@ -172,6 +177,7 @@ fn start(bytes: &[u8]) -> Result<Option<usize>, ()> {
 }
 
 /// End of a message with a wrong BodyLength: after the first `|10=…|` from `from` on.
+#[cold]
 fn end_of_garbled(
     bytes: &[u8],
     from: usize,
@@ -220,6 +226,7 @@ fn checksum_field(trailer: &[u8; TRAILER_BYTES]) -> Option<u16> {
 }
 
 /// Skips to the next possible beginning of a message; see the top of this file.
+#[cold]
 fn resynchronise(bytes: &[u8], why: Garbled) -> Frame<'_> {
     let starts = memchr::memchr_iter(SOH, bytes).map(|soh| soh + 1);
     let agreeing = |&at: &usize| bytes.get(at..).is_some_and(agrees_with_start);

@@ -30,6 +30,7 @@ mod template;
 pub mod validate;
 pub mod values;
 pub mod versions;
+mod window;
 pub mod write;
 
 pub use dictionary::tables;

@@ -160,6 +160,11 @@ impl Metrics {
             scrape.counter_with("rejected_orders_total", help, &[("reason", &name)], count);
         }
         self.write_stages(scrape);
+        let [hits, misses] = self.health.shape_counts();
+        let help = "FIX orders, cancels and replaces decoded by a learned shape";
+        scrape.counter("fix_shape_hits_total", help, hits);
+        let help = "FIX orders, cancels and replaces decoded by the general decoder";
+        scrape.counter("fix_shape_misses_total", help, misses);
         let sum = |counts: &[Arc<AtomicU64>]| -> u64 {
             counts.iter().map(|count| count.load(Ordering::Relaxed)).sum()
         };

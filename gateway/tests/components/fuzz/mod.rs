@@ -6,9 +6,11 @@
 //! case. `FUZZ_SEED=n FUZZ_CASES=1 cargo test -p gateway fuzz::` repeats it.
 
 mod generate;
+mod generate_orders;
 mod generate_sbe;
 #[path = "../../../fuzz/src/lib.rs"]
 pub(crate) mod properties;
+mod shapes;
 
 use generate::Generator;
 use properties::venue::Told;
@@ -144,6 +146,7 @@ fn corpus() -> usize {
         ("connection", |data| properties::versions::other_versions(&data[1..])),
         ("frame", properties::message_log::lines),
         ("sbe_connection", properties::sbe_connection),
+        ("shapes", properties::shapes::shapes),
     ] {
         for file in files(&root.join(folder)) {
             target(&std::fs::read(&file).unwrap());
@@ -201,6 +204,9 @@ fn write_corpus() {
     }
     for (name, pieces) in generate::SESSIONS {
         write("connection", (*name).to_owned(), &generate::pieces(pieces));
+    }
+    for (seed, input) in shapes::corpus().enumerate() {
+        write("shapes", format!("seed-{seed:02}"), &input);
     }
     for seed in 1..=12 {
         let stream = generate_sbe::Generator::new(seed).stream();

@@ -50,6 +50,9 @@ fn trade_and_scrape() -> (Venue, String) {
     // The shadow engine counts, a moment later.
     let rejected = "portcullis_rejected_orders_total{reason=\"IncorrectQuantity\"}";
     wait_until("the reject is counted", || http::get(&ready, "/metrics").body.contains(rejected));
+    // The second order of CLIENT1 has the shape of its first.
+    let hits = "portcullis_fix_shape_hits_total";
+    wait_until("the hit is counted", || value(&http::get(&ready, "/metrics").body, hits) == 1.0);
     let metrics = http::get(&ready, "/metrics").body;
     let of_stage = "portcullis_request_stage_seconds_count{stage=\"commit_and_match\"}";
     for (name, wanted) in [
@@ -58,6 +61,7 @@ fn trade_and_scrape() -> (Venue, String) {
         ("portcullis_sessions_connected", 2.0),
         (rejected, 1.0),
         ("portcullis_reports_total{kind=\"ExecutionReportTrade\"}", 2.0),
+        ("portcullis_fix_shape_misses_total", 2.0),
         ("portcullis_disk_low", 0.0),
         ("portcullis_clients_behind", 0.0),
     ] {

@@ -29,6 +29,7 @@ mod sandbox;
 #[path = "../../../records/tests/records/servers.rs"]
 #[allow(dead_code, unreachable_pub, reason = "only PostgreSQL is needed here")]
 mod servers;
+mod shapes;
 mod socket;
 mod socket_limits;
 mod streams;

@@ -4,6 +4,10 @@
 //! answers, because it numbers the rejects. Checks run in this order: MsgSeqNum, CompIDs,
 //! SendingTime, OrigSendingTime, the dictionary, what the venue supports. docs/fix/sessions.md has
 //! the rules. Next: `reader.rs`, through which every request is read, and `attributes.rs`.
+//!
+//! This is the *general decoder*. `shapes/` reuses its commands for similar orders, cancels and
+//! replaces, so a new check that relates two fields, or a field and the instrument, must also be
+//! added to `shapes/learn.rs`.
 
 mod accounts;
 mod attributes;
@@ -13,6 +17,13 @@ mod parties;
 mod queries;
 mod quotes;
 mod reader;
+mod shapes;
+
+/// For the order entry gateway. Not part of the supported API.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::shapes::{Recognized, SHAPED_BYTES_MAX, Shapes, can_have_shape};
+}
 
 pub use crate::fix::dictionary::borrowed::{
     TAG_CONTINGENCY_TYPE, TAG_PEG_PRICE_TYPE, TAG_RULE_80A, TAG_TRIGGER_PRICE_TYPE,

@@ -194,9 +194,7 @@ impl<'a, S: Source<'a>> Reader<S> {
     /// An OrderID or ExecID; 0: absent or `NONE`. Any other text that is no number names nothing.
     #[inline(always)]
     pub(super) fn id(&mut self, tag: u16) -> u64 {
-        self.get(tag)
-            .filter(|value| *value != b"NONE")
-            .map_or(0, |value| parse_uint(value).unwrap_or(u64::MAX))
+        self.get(tag).map_or(0, id_of)
     }
 
     /// The instrument that Symbol (55) or else SecurityID (48) names; 0: unknown; `None`: neither is
@@ -240,6 +238,12 @@ impl<'a, S: Source<'a>> Reader<S> {
             .filter(|_| !is_none)
             .map(|number| if number == 0 { u32::MAX } else { number })
     }
+}
+
+/// See [`Reader::id`].
+#[inline]
+pub(super) fn id_of(value: &[u8]) -> u64 {
+    if value == b"NONE" { 0 } else { parse_uint(value).unwrap_or(u64::MAX) }
 }
 
 pub(super) fn objection(tag: u16, fault: FieldFault) -> Objection {

@@ -2,7 +2,7 @@
 
 use super::inbound::Foreign;
 use super::outbound::Level;
-use super::{SP2, TAG_DEFAULT_APPL_VER_ID, TAG_DISPLAY_QTY};
+use super::{SP2, TAG_DEFAULT_APPL_VER_ID, TAG_DISPLAY_QTY, TAG_TRIGGER_PRICE};
 use crate::fix::dictionary::borrowed::TAG_PEG_PRICE_TYPE;
 use crate::fix::outbound::instruments::phase_name;
 use crate::fix::outbound::texts::restated;
@@ -12,7 +12,6 @@ use sbe_schemas::types::{Phase, RestateCause};
 const TAG_MIN_PRICE_INCREMENT: u16 = 969;
 const TAG_AGGRESSOR_INDICATOR: u16 = 1057;
 const TAG_MASS_ACTION_REPORT_ID: u16 = 1369;
-const TAG_TRIGGER_PRICE: u16 = 1102;
 
 /// Tags with the same meaning.
 pub(super) const SYNONYMS: [[u16; 2]; 2] =

@@ -23,7 +23,9 @@ use crate::fix::dictionary::{self, Values};
 const TAG_DEFAULT_APPL_VER_ID: u16 = 1137;
 const SP2: &[u8] = b"9";
 /// DisplayQty, which has replaced MaxFloor (111).
-const TAG_DISPLAY_QTY: u16 = 1138;
+pub(super) const TAG_DISPLAY_QTY: u16 = 1138;
+/// TriggerPrice, which means the same as StopPx (99).
+pub(super) const TAG_TRIGGER_PRICE: u16 = 1102;
 
 /// How a version differs from FIX 4.4. The lists are sorted.
 struct Table {

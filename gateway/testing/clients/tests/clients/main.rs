@@ -13,6 +13,7 @@ mod java;
 mod market_data;
 mod orders;
 mod server;
+mod shapes;
 mod validation;
 mod versions;
 mod wireshark;

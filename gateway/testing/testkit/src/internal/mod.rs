@@ -4,11 +4,13 @@
 //! - `setup.rs`: a configuration with a transport and options, from which venues are made
 //! - `cluster.rs`: venues that share a replicated log
 //! - `http.rs`: the HTTP client
+//! - `shapes.rs`: the hit rate of a real FIX client
 
 mod cluster;
 mod config;
 pub mod http;
 mod setup;
+pub mod shapes;
 
 pub use crate::__transport_tests as transport_tests;
 pub use cluster::{Cluster, LOG_KEY};

@@ -16,8 +16,8 @@ use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::OnceLock;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
-use testkit::FixClient;
-use testkit::internal::URING;
+use testkit::internal::{URING, shapes};
+use testkit::{FixClient, free_address};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const SETTINGS: &str = include_str!("../../../../../../docs/examples/quickfix-j.cfg");
@@ -197,6 +197,20 @@ fn quickfix_j_trades_on_whatever_happens() {
     trader.send("F|11=f|41=e|55=ACME|54=1|38=1");
     trader.expect("application", "35=8 150=4 11=f");
     assert!(!trader.story.iter().any(|line| line.starts_with("logged out")), "{:#?}", trader.story);
+    trader.finish();
+}
+
+#[test]
+fn quickfix_j_hits_learned_shapes_with_mixed_orders() {
+    let Some(libraries) = libraries() else { return };
+    let server = Server::start(small(URING).set("host.ready", free_address()));
+    let mut trader = Trader::start(libraries, &server, 0);
+    trader.expect("logged on", "");
+    let requests = shapes::mixed_requests();
+    for (kind, fields) in &requests {
+        trader.send(&format!("{kind}|{fields}"));
+    }
+    shapes::assert_hit_rate(server.venue(), requests.len());
     trader.finish();
 }
 

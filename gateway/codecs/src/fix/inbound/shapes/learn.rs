@@ -1,0 +1,273 @@
+//! Makes a shape of a message that the general decoder has accepted, and of its command.
+//!
+//! A value may vary only if the general decoder copies it, and decides nothing else by it. These
+//! are the exceptions, in which a shape holds for one value only:
+//!
+//! | value | with | because of |
+//! | --- | --- | --- |
+//! | Symbol | SecurityID, Currency, NoTradingSessions | their checks against the instrument |
+//! | Symbol | Price 0 and OrdType J or P | instruments of which 0 is a price |
+//! | Account | a customer account among the Parties | the check that they agree |
+//! | Account | a replace in which something follows it | the length of `ReplaceTerms` |
+//! | Side | TriggerPriceType, or a value other than buy and sell | triggers, short sales |
+//! | TimeInForce | OrdType 5 or B | orders on close |
+//! | a decimal | the value 0 | fields that clients send without using them |
+
+use super::pattern::Token;
+use super::shape::{Digit, Place, Shape};
+use super::variable::{ByVariable, Variable};
+use crate::command_slot::Slot;
+use crate::fix::SOH;
+use crate::fix::decimal::parse;
+use crate::fix::dictionary::{self, Kind};
+use crate::fix::inbound::TAG_TRIGGER_PRICE_TYPE;
+use crate::fix::syntax::split_tag;
+use crate::fix::tables::tag;
+use engine::log::command::{GRANULE_BYTES, extension_offset, extensions, head};
+use sbe_schemas::header::{MessageHeader, fill_text, header};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{CommandFlags, TimeInForceCode};
+use std::mem::offset_of;
+use std::num::NonZeroU8;
+
+const HEADER_BYTES: usize = size_of::<MessageHeader>();
+const ACCOUNT_BYTES: usize = 16;
+/// Offset of the account in a replace, whose first extension is `ReplaceTerms`.
+const TERMS_START: usize = 2 * HEADER_BYTES + size_of::<j::ReplaceOrder>();
+// If the account ends the command, its length does not change that of the slot.
+const _: () = assert!(
+    offset_of!(j::ReplaceTerms, account) == 0
+        && (TERMS_START + 1).div_ceil(GRANULE_BYTES)
+            == (TERMS_START + ACCOUNT_BYTES).div_ceil(GRANULE_BYTES)
+);
+/// Buy and sell, as [`Digit::accepted`].
+const SIDES: u16 = 1 << 1 | 1 << 2;
+/// The tags of [`Shape::digits`].
+const DIGITS: [u16; 2] = [tag::SIDE, tag::TIME_IN_FORCE];
+
+/// The place of a field of a command's message.
+macro_rules! place {
+    ($message:ident.$field:ident) => {
+        const { place(HEADER_BYTES + offset_of!(j::$message, $field)) }
+    };
+}
+
+const fn place(offset: usize) -> Place {
+    assert!(offset <= u8::MAX as usize);
+    NonZeroU8::new(offset as u8)
+}
+
+/// A field as it was sent.
+struct Field<'a> {
+    tag: u16,
+    /// The tag and its `=`.
+    label: &'a [u8],
+    value: &'a [u8],
+    variable: Option<Variable>,
+}
+
+/// The fields of a body without data fields. What is no field has tag 0.
+fn fields(body: &[u8], acts_for_others: bool) -> impl Iterator<Item = Field<'_>> {
+    let msg_type = body.get(3).copied().unwrap_or(0);
+    body.strip_suffix(&[SOH]).unwrap_or(body).split(|byte| *byte == SOH).map(move |field| {
+        let (tag, label_bytes) = split_tag(field).map_or((0, 0), |(tag, digits)| (tag, digits + 1));
+        let (label, value) = field.split_at_checked(label_bytes).unwrap_or_default();
+        Field { tag, label, value, variable: Variable::of(msg_type, tag, acts_for_others) }
+    })
+}
+
+/// The pattern of a body that has a [`shape`].
+pub(super) fn tokens(body: &[u8], acts_for_others: bool) -> impl Iterator<Item = Token> {
+    fields(body, acts_for_others).flat_map(|field| {
+        let digit = DIGITS.contains(&field.tag).then_some(Token::Digit);
+        let varying = field.variable.map(Token::Value).or(digit);
+        let constant = if varying.is_none() { field.value } else { &[] };
+        let bytes = field.label.iter().chain(constant).copied().map(Token::Byte);
+        bytes.chain(varying).chain([Token::Byte(SOH)])
+    })
+}
+
+/// Whether the command may serve for other messages: nothing rejects it, and it is no possible
+/// duplicate, whose SendingTime is compared with OrigSendingTime.
+pub(super) fn is_reusable(command: &Slot) -> bool {
+    let has_objection = |details: j::OrderDetails| details.objection.tag.get() != 0;
+    command.is_fine()
+        && head(command.bytes()).is_some_and(|head| !head.flags.has(CommandFlags::POSS_DUP))
+        && !extensions(command.bytes()).any(has_objection)
+}
+
+/// `None`: such a message always needs the general decoder.
+pub(super) fn shape(body: &[u8], acts_for_others: bool, command: &[u8]) -> Option<Shape> {
+    let mut sent = Sent::read(body, acts_for_others)?;
+    let (mut shape, [side_place, time_in_force_place]) = match body.get(3)? {
+        b'D' => new_order(),
+        b'F' => cancel(),
+        b'G' => replace(),
+        _ => return None,
+    };
+    if body.starts_with(b"35=G") && sent.values.of(Variable::Account).is_some() {
+        let terms = header(command.get(extension_offset(head(command)?)..)?).ok()?;
+        // An extension is stored without its trailing zeros.
+        if usize::from(terms.block_length.get()) <= ACCOUNT_BYTES {
+            sent.is_account_fixed |= extensions::<j::OrderDetails>(command).next().is_some()
+                || head(command)?.flags.has(CommandFlags::ON_BEHALF_OF);
+            shape.account_length_place =
+                place(TERMS_START - HEADER_BYTES + offset_of!(MessageHeader, block_length));
+        }
+    }
+    sent.restrict_decimals(&mut shape)?;
+    sent.restrict_names(&mut shape)?;
+    let [side, time_in_force] = sent.digits;
+    let is_on_close = matches!(sent.ord_type, b"5" | b"B");
+    let times_in_force = (0..=7).filter(|code| TimeInForceCode(*code).known().is_some());
+    let times_in_force = times_in_force.fold(0, |all, code| all | 1 << code);
+    shape.digits = [
+        side.map(|side| widen(side, if sent.is_side_fixed { 0 } else { SIDES }, side_place)),
+        time_in_force.map(|digit| {
+            widen(digit, if is_on_close { 0 } else { times_in_force }, time_in_force_place)
+        }),
+    ];
+    Some(shape)
+}
+
+/// Lets a digit have all of the `interchangeable` values, if it has one of them.
+fn widen(digit: Digit, interchangeable: u16, place: Place) -> Digit {
+    if digit.accepted & interchangeable == 0 {
+        digit
+    } else {
+        Digit { accepted: interchangeable, place, ..digit }
+    }
+}
+
+/// What a message has, as far as it matters for its shape.
+#[derive(Default)]
+struct Sent<'a> {
+    values: ByVariable<Option<&'a [u8]>>,
+    /// Each accepts only its own value.
+    digits: [Option<Digit>; 2],
+    ord_type: &'a [u8],
+    is_symbol_fixed: bool,
+    is_account_fixed: bool,
+    is_side_fixed: bool,
+}
+
+impl<'a> Sent<'a> {
+    fn read(body: &'a [u8], acts_for_others: bool) -> Option<Self> {
+        let (mut sent, mut after, mut distance) = (Self::default(), None, 0);
+        for Field { tag, label, value, variable } in fields(body, acts_for_others) {
+            // A data field may contain SOH, and what looks like fields.
+            let kind = dictionary::field(tag).map(|field| field.kind);
+            if tag == 0 || matches!(kind, Some(Kind::Length | Kind::Data)) {
+                return None;
+            }
+            distance += 1 + label.len();
+            if let Some(at) = DIGITS.iter().position(|digit| *digit == tag) {
+                let &[digit @ b'0'..=b'9'] = value else { return None };
+                let (accepted, distance) = (1 << (digit - b'0'), distance as u16);
+                *sent.digits.get_mut(at)? =
+                    Some(Digit { after: after?, distance, accepted, place: None });
+            }
+            distance += value.len();
+            if let Some(variable) = variable {
+                // FIX 5.0 has two tags for some values, and then they must agree.
+                if sent.values.of(variable).is_some() {
+                    return None;
+                }
+                sent.values.set(variable, Some(value));
+                (after, distance) = (Some(variable), 0);
+            }
+            match (tag, value) {
+                (tag::ORD_TYPE, _) => sent.ord_type = value,
+                (tag::SECURITY_ID | tag::CURRENCY | tag::NO_TRADING_SESSIONS, _) => {
+                    sent.is_symbol_fixed = true;
+                }
+                (tag::PARTY_ROLE, b"24") => sent.is_account_fixed = true,
+                (TAG_TRIGGER_PRICE_TYPE, _) => sent.is_side_fixed = true,
+                _ => {}
+            }
+        }
+        Some(sent)
+    }
+
+    /// A decimal that is absent or 0 leaves the command as it is.
+    fn restrict_decimals(&mut self, shape: &mut Shape) -> Option<()> {
+        for (bit, variable) in Variable::DECIMALS.into_iter().enumerate() {
+            let units = self.values.of(variable).map(parse).transpose().ok()?;
+            if units.is_some_and(|units| units != 0) {
+                shape.nonzero |= 1 << bit;
+            } else {
+                shape.places.set(variable, None);
+            }
+            self.is_symbol_fixed |= (variable, units) == (Variable::Price, Some(0))
+                && matches!(self.ord_type, b"J" | b"P");
+        }
+        Some(())
+    }
+
+    fn restrict_names(&self, shape: &mut Shape) -> Option<()> {
+        match self.values.of(Variable::Symbol) {
+            Some(_) if !self.is_symbol_fixed => {}
+            Some(symbol) => {
+                (shape.symbol, shape.instrument_place) = (Some(fill_text(symbol)?), None)
+            }
+            None => shape.instrument_place = None,
+        }
+        if let Some(account) = self.values.of(Variable::Account).filter(|_| self.is_account_fixed) {
+            (shape.account, shape.account_length_place) = (Some(fill_text(account)?), None);
+            shape.places.set(Variable::Account, None);
+        }
+        Some(())
+    }
+}
+
+/// A shape without conditions, and the places of its [`DIGITS`].
+type Layout = (Shape, [Place; 2]);
+
+fn layout(places: &[(Variable, Place)], instrument_place: Place, digits: [Place; 2]) -> Layout {
+    let mut shape = Shape { instrument_place, ..Shape::default() };
+    for &(variable, place) in places {
+        shape.places.set(variable, place);
+    }
+    (shape, digits)
+}
+
+fn new_order() -> Layout {
+    let places = [
+        (Variable::ClOrdId, place!(NewOrder.cl_ord_id)),
+        (Variable::Account, place!(NewOrder.account)),
+        (Variable::Symbol, place!(NewOrder.symbol)),
+        (Variable::OrderQty, place!(NewOrder.order_qty)),
+        (Variable::CashOrderQty, place!(NewOrder.order_qty)),
+        (Variable::Price, place!(NewOrder.price)),
+        (Variable::StopPx, place!(NewOrder.stop_px)),
+        (Variable::MaxFloor, place!(NewOrder.display_qty)),
+        (Variable::MinQty, place!(NewOrder.min_qty)),
+        (Variable::ExpireTime, place!(NewOrder.expire_time)),
+    ];
+    let digits = [place!(NewOrder.side), place!(NewOrder.time_in_force)];
+    layout(&places, place!(NewOrder.instrument), digits)
+}
+
+fn cancel() -> Layout {
+    let places = [
+        (Variable::ClOrdId, place!(CancelOrder.cl_ord_id)),
+        (Variable::OrigClOrdId, place!(CancelOrder.orig_cl_ord_id)),
+        (Variable::OrderId, place!(CancelOrder.order_id)),
+    ];
+    layout(&places, place!(CancelOrder.instrument), [place!(CancelOrder.side), None])
+}
+
+fn replace() -> Layout {
+    let places = [
+        (Variable::ClOrdId, place!(ReplaceOrder.cl_ord_id)),
+        (Variable::OrigClOrdId, place!(ReplaceOrder.orig_cl_ord_id)),
+        (Variable::OrderId, place!(ReplaceOrder.order_id)),
+        (Variable::Account, const { place(TERMS_START) }),
+        (Variable::OrderQty, place!(ReplaceOrder.order_qty)),
+        (Variable::Price, place!(ReplaceOrder.price)),
+        (Variable::StopPx, place!(ReplaceOrder.stop_px)),
+        (Variable::MaxFloor, place!(ReplaceOrder.display_qty)),
+    ];
+    let digits = [place!(ReplaceOrder.side), place!(ReplaceOrder.time_in_force)];
+    layout(&places, place!(ReplaceOrder.instrument), digits)
+}
