@@ -1,5 +1,8 @@
 //! Cases of decoding: NewOrderSingle (D), OrderCancelRequest (F) and OrderCancelReplaceRequest (G)
-//! in each FIX version, from received bytes to a command.
+//! in each FIX version, from received bytes to a command. Their shapes have been learned.
+//!
+//! Also a client that changes its shape with every message, and its messages in the general
+//! decoder alone.
 
 use super::Cases;
 use super::traffic::{self, ACCOUNT, CLIENT, FIRM, Order, USER, VENUE, VERSIONS, padded};
@@ -9,6 +12,7 @@ use codecs::directory::Directory;
 use codecs::fix::decimal::Printed;
 use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{Frame, checksum, next_of};
+use codecs::fix::inbound::internal::{SHAPED_BYTES_MAX, Shapes, can_have_shape};
 use codecs::fix::inbound::{Expected, command, msg_type_of};
 use codecs::fix::time::{Precision, Stamp};
 use codecs::fix::versions::FixVersion;
@@ -19,6 +23,8 @@ use sbe_schemas::types::{CommandHead, SelfTrade};
 use std::hint::black_box;
 
 const MESSAGE_BYTES_MAX: usize = 4096;
+/// Enough for a connection to fill its table of shapes, and to clear it, several times.
+const CHANGING_MESSAGES: usize = 8192;
 
 #[derive(Clone, Copy, PartialEq)]
 enum Request {
@@ -35,6 +41,8 @@ enum Extra {
     Parties,
     /// SelfTradePrevention (5019).
     VenueTags,
+    /// ComplianceID (376) with this number. It is the last field, so a shape fails late.
+    Unique(usize),
 }
 
 /// None of the venue's own tags applies to a cancel.
@@ -69,6 +77,30 @@ pub(super) fn run(cases: &mut Cases) -> anyhow::Result<()> {
             });
         }
     }
+    count_changing_client(cases, &orders)
+}
+
+fn count_changing_client(cases: &mut Cases, orders: &[Order]) -> anyhow::Result<()> {
+    let (version, request) = (FixVersion::Fix44, Request::New);
+    let messages: Vec<_> = (0..CHANGING_MESSAGES)
+        .zip(orders.iter().cycle())
+        .map(|(number, order)| (order, message(version, request, Extra::Unique(number), order)))
+        .collect();
+    for (case, has_shapes) in [("changing-shape", true), ("general-decoder", false)] {
+        let connect =
+            || Gateway { shapes: has_shapes.then(Shapes::default), ..Gateway::new(version) };
+        let mut gateway = connect();
+        for (order, bytes) in &messages {
+            let command = gateway.decode(bytes, order.time_ns).context("no frame")?;
+            check(command, request, Extra::None, order).context(case)?;
+        }
+        let mut gateway = connect();
+        cases.count(format!("decode/{case}/4.4"), messages.len(), || {
+            for (order, bytes) in &messages {
+                black_box(gateway.decode(black_box(bytes), order.time_ns));
+            }
+        });
+    }
     Ok(())
 }
 
@@ -78,12 +110,16 @@ struct Gateway {
     directory: Directory,
     scanner: Scanner,
     slot: Slot,
+    shapes: Option<Shapes>,
+    /// In the place of the command ring.
+    ring: [u8; SHAPED_BYTES_MAX],
 }
 
 impl Gateway {
     fn new(version: FixVersion) -> Self {
         let directory = traffic::directory();
-        Self { version, directory, scanner: Scanner::new(), slot: Slot::EMPTY }
+        let (shapes, ring) = (Some(Shapes::default()), [0; _]);
+        Self { version, directory, scanner: Scanner::new(), slot: Slot::EMPTY, shapes, ring }
     }
 
     /// The command for a message, by the steps of `acceptors/src/order_entry/connection.rs`.
@@ -101,10 +137,22 @@ impl Gateway {
             refuses_orders: false,
             acts_for_others: false,
         });
-        let fields = self.scanner.scan_in(self.version, body);
-        let kind = msg_type_of(body);
-        command(&fields, kind, CommandHead::ZERO, &expected, &self.directory, &mut self.slot);
-        Some(self.slot.bytes())
+        let Self { version, directory, scanner, slot, shapes, ring } = self;
+        let mut shapes = shapes.as_mut().filter(|_| can_have_shape(body));
+        if let Some(shapes) = &mut shapes
+            && let Some(known) = shapes.recognize(scanner, body, &expected, directory)
+            && let out = &mut ring[..known.command_bytes()]
+            && known.write(now, directory, out).is_some()
+        {
+            shapes.on_hit();
+            return Some(out);
+        }
+        let fields = scanner.scan_in(*version, body);
+        command(&fields, msg_type_of(body), CommandHead::ZERO, &expected, directory, slot);
+        if let Some(shapes) = shapes {
+            shapes.on_miss(scanner, body, &expected, directory, slot);
+        }
+        Some(slot.bytes())
     }
 }
 
@@ -158,6 +206,7 @@ fn message(version: FixVersion, request: Request, extra: Extra, order: &Order) -
             }
         }
         Extra::VenueTags => field(5019, &[b'0' + SelfTrade::CancelOldest.code()]),
+        Extra::Unique(number) => field(376, Printed::uint(number as u64).as_bytes()),
     }
     let begin_string = match version {
         FixVersion::Fix42 => "FIX.4.2",
