@@ -132,7 +132,7 @@ impl Directory {
     }
 
     /// The same for a padded symbol.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn instrument_of(&self, symbol: Symbol) -> u32 {
         let key = u128::from_be_bytes(symbol);
         let at = self.instruments.binary_search_by_key(&key, |(key, _)| *key);

@@ -93,7 +93,40 @@ pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
 }
 
 /// The same on a connection of any version: a message of FIX 4.4 can be the other version then.
+#[inline]
 pub fn next_of(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
+    match usual_message(version, bytes) {
+        Some((body, len)) if len <= message_bytes_max => Frame::Message { body, len },
+        _ => any_frame(version, bytes, message_bytes_max),
+    }
+}
+
+/// Fast path: the body and length of an intact message whose BodyLength has three digits.
+#[inline(always)]
+fn usual_message(version: FixVersion, bytes: &[u8]) -> Option<(&[u8], usize)> {
+    let start_len = own_start(version, bytes)?;
+    let head = bytes.get(start_len - 1..)?.first_chunk()?;
+    let body_start = start_len + 4;
+    let body_end = body_start + three_digits(head, b"=000\x0135=", 1)?;
+    let (summed, len) = (bytes.get(..body_end)?, body_end + TRAILER_BYTES);
+    let sum = three_digits(bytes.get(body_end - 1..)?.first_chunk()?, b"\x0110=000\x01", 4)?;
+    (sum == usize::from(checksum(summed))).then_some((summed.get(body_start..)?, len))
+}
+
+/// The number at `at`, where `like` has `000`. Elsewhere, `bytes` must equal `like`.
+#[inline(always)]
+fn three_digits(bytes: &[u8; 8], like: &[u8; 8], at: u32) -> Option<usize> {
+    // A difference above its limit, 9 or 0, carries into the top bit of its byte.
+    let carries = u64::from_le_bytes([0x7F; 8]) - (0x09_0909 << (8 * at));
+    let differences = u64::from_le_bytes(*bytes) ^ u64::from_le_bytes(*like);
+    if (differences.wrapping_add(carries) | differences) & u64::from_le_bytes([0x80; 8]) != 0 {
+        return None;
+    }
+    let [hundreds, tens, ones, ..] = (differences >> (8 * at)).to_le_bytes();
+    Some(usize::from(hundreds) * 100 + usize::from(tens) * 10 + usize::from(ones))
+}
+
+fn any_frame(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
     let own_start = own_start(version, bytes);
     let start_len = match own_start.map_or_else(|| start(bytes), |len| Ok(Some(len))) {
         Ok(Some(len)) => len,

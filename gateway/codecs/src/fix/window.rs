@@ -18,27 +18,62 @@ pub(super) const END: u8 = 0;
 const ROOM_BYTES: usize = 1024;
 /// Bytes that a reader may load from the start of a value.
 const REACH_BYTES: usize = 48;
+/// Enough for the compiler to see that a vector at any `u8` distance needs no bounds check.
+const SPARE_BYTES: usize = 256 + REACH_BYTES;
 
 const SECOND_NS: u64 = 1_000_000_000;
 const MINUTE_NS: u64 = 60 * SECOND_NS;
 /// `YYYYMMDD-HH:MM:`.
 const MINUTE_BYTES: usize = 15;
 
+/// By number of decimals: their bytes at the top of a word, and the units of the last one.
+const FRACTIONS: [(u64, i64); 8] = [
+    (0, 100_000_000),
+    (!0 << 56, 10_000_000),
+    (!0 << 48, 1_000_000),
+    (!0 << 40, 100_000),
+    (!0 << 32, 10_000),
+    (!0 << 24, 1_000),
+    (!0 << 16, 100),
+    (!0 << 8, 10),
+];
+
 /// The bytes after the body are left from earlier messages; no result depends on them.
-pub(super) struct Window([u8; ROOM_BYTES + REACH_BYTES]);
+pub(super) struct Window([u8; ROOM_BYTES + SPARE_BYTES]);
 
 /// Where a value is in the body.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Span {
-    pub(super) start: u16,
-    /// Offset of its SOH; 0: the message has no such value.
-    pub(super) end: u16,
+    pub(super) start: u32,
+    pub(super) len: u32,
 }
 
 impl Span {
     #[inline(always)]
     fn len(self) -> usize {
-        usize::from(self.end.wrapping_sub(self.start))
+        self.len as usize
+    }
+
+    /// The remainder changes no offset within a body. It lets the compiler drop bounds checks.
+    #[inline(always)]
+    fn start(self) -> usize {
+        self.start as usize % ROOM_BYTES
+    }
+
+    #[inline(always)]
+    fn has_at_most(self, bytes: usize) -> bool {
+        self.len().wrapping_sub(1) < bytes
+    }
+}
+
+/// Collects the bytes of several texts that are not printable, for one test at the end.
+#[derive(Default)]
+pub(super) struct Unprintable(u8x16);
+
+impl Unprintable {
+    #[inline(always)]
+    pub(super) fn is_empty(&self) -> bool {
+        is_zero(self.0)
     }
 }
 
@@ -73,15 +108,22 @@ impl Window {
         (at < ROOM_BYTES).then(|| self.lanes(at, 0))
     }
 
-    /// Offset of the first SOH from `at` on.
+    /// Number of bytes from `at` to the next SOH.
     #[inline(always)]
-    pub(super) fn value_end(&self, mut at: usize) -> Option<usize> {
-        loop {
-            match positions(self.vector(at)?, SOH) {
-                0 => at += LANES,
-                ends => return Some(at + ends.trailing_zeros() as usize),
-            }
+    pub(super) fn value_len(&self, at: usize) -> Option<usize> {
+        let ends = positions(self.lanes(at, 0), SOH);
+        if ends != 0 {
+            return Some(ends.trailing_zeros() as usize);
         }
+        let ends = positions(self.lanes(at, LANES), SOH);
+        if ends != 0 {
+            return Some(LANES + ends.trailing_zeros() as usize);
+        }
+        let ends = positions(self.lanes(at, 2 * LANES), SOH);
+        if ends != 0 {
+            return Some(2 * LANES + ends.trailing_zeros() as usize);
+        }
+        self.0.get(at..)?.iter().position(|byte| *byte == SOH)
     }
 
     #[inline(always)]
@@ -90,7 +132,7 @@ impl Window {
     }
 
     pub(super) fn value(&self, span: Span) -> &[u8] {
-        self.0.get(span.start.into()..span.end.into()).unwrap_or_default()
+        self.0.get(span.start()..span.start() + span.len()).unwrap_or_default()
     }
 
     /// A printable text of any length.
@@ -99,25 +141,32 @@ impl Window {
         (!value.is_empty() && value.iter().all(|byte| matches!(byte, b' '..=b'~'))).then_some(value)
     }
 
-    /// A printable text of 1 to 16 bytes, padded with NUL.
+    /// A text of 1 to 16 bytes, padded with NUL.
     #[inline(always)]
-    pub(super) fn name(&self, span: Span) -> Option<[u8; LANES]> {
-        if !(1..=LANES).contains(&span.len()) {
+    pub(super) fn name(&self, span: Span, unprintable: &mut Unprintable) -> Option<[u8; LANES]> {
+        if !span.has_at_most(LANES) {
             return None;
         }
-        self.printable(span, 0)
+        Some(self.padded(span, 0, unprintable))
     }
 
-    /// Copies a printable text of 1 to 36 bytes into a zeroed field.
+    /// Copies a text of 1 to 36 bytes into a zeroed field.
     #[inline(always)]
-    pub(super) fn copy_id(&self, span: Span, field: &mut [u8; 36]) -> Option<()> {
-        if !(1..=field.len()).contains(&span.len()) {
+    pub(super) fn copy_id(
+        &self,
+        span: Span,
+        field: &mut [u8; 36],
+        unprintable: &mut Unprintable,
+    ) -> Option<()> {
+        if !span.has_at_most(field.len()) {
             return None;
         }
-        *field.first_chunk_mut()? = self.printable(span, 0)?;
+        *field.first_chunk_mut()? = self.padded(span, 0, unprintable);
         if span.len() > LANES {
-            *field.get_mut(LANES..)?.first_chunk_mut()? = self.printable(span, LANES)?;
-            *field.last_chunk_mut()? = self.printable(span, 36 - LANES)?;
+            *field.get_mut(LANES..)?.first_chunk_mut()? = self.padded(span, LANES, unprintable);
+            if span.len() > 2 * LANES {
+                *field.last_chunk_mut()? = self.padded(span, 36 - LANES, unprintable);
+            }
         }
         Some(())
     }
@@ -125,9 +174,17 @@ impl Window {
     /// As [`parse_uint`].
     #[inline(always)]
     pub(super) fn uint(&self, span: Span) -> Option<u64> {
-        let at = usize::from(span.start);
+        if span.has_at_most(8) {
+            self.digits(span.start(), span.len())
+        } else {
+            self.long_uint(span)
+        }
+    }
+
+    #[inline(never)]
+    fn long_uint(&self, span: Span) -> Option<u64> {
+        let at = span.start();
         match span.len() {
-            len @ 1..=8 => self.digits(at, len),
             len @ 9..=16 => {
                 Some(self.digits(at, len - 8)? * 100_000_000 + self.digits(at + len - 8, 8)?)
             }
@@ -138,27 +195,48 @@ impl Window {
     /// A decimal that a command can hold, in units of 10⁻⁸.
     #[inline(always)]
     pub(super) fn decimal(&self, span: Span) -> Option<i64> {
-        self.short_decimal(span).or_else(|| self.any_decimal(span))
+        match self.short_decimal(span) {
+            Some(units) => Some(units),
+            None => self.long_decimal(span),
+        }
     }
 
-    /// No sign, and 1 to 8 digits on each side of the point, if there is one.
+    /// No sign, at most 8 bytes, and a digit first.
     #[inline(always)]
     fn short_decimal(&self, span: Span) -> Option<i64> {
-        let (at, len) = (usize::from(span.start), span.len());
-        let point = (positions(self.lanes(at, 0), b'.').trailing_zeros() as usize).min(len);
-        if !(1..=8).contains(&point) {
+        let (at, len) = (span.start(), span.len());
+        if !span.has_at_most(8) {
             return None;
         }
-        let whole = self.digits(at, point)?.cast_signed() * ONE;
-        if point == len {
-            return Some(whole);
+        let point = (positions(self.lanes(at, 0), b'.') | 1 << LANES).trailing_zeros() as usize;
+        let text = self.word(at) << (64 - 8 * len);
+        if point >= len {
+            return Some(eight_digits(text)?.cast_signed() * ONE);
         }
-        let decimals = len - point - 1;
-        if !(1..=8).contains(&decimals) {
+        if point == 0 {
+            return None;
+        }
+        // The digits before the point move up by one, in its place.
+        let (after, scale) = *FRACTIONS.get((len - point - 1) % 8)?;
+        Some(eight_digits(text & after | text << 8 & !after)?.cast_signed() * scale)
+    }
+
+    #[inline(never)]
+    fn long_decimal(&self, span: Span) -> Option<i64> {
+        self.two_part_decimal(span).or_else(|| self.any_decimal(span))
+    }
+
+    /// No sign, and 1 to 8 digits on each side of the point.
+    #[inline(always)]
+    fn two_part_decimal(&self, span: Span) -> Option<i64> {
+        let at = span.start();
+        let point = positions(self.lanes(at, 0), b'.').trailing_zeros() as usize;
+        let decimals = span.len().wrapping_sub(point + 1);
+        if !(1..=8).contains(&point) || !(1..=8).contains(&decimals) {
             return None;
         }
         let fraction = eight_digits(self.word(at + point + 1) & (u64::MAX >> (64 - 8 * decimals)))?;
-        Some(whole + fraction.cast_signed())
+        Some(self.digits(at, point)?.cast_signed() * ONE + fraction.cast_signed())
     }
 
     #[cold]
@@ -184,7 +262,10 @@ impl Window {
         tolerance_ns: u64,
     ) -> bool {
         if self.is_in(span, minute) {
-            let [tens, ones, ..] = self.word(usize::from(span.start) + MINUTE_BYTES).to_le_bytes();
+            if now.wrapping_sub(minute.start_ns) < MINUTE_NS && tolerance_ns >= MINUTE_NS {
+                return true;
+            }
+            let [tens, ones, ..] = self.word(span.start() + MINUTE_BYTES).to_le_bytes();
             let second_ns = minute.start_ns + u64::from(tens * 10 + ones) * SECOND_NS;
             // The fraction matters only within a second of the limit.
             if second_ns.abs_diff(now).saturating_add(SECOND_NS) <= tolerance_ns {
@@ -199,8 +280,8 @@ impl Window {
     fn is_in(&self, span: Span, minute: &Minute) -> bool {
         const LOWEST: u8x16 = u8x16::new(*b"00.0000000000000");
         const RANGE: u8x16 = u8x16::new([5, 9, 0, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9]);
-        let (at, len) = (usize::from(span.start), span.len());
-        if !matches!(len, 17 | 19..=27) {
+        let (at, len) = (span.start(), span.len());
+        if len > 27 || (1 << 17 | u32::MAX << 19) >> len & 1 == 0 {
             return false;
         }
         let other_minute = (self.lanes(at, 0) ^ minute.text) & first_lanes(MINUTE_BYTES, 0);
@@ -214,19 +295,19 @@ impl Window {
         let time = parse_timestamp(self.value(span)).ok()?;
         // The last minute that nanoseconds can represent is incomplete.
         if time.checked_add(MINUTE_NS).is_some() {
-            let text = self.lanes(span.start.into(), 0);
+            let text = self.lanes(span.start(), 0);
             *minute = Minute { text, start_ns: time - time % MINUTE_NS };
         }
         Some(time)
     }
 
-    /// 16 bytes of a value from its `offset` on, with NUL after its end; `None`: not printable.
+    /// 16 bytes of a value from its `offset` on, with NUL after its end.
     #[inline(always)]
-    fn printable(&self, span: Span, offset: usize) -> Option<[u8; LANES]> {
-        let (bytes, kept) =
-            (self.lanes(span.start.into(), offset), first_lanes(span.len(), offset));
+    fn padded(&self, span: Span, offset: usize, unprintable: &mut Unprintable) -> [u8; LANES] {
+        let (bytes, kept) = (self.lanes(span.start(), offset), first_lanes(span.len(), offset));
         let beyond = (bytes - u8x16::splat(b' ')).saturating_sub(u8x16::splat(b'~' - b' '));
-        is_zero(beyond & kept).then(|| (bytes & kept).to_array())
+        unprintable.0 |= beyond & kept;
+        (bytes & kept).to_array()
     }
 
     /// The value of 1 to 8 digits.
@@ -238,13 +319,12 @@ impl Window {
     /// Eight bytes, the first in the lowest, with digits as their values.
     #[inline(always)]
     fn word(&self, at: usize) -> u64 {
-        u64::from_le_bytes(chunk(&self.0, at % ROOM_BYTES)) ^ u64::from_le_bytes([b'0'; 8])
+        u64::from_le_bytes(chunk(&self.0, at)) ^ u64::from_le_bytes([b'0'; 8])
     }
 
-    /// The remainder changes no offset within a body. It lets the compiler drop the bounds check.
     #[inline(always)]
     fn lanes(&self, at: usize, offset: usize) -> u8x16 {
-        u8x16::new(chunk(&self.0, at % ROOM_BYTES + offset))
+        u8x16::new(chunk(&self.0, at + offset))
     }
 }
 
@@ -295,7 +375,7 @@ mod tests {
         for sample in samples.iter().map(|sample| sample.as_bytes()) {
             for (len, after) in (0..=sample.len()).flat_map(|len| [(len, b'7'), (len, b'.')]) {
                 let mut body = [b"9=", &sample[..len], &[SOH], &[after; 20]].concat();
-                let span = Span { start: 2, end: 2 + len as u16 };
+                let span = Span { start: 2, len: len as u32 };
                 for (at, byte) in (0..len.max(1)).flat_map(|at| (0..=255).map(move |b| (at, b))) {
                     let original = std::mem::replace(&mut body[2 + at], byte);
                     window.load(&body).unwrap();
@@ -308,7 +388,14 @@ mod tests {
 
     #[test]
     fn numbers_are_those_of_the_general_parsers() {
-        let samples = ["123456789012345678901", "1.234567891", "98765432.10987654", "-0.50"];
+        let samples = [
+            "123456789012345678901",
+            "1.234567891",
+            "98765432.10987654",
+            "1234.567",
+            "1234567.",
+            "-0.50",
+        ];
         for_each_variant(&samples, |window, span, value| {
             assert_eq!(window.uint(span), parse_uint(value).ok(), "{value:?}");
             assert_eq!(window.decimal(span), decimal::parse(value).ok(), "{value:?}");
@@ -320,8 +407,11 @@ mod tests {
         for_each_variant(&["abcdefghijklmnopqrstuvwxyz0123456789ABC"], |window, span, value| {
             let (text, mut id) = (window.text(span), [0; 36]);
             assert!(text.is_none_or(|text| text == value));
-            assert_eq!(window.name(span), text.and_then(fill_text), "{value:?}");
-            assert_eq!(window.copy_id(span, &mut id).map(|()| id), text.and_then(fill_text));
+            let [mut of_name, mut of_id] = [(); 2].map(|()| Unprintable::default());
+            let name = window.name(span, &mut of_name).filter(|_| of_name.is_empty());
+            assert_eq!(name, text.and_then(fill_text), "{value:?}");
+            let copied = window.copy_id(span, &mut id, &mut of_id).filter(|()| of_id.is_empty());
+            assert_eq!(copied.map(|()| id), text.and_then(fill_text), "{value:?}");
         });
     }
 

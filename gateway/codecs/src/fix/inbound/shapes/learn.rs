@@ -13,8 +13,8 @@
 //! | TimeInForce | OrdType 5 or B | orders on close |
 //! | a decimal | the value 0 | fields that clients send without using them |
 
-use super::pattern::Token;
-use super::shape::{Digit, Place, Shape};
+use super::pattern::{NONE, Token};
+use super::shape::{Digit, Shape};
 use super::variable::{ByVariable, Variable};
 use crate::command_slot::Slot;
 use crate::fix::SOH;
@@ -23,39 +23,21 @@ use crate::fix::dictionary::{self, Kind};
 use crate::fix::inbound::TAG_TRIGGER_PRICE_TYPE;
 use crate::fix::syntax::split_tag;
 use crate::fix::tables::tag;
-use engine::log::command::{GRANULE_BYTES, extension_offset, extensions, head};
-use sbe_schemas::header::{MessageHeader, fill_text, header};
+use engine::log::command::{extension_offset, extensions, head};
+use sbe_schemas::header::{fill_text, header};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CommandFlags, TimeInForceCode};
-use std::mem::offset_of;
-use std::num::NonZeroU8;
 
-const HEADER_BYTES: usize = size_of::<MessageHeader>();
 const ACCOUNT_BYTES: usize = 16;
-/// Offset of the account in a replace, whose first extension is `ReplaceTerms`.
-const TERMS_START: usize = 2 * HEADER_BYTES + size_of::<j::ReplaceOrder>();
-// If the account ends the command, its length does not change that of the slot.
-const _: () = assert!(
-    offset_of!(j::ReplaceTerms, account) == 0
-        && (TERMS_START + 1).div_ceil(GRANULE_BYTES)
-            == (TERMS_START + ACCOUNT_BYTES).div_ceil(GRANULE_BYTES)
-);
+/// Every shape reads these without a test.
+const REQUIRED: u32 = Variable::MsgSeqNum.bit()
+    | Variable::SendingTime.bit()
+    | Variable::TransactTime.bit()
+    | Variable::ClOrdId.bit();
 /// Buy and sell, as [`Digit::accepted`].
-const SIDES: u16 = 1 << 1 | 1 << 2;
-/// The tags of [`Shape::digits`].
+const SIDES: u32 = 1 << 1 | 1 << 2;
+/// The tags whose value is a [`Digit`].
 const DIGITS: [u16; 2] = [tag::SIDE, tag::TIME_IN_FORCE];
-
-/// The place of a field of a command's message.
-macro_rules! place {
-    ($message:ident.$field:ident) => {
-        const { place(HEADER_BYTES + offset_of!(j::$message, $field)) }
-    };
-}
-
-const fn place(offset: usize) -> Place {
-    assert!(offset <= u8::MAX as usize);
-    NonZeroU8::new(offset as u8)
-}
 
 /// A field as it was sent.
 struct Field<'a> {
@@ -98,44 +80,48 @@ pub(super) fn is_reusable(command: &Slot) -> bool {
 
 /// `None`: such a message always needs the general decoder.
 pub(super) fn shape(body: &[u8], acts_for_others: bool, command: &[u8]) -> Option<Shape> {
-    let mut sent = Sent::read(body, acts_for_others)?;
-    let (mut shape, [side_place, time_in_force_place]) = match body.get(3)? {
-        b'D' => new_order(),
-        b'F' => cancel(),
-        b'G' => replace(),
-        _ => return None,
-    };
-    if body.starts_with(b"35=G") && sent.values.of(Variable::Account).is_some() {
-        let terms = header(command.get(extension_offset(head(command)?)..)?).ok()?;
+    let msg_type = *body.get(3).filter(|msg_type| b"DFG".contains(msg_type))?;
+    let mut sent =
+        Sent::read(body, acts_for_others).filter(|sent| sent.present & REQUIRED == REQUIRED)?;
+    let mut ends_with_account = false;
+    if msg_type == b'G' && sent.values.of(Variable::Account).is_some() {
+        let head = head(command)?;
+        let terms = header(command.get(extension_offset(head)..)?).ok()?;
         // An extension is stored without its trailing zeros.
-        if usize::from(terms.block_length.get()) <= ACCOUNT_BYTES {
-            sent.is_account_fixed |= extensions::<j::OrderDetails>(command).next().is_some()
-                || head(command)?.flags.has(CommandFlags::ON_BEHALF_OF);
-            shape.account_length_place =
-                place(TERMS_START - HEADER_BYTES + offset_of!(MessageHeader, block_length));
-        }
+        ends_with_account = usize::from(terms.block_length.get()) <= ACCOUNT_BYTES;
+        sent.is_account_fixed |= ends_with_account
+            && (extensions::<j::OrderDetails>(command).next().is_some()
+                || head.flags.has(CommandFlags::ON_BEHALF_OF));
     }
+    let [side, time_in_force] = sent.digits;
+    let side = widen(side?, if sent.is_side_fixed { 0 } else { SIDES });
+    let is_on_close = matches!(sent.ord_type, b"5" | b"B");
+    let known = (0..=7).filter(|code| TimeInForceCode(*code).known().is_some() && !is_on_close);
+    let known = known.fold(0, |all, code| all | 1 << code);
+    let mut shape = Shape {
+        msg_type,
+        command: 0..0,
+        alternative: NONE,
+        present: sent.present,
+        written: sent.present,
+        nonzero: 0,
+        side,
+        time_in_force: time_in_force
+            .map_or(Digit { is_written: false, ..side }, |digit| widen(digit, known)),
+        fixed: [[0; _]; _],
+        ends_with_account,
+    };
     sent.restrict_decimals(&mut shape)?;
     sent.restrict_names(&mut shape)?;
-    let [side, time_in_force] = sent.digits;
-    let is_on_close = matches!(sent.ord_type, b"5" | b"B");
-    let times_in_force = (0..=7).filter(|code| TimeInForceCode(*code).known().is_some());
-    let times_in_force = times_in_force.fold(0, |all, code| all | 1 << code);
-    shape.digits = [
-        side.map(|side| widen(side, if sent.is_side_fixed { 0 } else { SIDES }, side_place)),
-        time_in_force.map(|digit| {
-            widen(digit, if is_on_close { 0 } else { times_in_force }, time_in_force_place)
-        }),
-    ];
     Some(shape)
 }
 
 /// Lets a digit have all of the `interchangeable` values, if it has one of them.
-fn widen(digit: Digit, interchangeable: u16, place: Place) -> Digit {
+fn widen(digit: Digit, interchangeable: u32) -> Digit {
     if digit.accepted & interchangeable == 0 {
         digit
     } else {
-        Digit { accepted: interchangeable, place, ..digit }
+        Digit { accepted: interchangeable, is_written: true, ..digit }
     }
 }
 
@@ -143,6 +129,7 @@ fn widen(digit: Digit, interchangeable: u16, place: Place) -> Digit {
 #[derive(Default)]
 struct Sent<'a> {
     values: ByVariable<Option<&'a [u8]>>,
+    present: u32,
     /// Each accepts only its own value.
     digits: [Option<Digit>; 2],
     ord_type: &'a [u8],
@@ -165,7 +152,7 @@ impl<'a> Sent<'a> {
                 let &[digit @ b'0'..=b'9'] = value else { return None };
                 let (accepted, distance) = (1 << (digit - b'0'), distance as u16);
                 *sent.digits.get_mut(at)? =
-                    Some(Digit { after: after?, distance, accepted, place: None });
+                    Some(Digit { after: after?, distance, accepted, is_written: false });
             }
             distance += value.len();
             if let Some(variable) = variable {
@@ -174,6 +161,7 @@ impl<'a> Sent<'a> {
                     return None;
                 }
                 sent.values.set(variable, Some(value));
+                sent.present |= variable.bit();
                 (after, distance) = (Some(variable), 0);
             }
             match (tag, value) {
@@ -191,12 +179,12 @@ impl<'a> Sent<'a> {
 
     /// A decimal that is absent or 0 leaves the command as it is.
     fn restrict_decimals(&mut self, shape: &mut Shape) -> Option<()> {
-        for (bit, variable) in Variable::DECIMALS.into_iter().enumerate() {
+        for variable in Variable::DECIMALS {
             let units = self.values.of(variable).map(parse).transpose().ok()?;
             if units.is_some_and(|units| units != 0) {
-                shape.nonzero |= 1 << bit;
+                shape.nonzero |= variable.bit();
             } else {
-                shape.places.set(variable, None);
+                shape.written &= !variable.bit();
             }
             self.is_symbol_fixed |= (variable, units) == (Variable::Price, Some(0))
                 && matches!(self.ord_type, b"J" | b"P");
@@ -205,69 +193,14 @@ impl<'a> Sent<'a> {
     }
 
     fn restrict_names(&self, shape: &mut Shape) -> Option<()> {
-        match self.values.of(Variable::Symbol) {
-            Some(_) if !self.is_symbol_fixed => {}
-            Some(symbol) => {
-                (shape.symbol, shape.instrument_place) = (Some(fill_text(symbol)?), None)
+        let names =
+            [(Variable::Symbol, self.is_symbol_fixed), (Variable::Account, self.is_account_fixed)];
+        for ((variable, is_fixed), fixed) in names.into_iter().zip(&mut shape.fixed) {
+            if let Some(name) = self.values.of(variable).filter(|_| is_fixed) {
+                *fixed = fill_text(name)?;
+                shape.written &= !variable.bit();
             }
-            None => shape.instrument_place = None,
-        }
-        if let Some(account) = self.values.of(Variable::Account).filter(|_| self.is_account_fixed) {
-            (shape.account, shape.account_length_place) = (Some(fill_text(account)?), None);
-            shape.places.set(Variable::Account, None);
         }
         Some(())
     }
-}
-
-/// A shape without conditions, and the places of its [`DIGITS`].
-type Layout = (Shape, [Place; 2]);
-
-fn layout(places: &[(Variable, Place)], instrument_place: Place, digits: [Place; 2]) -> Layout {
-    let mut shape = Shape { instrument_place, ..Shape::default() };
-    for &(variable, place) in places {
-        shape.places.set(variable, place);
-    }
-    (shape, digits)
-}
-
-fn new_order() -> Layout {
-    let places = [
-        (Variable::ClOrdId, place!(NewOrder.cl_ord_id)),
-        (Variable::Account, place!(NewOrder.account)),
-        (Variable::Symbol, place!(NewOrder.symbol)),
-        (Variable::OrderQty, place!(NewOrder.order_qty)),
-        (Variable::CashOrderQty, place!(NewOrder.order_qty)),
-        (Variable::Price, place!(NewOrder.price)),
-        (Variable::StopPx, place!(NewOrder.stop_px)),
-        (Variable::MaxFloor, place!(NewOrder.display_qty)),
-        (Variable::MinQty, place!(NewOrder.min_qty)),
-        (Variable::ExpireTime, place!(NewOrder.expire_time)),
-    ];
-    let digits = [place!(NewOrder.side), place!(NewOrder.time_in_force)];
-    layout(&places, place!(NewOrder.instrument), digits)
-}
-
-fn cancel() -> Layout {
-    let places = [
-        (Variable::ClOrdId, place!(CancelOrder.cl_ord_id)),
-        (Variable::OrigClOrdId, place!(CancelOrder.orig_cl_ord_id)),
-        (Variable::OrderId, place!(CancelOrder.order_id)),
-    ];
-    layout(&places, place!(CancelOrder.instrument), [place!(CancelOrder.side), None])
-}
-
-fn replace() -> Layout {
-    let places = [
-        (Variable::ClOrdId, place!(ReplaceOrder.cl_ord_id)),
-        (Variable::OrigClOrdId, place!(ReplaceOrder.orig_cl_ord_id)),
-        (Variable::OrderId, place!(ReplaceOrder.order_id)),
-        (Variable::Account, const { place(TERMS_START) }),
-        (Variable::OrderQty, place!(ReplaceOrder.order_qty)),
-        (Variable::Price, place!(ReplaceOrder.price)),
-        (Variable::StopPx, place!(ReplaceOrder.stop_px)),
-        (Variable::MaxFloor, place!(ReplaceOrder.display_qty)),
-    ];
-    let digits = [place!(ReplaceOrder.side), place!(ReplaceOrder.time_in_force)];
-    layout(&places, place!(ReplaceOrder.instrument), digits)
 }

@@ -28,10 +28,10 @@ use crate::command_slot::Slot;
 use crate::directory::Directory;
 use crate::fix::SOH;
 use crate::fix::fields::Scanner;
-use crate::fix::window::{Minute, Window};
+use crate::fix::window::{Minute, Unprintable, Window};
 use budget::Budget;
 use pattern::{NONE, Patterns};
-use shape::{Shape, Values};
+use shape::{Shape, Values, Writer};
 use variable::Variable;
 
 /// Shapes of one connection.
@@ -106,9 +106,7 @@ impl Shapes {
         if is_refused || self.revision != directory.revision() || !self.budget.may_try() {
             return None;
         }
-        let window = scanner.window();
-        let index = self.find(window, body, expected)?;
-        self.recognized(index, window)
+        self.find(scanner.window(), body, expected)
     }
 
     /// Notes that a shape has decoded a message.
@@ -146,34 +144,30 @@ impl Shapes {
         self.is_full = false;
     }
 
-    /// The index of the message's shape. Checks its times and decimals.
-    fn find(&mut self, window: &mut Window, body: &[u8], expected: &Expected<'_>) -> Option<u8> {
+    /// Checks the times and decimals of a message, and selects its shape.
+    fn find<'a>(
+        &'a mut self,
+        window: &'a mut Window,
+        body: &[u8],
+        expected: &Expected<'_>,
+    ) -> Option<Recognized<'a>> {
         window.load(body)?;
         let values = &mut self.values;
-        let mut index = self.patterns.find(window, body.len(), &mut values.spans)?;
+        let first = self.patterns.find(window, body.len(), &mut values.spans)?;
+        let mut shape = self.shapes.get(usize::from(first))?;
         let (now, tolerance_ns) = (expected.now, expected.sending_time_tolerance_ns);
-        let sent = values.spans.get(Variable::SendingTime)?;
-        let transacted = values.spans.get(Variable::TransactTime)?;
+        let sent = values.spans.of(Variable::SendingTime);
         if !window.is_time_near(sent, &mut self.sending_minute, now, tolerance_ns)
-            || !window.is_time(transacted, &mut self.transact_minute)
+            || !window.is_time(values.spans.of(Variable::TransactTime), &mut self.transact_minute)
         {
             return None;
         }
-        values.read_decimals(window)?;
-        loop {
-            let shape = self.shapes.get(usize::from(index))?;
-            if shape.accepts(window, values) {
-                return Some(index);
-            }
-            index = shape.alternative;
+        values.read(window, shape)?;
+        while !shape.accepts(window, values) {
+            shape = self.shapes.get(usize::from(shape.alternative))?;
         }
-    }
-
-    #[inline]
-    fn recognized<'a>(&'a self, index: u8, window: &'a Window) -> Option<Recognized<'a>> {
-        let shape = self.shapes.get(usize::from(index))?;
         let command = self.commands.get(shape.command.start.into()..shape.command.end.into())?;
-        Some(Recognized { shape, command, values: &self.values, window })
+        Some(Recognized { shape, command, values, window })
     }
 
     /// Keeps the shape only if it decodes this message to this command. So a shape never comes from
@@ -207,9 +201,10 @@ impl Shapes {
         let previous = shape.alternative;
         let is_new = !self.shapes_from(previous).any(|other| other.has_conditions_of(&shape));
         self.shapes.push(shape);
-        let found = self.find(window, body, expected).filter(|found| is_new && *found == index);
-        let written = found
-            .and_then(|index| self.recognized(index, window)?.write(received, directory, decoded));
+        let found = self
+            .find(window, body, expected)
+            .filter(|found| is_new && usize::from(found.shape.command.start) == start);
+        let written = found.and_then(|found| found.write(received, directory, decoded));
         if written.is_none() || decoded != command {
             self.shapes.pop();
             self.commands.truncate(start);
@@ -238,6 +233,8 @@ impl Recognized<'_> {
     /// `out` must be discarded.
     pub fn write(&self, received: u64, directory: &Directory, out: &mut [u8]) -> Option<()> {
         out.copy_from_slice(self.command);
-        self.shape.write(self.window, self.values, received, directory, out)
+        let Self { shape, window, values, .. } = *self;
+        Writer { shape, window, values, directory, unprintable: Unprintable::default() }
+            .write(received, out)
     }
 }

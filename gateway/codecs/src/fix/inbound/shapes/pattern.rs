@@ -29,34 +29,32 @@ pub(super) enum Token {
 
 #[derive(Debug)]
 pub(super) struct Patterns {
-    /// The first is the root.
+    /// The first is the root. The first step that was added after another one follows it here.
     steps: Vec<Step>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Step {
     literal: Literal,
-    /// The following step; after the last one, the first shape with this pattern.
-    next: u8,
+    /// After the last step: the first shape with this pattern.
+    shape: u8,
     /// The step to try if this one does not match.
     alternative: u8,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Literal {
-    bytes: [u8; LANES],
+    bytes: u8x16,
     /// One bit for each byte that may differ, the lowest for the first.
-    ignored: u16,
+    ignored: u32,
     len: u8,
-    then: Then,
+    /// The number of the variable that follows, [`THEN_LITERAL`] or [`THEN_END`].
+    then: u8,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
-enum Then {
-    Literal,
-    Value(Variable),
-    End,
-}
+const THEN_LITERAL: u8 = u8::MAX - 1;
+const THEN_END: u8 = u8::MAX;
+const ALL_LANES: u32 = (1 << LANES) - 1;
 
 impl Patterns {
     pub(super) fn new() -> Self {
@@ -75,61 +73,56 @@ impl Patterns {
         body_bytes: usize,
         spans: &mut ByVariable<Span>,
     ) -> Option<u8> {
-        *spans = ByVariable::default();
-        let (steps, mut index, mut at) = (self.steps.as_slice(), 0, 0);
+        let (mut steps, mut at) = (self.steps.iter(), 0);
         loop {
-            let Step { literal, next, alternative } = steps.get(usize::from(index))?;
-            let equal = window.vector(at)?.simd_eq(u8x16::new(literal.bytes)).to_bitmask();
-            if equal as u16 | literal.ignored != u16::MAX {
-                index = *alternative;
+            let Step { literal, shape, alternative } = steps.next()?;
+            if window.vector(at)?.simd_eq(literal.bytes).to_bitmask() | literal.ignored != ALL_LANES
+            {
+                steps = self.steps.get(usize::from(*alternative)..)?.iter();
                 continue;
             }
-            (index, at) = (*next, at + usize::from(literal.len));
-            match literal.then {
-                Then::Value(variable) => {
-                    let end = window.value_end(at)?;
-                    spans.set(variable, Span { start: at as u16, end: end as u16 });
-                    at = end;
-                }
-                Then::Literal => {}
-                Then::End => return (at == body_bytes + 1).then_some(index),
+            at += usize::from(literal.len);
+            if let Some(span) = spans.numbered(literal.then) {
+                let len = window.value_len(at)?;
+                *span = Span { start: at as u32, len: len as u32 };
+                at += len;
+            } else if literal.then == THEN_END {
+                return (at == body_bytes + 1).then_some(*shape);
             }
         }
     }
 
-    /// Adds the steps that the pattern lacks. Returns its last one; `None`: there is no room.
+    /// Adds the steps that the pattern lacks. Returns its last one. `None`: there is no room, and
+    /// nothing more can be added until it is cleared.
     pub(super) fn add(&mut self, tokens: impl Iterator<Item = Token>) -> Option<u8> {
         const EMPTY: Literal =
-            Literal { bytes: [0; LANES], ignored: u16::MAX, len: 0, then: Then::Literal };
+            Literal { bytes: u8x16::ZERO, ignored: ALL_LANES, len: 0, then: THEN_LITERAL };
         let (mut last, mut literal) = (None, EMPTY);
         for token in tokens.chain([Token::Byte(END)]) {
             if let Token::Value(variable) = token {
-                literal.then = Then::Value(variable);
+                literal.then = variable as u8;
                 continue;
             }
-            if literal.then != Then::Literal || usize::from(literal.len) == LANES {
+            if literal.then != THEN_LITERAL || usize::from(literal.len) == LANES {
                 last = Some(self.step_after(last, std::mem::replace(&mut literal, EMPTY))?);
             }
             if let Token::Byte(byte) = token {
-                *literal.bytes.get_mut(usize::from(literal.len))? = byte;
+                *literal.bytes.as_mut_array().get_mut(usize::from(literal.len))? = byte;
                 literal.ignored &= !(1 << literal.len);
             }
             literal.len += 1;
         }
-        self.step_after(last, Literal { then: Then::End, ..literal })
+        self.step_after(last, Literal { then: THEN_END, ..literal })
     }
 
     /// The first shape of the pattern that ends with this step.
     pub(super) fn shape_after(&mut self, last: u8) -> Option<&mut u8> {
-        self.steps.get_mut(usize::from(last)).map(|step| &mut step.next)
+        self.steps.get_mut(usize::from(last)).map(|step| &mut step.shape)
     }
 
     /// Finds or adds a step. A new one is the last alternative, so the oldest shapes stay fastest.
     fn step_after(&mut self, previous: Option<u8>, literal: Literal) -> Option<u8> {
-        let mut index = match previous {
-            Some(previous) => self.steps.get(usize::from(previous))?.next,
-            None => 0,
-        };
+        let mut index = previous.map_or(0, |previous| previous + 1);
         let mut sibling = None;
         while let Some(step) = self.steps.get(usize::from(index)) {
             if step.literal == literal {
@@ -141,11 +134,9 @@ impl Patterns {
             return None;
         }
         let new = self.steps.len() as u8;
-        self.steps.push(Step { literal, next: NONE, alternative: NONE });
-        match (sibling, previous) {
-            (Some(sibling), _) => self.steps.get_mut(usize::from(sibling))?.alternative = new,
-            (None, Some(previous)) => self.steps.get_mut(usize::from(previous))?.next = new,
-            (None, None) => {}
+        self.steps.push(Step { literal, shape: NONE, alternative: NONE });
+        if let Some(sibling) = sibling {
+            self.steps.get_mut(usize::from(sibling))?.alternative = new;
         }
         Some(new)
     }

@@ -1,5 +1,5 @@
 //! One shape: the conditions under which its command applies to a message with its pattern, and the
-//! places of the message's values in that command. Made by `learn.rs`.
+//! writing of the message's values into that command. Made by `learn.rs`.
 
 use super::variable::{ByVariable, Variable};
 use crate::directory::Directory;
@@ -7,35 +7,61 @@ use crate::fix::inbound::attributes::instant;
 use crate::fix::inbound::customer_number;
 use crate::fix::inbound::reader::id_of;
 use crate::fix::time::is_timestamp;
-use crate::fix::window::{LANES, Span, Window};
-use engine::log::command::FOR_CUSTOMER;
+use crate::fix::window::{LANES, Span, Unprintable, Window};
+use engine::log::command::{FOR_CUSTOMER, GRANULE_BYTES};
 use sbe_schemas::header::{MessageHeader, fill_text};
-use sbe_schemas::types::CommandHead;
-use std::num::NonZeroU8;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{CommandHead, Decimal8, Decimal8Null, SideCode, TimeInForceCode};
 use std::ops::Range;
-use zerocopy::FromBytes;
+use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout, Unaligned};
 
-/// Offset in the command; `None`: the value is checked, but not written.
-pub(super) type Place = Option<NonZeroU8>;
+/// A replace, up to the account in its first extension, `ReplaceTerms`.
+#[derive(FromBytes, IntoBytes, Immutable, KnownLayout, Unaligned)]
+#[repr(C)]
+struct Replace {
+    order: j::ReplaceOrder,
+    terms: MessageHeader,
+    account: [u8; LANES],
+}
 
-#[derive(Debug, Default)]
+// If the account ends the command, its length does not change that of the slot.
+const _: () = {
+    let longest = size_of::<MessageHeader>() + size_of::<Replace>();
+    assert!((longest - LANES + 1).div_ceil(GRANULE_BYTES) == longest.div_ceil(GRANULE_BYTES));
+    assert!(std::mem::offset_of!(j::ReplaceTerms, account) == 0);
+};
+
+/// The variables that few messages have.
+const RARE: u32 = Variable::StopPx.bit()
+    | Variable::MaxFloor.bit()
+    | Variable::MinQty.bit()
+    | Variable::CashOrderQty.bit()
+    | Variable::ExpireTime.bit()
+    | Variable::OnBehalfOfCompId.bit()
+    | Variable::LastMsgSeqNumProcessed.bit()
+    | Variable::Text.bit();
+
+#[derive(Debug)]
 pub(super) struct Shape {
+    pub(super) msg_type: u8,
     /// In [`super::Shapes::commands`].
     pub(super) command: Range<u16>,
     /// Another shape with the same pattern.
     pub(super) alternative: u8,
-    /// One bit for each of [`Variable::DECIMALS`] that must be present and not 0. The others must
-    /// be absent or 0, which often means that a field is unused.
-    pub(super) nonzero: u8,
-    /// Side (54) and TimeInForce (59).
-    pub(super) digits: [Option<Digit>; 2],
-    /// Set if the rest of the command depends on it.
-    pub(super) symbol: Option<[u8; LANES]>,
-    pub(super) account: Option<[u8; LANES]>,
-    pub(super) places: ByVariable<Place>,
-    pub(super) instrument_place: Place,
-    /// The block length of an extension that ends with the account.
-    pub(super) account_length_place: Place,
+    /// The variables of its pattern.
+    pub(super) present: u32,
+    /// Those that are written into the command, which has the others already. A decimal is here
+    /// unless it must be 0; a Symbol or Account, unless it must be the one in `fixed`.
+    pub(super) written: u32,
+    /// The decimals among those.
+    pub(super) nonzero: u32,
+    pub(super) side: Digit,
+    /// Without TimeInForce (59): the side again, never written.
+    pub(super) time_in_force: Digit,
+    /// Symbol and Account, if they are present and not written.
+    pub(super) fixed: [[u8; LANES]; 2],
+    /// The account ends an extension, whose block length is therefore its length.
+    pub(super) ends_with_account: bool,
 }
 
 /// A value of one digit.
@@ -45,136 +71,292 @@ pub(super) struct Digit {
     pub(super) after: Variable,
     pub(super) distance: u16,
     /// One bit for each value that it may have, the lowest for 0.
-    pub(super) accepted: u16,
-    pub(super) place: Place,
+    pub(super) accepted: u32,
+    pub(super) is_written: bool,
 }
 
-/// What is known of the current message before its shape is.
+/// What is known of the current message before its shape is. Entries for variables that its pattern
+/// lacks are left from earlier messages.
 #[derive(Debug, Default)]
 pub(super) struct Values {
     pub(super) spans: ByVariable<Span>,
-    /// As [`Variable::DECIMALS`]; valid if the message has the field.
-    decimals: [i64; Variable::DECIMALS.len()],
-    nonzero: u8,
+    decimals: ByVariable<i64>,
+    nonzero: u32,
+    side: u8,
+    time_in_force: u8,
 }
 
 impl Values {
+    /// Reads the decimals and digits. `like` is any shape with the message's pattern.
     #[inline(always)]
-    pub(super) fn read_decimals(&mut self, window: &Window) -> Option<()> {
-        let mut nonzero = 0;
-        for (bit, (variable, units)) in
-            Variable::DECIMALS.into_iter().zip(&mut self.decimals).enumerate()
-        {
-            if let Some(span) = self.spans.get(variable) {
-                *units = window.decimal(span)?;
-                nonzero |= u8::from(*units != 0) << bit;
-            }
+    pub(super) fn read(&mut self, window: &Window, like: &Shape) -> Option<()> {
+        self.side = self.digit(window, &like.side)?;
+        self.time_in_force = self.digit(window, &like.time_in_force)?;
+        self.nonzero = 0;
+        self.read_decimal(window, like, Variable::OrderQty)?;
+        self.read_decimal(window, like, Variable::Price)?;
+        if like.present & RARE != 0 {
+            self.read_rare_decimals(window, like)?;
         }
-        self.nonzero = nonzero;
         Some(())
     }
-}
 
-impl Digit {
-    /// Above 9: it is no digit.
     #[inline(always)]
-    fn read(self, window: &Window, values: &Values) -> u8 {
-        let at = usize::from(values.spans.of(self.after).end) + usize::from(self.distance);
-        window.byte(at).wrapping_sub(b'0')
+    fn digit(&self, window: &Window, digit: &Digit) -> Option<u8> {
+        let Span { start, len } = self.spans.of(digit.after);
+        let value = window.byte((start + len + u32::from(digit.distance)) as usize) ^ b'0';
+        if value > 9 {
+            return None;
+        }
+        Some(value)
+    }
+
+    #[inline(always)]
+    fn read_decimal(&mut self, window: &Window, like: &Shape, variable: Variable) -> Option<()> {
+        if like.has(variable) {
+            let units = window.decimal(self.spans.of(variable))?;
+            self.decimals.set(variable, units);
+            if units != 0 {
+                self.nonzero |= variable.bit();
+            }
+        }
+        Some(())
+    }
+
+    #[inline(never)]
+    fn read_rare_decimals(&mut self, window: &Window, like: &Shape) -> Option<()> {
+        let mut rare = Variable::DECIMALS.into_iter().filter(|decimal| RARE & decimal.bit() != 0);
+        rare.try_for_each(|decimal| self.read_decimal(window, like, decimal))
     }
 }
 
 impl Shape {
+    #[inline(always)]
+    pub(super) fn has(&self, variable: Variable) -> bool {
+        self.present & variable.bit() != 0
+    }
+
+    #[inline(always)]
+    fn writes(&self, variable: Variable) -> bool {
+        self.written & variable.bit() != 0
+    }
+
     /// Whether its conditions hold for a message with its pattern.
     #[inline(always)]
     pub(super) fn accepts(&self, window: &Window, values: &Values) -> bool {
-        let has_digit = |digit: Option<Digit>| {
-            digit.is_none_or(|digit| {
-                let value = digit.read(window, values);
-                value <= 9 && digit.accepted >> value & 1 == 1
-            })
-        };
-        let has_name = |variable, name: &Option<_>| {
-            name.is_none() || window.name(values.spans.of(variable)) == *name
-        };
-        let [side, time_in_force] = self.digits;
+        const NAMES: u32 = Variable::Symbol.bit() | Variable::Account.bit();
         self.nonzero == values.nonzero
-            && has_name(Variable::Symbol, &self.symbol)
-            && has_name(Variable::Account, &self.account)
-            && has_digit(side)
-            && has_digit(time_in_force)
+            && self.side.accepted >> values.side & 1 == 1
+            && self.time_in_force.accepted >> values.time_in_force & 1 == 1
+            && (self.present & !self.written & NAMES == 0 || self.has_fixed_names(window, values))
+    }
+
+    #[inline(never)]
+    fn has_fixed_names(&self, window: &Window, values: &Values) -> bool {
+        let mut unprintable = Unprintable::default();
+        let mut names = [Variable::Symbol, Variable::Account].into_iter().zip(&self.fixed);
+        names.all(|(name, fixed)| {
+            !self.has(name)
+                || self.writes(name)
+                || window.name(values.spans.of(name), &mut unprintable) == Some(*fixed)
+        }) && unprintable.is_empty()
     }
 
     pub(super) fn has_conditions_of(&self, other: &Self) -> bool {
-        (self.nonzero, self.digits, self.symbol, self.account)
-            == (other.nonzero, other.digits, other.symbol, other.account)
+        (self.written, self.side, self.time_in_force, self.fixed)
+            == (other.written, other.side, other.time_in_force, other.fixed)
     }
 
     /// Prepares its command: a short ClOrdID overwrites only the start of its field.
-    pub(super) fn clear_ids(&self, command: &mut [u8]) {
-        for variable in [Variable::ClOrdId, Variable::OrigClOrdId] {
-            put(command, self.places.of(variable), [0; 36]);
-        }
-    }
-
-    /// Checks the remaining values, and writes all into a copy of its command.
-    #[inline(always)]
-    pub(super) fn write(
-        &self,
-        window: &Window,
-        values: &Values,
-        received: u64,
-        directory: &Directory,
-        out: &mut [u8],
-    ) -> Option<()> {
-        let (spans, places) = (&values.spans, &self.places);
-        let (head, _) =
-            CommandHead::mut_from_prefix(out.get_mut(size_of::<MessageHeader>()..)?).ok()?;
-        head.received.set(received);
-        head.msg_seq_num.set(window.uint(spans.of(Variable::MsgSeqNum)).filter(|n| *n != 0)?);
-        if let Some(span) = spans.get(Variable::OnBehalfOfCompId) {
-            head.reserved.set(sent_for(window.value(span), directory)?);
-        }
-        let (id, original) = (Variable::ClOrdId, Variable::OrigClOrdId);
-        window.copy_id(spans.of(id), field(out, places.of(id))?)?;
-        if let Some(span) = spans.get(original) {
-            window.copy_id(span, field(out, places.of(original))?)?;
-        }
-        if let Some(span) = spans.get(Variable::OrderId) {
-            let id = window.uint(span).or_else(|| window.text(span).map(id_of))?;
-            put(out, places.of(Variable::OrderId), id.to_le_bytes());
-        }
-        if let Some(span) = spans.get(Variable::Account) {
-            put(out, places.of(Variable::Account), window.name(span)?);
-            put(out, self.account_length_place, (span.end - span.start).to_le_bytes());
-        }
-        if self.instrument_place.is_some() {
-            let symbol = window.name(spans.of(Variable::Symbol))?;
-            put(out, places.of(Variable::Symbol), symbol);
-            put(out, self.instrument_place, directory.instrument_of(symbol).to_le_bytes());
-        }
-        for (variable, units) in Variable::DECIMALS.into_iter().zip(&values.decimals) {
-            put(out, places.of(variable), units.to_le_bytes());
-        }
-        for digit in self.digits.iter().flatten() {
-            put(out, digit.place, [digit.read(window, values)]);
-        }
-        if let Some(span) = spans.get(Variable::ExpireTime) {
-            let time = Some(window.value(span)).filter(|time| is_timestamp(time))?;
-            put(out, places.of(Variable::ExpireTime), instant(time).to_le_bytes());
-        }
-        if let Some(span) = spans.get(Variable::LastMsgSeqNumProcessed) {
-            window.uint(span)?;
-        }
-        if let Some(span) = spans.get(Variable::Text) {
-            window.text(span)?;
+    pub(super) fn clear_ids(&self, command: &mut [u8]) -> Option<()> {
+        match self.msg_type {
+            b'D' => message::<j::NewOrder>(command)?.cl_ord_id = [0; _],
+            b'F' => {
+                let cancel = message::<j::CancelOrder>(command)?;
+                (cancel.cl_ord_id, cancel.orig_cl_ord_id) = ([0; _], [0; _]);
+            }
+            _ => {
+                let replace = message::<j::ReplaceOrder>(command)?;
+                (replace.cl_ord_id, replace.orig_cl_ord_id) = ([0; _], [0; _]);
+            }
         }
         Some(())
     }
 }
 
-/// The customer or session that OnBehalfOfCompID (115) names, as the head of a command has it.
+/// Checks the remaining values of a message, and writes all into a copy of its shape's command.
+pub(super) struct Writer<'a> {
+    pub(super) shape: &'a Shape,
+    pub(super) window: &'a Window,
+    pub(super) values: &'a Values,
+    pub(super) directory: &'a Directory,
+    pub(super) unprintable: Unprintable,
+}
+
+impl Writer<'_> {
+    #[inline(always)]
+    pub(super) fn write(mut self, received: u64, out: &mut [u8]) -> Option<()> {
+        let (shape, window, values) = (self.shape, self.window, self.values);
+        if shape.present & RARE != 0 {
+            write_rare(shape, window, values, self.directory, out)?;
+        }
+        let head = message::<CommandHead>(out)?;
+        let number = window.uint(values.spans.of(Variable::MsgSeqNum))?;
+        if number == 0 {
+            return None;
+        }
+        (head.received, head.msg_seq_num) = (received.into(), number.into());
+        match shape.msg_type {
+            b'D' => self.new_order(message(out)?),
+            b'F' => self.cancel(message(out)?),
+            _ => self.replace(message(out)?),
+        }?;
+        self.unprintable.is_empty().then_some(())
+    }
+
+    #[inline(always)]
+    fn new_order(&mut self, order: &mut j::NewOrder) -> Option<()> {
+        self.id(Variable::ClOrdId, &mut order.cl_ord_id)?;
+        if self.shape.writes(Variable::Account) {
+            order.account = self.name(Variable::Account)?;
+        }
+        self.terms(&mut order.order_qty, &mut order.price, &mut order.time_in_force);
+        self.side(&mut order.side);
+        if self.shape.writes(Variable::Symbol) {
+            order.symbol = self.name(Variable::Symbol)?;
+            order.instrument = self.directory.instrument_of(order.symbol).into();
+        }
+        Some(())
+    }
+
+    #[inline(always)]
+    fn cancel(&mut self, cancel: &mut j::CancelOrder) -> Option<()> {
+        self.id(Variable::ClOrdId, &mut cancel.cl_ord_id)?;
+        if self.shape.has(Variable::OrigClOrdId) {
+            self.id(Variable::OrigClOrdId, &mut cancel.orig_cl_ord_id)?;
+        }
+        if self.shape.has(Variable::OrderId) {
+            cancel.order_id = self.order_id()?.into();
+        }
+        if self.shape.has(Variable::Account) {
+            self.name(Variable::Account)?;
+        }
+        self.side(&mut cancel.side);
+        if self.shape.writes(Variable::Symbol) {
+            cancel.instrument = self.directory.instrument_of(self.name(Variable::Symbol)?).into();
+        }
+        Some(())
+    }
+
+    #[inline(always)]
+    fn replace(&mut self, Replace { order, terms, account }: &mut Replace) -> Option<()> {
+        self.id(Variable::ClOrdId, &mut order.cl_ord_id)?;
+        if self.shape.has(Variable::OrigClOrdId) {
+            self.id(Variable::OrigClOrdId, &mut order.orig_cl_ord_id)?;
+        }
+        if self.shape.has(Variable::OrderId) {
+            order.order_id = self.order_id()?.into();
+        }
+        if self.shape.writes(Variable::Account) {
+            *account = self.name(Variable::Account)?;
+            if self.shape.ends_with_account {
+                terms.block_length.set(self.values.spans.of(Variable::Account).len as u16);
+            }
+        }
+        self.terms(&mut order.order_qty, &mut order.price, &mut order.time_in_force);
+        self.side(&mut order.side);
+        if self.shape.writes(Variable::Symbol) {
+            order.instrument = self.directory.instrument_of(self.name(Variable::Symbol)?).into();
+        }
+        Some(())
+    }
+
+    #[inline(always)]
+    fn id(&mut self, variable: Variable, field: &mut [u8; 36]) -> Option<()> {
+        self.window.copy_id(self.values.spans.of(variable), field, &mut self.unprintable)
+    }
+
+    #[inline(always)]
+    fn name(&mut self, variable: Variable) -> Option<[u8; LANES]> {
+        self.window.name(self.values.spans.of(variable), &mut self.unprintable)
+    }
+
+    #[inline(always)]
+    fn order_id(&self) -> Option<u64> {
+        let span = self.values.spans.of(Variable::OrderId);
+        self.window.uint(span).or_else(|| self.window.text(span).map(id_of))
+    }
+
+    #[inline(always)]
+    fn side(&self, side: &mut SideCode) {
+        if self.shape.side.is_written {
+            *side = SideCode(self.values.side);
+        }
+    }
+
+    #[inline(always)]
+    fn terms(
+        &self,
+        qty: &mut Decimal8,
+        price: &mut Decimal8Null,
+        time_in_force: &mut TimeInForceCode,
+    ) {
+        let (shape, values) = (self.shape, self.values);
+        if shape.writes(Variable::OrderQty) {
+            *qty = Decimal8::new(values.decimals.of(Variable::OrderQty));
+        }
+        if shape.writes(Variable::Price) {
+            *price = Decimal8Null::new(Some(values.decimals.of(Variable::Price)));
+        }
+        if shape.time_in_force.is_written {
+            *time_in_force = TimeInForceCode(values.time_in_force);
+        }
+    }
+}
+
+/// Checks and writes the [`RARE`] variables.
 #[inline(never)]
+fn write_rare(
+    shape: &Shape,
+    window: &Window,
+    values: &Values,
+    directory: &Directory,
+    out: &mut [u8],
+) -> Option<()> {
+    let span = |variable| shape.has(variable).then(|| values.spans.of(variable));
+    let units = |variable| shape.writes(variable).then(|| values.decimals.of(variable));
+    let put = |variable, field: &mut Decimal8Null| {
+        *field = Decimal8Null::new(units(variable).or(field.get()))
+    };
+    if let Some(span) = span(Variable::OnBehalfOfCompId) {
+        message::<CommandHead>(out)?.reserved.set(sent_for(window.value(span), directory)?);
+    }
+    if let Some(span) = span(Variable::LastMsgSeqNumProcessed) {
+        window.uint(span)?;
+    }
+    if let Some(span) = span(Variable::Text) {
+        window.text(span)?;
+    }
+    let expire_time = span(Variable::ExpireTime).map(|span| window.value(span));
+    if expire_time.is_some_and(|time| !is_timestamp(time)) {
+        return None;
+    }
+    if shape.msg_type == b'D' {
+        let order = message::<j::NewOrder>(out)?;
+        put(Variable::StopPx, &mut order.stop_px);
+        put(Variable::MaxFloor, &mut order.display_qty);
+        put(Variable::MinQty, &mut order.min_qty);
+        order.order_qty = units(Variable::CashOrderQty).map_or(order.order_qty, Decimal8::new);
+        order.expire_time = expire_time.map_or(order.expire_time, |time| instant(time).into());
+    } else if shape.msg_type == b'G' {
+        let replace = message::<j::ReplaceOrder>(out)?;
+        put(Variable::StopPx, &mut replace.stop_px);
+        put(Variable::MaxFloor, &mut replace.display_qty);
+    }
+    Some(())
+}
+
+/// The customer or session that OnBehalfOfCompID (115) names, as the head of a command has it.
 fn sent_for(name: &[u8], directory: &Directory) -> Option<u32> {
     if let Some(number) = customer_number(name) {
         return Some(FOR_CUSTOMER + number);
@@ -183,15 +365,8 @@ fn sent_for(name: &[u8], directory: &Directory) -> Option<u32> {
     directory.session(&fill_text(name).filter(|_| is_comp_id)?)
 }
 
+/// What follows the header of a command.
 #[inline(always)]
-fn field<const N: usize>(command: &mut [u8], place: Place) -> Option<&mut [u8; N]> {
-    let start = usize::from(place?.get());
-    command.get_mut(start..start + N)?.first_chunk_mut()
-}
-
-#[inline(always)]
-fn put<const N: usize>(command: &mut [u8], place: Place, value: [u8; N]) {
-    if let Some(field) = field(command, place) {
-        *field = value;
-    }
+fn message<M: FromBytes + IntoBytes + KnownLayout>(command: &mut [u8]) -> Option<&mut M> {
+    Some(M::mut_from_prefix(command.get_mut(size_of::<MessageHeader>()..)?).ok()?.0)
 }

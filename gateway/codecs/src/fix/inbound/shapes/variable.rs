@@ -2,7 +2,6 @@
 
 use crate::fix::tables::tag;
 use crate::fix::versions::{TAG_DISPLAY_QTY, TAG_TRIGGER_PRICE};
-use crate::fix::window::Span;
 
 /// A field with a value of any length. Side (54) and TimeInForce (59) vary too, as single digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,6 +36,11 @@ impl Variable {
         Self::MinQty,
         Self::CashOrderQty,
     ];
+
+    /// Its bit in a set of variables.
+    pub(super) const fn bit(self) -> u32 {
+        1 << self as u8
+    }
 
     /// `None`: the value is constant. No repeating group of these messages has one of these tags.
     pub(super) fn of(msg_type: u8, tag: u16, acts_for_others: bool) -> Option<Self> {
@@ -80,12 +84,10 @@ impl<T: Copy> ByVariable<T> {
     pub(super) fn set(&mut self, variable: Variable, value: T) {
         self.0[variable as usize] = value;
     }
-}
 
-impl ByVariable<Span> {
-    /// `None`: the message does not have the field.
+    /// By the number of a variable.
     #[inline(always)]
-    pub(super) fn get(&self, variable: Variable) -> Option<Span> {
-        Some(self.of(variable)).filter(|span| span.end != 0)
+    pub(super) fn numbered(&mut self, number: u8) -> Option<&mut T> {
+        self.0.get_mut(usize::from(number))
     }
 }
