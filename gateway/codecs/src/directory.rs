@@ -13,12 +13,16 @@ pub type Symbol = [u8; 16];
 /// CompID, NUL padded.
 pub type CompId = [u8; 24];
 
+const BUCKETS: usize = 1024;
+
 /// The directory of one partition.
 #[derive(Debug, Default)]
 pub struct Directory {
     symbols: Vec<Symbol>,
     /// Sorted by symbol: every order needs a look-up, and there are few instruments.
     instruments: Vec<(u128, u32)>,
+    /// By [`bucket`]: the instrument that was defined last. Any other needs the search.
+    buckets: Vec<(Symbol, u32)>,
     comp_ids: Vec<CompId>,
     sessions: HashMap<CompId, u32>,
     third_parties: Vec<CompId>,
@@ -110,6 +114,8 @@ impl Directory {
                 && self.instrument_of(definition.symbol) == instrument;
             self.revision += u64::from(!is_known);
             put(&mut self.symbols, instrument, definition.symbol);
+            self.buckets.resize(BUCKETS, ([0; _], 0));
+            self.buckets[bucket(definition.symbol)] = (definition.symbol, instrument);
             let key = u128::from_be_bytes(definition.symbol);
             match self.instruments.binary_search_by_key(&key, |(key, _)| *key) {
                 Ok(at) => self.instruments[at].1 = instrument,
@@ -134,6 +140,14 @@ impl Directory {
     /// The same for a padded symbol.
     #[inline(always)]
     pub(crate) fn instrument_of(&self, symbol: Symbol) -> u32 {
+        match self.buckets.get(bucket(symbol)) {
+            Some((known, instrument)) if *known == symbol && *instrument != 0 => *instrument,
+            _ => self.search(symbol),
+        }
+    }
+
+    #[inline(never)]
+    fn search(&self, symbol: Symbol) -> u32 {
         let key = u128::from_be_bytes(symbol);
         let at = self.instruments.binary_search_by_key(&key, |(key, _)| *key);
         at.ok().and_then(|at| self.instruments.get(at)).map_or(0, |(_, instrument)| *instrument)
@@ -165,6 +179,14 @@ impl Directory {
     }
 }
 
+/// A multiplicative hash of a symbol, below [`BUCKETS`].
+#[inline(always)]
+fn bucket(symbol: Symbol) -> usize {
+    let text = u128::from_le_bytes(symbol);
+    let folded = text as u64 ^ (text >> 64) as u64;
+    (folded.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> (64 - BUCKETS.ilog2())) as usize
+}
+
 /// Numbers are consecutive and begin at 1.
 fn put<const N: usize>(names: &mut Vec<[u8; N]>, number: u32, value: [u8; N]) {
     let at = number as usize;
@@ -178,4 +200,28 @@ fn put<const N: usize>(names: &mut Vec<[u8; N]>, number: u32, value: [u8; N]) {
 
 fn name<const N: usize>(names: &[[u8; N]], number: u32) -> &[u8] {
     names.get(number as usize).map_or(&[], |name| sbe_schemas::header::text(name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sbe_schemas::header::{Message, fill_text};
+
+    #[test]
+    fn instruments_that_share_a_bucket_are_all_found() {
+        let (mut directory, numbers) = (Directory::default(), 1..=3 * BUCKETS as u32);
+        for number in numbers.clone() {
+            let (instrument, symbol) =
+                (number.into(), fill_text(format!("S{number}").as_bytes()).unwrap());
+            directory.learn(&Event::of(&InstrumentDefinition {
+                instrument,
+                symbol,
+                ..Message::ZERO
+            }));
+        }
+        for number in numbers {
+            assert_eq!(directory.instrument(format!("S{number}").as_bytes()), number);
+            assert_eq!(directory.instrument(format!("T{number}").as_bytes()), 0);
+        }
+    }
 }

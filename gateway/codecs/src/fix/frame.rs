@@ -24,7 +24,7 @@
 
 use crate::fix::SOH;
 use crate::fix::versions::{FixVersion, start_of};
-use wide::u8x32;
+use wide::u8x64;
 
 /// Beginning of messages of any FIX version.
 const FAMILY: &[u8] = b"8=FIX";
@@ -93,7 +93,6 @@ pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
 }
 
 /// The same on a connection of any version: a message of FIX 4.4 can be the other version then.
-#[inline]
 pub fn next_of(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
     match usual_message(version, bytes) {
         Some((body, len)) if len <= message_bytes_max => Frame::Message { body, len },
@@ -126,6 +125,7 @@ fn three_digits(bytes: &[u8; 8], like: &[u8; 8], at: u32) -> Option<usize> {
     Some(usize::from(hundreds) * 100 + usize::from(tens) * 10 + usize::from(ones))
 }
 
+#[inline(never)]
 fn any_frame(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
     let own_start = own_start(version, bytes);
     let start_len = match own_start.map_or_else(|| start(bytes), |len| Ok(Some(len))) {
@@ -164,30 +164,34 @@ fn any_frame(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Fra
 }
 
 /// The sum of all bytes modulo 256, as for CheckSum (10).
-#[inline]
+#[inline(always)]
 pub fn checksum(bytes: &[u8]) -> u8 {
-    const LANES: usize = 32;
-    static EDGE: [[u8; LANES]; 2] = [[0; LANES], [0xFF; LANES]];
+    const LANES: usize = 64;
+    const EDGE: &[u8] = [[0; LANES], [0xFF; LANES]].as_flattened();
     let (chunks, rest) = bytes.as_chunks::<LANES>();
     // The last vector overlaps the one before it; the mask keeps only the rest.
-    let mask = EDGE.as_flattened().get(rest.len()..).and_then(<[u8]>::first_chunk);
+    let mask = EDGE.get(rest.len()..).and_then(<[u8]>::first_chunk);
     let (Some(last), Some(mask)) = (bytes.last_chunk(), mask) else {
         return bytes.iter().fold(0, |sum: u8, &byte| sum.wrapping_add(byte));
     };
-    let rest = u8x32::new(*last) & u8x32::new(*mask);
-    chunks.iter().fold(rest, |sum, chunk| sum + u8x32::new(*chunk)).reduce_add()
+    let rest = u8x64::new(*last) & u8x64::new(*mask);
+    chunks.iter().fold(rest, |sum, chunk| sum + u8x64::new(*chunk)).reduce_add()
 }
 
 /// Length of `8=FIX…|9=`, if `bytes` begin with that of this version.
 #[inline(always)]
 fn own_start(version: FixVersion, bytes: &[u8]) -> Option<usize> {
     // One arm for each, so that the compiler compares with constants.
-    let of = |version| bytes.starts_with(start_of(version)).then_some(start_of(version).len());
     match version {
-        FixVersion::Fix44 => of(FixVersion::Fix44),
-        FixVersion::Fix42 => of(FixVersion::Fix42),
-        FixVersion::Fix50Sp2 => of(FixVersion::Fix50Sp2),
+        FixVersion::Fix44 => begins::<12>(bytes, const { start_of(FixVersion::Fix44) }),
+        FixVersion::Fix42 => begins::<12>(bytes, const { start_of(FixVersion::Fix42) }),
+        FixVersion::Fix50Sp2 => begins::<13>(bytes, const { start_of(FixVersion::Fix50Sp2) }),
     }
+}
+
+#[inline(always)]
+fn begins<const N: usize>(bytes: &[u8], start: &[u8]) -> Option<usize> {
+    (bytes.first_chunk::<N>()? == <&[u8; N]>::try_from(start).ok()?).then_some(N)
 }
 
 /// Length of `8=FIX…|9=`; `None`: there are too few bytes to decide.

@@ -34,6 +34,7 @@ pub(super) struct Patterns {
 }
 
 #[derive(Clone, Copy, Debug)]
+#[repr(C, align(32))] // Two in a cache line.
 struct Step {
     literal: Literal,
     /// After the last step: the first shape with this pattern.
@@ -44,7 +45,7 @@ struct Step {
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Literal {
-    bytes: u8x16,
+    bytes: [u8; LANES],
     /// One bit for each byte that may differ, the lowest for the first.
     ignored: u32,
     len: u8,
@@ -55,6 +56,13 @@ struct Literal {
 const THEN_LITERAL: u8 = u8::MAX - 1;
 const THEN_END: u8 = u8::MAX;
 const ALL_LANES: u32 = (1 << LANES) - 1;
+
+impl Literal {
+    #[inline(always)]
+    fn matches(&self, bytes: u8x16) -> bool {
+        bytes.simd_eq(u8x16::new(self.bytes)).to_bitmask() | self.ignored == ALL_LANES
+    }
+}
 
 impl Patterns {
     pub(super) fn new() -> Self {
@@ -75,12 +83,12 @@ impl Patterns {
     ) -> Option<u8> {
         let (mut steps, mut at) = (self.steps.iter(), 0);
         loop {
-            let Step { literal, shape, alternative } = steps.next()?;
-            if window.vector(at)?.simd_eq(literal.bytes).to_bitmask() | literal.ignored != ALL_LANES
-            {
-                steps = self.steps.get(usize::from(*alternative)..)?.iter();
-                continue;
+            let mut step = steps.next()?;
+            if !step.literal.matches(window.vector(at)?) {
+                steps = self.alternative_at(step, window.vector(at)?)?.iter();
+                step = steps.next()?;
             }
+            let Step { literal, shape, .. } = step;
             at += usize::from(literal.len);
             if let Some(span) = spans.numbered(literal.then) {
                 let len = window.value_len(at)?;
@@ -92,11 +100,25 @@ impl Patterns {
         }
     }
 
+    /// The steps from the first alternative that matches on.
+    #[inline(always)]
+    fn alternative_at(&self, step: &Step, bytes: u8x16) -> Option<&[Step]> {
+        let mut index = step.alternative;
+        loop {
+            let steps = self.steps.get(usize::from(index)..)?;
+            let step = steps.first()?;
+            if step.literal.matches(bytes) {
+                return Some(steps);
+            }
+            index = step.alternative;
+        }
+    }
+
     /// Adds the steps that the pattern lacks. Returns its last one. `None`: there is no room, and
     /// nothing more can be added until it is cleared.
     pub(super) fn add(&mut self, tokens: impl Iterator<Item = Token>) -> Option<u8> {
         const EMPTY: Literal =
-            Literal { bytes: u8x16::ZERO, ignored: ALL_LANES, len: 0, then: THEN_LITERAL };
+            Literal { bytes: [0; LANES], ignored: ALL_LANES, len: 0, then: THEN_LITERAL };
         let (mut last, mut literal) = (None, EMPTY);
         for token in tokens.chain([Token::Byte(END)]) {
             if let Token::Value(variable) = token {
@@ -107,7 +129,7 @@ impl Patterns {
                 last = Some(self.step_after(last, std::mem::replace(&mut literal, EMPTY))?);
             }
             if let Token::Byte(byte) = token {
-                *literal.bytes.as_mut_array().get_mut(usize::from(literal.len))? = byte;
+                *literal.bytes.get_mut(usize::from(literal.len))? = byte;
                 literal.ignored &= !(1 << literal.len);
             }
             literal.len += 1;
