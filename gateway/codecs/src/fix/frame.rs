@@ -284,3 +284,38 @@ fn inside_a_field(bytes: &[u8]) -> usize {
         .find(|&at| bytes.get(at..).is_some_and(|end| !agrees_with_start(end)))
         .unwrap_or(0)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_fast_path_frames_as_the_general_one_whichever_byte_is_changed() {
+        for version in FixVersion::ALL {
+            let body = format!("101\x0135=D\x0158={}\x01", "x".repeat(92));
+            let mut message = [start_of(version), body.as_bytes()].concat();
+            message.extend(format!("10={:03}\x01", checksum(&message)).bytes());
+            let len = message.len();
+            assert!(usual_message(version, &message).is_some());
+            for (at, byte) in (0..len).flat_map(|at| (0..=255).map(move |byte| (at, byte))) {
+                let mut bytes = message.clone();
+                // Another byte makes up for it in the checksum.
+                bytes[60] = bytes[60].wrapping_add(bytes[at]).wrapping_sub(byte);
+                bytes[60] = if at >= len - TRAILER_BYTES { message[60] } else { bytes[60] };
+                bytes[at] = byte;
+                for (bytes, max) in [(&bytes[..], len), (&bytes, len - 1), (&bytes[..at], len)] {
+                    assert_eq!(next_of(version, bytes, max), any_frame(version, bytes, max));
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn the_checksum_adds_each_byte_once() {
+        let bytes: Vec<u8> = (0..300_u32).map(|at| (at * at + 1) as u8).collect();
+        for len in 0..bytes.len() {
+            let sum: u32 = bytes[..len].iter().map(|byte| u32::from(*byte)).sum();
+            assert_eq!(checksum(&bytes[..len]), sum as u8, "{len}");
+        }
+    }
+}

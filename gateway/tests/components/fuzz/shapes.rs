@@ -156,6 +156,16 @@ fn shapes_return_after_a_change_and_survive_among_messages_that_never_repeat() {
     assert_eq!(misses(&mut session, &mut generator, &order("21=1"), 100), 0);
 }
 
+#[test]
+fn possible_duplicates_and_messages_with_data_fields_have_no_shape() {
+    let mut resent = order("59=*");
+    resent.splice(5..5, form("43=Y|122=20260102-09:30:00"));
+    for form in [resent, order("354=7|355=x\u{1}110=1")] {
+        let mut session = Session::new(FixVersion::Fix44, false);
+        assert_eq!(misses(&mut session, &mut Generator::new(1), &form, 40), 40);
+    }
+}
+
 /// In each case the shapes do not learn of a change.
 #[test]
 fn planted_faults_are_found() {

@@ -9,7 +9,7 @@ fn mixed_orders_of_several_members_hit_learned_shapes() {
     let venue = setup(URING).set("host.ready", free_address()).start();
     let web = Web::start(&venue);
     let mut requests = 0;
-    for n in 0..240 {
+    for n in 0..480 {
         let member = ["CLIENT1", "CLIENT2", "CLIENT3"][n % 3];
         let symbol = ["BTCUSD", "ETHUSD"][n / 5 % 2];
         let mut ask = |method, path, terms: &str| {

@@ -3,11 +3,11 @@
 use super::http;
 use crate::{Venue, wait_until};
 
-/// Fields of 400 orders, cancels and replaces with their MsgType (35), without TransactTime (60).
+/// Fields of 1200 orders, cancels and replaces with their MsgType (35), without TransactTime (60).
 /// Symbols, sides, order types and the number of digits change from one to the next.
 pub fn mixed_requests() -> Vec<(&'static str, String)> {
     let mut requests = Vec::new();
-    for n in 0..300 {
+    for n in 0..900 {
         let (symbol, side) = (["ACME", "BTC-USD", "ETH-USD"][n % 3], 1 + n / 2 % 2);
         let (price, qty) = (format!("{}.{}", 90 * side + n % 20, n % 13), 1 + n % 11);
         let terms = match n % 7 {
