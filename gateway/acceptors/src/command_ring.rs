@@ -216,8 +216,8 @@ pub trait Ring {
     /// Offers one command. `false`: the ring is full; offer it again later.
     fn offer(&mut self, slot: &[u8]) -> bool;
 
-    /// Offers the command of a recognized shape, which `write` puts into `bytes` bytes. `false`: the
-    /// ring is full, or `write` has failed.
+    /// Offers the command of a recognized shape, which `write` puts into `bytes` bytes. `false`:
+    /// the ring is full, or `write` has failed.
     #[doc(hidden)]
     fn offer_in_place(&mut self, bytes: usize, write: impl FnOnce(&mut [u8]) -> Option<()>) -> bool
     where

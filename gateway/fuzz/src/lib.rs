@@ -4,8 +4,8 @@
 //! `gateway/tests/components/fuzz`, which includes these files and generates its input from a seed.
 //! [`frame`] checks where messages begin and end, [`decode`] one message, [`connection`]
 //! (`venue.rs`) a logged-on client and the engine, [`sbe_connection`] (`sbe.rs`) the same for a
-//! binary client, and `versions.rs` for FIX 4.2 and 5.0 SP2. `message_log.rs` checks what is logged,
-//! and `shapes.rs` compares learned shapes with the general decoder.
+//! binary client, and `versions.rs` for FIX 4.2 and 5.0 SP2. `message_log.rs` checks what is
+//! logged, and `shapes.rs` compares learned shapes with the general decoder.
 
 pub mod message_log;
 pub mod sbe;

@@ -229,8 +229,8 @@ impl Recognized<'_> {
         self.command.len()
     }
 
-    /// Writes its command, with this time of arrival. `None`: a value needs the general decoder, and
-    /// `out` must be discarded.
+    /// Writes its command, with this time of arrival. `None`: a value needs the general decoder,
+    /// and `out` must be discarded.
     pub fn write(&self, received: u64, directory: &Directory, out: &mut [u8]) -> Option<()> {
         out.copy_from_slice(self.command);
         let Self { shape, window, values, .. } = *self;

@@ -1,4 +1,4 @@
-//! The constant bytes of a connection's shapes, as a tree of steps. Each step is one vector compare.
+//! The constant bytes of a connection's shapes, as a tree of steps. A step is one vector compare.
 //!
 //! ```text
 //! 35=D|34= … |49=CLIENT1|52= … |11= … |40=1|38= … |$
