@@ -13,12 +13,16 @@ pub type Symbol = [u8; 16];
 /// CompID, NUL padded.
 pub type CompId = [u8; 24];
 
+const BUCKETS: usize = 1024;
+
 /// The directory of one partition.
 #[derive(Debug, Default)]
 pub struct Directory {
     symbols: Vec<Symbol>,
     /// Sorted by symbol: every order needs a look-up, and there are few instruments.
     instruments: Vec<(u128, u32)>,
+    /// By [`bucket`]: the instrument that was defined last. Any other needs the search.
+    buckets: Vec<(Symbol, u32)>,
     comp_ids: Vec<CompId>,
     sessions: HashMap<CompId, u32>,
     third_parties: Vec<CompId>,
@@ -29,6 +33,7 @@ pub struct Directory {
     bases: Vec<String>,
     /// `None`: the newest.
     rules: Option<Rules>,
+    revision: u64,
 }
 
 /// What the feed's definition of an instrument leaves out.
@@ -56,11 +61,13 @@ impl Directory {
         trading_day: TradingDay,
     ) {
         (self.currencies, self.trading_day) = (currencies, trading_day);
+        self.revision += 1;
     }
 
     /// Replaces the specifications of all instruments.
     pub fn set_specifications(&mut self, specifications: Arc<Specifications>) {
         self.specifications = specifications;
+        self.revision += 1;
         for instrument in 0..self.symbols.len() as u32 {
             self.copy_base(instrument);
         }
@@ -79,6 +86,13 @@ impl Directory {
         base.clone_into(&mut self.bases[instrument as usize]);
     }
 
+    /// Changes with the instruments, their terms, the trading day and the rules. What was derived
+    /// from them is then outdated. Sessions and third parties do not count.
+    #[inline]
+    pub(crate) fn revision(&self) -> u64 {
+        self.revision
+    }
+
     pub(crate) fn specification(&self, symbol: &[u8]) -> Option<&Specification> {
         self.specifications.get(symbol)
     }
@@ -86,6 +100,7 @@ impl Directory {
     /// Sets the rules that hold until the engine announces others.
     pub fn assume_rules(&mut self, rules: Rules) {
         self.rules = Some(rules);
+        self.revision += 1;
     }
 
     /// The rules under which the engine applies commands. During a rolling upgrade they are older.
@@ -113,15 +128,20 @@ impl Directory {
             put(&mut self.third_parties, defined.number.get(), defined.comp_id);
         } else if let Some(definition) = event.get::<InstrumentDefinition>() {
             let instrument = definition.instrument.get();
+            let is_known = self.padded_symbol(instrument) == definition.symbol
+                && self.instrument_of(definition.symbol) == instrument;
+            self.revision += u64::from(!is_known);
             put(&mut self.symbols, instrument, definition.symbol);
             self.copy_base(instrument);
+            self.buckets.resize(BUCKETS, ([0; _], 0));
+            self.buckets[bucket(definition.symbol)] = (definition.symbol, instrument);
             let key = u128::from_be_bytes(definition.symbol);
             match self.instruments.binary_search_by_key(&key, |(key, _)| *key) {
                 Ok(at) => self.instruments[at].1 = instrument,
                 Err(at) => self.instruments.insert(at, (key, instrument)),
             }
         } else if let Some(active) = event.get::<RulesActive>() {
-            self.rules = Some(Rules::new(active.rules.get()));
+            self.assume_rules(Rules::new(active.rules.get()));
         }
     }
 
@@ -133,7 +153,21 @@ impl Directory {
         }
         let text = symbol.iter().fold(0_u128, |text, byte| text << 8 | u128::from(*byte));
         let padding = size_of::<Symbol>() - symbol.len();
-        let key = text.checked_shl(8 * padding as u32).unwrap_or(0);
+        self.instrument_of(text.checked_shl(8 * padding as u32).unwrap_or(0).to_be_bytes())
+    }
+
+    /// The same for a padded symbol.
+    #[inline(always)]
+    pub(crate) fn instrument_of(&self, symbol: Symbol) -> u32 {
+        match self.buckets.get(bucket(symbol)) {
+            Some((known, instrument)) if *known == symbol && *instrument != 0 => *instrument,
+            _ => self.search(symbol),
+        }
+    }
+
+    #[inline(never)]
+    fn search(&self, symbol: Symbol) -> u32 {
+        let key = u128::from_be_bytes(symbol);
         let at = self.instruments.binary_search_by_key(&key, |(key, _)| *key);
         at.ok().and_then(|at| self.instruments.get(at)).map_or(0, |(_, instrument)| *instrument)
     }
@@ -162,6 +196,14 @@ impl Directory {
     pub fn third_party(&self, number: u32) -> &[u8] {
         name(&self.third_parties, number)
     }
+}
+
+/// A multiplicative hash of a symbol, below [`BUCKETS`].
+#[inline(always)]
+fn bucket(symbol: Symbol) -> usize {
+    let text = u128::from_le_bytes(symbol);
+    let folded = text as u64 ^ (text >> 64) as u64;
+    (folded.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> (64 - BUCKETS.ilog2())) as usize
 }
 
 /// Numbers are consecutive and begin at 1.
@@ -207,5 +249,23 @@ mod tests {
         assert_eq!([d.base(1), d.base(2), d.base(3)], [&b"BTC"[..], b"ETH", b""]);
         specify(d, &[("B", "SOL")]);
         assert_eq!([d.base(1), d.base(2)], [&b""[..], b"SOL"]);
+    }
+
+    #[test]
+    fn instruments_that_share_a_bucket_are_all_found() {
+        let (mut directory, numbers) = (Directory::default(), 1..=3 * BUCKETS as u32);
+        for number in numbers.clone() {
+            let (instrument, symbol) =
+                (number.into(), fill_text(format!("S{number}").as_bytes()).unwrap());
+            directory.learn(&Event::of(&InstrumentDefinition {
+                instrument,
+                symbol,
+                ..Message::ZERO
+            }));
+        }
+        for number in numbers {
+            assert_eq!(directory.instrument(format!("S{number}").as_bytes()), number);
+            assert_eq!(directory.instrument(format!("T{number}").as_bytes()), 0);
+        }
     }
 }

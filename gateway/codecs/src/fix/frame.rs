@@ -23,10 +23,9 @@
 //!   `skip` of consecutive garbled frames, and closes the connection beyond the same limit.
 
 use crate::fix::SOH;
-use crate::fix::versions::{FixVersion, body_of, start_of};
+use crate::fix::versions::{FixVersion, start_of};
+use wide::u8x64;
 
-/// Beginning of every message: BeginString (8), then BodyLength (9).
-const START: &[u8] = start_of(FixVersion::Fix44);
 /// Beginning of messages of any FIX version.
 const FAMILY: &[u8] = b"8=FIX";
 /// Longest known BeginString: `FIXT.1.1`.
@@ -90,7 +89,46 @@ pub enum Garbled {
 ///
 /// Repeated calls are cheap: of an incomplete message, only the beginning and the length are read.
 pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
-    let start_len = match start(bytes) {
+    next_of(FixVersion::Fix44, bytes, message_bytes_max)
+}
+
+/// The same on a connection of any version: a message of FIX 4.4 can be the other version then.
+pub fn next_of(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
+    match usual_message(version, bytes) {
+        Some((body, len)) if len <= message_bytes_max => Frame::Message { body, len },
+        _ => any_frame(version, bytes, message_bytes_max),
+    }
+}
+
+/// Fast path: the body and length of an intact message whose BodyLength has three digits.
+#[inline(always)]
+fn usual_message(version: FixVersion, bytes: &[u8]) -> Option<(&[u8], usize)> {
+    let start_len = own_start(version, bytes)?;
+    let head = bytes.get(start_len - 1..)?.first_chunk()?;
+    let body_start = start_len + 4;
+    let body_end = body_start + three_digits(head, b"=000\x0135=", 1)?;
+    let (summed, len) = (bytes.get(..body_end)?, body_end + TRAILER_BYTES);
+    let sum = three_digits(bytes.get(body_end - 1..)?.first_chunk()?, b"\x0110=000\x01", 4)?;
+    (sum == usize::from(checksum(summed))).then_some((summed.get(body_start..)?, len))
+}
+
+/// The number at `at`, where `like` has `000`. Elsewhere, `bytes` must equal `like`.
+#[inline(always)]
+fn three_digits(bytes: &[u8; 8], like: &[u8; 8], at: u32) -> Option<usize> {
+    // A difference above its limit, 9 or 0, carries into the top bit of its byte.
+    let carries = u64::from_le_bytes([0x7F; 8]) - (0x09_0909 << (8 * at));
+    let differences = u64::from_le_bytes(*bytes) ^ u64::from_le_bytes(*like);
+    if (differences.wrapping_add(carries) | differences) & u64::from_le_bytes([0x80; 8]) != 0 {
+        return None;
+    }
+    let [hundreds, tens, ones, ..] = (differences >> (8 * at)).to_le_bytes();
+    Some(usize::from(hundreds) * 100 + usize::from(tens) * 10 + usize::from(ones))
+}
+
+#[inline(never)]
+fn any_frame(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
+    let own_start = own_start(version, bytes);
+    let start_len = match own_start.map_or_else(|| start(bytes), |len| Ok(Some(len))) {
         Ok(Some(len)) => len,
         Ok(None) => return Frame::Incomplete { bytes_needed: bytes.len() + 1 },
         Err(()) => return resynchronise(bytes, Garbled::Start),
@@ -122,39 +160,43 @@ pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
     if sum != u16::from(checksum(summed)) {
         return Frame::Garbled { skip: len, why: Garbled::CheckSum };
     }
-    if bytes.starts_with(START) {
-        Frame::Message { body, len }
-    } else {
-        Frame::OtherVersion { len }
-    }
-}
-
-/// The same on a connection of any version: a message of FIX 4.4 can be the other version then.
-#[inline]
-pub fn next_of(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
-    if version == FixVersion::Fix44 {
-        return next(bytes, message_bytes_max);
-    }
-    match next(bytes, message_bytes_max) {
-        Frame::Message { len, .. } => Frame::OtherVersion { len },
-        Frame::OtherVersion { len } if bytes.starts_with(start_of(version)) => {
-            Frame::Message { body: body_of(bytes.get(..len).unwrap_or_default()), len }
-        }
-        frame => frame,
-    }
+    if own_start.is_some() { Frame::Message { body, len } } else { Frame::OtherVersion { len } }
 }
 
 /// The sum of all bytes modulo 256, as for CheckSum (10).
+#[inline(always)]
 pub fn checksum(bytes: &[u8]) -> u8 {
-    // Without early exit and index, the compiler adds sixteen or more bytes at a time.
-    bytes.iter().fold(0, |sum: u8, &byte| sum.wrapping_add(byte))
+    const LANES: usize = 64;
+    const EDGE: &[u8] = [[0; LANES], [0xFF; LANES]].as_flattened();
+    let (chunks, rest) = bytes.as_chunks::<LANES>();
+    // The last vector overlaps the one before it; the mask keeps only the rest.
+    let mask = EDGE.get(rest.len()..).and_then(<[u8]>::first_chunk);
+    let (Some(last), Some(mask)) = (bytes.last_chunk(), mask) else {
+        return bytes.iter().fold(0, |sum: u8, &byte| sum.wrapping_add(byte));
+    };
+    let rest = u8x64::new(*last) & u8x64::new(*mask);
+    chunks.iter().fold(rest, |sum, chunk| sum + u8x64::new(*chunk)).reduce_add()
+}
+
+/// Length of `8=FIX…|9=`, if `bytes` begin with that of this version.
+#[inline(always)]
+fn own_start(version: FixVersion, bytes: &[u8]) -> Option<usize> {
+    // One arm for each, so that the compiler compares with constants.
+    match version {
+        FixVersion::Fix44 => begins::<12>(bytes, const { start_of(FixVersion::Fix44) }),
+        FixVersion::Fix42 => begins::<12>(bytes, const { start_of(FixVersion::Fix42) }),
+        FixVersion::Fix50Sp2 => begins::<13>(bytes, const { start_of(FixVersion::Fix50Sp2) }),
+    }
+}
+
+#[inline(always)]
+fn begins<const N: usize>(bytes: &[u8], start: &[u8]) -> Option<usize> {
+    (bytes.first_chunk::<N>()? == <&[u8; N]>::try_from(start).ok()?).then_some(N)
 }
 
 /// Length of `8=FIX…|9=`; `None`: there are too few bytes to decide.
+#[cold]
 fn start(bytes: &[u8]) -> Result<Option<usize>, ()> {
-    if bytes.starts_with(START) {
-        return Ok(Some(START.len()));
-    }
     let (family, rest) = bytes.split_at_checked(FAMILY.len()).unwrap_or((bytes, &[]));
     if !FAMILY.starts_with(family) {
         return Err(());
@@ -172,6 +214,7 @@ fn start(bytes: &[u8]) -> Result<Option<usize>, ()> {
 }
 
 /// End of a message with a wrong BodyLength: after the first `|10=…|` from `from` on.
+#[cold]
 fn end_of_garbled(
     bytes: &[u8],
     from: usize,
@@ -220,6 +263,7 @@ fn checksum_field(trailer: &[u8; TRAILER_BYTES]) -> Option<u16> {
 }
 
 /// Skips to the next possible beginning of a message; see the top of this file.
+#[cold]
 fn resynchronise(bytes: &[u8], why: Garbled) -> Frame<'_> {
     let starts = memchr::memchr_iter(SOH, bytes).map(|soh| soh + 1);
     let agreeing = |&at: &usize| bytes.get(at..).is_some_and(agrees_with_start);
@@ -239,4 +283,39 @@ fn inside_a_field(bytes: &[u8]) -> usize {
         .rev()
         .find(|&at| bytes.get(at..).is_some_and(|end| !agrees_with_start(end)))
         .unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_fast_path_frames_as_the_general_one_whichever_byte_is_changed() {
+        for version in FixVersion::ALL {
+            let body = format!("101\x0135=D\x0158={}\x01", "x".repeat(92));
+            let mut message = [start_of(version), body.as_bytes()].concat();
+            message.extend(format!("10={:03}\x01", checksum(&message)).bytes());
+            let len = message.len();
+            assert!(usual_message(version, &message).is_some());
+            for (at, byte) in (0..len).flat_map(|at| (0..=255).map(move |byte| (at, byte))) {
+                let mut bytes = message.clone();
+                // Another byte makes up for it in the checksum.
+                bytes[60] = bytes[60].wrapping_add(bytes[at]).wrapping_sub(byte);
+                bytes[60] = if at >= len - TRAILER_BYTES { message[60] } else { bytes[60] };
+                bytes[at] = byte;
+                for (bytes, max) in [(&bytes[..], len), (&bytes, len - 1), (&bytes[..at], len)] {
+                    assert_eq!(next_of(version, bytes, max), any_frame(version, bytes, max));
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn the_checksum_adds_each_byte_once() {
+        let bytes: Vec<u8> = (0..300_u32).map(|at| (at * at + 1) as u8).collect();
+        for len in 0..bytes.len() {
+            let sum: u32 = bytes[..len].iter().map(|byte| u32::from(*byte)).sum();
+            assert_eq!(checksum(&bytes[..len]), sum as u8, "{len}");
+        }
+    }
 }

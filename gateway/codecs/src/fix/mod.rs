@@ -29,6 +29,7 @@ mod syntax;
 pub mod validate;
 pub mod values;
 pub mod versions;
+mod window;
 pub mod write;
 
 pub use dictionary::tables;

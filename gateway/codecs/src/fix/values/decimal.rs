@@ -124,7 +124,7 @@ fn push_digit(value: u64, digit: u8) -> Result<u64, NumberError> {
         .ok_or(NumberError::Inexact)
 }
 
-/// Room for any number. Digits are stored four bytes at a time, so bytes after the number may change.
+/// Room for any number. Digits are stored four at a time, so bytes after the number may change.
 pub(crate) const NUMBER_BYTES: usize = 24;
 
 /// The numbers below 1000. The lowest byte has the shift that removes it and the leading zeros; the
