@@ -5,6 +5,7 @@ use crate::{FixClient, Venue, free_address, wait_until};
 use serde_json::Value;
 use std::net::TcpStream;
 use std::ops::{Index, IndexMut};
+use std::path::PathBuf;
 
 /// `log_stream.key` of every cluster.
 pub const LOG_KEY: &str = "text:the key of the tests";
@@ -20,6 +21,25 @@ pub struct Cluster {
     /// By number. `cluster["b"]` is `cluster.hosts[1]`.
     pub hosts: Vec<Venue>,
     setup: Setup,
+}
+
+/// Whether the host's current process accepts clients. The listener of one that was killed stays
+/// open until the kernel has torn down its io_uring, which may be after the restart.
+fn listens(host: &Venue) -> bool {
+    let Ok(server) = TcpStream::connect(host.address()).and_then(|it| it.peer_addr()) else {
+        return false;
+    };
+    let process = PathBuf::from(format!("/proc/{}", host.pid()));
+    let descriptors = process.join("fd").read_dir().into_iter().flatten().flatten();
+    let own: Vec<_> = descriptors.filter_map(|entry| entry.path().read_link().ok()).collect();
+    let port = format!(":{:04X}", server.port());
+    let sockets = std::fs::read_to_string(process.join("net/tcp")).unwrap_or_default();
+    sockets.lines().any(|line| match line.split_whitespace().collect::<Vec<_>>()[..] {
+        [_, local, _, "0A", _, _, _, _, _, inode, ..] => {
+            local.ends_with(&port) && own.contains(&format!("socket:[{inode}]").into())
+        }
+        _ => false,
+    })
 }
 
 impl Cluster {
@@ -122,7 +142,7 @@ impl Cluster {
         wait_until("a host accepts clients", || {
             self.assert_no_exit();
             let mut running = self.running().filter(|n| is_candidate(*n));
-            leader = running.find(|n| TcpStream::connect(self.hosts[*n].address()).is_ok());
+            leader = running.find(|n| listens(&self.hosts[*n]));
             leader.is_some()
         });
         leader.unwrap()
