@@ -6,7 +6,7 @@ use crate::kill::venue::small;
 use crate::namespaces::{Process, alone, move_to, must, run};
 use std::io::{Read, Write};
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use testkit::internal::{Cluster, URING};
 use testkit::{program, wait_until};
 
@@ -135,13 +135,12 @@ impl Drop for Hosts<'_> {
 /// Both lines have the same packets, line A from the leader, line B from another host.
 fn lines_leave_two_hosts(hosts: &Hosts<'_>, leader: usize) {
     let lines = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/process/namespaces/lines.py");
-    let listener = Bridge::command(&hosts.bridge.hub, "python3")
+    let mut listener = Bridge::command(&hosts.bridge.hub, "python3")
         .args([lines, "10.78.0.100", "2"])
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
-    let begun = Instant::now();
-    while begun.elapsed() < Duration::from_secs(2) {
+    while listener.try_wait().unwrap().is_none() {
         for phase in ["halted", "continuous"] {
             hosts.cluster.hosts[leader].operate(&format!("phase ETH-USD {phase}"));
         }

@@ -1,6 +1,8 @@
 """Prints as JSON which hosts send lines A and B, and whether the lines have the same packets.
 
 lines.py INTERFACE SECONDS
+
+It listens for up to a minute longer, until each line has had enough packets.
 """
 
 import json
@@ -11,6 +13,7 @@ import sys
 import time
 
 GROUPS = {"a": ("239.255.42.1", 9101), "b": ("239.255.42.2", 9102)}
+PACKETS_MIN = 20
 
 
 def join(group: str, port: int, interface: str) -> socket.socket:
@@ -28,7 +31,7 @@ def main(interface: str, seconds: float) -> None:
     packets: dict[str, dict[int, bytes]] = {name: {} for name in GROUPS}
     senders: dict[str, set[str]] = {name: set() for name in GROUPS}
     end = time.monotonic() + seconds
-    while time.monotonic() < end:
+    while time.monotonic() < end + (60 if min(map(len, packets.values())) < PACKETS_MIN else 0):
         for line in select.select(list(lines), [], [], 0.1)[0]:
             packet, (sender, _) = line.recvfrom(2048)
             senders[lines[line]].add(sender)

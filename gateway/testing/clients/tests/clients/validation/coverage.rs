@@ -13,8 +13,11 @@ const COMMON: [&str; 8] = ["0", "1", "2", "3", "4", "5", "A", "j"];
 #[test]
 fn the_samples_have_every_msg_type() {
     let outbound = read_dir(format!("{ROOT}/gateway/codecs/src/fix/outbound")).unwrap();
+    // The folder `template` only repeats reports of these files.
+    let files =
+        outbound.map(|file| file.unwrap().path()).filter(|path| !path.ends_with("template"));
     let sources: [String; 2] = [
-        outbound.map(|file| read_to_string(file.unwrap().path()).unwrap()).collect(),
+        files.map(|file| read_to_string(file).unwrap()).collect(),
         source("acceptors/src/fix_market_data/messages.rs"),
     ];
     let tables = source("codecs/src/fix/dictionary/tables.rs");
