@@ -133,7 +133,7 @@ impl Session {
             b'r' => {
                 let rules = if number % 2 == 0 { Rules::NEWEST } else { Rules::FIRST };
                 let rules = rules.version().into();
-                directory.learn(&Event::of(&j::RulesActive { rules, ..Message::ZERO }));
+                directory.learn(&Event::of(&j::RulesActive { rules }));
             }
             b'i' => define_instrument(directory, number + 1, name),
             b's' => define_session(directory, number + 1, name),

@@ -230,6 +230,7 @@ impl Case {
     }
 }
 
+#[expect(clippy::needless_update, reason = "the macro serves reports with more fields too")]
 fn usual_report(rng: &mut Rng, details: Option<&j::OrderDetails>) -> Event {
     let (order_qty, price) = (rng.decimal(), rng.decimal());
     let has_account = !rng.one_in(4);
