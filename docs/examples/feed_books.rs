@@ -12,7 +12,8 @@ use sbe_schemas::types::Side;
 use socket2::{Domain, Socket, Type};
 use std::collections::BTreeMap;
 use std::error::Error;
-use std::io::{self, ErrorKind};
+use std::io;
+use std::io::ErrorKind::{Interrupted, WouldBlock};
 use std::net::{Ipv4Addr, SocketAddrV4, UdpSocket};
 use std::time::{Duration, Instant};
 
@@ -41,7 +42,7 @@ fn main() -> Result<(), Box<dyn Error>> {
                     let now = begun.elapsed().as_nanos() as u64;
                     subscriber.on_packet(*line, &packet[..length], now, &mut |_| ());
                 }
-                Err(error) if error.kind() == ErrorKind::WouldBlock => {}
+                Err(error) if matches!(error.kind(), WouldBlock | Interrupted) => {}
                 Err(error) => return Err(error.into()),
             }
         }

@@ -7,7 +7,7 @@
 //! Numbers start again with 141=Y, so it can be run as often as you like.
 
 use std::error::Error;
-use std::io::{Read, Write};
+use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -64,9 +64,11 @@ impl Session {
                 return Ok(String::from_utf8(bytes)?.replace('\u{1}', "|"));
             }
             let mut buffer = [0; 4096];
-            match self.socket.read(&mut buffer)? {
-                0 => return Err("the venue closed the connection".into()),
-                read => self.received.extend_from_slice(&buffer[..read]),
+            match self.socket.read(&mut buffer) {
+                Ok(0) => return Err("the venue closed the connection".into()),
+                Ok(read) => self.received.extend_from_slice(&buffer[..read]),
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                Err(error) => return Err(error.into()),
             }
         }
     }

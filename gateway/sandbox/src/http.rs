@@ -11,6 +11,7 @@ use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::Duration;
+use sys::internal::uninterrupted;
 use sys::threads::thread::spawn;
 
 const REQUEST_BYTES_MAX: usize = 64 << 10;
@@ -64,7 +65,7 @@ fn read(stream: &mut TcpStream) -> anyhow::Result<Control> {
     stream.set_write_timeout(Some(SOCKET_TIMEOUT))?;
     let (mut received, mut buffer) = (Vec::new(), [0; 4096]);
     loop {
-        let count = stream.read(&mut buffer)?;
+        let count = uninterrupted(|| stream.read(&mut buffer))?;
         received.extend_from_slice(&buffer[..count]);
         ensure!(count > 0 && received.len() <= REQUEST_BYTES_MAX, "the request is cut or too long");
         if let Some(control) = parse(&received)? {

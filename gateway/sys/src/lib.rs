@@ -17,6 +17,7 @@
 pub mod fs;
 pub mod host;
 pub mod huge;
+mod interrupts;
 pub mod local;
 pub mod memory;
 mod populate;
@@ -32,6 +33,8 @@ pub use threads::doorbell::{Doorbell, Sleeper};
 /// For the other crates of portcullis. Not supported.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::interrupts::uninterrupted;
+
     /// Resident memory for the hot threads.
     pub mod populate {
         pub use crate::populate::{allocations_of, request, stack, start};

@@ -1,5 +1,6 @@
 //! Unix sockets for the operator of this host. File permissions decide who may connect.
 
+use crate::interrupts::uninterrupted;
 use crate::threads::poll;
 use std::fs::{self, File, Permissions};
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -95,7 +96,7 @@ impl LocalStream {
     pub fn read_line(&mut self) -> io::Result<String> {
         let mut line = Vec::new();
         let mut byte = [0];
-        while self.0.read(&mut byte)? == 1 && byte != *b"\n" {
+        while uninterrupted(|| self.0.read(&mut byte))? == 1 && byte != *b"\n" {
             line.extend(byte);
             if line.len() > LINE_BYTES_MAX {
                 return Err(io::Error::new(

@@ -4,6 +4,7 @@
 use rustix::event::{PollFd, PollFlags, poll};
 use std::io::{self, Read, Write};
 use std::net::{TcpListener, TcpStream};
+use sys::internal::uninterrupted;
 
 /// Bytes that a follower reads in one call.
 const READ_BYTES: usize = 64 << 10;
@@ -46,7 +47,7 @@ impl Followers {
         while self.confirmed.iter().all(|confirmed| *confirmed < self.passed) {
             let [a, b] = &self.connections;
             let mut waiting = [PollFd::new(a, PollFlags::IN), PollFd::new(b, PollFlags::IN)];
-            poll(&mut waiting, None)?;
+            uninterrupted(|| Ok(poll(&mut waiting, None)?))?;
             let is_ready = waiting.map(|one| !one.revents().is_empty());
             let followers = self.connections.iter_mut().zip(&mut self.confirmed).zip(is_ready);
             for ((connection, confirmed), _) in followers.filter(|(_, is_ready)| *is_ready) {

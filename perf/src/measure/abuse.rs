@@ -21,6 +21,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use sys::internal::uninterrupted;
 
 /// An abuser: its name, its pause after each act, and its implementation.
 type Abuser = (&'static str, Duration, fn(SocketAddr) -> Box<dyn Act>);
@@ -328,7 +329,7 @@ impl Admission {
     /// Reads what has arrived or arrives soon.
     fn hear(&mut self) -> std::io::Result<usize> {
         let stream = self.stream.as_mut().ok_or(std::io::ErrorKind::NotConnected)?;
-        let heard = stream.read(&mut self.heard[..]);
+        let heard = uninterrupted(|| stream.read(&mut self.heard[..]));
         if !matches!(heard, Ok(1..)) {
             self.stream = None;
         }

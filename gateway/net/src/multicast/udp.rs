@@ -11,6 +11,7 @@ use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::os::fd::AsRawFd;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
+use sys::internal::uninterrupted;
 
 use crate::socket_option;
 use socket2::{Domain, MsgHdr, Protocol, Socket, Type};
@@ -214,12 +215,10 @@ impl MulticastReceiver {
         // SAFETY: `u8` and `MaybeUninit<u8>` have one layout, and `recv` writes only
         // initialised bytes, so `buffer` stays initialised.
         let room = unsafe { &mut *(std::ptr::from_mut(buffer) as *mut [MaybeUninit<u8>]) };
-        match self.socket.recv(room) {
+        match uninterrupted(|| self.socket.recv(room)) {
             Ok(bytes) => Ok(Some(bytes)),
-            Err(error) => match error.kind() {
-                io::ErrorKind::WouldBlock | io::ErrorKind::Interrupted => Ok(None),
-                _ => Err(error),
-            },
+            Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(None),
+            Err(error) => Err(error),
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Blocking TCP client for tools that serve one connection per thread.
 
+use crate::interrupts::uninterrupted;
 use std::io::{self, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
@@ -34,12 +35,10 @@ impl TcpClient {
     /// # Errors
     /// An error of the kernel.
     pub fn receive(&mut self, buffer: &mut [u8]) -> io::Result<Option<usize>> {
-        match self.0.read(buffer) {
+        match uninterrupted(|| self.0.read(buffer)) {
             Ok(bytes) => Ok(Some(bytes)),
-            Err(error) => match error.kind() {
-                io::ErrorKind::WouldBlock | io::ErrorKind::Interrupted => Ok(None),
-                _ => Err(error),
-            },
+            Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(None),
+            Err(error) => Err(error),
         }
     }
 }

@@ -12,6 +12,7 @@
 //! one thread.
 
 use super::noise_crypto::{AwsLcResolver, TAG_BYTES};
+use crate::interrupts::uninterrupted;
 use crate::threads::poll;
 use sha2::{Digest, Sha256};
 use snow::{Builder, HandshakeState, StatelessTransportState};
@@ -455,14 +456,14 @@ impl Receiver {
     fn read_now(&mut self) -> io::Result<bool> {
         self.bytes.copy_within(self.begin..self.end, 0);
         (self.begin, self.end) = (0, self.end - self.begin);
-        match (&*self.stream).read(&mut self.bytes[self.end..]) {
+        match uninterrupted(|| (&*self.stream).read(&mut self.bytes[self.end..])) {
             Ok(0) => Err(ErrorKind::UnexpectedEof.into()),
             Ok(bytes) => {
                 self.end += bytes;
                 Ok(true)
             }
             Err(error) => match error.kind() {
-                ErrorKind::WouldBlock | ErrorKind::TimedOut | ErrorKind::Interrupted => Ok(false),
+                ErrorKind::WouldBlock | ErrorKind::TimedOut => Ok(false),
                 _ => Err(error),
             },
         }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use net::{Close, NetEvent, TransportKind};
+use net::{Close, NetEvent, StreamTransport, TransportKind};
 use sys::tcp::encrypted::{EncryptedListener, SharedKey, connect};
 use sys::tcp::inbox::Inbox;
 
@@ -17,6 +17,17 @@ use crate::transport::{limits, queue_until_stuck, rigs, send_until_stuck};
 pub(super) fn real_kinds() -> impl Iterator<Item = TransportKind> {
     let uring = rigs::uring_available().then_some(TransportKind::Uring);
     uring.into_iter().chain([TransportKind::Mio])
+}
+
+/// A signal may end a wait early, but a descriptor that stays ready ends all of them at once.
+fn assert_sleeps(transport: &mut dyn StreamTransport, kind: TransportKind) {
+    const SLEEP: Duration = Duration::from_millis(50);
+    let started = Instant::now();
+    let has_slept = (0..10).any(|_| {
+        transport.wait(SLEEP);
+        started.elapsed() >= SLEEP
+    });
+    assert!(has_slept, "{kind:?} did not sleep");
 }
 
 #[test]
@@ -42,10 +53,7 @@ fn a_ring_from_another_thread_wakes_a_wait_again_and_again() {
             assert!(started.elapsed() < PATIENCE, "{kind:?} slept through");
             ringer.join().unwrap();
         }
-        let started = Instant::now();
-        transport.wait(Duration::from_millis(1));
-        transport.wait(Duration::from_millis(50));
-        assert!(started.elapsed() >= Duration::from_millis(50), "{kind:?} did not sleep");
+        assert_sleeps(&mut *transport, kind);
     }
 }
 
@@ -85,10 +93,7 @@ fn an_inbox_ends_the_wait_of_its_thread() {
         assert_eq!(arrived, (0..20).map(|number| (7, vec![number])).collect::<Vec<_>>());
         peer.join().unwrap();
         // Although `_sender` still has the socket, its end wakes nobody again.
-        transport.wait(Duration::from_millis(1));
-        let started = Instant::now();
-        transport.wait(Duration::from_millis(50));
-        assert!(started.elapsed() >= Duration::from_millis(50), "{kind:?} did not sleep");
+        assert_sleeps(&mut *transport, kind);
     }
 }
 

@@ -3,6 +3,7 @@
 use std::io::{ErrorKind, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::time::{Duration, Instant};
+use sys::internal::uninterrupted;
 
 use net::{StreamTransport, TransportKind, TransportLimits};
 use socket2::{Domain, Protocol, Socket, Type};
@@ -73,7 +74,7 @@ fn other_ports_and_protocols_reach_the_kernel() {
     TcpStream::connect_timeout(&tcp.local_addr().unwrap(), PATIENCE).unwrap();
     UdpSocket::bind((Veth::CLIENT, 0)).unwrap().send_to(b"hello", taken).unwrap();
     udp.set_read_timeout(Some(PATIENCE)).unwrap();
-    assert_eq!(udp.recv(&mut [0; 8]).unwrap(), 5);
+    assert_eq!(uninterrupted(|| udp.recv(&mut [0; 8])).unwrap(), 5);
     assert!(veth.kernel_segments() > 0);
 }
 

@@ -9,6 +9,7 @@ use std::net::{Shutdown, TcpStream};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
+use sys::internal::uninterrupted;
 use testkit::Venue;
 use testkit::internal::Setup;
 
@@ -94,16 +95,14 @@ impl Wire for Socket {
 
     fn read(&mut self) -> Option<Vec<u8>> {
         let mut buffer = vec![0; 16_384];
-        match self.0.read(&mut buffer) {
+        match uninterrupted(|| self.0.read(&mut buffer)) {
             Ok(0) => None,
             Ok(read) => {
                 buffer.truncate(read);
                 Some(buffer)
             }
             Err(error) => match error.kind() {
-                ErrorKind::WouldBlock | ErrorKind::TimedOut | ErrorKind::Interrupted => {
-                    Some(Vec::new())
-                }
+                ErrorKind::WouldBlock | ErrorKind::TimedOut => Some(Vec::new()),
                 ErrorKind::ConnectionReset => None,
                 _ => panic!("{error}"),
             },

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::net::{TcpStream, UdpSocket};
 use std::process::Command;
 use std::time::{Duration, Instant};
+use sys::internal::uninterrupted;
 use testkit::internal::{AUTO, Cluster, Config, Setup, Transport, URING, XDP};
 use testkit::{PATIENCE, Veth, program, wait_until};
 
@@ -105,7 +106,7 @@ fn the_unicast_feed_bypasses_the_kernel() {
         orders += 1;
         trader.order(&format!("o{orders}"), "1", "1", "10");
         trader.expect_skipping("35=8 150=0");
-        let bytes = subscriber.recv(&mut buffer).unwrap();
+        let bytes = uninterrupted(|| subscriber.recv(&mut buffer)).unwrap();
         let header = Packet::parse(&buffer[..bytes]).unwrap().header;
         sequences.insert(header.sequence.get());
     }

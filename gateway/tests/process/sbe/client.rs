@@ -5,6 +5,7 @@ use hmac::{Hmac, KeyInit, Mac};
 use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
+use sys::internal::uninterrupted;
 use testkit::{PATIENCE, fix::now_ns};
 
 pub const KEY: &[u8] = b"secret-key";
@@ -228,7 +229,7 @@ impl SbeClient {
             let socket = self.socket.as_mut().ok_or("not connected")?;
             socket.set_read_timeout(Some(left)).map_err(|error| error.to_string())?;
             let mut bytes = [0; 4096];
-            match socket.read(&mut bytes) {
+            match uninterrupted(|| socket.read(&mut bytes)) {
                 Ok(0) => return Err("closed".to_owned()),
                 Ok(count) => self.received.extend_from_slice(&bytes[..count]),
                 Err(e) if matches!(e.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => {}

@@ -14,6 +14,7 @@ use std::net::{Ipv4Addr, TcpStream, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
+use sys::internal::uninterrupted;
 use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, transport_tests};
 use testkit::{FixClient, PATIENCE, Venue, wait_until};
 
@@ -91,7 +92,7 @@ fn try_replay(venue: &Venue, to: u64) -> Option<Told> {
     while !told.contains_key(&to) {
         assert!(begun.elapsed() < PATIENCE, "{:?}", told.keys().last());
         let mut piece = [0; 10_000];
-        match stream.read(&mut piece) {
+        match uninterrupted(|| stream.read(&mut piece)) {
             Ok(0) => return None,
             Ok(length) => bytes.extend_from_slice(&piece[..length]),
             Err(error) if error.kind() == ErrorKind::ConnectionReset => return None,
@@ -132,7 +133,7 @@ fn view_of_acme<M: Message + Copy>(
     while complete_at.is_none_or(|at: Instant| at.elapsed() < 3 * SNAPSHOT_CYCLE) {
         assert!(begun.elapsed() < PATIENCE, "the view of ACME is never complete");
         let mut piece = [0; 10_000];
-        match stream.read(&mut piece) {
+        match uninterrupted(|| stream.read(&mut piece)) {
             Ok(length) => bytes.extend_from_slice(&piece[..length]),
             Err(error) => assert_eq!(error.kind(), ErrorKind::WouldBlock),
         }
@@ -278,7 +279,7 @@ fn lines_replay_and_a_second_life_say_the_same(on: Transport) {
     socket.send_to(&request(20, 29), venue.replay()).unwrap();
     let (mut again, mut buffer) = (Told::new(), [0; 2000]);
     while again.len() < 10 {
-        let (length, _) = socket.recv_from(&mut buffer).unwrap();
+        let (length, _) = uninterrupted(|| socket.recv_from(&mut buffer)).unwrap();
         put(&buffer[..length], &mut again);
     }
     assert!(again.iter().all(|(sequence, bytes)| replayed[sequence] == *bytes));

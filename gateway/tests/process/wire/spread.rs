@@ -12,6 +12,7 @@ use std::io::{BufRead, BufReader};
 use std::net::{Ipv4Addr, UdpSocket};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
+use sys::internal::uninterrupted;
 use testkit::internal::{MIO, Setup};
 use testkit::{PATIENCE, Venue, is_live, orders};
 
@@ -61,7 +62,7 @@ fn lease(socket: &UdpSocket, venue: &Venue, token: u64) -> (u16, u64) {
     socket.send_to(ControlPacket::new(1).of(&request, 0), venue.replay()).unwrap();
     let mut buffer = [0; 2000];
     loop {
-        let (length, _) = socket.recv_from(&mut buffer).unwrap();
+        let (length, _) = uninterrupted(|| socket.recv_from(&mut buffer)).unwrap();
         let packet = Packet::parse(&buffer[..length]).unwrap();
         let message = packet.messages().next();
         if let Some(Ok((lease, ..))) = message.map(md::Lease::decode) {

@@ -5,13 +5,35 @@ use crate::web::Web;
 use base64::Engine as _;
 use ed25519_dalek::{Signer, SigningKey};
 use serde_json::{Value, json};
+use std::io::{self, Read, Write};
 use std::net::TcpStream;
 use std::time::Instant;
+use sys::internal::uninterrupted;
 use testkit::{PATIENCE, Venue, wait_until};
 use tungstenite::protocol::frame::coding::CloseCode;
 use tungstenite::{Message, WebSocket};
 
-pub(crate) type Socket = WebSocket<TcpStream>;
+pub(crate) type Socket = WebSocket<Connection>;
+
+/// tungstenite would take an interrupted call for a failure of the connection.
+#[derive(Debug)]
+pub(crate) struct Connection(pub(crate) TcpStream);
+
+impl Read for Connection {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        uninterrupted(|| self.0.read(buffer))
+    }
+}
+
+impl Write for Connection {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        uninterrupted(|| self.0.write(bytes))
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush()
+    }
+}
 
 /// The key of [`create_ed25519_key`].
 pub(crate) const ED25519_KEY: &str = "ED";
@@ -20,7 +42,7 @@ pub(crate) const ED25519_KEY: &str = "ED";
 pub(crate) fn try_connect(web: &Web, path: &str) -> Result<Socket, u16> {
     let connection = TcpStream::connect(&web.address).unwrap();
     connection.set_read_timeout(Some(PATIENCE)).unwrap();
-    match tungstenite::client(format!("ws://{}/{path}", web.address), connection) {
+    match tungstenite::client(format!("ws://{}/{path}", web.address), Connection(connection)) {
         Ok((socket, _)) => Ok(socket),
         Err(tungstenite::HandshakeError::Failure(tungstenite::Error::Http(response))) => {
             Err(response.status().as_u16())

@@ -62,10 +62,10 @@ fn large_requests_that_wait_for_the_venue_take_little_memory() {
     // A write that has blocked for this long shows that the gateway has stopped reading. If it was
     // only slow, the test is no less valid.
     let blocked = std::time::Duration::from_millis(200);
-    socket.get_ref().set_write_timeout(Some(blocked)).unwrap();
+    socket.get_ref().0.set_write_timeout(Some(blocked)).unwrap();
     let sent = (1..=500).find(|_| socket.send(query.clone()).is_err()).unwrap_or(500);
     venue.signal("CONT");
-    socket.get_ref().set_write_timeout(None).unwrap();
+    socket.get_ref().0.set_write_timeout(None).unwrap();
     socket.flush().unwrap();
     assert_eq!(next(&mut socket).unwrap()["status"], 200);
     for _ in 0..sent {

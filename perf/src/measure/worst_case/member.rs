@@ -12,6 +12,7 @@ use codecs::fix::write::Writer;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, UNIX_EPOCH};
+use sys::internal::uninterrupted;
 
 const MESSAGE_BYTES_MAX: usize = 1024;
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -144,7 +145,7 @@ impl Member {
 
     fn read(&mut self) -> anyhow::Result<()> {
         let mut buffer = [0; 1 << 16];
-        let length = self.stream.read(&mut buffer).context("no response")?;
+        let length = uninterrupted(|| self.stream.read(&mut buffer)).context("no response")?;
         ensure!(length > 0, "the venue closed the connection");
         let input = [&self.input, &buffer[..length]].concat();
         let mut rest = input.as_slice();

@@ -10,6 +10,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicI32, AtomicU64};
 use std::sync::{Arc, Mutex, Once, PoisonError, Weak};
 use std::time::Duration;
+use sys::internal::uninterrupted;
 
 use smoltcp::wire::{TCP_HEADER_LEN, TcpPacket, TcpSeqNumber};
 use socket2::{Domain, Protocol, Socket, Type};
@@ -100,7 +101,8 @@ impl Fence {
             // it sends a challenge ACK (RFC 5961), which the kernel answers with the exact reset.
             for next in [&record.sent, &record.acknowledged] {
                 let reset = self.reset(key, TcpSeqNumber(next.load(Relaxed)));
-                result = result.and(socket.send_to(&reset, &key.peer.into()).map(drop));
+                result = result
+                    .and(uninterrupted(|| socket.send_to(&reset, &key.peer.into())).map(drop));
             }
         }
         result
