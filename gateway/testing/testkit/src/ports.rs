@@ -1,6 +1,7 @@
 //! Ports that no other test uses, in this process or another.
 
-use std::net::TcpListener;
+use rustix::net::{self, AddressFamily, SocketFlags, SocketType};
+use std::net::{Ipv4Addr, SocketAddrV4};
 use std::ops::Range;
 use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
@@ -19,9 +20,18 @@ pub(crate) fn reserve() -> (u16, UnixDatagram) {
         let port = PORTS.start + offset as u16;
         let name = SocketAddr::from_abstract_name(format!("portcullis-test-{port}")).unwrap();
         let lock = UnixDatagram::bind_addr(&name).ok()?;
-        TcpListener::bind(("127.0.0.1", port)).is_ok().then_some((port, lock))
+        is_free(port).then_some((port, lock))
     });
     free.next().expect("a free port")
+}
+
+/// The probe does not listen: a child that another thread is starting keeps a copy of it.
+fn is_free(port: u16) -> bool {
+    let probe =
+        net::socket_with(AddressFamily::INET, SocketType::STREAM, SocketFlags::CLOEXEC, None);
+    let probe = probe.unwrap();
+    net::sockopt::set_socket_reuseaddr(&probe, true).unwrap();
+    net::bind(&probe, &SocketAddrV4::new(Ipv4Addr::LOCALHOST, port)).is_ok()
 }
 
 /// A TCP port that belongs to the caller until the test program ends.

@@ -1,6 +1,6 @@
 //! Venues that share a replicated log. Host `n` has the `n`th letter as its name.
 
-use super::{Config, Setup};
+use super::{Config, Setup, XDP};
 use crate::{FixClient, Venue, free_address, wait_until};
 use serde_json::Value;
 use std::net::TcpStream;
@@ -29,6 +29,9 @@ fn listens(host: &Venue) -> bool {
     let Ok(server) = TcpStream::connect(host.address()).and_then(|it| it.peer_addr()) else {
         return false;
     };
+    if host.config().find("host.transport") == Some(&XDP.name.into()) {
+        return true; // The process itself has answered, and the kernel has no listener.
+    }
     let process = PathBuf::from(format!("/proc/{}", host.pid()));
     let descriptors = process.join("fd").read_dir().into_iter().flatten().flatten();
     let own: Vec<_> = descriptors.filter_map(|entry| entry.path().read_link().ok()).collect();
@@ -201,6 +204,8 @@ impl Cluster {
             let response = self.hosts[old].operate(&format!("cluster hand-over {name}"));
             assert_eq!(response["ok"], true, "{response}");
             assert_eq!(NAMES[self.successor(old)], name);
+            // Until then, `leader` could return it.
+            wait_until("the old leader has stepped down", || !listens(&self.hosts[old]));
         }
     }
 
