@@ -17,7 +17,8 @@ fn told(words: &[&str]) -> Value {
 #[test]
 #[ignore = "full tier: a timed load"]
 fn what_an_engine_tells_comes_to_a_subscriber_and_every_step_takes_time() {
-    let words = "rate --ops 5000 --rounds 2 --rates 20000 --json";
+    // After a lost packet no checksum is verified, and the default buffer lasts 10 ms.
+    let words = "rate --ops 5000 --rounds 2 --rates 20000 --buffer 16777216 --json";
     let told = told(&words.split(' ').collect::<Vec<_>>());
     assert!(told["events"].as_u64().unwrap() > 5000, "{told}");
     assert!(told["callsInBursts"].as_u64() <= told["packets"].as_u64(), "{told}");

@@ -29,9 +29,8 @@ fn the_market_is_there_as_it_is() {
     members.bid("b3", "58000.5");
     let mut connection = client.get_connection().unwrap();
     let ticker = "portcullis:ticker:BTC-USD";
-    wait_until("the best bid is there", || {
-        get(&mut connection, ticker)["bid"] == json!(["59000", "0.2"])
-    });
+    recorder.await_current(&venue);
+    assert_eq!(get(&mut connection, ticker)["bid"], json!(["59000", "0.2"]));
     let book = get(&mut connection, "portcullis:book:BTC-USD");
     assert_eq!(book["bids"], json!([["59000", "0.2"], ["58000.5", "0.1"]]));
     assert_eq!(get(&mut connection, ticker)["last"], "60000.33");

@@ -125,6 +125,9 @@ pub fn redis_with(options: Vec<String>) -> Option<Server> {
     if !ran(Command::new("redis-server").arg("--version")) {
         return skipped("Redis");
     }
+    // The ticker's sums begin again at midnight UTC.
+    let second_of_day = || testkit::fix::now_ns() / 1_000_000_000 % 86_400;
+    wait_until("the day has a minute left", || second_of_day() < 86_340);
     let (directory, port) = (scratch("redis"), free_port());
     let data = directory.clone();
     let run = move || {

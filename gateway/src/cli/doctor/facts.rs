@@ -42,11 +42,12 @@ pub trait Facts {
 #[derive(Debug)]
 pub struct ThisHost {
     metadata: SocketAddr,
+    metadata_timeout: Duration,
 }
 
 impl Default for ThisHost {
     fn default() -> Self {
-        Self { metadata: EC2_METADATA.into() }
+        Self { metadata: EC2_METADATA.into(), metadata_timeout: METADATA_TIMEOUT }
     }
 }
 
@@ -71,11 +72,11 @@ impl Facts for ThisHost {
     fn metadata(&self, path: &str) -> Option<String> {
         let token =
             "PUT /latest/api/token HTTP/1.1\r\nX-aws-ec2-metadata-token-ttl-seconds: 60\r\n";
-        let token = answer(self.metadata, token)?;
+        let token = answer(self.metadata, self.metadata_timeout, token)?;
         let question = format!(
             "GET /latest/meta-data/{path} HTTP/1.1\r\nX-aws-ec2-metadata-token: {token}\r\n"
         );
-        answer(self.metadata, &question)
+        answer(self.metadata, self.metadata_timeout, &question)
     }
 
     fn output_of(&self, program: &str, words: &[&str]) -> Option<String> {
@@ -94,9 +95,9 @@ impl Facts for ThisHost {
 }
 
 /// Body of an answer with status 200.
-fn answer(address: SocketAddr, request: &str) -> Option<String> {
-    let mut stream = TcpStream::connect_timeout(&address, METADATA_TIMEOUT).ok()?;
-    stream.set_read_timeout(Some(METADATA_TIMEOUT)).ok()?;
+fn answer(address: SocketAddr, timeout: Duration, request: &str) -> Option<String> {
+    let mut stream = TcpStream::connect_timeout(&address, timeout).ok()?;
+    stream.set_read_timeout(Some(timeout)).ok()?;
     let whole =
         format!("{request}Host: {address}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
     stream.write_all(whole.as_bytes()).ok()?;
@@ -115,8 +116,9 @@ mod tests {
 
     /// A simulated IMDSv2 service: requests without the token are refused.
     fn metadata_service(requests: usize) -> (ThisHost, std::thread::JoinHandle<Vec<String>>) {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let host = ThisHost { metadata: listener.local_addr().unwrap() };
+        let listener = TcpListener::bind(testkit::free_address()).unwrap();
+        let metadata = listener.local_addr().unwrap();
+        let host = ThisHost { metadata, metadata_timeout: testkit::PATIENCE };
         let thread = std::thread::spawn(move || {
             let mut asked = Vec::new();
             for _ in 0..requests {

@@ -65,7 +65,7 @@ fn a_command_in_doubt_has_its_own_exit_code_and_a_safe_retry() {
     let leader = cluster.settle();
     onboard(&cluster.hosts[leader]);
     let followers = [1, 2].map(|n| &cluster.hosts[(leader + n) % 3]);
-    followers.iter().for_each(|host| host.signal("STOP"));
+    followers.iter().for_each(|host| host.pause());
     let output = run(&cluster.hosts[leader], "deposit 5 USD 70/MAIN");
     followers.iter().for_each(|host| host.signal("CONT"));
     let advice = String::from_utf8(output.stderr).unwrap();

@@ -159,13 +159,14 @@ fn a_new_calendar_takes_effect_while_trading() {
         log_on(venue.address(), "CLIENT1", "client1").is_some()
             && log_on(venue.address(), "CLIENT2", "client2").is_none()
     );
-    done(
-        &venue,
-        &format!(
-            "set schedule lines=[{{time='{}',time_zone='UTC',phase='halted',instrument='ACME'}}]",
-            in_seconds(4)
-        ),
-    );
+    // A line that is set after its time acts on the next day.
+    wait_until("the line is set before its time", || {
+        let due = jiff::Timestamp::now() + jiff::SignedDuration::from_secs(3);
+        let time = due.strftime("%H:%M:%S");
+        let line = format!("{{time='{time}',time_zone='UTC',phase='halted',instrument='ACME'}}");
+        done(&venue, &format!("set schedule lines=[{line}]"));
+        jiff::Timestamp::now().as_second() < due.as_second()
+    });
     wait_until("the line has acted", || {
         done(&venue, "show instruments")["rows"][2]["phase"] == "Halted"
     });

@@ -5,10 +5,12 @@ use crate::kill::venue::small;
 use crate::tools::truncate::{assert_has, rest_orders};
 use admin::{Caller, Operation, Query, Request};
 use serde_json::{Value, json};
+use std::io;
 use std::process::Command;
 use storage::log_stream::messages::HELLO;
 use storage::log_stream::subscription::status_of;
 use storage::membership::members::Hello;
+use storage::membership::status::Status;
 use sys::tcp::encrypted::{SharedKey, connect};
 use testkit::internal::{Cluster, MIO};
 use testkit::{PATIENCE, program, wait_until};
@@ -18,6 +20,16 @@ const NEW: &str = "the key after the rotation";
 
 fn key(text: &str) -> SharedKey {
     SharedKey::new(text.as_bytes())
+}
+
+/// The response of a host. `status_of` waits less than a busy host may need.
+fn status(address: &str, key: &SharedKey) -> io::Result<Option<Status>> {
+    let mut response = Ok(None);
+    wait_until("the host responds", || {
+        response = status_of(address, key);
+        !response.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::TimedOut)
+    });
+    response
 }
 
 /// A running cluster with a read-only key, and the log stream address of its first host.
@@ -59,7 +71,7 @@ fn a_read_only_key_neither_joins_nor_administers_without_a_token() {
     sender.flush().unwrap();
     assert!(receiver.receive(PATIENCE).is_err());
     wait_until("it is logged", || host.stderr().contains("a read-only key cannot join"));
-    assert_eq!(status_of(&address, &key(READER)).unwrap().unwrap().members.len(), 3);
+    assert_eq!(status(&address, &key(READER)).unwrap().unwrap().members.len(), 3);
 }
 
 #[test]
@@ -76,7 +88,7 @@ fn a_read_only_key_rotates_while_the_venue_runs() {
     let copy = Copy::with_key(&venue, &standby, &format!("text:{READER}"), &[]);
     copy.wait_for("current at");
 
-    let accepted = || [READER, NEW].map(|text| status_of(venue.log_stream(), &key(text)).is_ok());
+    let accepted = || [READER, NEW].map(|text| status(venue.log_stream(), &key(text)).is_ok());
     std::fs::write(&file, format!("{NEW}\nshort\n")).unwrap();
     wait_until("the mistake is logged", || venue.stderr().contains("keys stay in use"));
     assert_eq!(accepted(), [true, false]);
@@ -112,6 +124,6 @@ fn the_member_key_rotates_by_rolling_restarts() {
             rest_orders(&mut client, &format!("{stage}-{host}-"), 1);
         }
     }
-    let accepted = [KEY, NEW, READER].map(|text| status_of(&address, &key(text)).is_ok());
+    let accepted = [KEY, NEW, READER].map(|text| status(&address, &key(text)).is_ok());
     assert_eq!(accepted, [false, true, true]);
 }

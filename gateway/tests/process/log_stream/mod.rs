@@ -249,7 +249,11 @@ fn a_new_follower_does_not_take_a_hang_up_for_a_wrong_key() {
     let mut follower = Follower::new(Source { hosts, key }, StartAt::Newest);
     // As a load balancer without a target does, once for each cipher.
     let balancer = std::net::TcpListener::bind(&address).unwrap();
-    let balancer = std::thread::spawn(move || balancer.incoming().take(2).for_each(drop));
+    let balancer = std::thread::spawn(move || {
+        balancer.incoming().take(2).for_each(drop);
+        // A child that another thread is starting could keep it listening.
+        socket2::SockRef::from(&balancer).shutdown(std::net::Shutdown::Both).unwrap();
+    });
     let mut seen = Seen::default();
     assert_eq!(seen.next(&mut follower).unwrap(), Update::Nothing);
     balancer.join().unwrap();

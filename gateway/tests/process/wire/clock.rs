@@ -66,7 +66,9 @@ impl Stepped {
         for n in 0..2 {
             self.has_right_time(&client.expect("35=0"));
             self.send(client, "1", &format!("112=t{n}|"));
-            self.has_right_time(&client.expect(&format!("35=0 112=t{n}")));
+            // On a busy host, another heartbeat can precede the response.
+            let mut heartbeats = std::iter::repeat_with(|| client.expect("35=0"));
+            self.has_right_time(&heartbeats.find(|it| it.has(&format!("112=t{n}"))).unwrap());
         }
     }
 }

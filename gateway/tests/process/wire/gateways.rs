@@ -51,8 +51,10 @@ fn each_gateway_has_a_thread_and_a_planned_stop_logs_out_all_clients() {
     let mut venue = Setup::on(URING_GATEWAYS).start();
     let threads = || {
         let tasks = std::fs::read_dir(format!("/proc/{}/task", venue.pid())).unwrap();
-        let names = tasks.map(|task| std::fs::read_to_string(task.unwrap().path().join("comm")));
-        names.filter(|name| name.as_ref().unwrap().starts_with("gateway")).count()
+        // Threads of the startup end meanwhile.
+        let names =
+            tasks.flatten().flat_map(|task| std::fs::read_to_string(task.path().join("comm")));
+        names.filter(|name| name.starts_with("gateway")).count()
     };
     wait_until("the gateways after the first have their threads", || threads() == 2);
     let mut clients: Vec<FixClient> = CLIENTS.map(|name| venue.log_on(name)).into();

@@ -53,7 +53,12 @@ fn trade_and_scrape() -> (Venue, String) {
     // The second order of CLIENT1 has the shape of its first.
     let hits = "portcullis_fix_shape_hits_total";
     wait_until("the hit is counted", || value(&http::get(&ready, "/metrics").body, hits) == 1.0);
-    let metrics = http::get(&ready, "/metrics").body;
+    // If the shadow engine responds late, a scrape has its earlier gauges or none.
+    let mut metrics = String::new();
+    wait_until("the gauges have the order", || {
+        metrics = http::get(&ready, "/metrics").body;
+        metrics.lines().any(|line| line == "portcullis_open_orders 1")
+    });
     let of_stage = "portcullis_request_stage_seconds_count{stage=\"commit_and_match\"}";
     for (name, wanted) in [
         ("portcullis_ready", 1.0),

@@ -54,6 +54,7 @@ fn only_the_venue_and_its_group_can_read_its_files() {
         }
     }
     let venue = Setup::on(URING).start();
+    venue.pause(); // Otherwise it could rename a file that is listed.
     check(&venue.data());
 }
 

@@ -1,8 +1,11 @@
 //! The operator of a running venue: commands take effect, the clients concerned get reports, and
 //! both outlive a kill.
 
+use std::net::Shutdown;
+use std::os::fd::OwnedFd;
+use std::os::unix::net::UnixStream;
 use std::os::unix::process::ExitStatusExt;
-use std::process::{Command, Stdio};
+use std::process::Command;
 use testkit::internal::{Setup, Transport, URING, transport_tests};
 use testkit::{Venue, wait_until};
 
@@ -153,9 +156,10 @@ price_max = "2000"
 fn a_reader_that_has_seen_enough_ends_the_program_without_a_message() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis"));
     command.args(["check", "src/server/config/demo.toml"]);
-    let mut check = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    drop(check.stdout.take());
-    let output = check.wait_with_output().unwrap();
+    // Not a closed pipe: a child that another thread is starting could keep that open.
+    let (reader, writer) = UnixStream::pair().unwrap();
+    reader.shutdown(Shutdown::Read).unwrap();
+    let output = command.stdout(OwnedFd::from(writer)).output().unwrap();
     assert_eq!(String::from_utf8_lossy(&output.stderr), "");
     assert_eq!(output.status.signal(), Some(13), "SIGPIPE, as other programs");
 }

@@ -246,6 +246,8 @@ fn lines_replay_and_a_second_life_say_the_same(on: Transport) {
         .start();
     let lines =
         [0, 1].map(|line| MulticastReceiver::join(venue.group(line), Ipv4Addr::LOCALHOST).unwrap());
+    // Heartbeats pile up while a line is not read, and the default buffer holds some 200 packets.
+    lines.iter().for_each(|line| line.set_receive_buffer(4 << 20).unwrap());
     let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     let trade_id = trade(&mut a, &mut b, 0..60);
     let is_last_trade = |_, message: &[u8]| {

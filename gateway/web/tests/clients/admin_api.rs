@@ -136,6 +136,9 @@ fn only_active_admin_keys_open_the_api_and_only_at_its_listener() {
     admin.check("GET ledger/r -> 404 NoSuchRoute");
     create_admin_key(&venue);
     admin.check("GET ledger/r -> 404 NotFound");
+    // That may have been a probe. Until it has the key, the instance says that the API is off.
+    let stranger = Admin { address: address.clone(), token: "" };
+    wait_until("it has the key", || stranger.send(None, "GET venue").0 == 401);
     Admin::of(&web).check("GET venue -> 404 -");
     assert_eq!(Request::get("/api/v3/ping").send(&address).0, 404);
 

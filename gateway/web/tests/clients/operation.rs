@@ -71,7 +71,7 @@ fn sigterm_lets_requests_finish() {
         .header("Content-Length", &body.len().to_string())
         .begin(&web.address);
     http.read_exact(&mut [0; "HTTP/1.1 100 Continue\r\n\r\n".len()]).unwrap();
-    venue.signal("STOP");
+    venue.pause();
     let params = json!({"symbol": "BTCUSD", "side": "BUY", "type": "LIMIT_MAKER", "quantity": 1, "price": 2, "recvWindow": 60_000});
     socket
         .send(json!({"id": 1, "method": "order.place", "params": params}).to_string().into())

@@ -84,6 +84,8 @@ impl Recorded {
         let start = self.await_position(1);
         for sent in (0..).step_by(10) {
             if sent > 1500 && !first.exists() {
+                // A query waits only briefly for the recorder to reach that snapshot.
+                self.await_position(start + sent);
                 return;
             }
             let requests: Vec<_> = (0..10).flat_map(|_| client.message("1", "112=a|")).collect();

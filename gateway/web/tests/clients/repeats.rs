@@ -150,7 +150,7 @@ fn only_one_of_two_concurrent_copies_of_a_cancel_all_is_sent() {
     catch_up(&webs[1]);
     let request = signed("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD");
     // While the venue is stopped, neither instance can learn of the other's copy.
-    venue.signal("STOP");
+    venue.pause();
     let copies = webs.each_ref().map(|web| {
         let copy = request.begin(&web.address);
         web.get("ping");

@@ -52,7 +52,7 @@ fn large_requests_that_wait_for_the_venue_take_little_memory() {
 
     // Each query waits for the order before it, and the order for the venue.
     let before = peak_rss_mib(web.pid());
-    venue.signal("STOP");
+    venue.pause();
     let order = json!({"symbol": "BTCUSD", "side": "BUY", "type": "LIMIT_MAKER", "quantity": 1,
                        "price": 9, "recvWindow": 60_000});
     send(&mut socket, &json!({"id": 0, "method": "order.place", "params": order}));
