@@ -17,7 +17,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use testkit::fix::{Route, now_ns};
 use testkit::internal::{Config, Setup, URING};
-use testkit::{Venue, program, wait_until};
+use testkit::{Venue, is_live, program, wait_until};
 
 /// Two network namespaces connected by a cable; dropping this removes them.
 struct Cable {
@@ -157,26 +157,35 @@ fn trade(cable: &Cable, venue: &Venue, client: &str, orders: usize) {
     wait_until("the shadow engine has the orders", || venue.operate("show firms")["ok"] == true);
 }
 
-/// A subscriber, and the thread that reads its output: on a full pipe it would stop receiving.
-struct Listener(Process, std::thread::JoinHandle<String>);
+/// A subscriber at the far end of the cable.
+struct Listener(testkit::Listener);
 
 impl Listener {
+    /// Returns when it has the book.
     fn start(cable: &Cable, words: &[&str]) -> Self {
         let mut command = cable.portcullis(1);
         command.args(["listen", "--interface", "10.77.0.2", "--json", "--orders", "--verify"]);
-        let mut child = command.args(words).stdout(Stdio::piped()).spawn().unwrap();
-        let stdout = child.stdout.take().unwrap();
-        Self(Process(child), std::thread::spawn(|| std::io::read_to_string(stdout).unwrap()))
+        let mut listener = testkit::Listener::start(command.args(words));
+        listener.wait_until_live("ACME");
+        Self(listener)
+    }
+
+    /// Waits until it has applied everything up to [`mark_the_end`], and all books are live.
+    fn await_the_end(&mut self) {
+        self.0.wait_for("the halt", |line| line["type"] == "phase" && line["phase"] == "Halted");
+        self.0.wait_until("that all books are live", |lines| {
+            ["ACME", "BTC-USD", "ETH-USD"].iter().all(|symbol| {
+                let state =
+                    lines.iter().rfind(|it| it["type"] == "state" && it["symbol"] == *symbol);
+                state.is_some_and(|line| is_live(line, symbol))
+            })
+        });
     }
 
     /// The last output: the summary, and the orders of all books.
     fn finish(self) -> (serde_json::Value, Vec<String>) {
-        // `ip netns exec` has become the program.
-        let pid = self.0.0.id().to_string();
-        assert!(Command::new("kill").args(["-INT", &pid]).status().unwrap().success());
-        let text = self.1.join().unwrap();
-        let lines: Vec<serde_json::Value> =
-            text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        // `ip netns exec` has become the program, which gets the signal.
+        let lines = self.0.finish();
         let of = |kind: &'static str| lines.iter().filter(move |line| line["type"] == kind);
         let verdict = of("verify").next().unwrap();
         assert_eq!(verdict["ok"], true, "{verdict}");
@@ -185,6 +194,11 @@ impl Listener {
             of("order").map(|order| order.to_string()).collect(),
         )
     }
+}
+
+/// Publishes a message that follows all orders.
+fn mark_the_end(venue: &Venue) {
+    venue.operate_ok("phase ETH-USD halted");
 }
 
 /// The tests depend on time, so they do not run at the same time.
@@ -203,8 +217,6 @@ fn what_nft_drops_on_both_lines_is_asked_for_and_every_book_is_the_venues() {
         Err(why) => return testkit::tier::skip_for_error(&why),
     };
     let venue = venue(&cable, Setup::on(URING));
-    // Both processes stop when the market is quiet. This ends them if the test fails before that.
-    let seconds = ["--seconds", "60"];
     let replay = ["--replay", "10.77.0.1:9104"];
     // Every fifth packet of each line is dropped, the same ones on both lines. Every third answer
     // of the replay service is dropped as well.
@@ -215,12 +227,12 @@ fn what_nft_drops_on_both_lines_is_asked_for_and_every_book_is_the_venues() {
     ]);
     // The first subscriber reads everything from the beginning over TCP. Both must have the
     // same books.
-    let truth = Listener::start(&cable, &[&seconds[..], &replay, &["--tcp"]].concat());
-    let listener = Listener::start(&cable, &[&seconds[..], &replay].concat());
-    std::thread::sleep(Duration::from_millis(700));
+    let mut truth = Listener::start(&cable, &[&replay[..], &["--tcp"]].concat());
+    let mut listener = Listener::start(&cable, &replay);
     trade(&cable, &venue, "CLIENT1", 3000);
-    // Longer than the venue's heartbeats, which reveal a gap at the end, and a response.
-    std::thread::sleep(Duration::from_secs(2));
+    mark_the_end(&venue);
+    listener.await_the_end();
+    truth.await_the_end();
     let (told, orders) = listener.finish();
     let (whole, truly) = truth.finish();
     println!("{told}");

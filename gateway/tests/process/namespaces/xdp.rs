@@ -4,7 +4,7 @@
 //! The packets pass the other side's kernel, which drops those with a wrong checksum, length or
 //! address.
 
-use super::{Cable, Listener, alone, must, trade, venue};
+use super::{Cable, Listener, alone, mark_the_end, must, trade, venue};
 use marketdata::packet::{Packet, PacketBuffer};
 use sbe_schemas::types::PacketFlags;
 use std::collections::BTreeMap;
@@ -70,13 +70,15 @@ fn lines_by_af_xdp_are_the_historys_packets_and_every_book_is_the_venues() {
     };
     let Some(mut venue) = venue_by_xdp(&cable) else { return };
     let file = venue.directory().join("lines.pcap");
-    let seconds = ["--seconds", "60"];
     let replay = ["--replay", "10.77.0.1:9104"];
-    let truth = Listener::start(&cable, &[&seconds[..], &replay, &["--tcp"]].concat());
+    let mut truth = Listener::start(&cable, &[&replay[..], &["--tcp"]].concat());
     let record = ["--record", file.to_str().unwrap()];
-    let listener = Listener::start(&cable, &[&seconds[..], &replay, &record].concat());
-    std::thread::sleep(Duration::from_millis(700));
+    let mut listener = Listener::start(&cable, &[&replay[..], &record].concat());
     trade(&cable, &venue, "CLIENT1", 3000);
+    mark_the_end(&venue);
+    listener.await_the_end();
+    truth.await_the_end();
+    // The other line's copy of the last packet leaves no trace in the output.
     std::thread::sleep(Duration::from_secs(2));
     let (told, orders) = listener.finish();
     let (_, truly) = truth.finish();
@@ -115,9 +117,8 @@ fn what_a_link_without_carrier_loses_is_said_and_asked_for() {
         Err(why) => return testkit::tier::skip_for_error(&why),
     };
     let Some(venue) = venue_by_xdp(&cable) else { return };
-    let words = ["--seconds", "60", "--replay", "10.77.0.1:9104"];
-    let listener = Listener::start(&cable, &words);
-    std::thread::sleep(Duration::from_millis(700));
+    let words = ["--replay", "10.77.0.1:9104"];
+    let mut listener = Listener::start(&cable, &words);
     trade(&cable, &venue, "CLIENT1", 300);
     let far = &cable.names[1];
     must(&format!("ip -n {far} link set v0 down")).unwrap();
@@ -125,9 +126,10 @@ fn what_a_link_without_carrier_loses_is_said_and_asked_for() {
     venue.await_log("packets of the feed could not be sent");
     must(&format!("ip -n {far} link set v0 up")).unwrap();
     // Heartbeats reveal a gap, and a request without an answer is repeated after five seconds.
-    std::thread::sleep(Duration::from_secs(7));
-    let truth = Listener::start(&cable, &[&words[..], &["--tcp"]].concat());
-    std::thread::sleep(Duration::from_secs(1));
+    mark_the_end(&venue);
+    listener.await_the_end();
+    let mut truth = Listener::start(&cable, &[&words[..], &["--tcp"]].concat());
+    truth.await_the_end();
     let (told, orders) = listener.finish();
     let (_, truly) = truth.finish();
     println!("{told}");
