@@ -1,0 +1,149 @@
+//! The table of clients: accepts, admits, refuses and removes connections.
+//!
+//! A connection that the log may know keeps its place until its end is in the command ring
+//! (`obligations.rs`).
+
+use crate::order_entry::connection::{Connection, Refusal, WireProtocol};
+use crate::order_entry::{Client, Gateway, log_generation};
+use codecs::sbe;
+use net::{Close, ConnId};
+use sbe_schemas::types::{CommandHead, DisconnectReason, Verdict};
+use std::iter::repeat_n;
+use std::net::IpAddr;
+
+impl Gateway {
+    pub(super) fn on_accepted(&mut self, now: u64, conn: ConnId, address: IpAddr, listener: u8) {
+        if self.connected.enter(conn.slot, address) > usize::from(self.settings.per_address_max) {
+            return self.turn_away(conn);
+        }
+        let mut head = CommandHead::ZERO;
+        head.verdict = Verdict::Fine.into();
+        head.gateway.set(self.settings.number);
+        head.slot.set(conn.slot);
+        head.conn_generation.set(log_generation(conn));
+        let protocol = self.settings.listeners.get(usize::from(listener)).copied();
+        let place = self.clients.get_mut(usize::from(conn.slot));
+        let (Some(place), Some(protocol)) = (place, protocol) else {
+            return self.turn_away(conn);
+        };
+        self.admission.on_accepted();
+        let flow = self.spare_flows.pop().unwrap_or_default();
+        *place = Some(Client {
+            id: conn,
+            address,
+            connection: Connection::new(now, protocol, head, &self.settings.limits),
+            grant: None,
+            flow,
+            queued: false,
+            gone: None,
+            disconnected: None,
+            leaving: false,
+            due: None,
+            entering: None,
+            closing: false,
+            held: None,
+            held_since: None,
+            retransmit: 0.into(),
+        });
+    }
+
+    fn turn_away(&mut self, conn: ConnId) {
+        self.connected.leave(conn.slot);
+        self.transport.close(conn, Close::Now);
+    }
+
+    /// Closes connections that have not logged on until the table is within its limits.
+    pub(super) fn make_room(&mut self) {
+        let here = self.clients.iter().flatten().map(Client::as_pending_logon);
+        self.admission.review(here.chain(repeat_n(None, self.elsewhere)));
+        while let Some(conn) = self.admission.next_to_evict() {
+            self.remove(conn, Close::Now);
+        }
+    }
+
+    /// Whether there is no room for a client that logs on now.
+    fn is_full(&mut self) -> bool {
+        self.count_clients(1);
+        let here = self.clients.iter().flatten().map(Client::as_pending_logon);
+        self.admission.is_full(here.chain(repeat_n(None, self.elsewhere)))
+    }
+
+    /// Tells the other gateways how many clients are logged on here, `more` included.
+    pub(super) fn count_clients(&mut self, more: usize) {
+        let here = self.clients.iter().flatten().map(Client::as_pending_logon);
+        self.elsewhere = self.connected.logged_on(here.filter(Option::is_none).count() + more);
+    }
+
+    pub(super) fn client(&mut self, conn: ConnId) -> Option<&mut Client> {
+        let place = self.clients.get_mut(usize::from(conn.slot))?;
+        place.as_mut().filter(|client| client.id == conn)
+    }
+
+    /// Sends the refusal and closes a connection that the log does not know.
+    pub(super) fn refuse(&mut self, conn: ConnId, refusal: &Refusal) {
+        let Some(WireProtocol::Sbe(width)) = self.client(conn).map(|c| c.connection.protocol())
+        else {
+            return self.remove(conn, Close::Flushed);
+        };
+        if let Some(room) = self.transport.reserve(conn, sbe::outbound::FRAME_BYTES_MAX) {
+            let written = match refusal {
+                Refusal::Negotiate(reject) => sbe::outbound::session(reject, width, room),
+                Refusal::Establish(reject) => sbe::outbound::session(reject, width, room),
+            };
+            self.transport.commit(conn, written.unwrap_or(0));
+        }
+        self.remove(conn, Close::Flushed);
+    }
+
+    /// Closes a connection. If the log may know it, its end is written to the log.
+    pub(super) fn hang_up(&mut self, conn: ConnId, reason: DisconnectReason) {
+        let Some(client) = self.client(conn) else { return };
+        if client.disconnected.is_some() || client.leaving {
+            return; // Its end is written to the log first; until then the slot is in use.
+        }
+        if client.connection.is_known_to_log() {
+            client.connection.close();
+            client.disconnected.get_or_insert(reason);
+            self.obliged = true;
+        } else {
+            self.remove(conn, Close::Now);
+        }
+    }
+
+    pub(super) fn remove(&mut self, conn: ConnId, how: Close) {
+        self.transport.close(conn, how);
+        let Some(place) = self.clients.get_mut(usize::from(conn.slot)) else { return };
+        if let Some(mut client) = place.take_if(|client| client.id == conn) {
+            self.connected.leave(conn.slot);
+            client.flow.reset();
+            self.spare_flows.push(client.flow);
+        }
+    }
+
+    pub(super) fn take_answers(&mut self) -> usize {
+        let mut done = 0;
+        while let Some((answer, grant)) = self.auth.answer_with_grant() {
+            done += 1;
+            let known = self.client(answer.conn).is_some_and(|c| c.connection.session() != 0);
+            let grant = grant.filter(|grant| known && !grant.is_revoked());
+            if grant.is_some() && self.is_full() {
+                self.remove(answer.conn, Close::Now);
+            } else if let Some(grant) = grant {
+                let turns = self.connected.turns_of_others();
+                if let Some(client) = self.client(answer.conn) {
+                    client.connection.on_granted(grant.access());
+                    (client.grant, client.entering) = (Some(grant), Some(turns));
+                    self.obliged = true;
+                }
+            } else {
+                // FIX: closed without a Logout, as FIX 4.4 vol. 2 advises. A Logout would take a
+                // sequence number, and engines that count it would stay ahead of the session.
+                match self.client(answer.conn).and_then(|c| c.connection.refusal()) {
+                    Some(refusal) => self.refuse(answer.conn, &refusal),
+                    None => self.remove(answer.conn, Close::Flushed),
+                }
+            }
+        }
+        done
+    }
+}
