@@ -179,7 +179,13 @@ impl Directory {
 
     /// The same, padded with NUL; zeros: unknown.
     pub fn padded_symbol(&self, instrument: u32) -> Symbol {
-        self.symbols.get(instrument as usize).copied().unwrap_or_default()
+        *self.stored_symbol(instrument)
+    }
+
+    /// The same without a copy.
+    #[inline(always)]
+    pub(crate) fn stored_symbol(&self, instrument: u32) -> &Symbol {
+        self.symbols.get(instrument as usize).unwrap_or(&[0; _])
     }
 
     /// The session with this CompID; `None`: none.

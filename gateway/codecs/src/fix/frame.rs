@@ -23,8 +23,9 @@
 //!   `skip` of consecutive garbled frames, and closes the connection beyond the same limit.
 
 use crate::fix::SOH;
+use crate::fix::decimal::three_digits;
 use crate::fix::versions::{FixVersion, start_of};
-use wide::u8x64;
+use wide::u8x16;
 
 /// Beginning of messages of any FIX version.
 const FAMILY: &[u8] = b"8=FIX";
@@ -35,6 +36,8 @@ const TRAILER_BYTES: usize = 7;
 /// Digits of BodyLength, including leading zeros. Ten digits have room for any `u32` and cannot
 /// overflow.
 const BODY_LENGTH_DIGITS_MAX: usize = 10;
+/// The checksum adds this many bytes at once. Fewer need a slower loop.
+const SUM_STEP_BYTES: usize = 64;
 
 /// Result of reading a frame from the stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,7 +97,13 @@ pub fn next(bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
 
 /// The same on a connection of any version: a message of FIX 4.4 can be the other version then.
 pub fn next_of(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Frame<'_> {
-    match usual_message(version, bytes) {
+    // One arm for each, so that the compiler works with constant offsets.
+    let usual = match version {
+        FixVersion::Fix44 => usual_message(FixVersion::Fix44, bytes),
+        FixVersion::Fix42 => usual_message(FixVersion::Fix42, bytes),
+        FixVersion::Fix50Sp2 => usual_message(FixVersion::Fix50Sp2, bytes),
+    };
+    match usual {
         Some((body, len)) if len <= message_bytes_max => Frame::Message { body, len },
         _ => any_frame(version, bytes, message_bytes_max),
     }
@@ -103,26 +112,35 @@ pub fn next_of(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> F
 /// Fast path: the body and length of an intact message whose BodyLength has three digits.
 #[inline(always)]
 fn usual_message(version: FixVersion, bytes: &[u8]) -> Option<(&[u8], usize)> {
-    let start_len = own_start(version, bytes)?;
-    let head = bytes.get(start_len - 1..)?.first_chunk()?;
-    let body_start = start_len + 4;
-    let body_end = body_start + three_digits(head, b"=000\x0135=", 1)?;
-    let (summed, len) = (bytes.get(..body_end)?, body_end + TRAILER_BYTES);
-    let sum = three_digits(bytes.get(body_end - 1..)?.first_chunk()?, b"\x0110=000\x01", 4)?;
-    (sum == usize::from(checksum(summed))).then_some((summed.get(body_start..)?, len))
+    // One test of the length serves all reads of the beginning.
+    let head = bytes.first_chunk::<SUM_STEP_BYTES>()?;
+    let start_len = own_start(version, head)?;
+    let body_start = start_len + b"000\x01".len();
+    let body_end = body_start + usual_body_length(head.get(start_len - 1..)?.first_chunk()?)?;
+    let message = bytes.get(..body_end + TRAILER_BYTES)?;
+    let summed = message.get(..body_end).filter(|summed| summed.len() >= SUM_STEP_BYTES)?;
+    let body = summed.get(body_start..)?;
+    (*message.last_chunk()? == trailer(checksum(summed))).then_some((body, message.len()))
 }
 
-/// The number at `at`, where `like` has `000`. Elsewhere, `bytes` must equal `like`.
+/// The number in `=ddd|35=`.
 #[inline(always)]
-fn three_digits(bytes: &[u8; 8], like: &[u8; 8], at: u32) -> Option<usize> {
+fn usual_body_length(bytes: &[u8; 8]) -> Option<usize> {
     // A difference above its limit, 9 or 0, carries into the top bit of its byte.
-    let carries = u64::from_le_bytes([0x7F; 8]) - (0x09_0909 << (8 * at));
-    let differences = u64::from_le_bytes(*bytes) ^ u64::from_le_bytes(*like);
-    if (differences.wrapping_add(carries) | differences) & u64::from_le_bytes([0x80; 8]) != 0 {
+    const CARRIES: u64 = u64::from_le_bytes([0x7F; 8]) - 0x0909_0900;
+    let differences = u64::from_le_bytes(*bytes) ^ u64::from_le_bytes(*b"=000\x0135=");
+    if (differences.wrapping_add(CARRIES) | differences) & u64::from_le_bytes([0x80; 8]) != 0 {
         return None;
     }
-    let [hundreds, tens, ones, ..] = (differences >> (8 * at)).to_le_bytes();
+    let [_, hundreds, tens, ones, ..] = differences.to_le_bytes();
     Some(usize::from(hundreds) * 100 + usize::from(tens) * 10 + usize::from(ones))
+}
+
+/// `|10=ddd|`, with the SOH that ends the body.
+#[inline(always)]
+pub(super) fn trailer(checksum: u8) -> [u8; 8] {
+    let digits = u64::from(three_digits(checksum.into())) << 32;
+    (u64::from_le_bytes(*b"\x0110=\0\0\0\x01") | digits).to_le_bytes()
 }
 
 #[inline(never)]
@@ -166,16 +184,24 @@ fn any_frame(version: FixVersion, bytes: &[u8], message_bytes_max: usize) -> Fra
 /// The sum of all bytes modulo 256, as for CheckSum (10).
 #[inline(always)]
 pub fn checksum(bytes: &[u8]) -> u8 {
-    const LANES: usize = 64;
-    const EDGE: &[u8] = [[0; LANES], [0xFF; LANES]].as_flattened();
-    let (chunks, rest) = bytes.as_chunks::<LANES>();
-    // The last vector overlaps the one before it; the mask keeps only the rest.
+    const EDGE: &[u8] = [[0; SUM_STEP_BYTES], [0xFF; SUM_STEP_BYTES]].as_flattened();
+    fn vectors(step: &[u8; SUM_STEP_BYTES]) -> impl Iterator<Item = u8x16> {
+        step.as_chunks().0.iter().copied().map(u8x16::new)
+    }
+    let (steps, rest) = bytes.as_chunks::<SUM_STEP_BYTES>();
+    // The last step overlaps the one before it; the mask keeps only the rest.
     let mask = EDGE.get(rest.len()..).and_then(<[u8]>::first_chunk);
     let (Some(last), Some(mask)) = (bytes.last_chunk(), mask) else {
         return bytes.iter().fold(0, |sum: u8, &byte| sum.wrapping_add(byte));
     };
-    let rest = u8x64::new(*last) & u8x64::new(*mask);
-    chunks.iter().fold(rest, |sum, chunk| sum + u8x64::new(*chunk)).reduce_add()
+    let mut sums = u8x16::splat(0);
+    for (bytes, kept) in vectors(last).zip(vectors(mask)) {
+        sums += bytes & kept;
+    }
+    for step in steps {
+        sums = vectors(step).fold(sums, |sums, bytes| sums + bytes);
+    }
+    sums.reduce_add()
 }
 
 /// Length of `8=FIX…|9=`, if `bytes` begin with that of this version.
@@ -191,7 +217,10 @@ fn own_start(version: FixVersion, bytes: &[u8]) -> Option<usize> {
 
 #[inline(always)]
 fn begins<const N: usize>(bytes: &[u8], start: &[u8]) -> Option<usize> {
-    (bytes.first_chunk::<N>()? == <&[u8; N]>::try_from(start).ok()?).then_some(N)
+    // Two overlapping words take fewer instructions than one comparison of an odd length.
+    let bytes = bytes.first_chunk::<N>()?;
+    let ends = |text: &[u8]| (text.first_chunk::<8>().copied(), text.last_chunk::<8>().copied());
+    (ends(bytes) == ends(start)).then_some(N)
 }
 
 /// Length of `8=FIX…|9=`; `None`: there are too few bytes to decide.

@@ -28,6 +28,7 @@ pub mod outbound;
 mod syntax;
 pub mod validate;
 pub mod values;
+mod vectors;
 pub mod versions;
 mod window;
 pub mod write;

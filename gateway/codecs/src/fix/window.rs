@@ -1,330 +1,266 @@
 //! A copy of a message body with spare bytes after it, so that any value can be read 16 bytes at a
-//! time: with SSE2 on x86-64, and with NEON on aarch64.
+//! time. Used by `inbound/shapes/`.
 //!
-//! Each reader accepts no more than the parsers in `values/` and the checks in `validate.rs`, and
-//! calls those parsers for uncommon notations. Used by `inbound/shapes/`.
+//! A reader takes the value that begins at an offset, and returns its length. It may stop at a byte
+//! that it does not accept, so the result counts only if the caller finds SOH after that length.
+//! It then equals that of the parsers in `values/`. Most readers take only the usual notations.
 
 use crate::fix::SOH;
-use crate::fix::decimal::{self, ONE, parse_uint};
-use crate::fix::time::{is_timestamp, parse_timestamp};
+use crate::fix::decimal::{self, ONE, POWERS_OF_TEN};
+use crate::fix::time::parse_timestamp;
+use crate::fix::vectors::{LANES, Ranges};
 use sbe_schemas::types::Decimal8Null;
 use wide::u8x16;
 
-/// Bytes of a vector.
-pub(super) const LANES: usize = 16;
-/// Follows the body, so that a comparison can tell where it ends.
+/// Follows the body twice, so that a comparison can tell where it ends. No reader accepts it.
 pub(super) const END: u8 = 0;
-/// Room for a body and its [`END`].
+/// Room for a body and both [`END`].
 const ROOM_BYTES: usize = 1024;
-/// Bytes that a reader may load from the start of a value.
-const REACH_BYTES: usize = 48;
-/// Enough for the compiler to see that a vector at any `u8` distance needs no bounds check.
-const SPARE_BYTES: usize = 256 + REACH_BYTES;
+/// Enough for the compiler to see that a value at any `u8` distance needs no bounds check.
+const SPARE_BYTES: usize = 256 + 3 * LANES;
+/// Longest ClOrdID.
+const ID_BYTES: usize = 36;
 
 const SECOND_NS: u64 = 1_000_000_000;
 const MINUTE_NS: u64 = 60 * SECOND_NS;
 /// `YYYYMMDD-HH:MM:`.
 const MINUTE_BYTES: usize = 15;
 
-/// By number of decimals: their bytes at the top of a word, and the units of the last one.
-const FRACTIONS: [(u64, i64); 8] = [
-    (0, 100_000_000),
-    (!0 << 56, 10_000_000),
-    (!0 << 48, 1_000_000),
-    (!0 << 40, 100_000),
-    (!0 << 32, 10_000),
-    (!0 << 24, 1_000),
-    (!0 << 16, 100),
-    (!0 << 8, 10),
-];
+/// By number of digits: selects their values at the start of a word.
+const FIRST_DIGITS: [u64; 9] = {
+    const fn first(digits: u32) -> u64 {
+        0x0F0F_0F0F_0F0F_0F0F >> (64 - 8 * digits)
+    }
+    [0, first(1), first(2), first(3), first(4), first(5), first(6), first(7), first(8)]
+};
 
 /// The bytes after the body are left from earlier messages; no result depends on them.
-pub(super) struct Window([u8; ROOM_BYTES + SPARE_BYTES]);
+pub(super) struct Window {
+    bytes: [u8; ROOM_BYTES + SPARE_BYTES],
+    // With constants instead of these fields, the compiler doubles the instructions of each test.
+    digit: Ranges,
+    printable: Ranges,
+}
 
-/// Where a value is in the body.
+/// Changes no offset within a body or its [`END`], but lets the compiler drop bounds checks.
+#[inline(always)]
+pub(super) fn within_room(at: usize) -> usize {
+    at % ROOM_BYTES
+}
+
+/// A text of at most 36 bytes, padded with NUL to whole vectors.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Span {
-    pub(super) start: u32,
-    pub(super) len: u32,
-}
+pub(super) struct Id([[u8; LANES]; 3]);
 
-impl Span {
+impl Id {
     #[inline(always)]
-    fn len(self) -> usize {
-        self.len as usize
-    }
-
-    /// The remainder changes no offset within a body. It lets the compiler drop bounds checks.
-    #[inline(always)]
-    fn start(self) -> usize {
-        self.start as usize % ROOM_BYTES
-    }
-
-    #[inline(always)]
-    fn has_at_most(self, bytes: usize) -> bool {
-        self.len().wrapping_sub(1) < bytes
-    }
-}
-
-/// Collects the bytes of several texts that are not printable, for one test at the end.
-#[derive(Default)]
-pub(super) struct Unprintable(u8x16);
-
-impl Unprintable {
-    #[inline(always)]
-    pub(super) fn is_empty(&self) -> bool {
-        is_zero(self.0)
+    pub(super) fn get(&self) -> [u8; ID_BYTES] {
+        chunk(self.0.as_flattened(), 0)
     }
 }
 
 /// The minute of the latest timestamp in a field. Others in that minute need no calendar.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Minute {
-    text: u8x16,
+    /// Its text, and the first digit of any second but a leap second.
+    text: Ranges,
     start_ns: u64,
+    end_ns: u64,
+}
+
+impl Minute {
+    fn new(text: [u8; LANES], start_ns: u64) -> Self {
+        let (mut lowest, mut highest) = (text, text);
+        (lowest[MINUTE_BYTES], highest[MINUTE_BYTES]) = (b'0', b'5');
+        Self { text: Ranges::new(lowest, highest), start_ns, end_ns: start_ns + MINUTE_NS }
+    }
+
+    /// A quick test that all of it differs from `now` by at most `tolerance_ns`.
+    #[inline(always)]
+    pub(super) fn is_near(&self, now: u64, tolerance_ns: u64) -> bool {
+        // A sum that wraps around only makes the test stricter.
+        now <= self.start_ns.wrapping_add(tolerance_ns)
+            && self.end_ns <= now.wrapping_add(tolerance_ns)
+    }
+
+    /// Parses a timestamp in full, and becomes its minute.
+    pub(super) fn enter(&mut self, text: &[u8]) -> Option<u64> {
+        let time = parse_timestamp(text).ok()?;
+        // The last minute that nanoseconds can represent is incomplete.
+        if time.checked_add(MINUTE_NS).is_some() {
+            *self = Self::new(*text.first_chunk()?, time - time % MINUTE_NS);
+        }
+        Some(time)
+    }
 }
 
 impl Default for Minute {
     fn default() -> Self {
-        Self { text: u8x16::new(*b"19700101-00:00:0"), start_ns: 0 }
+        Self::new(*b"19700101-00:00:0", 0)
     }
 }
 
 impl Window {
-    pub(super) const EMPTY: Self = Self([0; _]);
+    pub(super) const EMPTY: Self =
+        Self { bytes: [0; _], digit: Ranges::DIGITS, printable: Ranges::PRINTABLE };
 
     /// `None`: the body is too long.
     #[inline]
     pub(super) fn load(&mut self, body: &[u8]) -> Option<()> {
-        let (room, after) = self.0.get_mut(..ROOM_BYTES)?.split_at_mut_checked(body.len())?;
-        *after.first_mut()? = END;
+        let (room, after) = self.bytes.get_mut(..ROOM_BYTES)?.split_at_mut_checked(body.len())?;
+        *after.first_chunk_mut()? = [END; 2];
         room.copy_from_slice(body);
         Some(())
     }
 
-    /// The 16 bytes from `at` on; `None`: that is beyond any body.
+    /// Whether a value that ends before this offset is complete.
     #[inline(always)]
-    pub(super) fn vector(&self, at: usize) -> Option<u8x16> {
-        (at < ROOM_BYTES).then(|| self.lanes(at, 0))
+    pub(super) fn is_end(&self, at: usize) -> bool {
+        self.byte(at) == SOH
     }
 
-    /// Number of bytes from `at` to the next SOH.
-    #[inline(always)]
-    pub(super) fn value_len(&self, at: usize) -> Option<usize> {
-        let ends = positions(self.lanes(at, 0), SOH);
-        if ends != 0 {
-            return Some(ends.trailing_zeros() as usize);
-        }
-        let ends = positions(self.lanes(at, LANES), SOH);
-        if ends != 0 {
-            return Some(LANES + ends.trailing_zeros() as usize);
-        }
-        let ends = positions(self.lanes(at, 2 * LANES), SOH);
-        if ends != 0 {
-            return Some(2 * LANES + ends.trailing_zeros() as usize);
-        }
-        self.0.get(at..)?.iter().position(|byte| *byte == SOH)
-    }
-
-    #[inline(always)]
-    pub(super) fn byte(&self, at: usize) -> u8 {
-        self.0.get(at % ROOM_BYTES).copied().unwrap_or(END)
-    }
-
-    pub(super) fn value(&self, span: Span) -> &[u8] {
-        self.0.get(span.start()..span.start() + span.len()).unwrap_or_default()
-    }
-
-    /// A printable text of any length.
-    pub(super) fn text(&self, span: Span) -> Option<&[u8]> {
-        let value = self.value(span);
-        (!value.is_empty() && value.iter().all(|byte| matches!(byte, b' '..=b'~'))).then_some(value)
-    }
-
-    /// A text of 1 to 16 bytes, padded with NUL.
-    #[inline(always)]
-    pub(super) fn name(&self, span: Span, unprintable: &mut Unprintable) -> Option<[u8; LANES]> {
-        if !span.has_at_most(LANES) {
-            return None;
-        }
-        Some(self.padded(span, 0, unprintable))
-    }
-
-    /// Copies a text of 1 to 36 bytes into a zeroed field.
-    #[inline(always)]
-    pub(super) fn copy_id(
-        &self,
-        span: Span,
-        field: &mut [u8; 36],
-        unprintable: &mut Unprintable,
-    ) -> Option<()> {
-        if !span.has_at_most(field.len()) {
-            return None;
-        }
-        *field.first_chunk_mut()? = self.padded(span, 0, unprintable);
-        if span.len() > LANES {
-            *field.get_mut(LANES..)?.first_chunk_mut()? = self.padded(span, LANES, unprintable);
-            if span.len() > 2 * LANES {
-                *field.last_chunk_mut()? = self.padded(span, 36 - LANES, unprintable);
+    /// A printable text of any length but 0.
+    pub(super) fn text(&self, at: usize) -> Option<&[u8]> {
+        let mut len = 0;
+        loop {
+            let printable = self.printable.prefix(self.lanes(at + len), LANES);
+            len += printable;
+            if printable < LANES {
+                break;
             }
         }
-        Some(())
+        self.bytes.get(at..at + len).filter(|text| !text.is_empty())
     }
 
-    /// As [`parse_uint`].
+    /// A printable text of 1 to 16 bytes, padded with NUL.
     #[inline(always)]
-    pub(super) fn uint(&self, span: Span) -> Option<u64> {
-        if span.has_at_most(8) {
-            self.digits(span.start(), span.len())
+    pub(super) fn name(&self, at: usize) -> Option<([u8; LANES], usize)> {
+        let len = self.printable.prefix(self.lanes(at), LANES);
+        (len != 0).then(|| (self.padded(at, len, 0), len))
+    }
+
+    /// A printable text of 1 to 36 bytes.
+    #[inline(always)]
+    pub(super) fn id(&self, at: usize) -> Option<(Id, usize)> {
+        let unprintable = |offset| self.printable.outside(self.lanes(at + offset));
+        let (len, last) = match unprintable(0) | unprintable(LANES) << LANES {
+            0 => {
+                let rest = self.printable.prefix(self.lanes(at + 2 * LANES), ID_BYTES % LANES);
+                (2 * LANES + rest, self.padded(at + 2 * LANES, rest, 0))
+            }
+            ends => (ends.trailing_zeros() as usize, [0; LANES]),
+        };
+        (len != 0).then(|| (Id([self.padded(at, len, 0), self.padded(at, len, LANES), last]), len))
+    }
+
+    /// An integer of 1 to 15 digits.
+    #[inline(always)]
+    pub(super) fn uint(&self, at: usize) -> Option<(u64, usize)> {
+        match self.digit.prefix(self.lanes(at), LANES) {
+            len @ 1..=8 => Some((self.digits(at, len), len)),
+            len @ 9..LANES => {
+                let (first, last) = (self.digits(at, len - 8), self.digits(at + len - 8, 8));
+                Some((first * 100_000_000 + last, len))
+            }
+            _ => None,
+        }
+    }
+
+    /// Any decimal that a command can hold, in units of 10⁻⁸.
+    pub(super) fn decimal(&self, at: usize) -> Option<(i64, usize)> {
+        self.short_decimal(at).or_else(|| self.two_part_decimal(at)).or_else(|| {
+            let text = self.text(at)?;
+            Some((Decimal8Null::new(decimal::parse(text).ok()).get()?, text.len()))
+        })
+    }
+
+    /// The same without sign, of at most 8 digits, and with a digit first.
+    #[inline(always)]
+    pub(super) fn short_decimal(&self, at: usize) -> Option<(i64, usize)> {
+        let others = self.digit.outside(self.lanes(at)) | u32::MAX << LANES;
+        let point = others.trailing_zeros() as usize;
+        if !(1..=8).contains(&point) {
+            return None;
+        }
+        let (whole, before) = (self.word(at), *FIRST_DIGITS.get(point)?);
+        let (digits, len) = if self.byte(at + point) == b'.' {
+            let len = (others & (others - 1)).trailing_zeros() as usize;
+            // The decimals move down by one byte, in the place of the point.
+            let decimals = self.word(at + 1);
+            ((whole & before | decimals & !before) & FIRST_DIGITS.get(len.wrapping_sub(1))?, len)
         } else {
-            self.long_uint(span)
-        }
-    }
-
-    #[inline(never)]
-    fn long_uint(&self, span: Span) -> Option<u64> {
-        let at = span.start();
-        match span.len() {
-            len @ 9..=16 => {
-                Some(self.digits(at, len - 8)? * 100_000_000 + self.digits(at + len - 8, 8)?)
-            }
-            _ => parse_uint(self.value(span)).ok(),
-        }
-    }
-
-    /// A decimal that a command can hold, in units of 10⁻⁸.
-    #[inline(always)]
-    pub(super) fn decimal(&self, span: Span) -> Option<i64> {
-        match self.short_decimal(span) {
-            Some(units) => Some(units),
-            None => self.long_decimal(span),
-        }
-    }
-
-    /// No sign, at most 8 bytes, and a digit first.
-    #[inline(always)]
-    fn short_decimal(&self, span: Span) -> Option<i64> {
-        let (at, len) = (span.start(), span.len());
-        if !span.has_at_most(8) {
-            return None;
-        }
-        let point = (positions(self.lanes(at, 0), b'.') | 1 << LANES).trailing_zeros() as usize;
-        let text = self.word(at) << (64 - 8 * len);
-        if point >= len {
-            return Some(eight_digits(text)?.cast_signed() * ONE);
-        }
-        if point == 0 {
-            return None;
-        }
-        // The digits before the point move up by one, in its place.
-        let (after, scale) = *FRACTIONS.get((len - point - 1) % 8)?;
-        Some(eight_digits(text & after | text << 8 & !after)?.cast_signed() * scale)
-    }
-
-    #[inline(never)]
-    fn long_decimal(&self, span: Span) -> Option<i64> {
-        self.two_part_decimal(span).or_else(|| self.any_decimal(span))
+            (whole & before, point)
+        };
+        // Filled up with zeros, these are the eight decimals of the value divided by 10^`point`.
+        Some(((eight_digits(digits) * POWERS_OF_TEN.get(point)?).cast_signed(), len))
     }
 
     /// No sign, and 1 to 8 digits on each side of the point.
-    #[inline(always)]
-    fn two_part_decimal(&self, span: Span) -> Option<i64> {
-        let at = span.start();
-        let point = positions(self.lanes(at, 0), b'.').trailing_zeros() as usize;
-        let decimals = span.len().wrapping_sub(point + 1);
-        if !(1..=8).contains(&point) || !(1..=8).contains(&decimals) {
+    fn two_part_decimal(&self, at: usize) -> Option<(i64, usize)> {
+        let point = self.digit.prefix(self.lanes(at), LANES);
+        if !(1..=8).contains(&point) || self.byte(at + point) != b'.' {
             return None;
         }
-        let fraction = eight_digits(self.word(at + point + 1) & (u64::MAX >> (64 - 8 * decimals)))?;
-        Some(self.digits(at, point)?.cast_signed() * ONE + fraction.cast_signed())
+        let after = at + point + 1;
+        let decimals @ 1..=8 = self.digit.prefix(self.lanes(after), LANES) else { return None };
+        let fraction = eight_digits(self.word(after) & FIRST_DIGITS.get(decimals)?);
+        let units = self.digits(at, point).cast_signed() * ONE + fraction.cast_signed();
+        Some((units, point + 1 + decimals))
     }
 
-    #[cold]
-    fn any_decimal(&self, span: Span) -> Option<i64> {
-        Decimal8Null::new(decimal::parse(self.value(span)).ok()).get()
-    }
-
-    /// Whether the value is a timestamp.
-    #[inline(always)]
-    pub(super) fn is_time(&self, span: Span, minute: &mut Minute) -> bool {
-        self.is_in(span, minute)
-            || self.enter_minute(span, minute).is_some()
-            || is_timestamp(self.value(span))
-    }
-
-    /// Whether the value is a timestamp that differs from `now` by at most `tolerance_ns`.
-    #[inline(always)]
-    pub(super) fn is_time_near(
+    /// As [`Self::time_in`], if it surely differs from `now` by at most `tolerance_ns`.
+    pub(super) fn time_near(
         &self,
-        span: Span,
-        minute: &mut Minute,
+        at: usize,
+        minute: &Minute,
         now: u64,
         tolerance_ns: u64,
-    ) -> bool {
-        if self.is_in(span, minute) {
-            if now.wrapping_sub(minute.start_ns) < MINUTE_NS && tolerance_ns >= MINUTE_NS {
-                return true;
-            }
-            let [tens, ones, ..] = self.word(span.start() + MINUTE_BYTES).to_le_bytes();
-            let second_ns = minute.start_ns + u64::from(tens * 10 + ones) * SECOND_NS;
-            // The fraction matters only within a second of the limit.
-            if second_ns.abs_diff(now).saturating_add(SECOND_NS) <= tolerance_ns {
-                return true;
-            }
-        }
-        self.enter_minute(span, minute).is_some_and(|time| time.abs_diff(now) <= tolerance_ns)
+    ) -> Option<usize> {
+        let len = self.time_in(at, minute)?;
+        let [tens, ones, ..] = (self.word(at + MINUTE_BYTES) & FIRST_DIGITS[2]).to_le_bytes();
+        let second_ns = minute.start_ns + u64::from(tens * 10 + ones) * SECOND_NS;
+        // The fraction matters only within a second of the limit.
+        (second_ns.abs_diff(now).saturating_add(SECOND_NS) <= tolerance_ns).then_some(len)
     }
 
-    /// Whether the value is a timestamp in this minute, other than a leap second.
+    /// The length of a timestamp in this minute, other than a leap second.
     #[inline(always)]
-    fn is_in(&self, span: Span, minute: &Minute) -> bool {
-        const LOWEST: u8x16 = u8x16::new(*b"00.0000000000000");
-        const RANGE: u8x16 = u8x16::new([5, 9, 0, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9]);
-        let (at, len) = (span.start(), span.len());
-        if len > 27 || (1 << 17 | u32::MAX << 19) >> len & 1 == 0 {
-            return false;
-        }
-        let other_minute = (self.lanes(at, 0) ^ minute.text) & first_lanes(MINUTE_BYTES, 0);
-        let no_seconds = (self.lanes(at, MINUTE_BYTES) - LOWEST).saturating_sub(RANGE);
-        is_zero(other_minute | (no_seconds & first_lanes(len, MINUTE_BYTES)))
+    pub(super) fn time_in(&self, at: usize, minute: &Minute) -> Option<usize> {
+        const REST: Ranges = Ranges::new(*b"0.00000000000000", *b"9.99999999999999");
+        let rest = REST.prefix(self.lanes(at + LANES), b"S.nnnnnnnnn".len());
+        // It needs the second's last digit, and a point needs a decimal.
+        (minute.text.outside(self.lanes(at)) == 0 && !matches!(rest, 0 | 2)).then_some(LANES + rest)
     }
 
-    /// Parses a timestamp in full, and remembers its minute.
-    #[cold]
-    fn enter_minute(&self, span: Span, minute: &mut Minute) -> Option<u64> {
-        let time = parse_timestamp(self.value(span)).ok()?;
-        // The last minute that nanoseconds can represent is incomplete.
-        if time.checked_add(MINUTE_NS).is_some() {
-            let text = self.lanes(span.start(), 0);
-            *minute = Minute { text, start_ns: time - time % MINUTE_NS };
-        }
-        Some(time)
-    }
-
-    /// 16 bytes of a value from its `offset` on, with NUL after its end.
+    /// 16 bytes of a value of `len` bytes, from its `offset` on, with NUL after its end.
     #[inline(always)]
-    fn padded(&self, span: Span, offset: usize, unprintable: &mut Unprintable) -> [u8; LANES] {
-        let (bytes, kept) = (self.lanes(span.start(), offset), first_lanes(span.len(), offset));
-        let beyond = (bytes - u8x16::splat(b' ')).saturating_sub(u8x16::splat(b'~' - b' '));
-        unprintable.0 |= beyond & kept;
-        (bytes & kept).to_array()
+    fn padded(&self, at: usize, len: usize, offset: usize) -> [u8; LANES] {
+        const EDGE_AT: usize = 3 * LANES;
+        static EDGE: [[u8; EDGE_AT]; 2] = [[0xFF; EDGE_AT], [0; EDGE_AT]];
+        let kept = chunk(EDGE.as_flattened(), EDGE_AT.saturating_sub(len) + offset);
+        (self.lanes(at + offset) & u8x16::new(kept)).to_array()
     }
 
     /// The value of 1 to 8 digits.
     #[inline(always)]
-    fn digits(&self, at: usize, len: usize) -> Option<u64> {
-        eight_digits(self.word(at) << (64 - 8 * len))
+    fn digits(&self, at: usize, len: usize) -> u64 {
+        eight_digits((self.word(at) & FIRST_DIGITS[8]) << (64 - 8 * len))
     }
 
-    /// Eight bytes, the first in the lowest, with digits as their values.
+    /// Eight bytes, the first in the lowest.
     #[inline(always)]
     fn word(&self, at: usize) -> u64 {
-        u64::from_le_bytes(chunk(&self.0, at)) ^ u64::from_le_bytes([b'0'; 8])
+        u64::from_le_bytes(chunk(&self.bytes, at))
     }
 
     #[inline(always)]
-    fn lanes(&self, at: usize, offset: usize) -> u8x16 {
-        u8x16::new(chunk(&self.0, at + offset))
+    pub(super) fn byte(&self, at: usize) -> u8 {
+        self.bytes.get(at).copied().unwrap_or(END)
+    }
+
+    #[inline(always)]
+    pub(super) fn lanes(&self, at: usize) -> u8x16 {
+        u8x16::new(chunk(&self.bytes, at))
     }
 }
 
@@ -333,57 +269,44 @@ fn chunk<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
     bytes.get(at..).and_then(<[u8]>::first_chunk).copied().unwrap_or([0; N])
 }
 
-/// Selects the bytes that belong to a value of `len` bytes, in the vector at its `offset`.
+/// The number with these digits, the first in the lowest byte. Each multiplication joins
+/// neighbouring groups. Source: Lemire, "Quickly parsing eight digits".
 #[inline(always)]
-fn first_lanes(len: usize, offset: usize) -> u8x16 {
-    static EDGE: [[u8; REACH_BYTES]; 2] = [[0xFF; REACH_BYTES], [0; REACH_BYTES]];
-    u8x16::new(chunk(EDGE.as_flattened(), REACH_BYTES.saturating_sub(len) + offset))
-}
-
-/// One bit for each lane that has `byte`, the lowest for the first.
-#[inline(always)]
-fn positions(bytes: u8x16, byte: u8) -> u32 {
-    bytes.simd_eq(u8x16::splat(byte)).to_bitmask()
-}
-
-#[inline(always)]
-fn is_zero(bytes: u8x16) -> bool {
-    bytes.simd_eq(u8x16::splat(0)).all()
-}
-
-/// The number with these digits, the first in the lowest byte; `None`: a byte exceeds 9. Each
-/// multiplication joins neighbouring groups. Source: Lemire, "Quickly parsing eight digits".
-#[inline(always)]
-fn eight_digits(digits: u64) -> Option<u64> {
-    const TOP: u64 = u64::from_le_bytes([0x80; 8]);
-    if (digits.wrapping_add(u64::from_le_bytes([0x7F - 9; 8])) | digits) & TOP != 0 {
-        return None;
-    }
+fn eight_digits(digits: u64) -> u64 {
     let twos = (digits.wrapping_mul(1 + (10 << 8)) >> 8) & 0x00FF_00FF_00FF_00FF;
-    let fours = (twos.wrapping_mul(1 + (100 << 16)) >> 16) & 0x0000_FFFF_0000_FFFF;
-    Some(fours.wrapping_mul(1 + (10_000 << 32)) >> 32)
+    let fours = twos.wrapping_mul(1 + (100 << 16));
+    u64::from(fours as u32 >> 16) * 10_000 + (fours >> 48)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fix::decimal::parse_uint;
     use sbe_schemas::header::fill_text;
 
+    const AT: usize = 2;
+
     /// Each prefix of the samples with each byte in each position, before digits and before points.
-    fn for_each_variant(samples: &[&str], mut check: impl FnMut(&Window, Span, &[u8])) {
+    fn for_each_variant(samples: &[&str], mut check: impl FnMut(&Window, &[u8])) {
         let mut window = Window::EMPTY;
         for sample in samples.iter().map(|sample| sample.as_bytes()) {
             for (len, after) in (0..=sample.len()).flat_map(|len| [(len, b'7'), (len, b'.')]) {
-                let mut body = [b"9=", &sample[..len], &[SOH], &[after; 20]].concat();
-                let span = Span { start: 2, len: len as u32 };
+                let mut body = [b"9=", &sample[..len], &[SOH], &[after; 20], &[SOH]].concat();
                 for (at, byte) in (0..len.max(1)).flat_map(|at| (0..=255).map(move |b| (at, b))) {
-                    let original = std::mem::replace(&mut body[2 + at], byte);
+                    let original = std::mem::replace(&mut body[AT + at], byte);
                     window.load(&body).unwrap();
-                    check(&window, span, &body[2..2 + len]);
-                    body[2 + at] = original;
+                    check(&window, body[AT..].split(|byte| *byte == SOH).next().unwrap());
+                    body[AT + at] = original;
                 }
             }
         }
+    }
+
+    /// What a reader has found, if SOH follows it. That must be the first SOH.
+    fn complete<T>(window: &Window, value: &[u8], read: Option<(T, usize)>) -> Option<T> {
+        let (found, len) = read.filter(|(_, len)| window.is_end(AT + len))?;
+        assert_eq!(len, value.len(), "{value:?}");
+        Some(found)
     }
 
     #[test]
@@ -391,27 +314,29 @@ mod tests {
         let samples = [
             "123456789012345678901",
             "1.234567891",
-            "98765432.10987654",
+            "98765432.109876540",
             "1234.567",
             "1234567.",
             "-0.50",
         ];
-        for_each_variant(&samples, |window, span, value| {
-            assert_eq!(window.uint(span), parse_uint(value).ok(), "{value:?}");
-            assert_eq!(window.decimal(span), decimal::parse(value).ok(), "{value:?}");
+        for_each_variant(&samples, |window, value| {
+            let uint = complete(window, value, window.uint(AT));
+            assert_eq!(uint, parse_uint(value).ok().filter(|_| value.len() < LANES), "{value:?}");
+            let units = complete(window, value, window.decimal(AT));
+            assert_eq!(units, decimal::parse(value).ok(), "{value:?}");
         });
     }
 
     #[test]
     fn texts_are_printable_and_fit_their_fields() {
-        for_each_variant(&["abcdefghijklmnopqrstuvwxyz0123456789ABC"], |window, span, value| {
-            let (text, mut id) = (window.text(span), [0; 36]);
-            assert!(text.is_none_or(|text| text == value));
-            let [mut of_name, mut of_id] = [(); 2].map(|()| Unprintable::default());
-            let name = window.name(span, &mut of_name).filter(|_| of_name.is_empty());
+        for_each_variant(&["abcdefghijklmnopqrstuvwxyz0123456789ABC"], |window, value| {
+            let text = complete(window, value, window.text(AT).map(|text| (text, text.len())));
+            let is_text = !value.is_empty() && value.iter().all(|byte| matches!(byte, b' '..=b'~'));
+            assert_eq!(text, is_text.then_some(value));
+            let name = complete(window, value, window.name(AT));
             assert_eq!(name, text.and_then(fill_text), "{value:?}");
-            let copied = window.copy_id(span, &mut id, &mut of_id).filter(|()| of_id.is_empty());
-            assert_eq!(copied.map(|()| id), text.and_then(fill_text), "{value:?}");
+            let id = complete(window, value, window.id(AT)).map(|id| id.get());
+            assert_eq!(id, text.and_then(fill_text), "{value:?}");
         });
     }
 
@@ -419,14 +344,26 @@ mod tests {
     fn times_are_those_of_the_general_parser_whatever_came_before() {
         let samples = ["20261231-23:59:50.5000000001", "25540721-23:34:33.709551615"];
         let now = parse_timestamp(b"20261231-23:59:52.75").unwrap();
-        let mut minutes = [Minute::default(); 2];
-        for_each_variant(&samples, |window, span, value| {
-            assert_eq!(window.is_time(span, &mut minutes[0]), is_timestamp(value), "{value:?}");
+        let (mut minute, mut in_minute, mut near) = (Minute::default(), 0, 0);
+        for_each_variant(&samples, |window, value| {
+            let is_complete =
+                |len: Option<usize>| complete(window, value, len.map(|len| ((), len))).is_some();
+            let time = parse_timestamp(value).ok();
+            let is_in = is_complete(window.time_in(AT, &minute));
+            let is_leap = value.get(MINUTE_BYTES) == Some(&b'6');
+            let start_ns = time.filter(|_| !is_leap).map(|time| time - time % MINUTE_NS);
+            assert_eq!(is_in, start_ns == Some(minute.start_ns), "{value:?}");
             for tolerance_ns in [0, 2_250_000_000, 3 * SECOND_NS, MINUTE_NS, u64::MAX] {
-                let is_near = window.is_time_near(span, &mut minutes[1], now, tolerance_ns);
-                let distance_ns = parse_timestamp(value).map(|time| time.abs_diff(now));
-                assert_eq!(is_near, distance_ns.is_ok_and(|ns| ns <= tolerance_ns), "{value:?}");
+                let is_near = is_complete(window.time_near(AT, &minute, now, tolerance_ns))
+                    || is_in && minute.is_near(now, tolerance_ns);
+                let margin_ns = time.and_then(|time| tolerance_ns.checked_sub(time.abs_diff(now)));
+                assert!(!is_near || margin_ns.is_some(), "{value:?}");
+                assert!(is_near || !is_in || margin_ns < Some(2 * SECOND_NS), "{value:?}");
+                near += usize::from(is_near);
             }
+            in_minute += usize::from(is_in);
+            assert_eq!(minute.enter(value), time);
         });
+        assert!(in_minute > 1000 && near > 1000);
     }
 }

@@ -17,7 +17,7 @@ const DECIMALS: usize = 8;
 const EIGHT_DIGITS: u64 = ONE.unsigned_abs();
 /// This many digits, or other bytes read as digits, never overflow a `u64`.
 const DIGITS_SAFE: usize = 16;
-const POWERS_OF_TEN: [u64; DECIMALS + 1] =
+pub(crate) const POWERS_OF_TEN: [u64; DECIMALS + 1] =
     [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000];
 
 /// Why bytes are not accepted as a number.
@@ -127,17 +127,17 @@ fn push_digit(value: u64, digit: u8) -> Result<u64, NumberError> {
 /// Room for any number. Digits are stored four at a time, so bytes after the number may change.
 pub(crate) const NUMBER_BYTES: usize = 24;
 
-/// The numbers below 1000. The lowest byte has the shift that removes it and the leading zeros; the
-/// three digits follow.
+/// The numbers below 1000, as three digits and the count of leading zeros to omit. One more entry
+/// lets four bytes be read from any digit.
 #[expect(clippy::indexing_slicing, reason = "runs in the compiler")]
-static TRIPLES: [u32; 1000] = {
-    let mut triples = [0; 1000];
+static TRIPLES: [[u8; 4]; 1001] = {
+    let mut triples = [[0; 4]; 1001];
     let mut value = 0;
-    while value < triples.len() {
-        let shift = 8 * (1 + (value < 100) as u8 + (value < 10) as u8);
+    while value < 1000 {
+        let zeros = (value < 100) as u8 + (value < 10) as u8;
         let [hundreds, tens, ones] =
             [(value / 100) as u8, (value / 10 % 10) as u8, (value % 10) as u8];
-        triples[value] = u32::from_le_bytes([shift, b'0' + hundreds, b'0' + tens, b'0' + ones]);
+        triples[value] = [b'0' + hundreds, b'0' + tens, b'0' + ones, zeros];
         value += 1;
     }
     triples
@@ -146,7 +146,7 @@ static TRIPLES: [u32; 1000] = {
 /// Writes an integer to the start of `out`; returns its length.
 #[inline(never)] // One copy for all fields keeps the encoders in the instruction cache.
 pub(crate) fn uint_digits(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
-    if value < 1_000_000_000_000 { twelve_digits(out, value) } else { long_uint(out, value) }
+    if value < 1_000_000_000 { nine_digits(out, value as u32) } else { long_uint(out, value) }
 }
 
 /// Writes a decimal, given in units of 10⁻⁸, in its shortest form; returns its length.
@@ -161,14 +161,29 @@ pub(crate) fn decimal_digits(out: &mut [u8; NUMBER_BYTES], units: i64) -> usize 
 /// The three digits of a value below 1000, with leading zeros, the first in the lowest byte.
 #[inline(always)]
 pub(crate) fn three_digits(value: u64) -> u32 {
-    triple(value) >> 8
+    triple(value) & 0xFF_FFFF
 }
 
 #[inline(always)]
 fn magnitude(out: &mut [u8; NUMBER_BYTES], units: u64) -> usize {
     const { assert!(DECIMALS == 8) };
     let (whole, fraction) = (units / EIGHT_DIGITS, units % EIGHT_DIGITS);
-    let point = twelve_digits(out, whole);
+    let point = match u32::try_from(whole) {
+        Ok(whole @ ..1_000_000_000) => nine_digits(out, whole),
+        _ => return long_magnitude(out, whole, fraction),
+    };
+    decimals(out, point, fraction)
+}
+
+#[inline(never)]
+fn long_magnitude(out: &mut [u8; NUMBER_BYTES], whole: u64, fraction: u64) -> usize {
+    let point = long_uint(out, whole);
+    decimals(out, point, fraction)
+}
+
+/// Writes the point and the decimals, if there are any; returns the length of the number.
+#[inline(always)]
+fn decimals(out: &mut [u8; NUMBER_BYTES], point: usize, fraction: u64) -> usize {
     if fraction == 0 {
         return point;
     }
@@ -193,63 +208,75 @@ fn negative(out: &mut [u8; NUMBER_BYTES], units: u64) -> usize {
     length + 1
 }
 
+/// Writes a value of ten or more digits; returns its length.
 #[inline(never)]
 fn long_uint(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
-    let at = twelve_digits(out, value / 1_000_000_000);
-    let rest = value % 1_000_000_000;
-    let at = group(out, at, rest / 1_000_000);
-    let at = group(out, at, rest / 1000 % 1000);
-    group(out, at, rest % 1000)
+    if value >= 1_000_000_000_000 {
+        return longest_uint(out, value);
+    }
+    let (millions, rest) = ((value / 1_000_000) as u32, (value % 1_000_000) as u32);
+    let at = first_group(out, (millions / 1000).into());
+    let at = group(out, at, (millions % 1000).into());
+    six_digits(out, at, rest)
 }
 
-/// Writes a value below 10¹²; returns its length.
+/// Writes a value of thirteen or more digits; returns its length.
+#[inline(never)]
+fn longest_uint(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
+    let at = uint_digits(out, value / 1_000_000);
+    six_digits(out, at, (value % 1_000_000) as u32)
+}
+
+/// Writes a value below 10⁹; returns its length.
 #[inline(always)]
-fn twelve_digits(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
+fn nine_digits(out: &mut [u8; NUMBER_BYTES], value: u32) -> usize {
     if value < 1000 {
-        return first_group(out, value);
+        return first_group(out, value.into());
     }
     if value < 1_000_000 {
-        let at = first_group(out, value / 1000);
-        return group(out, at, value % 1000);
+        let at = first_group(out, (value / 1000).into());
+        return group(out, at, (value % 1000).into());
     }
-    let (millions, rest) = (value / 1_000_000, value % 1_000_000);
-    let at = if millions < 1000 {
-        first_group(out, millions)
-    } else {
-        let millions = millions as u32;
-        let at = first_group(out, (millions / 1000).into());
-        group(out, at, (millions % 1000).into())
-    };
-    let at = group(out, at, rest / 1000);
-    group(out, at, rest % 1000)
+    let at = first_group(out, (value / 1_000_000).into());
+    six_digits(out, at, value % 1_000_000)
 }
 
 /// Writes a value below 1000 without leading zeros; returns its length.
 #[inline(always)]
 fn first_group(out: &mut [u8; NUMBER_BYTES], value: u64) -> usize {
-    let triple = triple(value);
-    store(out, 0, triple >> (triple % 32));
-    4 - triple as usize % 32 / 8
+    // The remainder changes nothing. It lets the compiler drop bounds checks.
+    let zeros = (triple(value) >> 24) as usize % 4;
+    let digits = TRIPLES.as_flattened().get(4 * value as usize + zeros..);
+    let digits = digits.and_then(<[u8]>::first_chunk).copied().unwrap_or_default();
+    store(out, 0, u32::from_le_bytes(digits));
+    3 - zeros
+}
+
+/// Writes two groups; returns the offset after them.
+#[inline(always)]
+fn six_digits(out: &mut [u8; NUMBER_BYTES], at: usize, value: u32) -> usize {
+    let at = group(out, at, (value / 1000).into());
+    group(out, at, (value % 1000).into())
 }
 
 /// Writes three digits; returns the offset after them.
 #[inline(always)]
 fn group(out: &mut [u8; NUMBER_BYTES], at: usize, value: u64) -> usize {
-    store(out, at, three_digits(value));
+    store(out, at, triple(value));
     at + 3
 }
 
 /// The same without trailing zeros. `value` is not 0.
 #[inline(always)]
 fn last_decimals(out: &mut [u8; NUMBER_BYTES], at: usize, value: u64) -> usize {
-    let digits = three_digits(value);
+    let digits = triple(value);
     store(out, at, digits);
     at + 1 + ((digits & 0x0F_0F0F) | 1).ilog2() as usize / 8
 }
 
 #[inline(always)]
 fn triple(value: u64) -> u32 {
-    TRIPLES.get(value as usize).copied().unwrap_or_default()
+    u32::from_le_bytes(TRIPLES.get(value as usize).copied().unwrap_or_default())
 }
 
 #[inline(always)]

@@ -2,17 +2,17 @@
 
 /// Messages that earn one lesson, which costs about as much as the general decoder. This and
 /// the sample are prime, so that a client's cycle of messages does not always offer the same one.
-const MESSAGES_PER_LESSON: u32 = 61;
+const MESSAGES_PER_LESSON: u64 = 61;
 /// Lessons that can be saved up; a new connection has them all.
-const LESSONS_MAX: u32 = 32;
+const LESSONS_MAX: u64 = 32;
 /// After this many misses in a row, only a sample of the messages is compared or learned.
 const MISSES_BEFORE_SAMPLING: u32 = 32;
 const SAMPLE_ONE_IN: u32 = 7;
 
 #[derive(Debug)]
 pub(super) struct Budget {
-    /// In messages.
-    credit: u32,
+    /// In messages. What exceeds the maximum is dropped at the next lesson.
+    credit: u64,
     misses_in_a_row: u32,
 }
 
@@ -21,7 +21,7 @@ impl Budget {
         Self { credit: LESSONS_MAX * MESSAGES_PER_LESSON, misses_in_a_row: 0 };
 
     pub(super) fn is_full(&self) -> bool {
-        self.credit == Self::FULL.credit
+        self.credit >= Self::FULL.credit
     }
 
     /// Whether the current message is compared with the shapes.
@@ -36,13 +36,13 @@ impl Budget {
     }
 
     pub(super) fn on_lesson(&mut self) {
-        self.credit -= MESSAGES_PER_LESSON;
+        self.credit = self.credit.min(Self::FULL.credit) - MESSAGES_PER_LESSON;
     }
 
     #[inline]
     pub(super) fn on_hit(&mut self) {
         self.misses_in_a_row = 0;
-        self.earn();
+        self.credit += 1;
     }
 
     pub(super) fn on_miss(&mut self) {
@@ -50,12 +50,7 @@ impl Budget {
         if self.misses_in_a_row == MISSES_BEFORE_SAMPLING + SAMPLE_ONE_IN {
             self.misses_in_a_row = MISSES_BEFORE_SAMPLING;
         }
-        self.earn();
-    }
-
-    #[inline]
-    fn earn(&mut self) {
-        self.credit = (self.credit + 1).min(Self::FULL.credit);
+        self.credit += 1;
     }
 }
 

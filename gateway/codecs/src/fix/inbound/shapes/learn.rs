@@ -15,6 +15,7 @@
 
 use super::pattern::{NONE, Token};
 use super::shape::{Digit, Shape};
+use super::values::Place;
 use super::variable::{ByVariable, Variable};
 use crate::command_slot::Slot;
 use crate::fix::SOH;
@@ -23,6 +24,7 @@ use crate::fix::dictionary::{self, Kind};
 use crate::fix::inbound::TAG_TRIGGER_PRICE_TYPE;
 use crate::fix::syntax::split_tag;
 use crate::fix::tables::tag;
+use crate::fix::window::END;
 use engine::log::command::{extension_offset, extensions, head};
 use sbe_schemas::header::{fill_text, header};
 use sbe_schemas::journal as j;
@@ -100,14 +102,15 @@ pub(super) fn shape(body: &[u8], acts_for_others: bool, command: &[u8]) -> Optio
     let known = known.fold(0, |all, code| all | 1 << code);
     let mut shape = Shape {
         msg_type,
-        command: 0..0,
+        command_start: 0,
+        command_bytes: command.len() as u16,
         alternative: NONE,
-        present: sent.present,
         written: sent.present,
         nonzero: 0,
         side,
         time_in_force: time_in_force
             .map_or(Digit { is_written: false, ..side }, |digit| widen(digit, known)),
+        restricted: 0,
         fixed: [[0; _]; _],
         ends_with_account,
     };
@@ -140,21 +143,25 @@ struct Sent<'a> {
 
 impl<'a> Sent<'a> {
     fn read(body: &'a [u8], acts_for_others: bool) -> Option<Self> {
-        let (mut sent, mut after, mut distance) = (Self::default(), None, 0);
+        if body.contains(&END) {
+            return None;
+        }
+        let (mut sent, mut at) = (Self::default(), 0);
+        // A digit is found from the end of the pattern, unless a value follows it.
+        let pattern_bytes = body.len() as u32 + 1;
         for Field { tag, label, value, variable } in fields(body, acts_for_others) {
             // A data field may contain SOH, and what looks like fields.
             let kind = dictionary::field(tag).map(|field| field.kind);
             if tag == 0 || matches!(kind, Some(Kind::Length | Kind::Data)) {
                 return None;
             }
-            distance += 1 + label.len();
-            if let Some(at) = DIGITS.iter().position(|digit| *digit == tag) {
+            at += label.len() as u32;
+            if let Some(index) = DIGITS.iter().position(|digit| *digit == tag) {
                 let &[digit @ b'0'..=b'9'] = value else { return None };
-                let (accepted, distance) = (1 << (digit - b'0'), distance as u16);
-                *sent.digits.get_mut(at)? =
-                    Some(Digit { after: after?, distance, accepted, is_written: false });
+                let place = Place { before: Variable::End, distance: pattern_bytes - at };
+                *sent.digits.get_mut(index)? =
+                    Some(Digit { place, accepted: 1 << (digit - b'0'), is_written: false });
             }
-            distance += value.len();
             if let Some(variable) = variable {
                 // FIX 5.0 has two tags for some values, and then they must agree.
                 if sent.values.of(variable).is_some() {
@@ -162,8 +169,14 @@ impl<'a> Sent<'a> {
                 }
                 sent.values.set(variable, Some(value));
                 sent.present |= variable.bit();
-                (after, distance) = (Some(variable), 0);
+                for Digit { place, .. } in sent.digits.iter_mut().flatten() {
+                    if place.before == Variable::End {
+                        let distance = place.distance - (pattern_bytes - at);
+                        *place = Place { before: variable, distance };
+                    }
+                }
             }
+            at += value.len() as u32 + 1;
             match (tag, value) {
                 (tag::ORD_TYPE, _) => sent.ord_type = value,
                 (tag::SECURITY_ID | tag::CURRENCY | tag::NO_TRADING_SESSIONS, _) => {
@@ -198,6 +211,7 @@ impl<'a> Sent<'a> {
         for ((variable, is_fixed), fixed) in names.into_iter().zip(&mut shape.fixed) {
             if let Some(name) = self.values.of(variable).filter(|_| is_fixed) {
                 *fixed = fill_text(name)?;
+                shape.restricted |= variable.bit();
                 shape.written &= !variable.bit();
             }
         }

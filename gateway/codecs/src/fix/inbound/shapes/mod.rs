@@ -13,6 +13,7 @@
 //!
 //! - `variable.rs`: the fields whose values vary
 //! - `pattern.rs`: the constant bytes of all shapes, as a tree
+//! - `values.rs`: checks and converts the values between them
 //! - `shape.rs`: selects the command, and writes the values into it
 //! - `learn.rs`: makes a shape, and knows on which values the general decoder's decisions depend
 //! - `budget.rs`: bounds the cost of a client whose messages keep changing
@@ -21,6 +22,7 @@ mod budget;
 mod learn;
 mod pattern;
 mod shape;
+mod values;
 mod variable;
 
 use super::Expected;
@@ -28,11 +30,11 @@ use crate::command_slot::Slot;
 use crate::directory::Directory;
 use crate::fix::SOH;
 use crate::fix::fields::Scanner;
-use crate::fix::window::{Minute, Unprintable, Window};
+use crate::fix::window::Window;
 use budget::Budget;
 use pattern::{NONE, Patterns};
-use shape::{Shape, Values, Writer};
-use variable::Variable;
+use shape::Shape;
+use values::{Context, Values};
 
 /// Shapes of one connection.
 const SHAPES_MAX: usize = 32;
@@ -45,7 +47,11 @@ pub const SHAPED_BYTES_MAX: usize = 512;
 /// OrderCancelReplaceRequest (G).
 #[inline]
 pub fn can_have_shape(body: &[u8]) -> bool {
-    matches!(body, [b'3', b'5', b'=', b'D' | b'F' | b'G', SOH, ..])
+    const D: u32 = u32::from_be_bytes(*b"35=D");
+    const F: u32 = u32::from_be_bytes(*b"35=F");
+    const G: u32 = u32::from_be_bytes(*b"35=G");
+    body.get(4) == Some(&SOH)
+        && body.first_chunk().is_some_and(|field| matches!(u32::from_be_bytes(*field), D | F | G))
 }
 
 /// The shapes of one logged-on connection. Its version, its CompIDs, whether it acts for others,
@@ -62,31 +68,26 @@ pub struct Shapes {
     budget: Budget,
     /// Of the current message.
     values: Values,
-    sending_minute: Minute,
-    transact_minute: Minute,
 }
 
-/// A message with a known shape. Not all of its values have been checked yet.
+/// A message that a shape accepts.
+#[derive(Clone, Copy)]
 pub struct Recognized<'a> {
     shape: &'a Shape,
-    command: &'a [u8],
-    values: &'a Values,
-    window: &'a Window,
+    shapes: &'a Shapes,
 }
 
 impl Default for Shapes {
-    /// Reserves all memory, about 17 KiB, but does not touch it.
+    /// Allocates all of its memory, about 17 KiB.
     fn default() -> Self {
         Self {
-            patterns: Patterns::new(),
+            patterns: Patterns::EMPTY,
             shapes: Vec::with_capacity(SHAPES_MAX),
             commands: Vec::with_capacity(COMMANDS_BYTES_MAX),
             is_full: false,
             revision: 0,
             budget: Budget::FULL,
             values: Values::default(),
-            sending_minute: Minute::default(),
-            transact_minute: Minute::default(),
         }
     }
 }
@@ -96,7 +97,7 @@ impl Shapes {
     #[inline]
     pub fn recognize<'a>(
         &'a mut self,
-        scanner: &'a mut Scanner,
+        scanner: &mut Scanner,
         body: &[u8],
         expected: &Expected<'_>,
         directory: &Directory,
@@ -106,7 +107,7 @@ impl Shapes {
         if is_refused || self.revision != directory.revision() || !self.budget.may_try() {
             return None;
         }
-        self.find(scanner.window(), body, expected)
+        self.find(scanner.window(), body, expected, directory)
     }
 
     /// Notes that a shape has decoded a message.
@@ -137,6 +138,12 @@ impl Shapes {
         self.budget.on_miss();
     }
 
+    /// Prepares them for another connection, without allocating.
+    pub fn reset(&mut self) {
+        self.clear();
+        self.budget = Budget::FULL;
+    }
+
     fn clear(&mut self) {
         self.patterns.clear();
         self.shapes.clear();
@@ -144,30 +151,38 @@ impl Shapes {
         self.is_full = false;
     }
 
-    /// Checks the times and decimals of a message, and selects its shape.
-    fn find<'a>(
-        &'a mut self,
-        window: &'a mut Window,
+    /// Reads the values of a message, and selects its shape.
+    #[inline(never)] // The search needs all registers.
+    fn find(
+        &mut self,
+        window: &mut Window,
         body: &[u8],
         expected: &Expected<'_>,
-    ) -> Option<Recognized<'a>> {
+        directory: &Directory,
+    ) -> Option<Recognized<'_>> {
         window.load(body)?;
-        let values = &mut self.values;
-        let first = self.patterns.find(window, body.len(), &mut values.spans)?;
+        let (patterns, values) = (&self.patterns, &mut self.values);
+        let (window, context) = (&*window, Context { expected, directory });
+        values.begin(expected);
+        let first =
+            patterns.find(window, |variable, at| values.read(variable, window, at, &context));
         let mut shape = self.shapes.get(usize::from(first))?;
-        let (now, tolerance_ns) = (expected.now, expected.sending_time_tolerance_ns);
-        let sent = values.spans.of(Variable::SendingTime);
-        if !window.is_time_near(sent, &mut self.sending_minute, now, tolerance_ns)
-            || !window.is_time(values.spans.of(Variable::TransactTime), &mut self.transact_minute)
-        {
-            return None;
+        if values.pattern_bytes() != body.len() + 1 {
+            return None; // The body contains the byte with which patterns end.
         }
-        values.read(window, shape)?;
-        while !shape.accepts(window, values) {
-            shape = self.shapes.get(usize::from(shape.alternative))?;
+        // All shapes with this pattern have their digits in the same places.
+        values.side = values.digit(window, shape.side.place)?;
+        values.time_in_force = values.digit(window, shape.time_in_force.place)?;
+        if !shape.accepts(values) {
+            shape = self.alternative_of(shape)?;
         }
-        let command = self.commands.get(shape.command.start.into()..shape.command.end.into())?;
-        Some(Recognized { shape, command, values, window })
+        Some(Recognized { shape, shapes: self })
+    }
+
+    /// The first alternative that accepts the current values.
+    #[inline(never)]
+    fn alternative_of(&self, shape: &Shape) -> Option<&Shape> {
+        self.shapes_from(shape.alternative).find(|other| other.accepts(&self.values))
     }
 
     /// Keeps the shape only if it decodes this message to this command. So a shape never comes from
@@ -192,23 +207,22 @@ impl Shapes {
         let tokens = learn::tokens(body, expected.acts_for_others);
         let last_step = has_room.then(|| self.patterns.add(tokens)).flatten();
         self.is_full = last_step.is_none();
-        let (first, index) = (self.patterns.shape_after(last_step?)?, self.shapes.len() as u8);
+        let (first, index) = (self.patterns.shape_after(last_step?), self.shapes.len() as u8);
 
         shape.alternative = std::mem::replace(first, index);
-        shape.command = start as u16..(start + command.len()) as u16;
+        shape.command_start = start as u16;
         self.commands.extend_from_slice(command);
-        shape.clear_ids(self.commands.get_mut(start..).unwrap_or_default());
         let previous = shape.alternative;
         let is_new = !self.shapes_from(previous).any(|other| other.has_conditions_of(&shape));
         self.shapes.push(shape);
         let found = self
-            .find(window, body, expected)
-            .filter(|found| is_new && usize::from(found.shape.command.start) == start);
+            .find(window, body, expected, directory)
+            .filter(|found| is_new && usize::from(found.shape.command_start) == start);
         let written = found.and_then(|found| found.write(received, directory, decoded));
         if written.is_none() || decoded != command {
             self.shapes.pop();
             self.commands.truncate(start);
-            *self.patterns.shape_after(last_step?)? = previous;
+            *self.patterns.shape_after(last_step?) = previous;
         }
         Some(())
     }
@@ -226,15 +240,16 @@ impl Recognized<'_> {
     /// Length of its command, at most [`SHAPED_BYTES_MAX`].
     #[inline]
     pub fn command_bytes(&self) -> usize {
-        self.command.len()
+        self.shape.command_bytes.into()
     }
 
-    /// Writes its command, with this time of arrival. `None`: a value needs the general decoder,
-    /// and `out` must be discarded.
-    pub fn write(&self, received: u64, directory: &Directory, out: &mut [u8]) -> Option<()> {
-        out.copy_from_slice(self.command);
-        let Self { shape, window, values, .. } = *self;
-        Writer { shape, window, values, directory, unprintable: Unprintable::default() }
-            .write(received, out)
+    /// Writes its command, with this time of arrival. `None`: the command lacks a field for one of
+    /// the values, and `out` must be discarded.
+    #[inline(never)]
+    pub fn write(self, received: u64, directory: &Directory, out: &mut [u8]) -> Option<()> {
+        let Self { shape, shapes } = self;
+        let start = usize::from(shape.command_start);
+        out.copy_from_slice(shapes.commands.get(start..start + self.command_bytes())?);
+        shape.write(&shapes.values, received, directory, out)
     }
 }

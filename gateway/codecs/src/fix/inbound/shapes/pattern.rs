@@ -8,14 +8,17 @@
 //! Shapes share the steps that they begin with, so a message is read once however many there are.
 //! The bytes so far decide whether a value follows. So at most one alternative matches, and the
 //! search never goes back.
+//!
+//! The search never passes the end of the body. The window has [`END`] twice after it, no value
+//! includes that byte, a pattern has it only as its last, and SOH follows each [`Token::Digit`].
 
-use super::variable::{ByVariable, Variable};
-use crate::fix::window::{END, LANES, Span, Window};
+use super::variable::Variable;
+use crate::fix::vectors::LANES;
+use crate::fix::window::{END, Window, within_room};
 use wide::u8x16;
 
 /// The index of no step and no shape.
 pub(super) const NONE: u8 = u8::MAX;
-const STEPS_MAX: usize = NONE as usize;
 
 /// A part of a message's pattern.
 #[derive(Clone, Copy)]
@@ -23,142 +26,139 @@ pub(super) enum Token {
     Byte(u8),
     /// Any one byte, which the shape checks.
     Digit,
-    /// All bytes up to the next SOH.
+    /// All bytes up to the next SOH, which is the next token.
     Value(Variable),
 }
 
 #[derive(Debug)]
 pub(super) struct Patterns {
-    /// The first is the root. The first step that was added after another one follows it here.
-    steps: Vec<Step>,
+    /// The first is the root. Every `u8` is an index, and the step at [`NONE`] stays unused.
+    steps: [Step; 256],
+    len: u8,
 }
 
+/// Up to 16 constant bytes, and what follows them.
 #[derive(Clone, Copy, Debug)]
 #[repr(C, align(32))] // Two in a cache line.
 struct Step {
-    literal: Literal,
-    /// After the last step: the first shape with this pattern.
-    shape: u8,
-    /// The step to try if this one does not match.
-    alternative: u8,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-struct Literal {
-    bytes: [u8; LANES],
+    bytes: u8x16,
     /// One bit for each byte that may differ, the lowest for the first.
     ignored: u32,
     len: u8,
-    /// The number of the variable that follows, [`THEN_LITERAL`] or [`THEN_END`].
-    then: u8,
+    then: Variable,
+    /// The step to try if this one does not match, or [`NO_ALTERNATIVE`].
+    alternative: u16,
+    /// The step to try if it does.
+    next: u8,
+    /// In the last step of a pattern: its first shape.
+    shape: u8,
 }
 
-const THEN_LITERAL: u8 = u8::MAX - 1;
-const THEN_END: u8 = u8::MAX;
+/// Beyond all steps, so that the bounds check ends the search.
+const NO_ALTERNATIVE: u16 = u16::MAX;
 const ALL_LANES: u32 = (1 << LANES) - 1;
 
-impl Literal {
+impl Step {
+    const EMPTY: Self = Self {
+        bytes: u8x16::new([0; _]),
+        ignored: ALL_LANES,
+        len: 0,
+        then: Variable::Nothing,
+        alternative: NO_ALTERNATIVE,
+        next: NONE,
+        shape: NONE,
+    };
+    /// It matches nothing, because of the bits beyond the lanes.
+    const UNUSED: Self = Self { ignored: u32::MAX, ..Self::EMPTY };
+
     #[inline(always)]
     fn matches(&self, bytes: u8x16) -> bool {
-        bytes.simd_eq(u8x16::new(self.bytes)).to_bitmask() | self.ignored == ALL_LANES
+        bytes.simd_eq(self.bytes).to_bitmask() | self.ignored == ALL_LANES
+    }
+
+    fn is_like(&self, other: &Self) -> bool {
+        (self.bytes, self.ignored, self.len, self.then)
+            == (other.bytes, other.ignored, other.len, other.then)
     }
 }
 
+#[expect(clippy::indexing_slicing, reason = "there is a step for each `u8`")]
 impl Patterns {
-    pub(super) fn new() -> Self {
-        Self { steps: Vec::with_capacity(STEPS_MAX) }
-    }
+    pub(super) const EMPTY: Self = Self { steps: [Step::UNUSED; _], len: 0 };
 
     pub(super) fn clear(&mut self) {
-        self.steps.clear();
+        (self.steps[0], self.len) = (Step::UNUSED, 0);
     }
 
-    /// The first shape with the pattern of the body in `window`. Notes where its values are.
+    /// The first shape with the pattern of the body in `window`, or [`NONE`]. After each step,
+    /// `read` gets the offset of what follows, and returns that of its end. It ends the search with
+    /// `None`, as it must at [`Variable::End`].
     #[inline(always)]
     pub(super) fn find(
         &self,
         window: &Window,
-        body_bytes: usize,
-        spans: &mut ByVariable<Span>,
-    ) -> Option<u8> {
-        let (mut steps, mut at) = (self.steps.iter(), 0);
+        mut read: impl FnMut(Variable, usize) -> Option<usize>,
+    ) -> u8 {
+        let (mut step, mut at) = (&self.steps[0], 0);
         loop {
-            let mut step = steps.next()?;
-            if !step.literal.matches(window.vector(at)?) {
-                steps = self.alternative_at(step, window.vector(at)?)?.iter();
-                step = steps.next()?;
+            at = within_room(at);
+            if step.matches(window.lanes(at)) {
+                at += usize::from(step.len);
+                let Some(end) = read(step.then, at) else { return step.shape };
+                (step, at) = (&self.steps[usize::from(step.next)], end);
+            } else if let Some(alternative) = self.steps.get(usize::from(step.alternative)) {
+                step = alternative;
+            } else {
+                return NONE;
             }
-            let Step { literal, shape, .. } = step;
-            at += usize::from(literal.len);
-            if let Some(span) = spans.numbered(literal.then) {
-                let len = window.value_len(at)?;
-                *span = Span { start: at as u32, len: len as u32 };
-                at += len;
-            } else if literal.then == THEN_END {
-                return (at == body_bytes + 1).then_some(*shape);
-            }
-        }
-    }
-
-    /// The steps from the first alternative that matches on.
-    #[inline(always)]
-    fn alternative_at(&self, step: &Step, bytes: u8x16) -> Option<&[Step]> {
-        let mut index = step.alternative;
-        loop {
-            let steps = self.steps.get(usize::from(index)..)?;
-            let step = steps.first()?;
-            if step.literal.matches(bytes) {
-                return Some(steps);
-            }
-            index = step.alternative;
         }
     }
 
     /// Adds the steps that the pattern lacks. Returns its last one. `None`: there is no room, and
     /// nothing more can be added until it is cleared.
     pub(super) fn add(&mut self, tokens: impl Iterator<Item = Token>) -> Option<u8> {
-        const EMPTY: Literal =
-            Literal { bytes: [0; LANES], ignored: ALL_LANES, len: 0, then: THEN_LITERAL };
-        let (mut last, mut literal) = (None, EMPTY);
+        let (mut last, mut step) = (None, Step::EMPTY);
         for token in tokens.chain([Token::Byte(END)]) {
             if let Token::Value(variable) = token {
-                literal.then = variable as u8;
+                step.then = variable;
                 continue;
             }
-            if literal.then != THEN_LITERAL || usize::from(literal.len) == LANES {
-                last = Some(self.step_after(last, std::mem::replace(&mut literal, EMPTY))?);
+            if step.then != Variable::Nothing || usize::from(step.len) == LANES {
+                last = Some(self.step_after(last, std::mem::replace(&mut step, Step::EMPTY))?);
             }
             if let Token::Byte(byte) = token {
-                *literal.bytes.get_mut(usize::from(literal.len))? = byte;
-                literal.ignored &= !(1 << literal.len);
+                *step.bytes.as_mut_array().get_mut(usize::from(step.len))? = byte;
+                step.ignored &= !(1 << step.len);
             }
-            literal.len += 1;
+            step.len += 1;
         }
-        self.step_after(last, Literal { then: THEN_END, ..literal })
+        self.step_after(last, Step { then: Variable::End, ..step })
     }
 
     /// The first shape of the pattern that ends with this step.
-    pub(super) fn shape_after(&mut self, last: u8) -> Option<&mut u8> {
-        self.steps.get_mut(usize::from(last)).map(|step| &mut step.shape)
+    pub(super) fn shape_after(&mut self, last: u8) -> &mut u8 {
+        &mut self.steps[usize::from(last)].shape
     }
 
     /// Finds or adds a step. A new one is the last alternative, so the oldest shapes stay fastest.
-    fn step_after(&mut self, previous: Option<u8>, literal: Literal) -> Option<u8> {
-        let mut index = previous.map_or(0, |previous| previous + 1);
+    fn step_after(&mut self, previous: Option<u8>, wanted: Step) -> Option<u8> {
+        let root = if self.len == 0 { NONE } else { 0 };
+        let mut index = previous.map_or(root, |previous| self.steps[usize::from(previous)].next);
         let mut sibling = None;
-        while let Some(step) = self.steps.get(usize::from(index)) {
-            if step.literal == literal {
+        while index != NONE {
+            let step = &self.steps[usize::from(index)];
+            if step.is_like(&wanted) {
                 return Some(index);
             }
-            (sibling, index) = (Some(index), step.alternative);
+            (sibling, index) = (Some(index), step.alternative.try_into().unwrap_or(NONE));
         }
-        if self.steps.len() == STEPS_MAX {
-            return None;
-        }
-        let new = self.steps.len() as u8;
-        self.steps.push(Step { literal, shape: NONE, alternative: NONE });
-        if let Some(sibling) = sibling {
-            self.steps.get_mut(usize::from(sibling))?.alternative = new;
+        let new = self.len;
+        self.len = new.checked_add(1)?;
+        self.steps[usize::from(new)] = wanted;
+        match (sibling, previous) {
+            (Some(sibling), _) => self.steps[usize::from(sibling)].alternative = new.into(),
+            (None, Some(previous)) => self.steps[usize::from(previous)].next = new,
+            (None, None) => {}
         }
         Some(new)
     }

@@ -1,18 +1,15 @@
 //! One shape: the conditions under which its command applies to a message with its pattern, and the
 //! writing of the message's values into that command. Made by `learn.rs`.
 
-use super::variable::{ByVariable, Variable};
+use super::values::{Place, Values};
+use super::variable::Variable;
 use crate::directory::Directory;
-use crate::fix::inbound::attributes::instant;
-use crate::fix::inbound::customer_number;
-use crate::fix::inbound::reader::id_of;
-use crate::fix::time::is_timestamp;
-use crate::fix::window::{LANES, Span, Unprintable, Window};
-use engine::log::command::{FOR_CUSTOMER, GRANULE_BYTES};
-use sbe_schemas::header::{MessageHeader, fill_text};
+use crate::fix::vectors::LANES;
+use engine::log::command::GRANULE_BYTES;
+use sbe_schemas::header::MessageHeader;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CommandHead, Decimal8, Decimal8Null, SideCode, TimeInForceCode};
-use std::ops::Range;
+use zerocopy::little_endian::U64;
 use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout, Unaligned};
 
 /// A replace, up to the account in its first extension, `ReplaceTerms`.
@@ -31,34 +28,32 @@ const _: () = {
     assert!(std::mem::offset_of!(j::ReplaceTerms, account) == 0);
 };
 
-/// The variables that few messages have.
+/// The variables that few commands have.
 const RARE: u32 = Variable::StopPx.bit()
     | Variable::MaxFloor.bit()
     | Variable::MinQty.bit()
     | Variable::CashOrderQty.bit()
     | Variable::ExpireTime.bit()
-    | Variable::OnBehalfOfCompId.bit()
-    | Variable::LastMsgSeqNumProcessed.bit()
-    | Variable::Text.bit();
+    | Variable::OnBehalfOfCompId.bit();
 
 #[derive(Debug)]
 pub(super) struct Shape {
     pub(super) msg_type: u8,
     /// In [`super::Shapes::commands`].
-    pub(super) command: Range<u16>,
+    pub(super) command_start: u16,
+    pub(super) command_bytes: u16,
     /// Another shape with the same pattern.
     pub(super) alternative: u8,
-    /// The variables of its pattern.
-    pub(super) present: u32,
-    /// Those that are written into the command, which has the others already. A decimal is here
-    /// unless it must be 0; a Symbol or Account, unless it must be the one in `fixed`.
+    /// The variables that are written into the command, which has the others already. A decimal is
+    /// here unless it must be 0; a Symbol or Account, unless it is `restricted`.
     pub(super) written: u32,
     /// The decimals among those.
     pub(super) nonzero: u32,
     pub(super) side: Digit,
     /// Without TimeInForce (59): the side again, never written.
     pub(super) time_in_force: Digit,
-    /// Symbol and Account, if they are present and not written.
+    /// Which of Symbol and Account must be the one in `fixed`.
+    pub(super) restricted: u32,
     pub(super) fixed: [[u8; LANES]; 2],
     /// The account ends an extension, whose block length is therefore its length.
     pub(super) ends_with_account: bool,
@@ -67,75 +62,13 @@ pub(super) struct Shape {
 /// A value of one digit.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Digit {
-    /// It is `distance` bytes after the end of this value.
-    pub(super) after: Variable,
-    pub(super) distance: u16,
+    pub(super) place: Place,
     /// One bit for each value that it may have, the lowest for 0.
     pub(super) accepted: u32,
     pub(super) is_written: bool,
 }
 
-/// What is known of the current message before its shape is. Entries for variables that its pattern
-/// lacks are left from earlier messages.
-#[derive(Debug, Default)]
-pub(super) struct Values {
-    pub(super) spans: ByVariable<Span>,
-    decimals: ByVariable<i64>,
-    nonzero: u32,
-    side: u8,
-    time_in_force: u8,
-}
-
-impl Values {
-    /// Reads the decimals and digits. `like` is any shape with the message's pattern.
-    #[inline(always)]
-    pub(super) fn read(&mut self, window: &Window, like: &Shape) -> Option<()> {
-        self.side = self.digit(window, &like.side)?;
-        self.time_in_force = self.digit(window, &like.time_in_force)?;
-        self.nonzero = 0;
-        self.read_decimal(window, like, Variable::OrderQty)?;
-        self.read_decimal(window, like, Variable::Price)?;
-        if like.present & RARE != 0 {
-            self.read_rare_decimals(window, like)?;
-        }
-        Some(())
-    }
-
-    #[inline(always)]
-    fn digit(&self, window: &Window, digit: &Digit) -> Option<u8> {
-        let Span { start, len } = self.spans.of(digit.after);
-        let value = window.byte((start + len + u32::from(digit.distance)) as usize) ^ b'0';
-        if value > 9 {
-            return None;
-        }
-        Some(value)
-    }
-
-    #[inline(always)]
-    fn read_decimal(&mut self, window: &Window, like: &Shape, variable: Variable) -> Option<()> {
-        if like.has(variable) {
-            let units = window.decimal(self.spans.of(variable))?;
-            self.decimals.set(variable, units);
-            if units != 0 {
-                self.nonzero |= variable.bit();
-            }
-        }
-        Some(())
-    }
-
-    #[inline(never)]
-    fn read_rare_decimals(&mut self, window: &Window, like: &Shape) -> Option<()> {
-        let mut rare = Variable::DECIMALS.into_iter().filter(|decimal| RARE & decimal.bit() != 0);
-        rare.try_for_each(|decimal| self.read_decimal(window, like, decimal))
-    }
-}
-
 impl Shape {
-    #[inline(always)]
-    pub(super) fn has(&self, variable: Variable) -> bool {
-        self.present & variable.bit() != 0
-    }
-
     #[inline(always)]
     fn writes(&self, variable: Variable) -> bool {
         self.written & variable.bit() != 0
@@ -143,23 +76,20 @@ impl Shape {
 
     /// Whether its conditions hold for a message with its pattern.
     #[inline(always)]
-    pub(super) fn accepts(&self, window: &Window, values: &Values) -> bool {
-        const NAMES: u32 = Variable::Symbol.bit() | Variable::Account.bit();
+    pub(super) fn accepts(&self, values: &Values) -> bool {
         self.nonzero == values.nonzero
             && self.side.accepted >> values.side & 1 == 1
             && self.time_in_force.accepted >> values.time_in_force & 1 == 1
-            && (self.present & !self.written & NAMES == 0 || self.has_fixed_names(window, values))
+            && (self.restricted == 0 || self.has_fixed_names(values))
     }
 
+    #[cold]
     #[inline(never)]
-    fn has_fixed_names(&self, window: &Window, values: &Values) -> bool {
-        let mut unprintable = Unprintable::default();
-        let mut names = [Variable::Symbol, Variable::Account].into_iter().zip(&self.fixed);
-        names.all(|(name, fixed)| {
-            !self.has(name)
-                || self.writes(name)
-                || window.name(values.spans.of(name), &mut unprintable) == Some(*fixed)
-        }) && unprintable.is_empty()
+    fn has_fixed_names(&self, values: &Values) -> bool {
+        let [symbol, account] = &self.fixed;
+        let is_fixed = |name: Variable| self.restricted & name.bit() != 0;
+        (!is_fixed(Variable::Symbol) || values.symbol == *symbol)
+            && (!is_fixed(Variable::Account) || values.account == *account)
     }
 
     pub(super) fn has_conditions_of(&self, other: &Self) -> bool {
@@ -167,202 +97,157 @@ impl Shape {
             == (other.written, other.side, other.time_in_force, other.fixed)
     }
 
-    /// Prepares its command: a short ClOrdID overwrites only the start of its field.
-    pub(super) fn clear_ids(&self, command: &mut [u8]) -> Option<()> {
-        match self.msg_type {
-            b'D' => message::<j::NewOrder>(command)?.cl_ord_id = [0; _],
-            b'F' => {
-                let cancel = message::<j::CancelOrder>(command)?;
-                (cancel.cl_ord_id, cancel.orig_cl_ord_id) = ([0; _], [0; _]);
-            }
-            _ => {
-                let replace = message::<j::ReplaceOrder>(command)?;
-                (replace.cl_ord_id, replace.orig_cl_ord_id) = ([0; _], [0; _]);
-            }
-        }
-        Some(())
-    }
-}
-
-/// Checks the remaining values of a message, and writes all into a copy of its shape's command.
-pub(super) struct Writer<'a> {
-    pub(super) shape: &'a Shape,
-    pub(super) window: &'a Window,
-    pub(super) values: &'a Values,
-    pub(super) directory: &'a Directory,
-    pub(super) unprintable: Unprintable,
-}
-
-impl Writer<'_> {
+    /// Writes the values of a message that it accepts into a copy of its command.
     #[inline(always)]
-    pub(super) fn write(mut self, received: u64, out: &mut [u8]) -> Option<()> {
-        let (shape, window, values) = (self.shape, self.window, self.values);
-        if shape.present & RARE != 0 {
-            write_rare(shape, window, values, self.directory, out)?;
-        }
-        let head = message::<CommandHead>(out)?;
-        let number = window.uint(values.spans.of(Variable::MsgSeqNum))?;
-        if number == 0 {
-            return None;
-        }
-        (head.received, head.msg_seq_num) = (received.into(), number.into());
-        match shape.msg_type {
-            b'D' => self.new_order(message(out)?),
-            b'F' => self.cancel(message(out)?),
-            _ => self.replace(message(out)?),
-        }?;
-        self.unprintable.is_empty().then_some(())
-    }
-
-    #[inline(always)]
-    fn new_order(&mut self, order: &mut j::NewOrder) -> Option<()> {
-        self.id(Variable::ClOrdId, &mut order.cl_ord_id)?;
-        if self.shape.writes(Variable::Account) {
-            order.account = self.name(Variable::Account)?;
-        }
-        self.terms(&mut order.order_qty, &mut order.price, &mut order.time_in_force);
-        self.side(&mut order.side);
-        if self.shape.writes(Variable::Symbol) {
-            order.symbol = self.name(Variable::Symbol)?;
-            order.instrument = self.directory.instrument_of(order.symbol).into();
-        }
-        Some(())
-    }
-
-    #[inline(always)]
-    fn cancel(&mut self, cancel: &mut j::CancelOrder) -> Option<()> {
-        self.id(Variable::ClOrdId, &mut cancel.cl_ord_id)?;
-        if self.shape.has(Variable::OrigClOrdId) {
-            self.id(Variable::OrigClOrdId, &mut cancel.orig_cl_ord_id)?;
-        }
-        if self.shape.has(Variable::OrderId) {
-            cancel.order_id = self.order_id()?.into();
-        }
-        if self.shape.has(Variable::Account) {
-            self.name(Variable::Account)?;
-        }
-        self.side(&mut cancel.side);
-        if self.shape.writes(Variable::Symbol) {
-            cancel.instrument = self.directory.instrument_of(self.name(Variable::Symbol)?).into();
-        }
-        Some(())
-    }
-
-    #[inline(always)]
-    fn replace(&mut self, Replace { order, terms, account }: &mut Replace) -> Option<()> {
-        self.id(Variable::ClOrdId, &mut order.cl_ord_id)?;
-        if self.shape.has(Variable::OrigClOrdId) {
-            self.id(Variable::OrigClOrdId, &mut order.orig_cl_ord_id)?;
-        }
-        if self.shape.has(Variable::OrderId) {
-            order.order_id = self.order_id()?.into();
-        }
-        if self.shape.writes(Variable::Account) {
-            *account = self.name(Variable::Account)?;
-            if self.shape.ends_with_account {
-                terms.block_length.set(self.values.spans.of(Variable::Account).len as u16);
-            }
-        }
-        self.terms(&mut order.order_qty, &mut order.price, &mut order.time_in_force);
-        self.side(&mut order.side);
-        if self.shape.writes(Variable::Symbol) {
-            order.instrument = self.directory.instrument_of(self.name(Variable::Symbol)?).into();
-        }
-        Some(())
-    }
-
-    #[inline(always)]
-    fn id(&mut self, variable: Variable, field: &mut [u8; 36]) -> Option<()> {
-        self.window.copy_id(self.values.spans.of(variable), field, &mut self.unprintable)
-    }
-
-    #[inline(always)]
-    fn name(&mut self, variable: Variable) -> Option<[u8; LANES]> {
-        self.window.name(self.values.spans.of(variable), &mut self.unprintable)
-    }
-
-    #[inline(always)]
-    fn order_id(&self) -> Option<u64> {
-        let span = self.values.spans.of(Variable::OrderId);
-        self.window.uint(span).or_else(|| self.window.text(span).map(id_of))
-    }
-
-    #[inline(always)]
-    fn side(&self, side: &mut SideCode) {
-        if self.shape.side.is_written {
-            *side = SideCode(self.values.side);
-        }
-    }
-
-    #[inline(always)]
-    fn terms(
+    pub(super) fn write(
         &self,
+        values: &Values,
+        received: u64,
+        directory: &Directory,
+        out: &mut [u8],
+    ) -> Option<()> {
+        match self.msg_type {
+            b'D' => self.write_new_order(values, received, directory, message(out)?),
+            b'F' => self.write_cancel(values, received, directory, message(out)?),
+            _ => self.write_replace(values, received, directory, message(out)?),
+        }
+        if self.written & RARE != 0 {
+            self.write_rare(values, out)?;
+        }
+        Some(())
+    }
+
+    #[inline(always)]
+    fn write_new_order(
+        &self,
+        values: &Values,
+        received: u64,
+        directory: &Directory,
+        order: &mut j::NewOrder,
+    ) {
+        write_head(values, received, &mut order.head);
+        order.cl_ord_id = values.cl_ord_id.get();
+        if self.writes(Variable::Account) {
+            order.account = values.account;
+        }
+        if self.writes(Variable::Symbol) {
+            order.symbol = values.symbol;
+            order.instrument = directory.instrument_of(values.symbol).into();
+        }
+        self.write_terms(values, &mut order.order_qty, &mut order.price, &mut order.time_in_force);
+        self.write_side(values, &mut order.side);
+    }
+
+    #[inline(always)]
+    fn write_cancel(
+        &self,
+        values: &Values,
+        received: u64,
+        directory: &Directory,
+        cancel: &mut j::CancelOrder,
+    ) {
+        write_head(values, received, &mut cancel.head);
+        cancel.cl_ord_id = values.cl_ord_id.get();
+        self.write_target(values, &mut cancel.orig_cl_ord_id, &mut cancel.order_id);
+        self.write_side(values, &mut cancel.side);
+        if self.writes(Variable::Symbol) {
+            cancel.instrument = directory.instrument_of(values.symbol).into();
+        }
+    }
+
+    #[inline(always)]
+    fn write_replace(
+        &self,
+        values: &Values,
+        received: u64,
+        directory: &Directory,
+        replace: &mut Replace,
+    ) {
+        let Replace { order, terms, account } = replace;
+        write_head(values, received, &mut order.head);
+        order.cl_ord_id = values.cl_ord_id.get();
+        self.write_target(values, &mut order.orig_cl_ord_id, &mut order.order_id);
+        if self.writes(Variable::Account) {
+            *account = values.account;
+            if self.ends_with_account {
+                terms.block_length.set(values.account_len);
+            }
+        }
+        self.write_terms(values, &mut order.order_qty, &mut order.price, &mut order.time_in_force);
+        self.write_side(values, &mut order.side);
+        if self.writes(Variable::Symbol) {
+            order.instrument = directory.instrument_of(values.symbol).into();
+        }
+    }
+
+    /// The order that a cancel or replace is about.
+    #[inline(always)]
+    fn write_target(&self, values: &Values, orig_cl_ord_id: &mut [u8; 36], order_id: &mut U64) {
+        if self.writes(Variable::OrigClOrdId) {
+            *orig_cl_ord_id = values.orig_cl_ord_id.get();
+        }
+        if self.writes(Variable::OrderId) {
+            order_id.set(values.order_id);
+        }
+    }
+
+    #[inline(always)]
+    fn write_side(&self, values: &Values, side: &mut SideCode) {
+        if self.side.is_written {
+            *side = SideCode(values.side);
+        }
+    }
+
+    #[inline(always)]
+    fn write_terms(
+        &self,
+        values: &Values,
         qty: &mut Decimal8,
         price: &mut Decimal8Null,
         time_in_force: &mut TimeInForceCode,
     ) {
-        let (shape, values) = (self.shape, self.values);
-        if shape.writes(Variable::OrderQty) {
+        if self.writes(Variable::OrderQty) {
             *qty = Decimal8::new(values.decimals.of(Variable::OrderQty));
         }
-        if shape.writes(Variable::Price) {
+        if self.writes(Variable::Price) {
             *price = Decimal8Null::new(Some(values.decimals.of(Variable::Price)));
         }
-        if shape.time_in_force.is_written {
+        if self.time_in_force.is_written {
             *time_in_force = TimeInForceCode(values.time_in_force);
         }
     }
+
+    /// Writes the [`RARE`] variables.
+    #[inline(never)]
+    fn write_rare(&self, values: &Values, out: &mut [u8]) -> Option<()> {
+        let units = |variable| self.writes(variable).then(|| values.decimals.of(variable));
+        let put = |variable, field: &mut Decimal8Null| {
+            *field = Decimal8Null::new(units(variable).or(field.get()));
+        };
+        if self.writes(Variable::OnBehalfOfCompId) {
+            message::<CommandHead>(out)?.reserved.set(values.sent_for);
+        }
+        if self.msg_type == b'D' {
+            let order = message::<j::NewOrder>(out)?;
+            put(Variable::StopPx, &mut order.stop_px);
+            put(Variable::MaxFloor, &mut order.display_qty);
+            put(Variable::MinQty, &mut order.min_qty);
+            order.order_qty = units(Variable::CashOrderQty).map_or(order.order_qty, Decimal8::new);
+            if self.writes(Variable::ExpireTime) {
+                order.expire_time = values.expire_time.into();
+            }
+        } else if self.msg_type == b'G' {
+            let replace = message::<j::ReplaceOrder>(out)?;
+            put(Variable::StopPx, &mut replace.stop_px);
+            put(Variable::MaxFloor, &mut replace.display_qty);
+        }
+        Some(())
+    }
 }
 
-/// Checks and writes the [`RARE`] variables.
-#[inline(never)]
-fn write_rare(
-    shape: &Shape,
-    window: &Window,
-    values: &Values,
-    directory: &Directory,
-    out: &mut [u8],
-) -> Option<()> {
-    let span = |variable| shape.has(variable).then(|| values.spans.of(variable));
-    let units = |variable| shape.writes(variable).then(|| values.decimals.of(variable));
-    let put = |variable, field: &mut Decimal8Null| {
-        *field = Decimal8Null::new(units(variable).or(field.get()))
-    };
-    if let Some(span) = span(Variable::OnBehalfOfCompId) {
-        message::<CommandHead>(out)?.reserved.set(sent_for(window.value(span), directory)?);
-    }
-    if let Some(span) = span(Variable::LastMsgSeqNumProcessed) {
-        window.uint(span)?;
-    }
-    if let Some(span) = span(Variable::Text) {
-        window.text(span)?;
-    }
-    let expire_time = span(Variable::ExpireTime).map(|span| window.value(span));
-    if expire_time.is_some_and(|time| !is_timestamp(time)) {
-        return None;
-    }
-    if shape.msg_type == b'D' {
-        let order = message::<j::NewOrder>(out)?;
-        put(Variable::StopPx, &mut order.stop_px);
-        put(Variable::MaxFloor, &mut order.display_qty);
-        put(Variable::MinQty, &mut order.min_qty);
-        order.order_qty = units(Variable::CashOrderQty).map_or(order.order_qty, Decimal8::new);
-        order.expire_time = expire_time.map_or(order.expire_time, |time| instant(time).into());
-    } else if shape.msg_type == b'G' {
-        let replace = message::<j::ReplaceOrder>(out)?;
-        put(Variable::StopPx, &mut replace.stop_px);
-        put(Variable::MaxFloor, &mut replace.display_qty);
-    }
-    Some(())
-}
-
-/// The customer or session that OnBehalfOfCompID (115) names, as the head of a command has it.
-fn sent_for(name: &[u8], directory: &Directory) -> Option<u32> {
-    if let Some(number) = customer_number(name) {
-        return Some(FOR_CUSTOMER + number);
-    }
-    let is_comp_id = !name.is_empty() && name.iter().all(u8::is_ascii_graphic);
-    directory.session(&fill_text(name).filter(|_| is_comp_id)?)
+#[inline(always)]
+fn write_head(values: &Values, received: u64, head: &mut CommandHead) {
+    (head.received, head.msg_seq_num) = (received.into(), values.msg_seq_num.into());
 }
 
 /// What follows the header of a command.

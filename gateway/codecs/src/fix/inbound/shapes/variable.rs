@@ -1,4 +1,4 @@
-//! The fields whose values vary within a shape, and where they are in the current message.
+//! The fields whose values vary within a shape.
 
 use crate::fix::tables::tag;
 use crate::fix::versions::{TAG_DISPLAY_QTY, TAG_TRIGGER_PRICE};
@@ -24,10 +24,14 @@ pub(super) enum Variable {
     OnBehalfOfCompId,
     LastMsgSeqNumProcessed,
     Text,
+    /// No value, but more constant bytes.
+    Nothing,
+    /// No value, but the end of the pattern.
+    End,
 }
 
 impl Variable {
-    const COUNT: usize = Self::Text as usize + 1;
+    const COUNT: usize = Self::End as usize + 1;
     pub(super) const DECIMALS: [Self; 6] = [
         Self::OrderQty,
         Self::Price,
@@ -83,11 +87,5 @@ impl<T: Copy> ByVariable<T> {
     #[inline(always)]
     pub(super) fn set(&mut self, variable: Variable, value: T) {
         self.0[variable as usize] = value;
-    }
-
-    /// By the number of a variable.
-    #[inline(always)]
-    pub(super) fn numbered(&mut self, number: u8) -> Option<&mut T> {
-        self.0.get_mut(usize::from(number))
     }
 }

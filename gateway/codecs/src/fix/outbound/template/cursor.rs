@@ -6,7 +6,9 @@
 
 use crate::fix::SOH;
 use crate::fix::decimal::{NUMBER_BYTES, decimal_digits, three_digits, uint_digits};
+use crate::fix::frame::{checksum, trailer};
 use crate::fix::time::Stamp;
+use crate::fix::vectors::{LANES, Ranges};
 use crate::fix::versions::FixVersion;
 use wide::u8x16;
 
@@ -16,8 +18,6 @@ const MESSAGE_BYTES: usize = 1024;
 /// Room for a label and any value.
 const BLOCK_BYTES: usize = 128;
 const TEXT_BYTES_MAX: usize = 64;
-/// The checksum adds this many bytes in one step.
-const SUM_BYTES: usize = 64;
 
 /// An ExecutionReport in progress.
 pub(super) struct Cursor<'a> {
@@ -63,18 +63,9 @@ impl<'a> Cursor<'a> {
         }
         let body_length = three_digits((end - body) as u64) | (u32::from(SOH) << 24);
         store(self.room, body - b"000\x01".len(), body_length.to_le_bytes());
-        // Zeros up to a whole step, so that the sum needs no remainder loop.
-        store(self.block(), 1, [0; SUM_BYTES]);
         store(self.block(), 0, [SOH]);
-        let mut lanes = u8x16::splat(0);
-        for step in self.room.as_chunks::<SUM_BYTES>().0.iter().take(end.div_ceil(SUM_BYTES)) {
-            for bytes in step.as_chunks().0 {
-                lanes += u8x16::new(*bytes);
-            }
-        }
-        let checksum = three_digits(lanes.reduce_add().into()) | (u32::from(SOH) << 24);
-        store(self.block(), 1, *b"10=");
-        store(self.block(), 4, checksum.to_le_bytes());
+        let trailer = trailer(shared_checksum(self.room.get(..end)?));
+        store(self.block(), 0, trailer);
         Some(end + b"10=000\x01".len())
     }
 
@@ -152,7 +143,7 @@ impl<'a> Cursor<'a> {
     #[inline(always)]
     pub(super) fn text<const TAG: u16>(&mut self, value: &[u8]) {
         if !value.is_empty() {
-            self.field::<TAG, _>(|out| copy_text(out, value).unwrap_or(DECLINED));
+            self.field::<TAG, _>(|out| copy_text(out, value));
         }
     }
 
@@ -212,21 +203,24 @@ const fn label(tag: u16) -> ([u8; LABEL_BYTES], usize) {
 #[inline(always)]
 fn printable_prefix<const N: usize>(value: &[u8; N]) -> usize {
     const { assert!(16 <= N && N <= 48) };
-    let mut printable = 0;
+    let mut ends = 1_u64 << N;
     for at in [0, 16.min(N - 16), N - 16] {
         if let Some(bytes) = value.get(at..).and_then(<[u8]>::first_chunk) {
-            let above_space = u8x16::new(*bytes) - u8x16::splat(b' ');
-            let excess = above_space.saturating_sub(u8x16::splat(b'~' - b' '));
-            printable |= u64::from(excess.simd_eq(u8x16::splat(0)).to_bitmask()) << at;
+            ends |= u64::from(Ranges::PRINTABLE.outside(u8x16::new(*bytes))) << at;
         }
     }
-    printable.trailing_ones() as usize
+    ends.trailing_zeros() as usize
 }
 
-/// Returns the length. `None`: the text is too long or not printable.
+/// One copy for all templates.
 #[inline(never)]
-fn copy_text(out: &mut [u8; TEXT_BYTES_MAX], value: &[u8]) -> Option<usize> {
-    let out = out.get_mut(..value.len())?;
+fn shared_checksum(bytes: &[u8]) -> u8 {
+    checksum(bytes)
+}
+
+/// Returns the length, or [`DECLINED`] if the text is too long or not printable.
+#[inline(never)]
+fn copy_text(out: &mut [u8; TEXT_BYTES_MAX], value: &[u8]) -> usize {
     let is_printable = match value.len() {
         8..=16 => copy_ends::<8>(out, value),
         4..8 => copy_ends::<4>(out, value),
@@ -234,14 +228,16 @@ fn copy_text(out: &mut [u8; TEXT_BYTES_MAX], value: &[u8]) -> Option<usize> {
         0..2 => copy_ends::<1>(out, value),
         _ => return copy_long_text(out, value),
     };
-    is_printable.then_some(value.len())
+    if is_printable { value.len() } else { DECLINED }
 }
 
 #[inline(never)]
-fn copy_long_text(out: &mut [u8], value: &[u8]) -> Option<usize> {
+fn copy_long_text(out: &mut [u8; TEXT_BYTES_MAX], value: &[u8]) -> usize {
     let mut words = out.as_chunks_mut::<8>().0.iter_mut().zip(value.as_chunks::<8>().0);
-    let is_printable = words.all(|(out, word)| copy_ends::<8>(out, word));
-    (is_printable && copy_ends::<8>(out, value)).then_some(value.len())
+    let is_copied = value.len() <= TEXT_BYTES_MAX
+        && words.all(|(out, word)| copy_ends::<8>(out, word))
+        && copy_ends::<8>(out, value);
+    if is_copied { value.len() } else { DECLINED }
 }
 
 /// Copies the first and the last `N` bytes, and returns whether they are printable.
@@ -252,15 +248,10 @@ fn copy_ends<const N: usize>(out: &mut [u8], value: &[u8]) -> bool {
     };
     store(out, 0, *first);
     store(out, value.len() - N, *last);
-    // In a byte below space the subtraction sets the top bit, in one above `~` either operation.
-    let outside = |bytes: &[u8; N]| {
-        let mut word = [0; 8];
-        store(&mut word, 0, *bytes);
-        let word = u64::from_le_bytes(word);
-        let each = |byte: u64| byte * (0x0101_0101_0101_0101 >> (64 - 8 * N));
-        (word.wrapping_sub(each(b' '.into())) | word.wrapping_add(each(1))) & each(0x80)
-    };
-    outside(first) | outside(last) == 0
+    let mut both = [0; LANES];
+    store(&mut both, 0, *first);
+    store(&mut both, N, *last);
+    Ranges::PRINTABLE.outside(u8x16::new(both)).trailing_zeros() as usize >= 2 * N
 }
 
 /// All callers have room, which the compiler can prove.

@@ -71,15 +71,15 @@ fn write_one<const TEMPLATE_ID: u16>(
     let mut cursor = Cursor::begin(version, buffer)?;
     let c = &mut cursor;
     let first_sent = header(c, event, r, envelope, directory);
-    let symbol = directory.padded_symbol(r.instrument);
-    let totals = order(c, version, r, &symbol);
+    let symbol = directory.stored_symbol(r.instrument);
+    let totals = order(c, version, r, symbol);
     if envelope.log_ahead_ns == 0 {
         c.copy::<{ tag::TRANSACT_TIME }>(first_sent);
     } else {
         c.timestamp::<{ tag::TRANSACT_TIME }>(event.head.time.get());
     }
     let max_floor = match r.details {
-        Some(details) => order_details(c, version, r, details, &symbol),
+        Some(details) => order_details(c, version, r, details, symbol),
         None => None,
     };
     let mut trade_id = None;
