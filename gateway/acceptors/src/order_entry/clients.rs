@@ -115,6 +115,7 @@ impl Gateway {
         let Some(place) = self.clients.get_mut(usize::from(conn.slot)) else { return };
         if let Some(mut client) = place.take_if(|client| client.id == conn) {
             self.connected.leave(conn.slot);
+            client.connection.return_shapes(&mut self.spare_shapes);
             client.flow.reset();
             self.spare_flows.push(client.flow);
         }

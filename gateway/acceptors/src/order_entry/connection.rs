@@ -19,6 +19,7 @@ pub use crate::command_ring::Ring;
 pub use crate::limits::ConnectionLimits;
 pub(crate) use crate::limits::{Bucket, NS_PER_S, silence_ns};
 use crate::message_log::is_reject;
+use crate::order_entry::spare_shapes::SpareShapes;
 use crate::reference::Access;
 use codecs::command_slot::Slot;
 use codecs::directory::Directory;
@@ -538,9 +539,25 @@ impl Connection {
         true
     }
 
+    /// Takes one of these before its logon, if it needs shapes, so that it allocates none.
+    pub(super) fn borrow_shapes(&mut self, spare: &mut SpareShapes) {
+        if self.protocol == WireProtocol::Fix && self.shapes.is_none() {
+            self.shapes = spare.take();
+        }
+    }
+
+    /// Gives its shapes back when it ends.
+    pub(super) fn return_shapes(&mut self, spare: &mut SpareShapes) {
+        if let Some(shapes) = self.shapes.take() {
+            spare.put(shapes);
+        }
+    }
+
     /// The log has accepted the Logon.
     pub fn on_logon_accepted(&mut self, now: u64, heartbeat_ns: u64) {
-        self.shapes = (self.protocol == WireProtocol::Fix).then(Box::default);
+        if self.protocol == WireProtocol::Fix {
+            self.shapes.get_or_insert_default().reset();
+        }
         self.state = State::Live(Live {
             heartbeat_ns,
             last_received: now,

@@ -17,6 +17,7 @@ mod obligations;
 mod outward;
 mod refused_logons;
 pub mod resend_cursor;
+mod spare_shapes;
 pub mod stage_times;
 mod stopping;
 pub mod traces;
@@ -31,6 +32,7 @@ use crate::operator_answers::Answer;
 use crate::order_entry::connected::{Connected, Turns};
 use crate::order_entry::connection::{Connection, WireProtocol};
 use crate::order_entry::resend_cursor::ResendCursor;
+use crate::order_entry::spare_shapes::SpareShapes;
 use crate::order_entry::stage_times::StageClock;
 use crate::order_entry::stopping::Stopping;
 use crate::reference::{Grant, MarketWatch, Reference};
@@ -138,6 +140,7 @@ pub struct Gateway {
     elsewhere: usize,
     /// Cursors for new connections, so that accepting one allocates nothing.
     spare_flows: Vec<ResendCursor>,
+    spare_shapes: SpareShapes,
     queue: VecDeque<ConnId>,
     ring: CommandSender,
     events: EventReader<Event>,
@@ -189,6 +192,8 @@ impl Gateway {
         let mut directory =
             Directory::new(settings.currencies.clone(), settings.trading_day.clone());
         directory.assume_rules(engine::Rules::FIRST);
+        let has_fix = settings.listeners.contains(&WireProtocol::Fix);
+        let spare_shapes = SpareShapes::new(if has_fix { connections_max.into() } else { 0 });
         Self {
             settings,
             transport,
@@ -198,6 +203,7 @@ impl Gateway {
             connected,
             elsewhere: 0,
             spare_flows: (0..places).map(|_| ResendCursor::default()).collect(),
+            spare_shapes,
             queue: VecDeque::with_capacity(places * 2),
             ring,
             events,

@@ -74,6 +74,10 @@ impl Gateway {
         let id = client.id;
         if let Some(accepted) = event.get::<j::LogonAccepted>() {
             let heartbeat_ns = u64::from(accepted.heartbeat_s.get()) * NS_PER_S;
+            // Looked up again, to borrow only the table.
+            let place = self.clients.get_mut(usize::from(id.slot));
+            let Some(client) = place.and_then(Option::as_mut) else { return };
+            client.connection.borrow_shapes(&mut self.spare_shapes);
             client.connection.on_logon_accepted(now, heartbeat_ns);
             let outbox = OutboxId {
                 session: event.head.session.get(),
