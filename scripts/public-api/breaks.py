@@ -75,6 +75,8 @@ def facts_of(surface: Surface, path: str, own: str, moved: dict[str, str]) -> se
 def compare(path: str, before: set[str], after: set[str]) -> Iterator[Break]:
     # A function may become `const`, and a required method may gain a default.
     offered = after | {fact.replace("const fn ", "fn ", 1) for fact in after}
+    # A struct without a promised layout may get one (The Cargo Book, "SemVer Compatibility").
+    offered |= {"struct Self"} if "#[repr(C)] struct Self" in after else set()
     for fact in sorted(before - offered):
         if not fact.startswith("requires "):
             is_closed = fact.split(" ")[0] == "closed"

@@ -45,6 +45,7 @@ BREAKS = [
 ]
 # What is released, and a change that every program survives.
 COMPATIBLE = [
+    ("pub struct Laid { pub a: u8 }", "#[repr(C)] pub struct Laid { pub a: u8 }"),
     ("pub struct Moved(pub u8); pub fn make() -> Moved { Moved(0) }",
      "pub use base::Moved; pub fn make() -> Moved { Moved(0) }"),
     ("pub mod before { pub fn f(_: u8) {} }",
