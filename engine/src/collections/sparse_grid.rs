@@ -95,11 +95,10 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
         self.find_or_add(row, column)
     }
 
-    /// The cell, if it is where a lookup begins.
+    /// Prefetches the cell at which a lookup begins.
     #[inline(always)]
-    pub(crate) fn at_home(&mut self, row: u32, column: u32) -> Option<&mut T> {
-        let cell = self.cells.get_mut(self.rows.get(row as usize)?.home(column))?;
-        (cell.column == column).then_some(&mut cell.value)
+    pub(crate) fn prefetch(&self, row: u32, column: u32) {
+        prefetch_index::prefetch_index(&self.cells, self.rows[row as usize].home(column));
     }
 
     /// Adds no cell for a default value.
@@ -144,7 +143,7 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
         used.find(|at| self.cells[*at].column == column)
     }
 
-    #[inline(never)]
+    #[cold]
     fn find_or_add(&mut self, row: u32, column: u32) -> &mut T {
         let mut found = self.find(self.rows[row as usize], column);
         while found.is_none() {

@@ -192,11 +192,17 @@ impl<'a> Commands<'a> {
     pub fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
+
+    /// The bytes of the remaining commands.
+    pub(crate) fn rest(&self) -> &'a [u8] {
+        self.rest
+    }
 }
 
 impl<'a> Iterator for Commands<'a> {
     type Item = &'a [u8];
 
+    #[inline]
     fn next(&mut self) -> Option<&'a [u8]> {
         let length = usize::from(head(self.rest)?.length.get());
         if length < GRANULE_BYTES || !length.is_multiple_of(GRANULE_BYTES) {

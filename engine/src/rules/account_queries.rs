@@ -5,7 +5,7 @@
 //! subscribes is told again what a command has changed, once the command is done.
 
 use crate::limits::{NS_PER_DAY, SCAN_MAX};
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::rules::orders::rejections::objection;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::Work;
@@ -42,7 +42,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         m: Inbound<'_>,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let asked = *m.get::<j::AccountRequest>();
         let (part, subscribing) = self.asked_part(&asked);
@@ -144,7 +144,7 @@ impl Engine {
     }
 
     /// Tells the subscribers of the next position or balance that the command has changed.
-    pub(crate) fn report_change(&mut self, sink: &mut dyn Sink) {
+    pub(crate) fn report_change(&mut self, sink: &mut Output<'_>) {
         let Some((account, before)) = self.risk.next_change() else { return };
         let (part, at) = match before {
             Before::Position(instrument, _) => (Part::Positions, instrument),
@@ -173,7 +173,7 @@ impl Engine {
     pub(crate) fn report_some_of_account(
         &mut self,
         mut answer: AccountAnswer,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         if self.yields(|| Work::Account(answer), sink) {
             return;
@@ -225,7 +225,7 @@ impl Engine {
         positions.map(|(at, _)| at).take_while(move |at| *at <= highest)
     }
 
-    fn finish_account_answer(&mut self, answer: &AccountAnswer, sink: &mut dyn Sink) {
+    fn finish_account_answer(&mut self, answer: &AccountAnswer, sink: &mut Output<'_>) {
         self.tasks_mut().account = None;
         let since = self.day_began().max(answer.details.from_time.get());
         let is_incomplete = answer.part == Part::Trades
@@ -287,7 +287,7 @@ impl Engine {
         at: u32,
         result: AccountResult,
         is_last: bool,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let AccountAnswer { session, request, account, part, .. } = *answer;
         let (name, rates) =
@@ -368,7 +368,7 @@ impl Engine {
         (asked, details): (&j::AccountRequest, &j::RequestDetails),
         part: Part,
         result: AccountResult,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let flags = self.attach(session, details, sink);
         let (request_id, account) = (asked.request_id, asked.account);

@@ -2,13 +2,14 @@
 //! what to do with a connection, and market events have a feed sequence.
 //!
 //! Each message is written in place, by code of its own: first the head, then the message, so that
-//! no call stands between making a field and writing it. What all events have in common is in
-//! functions that are not inlined, because the code of an order must fit the processor's cache.
+//! no call stands between making a field and writing it.
 
 use crate::collections::hash::{mix, mix_event};
-use crate::log::event::{Addressed, CONTROL, Conn, DETAILS, Event, HEAD_BYTES, Sink, UNSTORED};
+use crate::log::event::{Addressed, CONTROL, Conn, DETAILS, Event, HEAD_BYTES, UNSTORED};
+use crate::log::output::Output;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::sessions::session::Session;
 use sbe_schemas::header::Message;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{EventFlags, EventHead, EventKind};
@@ -25,13 +26,12 @@ const PRICE_MIN_VERSION: u16 = 4;
 
 impl Engine {
     /// Sends a numbered message to the connection to which the session is bound.
-    #[inline(always)]
     pub(crate) fn report<M: Message>(
         &mut self,
         session: SessionIndex,
         message: &M,
         flags: EventFlags,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let event = sink.slot();
         self.begin_report(event, session, flags);
@@ -47,7 +47,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         details: &M,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> EventFlags {
         if !self.gets_details(session) {
             return EventFlags::EMPTY;
@@ -75,7 +75,7 @@ impl Engine {
         conn: Conn,
         message: &M,
         flags: EventFlags,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let event = sink.slot();
         self.begin_report(event, session, flags);
@@ -91,7 +91,7 @@ impl Engine {
         session: SessionIndex,
         message: &M,
         flags: EventFlags,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         self.third_party = self.asked_for;
         self.report(session, message, flags, sink);
@@ -104,7 +104,7 @@ impl Engine {
         session: SessionIndex,
         report: &oe::ExecutionReportStatus,
         flags: EventFlags,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         self.third_party = self.asked_for;
         let event = sink.slot();
@@ -123,7 +123,7 @@ impl Engine {
         session: SessionIndex,
         info: &oe::InstrumentInfo,
         flags: EventFlags,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let event = sink.slot();
         self.begin_report(event, session, flags);
@@ -143,7 +143,7 @@ impl Engine {
         session: SessionIndex,
         (report, wide_at): (&M, usize),
         flags: EventFlags,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         self.third_party = self.asked_for;
         let event = sink.slot();
@@ -162,7 +162,7 @@ impl Engine {
         session: SessionIndex,
         conn: Conn,
         message: &M,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let generation = self.sessions[session].generation.into();
         let mut head = EventHead { session: session.number().into(), generation, ..CONTROL };
@@ -176,7 +176,7 @@ impl Engine {
         &mut self,
         instrument: InstrumentIndex,
         message: &M,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let event = sink.slot();
         self.begin_market(event, instrument);
@@ -186,99 +186,101 @@ impl Engine {
     }
 
     /// Sends an event with this head.
-    pub(crate) fn emit<M: Message>(&mut self, head: EventHead, message: &M, sink: &mut dyn Sink) {
-        let event = sink.slot();
-        event.head = head;
-        self.stamp(event);
-        event.set_message(message);
-        self.end_event(event);
+    pub(crate) fn emit<M: Message>(&mut self, head: EventHead, message: &M, sink: &mut Output<'_>) {
+        self.write_event(sink.slot(), head, message);
         sink.publish();
     }
 
-    /// The head of a report, with the next number of its session.
-    #[inline(never)]
-    pub(crate) fn begin_report(
+    pub(crate) fn write_event<M: Message>(
         &mut self,
         event: &mut Event,
-        session: SessionIndex,
-        flags: EventFlags,
+        head: EventHead,
+        message: &M,
     ) {
-        let s = &mut self.sessions[session];
-        event.head = EventHead {
-            kind: EventKind::Report.into(),
-            flags,
-            session: session.number().into(),
-            number: s.next_out.into(),
-            generation: s.generation.into(),
-            ..EventHead::ZERO
-        };
-        if let Some(bound) = &s.bound {
-            event.head.address(bound.conn);
-        } else if s.serves_customers {
-            event.head.flags = flags.with(UNSTORED);
-        }
-        s.next_out += 1;
-        s.last_out = self.now;
-        self.stamp(event);
+        let EventHead { seq, time, received, .. } = self.cause();
+        event.head = EventHead { seq, time, received, ..head };
+        event.set_message(message);
+        self.end_event(event);
+    }
+
+    /// The head of a report, with the next number of its session.
+    #[inline(always)]
+    fn begin_report(&mut self, event: &mut Event, session: SessionIndex, flags: EventFlags) {
+        let cause = self.cause();
+        event.head = next_head(&mut self.sessions[session], session, flags, cause);
     }
 
     /// The head of a message of the feed.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn begin_market(&mut self, event: &mut Event, instrument: InstrumentIndex) {
         event.head = EventHead {
             kind: EventKind::Market.into(),
             session: instrument.number().into(),
             number: self.feed_seq.into(),
-            ..EventHead::ZERO
+            ..self.cause()
         };
         self.feed_seq += 1;
         self.feed_changed = true;
-        self.stamp(event);
     }
 
-    /// Sets the command that causes an event, and its times.
-    #[inline]
-    fn stamp(&self, event: &mut Event) {
-        let head = &mut event.head;
-        (head.seq, head.time) = (self.seq.into(), self.now.into());
-        head.received = self.received.into();
+    /// A head that has only the current command and its times.
+    #[inline(always)]
+    pub(crate) fn cause(&self) -> EventHead {
+        let (seq, time, received) = (self.seq.into(), self.now.into(), self.received.into());
+        EventHead { seq, time, received, ..EventHead::ZERO }
     }
 
     /// Sets the third party, and mixes the event into the running hash.
     #[inline(always)]
     pub(crate) fn end_event(&mut self, event: &mut Event) {
-        let number = event.head.number.get();
-        // Rules 1 and 2 hash all bytes of every event.
-        if self.third_party != 0
-            || !self.rules.samples_event_hash()
-            || number.is_multiple_of(WHOLE_EVERY)
-        {
-            return self.end_special_event(event, number);
-        }
-        self.event_hash = mix_number(self.event_hash, event, number);
-    }
-
-    #[inline(never)]
-    fn end_special_event(&mut self, event: &mut Event, number: u64) {
         if self.third_party != 0 {
             let third_party = std::mem::take(&mut self.third_party);
             event.set_third_party(third_party);
             self.event_hash = mix(self.event_hash, third_party.into());
         }
+        self.hash_event(event);
+    }
+
+    /// The same for an event that is for no third party.
+    #[inline(always)]
+    pub(crate) fn hash_event(&mut self, event: &Event) {
+        let number = event.head.number.get();
+        // Rules 1 and 2 hash all bytes of every event.
         self.event_hash = if !self.rules.samples_event_hash() || number.is_multiple_of(WHOLE_EVERY)
         {
             mix_whole(self.event_hash, event)
         } else {
-            mix_number(self.event_hash, event, number)
+            mix(self.event_hash, number ^ u64::from(event.head.length.get()) << 48)
         };
     }
 }
 
-#[inline]
-fn mix_number(hash: u64, event: &Event, number: u64) -> u64 {
-    mix(hash, number ^ u64::from(event.head.length.get()) << 48)
+/// The head of a session's next report.
+#[inline(always)]
+pub(crate) fn next_head(
+    s: &mut Session,
+    at: SessionIndex,
+    flags: EventFlags,
+    cause: EventHead,
+) -> EventHead {
+    let mut head = EventHead {
+        kind: EventKind::Report.into(),
+        flags,
+        session: at.number().into(),
+        number: s.next_out.into(),
+        generation: s.generation.into(),
+        ..cause
+    };
+    if let Some(bound) = &s.bound {
+        head.address(bound.conn);
+    } else if s.serves_customers {
+        head.flags = flags.with(UNSTORED);
+    }
+    (s.next_out, s.last_out) = (s.next_out + 1, cause.time.get());
+    head
 }
 
+#[cold]
 fn mix_whole(hash: u64, event: &Event) -> u64 {
     // Bytes beyond the length are zero.
     let (blocks, _) = event.as_bytes().as_chunks::<32>();

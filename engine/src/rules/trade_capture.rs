@@ -1,6 +1,6 @@
 //! Trade capture reports: their filters, and subscriptions to later trades and busts.
 
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -65,7 +65,7 @@ impl Engine {
 
     /// Tells subscribers of this order's side of the newest trade.
     #[cold]
-    pub(crate) fn capture_last_trade(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    pub(crate) fn capture_last_trade(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let kept = *self.trades.get(self.trade_id).expect("it was just kept");
         self.capture(
             (&kept, usize::from(self.orders.get(slot).side == Side::Sell)),
@@ -78,7 +78,7 @@ impl Engine {
         &mut self,
         trade @ (kept, side): (&Kept, usize),
         flags: EventFlags,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let firm = kept.reports[side].firm.get();
         for at in 0..self.trade_subscriptions.of_firm(firm).len() {

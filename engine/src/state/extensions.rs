@@ -31,7 +31,7 @@ impl Engine {
     pub(crate) fn save_customers(&self, w: &mut Writer<'_>) {
         self.sessions.iter().for_each(|session| w.flag(session.serves_customers));
         let names = self.ids.names_in(|session| self.sessions[session].serves_customers);
-        names.for_each(|id| w.u32(self.ids.customer_of(id)));
+        names.into_iter().for_each(|entry| w.u32(self.ids.customer_of(entry)));
     }
 
     pub(crate) fn load_customers(
@@ -46,11 +46,8 @@ impl Engine {
             }
         }
         let names = self.ids.names_in(|session| self.sessions[session].serves_customers);
-        for id in names.collect::<Vec<_>>() {
-            self.ids.assign_customer(id, r.index_below(counts.accounts)?);
-        }
-        for (at, session) in (0..).zip(&self.sessions).filter(|(_, s)| s.serves_customers) {
-            self.ids.rehash_row(SessionIndex(at), &session.finished);
+        for entry in names {
+            self.ids.assign_customer(entry, r.index_below(counts.accounts)?);
         }
         Ok(())
     }

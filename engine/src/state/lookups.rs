@@ -3,7 +3,7 @@
 //! They follow from the rest of the state. Snapshots and the state hash do not include them.
 
 use crate::collections::bit_grid::BitGrid;
-use crate::collections::extent::{Extent, Tables};
+use crate::collections::extent::tables;
 use crate::collections::ordered_map::{Groups, OrderedMap};
 use crate::limits::{Limits, owners_max};
 use crate::state::book::Kind;
@@ -44,16 +44,7 @@ pub(crate) struct Lookups {
     pub(crate) quoted_sides: BitGrid,
 }
 
-impl Lookups {
-    /// As [`Tables::visit_tables`], for this many order slots.
-    pub(crate) fn visit_tables(&self, slots: usize, visit: &mut impl FnMut(Extent)) {
-        self.sessions.visit_tables(visit);
-        self.owners.visit_tables(visit);
-        self.auction_orders.visit_tables(visit);
-        self.quoted_sides.visit_tables(visit);
-        self.orders.visit_tables(slots, visit);
-    }
-}
+tables!(Lookups: sessions, owners, auction_orders, quoted_sides, orders);
 
 impl Lookups {
     pub(crate) fn new(seed: u64) -> Self {
@@ -119,19 +110,6 @@ impl Engine {
         }
     }
 
-    #[inline(always)]
-    pub(crate) fn index_order(&mut self, owner: u32, instrument: InstrumentIndex, slot: Slot) {
-        if !self.lookups.orders.push_to_current(owner, instrument, slot) {
-            self.index_order_of_other_instrument(owner, instrument, slot);
-        }
-    }
-
-    #[inline(never)]
-    fn index_order_of_other_instrument(&mut self, owner: u32, at: InstrumentIndex, slot: Slot) {
-        self.lookups.orders.select(owner, at);
-        self.lookups.orders.push_to_current(owner, at, slot);
-    }
-
     /// Adds an order that rests or waits, or removes one that ends, if it ends with a phase.
     #[inline]
     pub(crate) fn index_auction_order(&mut self, slot: Slot, is_member: bool) {
@@ -160,7 +138,7 @@ impl Engine {
             self.index_owner(owner);
             let mut next = self.owners.get(owner).orders.first();
             while let Some(slot) = next {
-                self.index_order(owner, self.orders.get(slot).instrument, slot);
+                self.lookups.orders.push(&mut self.orders, slot);
                 self.index_auction_order(slot, true);
                 next = self.orders.own_after(slot);
             }

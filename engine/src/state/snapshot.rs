@@ -69,6 +69,7 @@ impl Engine {
             event_hash: _,
             busy,
             has_short_ways: _,
+            staging: _,
         } = self;
         assert!(tasks.is_empty() && !busy && !feed_changed, "the batch is not finished");
 

@@ -15,7 +15,7 @@ use crate::oracle::told::Text;
 use crate::oracle::{Command, Oracle, Told};
 use engine::state::book::Kind;
 use engine::state::orders::table::Slot;
-use engine::{Engine, Event, Limits, NoSink, SINK_FREE_MIN, Sink, Step};
+use engine::{Commands, Engine, Event, Limits, NoSink, SINK_FREE_MIN, Sink, Step};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
     AdminResult, CancelCause, CxlRejReason, Decimal8, MassRejReason, OrdRejReason, OrdType,
@@ -24,7 +24,7 @@ use sbe_schemas::types::{
 use std::collections::{BTreeMap, VecDeque};
 use testkit::allocations;
 use testkit::tier::cases;
-use zerocopy::IntoBytes;
+use zerocopy::{FromBytes, IntoBytes};
 
 /// Commands played with one seed: few, so that the oracle's books stay small.
 const COMMANDS_PER_SEED: u64 = 2000;
@@ -114,6 +114,78 @@ fn the_short_way_says_and_knows_the_same_as_the_long_one() {
             play(&mut oracle, time, &command);
         }
     }
+}
+
+/// A ring that lends its slots. It is so small that it is often full, and often near its end.
+struct Ring {
+    slots: Vec<Event>,
+    published: Vec<Event>,
+    read: usize,
+}
+
+impl Sink for Ring {
+    fn free(&mut self) -> usize {
+        self.slots.len() - (self.published.len() - self.read)
+    }
+
+    fn slot(&mut self) -> &mut Event {
+        &mut self.free_slots()[0]
+    }
+
+    fn publish(&mut self) {
+        let event = *self.slot();
+        self.published.push(event);
+    }
+
+    fn free_slots(&mut self) -> &mut [Event] {
+        let (first, free) = (self.published.len() % self.slots.len(), self.free());
+        let end = self.slots.len().min(first + free);
+        &mut self.slots[first..end]
+    }
+}
+
+/// Looking ahead, pauses in the middle of a group, and old bytes in the slots change no event.
+#[test]
+fn whole_batches_in_a_small_ring_equal_single_commands_on_the_general_path() {
+    let mut pauses = 0;
+    for seed in 1..=cases(40) {
+        let (mut fast, mut general) =
+            (Engine::new(limits()), Engine::new(limits()).without_short_ways());
+        let used = Event::read_from_bytes(&[0xAA; engine::EVENT_BYTES]).unwrap();
+        let mut ring = Ring { slots: vec![used; 100], published: Vec::new(), read: 0 };
+        let (mut generator, mut batch) = Generator::new(seed);
+        let (mut oracle, mut wanted) = (Oracle::new(KEPT as usize), Vec::<Event>::new());
+        let (mut time, mut seq) = (MORNING, 1);
+        batch.iter().for_each(|command| _ = oracle.apply(time, command));
+        for round in 0..60 {
+            let slots: Vec<_> = batch.iter().map(Command::slot).collect();
+            general.begin_batch(seq, time);
+            assert_eq!(general.step(&mut wanted), Step::Done);
+            for (seq, slot) in (seq..).zip(&slots) {
+                assert_eq!(general.apply(seq, slot, &mut wanted), Step::Done);
+            }
+            general.end_batch(slots.len() as u32, &mut wanted);
+
+            let bytes = slots.concat();
+            let mut commands = Commands::new(&bytes);
+            fast.begin_batch(seq, time);
+            while fast.apply_commands(&mut seq, &mut commands, &mut ring) == Step::More {
+                (ring.read, pauses) = (ring.published.len(), pauses + 1);
+            }
+            fast.end_batch(slots.len() as u32, &mut ring);
+            assert!(ring.published.as_bytes() == wanted.as_bytes(), "seed {seed}, batch {round}");
+            assert_eq!(fast.state_hash(), general.state_hash(), "seed {seed}, batch {round}");
+
+            batch.clear();
+            for _ in 0..1 + round % 40 {
+                let (now, command) = generator.next(&oracle);
+                oracle.apply(now, &command);
+                batch.push(command);
+                time = now;
+            }
+        }
+    }
+    assert!(pauses > 20, "{pauses} pauses");
 }
 
 /// Prices of 0 and below are like others, where nothing depends on how high a price is.

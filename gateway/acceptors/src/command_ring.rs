@@ -133,15 +133,24 @@ impl Sink for EventSender {
     }
 
     fn publish(&mut self) {
+        self.publish_slots(1);
+    }
+
+    fn free_slots(&mut self) -> &mut [Event] {
+        self.ring.free_slots()
+    }
+
+    fn publish_slots(&mut self, count: usize) {
         if !self.gateways.is_empty() {
-            let event = self.ring.slot();
-            self.addressed |= match event.head.gateway.get() {
-                0 if is_for_all(event) => u32::MAX,
-                gateway if (1..=GATEWAYS_MAX).contains(&gateway.into()) => 1 << (gateway - 1),
-                _ => 1,
-            };
+            for event in &self.ring.free_slots()[..count] {
+                self.addressed |= match event.head.gateway.get() {
+                    0 if is_for_all(event) => u32::MAX,
+                    gateway if (1..=GATEWAYS_MAX).contains(&gateway.into()) => 1 << (gateway - 1),
+                    _ => 1,
+                };
+            }
         }
-        self.ring.publish();
+        self.ring.publish_slots(count);
     }
 }
 

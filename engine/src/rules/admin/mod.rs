@@ -14,7 +14,8 @@ mod terms;
 pub mod validation;
 
 use crate::log::admin_request::{DATA_AT, next_entry};
-use crate::log::event::{Addressed, CONTROL, Sink};
+use crate::log::event::{Addressed, CONTROL};
+use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::admin::requests::{Observed, Open, Request};
 use crate::state::engine::Engine;
@@ -26,7 +27,7 @@ use validation::Validator;
 impl Engine {
     /// Applies the commands that exist only for admin requests, and vets the other steps. `false`:
     /// the caller must apply the command.
-    pub(crate) fn on_admin_command(&mut self, m: Inbound<'_>, sink: &mut dyn Sink) -> bool {
+    pub(crate) fn on_admin_command(&mut self, m: Inbound<'_>, sink: &mut Output<'_>) -> bool {
         self.asked_by = m.conn();
         let so_far = self.open_request().map(|open| open.result);
         let result = match (m.template, so_far) {
@@ -50,7 +51,7 @@ impl Engine {
         true
     }
 
-    fn apply_step(&mut self, m: Inbound<'_>, sink: &mut dyn Sink) -> Option<AdminResult> {
+    fn apply_step(&mut self, m: Inbound<'_>, sink: &mut Output<'_>) -> Option<AdminResult> {
         if let Err(error) = Validator::under(self, self.rules).check(m.bytes) {
             return Some(error.result());
         }
@@ -80,7 +81,7 @@ impl Engine {
         self.admin.requests.by_seq.get_mut(&seq)
     }
 
-    fn begin_request(&mut self, begin: &j::AdminRequest, sink: &mut dyn Sink) {
+    fn begin_request(&mut self, begin: &j::AdminRequest, sink: &mut Output<'_>) {
         let (ticket, steps_left) = (self.asked_by.generation, begin.steps.get());
         assert!(ticket != 0 && steps_left != 0, "a request has a ticket and steps");
         let (id, digest) = (text(&begin.request_id), begin.digest.get());
@@ -163,7 +164,7 @@ impl Engine {
         &mut self,
         result: AdminResult,
         affected: u32,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> bool {
         let Some(open) = self.open_request() else { return false };
         open.steps_left -= 1;
@@ -190,7 +191,7 @@ impl Engine {
         true
     }
 
-    fn respond(&mut self, finished: &j::AdminFinished, sink: &mut dyn Sink) {
+    fn respond(&mut self, finished: &j::AdminFinished, sink: &mut Output<'_>) {
         let mut head = CONTROL;
         head.address(self.asked_by);
         self.emit(head, finished, sink);
@@ -198,7 +199,7 @@ impl Engine {
 
     /// A new term begins. A leader logs one request after another and the backlog has been
     /// finished, so at most one is still open.
-    pub(crate) fn interrupt_requests(&mut self, sink: &mut dyn Sink) {
+    pub(crate) fn interrupt_requests(&mut self, sink: &mut Output<'_>) {
         self.admin.revoked.clear();
         while let Some((_, open)) = self.admin.requests.open.pop_first() {
             if let Some(request) = self.admin.requests.by_seq.get_mut(&open.seq) {

@@ -1,6 +1,6 @@
 //! Operator control of sessions: disconnects, revoked credentials and sequence numbers.
 
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::rules::session::fix::is_refused_logon;
 use crate::rules::session::inbound::Inbound;
 use crate::state::admin::requests::Observed;
@@ -20,7 +20,7 @@ impl Engine {
     pub(super) fn on_session_control(
         &mut self,
         control: &j::SessionControl,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> Result<(), AdminResult> {
         let session = self.find_session(&control.comp_id).ok_or(AdminResult::UnknownSession)?;
         let action = control.action.known().ok_or(AdminResult::OutOfRange)?;
@@ -51,14 +51,14 @@ impl Engine {
         Ok(())
     }
 
-    fn disconnect_by_operator(&mut self, session: SessionIndex, sink: &mut dyn Sink) {
+    fn disconnect_by_operator(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         self.log_out(session, LogoutReason::Operator, 0, 0, sink);
         self.end_earlier(session, Some(TerminateReason::Operator), sink);
     }
 
     /// A number is used once per generation, so a lower one begins a new generation. One report
     /// stands for all skipped numbers.
-    fn set_next_out(&mut self, session: SessionIndex, next_out: u64, sink: &mut dyn Sink) {
+    fn set_next_out(&mut self, session: SessionIndex, next_out: u64, sink: &mut Output<'_>) {
         let (next_in, before) = (self.sessions[session].next_in, self.sessions[session].next_out);
         if next_out < before {
             self.new_generation(session);
@@ -79,7 +79,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         define: &j::SessionDefine,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let becomes_binary = define.protocol.known() == Some(Protocol::Sbe);
         if self.rules.has_admin_requests() && becomes_binary != self.is_binary(session) {
@@ -104,7 +104,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         m: Inbound<'_>,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> bool {
         let is_binary = matches!(m.template, j::Negotiate::TEMPLATE_ID | j::Establish::TEMPLATE_ID);
         let is_logon = is_binary || m.template == j::Logon::TEMPLATE_ID || is_refused_logon(&m);

@@ -6,7 +6,7 @@
 //! last price. No other command runs in between.
 
 use crate::limits::SCAN_MAX;
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::rules::definitions::{money_of, shares_of};
 use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, Resting};
@@ -28,7 +28,7 @@ impl Engine {
     }
 
     /// Ends the next order that does not fit, or converts what is left.
-    pub(crate) fn restep_some(&mut self, mut change: Restepping, sink: &mut dyn Sink) {
+    pub(crate) fn restep_some(&mut self, mut change: Restepping, sink: &mut Output<'_>) {
         let (at, define) = (change.instrument, change.define);
         let steps = Steps::new(&self.instruments[at], &define).expect("it changes");
         let used = self.books.used_slots();

@@ -1,7 +1,7 @@
 //! Independent orders of one message. Each is admitted and executed as if it had come alone.
 
 use crate::log::command::{Commands, extension_offset};
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -19,7 +19,7 @@ impl Engine {
     pub(crate) fn execute_next_of_batch(
         &mut self,
         (session, offset): (SessionIndex, usize),
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let slots = std::mem::take(&mut self.tasks.batched);
         let next =

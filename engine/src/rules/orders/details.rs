@@ -1,6 +1,6 @@
 //! Keeps the details of orders current, and sends them before their FIX reports.
 
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -82,7 +82,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         slot: Slot,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> EventFlags {
         if self.details.has(slot) {
             self.attach_any_order(session, self.books.id(slot), sink)
@@ -97,7 +97,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         order: OrderId,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> EventFlags {
         let details = self.gets_details(session).then(|| self.details_of(order)).flatten();
         details.map_or(EventFlags::EMPTY, |details| self.attach(session, &details, sink))

@@ -1,12 +1,13 @@
 //! Cancels and reports the orders of a session that have one ListID (66).
 
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::rules::orders::entry::Target;
 use crate::rules::orders::rejections::objection;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::orders::cl_ord_ids::Entry;
 use crate::state::tasks::{LISTED_ORDERS_MAX, ListAnswer};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -21,7 +22,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         m: Inbound<'_>,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let list_id = m.get::<j::ListRequest>().list_id;
         let answer = ListAnswer { session, list_id, cancels: m.cancels_list(), sent: 0 };
@@ -32,7 +33,7 @@ impl Engine {
     }
 
     /// Cancels the next order, or sends the next message.
-    pub(crate) fn answer_list_request(&mut self, answer: ListAnswer, sink: &mut dyn Sink) {
+    pub(crate) fn answer_list_request(&mut self, answer: ListAnswer, sink: &mut Output<'_>) {
         let ListAnswer { session, list_id, cancels, sent } = answer;
         // Newest first, so exits end before their entry could release them.
         let newest = self.details.listed(session, list_id, true).next();
@@ -80,8 +81,8 @@ impl Engine {
         self.tasks.listed.clear();
         for (_, order) in &orders[..count] {
             let (name, outcome) = match self.target(session, order.0, &[0; 36]) {
-                Target::Open(slot) => (self.orders.get(slot).cl_ord_id, self.outcome_of_open(slot)),
-                Target::Finished(id) => (id, *self.ids.outcome(id)),
+                Target::Open(slot) => (Entry::Open(slot), self.outcome_of_open(slot)),
+                Target::Finished(place) => (Entry::Finished(place), *self.ids.outcome(place)),
                 Target::Unknown => continue,
             };
             let s = self.status(self.ids.name(name), &outcome);
@@ -95,7 +96,12 @@ impl Engine {
         }
     }
 
-    fn reject_list_request(&mut self, answer: &ListAnswer, fault: FieldFault, sink: &mut dyn Sink) {
+    fn reject_list_request(
+        &mut self,
+        answer: &ListAnswer,
+        fault: FieldFault,
+        sink: &mut Output<'_>,
+    ) {
         let status = j::ListStatus {
             list_id: answer.list_id,
             part: 1.into(),

@@ -5,7 +5,7 @@
 //! for both (`ListRole::Covering`). `matching/` and `entry.rs` call this file before an order
 //! trades, when it is replaced and when it ends. Next: `state/orders/lists.rs`.
 
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::rules::orders::matching::is_post_only;
 use crate::rules::orders::validation::Checked;
 use crate::rules::session::inbound::Inbound;
@@ -39,7 +39,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         m: Inbound<'_>,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let list = j::NewOrderList::view(m.bytes).expect("a command of this template");
         let mut orders = [j::NewOrder::ZERO; LIST_ORDERS_MAX];
@@ -82,10 +82,10 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         orders: &[j::NewOrder],
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> bool {
         orders.iter().fold(false, |any, order| {
-            let known = self.ids.find(self.ids.named(session, &order.cl_ord_id));
+            let known = self.find_name(self.ids.named(session, &order.cl_ord_id));
             let is_told = known
                 .is_some_and(|id| self.report_order_status(session, id, &order.cl_ord_id, sink));
             any | is_told
@@ -107,7 +107,7 @@ impl Engine {
         let mut checked = [const { None }; LIST_ORDERS_MAX];
         for (at, order) in orders.iter().enumerate() {
             let refused = |reason| Refused { order: Some(at), reason };
-            let known = self.ids.find(self.ids.named(session, &order.cl_ord_id));
+            let known = self.find_name(self.ids.named(session, &order.cl_ord_id));
             let twice = orders[..at].iter().any(|other| other.cl_ord_id == order.cl_ord_id);
             if twice || self.is_used(session, known, m) {
                 return Err(refused(OrdRejReason::DuplicateOrder));
@@ -136,7 +136,7 @@ impl Engine {
         list_type: Option<ListType>,
         (orders, details): (&[j::NewOrder], &[j::OrderDetails]),
         checked: [Option<Checked>; LIST_ORDERS_MAX],
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let has_entry = list_type == Some(ListType::OneTriggersOther);
         let exceeds_book = checked[0].as_ref().is_some_and(|entry| entry.exceeds_book);
@@ -145,7 +145,7 @@ impl Engine {
             let role = if has_entry && at == 0 { ListRole::Entry } else { ListRole::Exit };
             let order = Order { role, ..checked.order };
             let name = self.ids.named(session, &new.cl_ord_id);
-            self.ids.release(self.ids.find(name));
+            self.ids.release(self.find_name(name));
             slots[at] = self.take(name, Checked { order, ..checked });
             self.note_details(session, slots[at], Some(&details[at]));
         }
@@ -186,7 +186,7 @@ impl Engine {
 
     /// Each of these orders trades or is triggered now: cancels the one that excludes it.
     #[inline]
-    pub(crate) fn end_others<const N: usize>(&mut self, slots: [Slot; N], sink: &mut dyn Sink) {
+    pub(crate) fn end_others<const N: usize>(&mut self, slots: [Slot; N], sink: &mut Output<'_>) {
         for slot in slots {
             if self.orders.get(slot).role.has_other() {
                 self.end_other(slot, sink);
@@ -195,7 +195,7 @@ impl Engine {
     }
 
     #[cold]
-    fn end_other(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    fn end_other(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let [Some(other), None] = self.orders.others(slot) else {
             unreachable!("one of two orders has another one");
         };
@@ -208,7 +208,7 @@ impl Engine {
 
     /// Cancels an order because of another one of its list. A mass action that has it in view passes
     /// it and counts it.
-    fn end_in_list(&mut self, slot: Slot, cause: CancelCause, sink: &mut dyn Sink) {
+    fn end_in_list(&mut self, slot: Slot, cause: CancelCause, sink: &mut Output<'_>) {
         if let Some(mut mass) = self.tasks.mass {
             mass.affected += 1;
             if mass.next == Some(slot) {
@@ -226,7 +226,7 @@ impl Engine {
 
     /// An order of a list ends: its exits enter soon or end with it, as does one that excludes it.
     #[cold]
-    pub(crate) fn leave_list(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    pub(crate) fn leave_list(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let Order { role, filled_lots, .. } = *self.orders.get(slot);
         let others = self.orders.others(slot);
         match role {
@@ -258,7 +258,7 @@ impl Engine {
     }
 
     /// An exit enters the market, together with the one that excludes it.
-    pub(crate) fn enter_exit(&mut self, exit: OrderId, sink: &mut dyn Sink) {
+    pub(crate) fn enter_exit(&mut self, exit: OrderId, sink: &mut Output<'_>) {
         // It may have ended since, or have entered with the other one.
         let Some(slot) = self.books.find(exit) else { return };
         if self.orders.get(slot).role != ListRole::Exit {
@@ -323,7 +323,7 @@ impl Engine {
 
     /// Gives the other order the same quantity and fees. It goes to the back of its price if its
     /// quantity changes.
-    pub(crate) fn replace_other(&mut self, slot: Slot, other: Slot, sink: &mut dyn Sink) {
+    pub(crate) fn replace_other(&mut self, slot: Slot, other: Slot, sink: &mut Output<'_>) {
         let Order { lots, maker_ppm, taker_ppm, .. } = *self.orders.get(slot);
         let trails = || self.trailing.waiting.get(self.orders.get(other)).map(|_| Kind::Stop);
         let kind = self.books.resting_as(other).or_else(trails);

@@ -1,12 +1,12 @@
 //! Rejects orders, cancels and replaces, with the state of the order that they name.
 
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::rules::orders::entry::Target;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use crate::state::orders::cl_ord_ids::ClOrdId;
+use crate::state::orders::cl_ord_ids::{ClOrdId, Entry};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
@@ -45,7 +45,7 @@ impl Engine {
         m: &Inbound<'_>,
         (new, given): (&j::NewOrder, Option<&j::OrderDetails>),
         reason: OrdRejReason,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let are_own = self.are_own(session, new.party_firm.get(), new.party_user.get());
         let reject = oe::ExecutionReportRejected {
@@ -85,8 +85,7 @@ impl Engine {
     /// not take it for the end of that order (FIX 4.4 vol. 4, matrices F.1.a and F.1.b).
     fn order_named(&self, session: SessionIndex, name: &ClOrdId) -> Option<j::DuplicateDetails> {
         let id = self
-            .ids
-            .find(self.ids.named(session, name))
+            .find_name(self.ids.named(session, name))
             .filter(|id| !self.ids.is_free_again(*id))?;
         let s = self.status(name, &self.state_of(id)?);
         let short =
@@ -114,24 +113,23 @@ impl Engine {
         (cl_ord_id, orig_cl_ord_id): (&ClOrdId, &ClOrdId),
         target: Target,
         why: Rejection,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let (order_id, status, name) = match target {
             Target::Open(slot) => {
                 let order = self.orders.get(slot);
-                (order.id.0, order.status(), Some(order.cl_ord_id))
+                (order.id.0, order.status(), Some(Entry::Open(slot)))
             }
             Target::Finished(id) => {
                 let outcome = self.ids.outcome(id);
-                (outcome.order_id.0, outcome.status, Some(id))
+                (outcome.order_id.0, outcome.status, Some(Entry::Finished(id)))
             }
             Target::Unknown => (0, OrdStatus::Rejected, None),
         };
         let name = name.filter(|_| self.gets_details(session));
         // OrigClOrdID (41) must be a name that the order has had.
         let is_accepted = self
-            .ids
-            .find(self.ids.named(session, orig_cl_ord_id))
+            .find_name(self.ids.named(session, orig_cl_ord_id))
             .is_some_and(|id| !self.ids.is_rejected(id));
         let is_replace = m.template == j::ReplaceOrder::TEMPLATE_ID;
         let reject = oe::CancelReject {
@@ -161,10 +159,10 @@ impl Engine {
             (None, Rejection::Reason(_)) => EventFlags::EMPTY,
         };
         self.reply(session, &reject, flags, sink);
-        if let (true, Target::Open(_), Some(order)) = (is_replace, target, name) {
+        if let (true, Some(Entry::Open(slot))) = (is_replace, name) {
             // A client that does not wait for this reject names the order by the rejected ClOrdID.
             let named = self.ids.named(session, cl_ord_id);
-            let known = self.ids.find(named);
+            let known = self.find_name(named);
             // A possible repeat may have been executed, so its ClOrdID must not count as unused.
             if cl_ord_id[0] != 0
                 && !matches!(why, Rejection::Reason(CxlRejReason::DuplicateClOrdId))
@@ -172,7 +170,7 @@ impl Engine {
                 && self.ids.has_room(1)
             {
                 self.ids.release(known);
-                self.ids.add_rejected(named, order, &mut self.sessions[session].finished);
+                self.ids.add_rejected(named, slot, &mut self.sessions[session].finished);
             }
         }
     }

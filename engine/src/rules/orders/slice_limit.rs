@@ -5,7 +5,7 @@
 //! fixed size, a new lot size scales both quantities, and a bust leaves the open quantity alone.
 
 use crate::limits::{ICEBERG_SLICES_DEFAULT, SCAN_MAX};
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::tasks::Sweep;
@@ -35,7 +35,7 @@ impl Engine {
 
     /// Checks a bounded number of slots, and cancels the first iceberg above the limit.
     #[cold]
-    pub(crate) fn cancel_next_oversized_iceberg(&mut self, from: u32, sink: &mut dyn Sink) {
+    pub(crate) fn cancel_next_oversized_iceberg(&mut self, from: u32, sink: &mut Output<'_>) {
         let used = self.books.used_slots();
         let end = used.min(from + SCAN_MAX);
         let oversized = (from..end).map(Slot).filter(|slot| self.books.lives(*slot)).find(|slot| {

@@ -3,7 +3,7 @@
 //! loses its session soon after it tries to log on again, not only when its heartbeats are missed.
 //! Called by `fix/mod.rs`, `fixp.rs` and `rules/timers.rs`.
 
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::sessions::awaited::AwaitedResend;
@@ -30,7 +30,7 @@ impl Engine {
 
     /// Another connection wants to log on: asks the client of this session whether it is still
     /// there.
-    pub(crate) fn await_sign_of_life(&mut self, session: SessionIndex, sink: &mut dyn Sink) {
+    pub(crate) fn await_sign_of_life(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let (now, is_binary) = (self.now, self.is_binary(session));
         let s = &mut self.sessions[session];
         let Some(bound) = &mut s.bound else { return };
@@ -48,7 +48,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         is_binary: bool,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         if is_binary {
             return self.send_sequence(session, true, sink);
@@ -62,7 +62,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         is_binary: bool,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let Some(bound) = self.sessions[session].bound else { return };
         if is_binary {
@@ -75,7 +75,7 @@ impl Engine {
     }
 
     /// A deadline is over.
-    pub(crate) fn fire_awaited(&mut self, session: SessionIndex, due: u64, sink: &mut dyn Sink) {
+    pub(crate) fn fire_awaited(&mut self, session: SessionIndex, due: u64, sink: &mut Output<'_>) {
         let s = &mut self.sessions[session];
         if s.awaited.sign_of_life == Some(due) {
             s.awaited.sign_of_life = None;

@@ -7,7 +7,8 @@
 //! session itself goes on. The outbox of that version is kept until the next Negotiate. None of
 //! this is in rules 1.
 
-use crate::log::event::{Addressed, CONTROL, Conn, Sink};
+use crate::log::event::{Addressed, CONTROL, Conn};
+use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -36,7 +37,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         m: Inbound<'_>,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let asked = *m.get::<j::Establish>();
         let s = &mut self.sessions[session];
@@ -68,7 +69,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         m: Inbound<'_>,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let next = self.sessions[session].earlier.next_out;
         match m.template {
@@ -101,7 +102,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         reason: Option<TerminateReason>,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let Some(conn) = self.sessions[session].earlier.reader.take() else { return };
         if let Some(reason) = reason {
@@ -117,7 +118,7 @@ impl Engine {
         session: SessionIndex,
         conn: Conn,
         message: &M,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let generation = (self.sessions[session].generation - 1).into();
         let mut head = EventHead { session: session.number().into(), generation, ..CONTROL };

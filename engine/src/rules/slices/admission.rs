@@ -151,7 +151,8 @@ impl Engine {
         let is_releasing = self.days_over != 0
             || self.has_overdue_expiries()
             || self.backlog.older_jobs(ticket).any(|job| self.cancels_for(job, session));
-        let is_used = |name| self.is_used(session, self.ids.find(self.ids.named(session, name)), m);
+        let is_used =
+            |name| self.is_used(session, self.find_name(self.ids.named(session, name)), m);
         is_releasing
             && match m.template {
                 j::NewOrder::TEMPLATE_ID => {

@@ -4,7 +4,7 @@
 //! recognised by the job or timer. Before anything is matched, the dead orders in its *path* are
 //! removed out of turn, one per step. So matching itself never meets one.
 
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::rules::orders::reports::outcome_of;
 use crate::state::backlog::{CancelFilter, Work};
 use crate::state::book::slot::{OrderId, Slot};
@@ -62,7 +62,7 @@ impl Engine {
     /// Removes one dead order before this stop is triggered: itself, or one in its path. `false`:
     /// there is none.
     #[inline]
-    pub(crate) fn clears_path_of(&mut self, slot: Slot, sink: &mut dyn Sink) -> bool {
+    pub(crate) fn clears_path_of(&mut self, slot: Slot, sink: &mut Output<'_>) -> bool {
         if !self.backlog.is_active {
             return false;
         }
@@ -76,7 +76,7 @@ impl Engine {
     }
 
     /// The same for an exit and the one that enters with it.
-    pub(crate) fn clears_path_of_exit(&mut self, exit: OrderId, sink: &mut dyn Sink) -> bool {
+    pub(crate) fn clears_path_of_exit(&mut self, exit: OrderId, sink: &mut Output<'_>) -> bool {
         let waits = |slot: &Slot| self.orders.get(*slot).role == ListRole::Exit;
         let Some(slot) = self.books.find(exit).filter(waits) else { return false };
         let [other, _] = self.orders.others(slot);
@@ -85,7 +85,7 @@ impl Engine {
     }
 
     /// The same for the crossed part of a book.
-    pub(crate) fn clears_uncross(&mut self, at: InstrumentIndex, sink: &mut dyn Sink) -> bool {
+    pub(crate) fn clears_uncross(&mut self, at: InstrumentIndex, sink: &mut Output<'_>) -> bool {
         self.backlog.is_active
             && [Side::Buy, Side::Sell].into_iter().any(|side| {
                 let best = self.books.best_of(at.0, side);
@@ -96,7 +96,7 @@ impl Engine {
     }
 
     /// Removes this order if it is dead.
-    pub(crate) fn removes_if_dead(&mut self, slot: Slot, sink: &mut dyn Sink) -> bool {
+    pub(crate) fn removes_if_dead(&mut self, slot: Slot, sink: &mut Output<'_>) -> bool {
         self.dead_order_at(slot).map(|dead| self.remove_dead(dead, sink)).is_some()
     }
 
@@ -226,7 +226,7 @@ impl Engine {
     pub(super) fn remove_dead(
         &mut self,
         DeadOrder { slot, killer }: DeadOrder,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let job = match killer {
             Killer::Timer(status, cause) => return self.end_order(slot, status, cause, None, sink),
@@ -260,7 +260,7 @@ impl Engine {
             {
                 let order = self.orders.get(slot);
                 let outcome = outcome_of(&self.instruments[order.instrument], order, status);
-                *held = Held::Ended(self.status(self.ids.name(order.cl_ord_id), &outcome));
+                *held = Held::Ended(self.status(self.ids.of_open(slot), &outcome));
             }
         }
         self.backlog.jobs = jobs;

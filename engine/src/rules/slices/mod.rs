@@ -14,7 +14,8 @@ mod dead_orders;
 mod queued;
 
 use crate::log::command::COMMAND_BYTES_MAX;
-use crate::log::event::{CONTROL, Conn, Sink};
+use crate::log::event::{CONTROL, Conn};
+use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::{Job, Origin, Slice, Work};
 use crate::state::engine::Engine;
@@ -71,7 +72,7 @@ impl Engine {
 
     /// Suspends the current task if the budget is spent.
     #[inline]
-    pub(crate) fn yields(&mut self, work: impl FnOnce() -> Work, sink: &mut dyn Sink) -> bool {
+    pub(crate) fn yields(&mut self, work: impl FnOnce() -> Work, sink: &mut Output<'_>) -> bool {
         let yields = self.is_over_budget();
         if yields {
             self.suspend(work(), None, sink);
@@ -80,7 +81,7 @@ impl Engine {
     }
 
     /// Suspends a new task if it must follow older work.
-    pub(crate) fn suspend_if_blocked(&mut self, work: Work, sink: &mut dyn Sink) {
+    pub(crate) fn suspend_if_blocked(&mut self, work: Work, sink: &mut Output<'_>) {
         if self.backlog.is_active {
             let ticket = self.backlog.progress.resumed.map_or(u64::MAX, |origin| origin.ticket);
             let awaits = self.last_queued_order_hit_by(&work, ticket);
@@ -99,7 +100,7 @@ impl Engine {
     }
 
     #[cold]
-    fn suspend(&mut self, work: Work, awaits: Option<u64>, sink: &mut dyn Sink) {
+    fn suspend(&mut self, work: Work, awaits: Option<u64>, sink: &mut Output<'_>) {
         let tasks = &mut self.tasks;
         match work {
             Work::Cascade(_) => tasks.stops = None,
@@ -177,7 +178,7 @@ impl Engine {
 
     // --- Timers ---------------------------------------------------------------------------------
 
-    pub(crate) fn fire_or_postpone_timer(&mut self, sink: &mut dyn Sink) {
+    pub(crate) fn fire_or_postpone_timer(&mut self, sink: &mut Output<'_>) {
         self.requester = 0;
         if self.is_over_budget() || self.follows_other_job(&Work::Timers, u64::MAX) {
             return self.suspend(Work::Timers, None, sink);
@@ -189,7 +190,7 @@ impl Engine {
     /// Fires a session's overdue cancel timers ahead of the others, before its next message can
     /// reset them.
     #[cold]
-    pub(crate) fn fire_overdue_timers_of(&mut self, session: SessionIndex, sink: &mut dyn Sink) {
+    pub(crate) fn fire_overdue_timers_of(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         loop {
             let s = &self.sessions[session];
             if s.grace_ends.is_some_and(|due| due <= self.now) {
@@ -247,7 +248,7 @@ impl Engine {
     }
 
     /// Resumes the next job or request, or ends the slice.
-    pub(crate) fn continue_slice(&mut self, sink: &mut dyn Sink) {
+    pub(crate) fn continue_slice(&mut self, sink: &mut Output<'_>) {
         match self.backlog.progress.slice.take().expect("a slice is running") {
             Slice::Jobs(left) if left > 0 && !self.is_batch_over_budget() => {
                 self.backlog.progress.slice = Some(Slice::Jobs(left - 1));
@@ -268,7 +269,7 @@ impl Engine {
         }
     }
 
-    fn resume_next_job(&mut self, sink: &mut dyn Sink) {
+    fn resume_next_job(&mut self, sink: &mut Output<'_>) {
         let mut job = self.backlog.jobs.pop_front().expect("it was counted");
         job.awaits = job.awaits.and_then(|ticket| self.last_queued_order_hit_by(&job.work, ticket));
         if job.awaits.is_some() || self.follows_other_job(&job.work, job.origin.ticket) {
@@ -290,7 +291,7 @@ impl Engine {
     }
 
     /// Makes an earlier command the current one.
-    fn resume(&mut self, origin: Origin, has_response: bool, sink: &mut dyn Sink) {
+    fn resume(&mut self, origin: Origin, has_response: bool, sink: &mut Output<'_>) {
         (self.received, self.requester) = (origin.received, origin.requester);
         (self.asked_for, self.asked_by) = (origin.asked_for, origin.asked_by);
         let progress = &mut self.backlog.progress;
@@ -302,14 +303,14 @@ impl Engine {
     }
 
     /// A resumed command has no task left: it is finished, or suspended again.
-    pub(crate) fn complete(&mut self, origin: Origin, sink: &mut dyn Sink) {
+    pub(crate) fn complete(&mut self, origin: Origin, sink: &mut Output<'_>) {
         if std::mem::take(&mut self.backlog.progress.is_span_open) {
             self.emit(CONTROL, &j::Completed { seq: origin.seq.into() }, sink);
         }
         (self.received, self.requester) = (0, 0);
     }
 
-    fn end_slice(&mut self, sink: &mut dyn Sink) {
+    fn end_slice(&mut self, sink: &mut Output<'_>) {
         self.backlog.requests.compact();
         if self.backlog.progress.barrier.is_empty() {
             return;

@@ -6,7 +6,8 @@
 use super::admission::{Class, Hold};
 use crate::log::command::COMMAND_BYTES_MAX;
 use crate::log::command::{customer_of, head};
-use crate::log::event::{CONTROL, Conn, Sink};
+use crate::log::event::{CONTROL, Conn};
+use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::queue::Queued;
 use crate::state::backlog::request::{entering_account, instruments_of, template_of};
@@ -24,7 +25,7 @@ impl Engine {
         session: SessionIndex,
         m: Inbound<'_>,
         is_repeated: bool,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> bool {
         self.requester = session.number();
         self.backlog.is_active && self.queue_if_needed(session, m, is_repeated, sink)
@@ -36,7 +37,7 @@ impl Engine {
         session: SessionIndex,
         m: Inbound<'_>,
         is_repeated: bool,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> bool {
         let Some(class) = Class::of(&m, is_repeated) else { return false };
         self.fire_overdue_timers_of(session, sink); // Another session may have sent it.
@@ -101,7 +102,7 @@ impl Engine {
         &mut self,
         mut next: usize,
         left: u64,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> Option<Slice> {
         let mut copy = [0; COMMAND_BYTES_MAX];
         loop {
@@ -174,7 +175,7 @@ impl Engine {
         }
     }
 
-    fn execute_queued(&mut self, queued: &Queued, m: Inbound<'_>, sink: &mut dyn Sink) {
+    fn execute_queued(&mut self, queued: &Queued, m: Inbound<'_>, sink: &mut Output<'_>) {
         let session = queued.session();
         self.resume(queued.origin, true, sink);
         if queued.is_repeated {

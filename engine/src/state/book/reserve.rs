@@ -27,7 +27,7 @@ impl Books {
     }
 
     /// Whether any account may use this price.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn has_unreserved_price(
         &self,
         at: u32,
@@ -35,9 +35,13 @@ impl Books {
         side: Side,
         ticks: Ticks,
     ) -> bool {
+        self.pages.used() < self.unreserved.1 || self.has_page(at, kind, side, ticks)
+    }
+
+    #[cold]
+    fn has_page(&self, at: u32, kind: Kind, side: Side, ticks: Ticks) -> bool {
         let ladder = &self.ladders[ladder_id(at, kind, side) as usize];
-        self.pages.used() < self.unreserved.1
-            || ladder.has_page(&self.pages, self.rank(at, kind, side, ticks))
+        ladder.has_page(&self.pages, self.rank(at, kind, side, ticks))
     }
 
     pub(crate) fn pages_of(&self, account: u32) -> u32 {

@@ -5,14 +5,13 @@
 //! and the first owners keep it even if it is empty. Used by `rules/orders/mass_actions.rs`.
 
 use crate::collections::bit_grid::BitGrid;
-use crate::collections::extent::{Extent, Tables};
+use crate::collections::extent::tables;
 use crate::collections::hash::mix;
 use crate::collections::hash_index::HashIndex;
-use crate::collections::tables::grow_zeroed;
 use crate::limits::{Limits, owners_max};
 use crate::state::book::slot::Slot;
 use crate::state::indices::InstrumentIndex;
-use zerocopy::{FromZeros, Immutable, IntoBytes};
+use crate::state::orders::table::Orders;
 
 /// Out of range in every table.
 const NONE: u32 = u32::MAX;
@@ -20,12 +19,21 @@ const NONE: u32 = u32::MAX;
 /// Owners that keep an empty list. Sessions are defined before most customers trade.
 const KEEPERS_MAX: usize = 1 << 16;
 
-#[derive(Clone, Copy, FromZeros, IntoBytes, Immutable)]
-#[repr(C)]
-struct Link {
-    before: u32,
-    after: u32,
+/// The place of an order in its list; part of the order's record.
+#[derive(Clone, Copy)]
+pub(crate) struct Link {
+    before: Slot,
+    after: Slot,
     list: u32,
+}
+
+impl Link {
+    pub(super) const NONE: Self = Self { before: Slot::NONE, after: Slot::NONE, list: NONE };
+
+    /// The next younger order of the same owner and instrument.
+    pub(crate) fn after(&self) -> Option<Slot> {
+        self.after.some()
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -38,8 +46,8 @@ struct List {
 }
 
 pub(crate) struct OrdersByInstrument {
-    /// By order slot.
-    links: Vec<Link>,
+    /// The highest limit so far: lowering it ends no order.
+    orders_max: usize,
     lists: Vec<List>,
     free: u32,
     /// By owner.
@@ -50,29 +58,20 @@ pub(crate) struct OrdersByInstrument {
     seed: u64,
 }
 
-impl OrdersByInstrument {
-    /// As [`Tables::visit_tables`], for this many order slots.
-    pub(crate) fn visit_tables(&self, slots: usize, visit: &mut impl FnMut(Extent)) {
-        visit(Extent::prefix(&self.links, slots));
-        self.lists.visit_tables(visit);
-        self.current.visit_tables(visit);
-        self.index.visit_tables(visit);
-        self.owners.visit_tables(visit);
-    }
-}
+tables!(OrdersByInstrument: lists, current, index, owners);
 
 impl OrdersByInstrument {
     pub(crate) fn new(seed: u64) -> Self {
-        let (links, lists, current, owners) = Default::default();
-        Self { links, lists, free: NONE, current, index: HashIndex::new(0), owners, seed }
+        let (orders_max, lists, current, owners) = Default::default();
+        Self { orders_max, lists, free: NONE, current, index: HashIndex::new(0), owners, seed }
     }
 
     pub(crate) fn resize(&mut self, limits: &Limits) {
-        grow_zeroed(&mut self.links, limits.orders_max);
+        self.orders_max = self.orders_max.max(limits.orders_max);
         let owners = owners_max(limits).max(self.current.len());
         self.current.reserve_exact(owners - self.current.len());
         let lists_max =
-            (self.links.len() + owners.min(KEEPERS_MAX)).min(owners * limits.instruments_max);
+            (self.orders_max + owners.min(KEEPERS_MAX)).min(owners * limits.instruments_max);
         self.owners.grow(limits.instruments_max, lists_max);
         self.lists.reserve_exact(lists_max.saturating_sub(self.lists.len()));
         self.index.grow(lists_max, self.lists.is_empty());
@@ -83,49 +82,50 @@ impl OrdersByInstrument {
         self.current.resize(owner as usize + 1, NONE);
     }
 
-    /// Appends an order to its owner's current list. `false`: that is of another instrument.
+    /// Appends an order of the table to its list.
     #[inline(always)]
-    pub(crate) fn push_to_current(&mut self, owner: u32, at: InstrumentIndex, slot: Slot) -> bool {
-        let current = self.current[owner as usize];
-        let list = self.lists.get_mut(current as usize).filter(|list| list.instrument == at);
-        let Some(list) = list else { return false };
-        let before = std::mem::replace(&mut list.last, slot.0);
-        let links = self.links.as_mut_slice();
-        match links.get_mut(before as usize) {
-            Some(link) => link.after = slot.0,
+    pub(crate) fn push(&mut self, orders: &mut Orders, slot: Slot) {
+        let order = orders.get(slot);
+        let mut current = self.current[order.owner as usize];
+        if self.lists.get(current as usize).is_none_or(|list| list.instrument != order.instrument) {
+            current = self.select(order.owner, order.instrument);
+        }
+        let list = &mut self.lists[current as usize];
+        let before = Slot(std::mem::replace(&mut list.last, slot.0));
+        match orders.link_mut(before) {
+            Some(link) => link.after = slot,
             None => list.first = slot.0,
         }
-        links[slot.0 as usize] = Link { before, after: NONE, list: current };
-        true
+        orders.record_mut(slot).link = Link { before, after: Slot::NONE, list: current };
     }
 
     /// Makes the list of another instrument the current one.
-    #[inline(always)]
-    pub(crate) fn select(&mut self, owner: u32, instrument: InstrumentIndex) {
+    #[inline(never)]
+    fn select(&mut self, owner: u32, instrument: InstrumentIndex) -> u32 {
         let previous = self.current[owner as usize];
         if self.lists.get(previous as usize).is_some_and(|list| list.first == NONE) {
             self.release(previous);
         }
-        let known = self.find(owner, instrument);
-        self.current[owner as usize] = known.unwrap_or_else(|| self.create(owner, instrument));
+        let list = self.find(owner, instrument).unwrap_or_else(|| self.create(owner, instrument));
+        self.current[owner as usize] = list;
+        list
     }
 
     #[inline(always)]
-    pub(crate) fn remove(&mut self, slot: Slot) {
-        let links = self.links.as_mut_slice();
-        let Link { before, after, list } = links[slot.0 as usize];
-        match links.get_mut(before as usize) {
+    pub(crate) fn remove(&mut self, orders: &mut Orders, slot: Slot) {
+        let Link { before, after, list } = orders.record(slot).link;
+        match orders.link_mut(before) {
             Some(link) => link.after = after,
-            None => self.lists[list as usize].first = after,
+            None => self.lists[list as usize].first = after.0,
         }
-        if let Some(link) = links.get_mut(after as usize) {
+        if let Some(link) = orders.link_mut(after) {
             link.before = before;
             return;
         }
         let shortened = &mut self.lists[list as usize];
-        shortened.last = before;
+        shortened.last = before.0;
         let owner = shortened.owner as usize;
-        if before == NONE && (self.current[owner] != list || owner >= KEEPERS_MAX) {
+        if before == Slot::NONE && (self.current[owner] != list || owner >= KEEPERS_MAX) {
             self.release(list);
         }
     }
@@ -147,13 +147,17 @@ impl OrdersByInstrument {
         }
     }
 
-    pub(crate) fn after(&self, slot: Slot) -> Option<Slot> {
-        Slot(self.links[slot.0 as usize].after).some()
+    /// Prefetches where a list is found. Returns the argument of [`Self::prefetch_list`].
+    #[inline(always)]
+    pub(crate) fn prefetch_index(&self, owner: u32, instrument: InstrumentIndex) -> u32 {
+        let hash = self.hash(owner, instrument);
+        self.index.prefetch(hash);
+        hash
     }
 
-    #[inline]
-    pub(crate) fn prefetch(&self, slot: Slot) {
-        prefetch_index::prefetch_index(&self.links, slot.0 as usize);
+    #[inline(always)]
+    pub(crate) fn prefetch_list(&self, hash: u32) {
+        prefetch_index::prefetch_index(&self.lists, self.index.guess(hash) as usize);
     }
 
     #[inline(always)]

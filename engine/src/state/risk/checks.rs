@@ -3,7 +3,7 @@
 //! Only [`Risk::enter`], of the fast path, also changes the state. Next: `orders.rs`.
 
 use super::accounts::Party;
-use super::exposure::{Exposure, Position, RiskReject};
+use super::exposure::{Change, Exposure, Position, RiskReject};
 use super::fees::Rates;
 use super::{Blocked, Risk};
 use crate::state::units::{Lots, TickPrice};
@@ -11,7 +11,7 @@ use sbe_schemas::types::Side;
 
 impl Risk {
     /// The exposure of an order that is entered or replaced now.
-    #[inline]
+    #[inline(always)]
     pub fn new_exposure(
         &self,
         account: u32,
@@ -25,42 +25,39 @@ impl Risk {
     }
 
     /// Adds an order, or changes it from `before`, if all limits permit it and nobody is blocked or
-    /// watched: the short way through [`Self::check_new`] and [`Self::take`], [`Self::check_replace`]
+    /// watched: the fast path through [`Self::check_new`] and [`Self::take`], [`Self::check_replace`]
     /// and [`Self::change`]. `false`: nothing has changed.
-    #[inline(never)]
     pub fn enter(&mut self, before: Option<&Exposure>, order: &Exposure) -> bool {
+        self.enter_plain(before, order)
+    }
+
+    /// The same as part of its caller, which knows whether there is an exposure `before`.
+    #[inline(always)]
+    pub(crate) fn enter_plain(&mut self, before: Option<&Exposure>, order: &Exposure) -> bool {
         let (Exposure { instrument, side, .. }, lots) = (*order, order.qty());
         let terms = &mut self.instruments[instrument as usize];
         let (account, firm) = self.accounts.both_mut(order.account);
         let mut notional = terms.notional_of(order);
-        if account.is_watched
+        if account.is_watched | account.party.is_special() | firm.party.is_special()
             || notional > terms.plain_notional_max
             || !terms.further.has_room_for(side, lots)
         {
             return false;
         }
-        let (mut old_lots, mut orders) = (Lots::ZERO, 1);
+        let old_lots = before.map_or(Lots::ZERO, Exposure::qty);
         if let Some(before) = before {
-            (old_lots, orders) = (before.qty(), 0);
             notional -= terms.notional_of(before);
         }
-        let places = [
-            (&mut account.party, self.positions.get_mut(order.account, instrument)),
-            (&mut firm.party, self.firm_positions.get_mut(account.firm, instrument)),
-        ];
-        let permits = |(party, position): &(&mut Party, &mut Position)| {
-            !party.blocks.any()
-                && !party.is_valued
-                && (party.may_open() || orders == 0)
-                && party.may_hold(notional)
-                && !position.exceeds(
-                    side,
-                    (old_lots, lots),
-                    terms.rules.lot_size,
-                    party.limits.position_max,
-                )
-        };
-        if !places.iter().all(permits) {
+        let position = self.positions.get_mut(order.account, instrument);
+        let firm_position = self.firm_positions.get_mut(account.firm, instrument);
+        let change = Change { side, old: old_lots, new: lots };
+        let (is_new, lot_size) = (before.is_none(), terms.rules.lot_size);
+        let (own, of_firm) = (&mut account.party, &mut firm.party);
+        if is_new && !(own.may_open() && of_firm.may_open())
+            || !(own.may_hold(notional) && of_firm.may_hold(notional))
+            || position.exceeds(change, lot_size, own.limits.position_max)
+            || firm_position.exceeds(change, lot_size, of_firm.limits.position_max)
+        {
             return false;
         }
         if let Some(pair) = terms.pair.as_ref().filter(|_| account.funded)
@@ -68,11 +65,12 @@ impl Risk {
         {
             return false;
         }
-        for (party, position) in places {
+        for party in [own, of_firm] {
             party.open_notional += notional;
-            party.open_orders += orders;
-            position.add(side, lots - old_lots, Lots::ZERO);
+            party.open_orders += u32::from(is_new);
         }
+        position.add(side, lots - old_lots, Lots::ZERO);
+        firm_position.add(side, lots - old_lots, Lots::ZERO);
         terms.further.add_open_lots(side, lots - old_lots);
         true
     }
@@ -170,7 +168,8 @@ impl Risk {
         }
         let too_far = |position: Position, at, party: &Party| {
             let max = self.position_max(at, party.limits.position_max, new.instrument);
-            position.exceeds(new.side, (old.qty(), new.qty()), terms.rules.lot_size, max)
+            let change = Change { side: new.side, old: old.qty(), new: new.qty() };
+            position.exceeds(change, terms.rules.lot_size, max)
         };
         if too_far(self.positions.get(new.account, new.instrument), own, &account.party) {
             return Err(RiskReject::AccountPosition);

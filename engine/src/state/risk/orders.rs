@@ -8,26 +8,18 @@ use super::exposure::{Busted, Exposure, LOTS_MAX, Pair, Role};
 use crate::state::units::{Lots, TickPrice};
 use sbe_schemas::types::Side;
 
-/// Change that an order causes in the sums of its account and firm.
 #[derive(Clone, Copy)]
-struct Step {
-    orders: i32,
-    notional: i128,
-    open_lots: Lots,
-    traded_lots: Lots,
+struct Reduction {
+    lots: Lots,
+    /// `false`: the order ends.
+    is_traded: bool,
 }
 
 impl Risk {
     /// Adds an order that was checked and accepted.
-    #[inline(always)]
     pub fn take(&mut self, exposure: &Exposure) {
-        self.watch(exposure.account, exposure.instrument);
-        self.reserve(exposure, Lots::ZERO, exposure.qty());
-        let notional = self.instruments[exposure.instrument as usize].notional_of(exposure);
-        self.step(
-            exposure,
-            Step { orders: 1, notional, open_lots: exposure.qty(), traded_lots: Lots::ZERO },
-        );
+        self.change(&exposure.with_qty(Lots::ZERO), exposure);
+        self.accounts.for_both(exposure.account, |party| party.add_orders(1));
     }
 
     /// Removes an order that ends with `lots` still open: cancelled, or filled (0).
@@ -39,12 +31,7 @@ impl Risk {
             self.accounts.for_both(exposure.account, |party| party.add_orders(-1));
             return;
         }
-        if let Some(pair) = self.paid_by(exposure) {
-            self.money.reserve(&pair, exposure, &exposure.with_qty(Lots::ZERO));
-        }
-        let notional = self.instruments[exposure.instrument as usize].notional_of(exposure);
-        let (notional, open_lots) = (-notional, -exposure.qty());
-        self.step(exposure, Step { orders: -1, notional, open_lots, traded_lots: Lots::ZERO });
+        self.reduce(exposure, Reduction { lots: exposure.qty(), is_traded: false });
     }
 
     /// Replaces the exposure of an open order, after a replace or a reduction.
@@ -52,13 +39,48 @@ impl Risk {
         let order = |exposure: &Exposure| (exposure.account, exposure.instrument, exposure.side);
         assert_eq!(order(old), order(new), "both exposures belong to one order");
         self.watch(old.account, old.instrument);
-        if let Some(pair) = self.paid_by(old) {
-            self.money.reserve(&pair, old, new);
+        let terms = &mut self.instruments[old.instrument as usize];
+        let (account, firm) = self.accounts.both_mut(old.account);
+        if let Some(pair) = terms.pair.as_ref().filter(|_| account.funded) {
+            self.money.reserve(pair, old, new);
         }
-        let terms = &self.instruments[old.instrument as usize];
-        let notional = terms.notional_of(new) - terms.notional_of(old);
-        let open_lots = new.qty() - old.qty();
-        self.step(old, Step { orders: 0, notional, open_lots, traded_lots: Lots::ZERO });
+        let (notional, lots) =
+            (terms.notional_of(new) - terms.notional_of(old), new.qty() - old.qty());
+        account.party.open_notional += notional;
+        firm.party.open_notional += notional;
+        terms.further.add_open_lots(old.side, lots);
+        self.positions.get_mut(old.account, old.instrument).add(old.side, lots, Lots::ZERO);
+        self.firm_positions.get_mut(account.firm, old.instrument).add(old.side, lots, Lots::ZERO);
+        if account.party.is_valued | firm.party.is_valued {
+            self.track_notional(old.account, old.instrument, notional);
+        }
+    }
+
+    /// Takes lots out of an order, which either trades them or ends with them.
+    #[inline(always)]
+    fn reduce(&mut self, order: &Exposure, Reduction { lots, is_traded }: Reduction) {
+        let Exposure { instrument, side, .. } = *order;
+        let terms = &mut self.instruments[instrument as usize];
+        let (account, firm) = self.accounts.both_mut(order.account);
+        let notional = terms.notional_at(order.price(), lots);
+        for party in [&mut account.party, &mut firm.party] {
+            party.open_notional -= notional;
+            if !is_traded {
+                party.add_orders(-1);
+            }
+        }
+        terms.further.add_open_lots(side, -lots);
+        let traded = if is_traded { lots } else { Lots::ZERO };
+        self.positions.get_mut(order.account, instrument).add(side, -lots, traded);
+        self.firm_positions.get_mut(account.firm, instrument).add(side, -lots, traded);
+        if account.funded
+            && let Some(pair) = &terms.pair
+        {
+            self.money.reserve(pair, order, &order.with_qty(order.qty() - lots));
+        }
+        if account.party.is_valued | firm.party.is_valued {
+            self.track_notional(order.account, instrument, -notional);
+        }
     }
 
     /// Applies a trade of two orders, given their exposures before it. Returns the fees of buyer
@@ -73,77 +95,18 @@ impl Risk {
         roles: (Role, Role),
     ) -> (i64, i64) {
         let terms = &self.instruments[buy.instrument as usize];
-        let traded = terms.notional_at(price, lots);
-        let released = [buy, sell].map(|order| match order.price() == price {
-            true => traded, // The resting order, and often both.
-            false => terms.notional_at(order.price(), lots),
-        });
-        let volume = self.volume_of(terms, traded);
+        let volume = self.volume_of(terms, terms.notional_at(price, lots));
         if self.watched != 0 {
             self.keep(buy.account, buy.instrument);
             self.keep(sell.account, sell.instrument);
         }
-        for (order, released) in [buy, sell].into_iter().zip(released) {
-            self.reserve(order, order.qty(), order.qty() - lots);
-            let notional = -released;
-            self.step(order, Step { orders: 0, notional, open_lots: -lots, traded_lots: lots });
+        for order in [buy, sell] {
+            self.reduce(order, Reduction { lots, is_traded: true });
             self.fees.add_volume(order.account, volume);
         }
-        match self.instruments[buy.instrument as usize].pair {
-            Some(pair) => self.money.settle_trade(&pair, (buy, sell), (price, lots), roles),
+        match &self.instruments[buy.instrument as usize].pair {
+            Some(pair) => self.money.settle_trade(pair, (buy, sell), (price, lots), roles),
             None => (0, 0),
-        }
-    }
-
-    /// Adjusts the reservation in the balance of a funded account to an order's open lots.
-    #[inline]
-    fn reserve(&mut self, order: &Exposure, before: Lots, after: Lots) {
-        if let Some(pair) = self.paid_by(order) {
-            self.money.reserve(&pair, &order.with_qty(before), &order.with_qty(after));
-        }
-    }
-
-    /// How trades of the order are settled, if its account is funded.
-    #[inline]
-    fn paid_by(&self, order: &Exposure) -> Option<Pair> {
-        let pair = &self.instruments[order.instrument as usize].pair;
-        if self.accounts.get(order.account).funded { *pair } else { None }
-    }
-
-    /// Applies the change of an order to the sums of its account and its firm.
-    #[inline(never)]
-    fn step(&mut self, order: &Exposure, step: Step) {
-        let Step { orders, notional, open_lots, traded_lots } = step;
-        let Exposure { account, instrument, side, .. } = *order;
-        let (own, firm) = self.accounts.both_mut(account);
-        for party in [&mut own.party, &mut firm.party] {
-            party.open_notional += notional;
-            party.add_orders(orders);
-        }
-        self.instruments[instrument as usize].further.add_open_lots(side, open_lots);
-        // The usual case calls nothing, and so saves no registers.
-        let is_valued = own.party.is_valued | firm.party.is_valued;
-        match (
-            self.positions.at_home(account, instrument),
-            self.firm_positions.at_home(own.firm, instrument),
-        ) {
-            (Some(own), Some(firm)) if !is_valued => {
-                own.add(side, open_lots, traded_lots);
-                firm.add(side, open_lots, traded_lots);
-            }
-            _ => self.finish_step(order, step),
-        }
-    }
-
-    #[inline(never)]
-    fn finish_step(&mut self, order: &Exposure, step: Step) {
-        let Step { notional, open_lots, traded_lots, .. } = step;
-        let Exposure { account, instrument, side, .. } = *order;
-        let (own, firm) = self.accounts.both_mut(account);
-        self.positions.get_mut(account, instrument).add(side, open_lots, traded_lots);
-        self.firm_positions.get_mut(own.firm, instrument).add(side, open_lots, traded_lots);
-        if own.party.is_valued | firm.party.is_valued {
-            self.track_notional(order, notional);
         }
     }
 

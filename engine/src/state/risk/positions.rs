@@ -74,6 +74,13 @@ impl Risk {
         std::iter::successors(self.positions.first_from(account, first), next)
     }
 
+    /// Prefetches the positions of an account and its firm. The instrument need not exist.
+    #[inline(always)]
+    pub(crate) fn prefetch_positions(&self, account: u32, instrument: u32) {
+        self.positions.prefetch(account, instrument);
+        self.firm_positions.prefetch(self.accounts.get(account).firm, instrument);
+    }
+
     /// Lots bought less lots sold.
     pub fn position(&self, account: u32, instrument: u32) -> i64 {
         self.positions.get(account, instrument).net

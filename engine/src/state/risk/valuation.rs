@@ -100,11 +100,11 @@ impl Risk {
 
     /// Follows a change of an order's notional.
     #[cold]
-    pub(super) fn track_notional(&mut self, order: &Exposure, change: i128) {
-        let firm = self.accounts.get(order.account).firm;
-        for at in [Blocked::Account(order.account), Blocked::Firm(firm)] {
+    pub(super) fn track_notional(&mut self, account: u32, instrument: u32, change: i128) {
+        let firm = self.accounts.get(account).firm;
+        for at in [Blocked::Account(account), Blocked::Firm(firm)] {
             if self.accounts.party(at).is_valued {
-                self.add_notional(at, order.instrument, change);
+                self.add_notional(at, instrument, change);
             }
         }
     }

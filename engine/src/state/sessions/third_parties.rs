@@ -48,15 +48,19 @@ impl ThirdParties {
     }
 
     /// Records for whom the new order in a slot is.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn set(&mut self, slot: Slot, party: u32) {
         if !self.names.is_empty() {
-            let at = slot.0 as usize;
-            if self.of_order.len() <= at {
-                self.of_order.resize(at + 1, 0);
-            }
-            self.of_order[at] = party;
+            self.store(slot.0 as usize, party);
         }
+    }
+
+    #[cold]
+    fn store(&mut self, at: usize, party: u32) {
+        if self.of_order.len() <= at {
+            self.of_order.resize(at + 1, 0);
+        }
+        self.of_order[at] = party;
     }
 
     /// For whom the order in a slot is; 0: for the session itself.

@@ -10,7 +10,6 @@ use codecs::fix::inbound::internal::Shapes;
 const RESIDENT_MAX: usize = 256;
 
 /// A stack, so that the memory that was used last is used again first.
-#[expect(clippy::vec_box, reason = "a connection takes one without copying it")]
 pub(super) struct SpareShapes(Vec<Box<Shapes>>);
 
 impl SpareShapes {

@@ -37,7 +37,7 @@ impl Bytes {
             + accounts * 700
             + assets * 128
             + sessions * 4096;
-        let address_space = memory + sessions * u128::from(limits.finished_kept) * 172;
+        let address_space = memory + sessions * u128::from(limits.finished_kept) * 144;
         let [memory, address_space] =
             [memory, address_space].map(|bytes| bytes.min(1 << 60) as u64);
         Self { memory, address_space }

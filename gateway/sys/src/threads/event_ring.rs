@@ -26,6 +26,7 @@ use std::{
 
 /// The standard cell with the interface of loom's.
 #[cfg(not(loom))]
+#[repr(transparent)]
 struct UnsafeCell<T>(std::cell::UnsafeCell<T>);
 
 #[cfg(not(loom))]
@@ -153,11 +154,33 @@ impl<T: Copy> EventWriter<T> {
     /// Publishes the slot that was written.
     #[inline]
     pub fn publish(&mut self) {
+        self.publish_slots(1);
+    }
+
+    /// The free slots from the next one to the end of the ring, to be written in place.
+    #[cfg(not(loom))]
+    #[doc(hidden)]
+    #[inline]
+    pub fn free_slots(&mut self) -> &mut [T] {
+        let (free, first) = (self.free(), self.written as usize & (self.capacity() - 1));
+        let cells = &self.ring.slots[first..self.capacity().min(first + free)];
+        // WHY: the engine writes a run of events without a call for each.
+        // SAFETY: as in `slot`, for each of these slots. A cell has the layout of its value, and
+        // its content may be changed through a shared reference.
+        unsafe {
+            std::slice::from_raw_parts_mut(cells.as_ptr().cast::<T>().cast_mut(), cells.len())
+        }
+    }
+
+    /// Publishes the next `count` slots, which were written.
+    #[doc(hidden)]
+    #[inline]
+    pub fn publish_slots(&mut self, count: usize) {
         assert!(
-            self.written - self.slowest < self.capacity() as u64,
+            self.written - self.slowest + count as u64 <= self.capacity() as u64,
             "published what was not written"
         );
-        self.written += 1;
+        self.written += count as u64;
         self.ring.tail.0.store(self.written, Ordering::Release);
     }
 
@@ -223,6 +246,25 @@ impl<T> Drop for EventReader<T> {
 #[cfg(all(test, not(loom)))]
 mod tests {
     use super::*;
+
+    #[test]
+    fn free_slots_end_at_the_slowest_reader_and_at_the_end_of_the_ring() {
+        let (mut writer, mut readers) = event_ring(8, 1, 0);
+        let mut read = |count| -> Vec<u32> {
+            let next = |_| readers[0].peek().copied().inspect(|_| readers[0].release());
+            (0..count).filter_map(next).collect()
+        };
+        writer.free_slots().copy_from_slice(&[1, 2, 3, 4, 5, 6, 7, 8]);
+        assert_eq!(read(1), [], "seen before published");
+        writer.publish_slots(6);
+        assert_eq!(read(3), [1, 2, 3]);
+        assert_eq!(writer.free_slots(), [7, 8]);
+        writer.publish_slots(2);
+        writer.free_slots().copy_from_slice(&[9, 10, 11]);
+        writer.publish_slots(3);
+        assert_eq!(writer.free_slots(), []);
+        assert_eq!(read(9), [4, 5, 6, 7, 8, 9, 10, 11]);
+    }
 
     #[test]
     fn on_one_thread_the_slowest_reader_holds_the_writer_up() {

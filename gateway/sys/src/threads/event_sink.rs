@@ -16,4 +16,12 @@ impl Sink for EventWriter<Event> {
     fn publish(&mut self) {
         Self::publish(self);
     }
+
+    fn free_slots(&mut self) -> &mut [Event] {
+        Self::free_slots(self)
+    }
+
+    fn publish_slots(&mut self, count: usize) {
+        Self::publish_slots(self, count);
+    }
 }

@@ -1,80 +1,64 @@
 //! The fast path of a replace that moves a plain order to another place in its book.
 
-use super::Placement;
+use super::cancel::Reference;
+use super::terms::{Placement, has_special_checks, limit_price, tradable_lots};
 use crate::log::command::TIME_IN_FORCE_OF_ORDER;
-use crate::log::event::Sink;
+use crate::log::output::Output;
+use crate::rules::prefetch::Hashes;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::Kind;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
-use crate::state::orders::cl_ord_ids::End;
 use crate::state::orders::table::Order;
-use crate::state::units::{Lots, TickPrice, Ticks};
+use crate::state::units::Lots;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{Boolean, Conditions, Decimal8, Decimal8Null, OrdType, Phase};
-
-/// The new price and quantity of an order.
-struct Terms {
-    ticks: Ticks,
-    lots: i64,
-}
+use sbe_schemas::types::{Boolean, Conditions, Decimal8Null, OrdType};
 
 impl Engine {
-    pub(crate) fn on_next_replace(
+    #[inline(never)]
+    pub(super) fn replace_plain(
         &mut self,
         at: SessionIndex,
-        m: Inbound<'_>,
-        sink: &mut dyn Sink,
-    ) {
-        if !self.replace_plain(at, &m, sink) {
-            self.on_replace_order(at, m, sink);
-        }
-    }
-
-    #[inline(always)]
-    fn replace_plain(&mut self, at: SessionIndex, m: &Inbound<'_>, sink: &mut dyn Sink) -> bool {
-        let r = m.get::<j::ReplaceOrder>();
-        let names = (&r.cl_ord_id, &r.orig_cl_ord_id);
-        let Some((name, slot)) =
-            self.plain_target(at, names, (r.order_id.get(), r.instrument.get(), r.side))
-        else {
-            return false;
+        replace: &j::ReplaceOrder,
+        m: &Inbound<'_>,
+        hashes: Hashes,
+        sink: &mut Output<'_>,
+    ) -> bool {
+        let name = hashes.name.of(at, &replace.cl_ord_id);
+        let reference = Reference {
+            name,
+            orig: hashes.orig.of(at, &replace.orig_cl_ord_id),
+            order_id: replace.order_id.get(),
+            instrument: replace.instrument.get(),
+            side: replace.side,
         };
+        let Some(slot) = self.plain_target(&reference) else { return false };
         if m.is_extended() && !self.only_repeats_terms(at, slot, m) {
             return false;
         }
         let order = self.orders.get(slot);
-        let Some(Terms { ticks, lots }) = self.plain_terms(at, order, r) else { return false };
-        let (instrument, side, filled) = (order.instrument, order.side, order.filled_lots);
-        let is_post_only = order.conditions != Conditions::EMPTY;
-        let old = self.exposure_of(order);
-        let (at_price, open) = (TickPrice(ticks), lots - filled);
-        let new = self.risk.new_exposure(old.account, instrument.0, side, at_price, Lots(open));
-        let i = &self.instruments[instrument];
-        let was = (Decimal8::new(i.price(order.ticks)), Decimal8::new(i.qty(old.lots)));
-        let (price, shown) = (Decimal8::new(i.price(ticks)), Decimal8::new(i.qty(open)));
-        if !self.risk.enter(Some(&old), &new) {
+        let Some(placement) = self.plain_move(at, order, replace) else { return false };
+        let Placement { instrument, side, conditions, price, lots, .. } = placement;
+        let (old, open) = (self.exposure_of(order), lots - Lots(order.filled_lots));
+        let new = self.risk.new_exposure(old.account, instrument.0, side, price, open);
+        if !self.risk.enter_plain(Some(&old), &new) {
             return false;
         }
 
         if self.details.has(slot) {
             self.replace_details(at, slot, m);
         }
-        self.leave_plain(slot, was, sink);
-        let id = self.ids.insert(name, self.books.id(slot));
-        let order = self.orders.get_mut(slot);
-        let old_name = std::mem::replace(&mut order.cl_ord_id, id);
-        (order.ticks, order.lots) = (ticks, lots);
+        self.leave_plain(slot, sink);
+        let order = &mut self.orders.record_mut(slot).order;
+        order.cl_ord_id = self.ids.rename(slot, name, &mut self.sessions[at].finished);
+        (order.ticks, order.lots) = (price.0, lots.0);
         (order.maker_ppm, order.taker_ppm) = (new.maker_ppm, new.taker_ppm);
-        let row = &mut self.sessions[at].finished;
-        self.ids.finish(old_name, End::Used { successor: id }, row);
-        self.report_replaced(slot, r.orig_cl_ord_id, sink);
-
-        if !is_post_only && self.books.may_trade(instrument.0, side, ticks) {
+        self.report_replaced(slot, replace.orig_cl_ord_id, sink);
+        if conditions == Conditions::EMPTY && self.books.may_trade(instrument.0, side, price.0) {
             self.trade_with_book(slot, false, 0, sink);
         } else {
-            self.rest_plain(slot, price, shown, sink);
+            self.rest_plain(slot, sink);
         }
         true
     }
@@ -88,40 +72,31 @@ impl Engine {
 
     /// What the order changes to, if it loses its place.
     #[inline(always)]
-    fn plain_terms(&self, at: SessionIndex, order: &Order, r: &j::ReplaceOrder) -> Option<Terms> {
-        let i = &self.instruments[order.instrument];
-        let is_same_time = r.time_in_force == TIME_IN_FORCE_OF_ORDER
-            || r.time_in_force == order.time_in_force.into();
+    fn plain_move(
+        &self,
+        at: SessionIndex,
+        order: &Order,
+        r: &j::ReplaceOrder,
+    ) -> Option<Placement> {
+        let Order { instrument, side, ord_type, time_in_force, conditions, .. } = *order;
+        let is_same_time =
+            r.time_in_force == TIME_IN_FORCE_OF_ORDER || r.time_in_force == time_in_force.into();
         let is_limit = r.ord_type == OrdType::Limit.into()
             && r.unsupported == Boolean::False.into()
             && r.stop_px == Decimal8Null::NULL
             && r.display_qty == Decimal8Null::NULL;
-        let is_open = i.phase == Phase::Continuous && self.sessions[at].blocked().is_none();
-        if !(is_same_time && is_limit && is_open) {
-            return None;
-        }
-        let price @ TickPrice(ticks) = i.order_ticks(r.price.get()?).ok()?;
-        let qty = r.order_qty.get();
-        let lots = i.lots(qty).filter(|_| qty <= i.quantity_max)?;
-        let loses_place = i.replace_loses_place || ticks != order.ticks || lots > order.lots;
-        let is_outside =
-            ticks != order.ticks && i.bands.static_bps != 0 && i.is_outside_band(ticks);
-        if !loses_place
-            || lots <= order.filled_lots
-            || is_outside
-            || i.is_too_small(price, Lots(lots))
-        {
-            return None;
-        }
-        let Order { instrument, side, ord_type, time_in_force, conditions, .. } = *order;
-        if self.has_price_or_permission_checks(at, instrument.0, conditions) {
-            let moved = Placement { instrument, side, ord_type, time_in_force, conditions, ticks };
-            if !self.passes_price_and_permission_checks(at, &moved) {
-                return None;
-            }
-        }
-        let has_room =
-            self.books.has_unreserved_price(order.instrument.0, Kind::Shown, order.side, ticks);
-        has_room.then_some(Terms { ticks, lots })
+        let i = &self.instruments[instrument];
+        let (price, lots) = (limit_price(i, r.price.get()?)?, tradable_lots(i, r.order_qty.get())?);
+        let loses_place = i.replace_loses_place || price.0 != order.ticks || lots.0 > order.lots;
+        let moved =
+            Placement { instrument, side, ord_type, time_in_force, conditions, price, lots };
+        let is_special = has_special_checks(&self.sessions[at], i, conditions);
+        (is_same_time
+            && is_limit
+            && loses_place
+            && lots.0 > order.filled_lots
+            && (!is_special || self.passes_special_checks(at, &moved))
+            && self.books.has_unreserved_price(instrument.0, Kind::Shown, side, price.0))
+        .then_some(moved)
     }
 }

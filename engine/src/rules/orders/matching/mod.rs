@@ -4,21 +4,19 @@
 //! (quantities, risk, reports, feed), one maker at a time, while the sink has room for the events.
 //! Otherwise the order is stored in `tasks.working`, and `step` in `rules/apply.rs` continues it.
 //! Stop orders that the trades have triggered (`stops.rs`) follow afterwards. The rules are
-//! docs/rulebook.md §1.2, §2, §3, §5 and §6. Called by `entry.rs` and `rules/market/phases.rs`.
+//! docs/rulebook.md §1.2, §2, §3, §5 and §6. `resting.rs` puts an order into its book, or ends it. Called by `entry.rs` and `rules/market/phases.rs`.
 
-use crate::log::event::{SINK_FREE_MIN, Sink};
-use crate::rules::orders::entry::exposure;
-use crate::rules::orders::reports::{Filled, avg_px, outcome_with};
+use crate::log::event::SINK_FREE_MIN;
+use crate::log::output::Output;
+use crate::rules::market::feed::Execution;
+use crate::rules::orders::reports::Filled;
 use crate::rules::slices::COMMAND_STEPS_MIN;
 use crate::state::book::slot::Slot;
-use crate::state::book::{Kind, Left, Match, NextMatch, Slice, Taker};
+use crate::state::book::{Kind, Left, Match, NextMatch, Taker};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::instrument::NOT_TRADED;
-use crate::state::orders::cl_ord_ids::ClOrdId;
-use crate::state::orders::lists::ListRole;
 use crate::state::orders::table::Order;
-use crate::state::orders::trailing::Distance;
 use crate::state::risk::exposure::Role;
 pub(crate) use crate::state::tasks::{Summary, Working};
 use crate::state::units::{Lots, TickPrice, Ticks};
@@ -30,6 +28,7 @@ use sbe_schemas::types::{
 use std::ops::ControlFlow;
 
 mod enough;
+mod resting;
 mod stops;
 pub(crate) mod trailing;
 mod trailing_ungrouped;
@@ -42,7 +41,7 @@ pub const SUMMARY_MESSAGES_MAX: u64 = 64;
 impl Engine {
     /// Matches a new order, or one that a replace has removed from its place. `min_lots`: the
     /// quantity that must trade at once, or the order is cancelled; 0: none.
-    pub(crate) fn arrive(&mut self, slot: Slot, min_lots: i64, sink: &mut dyn Sink) {
+    pub(crate) fn arrive(&mut self, slot: Slot, min_lots: i64, sink: &mut Output<'_>) {
         let order = self.orders.get(slot);
         if order.is_waiting_stop() {
             return self.arrive_stop(slot, sink);
@@ -60,7 +59,7 @@ impl Engine {
     }
 
     #[cold]
-    fn arrive_stop(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    fn arrive_stop(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let order = self.orders.get(slot);
         let phase = self.instruments[order.instrument].phase;
         // Since rules 4 only an exit that enters late: others are refused (`validation.rs`).
@@ -72,7 +71,7 @@ impl Engine {
     }
 
     /// Continuous trading: handles an order that may trade (docs/rulebook.md §1.2, from 2).
-    fn work(&mut self, slot: Slot, min_lots: i64, sink: &mut dyn Sink) {
+    fn work(&mut self, slot: Slot, min_lots: i64, sink: &mut Output<'_>) {
         let order = self.orders.get(slot);
         if is_post_only(order.conditions) {
             return self.enter_book(slot, sink); // It was checked that it does not trade.
@@ -92,7 +91,7 @@ impl Engine {
         slot: Slot,
         all: bool,
         needed: i64,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let order = self.orders.get(slot);
         let taker = self.taker(order);
@@ -115,7 +114,7 @@ impl Engine {
 
     /// Matches an order whose amount exceeds the book. Its last lot stands for the unspent rest.
     #[cold]
-    pub(super) fn take_whole_book(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    pub(super) fn take_whole_book(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let order = self.orders.get(slot);
         if order.time_in_force == TimeInForce::FillOrKill {
             return self.end_order(slot, OrdStatus::Canceled, CancelCause::FillOrKill, None, sink);
@@ -147,7 +146,7 @@ impl Engine {
     }
 
     /// Trades with one maker after another, until the order is done or the sink is nearly full.
-    pub(crate) fn work_on(&mut self, mut working: Working, sink: &mut dyn Sink) {
+    pub(crate) fn work_on(&mut self, mut working: Working, sink: &mut Output<'_>) {
         let Working { slot, taker, summary, fills, optional_lots } = &mut working;
         let slot = *slot;
         loop {
@@ -184,7 +183,7 @@ impl Engine {
     }
 
     /// The order has finished matching: it is filled, rests, or its rest is cancelled.
-    pub(super) fn done_working(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    pub(super) fn done_working(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let order = self.orders.get(slot);
         let instrument = order.instrument;
         if order.open_lots() == 0 {
@@ -199,7 +198,7 @@ impl Engine {
     }
 
     /// Updates the bands after the last trade, and checks stop orders.
-    fn after_trades(&mut self, instrument: InstrumentIndex, sink: &mut dyn Sink) {
+    fn after_trades(&mut self, instrument: InstrumentIndex, sink: &mut Output<'_>) {
         let i = &mut self.instruments[instrument];
         if i.traded == NOT_TRADED {
             return;
@@ -228,7 +227,7 @@ impl Engine {
         FeedFlags::FIRST_OF_SUMMARY
     }
 
-    fn trade(&mut self, taker_slot: Slot, matched: Match, flags: FeedFlags, sink: &mut dyn Sink) {
+    fn trade(&mut self, taker_slot: Slot, matched: Match, flags: FeedFlags, sink: &mut Output<'_>) {
         let Match { maker: maker_slot, ticks, lots, kind } = matched;
         debug_assert!(!self.is_dead(maker_slot), "its path was cleared");
         self.end_others([maker_slot, taker_slot], sink);
@@ -240,8 +239,8 @@ impl Engine {
         let maker_exposure = self.exposure_of(self.orders.get(maker_slot));
         let (price, qty) = (TickPrice(ticks), Lots(lots));
         let left = self.books.fill(maker_slot, lots);
-        self.orders.get_mut(maker_slot).fill(ticks, lots);
-        self.orders.get_mut(taker_slot).fill(ticks, lots);
+        self.orders.record_mut(maker_slot).order.fill(ticks, lots);
+        self.orders.record_mut(taker_slot).order.fill(ticks, lots);
         self.instruments[instrument].note_trade(ticks);
 
         let (maker_fee, taker_fee) = match taker_side {
@@ -256,15 +255,12 @@ impl Engine {
                 self.risk.apply_trade(&maker_exposure, &taker_exposure, price, qty, roles)
             }
         };
-        self.publish_execution(
-            maker_slot,
-            kind,
-            ticks,
-            lots,
-            left,
-            (Some(taker_side), flags),
-            sink,
-        );
+        if kind == Kind::Shown {
+            let left = if let Left::Some(left) = left { left } else { 0 };
+            self.publish_execute(maker_slot, ticks, Execution { lots, left }, flags, sink);
+        } else {
+            self.publish_trade(instrument, ticks, lots, (Some(taker_side), flags), sink);
+        }
         self.protect_quotes([maker_slot, taker_slot], ticks, lots);
         let side = |fee, aggressor| Filled { ticks, lots, fee, aggressor, auction: false };
         self.report_trade(maker_slot, &side(maker_fee, false), sink);
@@ -275,42 +271,20 @@ impl Engine {
     /// Prefetches the makers of the next trades at this price. The time of the next trade is
     /// unknown, but not its counterparty.
     fn look_along(&self, maker: Slot) {
+        self.ids.prefetch_end(maker);
         let Some((next, after)) = self.books.next_in_line(maker) else { return };
-        self.ids.prefetch_name(self.orders.get(next).cl_ord_id);
+        self.ids.prefetch_open(next);
         self.orders.prefetch_own(next);
         if let Some(after) = after {
             self.orders.prefetch(after);
         }
     }
 
-    #[expect(clippy::too_many_arguments, reason = "a trade as the public sees it")]
-    fn publish_execution(
-        &mut self,
-        maker: Slot,
-        kind: Kind,
-        ticks: Ticks,
-        lots: i64,
-        left: Left,
-        (aggressor, flags): (Option<Side>, FeedFlags),
-        sink: &mut dyn Sink,
-    ) {
-        match (kind, left) {
-            (Kind::Shown, Left::Some(left)) => {
-                self.publish_execute(maker, ticks, (lots, left), flags, sink);
-            }
-            (Kind::Shown, _) => self.publish_execute(maker, ticks, (lots, 0), flags, sink),
-            _ => {
-                let instrument = self.orders.get(maker).instrument;
-                self.publish_trade(instrument, ticks, lots, (aggressor, flags), sink);
-            }
-        }
-    }
-
     /// Shows the next part of an iceberg, or ends a filled order.
-    pub(crate) fn after_fill(&mut self, maker: Slot, left: Left, sink: &mut dyn Sink) {
+    pub(crate) fn after_fill(&mut self, maker: Slot, left: Left, sink: &mut Output<'_>) {
         match left {
             Left::Some(_) => {}
-            Left::Refreshed(shown) => self.publish_add(maker, shown, sink),
+            Left::Refreshed(_) => self.publish_shown(maker, sink),
             Left::Nothing => self.forget(maker, OrdStatus::Filled, sink),
         }
     }
@@ -322,7 +296,7 @@ impl Engine {
         slot: Slot,
         maker: Slot,
         taker: &mut Taker,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) -> ControlFlow<()> {
         let (mode, cause) = (taker.self_trade, CancelCause::SelfTrade);
         if matches!(mode, SelfTrade::CancelOldest | SelfTrade::CancelBoth) {
@@ -347,7 +321,7 @@ impl Engine {
     }
 
     /// Reduces OrderQty. If nothing is left, the order is cancelled.
-    fn decrement(&mut self, slot: Slot, lots: i64, sink: &mut dyn Sink) {
+    fn decrement(&mut self, slot: Slot, lots: i64, sink: &mut Output<'_>) {
         if self.orders.get(slot).open_lots() == lots {
             let cause = CancelCause::SelfTrade;
             return self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
@@ -368,14 +342,14 @@ impl Engine {
     }
 
     /// Ends the order that is being matched.
-    fn end_working(&mut self, slot: Slot, cause: CancelCause, sink: &mut dyn Sink) {
+    fn end_working(&mut self, slot: Slot, cause: CancelCause, sink: &mut Output<'_>) {
         let instrument = self.orders.get(slot).instrument;
         self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         self.after_trades(instrument, sink);
     }
 
     /// The next trade would be outside the price band (docs/rulebook.md §5).
-    fn leave_band(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    fn leave_band(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let order = *self.orders.get(slot);
         let instrument = order.instrument;
         if self.instruments[instrument].bands.action == BandAction::Reject {
@@ -388,135 +362,6 @@ impl Engine {
             let cause = CancelCause::PriceBand;
             self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         }
-    }
-
-    // --- Resting and ending -----------------------------------------------------------------
-
-    /// Puts an order at the back of the queue at its price, and publishes it if it is shown. The
-    /// page for its price was free when the order was checked; if it no longer is, the order ends.
-    pub(crate) fn enter_book(&mut self, slot: Slot, sink: &mut dyn Sink) {
-        let order = self.orders.get(slot);
-        let (side, ticks, kind) = (order.side, order.ticks, kind_of(order.conditions));
-        if !self.put(slot, kind, side, ticks) {
-            let cause = CancelCause::CapacityReached;
-            return self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
-        }
-        self.note_quotes(self.orders.get(slot).instrument);
-        if kind == Kind::Shown {
-            let shown = self.books.shown_lots(slot);
-            self.publish_add(slot, shown, sink);
-        }
-    }
-
-    /// `false`: there is no memory for its price.
-    #[inline]
-    fn put(&mut self, slot: Slot, kind: Kind, side: Side, ticks: Ticks) -> bool {
-        let enters_late = std::mem::take(&mut self.orders.get_mut(slot).enters_late);
-        let order = self.orders.get(slot);
-        if kind == Kind::Stop && self.is_grouped(order) {
-            self.join_trailing_group(slot);
-            return true;
-        }
-        let display = if kind == Kind::Shown { order.display() } else { None };
-        let slice =
-            display.map(|lots| match self.instruments[order.instrument].iceberg_counts_fills {
-                true => Slice { lots, first_lots: lots - order.filled_lots % lots },
-                false => Slice { lots, first_lots: lots },
-            });
-        let (at, open) = (order.instrument, order.open_lots());
-        let is_refused = enters_late
-            && self
-                .check_page(self.owners.get(order.owner).account, at, kind, side, ticks)
-                .is_err();
-        if is_refused || !self.books.rest_sliced(slot, at.0, kind, side, ticks, open, slice) {
-            return false;
-        }
-        self.books.book_mut(at.0).indicated_at = None;
-        self.index_auction_order(slot, true);
-        true
-    }
-
-    /// Puts an order where it waits for a trade or for the closing auction. Room was checked when it
-    /// was accepted; a list may have used it up.
-    #[cold]
-    pub(crate) fn wait(&mut self, slot: Slot, kind: Kind, ticks: Ticks, sink: &mut dyn Sink) {
-        if kind == Kind::QuotedStop {
-            self.books.expect_quoted_stops();
-        }
-        let order = self.orders.get(slot);
-        let side = if kind == order.stop_kind() { order.trigger_side() } else { order.side };
-        if !self.put(slot, kind, side, ticks) {
-            let cause = CancelCause::CapacityReached;
-            self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
-        }
-    }
-
-    /// Removes an order from its book and from the feed.
-    pub(crate) fn take_off(&mut self, slot: Slot, sink: &mut dyn Sink) {
-        if self.is_grouped(self.orders.get(slot)) {
-            self.leave_trailing_group(slot);
-        }
-        let Some(kind) = self.books.resting_as(slot) else { return };
-        let shown = self.books.shown_lots(slot);
-        self.books.unrest(slot);
-        self.books.book_mut(self.orders.get(slot).instrument.0).indicated_at = None;
-        if kind == Kind::Shown {
-            self.publish_delete(slot, shown, sink);
-        }
-    }
-
-    /// Ends an open order without a trade: removes it, reports it, and stores its outcome.
-    /// `request`: the ClOrdID of the cancel request, if one caused this.
-    pub(crate) fn end_order(
-        &mut self,
-        slot: Slot,
-        status: OrdStatus,
-        cause: CancelCause,
-        request: Option<&ClOrdId>,
-        sink: &mut dyn Sink,
-    ) {
-        self.take_off(slot, sink);
-        self.report_canceled(slot, status, cause, request, sink);
-        self.forget(slot, status, sink);
-    }
-
-    /// Frees the order's slot. Its ClOrdID keeps the outcome.
-    pub(crate) fn forget(&mut self, slot: Slot, status: OrdStatus, sink: &mut dyn Sink) {
-        if self.details.has(slot) {
-            self.finish_details(slot);
-        }
-        if self.orders.get(slot).role != ListRole::Single {
-            self.leave_list(slot, sink);
-        }
-        if self.orders.get(slot).distance != Distance::NONE {
-            self.trailing.remove(slot, self.owners.get(self.books.owner(slot)).account);
-        }
-        if self.backlog.is_active {
-            self.move_jobs_past(slot, status);
-        }
-        self.index_auction_order(slot, false);
-        if self.orders.get(slot).expire_time != 0 {
-            self.expiry.remove(&mut self.orders, slot);
-            self.find_next_due();
-        }
-        let order = self.orders.get(slot);
-        let avg_px = avg_px(&self.instruments[order.instrument], order);
-        self.forget_plain(slot, status, avg_px);
-    }
-
-    /// The same for an order that is in no list and has no ExpireTime. `avg_px`: its AvgPx (6).
-    #[inline(always)]
-    pub(super) fn forget_plain(&mut self, slot: Slot, status: OrdStatus, avg_px: i64) {
-        let order = self.orders.get(slot);
-        let instrument = order.instrument;
-        let owner = self.owners.get_mut(order.owner);
-        self.risk.release(&exposure(owner.account, order));
-        let row = &mut self.sessions[owner.session].finished;
-        *self.ids.finish_order(order.cl_ord_id, row) = outcome_with(order, status, avg_px);
-        self.orders.remove(slot, &mut owner.orders);
-        self.lookups.orders.remove(slot);
-        self.books.give_back(slot);
-        self.note_quotes(instrument);
     }
 }
 

@@ -5,7 +5,7 @@
 //! the next one after each trade, and, if orders wait for a best price, after each order that enters
 //! or leaves the book. Next: `mod.rs`, where a triggered order trades.
 
-use crate::log::event::Sink;
+use crate::log::output::Output;
 use crate::state::backlog::Work;
 use crate::state::book::slot::Slot;
 use crate::state::book::{Kind, opposite};
@@ -18,7 +18,7 @@ use sbe_schemas::types::{Conditions, Phase, RestateCause, Side};
 
 impl Engine {
     /// Triggers the next stop order that the trades have reached, or ends the search.
-    pub(crate) fn trigger_next(&mut self, instrument: InstrumentIndex, sink: &mut dyn Sink) {
+    pub(crate) fn trigger_next(&mut self, instrument: InstrumentIndex, sink: &mut Output<'_>) {
         if self.instruments[instrument].phase != Phase::Continuous {
             // Stop orders are checked again after the auction.
             self.tasks_mut().stops = None;
@@ -51,7 +51,7 @@ impl Engine {
     }
 
     /// Triggers the next order that the best prices have reached, or ends the search in this book.
-    pub(crate) fn trigger_next_by_quote(&mut self, at: InstrumentIndex, sink: &mut dyn Sink) {
+    pub(crate) fn trigger_next_by_quote(&mut self, at: InstrumentIndex, sink: &mut Output<'_>) {
         match self.reached_by_quote(at) {
             Some(slot) => self.trigger_waiting(slot, sink),
             None => self.tasks_mut().follow_ups.quotes.remove(at),
@@ -82,7 +82,7 @@ impl Engine {
     }
 
     /// Triggers a stop, unless this step must remove a dead order first.
-    fn trigger_waiting(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    fn trigger_waiting(&mut self, slot: Slot, sink: &mut Output<'_>) {
         if self.clears_path_of(slot, sink) {
             return;
         }
@@ -107,7 +107,7 @@ impl Engine {
         })
     }
 
-    pub(super) fn trigger(&mut self, slot: Slot, sink: &mut dyn Sink) {
+    pub(super) fn trigger(&mut self, slot: Slot, sink: &mut Output<'_>) {
         self.end_others([slot], sink);
         let order = self.orders.get_mut(slot);
         (order.triggered, order.enters_late) = (true, true);

@@ -2,7 +2,8 @@
 //! generation of numbers, cancel on disconnect. FIXP (`fixp.rs`) binds and unbinds the same way.
 
 use super::Inbound;
-use crate::log::event::{Conn, Sink};
+use crate::log::event::Conn;
+use crate::log::output::Output;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::sessions::awaited::Awaited;
@@ -18,7 +19,7 @@ impl Engine {
         session: SessionIndex,
         m: Inbound<'_>,
         again: bool,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let logon = *m.get::<j::Logon>();
         let (conn, number) = (m.conn(), m.head.msg_seq_num.get());
@@ -102,7 +103,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         m: Inbound<'_>,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         if self.sessions[session].bound.is_some() {
             let refused = j::LogonRefused { reason: LogoutReason::AlreadyLoggedOn.into() };
@@ -123,7 +124,7 @@ impl Engine {
         reason: LogoutReason,
         expected: u64,
         received: u64,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let out = logout_sent(reason, expected, received);
         self.report_to(session, conn, &out, EventFlags::ADMIN, sink);
@@ -176,7 +177,7 @@ impl Engine {
         reason: LogoutReason,
         expected: u64,
         received: u64,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let Some(bound) = self.sessions[session].bound else { return };
         if self.is_binary(session) {
@@ -191,7 +192,7 @@ impl Engine {
     }
 
     /// The venue stops: sends this session a Logout and waits for its answer.
-    pub(crate) fn ask_to_leave(&mut self, session: SessionIndex, sink: &mut dyn Sink) {
+    pub(crate) fn ask_to_leave(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let Some(bound) = &mut self.sessions[session].bound else { return };
         if !bound.logout_sent {
             bound.logout_sent = true;
@@ -204,7 +205,7 @@ impl Engine {
         }
     }
 
-    pub(super) fn on_logout(&mut self, session: SessionIndex, sink: &mut dyn Sink) {
+    pub(super) fn on_logout(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let Some(bound) = self.sessions[session].bound else { return };
         if !bound.logout_sent {
             let out = logout_sent(LogoutReason::Answer, 0, 0);

@@ -10,7 +10,8 @@
 mod logon;
 
 use crate::log::command::{customer_of, sent_for};
-use crate::log::event::{Conn, Sink};
+use crate::log::event::Conn;
+use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
@@ -43,12 +44,9 @@ const OTHER: u8 = 99;
 
 impl Engine {
     /// Applies a command of a session.
-    pub(crate) fn on_session_command(&mut self, m: Inbound<'_>, sink: &mut dyn Sink) {
+    pub(crate) fn on_session_command(&mut self, m: Inbound<'_>, sink: &mut Output<'_>) {
         let Some(session) = self.session_numbered(m.head.session.get()) else { return };
         self.asked_for = 0;
-        if self.is_next_request(session, &m) {
-            return self.act_on_next(session, m, sink);
-        }
         if self.backlog.has_overdue_timers {
             self.fire_overdue_timers_of(session, sink);
         }
@@ -98,48 +96,8 @@ impl Engine {
         }
     }
 
-    /// Whether this is what nearly every command is: a new order, cancel or replace with the expected
-    /// number, from the bound connection, to which neither gateway nor client has added anything.
-    #[inline]
-    fn is_next_request(&self, session: SessionIndex, m: &Inbound<'_>) -> bool {
-        let s = &self.sessions[session];
-        self.has_short_ways
-            && !self.backlog.is_active
-            && m.head.flags == CommandFlags::EMPTY
-            && m.verdict() == Verdict::Fine
-            && matches!(
-                m.template,
-                j::NewOrder::TEMPLATE_ID
-                    | j::CancelOrder::TEMPLATE_ID
-                    | j::ReplaceOrder::TEMPLATE_ID
-            )
-            && m.head.msg_seq_num.get() == s.next_in
-            && s.bound.is_some_and(|bound| bound.conn == m.conn())
-            && !s.is_drop_copy
-            && !s.finished_sending
-    }
-
-    /// Applies it: the short way through [`Self::on_numbered`] and [`Self::act`], and the same way
-    /// for binary clients.
-    #[inline]
-    fn act_on_next(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
-        let now = self.now;
-        let s = &mut self.sessions[session];
-        s.last_in = now;
-        s.next_in += 1;
-        if let Some(bound) = &mut s.bound {
-            bound.test_request = None;
-        }
-        match m.template {
-            j::NewOrder::TEMPLATE_ID => self.on_next_order(session, m, sink),
-            j::CancelOrder::TEMPLATE_ID => self.on_next_cancel(session, m, sink),
-            _ => self.on_next_replace(session, m, sink),
-        }
-        self.drain(session);
-    }
-
     /// A message with a MsgSeqNum: number, PossDup and verdict, in this order.
-    fn on_numbered(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
+    fn on_numbered(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
         let number = m.head.msg_seq_num.get();
         let now = self.now;
         let s = &mut self.sessions[session];
@@ -192,8 +150,7 @@ impl Engine {
     /// Applies parked commands if the gap in front of them is closed.
     #[inline]
     fn drain(&mut self, session: SessionIndex) {
-        let s = &self.sessions[session];
-        if s.gap_top.is_some() || s.fill_to != 0 || !s.parked.is_empty() {
+        if self.sessions[session].has_gap() {
             self.tasks_mut().drain = Some(session);
         }
     }
@@ -204,7 +161,7 @@ impl Engine {
         session: SessionIndex,
         m: Inbound<'_>,
         acted: bool,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let number = m.head.msg_seq_num.get();
         let s = &mut self.sessions[session];
@@ -216,20 +173,20 @@ impl Engine {
         }
     }
 
-    fn ask_resend(&mut self, session: SessionIndex, top: u64, sink: &mut dyn Sink) {
+    fn ask_resend(&mut self, session: SessionIndex, top: u64, sink: &mut Output<'_>) {
         self.sessions[session].gap_top = Some(top);
         self.request_missing(session, sink);
         self.await_resend(session, false);
     }
 
-    pub(crate) fn request_missing(&mut self, session: SessionIndex, sink: &mut dyn Sink) {
+    pub(crate) fn request_missing(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let begin_seq_no = self.sessions[session].next_in.into();
         let ask = j::ResendRequestSent { begin_seq_no, end_seq_no: 0.into() };
         self.report(session, &ask, EventFlags::ADMIN, sink);
     }
 
     /// Applies one parked command if it is next. `false`: none is.
-    pub(crate) fn drain_one(&mut self, session: SessionIndex, sink: &mut dyn Sink) -> bool {
+    pub(crate) fn drain_one(&mut self, session: SessionIndex, sink: &mut Output<'_>) -> bool {
         let s = &mut self.sessions[session];
         if s.bound.is_none() {
             return false;
@@ -264,7 +221,7 @@ impl Engine {
     }
 
     /// A message in sequence: its verdict first, then the request.
-    pub(crate) fn act(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
+    pub(crate) fn act(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
         self.asked_for = 0;
         if m.head.flags.has(CommandFlags::ON_BEHALF_OF) && !self.on_behalf_of(session, m, sink) {
             return;
@@ -287,7 +244,7 @@ impl Engine {
     }
 
     /// Executes a valid message for this session, on arrival or after it was queued.
-    pub(crate) fn execute(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
+    pub(crate) fn execute(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
         match m.template {
             j::TestRequest::TEMPLATE_ID => {
                 let test_req_id = m.get::<j::TestRequest>().test_req_id;
@@ -329,7 +286,12 @@ impl Engine {
 
     /// Records for whom a request is. `false`: the session names too many third parties.
     #[cold]
-    fn on_behalf_of(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) -> bool {
+    fn on_behalf_of(
+        &mut self,
+        session: SessionIndex,
+        m: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) -> bool {
         let comp_id = match m.template {
             j::Refused::TEMPLATE_ID => m.get::<j::Refused>().on_behalf_of.comp_id,
             _ => m.bytes.last_chunk().copied().unwrap_or_default(),
@@ -370,7 +332,7 @@ impl Engine {
     }
 
     /// A request that a drop copy session may not send.
-    fn refuse_business(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
+    fn refuse_business(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
         let reject = oe::BusinessReject {
             ref_seq_num: m.head.msg_seq_num,
             ref_msg_type: m.msg_type(),
@@ -384,7 +346,12 @@ impl Engine {
     }
 
     /// Rejects a request for which the backlog has no room.
-    pub(crate) fn throttle(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
+    pub(crate) fn throttle(
+        &mut self,
+        session: SessionIndex,
+        m: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
         let reject = oe::BusinessReject {
             ref_seq_num: m.head.msg_seq_num,
             ref_msg_type: m.msg_type(),
@@ -397,7 +364,7 @@ impl Engine {
     }
 
     /// Sends the reject that the verdict demands.
-    fn refuse(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
+    fn refuse(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
         if m.template != j::Refused::TEMPLATE_ID {
             return;
         }
@@ -445,7 +412,7 @@ impl Engine {
         ref_msg_type: [u8; 8],
         reason: u8,
         ref_tag: Option<i32>,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         let reject = j::SessionRejectSent {
             ref_seq_num: head.msg_seq_num,
@@ -461,13 +428,13 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         reject: &j::SessionRejectSent,
-        sink: &mut dyn Sink,
+        sink: &mut Output<'_>,
     ) {
         // FIX 4.4 vol. 2: a Reject is sent again on a resend, unlike other session messages.
         self.report(session, reject, EventFlags::EMPTY, sink);
     }
 
-    fn on_due(&mut self, session: SessionIndex, what: Option<DueWhat>, sink: &mut dyn Sink) {
+    fn on_due(&mut self, session: SessionIndex, what: Option<DueWhat>, sink: &mut Output<'_>) {
         let now = self.now;
         let binary = self.is_binary(session);
         let s = &mut self.sessions[session];
@@ -499,7 +466,7 @@ impl Engine {
         }
     }
 
-    fn on_resend_request(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
+    fn on_resend_request(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
         let request = m.get::<j::ResendRequest>();
         let (begin, end) = (request.begin_seq_no.get(), request.end_seq_no.get());
         let s = &mut self.sessions[session];
@@ -518,7 +485,7 @@ impl Engine {
         self.control(session, bound.conn, &resend, sink);
     }
 
-    fn on_sequence_reset(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut dyn Sink) {
+    fn on_sequence_reset(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
         let new = m.get::<j::SequenceReset>().new_seq_no.get();
         let s = &mut self.sessions[session];
         let gap_fill = m.is_gap_fill();

@@ -1,34 +1,47 @@
 //! ClOrdIDs: finds a client's order by name, and detects names that were used before.
 //!
 //! A name is unique among a session's open orders and those that finished on the same trading day;
-//! the last `finished_kept` finished ones are known. The partition has one hash table
-//! (`collections/hash_index.rs`). Its key is a seed set at startup, and it is never iterated, so no
-//! state depends on the seed. The entries are in a slab whose order follows from the log. `save.rs`
-//! has them as bytes.
+//! the last `finished_kept` finished ones are known. Hashes are keyed by a seed that is set at
+//! startup, and nothing is iterated in hash order, so no state depends on the seed.
+//!
+//! | file | has |
+//! | --- | --- |
+//! | `open.rs` | the names of open orders, by slot, and their index |
+//! | `history.rs` | the finished names of each session, in a ring behind a Bloom filter |
+//! | `save.rs` | snapshots and the state hash |
+//! | `standalone.rs` | [`Ids`], the same tables for programs that have no order slots |
 
+mod history;
+mod open;
 mod save;
+mod standalone;
+#[cfg(test)]
+mod tests;
 
 use crate::collections::extent::{Extent, Tables};
-use crate::collections::hash::{mix, mix_bytes, name_hash};
-use crate::collections::hash_index::HashIndex;
-use crate::collections::tables::{grow_zeroed, zeroed};
-use crate::state::book::slot::OrderId;
+use crate::collections::hash::name_hash;
+use crate::state::book::slot::{OrderId, Slot};
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::units::Ticks;
-use prefetch_index::prefetch_index;
+pub use history::FinishedNames;
+pub(crate) use history::Place;
+use history::{History, Mark, Record};
+use open::{OpenName, OpenNames};
 use sbe_schemas::types::{OrdStatus, OrdType, Side, TimeInForce};
+pub use standalone::Ids;
 use zerocopy::{FromZeros, Immutable, IntoBytes};
 
 /// ClOrdID (11), NUL padded.
 pub type ClOrdId = [u8; 36];
 
-/// Index of an entry in the slab.
+/// The number of a known name. Numbers are reused in an order that follows from the log, and state
+/// hashes and snapshots contain them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, FromZeros, IntoBytes, Immutable)]
 #[repr(transparent)]
 pub struct Id(pub u32);
 
 impl Id {
-    /// No entry.
+    /// No name.
     pub const NONE: Self = Self(u32::MAX);
 }
 
@@ -87,56 +100,20 @@ pub enum End {
     },
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum State {
-    /// Free, with the next free entry.
-    Free(Id),
-    Open(OrderId),
-    /// The final state is in `outcomes`.
-    Finished,
-    Used(Id),
-}
-
-/// One cache line: everything that a look-up reads.
-#[derive(Clone, Copy)]
-#[repr(align(64))]
-struct Entry {
-    name: ClOrdId,
-    session: u32,
-    hash: u32,
-    /// Trading day on which the name finished, [`RELEASED`], or 0: open, or finished under rules 1.
-    day: u32,
-    state: State,
-}
-
-/// Instead of a day: a later request has the same name. The entry is not in the hash table any
-/// more, but earlier names of its order still lead to it.
-const RELEASED: u32 = u32::MAX;
-/// Instead of a day: the name of a rejected replace. It leads to the order, but is not used up.
-const REJECTED: u32 = u32::MAX - 1;
-
-const _: () = assert!(size_of::<Entry>() == 64);
-
-/// A finished name, with everything needed to remove it.
-#[derive(Clone, Copy, FromZeros, IntoBytes, Immutable)]
-#[repr(C)]
-struct Gone {
-    id: Id,
-    hash: u32,
-    /// The [`fingerprint`] of its order.
-    order: u32,
-}
-
-/// Generation and slot in 32 bits.
-const fn fingerprint(order: OrderId) -> u32 {
-    order.0 as u32 ^ ((order.0 >> 32) as u32).rotate_left(20)
-}
-
-/// The finished names of a session: a range of a ring, oldest first.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct FinishedNames {
-    oldest: u32,
-    count: u32,
+impl Outcome {
+    const NONE: Self = Self {
+        order_id: OrderId(0),
+        instrument: InstrumentIndex(0),
+        owner: 0,
+        side: Side::Buy,
+        ord_type: OrdType::Limit,
+        time_in_force: TimeInForce::Day,
+        status: OrdStatus::New,
+        ticks: 0,
+        lots: 0,
+        filled_lots: 0,
+        average: 0,
+    };
 }
 
 /// A name with its session and its hash, which is calculated once.
@@ -151,85 +128,109 @@ pub struct Named<'a> {
     customer: u32,
 }
 
-/// The table of names.
-pub struct Ids {
-    places: HashIndex,
-    entries: Vec<Entry>,
-    outcomes: Vec<Outcome>,
-    /// One ring of `finished_kept` entries per session.
-    finished: Vec<Gone>,
-    entries_max: usize,
-    free: Id,
-    live: usize,
-    finished_kept: u32,
-    /// Entries that are [`RELEASED`].
-    released: usize,
-    /// See [`Ids::begin_day`].
+/// The keyed hash of a name in a session without customers.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct NameHash(u32);
+
+impl NameHash {
+    /// The name of which this is the hash.
+    #[inline(always)]
+    pub(crate) fn of(self, session: SessionIndex, name: &ClOrdId) -> Named<'_> {
+        Named { session, name, hash: self.0, customer: 0 }
+    }
+}
+
+/// Where a known name is stored. Valid until the next name of its session finishes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Entry {
+    /// The current name of the order in this slot.
+    Open(Slot),
+    /// The last name of a finished order, or a name that a later one has succeeded.
+    Finished(Place),
+}
+
+/// Instead of a day: a later request has the same name. It is not found any more, but earlier names
+/// of its order still lead to it.
+const RELEASED: u32 = u32::MAX;
+/// Instead of a day: the name of a rejected replace. It leads to the order, but is not used up.
+const REJECTED: u32 = u32::MAX - 1;
+
+/// Compares by words: `==` would call `memcmp`.
+#[inline(always)]
+fn same(a: &ClOrdId, b: &ClOrdId) -> bool {
+    let ((a, a_tail), (b, b_tail)) = (a.as_chunks::<16>(), b.as_chunks::<16>());
+    a[0] == b[0] && a[1] == b[1] && a_tail == b_tail
+}
+
+/// Assigns [`Id`]s. The last one that was freed is the next.
+struct Numbers {
+    /// All numbers below have been assigned at some time.
+    assigned: u32,
+    free: Vec<Id>,
+}
+
+impl Numbers {
+    #[inline(always)]
+    fn take(&mut self) -> Id {
+        self.free.pop().unwrap_or_else(|| {
+            self.assigned += 1;
+            Id(self.assigned - 1)
+        })
+    }
+}
+
+/// The names of all sessions.
+pub(crate) struct ClOrdIds {
+    open: OpenNames,
+    history: History,
+    numbers: Numbers,
+    names_max: usize,
+    /// See [`Self::begin_day`].
     day: u32,
     seed: u64,
-    /// By entry, of names in customer sessions only: see [`Named`].
-    customers: Vec<u32>,
     /// The session and customer of the latest request of any customer.
     selected: (u32, u32),
 }
 
-impl Ids {
-    /// As [`Tables::visit_tables`], for this many sessions.
-    pub(crate) fn visit_tables(&self, sessions: usize, visit: &mut impl FnMut(Extent)) {
-        self.places.visit_tables(visit);
-        self.entries.visit_tables(visit);
-        self.outcomes.visit_tables(visit);
-        visit(Extent::prefix(
-            &self.finished,
-            sessions.min(POPULATED_SESSIONS_MAX) * self.finished_kept as usize,
-        ));
-        visit(Extent::prefix(&self.customers, self.entries.len()));
-    }
+/// The capacity of [`ClOrdIds`].
+#[derive(Clone, Copy)]
+pub(crate) struct Capacity {
+    pub(crate) names: usize,
+    pub(crate) orders: usize,
+    pub(crate) sessions: usize,
 }
 
-/// Names for which the table has room at first. Few venues use more, and a larger table would
-/// become resident as a whole.
-const FIRST_ROOM: usize = 1 << 21;
-
-/// Sessions whose rings of finished names are made resident. Of more, most are probably idle.
-const POPULATED_SESSIONS_MAX: usize = 2048;
-
-/// Entries by which prefetching is ahead while a table is filled.
-const PLACES_AHEAD: usize = 16;
-
-impl Ids {
-    /// Allocates room for `names_max` names. Each of `sessions_max` sessions keeps its last
-    /// `finished_kept` finished names.
-    pub fn new(names_max: usize, sessions_max: usize, finished_kept: u32, seed: u64) -> Self {
-        assert!(names_max < (u32::MAX / 4) as usize);
-        Self {
-            places: HashIndex::new(names_max.min(FIRST_ROOM)),
-            entries: Vec::with_capacity(names_max),
-            outcomes: Vec::with_capacity(names_max),
-            finished: zeroed(sessions_max * finished_kept as usize),
-            entries_max: names_max,
-            free: Id::NONE,
-            live: 0,
-            finished_kept,
-            released: 0,
+impl ClOrdIds {
+    /// Each session keeps its last `finished_kept` finished names.
+    pub(crate) fn new(capacity: Capacity, finished_kept: u32, seed: u64) -> Self {
+        let mut ids = Self {
+            open: OpenNames::new(),
+            history: History::new(finished_kept),
+            numbers: Numbers { assigned: 0, free: Vec::new() },
+            names_max: 0,
             day: 0,
             seed,
-            customers: zeroed(names_max),
             selected: (u32::MAX, 0),
-        }
+        };
+        ids.resize(capacity);
+        ids
     }
 
-    /// Changes the limits. Known names stay.
-    pub fn resize(&mut self, names_max: usize, sessions_max: usize) {
-        assert!(names_max < (u32::MAX / 4) as usize);
-        self.entries_max = names_max;
-        let more = names_max.saturating_sub(self.entries.len());
-        self.entries.reserve_exact(more);
-        self.outcomes.reserve_exact(more);
-        let rings = sessions_max * self.finished_kept as usize;
-        grow_zeroed(&mut self.finished, rings);
-        grow_zeroed(&mut self.customers, names_max);
-        self.places.grow(names_max.min(FIRST_ROOM), self.entries.is_empty());
+    /// Known names stay.
+    pub(crate) fn resize(&mut self, Capacity { names, orders, sessions }: Capacity) {
+        assert!(names < (u32::MAX / 4) as usize);
+        self.names_max = names;
+        self.numbers.free.reserve_exact(names.saturating_sub(self.numbers.free.len()));
+        self.open.resize(orders);
+        self.history.resize(sessions);
+    }
+
+    /// As [`Tables::visit_tables`], for this many sessions.
+    pub(crate) fn visit_tables(&self, sessions: usize, visit: &mut impl FnMut(Extent)) {
+        self.open.visit_tables(visit);
+        self.history.visit_tables(sessions, visit);
+        // Every order that ends can free a number.
+        visit(Extent::prefix(&self.numbers.free, self.open.slots()));
     }
 
     /// The names of this session are now those of one customer.
@@ -253,418 +254,231 @@ impl Ids {
         self.day
     }
 
-    /// Whether a new request may have this known name.
-    pub(crate) fn is_free_again(&self, id: Id) -> bool {
-        let Entry { day, state, .. } = self.entries[id.0 as usize];
-        matches!(state, State::Finished | State::Used(_))
-            && (day == REJECTED || (1..self.day).contains(&day))
+    /// Whether another `names` names fit.
+    #[inline]
+    pub(crate) fn has_room(&self, names: usize) -> bool {
+        self.live() + names <= self.names_max
     }
 
-    /// Whether only a rejected replace had this name.
-    pub(crate) fn is_rejected(&self, id: Id) -> bool {
-        self.entries[id.0 as usize].day == REJECTED
+    /// Number of known names.
+    #[inline]
+    pub(crate) fn live(&self) -> usize {
+        self.numbers.assigned as usize - self.numbers.free.len()
     }
 
-    /// Adds the name of a rejected replace of the order that has the name `order`.
-    pub(crate) fn add_rejected(&mut self, named: Named<'_>, order: Id, row: &mut FinishedNames) {
-        let id = self.insert(named, OrderId(0));
-        self.end(id, Some(order), row);
-        self.entries[id.0 as usize].day = REJECTED;
+    /// The history of a session is full: names that were in it may have been forgotten.
+    pub(crate) fn forgets(&self, row: &FinishedNames) -> bool {
+        self.history.is_full(row)
+    }
+}
+
+/// Lookups.
+impl ClOrdIds {
+    /// A name of a session, or of its current customer.
+    #[inline]
+    pub(crate) fn named<'a>(&self, session: SessionIndex, name: &'a ClOrdId) -> Named<'a> {
+        let customer = if self.selected.0 == session.0 { self.selected.1 } else { 0 };
+        Named { session, name, hash: self.hash_for(session, customer, name), customer }
     }
 
-    /// The last name of a finished order of a session. Scans its ring, newest first, because an index
-    /// would slow down the end of every order.
+    #[inline(always)]
+    fn hash_for(&self, session: SessionIndex, customer: u32, name: &ClOrdId) -> u32 {
+        (name_hash(self.seed ^ u64::from(customer), session.0, name) >> 32) as u32
+    }
+
+    /// Hashes a name, and prefetches what its lookup reads first.
+    #[inline(always)]
+    pub(crate) fn prepare(&self, session: SessionIndex, name: &ClOrdId) -> NameHash {
+        let hash = self.hash_for(session, 0, name);
+        self.open.prefetch_index(hash);
+        self.history.prefetch_filter(session, hash);
+        NameHash(hash)
+    }
+
+    /// The slot in which the name with this hash probably is, if it is open. Prefetches the name.
+    #[inline(always)]
+    pub(crate) fn probable_slot(&self, NameHash(hash): NameHash) -> Slot {
+        let slot = self.open.probable_slot(hash);
+        self.prefetch_open(slot);
+        slot
+    }
+
+    #[inline(always)]
+    pub(crate) fn prefetch_open(&self, slot: Slot) {
+        self.open.prefetch(slot);
+    }
+
+    /// Prefetches what the end of an order changes. Its name must have been fetched.
+    #[inline(always)]
+    pub(crate) fn prefetch_end(&self, slot: Slot) {
+        let OpenName { session, hash, .. } = *self.open.get(slot);
+        self.open.prefetch_index(hash);
+        self.history.prefetch_filter(session, hash);
+    }
+
+    /// `row` is that of the name's session.
     #[cold]
+    pub(crate) fn find(&self, named: Named<'_>, row: &FinishedNames) -> Option<Entry> {
+        let finished = || self.history.find(named, row).map(Entry::Finished);
+        self.open.find(named).map(Entry::Open).or_else(finished)
+    }
+
+    /// Whether [`Self::find`] finds nothing.
+    #[inline(always)]
+    pub(crate) fn is_new(&self, named: Named<'_>, row: &FinishedNames) -> bool {
+        let Named { session, name, hash, customer } = named;
+        !(self.open.may_have(hash) || self.history.may_have(session, hash))
+            || self.find(Named { session, name, hash, customer }, row).is_none()
+    }
+
+    /// The open order whose current name this is.
+    #[inline(always)]
+    pub(crate) fn find_open(&self, named: Named<'_>) -> Option<Slot> {
+        self.open.find_expected(named)
+    }
+
+    /// The last name of a finished order of a session.
     pub(crate) fn find_finished(
         &self,
         session: SessionIndex,
         row: &FinishedNames,
         order: OrderId,
-    ) -> Option<Id> {
-        let ring = &self.finished[self.ring_slot(session.0, 0)..][..row.count as usize];
-        let (newer, older) = ring.split_at(row.oldest as usize);
-        let is_it = |gone: &&Gone| {
-            gone.order == fingerprint(order)
-                && self.meaning(gone.id) == Meaning::Finished
-                && self.outcome(gone.id).order_id == order
-        };
-        older.iter().chain(newer).rfind(is_it).map(|gone| gone.id)
+    ) -> Option<Place> {
+        self.history.find_order(session, row, order)
+    }
+
+    /// The current name of an open order.
+    #[inline(always)]
+    pub(crate) fn of_open(&self, slot: Slot) -> &ClOrdId {
+        &self.open.get(slot).name
+    }
+
+    pub(crate) fn name(&self, entry: Entry) -> &ClOrdId {
+        match entry {
+            Entry::Open(slot) => self.of_open(slot),
+            Entry::Finished(place) => &self.history.get(place).name,
+        }
+    }
+
+    /// Whether a finished name is the last one of its order, and so has an outcome.
+    pub(crate) fn ends_order(&self, place: Place) -> bool {
+        self.history.get(place).ends_order
+    }
+
+    /// The final state of the order with this last name.
+    pub(crate) fn outcome(&self, place: Place) -> &Outcome {
+        &self.history.get(place).outcome
+    }
+
+    /// The same, to be corrected.
+    pub(crate) fn outcome_mut(&mut self, place: Place) -> &mut Outcome {
+        &mut self.history.get_mut(place).outcome
+    }
+
+    /// The name that has succeeded one that does not end its order.
+    pub(crate) fn successor(&self, place: Place) -> Option<Entry> {
+        let Record { successor, slot, .. } = *self.history.get(place);
+        if self.open.has(slot, successor) {
+            return Some(Entry::Open(slot));
+        }
+        self.history.find_after(place, successor).map(Entry::Finished)
+    }
+
+    /// Whether a new request may have this known name.
+    pub(crate) fn is_free_again(&self, entry: Entry) -> bool {
+        self.day_of(entry).is_some_and(|day| day == REJECTED || (1..self.day).contains(&day))
+    }
+
+    /// Whether only a rejected replace had this name.
+    pub(crate) fn is_rejected(&self, entry: Entry) -> bool {
+        self.day_of(entry) == Some(REJECTED)
+    }
+
+    fn day_of(&self, entry: Entry) -> Option<u32> {
+        let Entry::Finished(place) = entry else { return None };
+        Some(self.history.get(place).day)
+    }
+}
+
+/// Changes. A new name needs room, and [`ClOrdIds::find`] must not know it. `row` is that of the
+/// name's session.
+impl ClOrdIds {
+    /// Adds the name of a new order.
+    #[inline(always)]
+    pub(crate) fn insert(&mut self, named: Named<'_>, order: OrderId) -> Id {
+        let id = self.numbers.take();
+        self.open.insert(Slot(order.0 as u32), named, id, order);
+        id
+    }
+
+    /// Gives an open order a new name, which succeeds its current one.
+    #[inline(always)]
+    pub(crate) fn rename(&mut self, slot: Slot, named: Named<'_>, row: &mut FinishedNames) -> Id {
+        let (id, order) = (self.numbers.take(), self.open.get(slot).order);
+        self.finish(slot, row).succeed(id, slot);
+        self.open.insert(slot, named, id, order);
+        id
+    }
+
+    /// Adds the name of a cancel request for the order in a slot. It is finished at once.
+    #[inline(always)]
+    pub(crate) fn use_up(&mut self, named: Named<'_>, slot: Slot, row: &mut FinishedNames) {
+        let successor = self.open.get(slot).id;
+        self.add_finished(named, self.day, row).succeed(successor, slot);
+    }
+
+    /// Adds the name of a rejected replace of the order in a slot.
+    pub(crate) fn add_rejected(&mut self, named: Named<'_>, slot: Slot, row: &mut FinishedNames) {
+        let successor = self.open.get(slot).id;
+        self.add_finished(named, REJECTED, row).succeed(successor, slot);
+    }
+
+    /// Finishes the name of an order that ends. The caller writes its final state.
+    #[inline(always)]
+    pub(crate) fn finish_order(&mut self, slot: Slot, row: &mut FinishedNames) -> &mut Outcome {
+        let record = self.finish(slot, row);
+        record.ends_order = true;
+        &mut record.outcome
     }
 
     /// Leaves the name to a new request: see [`Self::is_free_again`].
-    #[inline]
-    pub(crate) fn release(&mut self, known: Option<Id>) {
-        if let Some(id) = known {
-            self.released += 1;
-            let entry = &mut self.entries[id.0 as usize];
-            entry.day = RELEASED;
-            self.places.remove(entry.hash, id.0);
+    pub(crate) fn release(&mut self, known: Option<Entry>) {
+        if let Some(entry) = known {
+            let Entry::Finished(place) = entry else { unreachable!("an open name is in use") };
+            self.history.get_mut(place).day = RELEASED;
         }
     }
 
-    /// Whether another `names` names fit.
-    #[inline]
-    pub fn has_room(&self, names: usize) -> bool {
-        self.live + names <= self.entries_max
-    }
-
-    /// Number of known names.
-    #[inline]
-    pub fn live(&self) -> usize {
-        self.live
-    }
-
-    /// A name of a session, for look-ups.
-    #[inline]
-    pub fn named<'a>(&self, session: SessionIndex, name: &'a ClOrdId) -> Named<'a> {
-        self.named_for(
-            session,
-            if self.selected.0 == session.0 { self.selected.1 } else { 0 },
-            name,
-        )
-    }
-
-    /// The same for a customer's account number; 0: none.
-    #[inline]
-    pub(crate) fn named_for<'a>(
-        &self,
-        session: SessionIndex,
-        customer: u32,
-        name: &'a ClOrdId,
-    ) -> Named<'a> {
-        let hash = (name_hash(self.seed ^ u64::from(customer), session.0, name) >> 32) as u32;
-        Named { session, name, hash, customer }
-    }
-
-    /// Looks up a name.
-    #[inline(always)]
-    pub fn find(&self, named: Named<'_>) -> Option<Id> {
-        if named.customer != 0 || self.places.has_grown() {
-            return self.find_anywhere(named.session, named.name, named.hash, named.customer);
-        }
-        let is_it = |at: u32| {
-            let e = &self.entries[at as usize];
-            e.session == named.session.0 && e.name == *named.name
-        };
-        self.places.find_here(named.hash, is_it).map(Id)
-    }
-
-    /// Takes the parts of a [`Named`], so that the usual case need not store one.
-    #[inline(never)]
-    fn find_anywhere(
-        &self,
-        session: SessionIndex,
-        name: &ClOrdId,
-        hash: u32,
-        customer: u32,
-    ) -> Option<Id> {
-        let named = Named { session, name, hash, customer };
-        let is_it = |at: u32| {
-            let e = &self.entries[at as usize];
-            e.session == named.session.0
-                && e.name == *named.name
-                && (named.customer == 0 || self.customers[at as usize] == named.customer)
-        };
-        self.places.find(named.hash, is_it).map(Id)
-    }
-
-    /// Prefetches what [`Self::find`] reads first. Returns the hash of the name.
-    #[inline]
-    pub fn prefetch(&self, named: Named<'_>) -> u32 {
-        self.places.prefetch(named.hash);
-        named.hash
-    }
-
-    /// Prefetches what [`Self::find`] reads next: the probable entry of the name with this hash.
-    #[inline]
-    pub fn prefetch_entry(&self, hash: u32) -> Option<Id> {
-        let id = Id(self.places.find(hash, |_| true)?);
-        self.prefetch_name(id);
-        Some(id)
-    }
-
-    /// Prefetches what the end of the order with this open name will use.
-    #[inline]
-    pub fn prefetch_name(&self, id: Id) {
-        prefetch_index(&self.entries, id.0 as usize);
-        prefetch_index(&self.outcomes, id.0 as usize);
-    }
-
-    /// The order of an open name. Its entry must have been fetched.
-    #[inline]
-    pub fn glance(&self, id: Id) -> Option<OrderId> {
-        match self.entries.get(id.0 as usize)?.state {
-            State::Open(order) => Some(order),
-            _ => None,
-        }
-    }
-
-    /// The meaning of an existing entry.
-    #[inline]
-    pub fn meaning(&self, id: Id) -> Meaning {
-        match self.entries[id.0 as usize].state {
-            State::Open(order) => Meaning::Open(order),
-            State::Finished => Meaning::Finished,
-            State::Used(successor) => Meaning::Used { successor },
-            State::Free(_) => unreachable!("a known name has a meaning"),
-        }
-    }
-
-    /// The final state of the order with a finished name.
-    #[inline]
-    pub fn outcome(&self, id: Id) -> &Outcome {
-        &self.outcomes[id.0 as usize]
-    }
-
-    /// The final state of the order with a finished name, to be corrected.
-    pub(crate) fn outcome_mut(&mut self, id: Id) -> &mut Outcome {
-        &mut self.outcomes[id.0 as usize]
-    }
-
-    /// Changes the final states of orders in an instrument. `None`: it cannot be told any more, which is
-    /// kept as a quantity of 0.
+    /// Changes the final states of orders in an instrument. `None`: it cannot be told any more,
+    /// which is kept as a quantity of 0.
     pub(crate) fn change_outcomes(
         &mut self,
         at: InstrumentIndex,
         to: impl Fn(&Outcome) -> Option<Outcome>,
     ) {
-        for (entry, outcome) in self.entries.iter().zip(&mut self.outcomes) {
-            if entry.state == State::Finished && outcome.instrument == at && outcome.lots != 0 {
+        for Record { ends_order, outcome, .. } in self.history.records_mut() {
+            if *ends_order && outcome.instrument == at && outcome.lots != 0 {
                 *outcome = to(outcome).unwrap_or(Outcome { lots: 0, ..*outcome });
             }
         }
     }
 
-    /// The name of an existing entry.
-    #[inline]
-    pub fn name(&self, id: Id) -> &ClOrdId {
-        &self.entries[id.0 as usize].name
+    /// Moves the name of an open order to the history.
+    #[inline(always)]
+    fn finish(&mut self, slot: Slot, row: &mut FinishedNames) -> &mut Record {
+        let (id, open) = self.open.remove(slot);
+        let OpenName { name, session, hash, customer, order, .. } = open;
+        let named = Named { session: *session, name, hash: *hash, customer: *customer };
+        let record = self.history.push(named, Mark::new(id, *order), row, &mut self.numbers.free);
+        record.day = self.day;
+        record
     }
 
-    /// Adds the name of an open order. Needs room; `find` must not know the name.
-    #[inline]
-    pub fn insert(&mut self, named: Named<'_>, order: OrderId) -> Id {
-        assert!(self.has_room(1));
-        let Named { session, name, hash, customer } = named;
-        let entry = || {
-            let state = State::Open(order);
-            Entry { name: *name, session: session.0, hash, day: 0, state }
-        };
-        let id = match self.entries.get_mut(self.free.0 as usize) {
-            None => {
-                self.entries.push(entry());
-                self.outcomes.push(Outcome::NONE);
-                if self.entries.len() > self.places.room() {
-                    self.places.grow((4 * self.places.room()).min(self.entries_max), false);
-                }
-                Id(self.entries.len() as u32 - 1)
-            }
-            Some(place) => {
-                let State::Free(next) = place.state else { unreachable!("it is free") };
-                *place = entry();
-                std::mem::replace(&mut self.free, next)
-            }
-        };
-        self.live += 1;
-        self.places.insert(hash, id.0);
-        if customer != 0 {
-            self.customers[id.0 as usize] = customer;
-        }
-        id
-    }
-
-    /// Adds the name of a request that has no order of its own: see [`Meaning::Used`].
-    #[inline]
-    pub fn use_up(&mut self, named: Named<'_>, successor: Id, row: &mut FinishedNames) {
-        let id = self.insert(named, OrderId(0));
-        self.end(id, Some(successor), row);
-    }
-
-    /// Adds a finished name to the end of its session's ring. If there are more than
-    /// `finished_kept`, the oldest one is removed.
-    pub fn finish(&mut self, id: Id, end: End, row: &mut FinishedNames) {
-        match end {
-            End::Used { successor } => self.end(id, Some(successor), row),
-            End::Order(outcome) => *self.finish_order(id, row) = outcome,
-        }
-    }
-
-    /// As [`Self::finish`], for an order. The caller writes its final state.
-    #[inline]
-    pub fn finish_order(&mut self, id: Id, row: &mut FinishedNames) -> &mut Outcome {
-        self.end(id, None, row);
-        &mut self.outcomes[id.0 as usize]
-    }
-
-    fn end(&mut self, id: Id, successor: Option<Id>, row: &mut FinishedNames) {
-        let entry = &mut self.entries[id.0 as usize];
-        let (session, hash) = (entry.session, entry.hash);
-        let order = if let State::Open(order) = entry.state { fingerprint(order) } else { 0 };
-        entry.day = self.day;
-        entry.state = successor.map_or(State::Finished, State::Used);
-        let gone = Gone { id, hash, order };
-        if self.finished_kept == 0 {
-            return self.remove(gone);
-        }
-        if row.count == self.finished_kept {
-            self.remove(self.finished[self.ring_slot(session, row.oldest)]);
-            row.oldest = self.ring_after(row.oldest, 1);
-            row.count -= 1;
-            self.prefetch_eviction(session, row);
-        }
-        let end = self.ring_slot(session, self.ring_after(row.oldest, row.count));
-        self.finished[end] = gone;
-        row.count += 1;
-    }
-
-    /// The ring of a session is full: names that were in it may have been forgotten.
-    pub fn forgets(&self, row: &FinishedNames) -> bool {
-        row.count >= self.finished_kept
-    }
-
-    #[inline]
-    fn ring_slot(&self, session: u32, at: u32) -> usize {
-        session as usize * self.finished_kept as usize + at as usize
-    }
-
-    /// Moves on by `by` places, at most once around.
-    #[inline]
-    fn ring_after(&self, at: u32, by: u32) -> u32 {
-        let end = at + by;
-        if end >= self.finished_kept { end - self.finished_kept } else { end }
-    }
-
-    /// Prefetches what removing the next name of a session will use, and the next part of the ring.
-    #[inline]
-    fn prefetch_eviction(&self, session: u32, row: &FinishedNames) {
-        let next = self.ring_slot(session, row.oldest);
-        let gone = self.finished[next];
-        prefetch_index(&self.entries, gone.id.0 as usize);
-        self.places.prefetch(gone.hash);
-        prefetch_index(&self.finished, next + 1);
-    }
-
-    fn remove(&mut self, Gone { id, hash, .. }: Gone) {
-        let entry = &mut self.entries[id.0 as usize];
-        // The entry is seldom in a cache: it is read only if it must be. Writing does not wait.
-        if self.released != 0 && entry.day == RELEASED {
-            self.released -= 1;
-        } else {
-            self.places.remove(hash, id.0);
-        }
-        entry.state = State::Free(self.free);
-        self.free = id;
-        self.live -= 1;
-    }
-
-    /// Mixes all names and their slots into a state hash, but not the hash table.
-    pub fn hash(&self, mut hash: u64) -> u64 {
-        for (entry, o) in self.entries.iter().zip(&self.outcomes) {
-            let word = match entry.state {
-                State::Free(next) => u64::from(next.0) | 1 << 63,
-                State::Open(order) => order.0,
-                State::Finished => {
-                    mix(o.order_id.0, o.filled_lots as u64 ^ (o.status as u64) << 56)
-                }
-                State::Used(successor) => u64::from(successor.0) << 32,
-            };
-            hash = mix(hash, word);
-            if !matches!(entry.state, State::Free(_)) {
-                hash = mix_bytes(mix(hash, u64::from(entry.session)), &entry.name);
-            }
-            if !matches!(entry.state, State::Free(_) | State::Open(_)) && entry.day != 0 {
-                hash = mix(hash, u64::from(entry.day));
-            }
-        }
-        hash
-    }
-
-    /// Mixes the finished names of a session into a state hash, oldest first.
-    pub fn hash_row(
-        &self,
-        SessionIndex(session): SessionIndex,
-        row: &FinishedNames,
-        hash: u64,
-    ) -> u64 {
-        let at = |n| self.ring_slot(session, self.ring_after(row.oldest, n));
-        (0..row.count).fold(hash, |hash, n| mix(hash, u64::from(self.finished[at(n)].id.0)))
-    }
-}
-
-impl Outcome {
-    const NONE: Self = Self {
-        order_id: OrderId(0),
-        instrument: InstrumentIndex(0),
-        owner: 0,
-        side: Side::Buy,
-        ord_type: OrdType::Limit,
-        time_in_force: TimeInForce::Day,
-        status: OrdStatus::New,
-        ticks: 0,
-        lots: 0,
-        filled_lots: 0,
-        average: 0,
-    };
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const ONE: SessionIndex = SessionIndex(1);
-    const OTHER: SessionIndex = SessionIndex(2);
-
-    fn name(n: u32) -> ClOrdId {
-        let mut name = [0; 36];
-        name[..4].copy_from_slice(&n.to_le_bytes());
-        name
-    }
-
-    #[test]
-    fn every_name_is_found_until_it_is_forgotten_and_never_after() {
-        let mut ids = Ids::new(100, 3, 10, 42);
-        let mut row = FinishedNames::default();
-        for n in 0..1000 {
-            assert_eq!(ids.find(ids.named(ONE, &name(n))), None);
-            let id = ids.insert(ids.named(ONE, &name(n)), OrderId(u64::from(n)));
-            ids.finish(id, End::Used { successor: Id::NONE }, &mut row);
-            for known in 0..=n {
-                assert_eq!(
-                    ids.find(ids.named(ONE, &name(known))).is_some(),
-                    known + 10 > n,
-                    "{known} of {n}"
-                );
-            }
-            assert_eq!(ids.find(ids.named(OTHER, &name(n))), None, "names are the session's own");
-        }
-        assert!(ids.has_room(90) && !ids.has_room(91));
-    }
-
-    #[test]
-    fn a_bigger_table_knows_what_the_smaller_one_knew() {
-        let mut ids = Ids::new(10, 3, 10, 7);
-        (0..10).for_each(|n| _ = ids.insert(ids.named(ONE, &name(n)), OrderId(u64::from(n))));
-        assert!(!ids.has_room(1));
-        ids.resize(1000, 3);
-        (10..1000).for_each(|n| _ = ids.insert(ids.named(ONE, &name(n)), OrderId(u64::from(n))));
-        assert!(
-            (0..1000).all(|n| ids.find(ids.named(ONE, &name(n))).is_some()) && !ids.has_room(1)
-        );
-    }
-
-    #[test]
-    fn the_seed_changes_no_answer_and_no_hash() {
-        let run = |seed| {
-            let mut ids = Ids::new(100, 3, 5, seed);
-            let mut row = FinishedNames::default();
-            for n in 0..80 {
-                let id = ids.insert(ids.named(ONE, &name(n)), OrderId(u64::from(n)));
-                if n % 2 == 0 {
-                    ids.finish(id, End::Used { successor: Id::NONE }, &mut row);
-                }
-            }
-            ids.hash(0)
-        };
-        assert_eq!(run(1), run(2));
+    #[inline(always)]
+    fn add_finished(&mut self, named: Named<'_>, day: u32, row: &mut FinishedNames) -> &mut Record {
+        let mark = Mark::new(self.numbers.take(), OrderId(0));
+        let record = self.history.push(named, mark, row, &mut self.numbers.free);
+        record.day = day;
+        record
     }
 }

@@ -1,12 +1,12 @@
-//! The names in a snapshot. The hash table is filled again, because its places depend on the seed.
+//! The names in a snapshot and in the state hash. Both list them by [`Id`]. Index and filters are
+//! filled again, because they depend on the seed.
 
-use super::{
-    ClOrdId, Entry, FinishedNames, Gone, Id, Ids, Outcome, PLACES_AHEAD, RELEASED, State,
-    fingerprint,
-};
+use super::history::Mark;
+use super::{ClOrdId, ClOrdIds, Entry, FinishedNames, Id, Named, Numbers, Outcome};
+use crate::collections::hash::{mix, mix_bytes};
 use crate::snapshot::wire::*;
 use crate::snapshot::{Counts, Marks, Reader, SnapshotError, Writer, narrow_ticks};
-use crate::state::book::slot::OrderId;
+use crate::state::book::slot::{OrderId, Slot};
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use sbe_schemas::types::{OrdStatusCode, OrdTypeCode, SideCode, TimeInForceCode};
 
@@ -46,63 +46,149 @@ struct OutcomeRecord {
     average: I64,
 }
 
-impl Ids {
-    /// Saves all entries, the free ones in their order of use; names; final states; and the
-    /// finished names of each session, oldest first, with their days if rules 2 hold.
+/// The use of a number.
+#[derive(Clone, Copy)]
+enum Number {
+    Free { next: Id },
+    Used(Entry),
+}
+
+/// The records of a snapshot, and where those of each number are.
+struct Saved<'a> {
+    kinds: &'a [u8],
+    names: &'a [NameRecord],
+    outcomes: Vec<Outcome>,
+    /// By number: the index in `names`, and that in `outcomes`.
+    indices: Vec<(u32, u32)>,
+}
+
+impl<'a> Saved<'a> {
+    fn read(r: &mut Reader<'a>, counts: &Counts, kinds: &'a [u8]) -> Result<Self, SnapshotError> {
+        let (mut indices, mut names, mut outcomes) = (Vec::with_capacity(kinds.len()), 0, 0);
+        for kind in kinds {
+            indices.push((names, outcomes));
+            names += u32::from(*kind != FREE);
+            outcomes += u32::from(*kind == FINISHED);
+        }
+        let names = r.records(names as usize)?;
+        let outcomes = r.records::<OutcomeRecord>(outcomes as usize)?;
+        let outcomes = outcomes.iter().map(|o| o.load(r, counts)).collect::<Result<_, _>>()?;
+        Ok(Self { kinds, names, outcomes, indices })
+    }
+
+    /// The kind and name of a number that is not free.
+    fn get(&self, id: Id) -> Option<(u8, &'a NameRecord)> {
+        let kind = *self.kinds.get(id.0 as usize).filter(|kind| **kind != FREE)?;
+        Some((kind, &self.names[self.indices[id.0 as usize].0 as usize]))
+    }
+
+    /// The number of a successor, and its slot if it is open.
+    fn successor(&self, means: u64) -> Option<(Id, Slot)> {
+        let id = Id(u32::try_from(means).unwrap_or(u32::MAX));
+        match self.get(id) {
+            Some((OPEN, open)) => Some((id, Slot(open.means.get() as u32))),
+            found => (found.is_some() || id == Id::NONE).then_some((id, Slot::NONE)),
+        }
+    }
+}
+
+impl ClOrdIds {
+    /// The use of every number. Only snapshots and hashes need this, so it is not stored.
+    fn by_number(&self) -> Vec<Number> {
+        let Numbers { assigned, free } = &self.numbers;
+        let mut numbers = vec![Number::Free { next: Id::NONE }; *assigned as usize];
+        for pair in free.windows(2) {
+            numbers[pair[1].0 as usize] = Number::Free { next: pair[0] };
+        }
+        for (id, entry) in self.entries() {
+            numbers[id.0 as usize] = Number::Used(entry);
+        }
+        numbers
+    }
+
+    fn entries(&self) -> impl Iterator<Item = (Id, Entry)> {
+        let open = self.open.all().map(|(slot, open)| (open.id, Entry::Open(slot)));
+        open.chain(self.history.all().map(|(id, place)| (id, Entry::Finished(place))))
+    }
+
+    fn session_of(&self, entry: Entry) -> SessionIndex {
+        match entry {
+            Entry::Open(slot) => self.open.get(slot).session,
+            Entry::Finished(place) => self.history.session(place),
+        }
+    }
+
+    /// The kind of an entry, and [`NameRecord::means`].
+    fn kind_of(&self, entry: Entry) -> (u8, u64) {
+        match entry {
+            Entry::Open(slot) => (OPEN, self.open.get(slot).order.0),
+            Entry::Finished(place) if self.ends_order(place) => (FINISHED, 0),
+            Entry::Finished(place) => (USED, self.history.get(place).successor.0.into()),
+        }
+    }
+
+    /// Mixes all names and their numbers into a state hash.
+    pub(crate) fn hash(&self, hash: u64) -> u64 {
+        self.by_number().into_iter().fold(hash, |hash, number| {
+            let entry = match number {
+                Number::Free { next } => return mix(hash, u64::from(next.0) | 1 << 63),
+                Number::Used(entry) => entry,
+            };
+            let word = match entry {
+                Entry::Open(slot) => self.open.get(slot).order.0,
+                Entry::Finished(place) if self.ends_order(place) => {
+                    let o = self.outcome(place);
+                    mix(o.order_id.0, o.filled_lots as u64 ^ (o.status as u64) << 56)
+                }
+                Entry::Finished(place) => u64::from(self.history.get(place).successor.0) << 32,
+            };
+            let hash = mix(mix(hash, word), self.session_of(entry).0.into());
+            let hash = mix_bytes(hash, self.name(entry));
+            self.day_of(entry).filter(|day| *day != 0).map_or(hash, |day| mix(hash, day.into()))
+        })
+    }
+
+    /// Mixes the finished names of a session into a state hash, oldest first.
+    pub(crate) fn hash_row(&self, session: SessionIndex, row: &FinishedNames, hash: u64) -> u64 {
+        let places = self.history.places(session, row);
+        places.fold(hash, |hash, place| mix(hash, self.history.id(place).0.into()))
+    }
+
+    /// Saves the kind of every number; the free ones in their order of use; names; final states;
+    /// and the finished names of each session, oldest first, with their days if rules 2 hold.
     pub(crate) fn save<'a>(
         &self,
         rows: impl Iterator<Item = &'a FinishedNames>,
         w: &mut Writer<'_>,
     ) {
-        let Self {
-            places: _,
-            released: _,
-            entries,
-            outcomes,
-            finished,
-            entries_max: _,
-            free,
-            live,
-            finished_kept: _,
-            day,
-            seed: _,
-            customers: _,
-            selected: _,
-        } = self;
-        w.count(entries.len());
-        for entry in entries {
-            w.u8(match entry.state {
-                State::Free(_) => FREE,
-                State::Open(_) => OPEN,
-                State::Finished => FINISHED,
-                State::Used(_) => USED,
-            });
+        let Self { open: _, history, numbers, names_max: _, day, seed: _, selected: _ } = self;
+        let uses = self.by_number();
+        let entry_of = |number: &Number| match number {
+            Number::Free { .. } => None,
+            Number::Used(entry) => Some(*entry),
+        };
+        w.count(uses.len());
+        for number in &uses {
+            w.u8(entry_of(number).map_or(FREE, |entry| self.kind_of(entry).0));
         }
-        w.count(entries.len() - live);
-        let mut next = *free;
-        while let Some(Entry { state: State::Free(after), .. }) = entries.get(next.0 as usize) {
-            w.u32(next.0);
-            next = *after;
+        w.count(numbers.free.len());
+        numbers.free.iter().rev().for_each(|id| w.u32(id.0));
+        for entry in uses.iter().filter_map(entry_of) {
+            let (session, means) = (self.session_of(entry).0.into(), self.kind_of(entry).1.into());
+            w.record(&NameRecord { name: *self.name(entry), session, means });
         }
-        for Entry { name, session, hash: _, day: _, state } in entries {
-            let means = match *state {
-                State::Free(_) => continue,
-                State::Open(order) => order.0,
-                State::Finished => 0,
-                State::Used(successor) => u64::from(successor.0),
-            };
-            w.record(&NameRecord { name: *name, session: (*session).into(), means: means.into() });
-        }
-        let is_finished = |(entry, _): &(&Entry, &Outcome)| entry.state == State::Finished;
-        let ended = entries.iter().zip(outcomes).filter(is_finished).map(|(_, outcome)| outcome);
-        ended.clone().for_each(|outcome| w.record(&OutcomeRecord::of(outcome)));
-        ended.for_each(|outcome| w.rest_of_ticks(outcome.ticks));
-        for (session, FinishedNames { oldest, count }) in (0..).zip(rows) {
-            let id = |nth| finished[self.ring_slot(session, self.ring_after(*oldest, nth))].id;
-            w.u32(*count);
-            (0..*count).for_each(|nth| w.u32(id(nth).0));
+        let outcomes = uses.iter().filter_map(|number| match number {
+            Number::Used(Entry::Finished(at)) if self.ends_order(*at) => Some(self.outcome(*at)),
+            _ => None,
+        });
+        outcomes.clone().for_each(|outcome| w.record(&OutcomeRecord::of(outcome)));
+        outcomes.for_each(|outcome| w.rest_of_ticks(outcome.ticks));
+        for (session, row) in (0..).map(SessionIndex).zip(rows) {
+            let places = history.places(session, row);
+            w.u32(history.len(row));
+            places.clone().for_each(|place| w.u32(history.id(place).0));
             if *day != 0 {
-                (0..*count).for_each(|nth| w.u32(entries[id(nth).0 as usize].day));
+                places.for_each(|place| w.u32(history.get(place).day));
             }
         }
     }
@@ -114,170 +200,124 @@ impl Ids {
         counts: &Counts,
         rows: impl Iterator<Item = &'a mut FinishedNames>,
     ) -> Result<(), SnapshotError> {
-        let count = r.u32()? as usize;
-        let kinds = r.bytes(count)?;
+        let count = r.u32()?;
+        let kinds = r.bytes(count as usize)?;
         let free = r.list()?;
-        self.live = kinds.iter().filter(|kind| **kind != FREE).count();
-        r.check(self.live == counts.names.get() as usize, "the count differs from the header")?;
-        r.check(self.live + free.len() == count, "an entry that is neither free nor used")?;
-        self.places.grow(count.saturating_mul(2).min(self.entries_max).max(count), true);
-        crate::collections::tables::grow_zeroed(&mut self.customers, count);
-        let mut names = r.records::<NameRecord>(self.live)?.iter();
-        let finished = kinds.iter().filter(|kind| **kind == FINISHED).count();
-        let mut outcomes = r.records::<OutcomeRecord>(finished)?.iter();
-        for kind in kinds {
-            let name = if *kind == FREE { None } else { names.next() };
-            let outcome = if *kind == FINISHED { outcomes.next() } else { None };
-            self.load_entry(r, *kind, name, kinds)?;
-            self.outcomes.push(match outcome {
-                Some(outcome) => outcome.load(r, counts)?,
-                None => Outcome::NONE,
-            });
+        let live = kinds.iter().filter(|kind| **kind != FREE).count();
+        r.check(live == counts.names.get() as usize, "the count differs from the header")?;
+        r.check(live + free.len() == kinds.len(), "an entry that is neither free nor used")?;
+        let mut seen = Marks::new(kinds.len());
+        for at in free.iter().rev().map(|at| at.get()) {
+            r.check(seen.first_time(at), "a free entry twice")?;
+            r.check(kinds[at as usize] == FREE, "a used entry in the free list")?;
+            self.numbers.free.push(Id(at));
         }
-        self.load_free(r, free)?;
-        self.load_rows(r, counts, rows)?;
-        self.load_table();
-        Ok(())
+        self.numbers.assigned = count;
+        let saved = Saved::read(r, counts, kinds)?;
+        let mut loaded = self.load_open(r, counts, &saved)?;
+        for (session, row) in (0..).map(SessionIndex).zip(rows) {
+            self.load_row(r, &saved, &mut seen, session, row)?;
+            loaded += self.history.len(row) as usize;
+        }
+        r.check(live == loaded, "a finished name in no list")
     }
 
-    fn load_entry(
+    /// Returns the number of open names.
+    fn load_open(
         &mut self,
         r: &Reader<'_>,
-        kind: u8,
-        name: Option<&NameRecord>,
-        kinds: &[u8],
+        counts: &Counts,
+        saved: &Saved<'_>,
+    ) -> Result<usize, SnapshotError> {
+        self.open.extend_to(counts.slots.get() as usize);
+        let mut count = 0;
+        for id in (0..self.numbers.assigned).map(Id) {
+            let Some((OPEN, NameRecord { name, session, means })) = saved.get(id) else { continue };
+            let session = SessionIndex(r.index(session.get(), counts.sessions.get() as usize)?);
+            let named = self.named(session, name);
+            let has_slot = self.open.restore(named, id, OrderId(means.get()));
+            r.check(has_slot, "a name without an order")?;
+            count += 1;
+        }
+        self.open.fill_index();
+        Ok(count)
+    }
+
+    /// Every name without an open order must be in the ring of its session, once.
+    fn load_row(
+        &mut self,
+        r: &mut Reader<'_>,
+        saved: &Saved<'_>,
+        seen: &mut Marks,
+        session: SessionIndex,
+        row: &mut FinishedNames,
     ) -> Result<(), SnapshotError> {
-        let Some(NameRecord { name, session, means }) = name else {
-            let (name, state) = ([0; 36], State::Free(Id::NONE));
-            self.entries.push(Entry { name, session: 0, hash: 0, day: 0, state });
-            return Ok(());
-        };
-        let (session, means) = (session.get(), means.get());
-        let state = match kind {
-            OPEN => State::Open(OrderId(means)),
-            FINISHED if means == 0 => State::Finished,
-            USED => {
-                let successor = Id(u32::try_from(means).unwrap_or(u32::MAX));
-                let known = kinds.get(successor.0 as usize).is_some_and(|kind| *kind != FREE);
-                r.check(known || successor == Id::NONE, "an invalid successor")?;
-                State::Used(successor)
+        let list = r.list()?;
+        r.check(list.len() <= self.history.kept() as usize, "more names than are kept")?;
+        let days = if self.day == 0 { &[] } else { r.records::<U32>(list.len())? };
+        for (nth, id) in list.iter().map(|at| Id(at.get())).enumerate() {
+            r.check(seen.first_time(id.0), "a finished name twice")?;
+            let found = saved.get(id).filter(|(_, name)| name.session.get() == session.0);
+            let Some((kind @ (FINISHED | USED), NameRecord { name, means, .. })) = found else {
+                return Err(r.wrong("an open name in a list of finished ones"));
+            };
+            let outcome_at = saved.indices[id.0 as usize].1 as usize;
+            let outcome = (kind == FINISHED).then(|| saved.outcomes[outcome_at]);
+            let mark = Mark::new(id, outcome.map_or(OrderId(0), |outcome| outcome.order_id));
+            let named = self.named(session, name);
+            let record = self.history.push(named, mark, row, &mut self.numbers.free);
+            record.day = days.get(nth).map_or(0, |day| day.get());
+            if let Some(outcome) = outcome {
+                r.check(means.get() == 0, "a name without a meaning")?;
+                (record.ends_order, record.outcome) = (true, outcome);
+            } else {
+                let successor = saved.successor(means.get());
+                let (id, slot) = successor.ok_or_else(|| r.wrong("an invalid successor"))?;
+                record.succeed(id, slot);
             }
-            _ => return Err(r.wrong("a name without a meaning")),
-        };
-        let hash = self.named(SessionIndex(session), name).hash;
-        self.entries.push(Entry { name: *name, session, hash, day: 0, state });
+        }
         Ok(())
     }
 
-    /// Fills the hash table. Its places are random, so their memory is prefetched a few names
-    /// ahead.
-    fn load_table(&mut self) {
-        self.released = 0;
-        for (at, entry) in (0..).zip(&self.entries) {
-            if let Some(ahead) = self.entries.get(at as usize + PLACES_AHEAD) {
-                self.places.prefetch(ahead.hash);
-            }
-            match (entry.state, entry.day) {
-                (State::Free(_), _) => {}
-                (_, RELEASED) => self.released += 1,
-                _ => self.places.insert(entry.hash, at),
-            }
-        }
-    }
-
-    /// The names of the sessions for which `is_meant` holds.
-    pub(crate) fn names_in(
-        &self,
-        is_meant: impl Fn(SessionIndex) -> bool,
-    ) -> impl Iterator<Item = Id> {
-        let used = (0..).zip(&self.entries).filter(|(_, e)| !matches!(e.state, State::Free(_)));
-        used.filter(move |(_, entry)| is_meant(SessionIndex(entry.session))).map(|(at, _)| Id(at))
+    /// The names of the sessions for which `is_meant` holds, by number.
+    pub(crate) fn names_in(&self, is_meant: impl Fn(SessionIndex) -> bool) -> Vec<Entry> {
+        let meant = self.entries().filter(|(_, entry)| is_meant(self.session_of(*entry)));
+        let mut names: Vec<_> = meant.collect();
+        names.sort_unstable_by_key(|(id, _)| id.0);
+        names.into_iter().map(|(_, entry)| entry).collect()
     }
 
     /// The account of a name in a customer session.
-    pub(crate) fn customer_of(&self, id: Id) -> u32 {
-        self.customers[id.0 as usize] - 1
+    pub(crate) fn customer_of(&self, entry: Entry) -> u32 {
+        match entry {
+            Entry::Open(slot) => self.open.get(slot).customer - 1,
+            Entry::Finished(place) => self.history.get(place).customer - 1,
+        }
     }
 
     /// Gives a name that was loaded to its customer.
-    pub(crate) fn assign_customer(&mut self, id: Id, account: u32) {
-        let Entry { name, session, hash: old, day, .. } = self.entries[id.0 as usize];
-        self.select_customer(SessionIndex(session), account);
-        let new = self.named(SessionIndex(session), &name).hash;
-        (self.entries[id.0 as usize].hash, self.customers[id.0 as usize]) = (new, account + 1);
-        if day != RELEASED {
-            self.places.remove(old, id.0);
-            self.places.insert(new, id.0);
-        }
-    }
-
-    /// The rings have copies of the hashes that [`Self::assign_customer`] has changed.
-    pub(crate) fn rehash_row(&mut self, session: SessionIndex, row: &FinishedNames) {
-        for nth in 0..row.count {
-            let at = self.ring_slot(session.0, self.ring_after(row.oldest, nth));
-            self.finished[at].hash = self.entries[self.finished[at].id.0 as usize].hash;
-        }
-    }
-
-    fn load_free(&mut self, r: &Reader<'_>, free: &[U32]) -> Result<(), SnapshotError> {
-        let mut seen = Marks::new(self.entries.len());
-        for at in free.iter().rev().map(|at| at.get()) {
-            r.check(seen.first_time(at), "a free entry twice")?;
-            let State::Free(next) = &mut self.entries[at as usize].state else {
-                return Err(r.wrong("a used entry in the free list"));
-            };
-            *next = std::mem::replace(&mut self.free, Id(at));
-        }
-        Ok(())
-    }
-
-    /// Loads the rings. Every name without an open order must be in the ring of its session, once.
-    fn load_rows<'a>(
-        &mut self,
-        r: &mut Reader<'_>,
-        counts: &Counts,
-        rows: impl Iterator<Item = &'a mut FinishedNames>,
-    ) -> Result<(), SnapshotError> {
-        let mut seen = Marks::new(self.entries.len());
-        let mut in_rows = 0;
-        for (session, row) in (0..).zip(rows) {
-            let list = r.list()?;
-            r.check(list.len() <= self.finished_kept as usize, "more names than are kept")?;
-            let days = if self.day == 0 { &[] } else { r.records::<U32>(list.len())? };
-            for (nth, at) in (0..).zip(list) {
-                let at = at.get();
-                r.check(seen.first_time(at), "a finished name twice")?;
-                let entry = &mut self.entries[at as usize];
-                entry.day = days.get(nth as usize).map_or(0, |day| day.get());
-                let ended = matches!(entry.state, State::Finished | State::Used(_));
-                r.check(
-                    ended && entry.session == session,
-                    "an open name in a list of finished ones",
-                )?;
-                let end = self.ring_slot(session, nth);
-                self.finished[end] = Gone {
-                    id: Id(at),
-                    hash: self.entries[at as usize].hash,
-                    order: fingerprint(self.outcomes[at as usize].order_id),
-                };
+    pub(crate) fn assign_customer(&mut self, entry: Entry, account: u32) {
+        let (session, name, customer) = (self.session_of(entry), *self.name(entry), account + 1);
+        let hash = self.hash_for(session, customer, &name);
+        match entry {
+            Entry::Open(slot) => {
+                let (id, open) = self.open.remove(slot);
+                let order = open.order;
+                self.open.insert(slot, Named { session, name: &name, hash, customer }, id, order);
             }
-            *row = FinishedNames { oldest: 0, count: list.len() as u32 };
-            in_rows += list.len();
+            Entry::Finished(place) => self.history.rehash(place, customer, hash),
         }
-        r.check(self.live == self.open() + in_rows, "a finished name in no list")?;
-        let sessions = counts.sessions.get();
-        let known = |e: &Entry| e.session < sessions || matches!(e.state, State::Free(_));
-        r.check(self.entries.iter().all(known), "an index out of range")
     }
 
-    /// Whether an entry is the current name of this order.
+    /// Whether a number is that of the current name of this order.
     pub(crate) fn is_open(&self, id: Id, order: OrderId) -> bool {
-        self.entries.get(id.0 as usize).is_some_and(|entry| entry.state == State::Open(order))
+        let slot = Slot(order.0 as u32);
+        self.open.has(slot, id) && self.open.get(slot).order == order
     }
 
     /// Number of names of open orders.
     pub(crate) fn open(&self) -> usize {
-        self.entries.iter().filter(|entry| matches!(entry.state, State::Open(_))).count()
+        self.open.all().count()
     }
 }
 

@@ -1,0 +1,85 @@
+//! The slots to which the rules write their events.
+//!
+//! A call through `dyn Sink` for every event would make the compiler reload the engine's state
+//! after it. So the engine borrows a run of slots from the sink, writes in place, and publishes the
+//! run at once. For a sink that lends none, and at the end of a ring, it uses slots of its own and
+//! copies them.
+
+use super::event::{Event, SINK_FREE_MIN, Sink};
+use crate::state::engine::Step;
+use zerocopy::FromZeros;
+
+/// Events that are published together at most, so that readers work beside a long command.
+const RUN_SLOTS_MAX: usize = 2 * SINK_FREE_MIN;
+
+/// A run of free slots.
+pub(crate) struct Output<'a> {
+    slots: &'a mut [Event],
+    written: usize,
+}
+
+impl Output<'_> {
+    #[inline(always)]
+    pub(crate) fn free(&self) -> usize {
+        self.slots.len() - self.written
+    }
+
+    /// The next slot. Its old content has no meaning.
+    #[inline(always)]
+    pub(crate) fn slot(&mut self) -> &mut Event {
+        &mut self.slots[self.written]
+    }
+
+    /// Keeps the slot that was written.
+    #[inline(always)]
+    pub(crate) fn publish(&mut self) {
+        self.written += 1;
+    }
+}
+
+/// The engine's own slots.
+#[derive(Default)]
+pub(crate) struct Staging(Box<[Event]>);
+
+impl Staging {
+    pub(crate) fn new() -> Self {
+        Self(vec![Event::new_zeroed(); RUN_SLOTS_MAX].into())
+    }
+
+    /// Calls `work` with one run of slots after another, until it is done or the sink is nearly full.
+    #[inline(always)]
+    pub(crate) fn run(
+        &mut self,
+        sink: &mut dyn Sink,
+        mut work: impl FnMut(&mut Output<'_>) -> Step,
+    ) -> Step {
+        loop {
+            let lent = sink.free_slots();
+            let is_lent = lent.len() >= SINK_FREE_MIN;
+            let slots = if is_lent {
+                let count = lent.len().min(RUN_SLOTS_MAX);
+                &mut lent[..count]
+            } else {
+                &mut self.0[..sink.free().min(RUN_SLOTS_MAX)]
+            };
+            let mut output = Output { slots, written: 0 };
+            let step = work(&mut output);
+            let written = output.written;
+            if is_lent {
+                sink.publish_slots(written);
+            } else {
+                copy(&self.0[..written], sink);
+            }
+            if step == Step::Done || sink.free() < SINK_FREE_MIN {
+                return step;
+            }
+        }
+    }
+}
+
+fn copy(events: &[Event], sink: &mut dyn Sink) {
+    for event in events {
+        *sink.slot() = *event;
+        sink.publish();
+    }
+}

@@ -1,0 +1,191 @@
+//! An order enters its book, leaves it, or ends.
+//!
+//! Each step tests one flag of the order's record. For a plain order it then skips the lists, heaps
+//! and indexes that only special orders are in.
+
+use super::kind_of;
+use crate::log::output::Output;
+use crate::rules::market::feed::sum_of;
+use crate::rules::orders::entry::exposure;
+use crate::rules::orders::reports::{avg_px, outcome_with};
+use crate::state::book::slot::Slot;
+use crate::state::book::{Kind, Slice};
+use crate::state::engine::Engine;
+use crate::state::orders::cl_ord_ids::ClOrdId;
+use crate::state::orders::lists::ListRole;
+use crate::state::orders::table::Record;
+use crate::state::orders::trailing::Distance;
+use crate::state::units::Ticks;
+use sbe_schemas::types::{CancelCause, OrdStatus, Side};
+
+impl Engine {
+    /// Clears the flag of an order that the general path has entered or changed, or that is from a
+    /// snapshot, if it is plain. Returns whether it is.
+    #[inline(never)]
+    pub(crate) fn mark_if_plain(&mut self, slot: Slot) -> bool {
+        let order = self.orders.get(slot);
+        self.has_short_ways && order.is_plain() && {
+            let share = sum_of(&self.instruments[order.instrument], order, order.open_lots());
+            self.orders.mark_if_plain(slot, share)
+        }
+    }
+
+    /// Puts an order at the back of the queue at its price, and publishes it if it is shown. The
+    /// page for its price was free when the order was checked; if it no longer is, the order ends.
+    pub(crate) fn enter_book(&mut self, slot: Slot, sink: &mut Output<'_>) {
+        let Record { order, is_special, .. } = self.orders.record(slot);
+        let (side, ticks, kind) = (order.side, order.ticks, kind_of(order.conditions));
+        if !is_special && self.books.has_price_room(order.instrument.0, kind, side, ticks) {
+            return self.rest_plain(slot, sink);
+        }
+        if !self.put(slot, kind, side, ticks) {
+            let cause = CancelCause::CapacityReached;
+            return self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
+        }
+        self.note_quotes(self.orders.get(slot).instrument);
+        if kind == Kind::Shown {
+            self.publish_shown(slot, sink);
+        }
+    }
+
+    /// Publishes what an order shows at the back of its queue.
+    #[inline(never)]
+    pub(super) fn publish_shown(&mut self, slot: Slot, sink: &mut Output<'_>) {
+        self.publish_add(slot, self.books.shown_lots(slot), sink);
+    }
+
+    /// As [`Self::enter_book`], for a plain order at a price that has room.
+    #[inline(never)]
+    pub(crate) fn rest_plain(&mut self, slot: Slot, sink: &mut Output<'_>) {
+        let order = self.orders.get(slot);
+        let (instrument, lots) = (order.instrument, order.open_lots());
+        self.books.rest_shown(slot, instrument.0, order.side, order.ticks, lots);
+        self.note_quotes(instrument);
+        self.publish_add(slot, lots, sink);
+    }
+
+    /// As [`Self::take_off`], for a plain order that rests.
+    #[inline(always)]
+    pub(crate) fn leave_plain(&mut self, slot: Slot, sink: &mut Output<'_>) {
+        self.books.unrest(slot);
+        self.delete_from_feed(slot, self.orders.record(slot).checksum_share, sink);
+    }
+
+    /// `false`: there is no memory for its price.
+    #[inline]
+    fn put(&mut self, slot: Slot, kind: Kind, side: Side, ticks: Ticks) -> bool {
+        let enters_late = std::mem::take(&mut self.orders.get_mut(slot).enters_late);
+        let order = self.orders.get(slot);
+        if kind == Kind::Stop && self.is_grouped(order) {
+            self.join_trailing_group(slot);
+            return true;
+        }
+        let display = if kind == Kind::Shown { order.display() } else { None };
+        let slice =
+            display.map(|lots| match self.instruments[order.instrument].iceberg_counts_fills {
+                true => Slice { lots, first_lots: lots - order.filled_lots % lots },
+                false => Slice { lots, first_lots: lots },
+            });
+        let (at, open) = (order.instrument, order.open_lots());
+        let is_refused = enters_late
+            && self
+                .check_page(self.owners.get(order.owner).account, at, kind, side, ticks)
+                .is_err();
+        if is_refused || !self.books.rest_sliced(slot, at.0, kind, side, ticks, open, slice) {
+            return false;
+        }
+        self.books.book_mut(at.0).indicated_at = None;
+        self.index_auction_order(slot, true);
+        true
+    }
+
+    /// Puts an order where it waits for a trade or for the closing auction. Room was checked when it
+    /// was accepted; a list may have used it up.
+    #[cold]
+    pub(crate) fn wait(&mut self, slot: Slot, kind: Kind, ticks: Ticks, sink: &mut Output<'_>) {
+        if kind == Kind::QuotedStop {
+            self.books.expect_quoted_stops();
+        }
+        let order = self.orders.get(slot);
+        let side = if kind == order.stop_kind() { order.trigger_side() } else { order.side };
+        if !self.put(slot, kind, side, ticks) {
+            let cause = CancelCause::CapacityReached;
+            self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
+        }
+    }
+
+    /// Removes an order from its book and from the feed.
+    pub(crate) fn take_off(&mut self, slot: Slot, sink: &mut Output<'_>) {
+        if self.is_grouped(self.orders.get(slot)) {
+            self.leave_trailing_group(slot);
+        }
+        let Some(kind) = self.books.resting_as(slot) else { return };
+        let shown = self.books.shown_lots(slot);
+        self.books.unrest(slot);
+        self.books.book_mut(self.orders.get(slot).instrument.0).indicated_at = None;
+        if kind == Kind::Shown {
+            self.publish_delete(slot, shown, sink);
+        }
+    }
+
+    /// Ends an open order without a trade: removes it, reports it, and stores its outcome.
+    /// `request`: the ClOrdID of the cancel request, if one caused this.
+    pub(crate) fn end_order(
+        &mut self,
+        slot: Slot,
+        status: OrdStatus,
+        cause: CancelCause,
+        request: Option<&ClOrdId>,
+        sink: &mut Output<'_>,
+    ) {
+        self.take_off(slot, sink);
+        self.report_canceled(slot, status, cause, request, sink);
+        self.forget(slot, status, sink);
+    }
+
+    /// Frees the order's slot. Its ClOrdID keeps the outcome.
+    pub(crate) fn forget(&mut self, slot: Slot, status: OrdStatus, sink: &mut Output<'_>) {
+        if self.details.has(slot) {
+            self.finish_details(slot);
+        }
+        if self.orders.record(slot).is_special | self.backlog.is_active {
+            self.forget_special(slot, status, sink);
+        }
+        let order = self.orders.get(slot);
+        let avg_px = avg_px(&self.instruments[order.instrument], order);
+        self.forget_plain(slot, status, avg_px);
+    }
+
+    #[inline(never)]
+    fn forget_special(&mut self, slot: Slot, status: OrdStatus, sink: &mut Output<'_>) {
+        if self.orders.get(slot).role != ListRole::Single {
+            self.leave_list(slot, sink);
+        }
+        if self.orders.get(slot).distance != Distance::NONE {
+            self.trailing.remove(slot, self.owners.get(self.books.owner(slot)).account);
+        }
+        if self.backlog.is_active {
+            self.move_jobs_past(slot, status);
+        }
+        self.index_auction_order(slot, false);
+        if self.orders.get(slot).expire_time != 0 {
+            self.expiry.remove(&mut self.orders, slot);
+            self.find_next_due();
+        }
+    }
+
+    /// The part of [`Self::forget`] that every order needs. `avg_px`: its AvgPx (6).
+    #[inline(always)]
+    pub(crate) fn forget_plain(&mut self, slot: Slot, status: OrdStatus, avg_px: i64) {
+        let order = self.orders.get(slot);
+        let instrument = order.instrument;
+        let owner = self.owners.get_mut(order.owner);
+        self.risk.release(&exposure(owner.account, order));
+        let row = &mut self.sessions[owner.session].finished;
+        *self.ids.finish_order(slot, row) = outcome_with(order, status, avg_px);
+        self.orders.remove(slot, &mut owner.orders);
+        self.lookups.orders.remove(&mut self.orders, slot);
+        self.books.give_back(slot);
+        self.note_quotes(instrument);
+    }
+}
