@@ -18,8 +18,16 @@ const SESSIONS: u16 = 8;
 const WARM_UP_OPS: usize = 75_000;
 const COUNTED_OPS: usize = 30_000;
 
+#[derive(Clone, Copy, PartialEq)]
+enum Accounts {
+    Unfunded,
+    Funded,
+    /// Funded, and named by each order together with its Parties.
+    Named,
+}
+
 pub(crate) fn book(cases: &mut Cases) -> anyhow::Result<()> {
-    count::<BookLayer>(cases, "book", &flow(), false)
+    count::<BookLayer>(cases, "book", &flow(), Accounts::Unfunded)
 }
 
 pub(crate) fn engine(cases: &mut Cases) -> anyhow::Result<()> {
@@ -29,8 +37,9 @@ pub(crate) fn engine(cases: &mut Cases) -> anyhow::Result<()> {
         completed >= finished_kept(SESSIONS),
         "the warm-up does not fill the ClOrdID history: a session completes {completed} orders"
     );
-    count::<EngineLayer>(cases, "engine/unfunded", &flow, false)?;
-    count::<EngineLayer>(cases, "engine/funded", &flow, true)
+    count::<EngineLayer>(cases, "engine/unfunded", &flow, Accounts::Unfunded)?;
+    count::<EngineLayer>(cases, "engine/funded", &flow, Accounts::Funded)?;
+    count::<EngineLayer>(cases, "engine/funded/named-account", &flow, Accounts::Named)
 }
 
 fn flow() -> Flow {
@@ -38,9 +47,15 @@ fn flow() -> Flow {
     draw(&FlowArgs { file: PathBuf::new(), seed: 1, live: 10_000, ops, depth: 20, symbols: 1 }).flow
 }
 
-fn count<L: Layer>(cases: &mut Cases, name: &str, flow: &Flow, funded: bool) -> anyhow::Result<()> {
+fn count<L: Layer>(
+    cases: &mut Cases,
+    name: &str,
+    flow: &Flow,
+    accounts: Accounts,
+) -> anyhow::Result<()> {
     let segments = Segments::of(flow, u64::MAX);
-    let plan = Plan { sessions: SESSIONS, funded, ..plan(flow, &segments) };
+    let (funded, names_account) = (accounts != Accounts::Unfunded, accounts == Accounts::Named);
+    let plan = Plan { sessions: SESSIONS, funded, names_account, ..plan(flow, &segments) };
     let wanted = plan.checksums;
     let script = L::script(flow, plan)?;
     let mut layer = L::new(&script)?;

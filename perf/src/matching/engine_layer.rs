@@ -18,8 +18,8 @@ use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
-    Boolean, CommandHead, Decimal8, Decimal8Null, EventKind, OrdType, Phase, Protocol, SelfTrade,
-    TimeInForce,
+    Boolean, CommandHead, Decimal8, Decimal8Null, EventKind, OrdType, PartyRoles, Phase, Protocol,
+    SelfTrade, TimeInForce,
 };
 use std::ops::Range;
 
@@ -40,6 +40,8 @@ const QTY_MAX: i64 = u32::MAX as i64 * LOT;
 const NEVER: Decimal8 = Decimal8::new(i64::MAX);
 /// Base and quote of every instrument, if accounts are funded.
 const ASSETS: [[u8; 8]; 2] = [*b"BASE\0\0\0\0", *b"QUOTE\0\0\0"];
+/// The unused default account of a session whose orders name their account.
+const DEFAULT_ACCOUNT: [u8; 16] = *b"DEFAULT\0\0\0\0\0\0\0\0\0";
 const HEARTBEAT_S: u32 = 3600;
 /// 2026-01-05, 09:00 UTC; the day ends at midnight.
 const MORNING: u64 = (20_458 * 24 + 9) * 3600 * 1_000_000_000;
@@ -55,6 +57,7 @@ pub(super) struct Script {
     header: Header,
     sessions: u16,
     funded: bool,
+    names_account: bool,
     limits: Limits,
     /// By id: the session that entered the order, from 0.
     owners: Vec<u16>,
@@ -98,7 +101,7 @@ impl Layer for EngineLayer {
             instruments_max: header.symbols as usize,
             orders_max: plan.most.orders + SPARE,
             pages_max: plan.most.prices + SPARE,
-            accounts_max: usize::from(sessions),
+            accounts_max: usize::from(sessions) * (1 + usize::from(plan.names_account)),
             assets_max: ASSETS.len(),
             finished_kept: finished_kept(sessions),
             parked_max: 64,
@@ -108,6 +111,7 @@ impl Layer for EngineLayer {
             header,
             sessions,
             funded: plan.funded,
+            names_account: plan.names_account,
             limits,
             owners,
             replaced: plan.replaced,
@@ -166,7 +170,7 @@ impl EngineLayer {
         let mut layer = Self {
             engine: Engine::new(script.limits),
             ring: Ring { heard, ..Ring::new() },
-            clients: Clients { numbers: vec![1; usize::from(script.sessions)], cancels: 0 },
+            clients: Clients::new(script),
             batches: (0..BATCHES_MAX).map(|_| CommandBuffer::new()).collect(),
             seq: 1,
             time: MORNING,
@@ -188,7 +192,12 @@ impl EngineLayer {
             self.send(&firm(session))?;
             let funded = if funded { Boolean::True } else { Boolean::False }.into();
             self.send(&j::AccountDefine { funded, ..account(session) })?;
-            self.send(&session_of(session))?;
+            let mut define = session_of(session);
+            if script.names_account {
+                define.account = DEFAULT_ACCOUNT;
+                self.send(&j::AccountDefine { account: DEFAULT_ACCOUNT, ..account(session) })?;
+            }
+            self.send(&define)?;
         }
         for symbol in 0..header.symbols {
             let [base, quote] = if funded { ASSETS } else { Default::default() };
@@ -276,28 +285,13 @@ impl EngineLayer {
         }
         watch.start();
         engine.begin_batch(self.seq, self.time);
-        let mut step = engine.step(ring);
-        while step == Step::More {
-            make_room(ring, watch, tape)?;
-            step = engine.step(ring);
-        }
-        let mut ahead = Commands::new(batch.bytes());
-        for (at, command) in Commands::new(batch.bytes()).enumerate() {
-            if at % LOOK_AHEAD == 0 {
-                engine.look_ahead(&mut ahead);
-            }
-            make_room(ring, watch, tape)?;
-            watch.start_one();
-            let mut step = engine.apply(self.seq, command, ring);
-            watch.stop_one();
-            while step == Step::More {
+        let mut commands = Commands::new(batch.bytes());
+        if W::TIMES_EACH {
+            apply_one_by_one(engine, &mut self.seq, commands, ring, watch, tape)?;
+        } else {
+            while engine.apply_commands(&mut self.seq, &mut commands, ring) == Step::More {
                 make_room(ring, watch, tape)?;
-                watch.start_one();
-                step = engine.step(ring);
-                watch.stop_one();
             }
-            watch.end_one();
-            self.seq += 1;
         }
         make_room(ring, watch, tape)?;
         engine.end_batch(batch.count(), ring);
@@ -305,6 +299,39 @@ impl EngineLayer {
         self.time += BATCH_NS;
         Ok(())
     }
+}
+
+/// Applies the commands of a batch and marks each for the timer.
+fn apply_one_by_one<W: Watch>(
+    engine: &mut Engine,
+    seq: &mut u64,
+    commands: Commands<'_>,
+    ring: &mut Ring,
+    watch: &mut W,
+    tape: &mut Tape,
+) -> anyhow::Result<()> {
+    while engine.step(ring) == Step::More {
+        make_room(ring, watch, tape)?;
+    }
+    let mut ahead = commands.clone();
+    for (at, command) in commands.enumerate() {
+        if at % LOOK_AHEAD == 0 {
+            engine.look_ahead(&mut ahead);
+        }
+        make_room(ring, watch, tape)?;
+        watch.start_one();
+        let mut step = engine.apply(*seq, command, ring);
+        watch.stop_one();
+        while step == Step::More {
+            make_room(ring, watch, tape)?;
+            watch.start_one();
+            step = engine.step(ring);
+            watch.stop_one();
+        }
+        watch.end_one();
+        *seq += 1;
+    }
+    Ok(())
 }
 
 /// Length of the ClOrdID history of each session.
@@ -334,9 +361,26 @@ struct Clients {
     numbers: Vec<u64>,
     /// Cancels sent so far, over all sessions.
     cancels: u64,
+    /// By session: what each of its orders says about account and Parties.
+    blank_orders: Vec<j::NewOrder>,
 }
 
 impl Clients {
+    fn new(script: &Script) -> Self {
+        let blank_order = |session: u32| match script.names_account {
+            true => j::NewOrder {
+                account: account_text(session),
+                party_firm: session.into(),
+                party_user: session.into(),
+                parties: PartyRoles::ENTERING_TRADER,
+                ..j::NewOrder::ZERO
+            },
+            false => j::NewOrder::ZERO,
+        };
+        let blank_orders = (1..=script.sessions.into()).map(blank_order).collect();
+        Self { numbers: vec![1; usize::from(script.sessions)], cancels: 0, blank_orders }
+    }
+
     /// The header that a gateway would write, with the verdict Fine.
     fn head(&mut self, session: u16, time: u64) -> CommandHead {
         let number = &mut self.numbers[usize::from(session)];
@@ -375,7 +419,7 @@ impl Clients {
             stop_px: Decimal8Null::NULL,
             display_qty: Decimal8Null::NULL,
             min_qty: Decimal8Null::NULL,
-            ..j::NewOrder::ZERO
+            ..self.blank_orders[usize::from(session)]
         }
     }
 
@@ -584,6 +628,15 @@ impl Sink for Ring {
 
     fn publish(&mut self) {
         self.written += 1;
+    }
+
+    fn free_slots(&mut self) -> &mut [Event] {
+        let (first, free) = (self.written as usize % RING_SLOTS, self.free());
+        &mut self.slots[first..RING_SLOTS.min(first + free)]
+    }
+
+    fn publish_slots(&mut self, count: usize) {
+        self.written += count as u64;
     }
 }
 

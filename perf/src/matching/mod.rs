@@ -162,6 +162,8 @@ struct Plan {
     segments: Segments,
     sessions: u16,
     funded: bool,
+    /// Orders have Parties, and name another account than their session's default.
+    names_account: bool,
     /// The largest size of the books.
     most: Size,
     /// For each replace, in order, how to send it to an engine.
@@ -318,6 +320,7 @@ fn plan(flow: &Flow, segments: &Segments) -> Plan {
         segments: segments.clone(),
         sessions: SESSIONS,
         funded: false,
+        names_account: false,
         most,
         replaced,
         checksums,

@@ -10,6 +10,9 @@ const TIMER_READS: usize = 10_001;
 
 /// The calls with which a layer marks its work.
 pub(super) trait Watch {
+    /// Whether it needs the marks of single operations.
+    const TIMES_EACH: bool;
+
     /// Measured work begins.
     fn start(&mut self);
     /// Measured work pauses: what follows belongs to the test program.
@@ -36,6 +39,8 @@ impl Total {
 }
 
 impl Watch for Total {
+    const TIMES_EACH: bool = false;
+
     fn start(&mut self) {
         self.started = Some(Instant::now());
     }
@@ -97,6 +102,8 @@ impl Each {
 }
 
 impl Watch for Each {
+    const TIMES_EACH: bool = true;
+
     fn start(&mut self) {}
     fn stop(&mut self) {}
     fn start_one(&mut self) {

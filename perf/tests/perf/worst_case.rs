@@ -10,7 +10,7 @@ fn every_worst_case_does_its_work_and_has_a_row() {
     let output = Command::new(PERF).args(words).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let table = String::from_utf8(output.stdout).unwrap();
-    assert_eq!(table.matches("s | scaled down |").count(), 9, "{table}");
+    assert_eq!(table.matches("s | scaled down |").count(), 11, "{table}");
     assert_eq!(table.matches("s | none |").count(), 3, "{table}");
     assert!(table.contains("behind a mass cancel of 1000 |"), "{table}");
 }

@@ -11,11 +11,12 @@ use std::time::Duration;
 type Case = fn(&WorstCaseArgs) -> Result<Vec<Row>>;
 
 /// In the order of the table.
-pub(super) const ALL: [(&str, Case); 7] = [
+pub(super) const ALL: [(&str, Case); 8] = [
     ("opening", opening),
     ("auction start", auction_start),
     ("trailing stops", trailing_stops),
     ("small requests", small_requests),
+    ("slow lookups", slow_lookups),
     ("mass cancel", behind_mass_cancel),
     ("uncross", uncross),
     ("sweep", sweep),
@@ -119,6 +120,32 @@ fn small_requests(args: &WorstCaseArgs) -> Result<Vec<Row>> {
         row(format!("Failed FOK with self-trade prevention beside {orders} own orders"), prevented),
         row(format!("One lot pro rata against {orders} orders"), pro_rata),
         row(format!("Mass cancel of an empty instrument beside {orders} own orders"), cancel),
+    ])
+}
+
+/// Requests that defeat the filter of finished ClOrdIDs, and the learned shapes.
+fn slow_lookups(_: &WorstCaseArgs) -> Result<Vec<Row>> {
+    let kept = engine::Limits::default().finished_kept;
+    let (server, [mut member]) = Server::start(0)?;
+    let ioc = limit("ACME", BUY, 1, 100) + "|59=3";
+    let oldest = member.last_cl_ord_id() + 1;
+    for first in (0..kept).step_by(BURST as usize) {
+        let count = BURST.min(kept - first);
+        (0..count).try_for_each(|_| member.order(&ioc))?;
+        member.receive(Reports { accepted: count, cancelled: count, ..NONE })?;
+    }
+    // A rejected cancel adds no name, so each one scans the whole history.
+    let cancel = format!("41={oldest}|55=ACME|54={BUY}");
+    let rejected = Reports { too_late: BURST, ..NONE };
+    let hits = time_each(&server, &mut member, |m| m.cancel(&cancel), rejected)?;
+    // SecondaryClOrdID (526) is constant within a shape.
+    let unlike = |m: &mut Member| m.order(&format!("{ioc}|526={}", m.last_cl_ord_id()));
+    let killed = Reports { accepted: BURST, cancelled: BURST, ..NONE };
+    let shapes = time_each(&server, &mut member, unlike, killed)?;
+    let row = |case, cpu_time| Row { case, cpu_time, target: Some(Duration::from_micros(50)) };
+    Ok(vec![
+        row(format!("Cancel of the oldest of {kept} finished orders"), hits),
+        row("IOC order with a new shape each time".into(), shapes),
     ])
 }
 

@@ -1,6 +1,6 @@
 //! A blocking FIX session that sends arbitrary requests and counts the reports.
 //!
-//! Fields are written as `55=ACME|54=1`. A reject or an unexpected message is an error.
+//! Fields are written as `55=ACME|54=1`. An unexpected message is an error.
 
 use crate::client::venue::SESSION;
 use anyhow::{Context, bail, ensure};
@@ -27,15 +27,22 @@ pub(super) struct Reports {
     pub(super) cancelled: u32,
     pub(super) triggered: u32,
     pub(super) mass_cancels: u32,
+    /// Cancel rejects that name a finished order.
+    pub(super) too_late: u32,
 }
 
 /// No reports.
 pub(super) const NONE: Reports =
-    Reports { accepted: 0, fills: 0, cancelled: 0, triggered: 0, mass_cancels: 0 };
+    Reports { accepted: 0, fills: 0, cancelled: 0, triggered: 0, mass_cancels: 0, too_late: 0 };
 
 impl Reports {
     fn total(self) -> u32 {
-        self.accepted + self.fills + self.cancelled + self.triggered + self.mass_cancels
+        self.accepted
+            + self.fills
+            + self.cancelled
+            + self.triggered
+            + self.mass_cancels
+            + self.too_late
     }
 }
 
@@ -90,6 +97,16 @@ impl Member {
     /// Queues a NewOrderSingle.
     pub(super) fn order(&mut self, fields: &str) -> anyhow::Result<()> {
         self.queue(msg_type::NEW_ORDER_SINGLE, fields)
+    }
+
+    /// The ClOrdID of the last request.
+    pub(super) fn last_cl_ord_id(&self) -> u64 {
+        self.seq_num
+    }
+
+    /// Queues an OrderCancelRequest.
+    pub(super) fn cancel(&mut self, fields: &str) -> anyhow::Result<()> {
+        self.queue(msg_type::ORDER_CANCEL_REQUEST, fields)
     }
 
     /// Queues an OrderMassCancelRequest.
@@ -169,6 +186,7 @@ impl Member {
         match (field("35="), field("150=")) {
             (Some("A" | "0"), _) => self.awaits_answer = false,
             (Some("r"), _) if field("531=") != Some("0") => self.reports.mass_cancels += 1,
+            (Some("9"), _) if field("102=") == Some("0") => self.reports.too_late += 1,
             (_, Some("0")) => {
                 self.reports.accepted += 1;
                 self.accepted_exec_id = field("17=").context("no ExecID")?.parse()?;
