@@ -6,7 +6,6 @@
 //! copies them.
 
 use super::event::{Event, SINK_FREE_MIN, Sink};
-use crate::state::engine::Step;
 use zerocopy::FromZeros;
 
 /// Events that are published together at most, so that readers work beside a long command.
@@ -46,13 +45,14 @@ impl Staging {
         Self(vec![Event::new_zeroed(); RUN_SLOTS_MAX].into())
     }
 
-    /// Calls `work` with one run of slots after another, until it is done or the sink is nearly full.
+    /// Calls `work` with one run of slots after another, until it returns `true` or the sink is nearly
+    /// full. Returns its last result.
     #[inline(always)]
     pub(crate) fn run(
         &mut self,
         sink: &mut dyn Sink,
-        mut work: impl FnMut(&mut Output<'_>) -> Step,
-    ) -> Step {
+        mut work: impl FnMut(&mut Output<'_>) -> bool,
+    ) -> bool {
         loop {
             let lent = sink.free_slots();
             let is_lent = lent.len() >= SINK_FREE_MIN;
@@ -63,15 +63,15 @@ impl Staging {
                 &mut self.0[..sink.free().min(RUN_SLOTS_MAX)]
             };
             let mut output = Output { slots, written: 0 };
-            let step = work(&mut output);
+            let is_done = work(&mut output);
             let written = output.written;
             if is_lent {
                 sink.publish_slots(written);
             } else {
                 copy(&self.0[..written], sink);
             }
-            if step == Step::Done || sink.free() < SINK_FREE_MIN {
-                return step;
+            if is_done || sink.free() < SINK_FREE_MIN {
+                return is_done;
             }
         }
     }

@@ -20,6 +20,7 @@ mod tests;
 
 use crate::collections::extent::{Extent, Tables};
 use crate::collections::hash::name_hash;
+use crate::limits::NameCapacity;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::units::Ticks;
@@ -192,17 +193,9 @@ pub(crate) struct ClOrdIds {
     selected: (u32, u32),
 }
 
-/// The capacity of [`ClOrdIds`].
-#[derive(Clone, Copy)]
-pub(crate) struct Capacity {
-    pub(crate) names: usize,
-    pub(crate) orders: usize,
-    pub(crate) sessions: usize,
-}
-
 impl ClOrdIds {
     /// Each session keeps its last `finished_kept` finished names.
-    pub(crate) fn new(capacity: Capacity, finished_kept: u32, seed: u64) -> Self {
+    pub(crate) fn new(capacity: NameCapacity, finished_kept: u32, seed: u64) -> Self {
         let mut ids = Self {
             open: OpenNames::new(),
             history: History::new(finished_kept),
@@ -217,7 +210,7 @@ impl ClOrdIds {
     }
 
     /// Known names stay.
-    pub(crate) fn resize(&mut self, Capacity { names, orders, sessions }: Capacity) {
+    pub(crate) fn resize(&mut self, NameCapacity { names, orders, sessions }: NameCapacity) {
         assert!(names < (u32::MAX / 4) as usize);
         self.names_max = names;
         self.numbers.free.reserve_exact(names.saturating_sub(self.numbers.free.len()));

@@ -1,8 +1,7 @@
 //! The engine's tables of names for programs that have no order slots, and address names by [`Id`].
 
-use super::{
-    Capacity, ClOrdId, ClOrdIds, End, Entry, FinishedNames, Id, Meaning, NameHash, Named, Outcome,
-};
+use super::{ClOrdId, ClOrdIds, End, Entry, FinishedNames, Id, Meaning, NameHash, Named, Outcome};
+use crate::limits::NameCapacity;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::indices::SessionIndex;
 
@@ -191,8 +190,8 @@ impl Ids {
 }
 
 /// Any of the names may be open.
-const fn capacity(names: usize, sessions: usize) -> Capacity {
-    Capacity { names, orders: names, sessions }
+const fn capacity(names: usize, sessions: usize) -> NameCapacity {
+    NameCapacity { names, orders: names, sessions }
 }
 
 #[cfg(test)]

@@ -14,7 +14,7 @@ fn name(number: u64) -> ClOrdId {
 }
 
 fn table(kept: u32, seed: u64) -> ClOrdIds {
-    let capacity = Capacity { names: SLOTS + kept as usize + 1, orders: SLOTS, sessions: 3 };
+    let capacity = NameCapacity { names: SLOTS + kept as usize + 1, orders: SLOTS, sessions: 3 };
     ClOrdIds::new(capacity, kept, seed)
 }
 
