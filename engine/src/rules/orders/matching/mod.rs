@@ -4,7 +4,8 @@
 //! (quantities, risk, reports, feed), one maker at a time, while the sink has room for the events.
 //! Otherwise the order is stored in `tasks.working`, and `step` in `rules/apply.rs` continues it.
 //! Stop orders that the trades have triggered (`stops.rs`) follow afterwards. The rules are
-//! docs/rulebook.md §1.2, §2, §3, §5 and §6. `resting.rs` puts an order into its book, or ends it. Called by `entry.rs` and `rules/market/phases.rs`.
+//! docs/rulebook.md §1.2, §2, §3, §5 and §6. `resting.rs` puts an order into its book, or ends it.
+//! Called by `entry.rs` and `rules/market/phases.rs`.
 
 use crate::log::event::SINK_FREE_MIN;
 use crate::log::output::Output;
