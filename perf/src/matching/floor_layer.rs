@@ -1,7 +1,7 @@
-//! The least that an engine can do with a flow: the layers `floor`, `names`, `limits` and
-//! `sessions`. They find orders by ClOrdID, match them in the engine's book, and write every report
-//! and feed message. Tables are the engine's, and memory is fetched ahead as the engine does it.
-//! Each keeps more promises of the venue than the one before, and their difference is what a
+//! Reduced engines: the layers `floor`, `names`, `limits` and `sessions`. They find orders by
+//! ClOrdID, match them in the engine's book, and write every report and feed message. They address
+//! names by number, through `Ids`, which the engine itself avoids, so they are no lower bound for
+//! it. Each keeps more promises of the venue than the one before, and their difference is what a
 //! promise costs:
 //!
 //! - `floor`: none. It forgets the name of an order that has ended.

@@ -1,6 +1,7 @@
 //! Tests an order against the limits and the balance of its account and firm.
 //!
-//! Only [`Risk::enter`], of the fast path, also changes the state. Next: `orders.rs`.
+//! Only [`Risk::enter`] and `enter_plain`, of the fast path, also change the state. Next:
+//! `orders.rs`.
 
 use super::accounts::Party;
 use super::exposure::{Change, Exposure, Position, RiskReject};
