@@ -73,7 +73,7 @@ summarise() {
     local name status=0
     while read -r name; do
         step "output of $name"
-        sed '/^test .* \.\.\. ok$/d' "$logs/$name.log"
+        sed -E '/^test .* \.\.\. (ok|ignored.*)$/d' "$logs/$name.log"
         status=1
     done <"$logs/failed"
 
@@ -84,7 +84,11 @@ summarise() {
         echo "FAILED: CI may skip only the tests of features that the kernel lacks"
         status=1
     fi
-    sed 's/^/FAILED: /' "$logs/failed"
+    # The causes stand last, since a CI service may show only the end of the output.
+    while read -r name; do
+        echo "FAILED: $name"
+        grep -a -m3 -A2 ' panicked at ' "$logs/$name.log" | cut -c1-400 || tail -5 "$logs/$name.log"
+    done <"$logs/failed"
     awk '/^test result:/ { passed += $4; failed += $6; ignored += $8 }
         END { printf "%d passed, %d failed, %d skipped\n", passed, failed, ignored }' "$logs"/*.log
     return $status

@@ -11,6 +11,8 @@ pub const STEP_NS: u64 = 100_000_000;
 /// After a step the steady clock runs faster or slower by this part until both clocks agree. The
 /// engine accepts timers that are early by an eighth of their interval.
 const SLEW_PART: u64 = 16;
+/// The longest time between two clock reads that count as simultaneous.
+const SKEW_NS_MAX: u64 = STEP_NS / 10;
 
 /// Nanoseconds since 1970-01-01 UTC: one read of the host's clock, without a system call. Can jump.
 pub fn utc_now_ns() -> u64 {
@@ -62,14 +64,16 @@ pub struct SteadyClock {
 
 impl Default for SteadyClock {
     fn default() -> Self {
-        Self { steady_ns: utc_now_ns(), boot_ns: since_boot_ns(), ahead_ns: 0 }
+        let (steady_ns, boot_ns) = read_both(since_boot_ns(), utc_now_ns, since_boot_ns);
+        Self { steady_ns, boot_ns, ahead_ns: 0 }
     }
 }
 
 impl SteadyClock {
     /// The current time, two clock reads.
     pub fn now_ns(&mut self) -> u64 {
-        self.at(utc_now_ns(), since_boot_ns())
+        let (utc_ns, boot_ns) = read_both(self.boot_ns, utc_now_ns, since_boot_ns);
+        self.at(utc_ns, boot_ns)
     }
 
     /// How far this clock was ahead of the host's UTC clock when it was last read; below 0: behind
@@ -98,6 +102,20 @@ impl SteadyClock {
     }
 }
 
+/// Reads the UTC clock and the boot clock at the same moment; `last_boot_ns` is an earlier reading.
+///
+/// A thread that is descheduled or stopped between the two reads would see a step of the UTC clock.
+/// So both are read again until the UTC reading lies between two close readings of the boot clock.
+fn read_both(mut last_boot_ns: u64, utc: impl Fn() -> u64, boot: impl Fn() -> u64) -> (u64, u64) {
+    loop {
+        let (utc_ns, boot_ns) = (utc(), boot());
+        if boot_ns.saturating_sub(last_boot_ns) <= SKEW_NS_MAX {
+            return (utc_ns, boot_ns);
+        }
+        last_boot_ns = boot_ns;
+    }
+}
+
 /// Reads a clock that counts from the boot, without a system call.
 fn read_ns(clock: libc::clockid_t) -> u64 {
     let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
@@ -113,6 +131,7 @@ fn read_ns(clock: libc::clockid_t) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::cell::Cell;
 
     #[test]
     fn the_utc_clock_agrees_with_the_standard_library() {
@@ -157,6 +176,27 @@ mod tests {
         assert_eq!(clock.at(S + 90_000_000, 1_000), S + 90_000_000, "forward at once");
         assert_eq!(clock.at(S, 17_000), S + 90_000_000 + 15_000, "backward never");
         assert_eq!(clock.ahead_ns(), 0);
+    }
+
+    #[test]
+    fn a_pause_before_any_read_is_no_step() {
+        const BOOT_NS: u64 = 1_000_000 * S;
+        // Each bit is one read, and says whether the thread is paused before it.
+        for pauses in 0..256_u32 {
+            let (time, pauses) = (Cell::new(0), Cell::new(pauses));
+            let boot = || {
+                let is_paused = pauses.replace(pauses.get() >> 1) & 1 == 1;
+                time.set(time.get() + if is_paused { 2 * S } else { 20 });
+                time.get()
+            };
+            let mut clock = SteadyClock { steady_ns: BOOT_NS, boot_ns: 0, ahead_ns: 0 };
+            for _ in 0..4 {
+                let (utc_ns, boot_ns) = read_both(clock.boot_ns, || BOOT_NS + boot(), boot);
+                let now = clock.at(utc_ns, boot_ns);
+                assert!(now.abs_diff(BOOT_NS + time.get()) <= 100, "{now} at {}", time.get());
+                assert_eq!(clock.ahead_ns(), 0);
+            }
+        }
     }
 
     #[test]
