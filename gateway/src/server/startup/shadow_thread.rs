@@ -83,6 +83,8 @@ pub(super) fn spawn_shadow_engine(
                 }
                 feed.monitor.look();
             }
+            // Read before the turn, which then sees every batch committed before the stop.
+            let is_stopping = stop.load(Ordering::Acquire);
             let done = shared.lock().turn().unwrap_or_else(|stop| fail(&stop));
             is_behind = done.is_behind();
             if done.pieces > 0 {
@@ -105,7 +107,7 @@ pub(super) fn spawn_shadow_engine(
                 }
                 feed.lines.flush();
             }
-            if done.is_nothing() && stop.load(Ordering::Acquire) {
+            if done.is_nothing() && is_stopping {
                 return;
             }
             if !is_behind && doorbells.own.announce() {
