@@ -1,6 +1,6 @@
 //! The hot loop of a sandbox's venue, on a clock that the sandbox's driver sets through a pipe.
 //!
-//! `portcullis serve` never runs this. The other side is `gateway/sandbox/src/venue/`.
+//! `portcullis serve` never runs this. The other side is `gateway/sandbox/driver/src/venue/`.
 
 use crate::server::threads::{EdgePart, EnginePart};
 use engine::Engine;

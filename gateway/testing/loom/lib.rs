@@ -1,9 +1,9 @@
 //! Event ring and doorbell without the rest of the gateway, so that loom tries every interleaving of
 //! their threads after a short build: `RUSTFLAGS="--cfg loom" cargo test -p loom-tests`.
 
-#[path = "../../sys/src/threads/doorbell.rs"]
+#[path = "../../platform/sys/src/threads/doorbell.rs"]
 pub mod doorbell;
-#[path = "../../sys/src/threads/event_ring.rs"]
+#[path = "../../platform/sys/src/threads/event_ring.rs"]
 pub mod event_ring;
-#[path = "../../sys/src/threads/poll.rs"]
+#[path = "../../platform/sys/src/threads/poll.rs"]
 pub mod poll;

@@ -8,16 +8,16 @@ use std::process::Command;
 
 /// Sources of the `portcullis` program under `gateway/`. The first two may call the kernel.
 pub const GATEWAY_SOURCES: [&str; 11] = [
-    "gateway/sys/src",
-    "gateway/net/src",
-    "gateway/app/src",
-    "gateway/admin/src",
-    "gateway/codecs/src",
-    "gateway/storage/src",
-    "gateway/cluster/src",
-    "gateway/feed/src",
-    "gateway/acceptors/src",
-    "gateway/replay/src",
+    "gateway/platform/sys/src",
+    "gateway/platform/net/src",
+    "gateway/platform/app/src",
+    "gateway/control/admin/src",
+    "gateway/protocols/codecs/src",
+    "gateway/log/storage/src",
+    "gateway/log/cluster/src",
+    "gateway/protocols/feed/src",
+    "gateway/protocols/acceptors/src",
+    "gateway/sandbox/replay/src",
     "gateway/src",
 ];
 
@@ -70,9 +70,9 @@ fn only_sys_and_net_may_use_unsafe() {
         "sbe-schemas/src",
         "engine/src",
         "marketdata/src",
-        "gateway/web/src",
-        "gateway/records/src",
-        "gateway/sandbox/src",
+        "gateway/services/web/src",
+        "gateway/services/records/src",
+        "gateway/sandbox/driver/src",
         "perf/src",
     ];
     for folder in GATEWAY_SOURCES[2..].iter().chain(&others) {
@@ -92,16 +92,19 @@ fn protocol_and_matching_code_does_no_io() {
         "sbe-schemas/src",
         "engine/src",
         "marketdata/src",
-        "gateway/codecs/src/fix",
-        "gateway/codecs/src/sbe",
+        "gateway/protocols/codecs/src/fix",
+        "gateway/protocols/codecs/src/sbe",
     ];
     for folder in sans_io {
         must_not_say(folder, &[], &words);
     }
     let floats = [": f64", ": f32", "as f64", "as f32", "HashMap"];
-    for folder in
-        ["engine/src", "marketdata/src", "gateway/codecs/src/fix", "gateway/codecs/src/sbe"]
-    {
+    for folder in [
+        "engine/src",
+        "marketdata/src",
+        "gateway/protocols/codecs/src/fix",
+        "gateway/protocols/codecs/src/sbe",
+    ] {
         must_not_say(folder, &[], &floats);
     }
 }
@@ -109,8 +112,8 @@ fn protocol_and_matching_code_does_no_io() {
 #[test]
 fn the_codecs_know_no_socket_and_no_number_of_their_own() {
     let words = ["next_in", "next_out", ".unwrap()", "Vec::new", "String::new"];
-    must_not_say("gateway/codecs/src/fix", &[], &words);
-    must_not_say("gateway/codecs/src/sbe", &[], &words);
+    must_not_say("gateway/protocols/codecs/src/fix", &[], &words);
+    must_not_say("gateway/protocols/codecs/src/sbe", &[], &words);
 }
 
 /// Market data over FIX gets its time and its packets from `server/startup/mod.rs` and uses no part
@@ -127,9 +130,13 @@ fn market_data_over_fix_is_given_what_it_knows() {
         "engine::",
         "f64",
     ];
-    must_not_say("gateway/acceptors/src/fix_market_data", &[], &words);
+    must_not_say("gateway/protocols/acceptors/src/fix_market_data", &[], &words);
     // The statistics of the day come from the feed history.
-    must_not_say("gateway/acceptors/src/fix_market_data", &["statistics.rs"], &["storage::"]);
+    must_not_say(
+        "gateway/protocols/acceptors/src/fix_market_data",
+        &["statistics.rs"],
+        &["storage::"],
+    );
 }
 
 #[test]

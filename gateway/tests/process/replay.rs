@@ -1,6 +1,6 @@
 //! `portcullis sandbox --replay`: generated files through the real command and the real venue.
 
-#[path = "../../replay/tests/replay/files.rs"]
+#[path = "../../sandbox/replay/tests/replay/files.rs"]
 mod files;
 
 use sbe_client::{Driver, Heard, Key, Memory, Session, Wants, Width};

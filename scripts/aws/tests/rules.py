@@ -14,7 +14,7 @@ Stacks = dict[str, Template]
 PROJECT = FOLDER.parent.parent
 PING_S = 20
 """Time between two pings on a WebSocket of portcullis-web."""
-(IDLE_S,) = re.findall(r"IDLE_TIMEOUT: .*from_secs\((\d+)\)", (PROJECT / "gateway/web/src/connections.rs").read_text())
+(IDLE_S,) = re.findall(r"IDLE_TIMEOUT: .*from_secs\((\d+)\)", (PROJECT / "gateway/services/web/src/connections.rs").read_text())
 WITHOUT_RESOURCES = {"cloudwatch:PutMetricData", "ec2:DescribeVolumes"}
 """Actions that IAM cannot limit to a resource."""
 

@@ -1,9 +1,9 @@
-//! Writes `gateway/codecs/src/fix/dictionary/tables.rs` from the FIX 4.4 dictionary that fefix
+//! Writes `gateway/protocols/codecs/src/fix/dictionary/tables.rs` from the FIX 4.4 dictionary that fefix
 //! carries, and from the same the dictionaries that clients load.
 //!
 //! ```text
-//! cargo run -p fix-oracle -- tables > gateway/codecs/src/fix/dictionary/tables.rs
-//! cargo run -p fix-oracle -- versions > gateway/codecs/src/fix/versions/tables.rs
+//! cargo run -p fix-oracle -- tables > gateway/protocols/codecs/src/fix/dictionary/tables.rs
+//! cargo run -p fix-oracle -- versions > gateway/protocols/codecs/src/fix/versions/tables.rs
 //! cargo run -p fix-oracle -- docs # the dictionaries and tag tables in docs/fix, in place
 //! ```
 //!
@@ -26,7 +26,7 @@ const HEAD: &str = "\
 //! FIX 4.4 as static data: tags, message types, fields, groups, messages.
 //!
 //! GENERATED from the dictionary of fefix 0.7, do not edit:
-//! `cargo run -p fix-oracle -- tables > gateway/codecs/src/fix/dictionary/tables.rs`.
+//! `cargo run -p fix-oracle -- tables > gateway/protocols/codecs/src/fix/dictionary/tables.rs`.
 //! `mod.rs` says what the shapes mean and is what other files ask.
 
 use super::{Field, Group, Kind::*, Layout, Message, Values::Words};

@@ -1,4 +1,4 @@
-//! Prints how FIX 4.2 and 5.0 SP2 differ from FIX 4.4, for `gateway/codecs/src/fix/versions`.
+//! Prints how FIX 4.2 and 5.0 SP2 differ from FIX 4.4, for `gateway/protocols/codecs/src/fix/versions`.
 
 use crate::clients::messages::{MESSAGES, Sender, flatten};
 use crate::model::{Components, Item, Model, components, own};
@@ -12,7 +12,7 @@ const HEAD: &str = "\
 //! FIX 4.2 and FIXT.1.1 with FIX 5.0 SP2, as far as they differ from FIX 4.4.
 //!
 //! GENERATED from the dictionaries of fefix 0.7, do not edit:
-//! `cargo run -p fix-oracle -- versions > gateway/codecs/src/fix/versions/tables.rs`.
+//! `cargo run -p fix-oracle -- versions > gateway/protocols/codecs/src/fix/versions/tables.rs`.
 
 use super::{Layout, Table};
 ";

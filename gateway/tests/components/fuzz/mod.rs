@@ -1,5 +1,5 @@
 //! Fuzzing of order entry with a stable compiler: generated input against the properties of
-//! `gateway/fuzz/src`, and one run over the corpus in `gateway/fuzz/corpus`.
+//! `gateway/testing/fuzz/src`, and one run over the corpus in `gateway/testing/fuzz/corpus`.
 //!
 //! `generate.rs` (FIX) and `generate_sbe.rs` (SBE) generate the input. A run plays a fixed number of
 //! seeds from `FUZZ_SEED`, or as many as fit into `FUZZ_SECONDS`. A failure prints the seed of its
@@ -8,7 +8,7 @@
 mod generate;
 mod generate_orders;
 mod generate_sbe;
-#[path = "../../../fuzz/src/lib.rs"]
+#[path = "../../../testing/fuzz/src/lib.rs"]
 pub(crate) mod properties;
 mod shapes;
 
@@ -137,7 +137,7 @@ fn play_sbe(seed: u64) -> (properties::sbe::Told, usize) {
 
 /// Runs every file of the corpus with its target.
 fn corpus() -> usize {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/corpus");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("testing/fuzz/corpus");
     let mut played = 0;
     for (folder, target) in [
         ("frame", properties::frame as fn(&[u8])),
@@ -187,7 +187,7 @@ fn planted_faults_are_found() {
 
 /// Writes a new corpus: `GOLDEN_WRITE=1 cargo test -p gateway fuzz::`.
 fn write_corpus() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/corpus");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("testing/fuzz/corpus");
     let write = |folder: &str, name: String, bytes: &[u8]| {
         std::fs::write(root.join(folder).join(name), bytes).unwrap();
     };

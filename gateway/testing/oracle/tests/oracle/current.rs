@@ -24,8 +24,8 @@ fn check(what: &str, committed: &str) {
 
 #[test]
 fn the_committed_tables_are_current() {
-    check("tables", "gateway/codecs/src/fix/dictionary/tables.rs");
-    check("versions", "gateway/codecs/src/fix/versions/tables.rs");
+    check("tables", "gateway/protocols/codecs/src/fix/dictionary/tables.rs");
+    check("versions", "gateway/protocols/codecs/src/fix/versions/tables.rs");
 }
 
 /// Tags of a message, and those that are required.

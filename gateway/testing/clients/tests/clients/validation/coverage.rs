@@ -12,15 +12,15 @@ const COMMON: [&str; 8] = ["0", "1", "2", "3", "4", "5", "A", "j"];
 
 #[test]
 fn the_samples_have_every_msg_type() {
-    let outbound = read_dir(format!("{ROOT}/gateway/codecs/src/fix/outbound")).unwrap();
+    let outbound = read_dir(format!("{ROOT}/gateway/protocols/codecs/src/fix/outbound")).unwrap();
     // The folder `template` only repeats reports of these files.
     let files =
         outbound.map(|file| file.unwrap().path()).filter(|path| !path.ends_with("template"));
     let sources: [String; 2] = [
         files.map(|file| read_to_string(file).unwrap()).collect(),
-        source("acceptors/src/fix_market_data/messages.rs"),
+        source("protocols/acceptors/src/fix_market_data/messages.rs"),
     ];
-    let tables = source("codecs/src/fix/dictionary/tables.rs");
+    let tables = source("protocols/codecs/src/fix/dictionary/tables.rs");
     for sample @ Sample { version, venue_tags, .. } in SAMPLES.iter().flatten() {
         let mut expected = msg_types(&sources[usize::from(sample.is_market_data)], &tables);
         expected.extend(COMMON);

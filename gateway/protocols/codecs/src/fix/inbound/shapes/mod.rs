@@ -1,0 +1,255 @@
+//! Decodes orders, cancels and replaces by the *shapes* that a connection has sent before.
+//!
+//! A client sends the same tags in the same order all day. When the general decoder (`inbound/`)
+//! has accepted a message, its bytes and its command are kept, except for the values that vary:
+//!
+//! ```text
+//! 35=D|34=…|49=CLIENT1|56=VENUE|52=…|11=…|55=…|54=?|60=…|38=…|40=2|44=…|59=?|
+//! ```
+//! A later message with the same constant bytes gets a copy of that command with its own values.
+//! This works on the bytes as they were sent, so every FIX version costs the same. A shape never
+//! rejects: whatever it does not accept goes to the general decoder, and whatever it accepts has
+//! exactly the general decoder's command. `gateway/testing/fuzz/src/shapes.rs` checks that.
+//!
+//! - `variable.rs`: the fields whose values vary
+//! - `pattern.rs`: the constant bytes of all shapes, as a tree
+//! - `values.rs`: checks and converts the values between them
+//! - `shape.rs`: selects the command, and writes the values into it
+//! - `learn.rs`: makes a shape, and knows on which values the general decoder's decisions depend
+//! - `budget.rs`: bounds the cost of a client whose messages keep changing
+
+mod budget;
+mod learn;
+mod pattern;
+mod shape;
+mod values;
+mod variable;
+
+use super::Expected;
+use crate::command_slot::Slot;
+use crate::directory::Directory;
+use crate::fix::SOH;
+use crate::fix::fields::Scanner;
+use crate::fix::window::Window;
+use budget::Budget;
+use pattern::{NONE, Patterns};
+use shape::Shape;
+use values::{Context, Values};
+
+/// Shapes of one connection.
+const SHAPES_MAX: usize = 32;
+/// Room for their commands. Nearly all have 128 to 256 bytes.
+const COMMANDS_BYTES_MAX: usize = SHAPES_MAX * 192;
+/// Longest command of a shape.
+pub const SHAPED_BYTES_MAX: usize = 512;
+
+/// Whether this is the body of a NewOrderSingle (D), an OrderCancelRequest (F) or an
+/// OrderCancelReplaceRequest (G).
+#[inline]
+pub fn can_have_shape(body: &[u8]) -> bool {
+    const D: u32 = u32::from_be_bytes(*b"35=D");
+    const F: u32 = u32::from_be_bytes(*b"35=F");
+    const G: u32 = u32::from_be_bytes(*b"35=G");
+    body.get(4) == Some(&SOH)
+        && body.first_chunk().is_some_and(|field| matches!(u32::from_be_bytes(*field), D | F | G))
+}
+
+/// The shapes of one logged-on connection. Its version, its CompIDs, whether it acts for others,
+/// and the head of its commands, apart from the time of arrival, must not change.
+#[derive(Debug)]
+pub struct Shapes {
+    patterns: Patterns,
+    shapes: Vec<Shape>,
+    commands: Vec<u8>,
+    /// Something did not fit.
+    is_full: bool,
+    /// Of the directory with which they were learned.
+    revision: u64,
+    budget: Budget,
+    /// Of the current message.
+    values: Values,
+}
+
+/// A message that a shape accepts.
+#[derive(Clone, Copy)]
+pub struct Recognized<'a> {
+    shape: &'a Shape,
+    shapes: &'a Shapes,
+}
+
+impl Default for Shapes {
+    /// Allocates all of its memory, about 17 KiB.
+    fn default() -> Self {
+        Self {
+            patterns: Patterns::EMPTY,
+            shapes: Vec::with_capacity(SHAPES_MAX),
+            commands: Vec::with_capacity(COMMANDS_BYTES_MAX),
+            is_full: false,
+            revision: 0,
+            budget: Budget::FULL,
+            values: Values::default(),
+        }
+    }
+}
+
+impl Shapes {
+    /// Finds the shape of a framed message; `None`: the general decoder must read it.
+    #[inline]
+    pub fn recognize<'a>(
+        &'a mut self,
+        scanner: &mut Scanner,
+        body: &[u8],
+        expected: &Expected<'_>,
+        directory: &Directory,
+    ) -> Option<Recognized<'a>> {
+        let is_refused =
+            expected.throttled || expected.refuses_orders && !body.starts_with(b"35=F");
+        if is_refused || self.revision != directory.revision() || !self.budget.may_try() {
+            return None;
+        }
+        self.find(scanner.window(), body, expected, directory)
+    }
+
+    /// Notes that a shape has decoded a message.
+    #[inline]
+    pub fn on_hit(&mut self) {
+        self.budget.on_hit();
+    }
+
+    /// Notes that the general decoder has made `command` of a message, and may learn its shape.
+    pub fn on_miss(
+        &mut self,
+        scanner: &mut Scanner,
+        body: &[u8],
+        expected: &Expected<'_>,
+        directory: &Directory,
+        command: &Slot,
+    ) {
+        let is_outdated = self.revision != directory.revision();
+        // A full table waits for a full budget, so that the shapes in use return at once.
+        if is_outdated || self.is_full && self.budget.is_full() {
+            self.clear();
+            self.revision = directory.revision();
+        }
+        if !self.is_full && self.budget.may_learn() && learn::is_reusable(command) {
+            self.budget.on_lesson();
+            self.learn(scanner.window(), body, expected, directory, command.bytes());
+        }
+        self.budget.on_miss();
+    }
+
+    /// Prepares them for another connection, without allocating.
+    pub fn reset(&mut self) {
+        self.clear();
+        self.budget = Budget::FULL;
+    }
+
+    fn clear(&mut self) {
+        self.patterns.clear();
+        self.shapes.clear();
+        self.commands.clear();
+        self.is_full = false;
+    }
+
+    /// Reads the values of a message, and selects its shape.
+    #[inline(never)] // The search needs all registers.
+    fn find(
+        &mut self,
+        window: &mut Window,
+        body: &[u8],
+        expected: &Expected<'_>,
+        directory: &Directory,
+    ) -> Option<Recognized<'_>> {
+        window.load(body)?;
+        let (patterns, values) = (&self.patterns, &mut self.values);
+        let (window, context) = (&*window, Context { expected, directory });
+        values.begin(expected);
+        let first =
+            patterns.find(window, |variable, at| values.read(variable, window, at, &context));
+        let mut shape = self.shapes.get(usize::from(first))?;
+        if values.pattern_bytes() != body.len() + 1 {
+            return None; // The body contains the byte with which patterns end.
+        }
+        // All shapes with this pattern have their digits in the same places.
+        values.side = values.digit(window, shape.side.place)?;
+        values.time_in_force = values.digit(window, shape.time_in_force.place)?;
+        if !shape.accepts(values) {
+            shape = self.alternative_of(shape)?;
+        }
+        Some(Recognized { shape, shapes: self })
+    }
+
+    /// The first alternative that accepts the current values.
+    #[inline(never)]
+    fn alternative_of(&self, shape: &Shape) -> Option<&Shape> {
+        self.shapes_from(shape.alternative).find(|other| other.accepts(&self.values))
+    }
+
+    /// Keeps the shape only if it decodes this message to this command. So a shape never comes from
+    /// a value that it would not accept, such as a ClOrdID that is too long.
+    #[cold]
+    fn learn(
+        &mut self,
+        window: &mut Window,
+        body: &[u8],
+        expected: &Expected<'_>,
+        directory: &Directory,
+        command: &[u8],
+    ) -> Option<()> {
+        let received = engine::log::command::head(command)?.received.get();
+        let mut decoded = [0; SHAPED_BYTES_MAX];
+        let decoded = decoded.get_mut(..command.len())?;
+        window.load(body)?;
+        let mut shape = learn::shape(body, expected.acts_for_others, command)?;
+        let start = self.commands.len();
+        let has_room =
+            self.shapes.len() < SHAPES_MAX && start + command.len() <= COMMANDS_BYTES_MAX;
+        let tokens = learn::tokens(body, expected.acts_for_others);
+        let last_step = has_room.then(|| self.patterns.add(tokens)).flatten();
+        self.is_full = last_step.is_none();
+        let (first, index) = (self.patterns.shape_after(last_step?), self.shapes.len() as u8);
+
+        shape.alternative = std::mem::replace(first, index);
+        shape.command_start = start as u16;
+        self.commands.extend_from_slice(command);
+        let previous = shape.alternative;
+        let is_new = !self.shapes_from(previous).any(|other| other.has_conditions_of(&shape));
+        self.shapes.push(shape);
+        let found = self
+            .find(window, body, expected, directory)
+            .filter(|found| is_new && usize::from(found.shape.command_start) == start);
+        let written = found.and_then(|found| found.write(received, directory, decoded));
+        if written.is_none() || decoded != command {
+            self.shapes.pop();
+            self.commands.truncate(start);
+            *self.patterns.shape_after(last_step?) = previous;
+        }
+        Some(())
+    }
+
+    /// A shape and its alternatives.
+    fn shapes_from(&self, first: u8) -> impl Iterator<Item = &Shape> {
+        let at = |index| self.shapes.get(usize::from(index));
+        std::iter::successors(at(first), move |shape| at(shape.alternative))
+    }
+}
+
+const _: () = assert!(SHAPES_MAX <= NONE as usize && COMMANDS_BYTES_MAX <= u16::MAX as usize);
+
+impl Recognized<'_> {
+    /// Length of its command, at most [`SHAPED_BYTES_MAX`].
+    #[inline]
+    pub fn command_bytes(&self) -> usize {
+        self.shape.command_bytes.into()
+    }
+
+    /// Writes its command, with this time of arrival. `None`: the command lacks a field for one of
+    /// the values, and `out` must be discarded.
+    #[inline(never)]
+    pub fn write(self, received: u64, directory: &Directory, out: &mut [u8]) -> Option<()> {
+        let Self { shape, shapes } = self;
+        let start = usize::from(shape.command_start);
+        out.copy_from_slice(shapes.commands.get(start..start + self.command_bytes())?);
+        shape.write(&shapes.values, received, directory, out)
+    }
+}

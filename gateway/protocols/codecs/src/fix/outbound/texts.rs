@@ -1,0 +1,345 @@
+//! Every Text (58) that clients can get. docs/fix/reasons.md lists all of them, and a test below
+//! compares both: clients look up on that page what they have received.
+
+use sbe_schemas::types::{
+    AccountResult, CancelCause, CxlRejReason, FieldFault, LogoutReason, MassRejReason,
+    OrdRejReason, RestateCause,
+};
+
+/// Text (58) of a Logout.
+pub fn logout_text(reason: LogoutReason) -> &'static [u8] {
+    match reason {
+        LogoutReason::Answer => b"",
+        // Two numbers follow, separated by ` but received `.
+        LogoutReason::MsgSeqNumTooLow => b"MsgSeqNum too low, expecting ",
+        LogoutReason::NextExpectedTooHigh => b"Tag 789 too high, expecting at most ",
+        LogoutReason::OtherVersion => b"Incorrect BeginString",
+        LogoutReason::VersionChanged => b"another FIX version needs ResetSeqNumFlag=Y",
+        LogoutReason::ResendRepeated => b"the same range was requested too often",
+        LogoutReason::VenueStops => b"the venue stops; log on again later",
+        LogoutReason::OutsideHours => b"outside of session hours",
+        LogoutReason::HoursOver => b"the session hours are over",
+        LogoutReason::DeadManOutOfRange => b"5023 is out of range",
+        LogoutReason::BadMessage => b"see the Reject before this",
+        LogoutReason::ResetNeedsOne => b"ResetSeqNumFlag=Y needs MsgSeqNum 1",
+        LogoutReason::HeartBtIntOutOfRange => b"HeartBtInt is out of range",
+        // The text of a Reject follows, and the tag.
+        LogoutReason::InvalidLogon => b"the Logon is not valid: ",
+        // Two numbers follow, separated by ` to `.
+        LogoutReason::Operator => b"disconnected by the operator",
+        LogoutReason::MessagesMissing => b"not sent again although requested: messages ",
+        // No text. The first connection must not notice another logon attempt, and a slow reader
+        // would not read a Logout.
+        LogoutReason::AlreadyLoggedOn | LogoutReason::SlowReader => b"",
+    }
+}
+
+/// Text (58) of a Reject, by SessionRejectReason (373).
+pub fn reject_text(reason: u8) -> &'static [u8] {
+    match reason {
+        0 => b"Invalid tag number",
+        1 => b"Required tag missing",
+        2 => b"Tag not defined for this message type",
+        4 => b"Tag specified without a value",
+        5 => b"Value is incorrect (out of range) for this tag",
+        6 => b"Incorrect data format for value",
+        9 => b"CompID problem",
+        10 => b"SendingTime accuracy problem",
+        11 => b"Invalid MsgType",
+        13 => b"Tag appears more than once",
+        14 => b"Tag specified out of required order",
+        15 => b"Repeating group fields out of order",
+        16 => b"Incorrect NumInGroup count for repeating group",
+        _ => b"Not expected now",
+    }
+}
+
+/// BusinessRejectReason (380) "other", for a NewOrderList with too many orders.
+pub(crate) const LIST_TOO_LONG: u8 = 0;
+
+/// What follows the name of a field that rejects its request.
+pub fn field_fault(fault: FieldFault) -> &'static [u8] {
+    match fault {
+        FieldFault::None | FieldFault::OtherOrder => b"",
+        FieldFault::Unsupported => b"is not supported",
+        FieldFault::UnsupportedValue => b"has an unsupported value",
+        FieldFault::Missing => b"is missing",
+        FieldFault::TooLong => b"is too long",
+        FieldFault::Inexact => b"is too large or has over 8 decimals",
+        FieldFault::Conflict => b"conflicts with other terms",
+        FieldFault::NotChangeable => b"cannot be changed like this",
+        FieldFault::Past => b"is in the past",
+        FieldFault::Unknown => b"is unknown",
+        FieldFault::TooMany => b"names too many entries",
+    }
+}
+
+/// Text (58) of a BusinessMessageReject, by BusinessRejectReason (380).
+pub fn business_rejected(reason: u8, throttled: bool) -> &'static [u8] {
+    match reason {
+        _ if throttled => b"too many messages; slow down",
+        LIST_TOO_LONG => b"more than 12 orders: split the list with LastFragment (893)",
+        3 => b"Unsupported Message Type",
+        4 => b"new orders are suspended (low disk space); cancels are accepted",
+        5 => b"Conditionally Required Field Missing",
+        6 => b"Not authorized",
+        _ => b"",
+    }
+}
+
+/// Text (58) of a rejected order (150=8), by OrdRejReason (103).
+pub fn rejected(reason: OrdRejReason) -> &'static [u8] {
+    use OrdRejReason as R;
+    match reason {
+        R::UnknownSymbol => b"unknown symbol",
+        R::ExchangeClosed => b"the instrument is closed",
+        R::OrderExceedsLimit => b"OrderQty is above the largest allowed",
+        R::TooLateToEnter => b"too late for the opening auction",
+        R::DuplicateOrder => b"ClOrdID has been used",
+        R::UnsupportedOrderCharacteristic => b"not supported",
+        R::IncorrectQuantity => b"OrderQty is not a positive multiple of the lot",
+        R::UnknownAccount => b"unknown account",
+        R::InvalidPriceIncrement => b"a price is not a positive multiple of the tick",
+        R::PriceMissing => b"a limit order needs a Price",
+        R::PriceNotAllowed => b"Price is not allowed for this OrdType",
+        R::CapacityReached => b"the venue's order capacity is reached",
+        R::Halted => b"trading is halted",
+        R::NotInAuction => b"allowed only in continuous trading",
+        R::BlockedSession => b"the session is blocked",
+        R::BlockedUser => b"the user is blocked",
+        R::BlockedAccount => b"the account is blocked",
+        R::BlockedFirm => b"the firm is blocked",
+        R::StopPxMissing => b"a stop order needs a StopPx",
+        R::StopPxNotAllowed => b"StopPx is not allowed for this OrdType",
+        R::PriceAboveMax => b"a price is above the highest allowed",
+        R::PriceBelowMin => b"a price is below the lowest allowed",
+        R::InvalidDisplayQty => b"MaxFloor is not a multiple of the lot from one lot to OrderQty",
+        R::NotionalTooSmall => b"price x quantity is below the smallest allowed",
+        R::CapacityReserved => b"the venue is nearly full: cancel other orders of this account",
+        R::TooManySlices => b"too many iceberg slices: raise MaxFloor or lower OrderQty",
+        R::InvalidMinQty => b"MinQty is not a multiple of the lot from one lot to OrderQty",
+        R::ConditionsConflict => b"the order's terms contradict each other",
+        R::ExpireTimeMissing => b"a good-till-date order needs an ExpireTime or ExpireDate",
+        R::ExpireTimeNotAllowed => b"only good-till-date orders have an ExpireTime or ExpireDate",
+        R::ExpireTimePast => b"ExpireTime is in the past",
+        R::PriceOutsideBand => b"Price is outside the price band",
+        R::PriceThroughCollar => b"Price is too far beyond the best opposite price",
+        R::NoOppositePrice => b"no price on the opposite side",
+        R::PostOnlyWouldTrade => b"post-only, and it would trade at once",
+        R::NotionalTooLarge => b"price x quantity is above the largest allowed",
+        R::AccountOpenOrders => b"limit of the account: open orders",
+        R::FirmOpenOrders => b"limit of the firm: open orders",
+        R::AccountOpenNotional => b"limit of the account: open notional",
+        R::FirmOpenNotional => b"limit of the firm: open notional",
+        R::AccountPosition => b"limit of the account: position",
+        R::FirmPosition => b"limit of the firm: position",
+        R::InsufficientBalance => b"insufficient balance of the account",
+        R::StopPxReached => b"the last trade has reached StopPx: it would trigger at once",
+        R::ListConflict => b"these orders cannot form a list",
+        R::OtherOrderRefused => b"another order of the list was refused",
+        R::QuoteProtection => b"quote protection: cancel the quotes to quote again",
+        R::PartyNotOwn => b"a party is not the session's firm or user",
+        R::NotPermittedInstrument => b"not permitted: instrument",
+        R::NotPermittedOrderType => b"not permitted: order type, TimeInForce or condition",
+    }
+}
+
+/// Text (58) of an OrderCancelReject if the cancel names another Symbol or Side than the order has.
+pub const CANCEL_OF_ANOTHER: &[u8] = b"Symbol or Side is not that of the order";
+
+/// Text (58) of an OrderCancelReject, by CxlRejReason (102).
+pub fn cancel_rejected(reason: CxlRejReason) -> &'static [u8] {
+    use CxlRejReason as R;
+    match reason {
+        R::TooLateToCancel => b"too late: the order has ended",
+        R::UnknownOrder => b"unknown order",
+        R::DuplicateClOrdId => b"ClOrdID has been used",
+        R::IncorrectQuantity => b"OrderQty is not a positive multiple of the lot",
+        R::InvalidPriceIncrement => b"a price is not a positive multiple of the tick",
+        R::NotChangeable => b"a replace cannot change these terms of the order",
+        R::CapacityReached => b"the venue's order capacity is reached",
+        R::QuantityTooLarge => b"OrderQty is above the largest allowed",
+        R::ExchangeClosed => b"the instrument is closed",
+        R::Halted => b"trading is halted",
+        R::BlockedSession => b"the session is blocked",
+        R::BlockedUser => b"the user is blocked",
+        R::BlockedAccount => b"the account is blocked",
+        R::BlockedFirm => b"the firm is blocked",
+        R::PriceAboveMax => b"a price is above the highest allowed",
+        R::PriceBelowMin => b"a price is below the lowest allowed",
+        R::InvalidDisplayQty => b"MaxFloor is not a multiple of the lot from one lot to OrderQty",
+        R::NotionalTooSmall => b"price x quantity is below the smallest allowed",
+        R::CapacityReserved => b"the venue is nearly full: cancel other orders of this account",
+        R::TooManySlices => b"too many iceberg slices: raise MaxFloor or lower OrderQty",
+        R::PriceOutsideBand => b"Price is outside the price band",
+        R::PriceThroughCollar => b"Price is too far beyond the best opposite price",
+        R::PostOnlyWouldTrade => b"post-only, and it would trade at once",
+        R::NotionalTooLarge => b"price x quantity is above the largest allowed",
+        R::AccountOpenNotional => b"limit of the account: open notional",
+        R::FirmOpenNotional => b"limit of the firm: open notional",
+        R::AccountPosition => b"limit of the account: position",
+        R::FirmPosition => b"limit of the firm: position",
+        R::InsufficientBalance => b"insufficient balance of the account",
+        R::NotPermittedInstrument => b"not permitted: instrument",
+        R::NotPermittedOrderType => b"not permitted: order type, TimeInForce or condition",
+        R::StopPxReached => b"the last trade has reached StopPx: it would trigger at once",
+    }
+}
+
+/// Text (58) of any answer about an account that has nothing to report.
+fn no_answer(result: AccountResult) -> &'static [u8] {
+    match result {
+        AccountResult::Found | AccountResult::Changed | AccountResult::Nothing => b"",
+        AccountResult::UnknownAccount => b"unknown account",
+        AccountResult::Incomplete => b"incomplete: earlier trades of this time are no longer kept",
+        AccountResult::Unsubscribed => b"changes are not reported any more",
+        AccountResult::TooManySubscriptions => b"too many subscriptions to this account",
+    }
+}
+
+/// Text (58) of an answer without positions (AO).
+pub fn no_positions(result: AccountResult) -> &'static [u8] {
+    match result {
+        AccountResult::Nothing => b"no positions and no open orders",
+        other => no_answer(other),
+    }
+}
+
+/// Text (58) of an answer without trades (AQ).
+pub fn no_trades(result: AccountResult) -> &'static [u8] {
+    match result {
+        AccountResult::Nothing => b"no trades on this trading day",
+        other => no_answer(other),
+    }
+}
+
+/// Text (58) of an answer without balances (BG).
+pub fn no_balances(result: AccountResult) -> &'static [u8] {
+    match result {
+        AccountResult::Nothing => b"no balances",
+        other => no_answer(other),
+    }
+}
+
+/// Text (58) of an order that ended without a trade (150=4 or C).
+pub fn canceled(cause: CancelCause) -> &'static [u8] {
+    match cause {
+        CancelCause::Client => b"", // The answer to a cancel request needs no text.
+        CancelCause::ImmediateOrCancel => b"nothing more to trade with",
+        CancelCause::FillOrKill => b"not enough quantity for a complete fill",
+        CancelCause::Disconnect => b"cancel on disconnect",
+        CancelCause::DayEnd => b"end of the day",
+        CancelCause::ExpireTime => b"ExpireTime",
+        CancelCause::MinQty => b"less than MinQty would trade at once",
+        CancelCause::SelfTrade => b"self-trade prevention",
+        CancelCause::PriceBand => b"the next trade would be outside the price band",
+        CancelCause::AuctionOver => b"the auction is over",
+        CancelCause::MassCancel => b"mass cancel",
+        CancelCause::DeadMan => b"dead-man timer (5023) expired",
+        CancelCause::Operator => b"cancelled by the venue",
+        CancelCause::OtherOrder => b"another order of the list has traded or ended",
+        CancelCause::NotCovered => b"limits or balance do not permit this order of the list now",
+        CancelCause::CapacityReached => b"the venue's price level capacity is reached",
+        CancelCause::TooManyFills => b"too many fills for one order: send smaller orders",
+        CancelCause::TooManySlices => b"the iceberg has more slices than the venue now allows",
+        CancelCause::InstrumentChanged => {
+            b"tick or lot have changed: Price or quantity no longer exists"
+        }
+    }
+}
+
+/// Text (58) of an order that the venue changed (150=D).
+pub fn restated(cause: RestateCause) -> &'static [u8] {
+    match cause {
+        RestateCause::Triggered => b"StopPx is reached",
+        RestateCause::Entered => b"the entry of the list has traded",
+        RestateCause::ListQuantity => b"the other order of the list has this quantity now",
+        RestateCause::SelfTradeDecrement => b"reduced by self-trade prevention",
+    }
+}
+
+/// Text (58) of an OrderMassCancelReport, by MassCancelRejectReason (532).
+pub fn mass_cancel_refused(reason: MassRejReason) -> &'static [u8] {
+    match reason {
+        MassRejReason::None => b"",
+        MassRejReason::InvalidScope => b"this session may not use this scope",
+        MassRejReason::UnknownInstrument => b"unknown symbol",
+        MassRejReason::UnknownTarget => b"unknown account",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sbe_schemas::types::{
+        CancelCauseCode, CxlRejReasonCode, LogoutReasonCode, MassRejReasonCode, OrdRejReasonCode,
+        RestateCauseCode,
+    };
+
+    const DOCUMENT: &str = include_str!("../../../../../../docs/fix/reasons.md");
+
+    /// Compares one list with its table in the document. `silent`: reasons without a text.
+    /// `number`: first column of the table.
+    fn check<R: Copy + std::fmt::Debug>(
+        heading: &str,
+        known: impl Fn(u8) -> Option<R>,
+        words: impl Fn(R) -> &'static [u8],
+        silent: &[u8],
+        number: impl Fn(u8) -> String,
+    ) {
+        let (_, table) = DOCUMENT.split_once(heading).unwrap_or_else(|| panic!("no {heading}"));
+        let rows: Vec<&str> =
+            table.lines().skip(1).take_while(|line| line.starts_with('|')).collect();
+        let mut listed = 0;
+        for (code, reason) in (0..=u8::MAX).filter_map(|code| Some((code, known(code)?))) {
+            let words = std::str::from_utf8(words(reason)).unwrap();
+            assert_eq!(words.is_empty(), silent.contains(&code), "{reason:?} has no words");
+            if words.is_empty() {
+                continue;
+            }
+            listed += 1;
+            let row = format!("| {} | `{words}` |", number(code));
+            let found = rows.iter().filter(|line| line.starts_with(&row)).count();
+            assert_eq!(found, 1, "docs/fix/reasons.md, {heading}: {row} for {reason:?}");
+        }
+        // The rows include the line below the table's header, and there must be no others.
+        assert_eq!(rows.len(), listed + 1, "{heading} lists what is never said");
+    }
+
+    fn listed(code: u8) -> String {
+        if code < 99 { code.to_string() } else { "99".into() }
+    }
+
+    #[test]
+    fn every_reason_and_cause_has_words_and_the_document_has_them_all() {
+        let known = |code| OrdRejReasonCode(code).known();
+        check("## Order rejected\n\n", known, rejected, &[], listed);
+        let known = |code| CxlRejReasonCode(code).known();
+        check("## Cancel or replace rejected\n\n", known, cancel_rejected, &[], listed);
+        assert!(DOCUMENT.contains(std::str::from_utf8(CANCEL_OF_ANOTHER).unwrap()));
+        let known = |code| MassRejReasonCode(code).known();
+        check("## Mass cancel rejected\n\n", known, mass_cancel_refused, &[0], |code| {
+            u8::from(code == 1).to_string()
+        });
+        let known = |code| CancelCauseCode(code).known();
+        let exec_type = |code| match CancelCauseCode(code).known() {
+            Some(CancelCause::DayEnd | CancelCause::ExpireTime) => "C".into(),
+            _ => "4".into(),
+        };
+        check("## Order ended by the venue\n\n", known, canceled, &[0], exec_type);
+        let known = |code| RestateCauseCode(code).known();
+        let exec_type = |_| "D".into();
+        check("## Order changed by the venue\n\n", known, restated, &[], exec_type);
+    }
+
+    #[test]
+    fn every_word_of_a_logout_is_in_the_document() {
+        let silent =
+            [LogoutReason::Answer, LogoutReason::AlreadyLoggedOn, LogoutReason::SlowReader];
+        for reason in (0..=u8::MAX).filter_map(|code| LogoutReasonCode(code).known()) {
+            let words = std::str::from_utf8(logout_text(reason)).unwrap();
+            assert_eq!(words.is_empty(), silent.contains(&reason), "{reason:?}");
+            assert!(DOCUMENT.contains(words), "{words}");
+        }
+    }
+}

@@ -1,0 +1,254 @@
+//! A file of SQLite.
+
+use crate::books::{self, Books};
+use crate::large_batches::check_uncross;
+use crate::load::{crossed_auction, set_phase};
+use crate::recorder::{Members, Recorder, balances, from_fixture, trade_large_amounts, venue};
+use rusqlite::Connection;
+use std::process::Command;
+use testkit::internal::URING;
+use testkit::wait_until;
+
+fn ask(recorder: &Recorder, sql: &str) -> rusqlite::Result<Vec<i64>> {
+    let connection = Connection::open(recorder.directory.join("records.db"))?;
+    let mut statement = connection.prepare(sql)?;
+    statement.query_map([], |row| row.get(0))?.collect()
+}
+
+fn wait_for(recorder: &Recorder, sql: &str, wanted: i64) {
+    wait_until(sql, || ask(recorder, sql).is_ok_and(|rows| rows == [wanted]));
+}
+
+#[test]
+fn every_row_is_there_once_whoever_is_killed() {
+    let mut venue = venue(URING);
+    let mut members = Members::of(&venue);
+    members.trade("before");
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    recorder.start();
+    wait_for(&recorder, "SELECT COUNT(*) FROM trades", 1);
+    for n in 0..20 {
+        members.trade(&format!("n{n}-"));
+        if n % 5 == 4 {
+            recorder.kill();
+            recorder.start();
+        }
+    }
+    wait_for(&recorder, "SELECT COUNT(*) FROM trades", 21);
+    wait_for(&recorder, "SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 42);
+    wait_for(&recorder, "SELECT COUNT(*) FROM executions WHERE what = 'trade'", 42);
+    let unequal = "SELECT COUNT(*) FROM (SELECT 1 FROM ledger GROUP BY seq, asset HAVING SUM(amount_e8) <> 0)";
+    wait_for(&recorder, unequal, 0);
+
+    // The questions of the manual have answers.
+    let manual = include_str!("../../../../../docs/records.md");
+    let questions = manual.split("```sql").nth(1).unwrap().split("```").next().unwrap();
+    let connection = Connection::open(recorder.directory.join("records.db")).unwrap();
+    for question in questions.split_inclusive(";\n").filter(|question| !question.trim().is_empty())
+    {
+        let mut statement = connection.prepare(question).unwrap();
+        let has_rows = statement.query([]).unwrap().next().unwrap().is_some();
+        assert!(has_rows || question.contains("busts") || question.contains("'a1'"), "{question}");
+    }
+
+    // The sums of the ledger are the balances of the engine.
+    for (account, asset, balance) in balances(&venue) {
+        let connection = Connection::open(recorder.directory.join("records.db")).unwrap();
+        let sql = "SELECT amount_e8 FROM balances b JOIN accounts a USING (account) WHERE a.name = ? AND asset = ?";
+        let units: i64 = connection.query_row(sql, [&account, &asset], |row| row.get(0)).unwrap();
+        let wanted: f64 = balance.parse().unwrap();
+        assert_eq!(units, (wanted * 1e8).round() as i64, "{account} {asset}");
+    }
+
+    // A bust, and a venue that is killed.
+    let trade = ask(&recorder, "SELECT MAX(trade_id) FROM fills").unwrap()[0];
+    venue.operate_ok(&format!("bust {trade}"));
+    wait_for(&recorder, "SELECT COUNT(*) FROM busts", 1);
+    wait_for(&recorder, unequal, 0);
+    wait_for(&recorder, "SELECT COUNT(*) FROM operator_actions WHERE command = 'TradeBust'", 1);
+    venue.kill_9();
+}
+
+#[test]
+fn tables_of_a_newer_program_are_left_alone() {
+    let venue = venue(URING);
+    let mut members = Members::of(&venue);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    recorder.start();
+    members.trade("a");
+    wait_for(&recorder, "SELECT COUNT(*) FROM trades", 1);
+    recorder.kill();
+    let connection = Connection::open(recorder.directory.join("records.db")).unwrap();
+    connection.execute("UPDATE progress SET version = version + 99", []).unwrap();
+    recorder.start();
+    members.trade("b");
+    recorder.await_trouble("the newer release");
+    assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [1]);
+    connection.execute("UPDATE progress SET version = version - 99", []).unwrap();
+    wait_for(&recorder, "SELECT COUNT(*) FROM trades", 2);
+}
+
+#[test]
+fn a_database_of_e73eab6_is_continued() {
+    let (venue, mut recorder) =
+        from_fixture(URING, "records-e73eab6", "sqlite", "sqlite = \"records.db\"");
+    assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [2]);
+    recorder.start();
+    let mut seller = venue.log_on("CLIENT4");
+    seller.order("new", "2", "5", "1");
+    seller.expect_skipping("35=8 150=F");
+    Members::with_reset(&venue).trade("after");
+    wait_for(&recorder, "SELECT COUNT(*) FROM trades", 4);
+    wait_for(&recorder, "SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 8);
+    wait_for(&recorder, "SELECT COUNT(*) FROM orders", 8);
+    wait_for(&recorder, "SELECT COUNT(*) FROM set_aside", 0);
+    recorder.await_current(&venue);
+    // Its trades are older than its list of trading days.
+    let first = "SELECT date(MIN(time_ns) / 1000000000, 'unixepoch') FROM trades";
+    let day = Books::sqlite(&recorder, "records.db").rows(first).remove(0);
+    recorder.run(&format!("report records.toml --day {day}")).unwrap();
+    let trades = recorder.directory.join(format!("reports/{day}/firm-1/trades.csv"));
+    assert!(std::fs::read_to_string(trades).unwrap().contains("\"trade\""));
+}
+
+#[test]
+fn large_amounts_are_exact_in_a_migrated_database() {
+    let (venue, mut recorder) =
+        from_fixture(URING, "records-e73eab6", "sqlite", "sqlite = \"records.db\"");
+    let connection = Connection::open(recorder.directory.join("records.db")).unwrap();
+    connection.execute_batch("CREATE VIEW own AS SELECT * FROM volume_by_member").unwrap();
+    recorder.start();
+    trade_large_amounts(&venue);
+    wait_for(
+        &recorder,
+        "SELECT COUNT(*) FROM positions WHERE quantity_e8 = '-15000000000000000000'",
+        1,
+    );
+    wait_for(
+        &recorder,
+        "SELECT COUNT(*) FROM operator_actions WHERE command = 'PositionAdjust'",
+        1,
+    );
+    let sql = "SELECT a.name || ' ' || asset || ' ' || amount_e8 FROM balances \
+               JOIN accounts a USING (account) WHERE a.firm = 70 AND asset <> 'USD' ORDER BY 1";
+    let mut statement = connection.prepare(sql).unwrap();
+    let rows: Vec<String> = statement.query_map([], |row| row.get(0)).unwrap().flatten().collect();
+    let expected = [
+        "A 1000000BABYDOGE 14985000000000000000",
+        "B 1000000BABYDOGE 9999999985000000000000000000",
+    ];
+    assert_eq!(rows, expected);
+    wait_for(
+        &recorder,
+        "SELECT COUNT(*) FROM auctions WHERE volume_e8 = '15000000000000000000'",
+        1,
+    );
+    let of_a = "JOIN accounts a USING (account) WHERE a.firm = 70 AND a.name = 'A'";
+    wait_for(&recorder, &format!("SELECT quantity_e8 FROM positions {of_a}"), 0);
+    wait_for(
+        &recorder,
+        &format!("SELECT COUNT(*) FROM fills {of_a} AND fee_asset = '1000000BABYDOGE'"),
+        3,
+    );
+    wait_for(&recorder, "SELECT CAST(volume AS INTEGER) FROM own WHERE firm = 70", 300_000_000_000);
+    wait_for(&recorder, "SELECT CAST(fees AS INTEGER) FROM own WHERE firm = 70", 3000);
+}
+
+#[test]
+#[ignore = "full tier: 60 000 orders"]
+fn a_large_uncross_is_written_once_in_bounded_memory() {
+    let written = |recorder: &Recorder| {
+        let io = std::fs::read_to_string(format!("/proc/{}/io", recorder.pid())).unwrap();
+        io.lines().find_map(|line| line.strip_prefix("wchar: ")).unwrap().parse().unwrap()
+    };
+    let count = |recorder: &Recorder, sql: &str| ask(recorder, sql).ok()?.pop();
+    check_uncross(URING, "sqlite = \"records.db\"", count, written);
+}
+
+#[test]
+#[ignore = "full tier: 10 000 orders"]
+fn a_refused_part_makes_its_whole_batch_a_dead_letter() {
+    let venue = venue(URING);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    recorder.start();
+    let _members = crossed_auction(&venue, 5000);
+    wait_for(&recorder, "SELECT COUNT(*) FROM orders", 10_000);
+    let refuse = "CREATE TRIGGER refuse BEFORE INSERT ON executions WHEN NEW.cl_ord_id = 'o2500' \
+                  BEGIN SELECT RAISE(ABORT, 'refused'); END";
+    ask(&recorder, refuse).unwrap();
+    set_phase(&venue, "continuous");
+    wait_for(&recorder, "SELECT COUNT(*) FROM set_aside", 1);
+    let mut later = venue.log_on("CLIENT3");
+    later.order("later", "1", "5", "1");
+    wait_for(&recorder, "SELECT COUNT(*) FROM orders", 10_001);
+    assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM fills").unwrap(), [0]);
+    ask(&recorder, "DROP TRIGGER refuse").unwrap();
+    recorder.run("retry records.toml").unwrap();
+    wait_for(&recorder, "SELECT COUNT(*) FROM fills", 10_000);
+    wait_for(&recorder, "SELECT COUNT(*) FROM set_aside_parts", 0);
+    recorder.await_current(&venue);
+}
+
+#[test]
+fn admin_requests_and_ledger_entries_are_recorded_once() {
+    let venue = venue(URING);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    recorder.start();
+    let commands = [
+        "create account 1/NEW",
+        "ledger deposit 9 USD to=1/NEW reference=a",
+        "ledger deposit 9 USD to=1/NEW reference=a",
+        "ledger hold 5 USD from=1/NEW reference=b",
+        "ledger transfer 2 USD from=1/NEW to=2/CLIENT2 hold=b reference=c",
+        "withdraw 5 USD 1/NEW",
+        "set session CLIENT1 password=text:hidden",
+        "set account 1/NEW funded=false",
+    ];
+    for (n, words) in commands.iter().enumerate().flat_map(|command| [command; 2]) {
+        let mut command = Command::new(testkit::program());
+        command.args(["operate", "--request-id", &format!("r{n}"), "--data"]).arg(venue.data());
+        command.args(words.split(' ')).env("SUDO_USER", "night").output().unwrap();
+    }
+    let count =
+        |rows: &str, wanted| wait_for(&recorder, &format!("SELECT COUNT(*) FROM {rows}"), wanted);
+    count("accounts WHERE name = 'NEW' AND funded = 0", 1);
+    count("audit WHERE author = 'user:night@local'", 8);
+    count("audit WHERE request_id = 'r5' AND result = 'InsufficientBalance'", 1);
+    count(
+        "audit_changes WHERE name = 'from_balance' AND value_before = '\"9\"' AND value_after = '\"7\"'",
+        1,
+    );
+    count("audit JOIN audit_changes USING (seq) WHERE arguments || value_after LIKE '%argon%'", 0);
+    count("bookings", 3);
+    count("operator_actions WHERE command = 'Transfer' AND result = 'InsufficientBalance'", 1);
+    count("operator_actions WHERE command = 'LedgerPost'", 3);
+    count("balances JOIN accounts USING (account) WHERE name = 'NEW' AND amount_e8 = 700000000", 1);
+    wait_for(&recorder, "SELECT SUM(amount_e8) FROM balances WHERE asset = 'USD'", 0);
+}
+
+fn in_a_file(scenario: books::Scenario) {
+    let venue = venue(URING);
+    let recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    let books = Books::sqlite(&recorder, "records.db");
+    scenario(venue, recorder, &books);
+}
+
+#[test]
+fn a_rewind_leaves_what_a_new_database_gets() {
+    in_a_file(books::rewind);
+}
+
+#[test]
+fn a_retried_dead_letter_leaves_what_a_new_database_gets() {
+    in_a_file(books::dead_letters);
+}
+
+#[test]
+fn a_bust_corrects_the_candles() {
+    in_a_file(books::busts);
+}
+
+#[test]
+fn reports_and_statements_add_up() {
+    in_a_file(books::reports);
+}

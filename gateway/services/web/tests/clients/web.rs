@@ -1,0 +1,181 @@
+//! `portcullis-web` as a process beside a venue.
+
+use crate::request::{Request, signed};
+use crate::workload::UNLIMITED;
+use serde_json::Value;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use testkit::internal::{Cluster, Config, LOG_KEY, Setup, Transport, http};
+use testkit::{FixClient, Venue, free_address, wait_until};
+
+/// A venue with a log stream, which keeps its ports when it starts again.
+pub(crate) fn setup(transport: Transport) -> Setup {
+    crate::load::setup(transport).set("fix.listen", free_address())
+}
+
+pub(crate) fn venue(transport: Transport) -> Venue {
+    setup(transport).start()
+}
+
+/// The `--accounts` file of the instance that uses this session.
+pub(crate) fn accounts_file(venue: &Venue, session: &str) -> PathBuf {
+    venue.directory().join(format!("{session}.toml"))
+}
+
+pub(crate) fn accounts(venue: &Venue, session: &str) -> Config {
+    Config::of_other_program(&std::fs::read_to_string(accounts_file(venue, session)).unwrap())
+}
+
+/// A process that ends with this.
+pub(crate) struct Running(pub(crate) Child);
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        // Not `kill`: nginx would leave its workers behind.
+        let _ = Command::new("kill").arg(self.0.id().to_string()).status();
+        let _ = self.0.wait();
+    }
+}
+
+/// `portcullis-web`, ended with this.
+pub(crate) struct Web {
+    child: Child,
+    pub(crate) address: String,
+    pub(crate) command: Command,
+    log_file: PathBuf,
+}
+
+impl Web {
+    pub(crate) fn start(venue: &Venue) -> Self {
+        Self::start_as(venue, "WEB1")
+    }
+
+    /// Sends orders through this session of the demo venue. Polling reaches no rate limit.
+    pub(crate) fn start_as(venue: &Venue, session: &str) -> Self {
+        Self::start_with(venue, session, &UNLIMITED)
+    }
+
+    /// With this session and only these options.
+    pub(crate) fn start_with(venue: &Venue, session: &str, options: &[&str]) -> Self {
+        Self::with_accounts(std::slice::from_ref(venue), session, options)
+    }
+
+    pub(crate) fn beside_cluster(cluster: &Cluster, options: &[&str]) -> Self {
+        Self::with_accounts(&cluster.hosts, "WEB1", options)
+    }
+
+    fn with_accounts(hosts: &[Venue], session: &str, options: &[&str]) -> Self {
+        let file = accounts_file(&hosts[0], session);
+        Config::of_other_program(include_str!("../../../../../docs/examples/web-accounts.toml"))
+            .set("venue.hosts", hosts.iter().map(Venue::address).collect::<Vec<_>>())
+            .set("venue.session", session)
+            .set("venue.password", format!("text:{}", session.to_lowercase()))
+            .set("venue.data", hosts[0].data())
+            .write(&file);
+        let streams = hosts.iter().map(Venue::log_stream).collect::<Vec<_>>().join(",");
+        let options = [&["--accounts", file.to_str().unwrap()], options].concat();
+        Self::run(hosts[0].directory(), &streams, &options)
+    }
+
+    /// With these log streams and options.
+    pub(crate) fn without_accounts(venue: &Venue, streams: &str, options: &[&str]) -> Self {
+        Self::run(venue.directory(), streams, options)
+    }
+
+    fn run(directory: &Path, streams: &str, options: &[&str]) -> Self {
+        // A port of its own, which it keeps when it starts again.
+        let address = free_address();
+        let log_file = directory.join(format!("web-{address}.log"));
+        let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis-web"));
+        command.args(["--listen", &address, "--key", LOG_KEY, "--from", streams]).args(options);
+        command.stdout(Stdio::null()).stderr(File::create(&log_file).unwrap());
+        let web = Self { child: command.spawn().unwrap(), address, command, log_file };
+        web.await_ready();
+        web
+    }
+
+    /// Starts again with further options, and with an empty [`Self::log`].
+    pub(crate) fn restart_with(&mut self, options: &[&str]) {
+        self.kill_9();
+        self.command.args(options).stderr(File::create(&self.log_file).unwrap());
+        self.launch();
+    }
+
+    pub(crate) fn log(&self) -> String {
+        std::fs::read_to_string(&self.log_file).unwrap()
+    }
+
+    /// Sends SIGHUP.
+    pub(crate) fn hang_up(&self) {
+        self.signal("HUP");
+    }
+
+    pub(crate) fn signal(&self, name: &str) {
+        let kill = format!("kill -{name} {}", self.pid());
+        assert!(Command::new("sh").args(["-c", &kill]).status().unwrap().success());
+    }
+
+    pub(crate) fn await_ready(&self) {
+        let status = || http::try_get(&self.address, "/ready").map(|response| response.status);
+        wait_until("it is ready", || status().is_ok_and(|status| status == 200));
+    }
+
+    pub(crate) fn pid(&self) -> u32 {
+        self.child.id()
+    }
+
+    pub(crate) fn kill_9(&mut self) {
+        self.child.kill().unwrap();
+        self.child.wait().unwrap();
+    }
+
+    pub(crate) fn launch(&mut self) {
+        self.spawn();
+        self.await_ready();
+    }
+
+    /// Starts again without waiting until it is ready.
+    pub(crate) fn spawn(&mut self) {
+        self.child = self.command.spawn().unwrap();
+    }
+
+    pub(crate) fn wait_for_exit(&mut self) -> std::process::ExitStatus {
+        self.child.wait().unwrap()
+    }
+
+    /// The body of a response; empty while the process starts.
+    pub(crate) fn text(&self, path: &str) -> String {
+        http::try_get(&self.address, path).map(|response| response.body).unwrap_or_default()
+    }
+
+    /// A public request; null while the process starts.
+    pub(crate) fn get(&self, path: &str) -> Value {
+        let response = Request::get(&format!("/api/v3/{path}")).try_send(&self.address, "");
+        response.map(|(_, body)| body).unwrap_or_default()
+    }
+
+    /// A signed request: status and body.
+    pub(crate) fn ask(
+        &self,
+        method: &str,
+        member: &str,
+        path: &str,
+        parameters: &str,
+    ) -> (u16, Value) {
+        signed(method, member, path, parameters).send(&self.address)
+    }
+}
+
+impl Drop for Web {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// Enters an order over FIX.
+pub(crate) fn order(client: &mut FixClient, name: &str, side: u8, qty: &str, price: &str) {
+    client.send("D", &format!("11={name}|55=BTC-USD|54={side}|60=NOW|38={qty}|40=2|44={price}|"));
+    client.expect_skipping(&format!("35=8 11={name}"));
+}
