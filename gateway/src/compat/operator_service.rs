@@ -1,10 +1,9 @@
 //! The operator service for programs that assemble a venue around [`engine::Partition::new`]. The
-//! server uses `server/administration/` instead.
+//! server uses the crate `service` instead.
 
 pub use crate::server::administration::Names;
-use crate::server::administration::{actions, socket};
 use crate::server::config::Config;
-use crate::server::operator::{Answer, Asker, OPERATOR, cluster, host, show};
+use crate::server::monitoring::log::set_level;
 use acceptors::auth::SecretsSender;
 use acceptors::back_pressure::Health;
 use acceptors::command_ring::{CommandSender, Ring};
@@ -16,6 +15,8 @@ use codecs::command_slot::Slot;
 use engine::log::admin_request::encode;
 use sbe_schemas::types::{AdminResult, CommandHead};
 use serde_json::{Value, json};
+use service::operator::{Answer, Asker, OPERATOR, cluster, host, show};
+use service::{actions, socket};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -92,7 +93,7 @@ impl Operator {
             ("cluster", words) => cluster::execute(words, self.cluster.as_ref(), || {}),
             ("status", "") => host::status(&self.health),
             ("timings", "") => host::timings(&self.stages),
-            ("log-level", level) => host::log_level(level),
+            ("log-level", level) => host::log_level(level, set_level),
             ("show", words) => {
                 let words = words.to_owned();
                 let table = self

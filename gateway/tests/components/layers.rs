@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Sources of the `portcullis` program under `gateway/`. The first two may call the kernel.
-pub const GATEWAY_SOURCES: [&str; 11] = [
+pub const GATEWAY_SOURCES: [&str; 13] = [
     "gateway/platform/sys/src",
     "gateway/platform/net/src",
     "gateway/platform/app/src",
@@ -17,6 +17,8 @@ pub const GATEWAY_SOURCES: [&str; 11] = [
     "gateway/log/cluster/src",
     "gateway/protocols/feed/src",
     "gateway/protocols/acceptors/src",
+    "gateway/control/config/src",
+    "gateway/control/service/src",
     "gateway/sandbox/replay/src",
     "gateway/src",
 ];
@@ -184,11 +186,12 @@ fn linked_by(package: &str) -> BTreeSet<String> {
 #[test]
 fn no_crate_links_a_layer_that_it_does_not_need() {
     let of_the_venue = ["gateway", "raft", "protobuf", "io-uring", "xdp", "argon2"];
-    let rules: [(&str, &[&str]); 8] = [
+    let rules: [(&str, &[&str]); 9] = [
         ("net", &["codecs", "marketdata"]),
         ("codecs", &["sys"]),
         ("storage", &["net", "codecs"]),
         ("acceptors", &["raft"]),
+        ("service", &["raft"]),
         ("gateway", &["tokio", "rusqlite", "postgres", "rdkafka", "ring"]),
         ("web", &of_the_venue),
         ("records", &of_the_venue),

@@ -17,7 +17,7 @@ from agent.configuration import Place, for_host, to_toml
 from real_cli import misuses
 from templates import FOLDER
 
-DEMO = tomllib.loads((FOLDER / "../../gateway/src/server/config/demo.toml").read_text())
+DEMO = tomllib.loads((FOLDER / "../../gateway/control/config/src/demo.toml").read_text())
 HOSTS = ["10.40.0.11", "10.40.16.11", "10.40.32.11"]
 
 

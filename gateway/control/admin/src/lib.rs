@@ -12,7 +12,7 @@
 //! | [`secrets`] | hashing and encryption of credentials |
 //! | [`client`] | sends a request to a venue |
 //!
-//! Next: `gateway/src/server/administration/` executes requests. The manual is
+//! Next: `gateway/control/service` executes requests. The manual is
 //! docs/administration.md.
 #![forbid(unsafe_code)]
 

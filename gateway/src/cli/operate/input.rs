@@ -1,13 +1,13 @@
 //! Reads the files and secrets that a command line names. The venue never opens them.
 
-use crate::server::administration::credentials::entities_mut;
-use crate::server::config::is_place;
 use admin::entity::REDACTED;
 use admin::words::json_of;
 use admin::{Command, Fields, Kind, Operation};
 use anyhow::{Context, anyhow};
 use app::keys::key_at;
+use config::is_place;
 use serde_json::Value;
+use service::credentials::entities_mut;
 use std::path::Path;
 
 /// Tables and keys of a host's file that are not reference data.

@@ -2,8 +2,8 @@
 //!
 //! The values are those of `portcullis operate cluster` (`operator/cluster.rs`).
 
-use crate::server::operator::cluster::{MemberView, members};
 use app::metrics::Scrape;
+use service::operator::cluster::{MemberView, members};
 use std::sync::atomic::Ordering;
 use storage::membership::status::Unfit;
 use storage::membership::{Part, Shared};

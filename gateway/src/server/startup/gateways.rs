@@ -2,7 +2,6 @@
 //! connection to one of them. The first one shares its thread with the feed.
 
 use super::{ColdThreads, pin};
-use crate::server::administration::Service;
 use crate::server::config::{Config, ReceiveTimestamps, Transport, WaitingMode};
 use crate::server::monitoring::traces::TraceSender;
 use crate::server::threads::{Flags, run_gateway};
@@ -19,6 +18,7 @@ use engine::Event;
 use net::BoxedTransport;
 use net::stream::timestamps::TimestampSource;
 use net::stream::tls::TlsTransport;
+use service::Service;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::thread::JoinHandle;

@@ -24,7 +24,6 @@ mod replay;
 mod replay_service;
 mod shadow_thread;
 
-use crate::server::administration::{self, AdminInputs, Link, Loaded, socket};
 use crate::server::config::{Config, Placement};
 use crate::server::monitoring::metrics::{Known, Metrics};
 use crate::server::monitoring::monitor::{Counted, Monitor};
@@ -56,8 +55,9 @@ use marketdata::snapshot::SnapshotCycle;
 use net::BoxedTransport;
 use placement::{Layout, pin};
 use replay::{Follower, replay};
-use replay_service::{Service, open_replay, spawn_service};
+use replay_service::{open_replay, spawn_service};
 use sandbox::venue::protocol::Clock;
+use service::{AdminInputs, Link, Loaded, Service, socket};
 use shadow_thread::{Doorbells, SnapshotFeed, spawn_shadow_engine};
 use std::io::Write;
 use std::net::SocketAddr;
@@ -191,8 +191,14 @@ fn serve_on(
     let (asker, questions) = questions();
     let (link, admin_inputs, answers) = Link::new(host.engine_doorbell());
     let to_shadow = asker.clone().waking(shadow.sleeper.doorbell());
-    let admin =
-        administration::Service::new(loaded, link, to_shadow, readers.clone(), cluster.clone());
+    let admin = Service::new(
+        loaded,
+        link,
+        to_shadow,
+        readers.clone(),
+        cluster.clone(),
+        crate::server::monitoring::log::set_level,
+    );
     let _ = admin.consumers.set(Arc::clone(&consumers));
     let _ = known.consumers.set(Arc::clone(&consumers));
     let _ = known.has_drift.set(Arc::clone(&admin.has_drift));
@@ -367,7 +373,7 @@ fn serve_on(
 
 /// Starts the threads of the admin service.
 fn serve_operators(
-    admin: &Arc<administration::Service>,
+    admin: &Arc<Service>,
     data: &DataDir,
     cold: &mut ColdThreads,
 ) -> anyhow::Result<()> {
@@ -621,7 +627,7 @@ struct Feed {
     publisher: Publisher<OutLines>,
     snapshots: OutLines,
     over_fix: Option<Opened>,
-    replay: Option<(SocketAddr, Service)>,
+    replay: Option<(SocketAddr, replay_service::Service)>,
     /// Transport of lines A and B, and why it is not the configured one.
     sent_by: String,
     fallback: Option<String>,

@@ -1,10 +1,10 @@
 //! Replays the log until this process leads, before any client can connect. In a cluster that
 //! can take days: the host follows another one.
 
-use crate::server::administration::Service;
 use crate::server::config::Config;
 use crate::server::startup::line_b::LineB;
 use crate::server::threads::{EnginePart, carry_writes};
+use service::Service;
 
 use anyhow::bail;
 use net::StreamTransport;

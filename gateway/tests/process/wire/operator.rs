@@ -155,7 +155,7 @@ price_max = "2000"
 #[test]
 fn a_reader_that_has_seen_enough_ends_the_program_without_a_message() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis"));
-    command.args(["check", "src/server/config/demo.toml"]);
+    command.args(["check", "control/config/src/demo.toml"]);
     // Not a closed pipe: a child that another thread is starting could keep that open.
     let (reader, writer) = UnixStream::pair().unwrap();
     reader.shutdown(Shutdown::Read).unwrap();

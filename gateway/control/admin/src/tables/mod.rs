@@ -1,6 +1,6 @@
 //! Reference data and credentials: the tables of the TOML file, and the objects of the admin API.
 //!
-//! `gateway/src/server/config/reference_data.rs` checks them and turns them into commands.
+//! `gateway/control/config/src/reference_data.rs` checks them and turns them into commands.
 
 mod keys;
 mod settings;

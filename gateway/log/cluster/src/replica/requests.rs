@@ -1,7 +1,7 @@
 //! What the operator asks of the leader: a hand-over, or the removal of a member.
 //!
 //! A request counts only the hosts that respond after it has arrived, so it never relies on one
-//! that has just died. `gateway/src/server/operator/cluster.rs` waits for its effect.
+//! that has just died. `gateway/control/service/src/operator/cluster.rs` waits for its effect.
 
 use super::Replica;
 use storage::membership::status::Asked;

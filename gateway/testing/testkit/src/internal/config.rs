@@ -37,7 +37,7 @@ pub struct Config {
 
 impl Config {
     /// What `portcullis serve --print-config` prints.
-    pub(crate) const DEMO: &str = include_str!("../../../../src/server/config/demo.toml");
+    pub(crate) const DEMO: &str = include_str!("../../../../control/config/src/demo.toml");
 
     /// The demo venue, unchanged.
     pub fn demo() -> Self {

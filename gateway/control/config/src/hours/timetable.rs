@@ -1,0 +1,241 @@
+//! `[[schedule]]` lines that follow the clock of a place, or act on some days only.
+//!
+//! The leading partition asks for the next time of such a line and writes it to the log. Lines
+//! without these keys act every day at a time in UTC, and the engine repeats them on its own.
+
+use crate::hours::{date_of, plus, time_of_day, utc_ns};
+use crate::{Config, ConfigError};
+use admin::tables::{Phase, ScheduleLine};
+use jiff::Timestamp;
+use jiff::civil::{Date, Time, Weekday};
+use jiff::tz::TimeZone;
+
+const NS_PER_DAY: u64 = 24 * 3600 * 1_000_000_000;
+
+/// Days ahead in which a line must act, or it is over.
+const DAYS_AHEAD: i64 = 400;
+
+/// A line, parsed.
+#[derive(Clone, Debug)]
+pub(crate) struct LocalLine {
+    time: Time,
+    zone: TimeZone,
+    days: Vec<Weekday>,
+    /// Days on which it acts besides `days`.
+    dates: Vec<Date>,
+    /// Days on which `days` do not count.
+    holidays: Vec<Date>,
+}
+
+impl LocalLine {
+    /// The first time after `time` at which the line acts; `None`: it is over.
+    pub(super) fn after(&self, time: u64) -> Option<u64> {
+        let today = date_of(time, &self.zone)?;
+        let dates = (0..=DAYS_AHEAD).filter_map(|day| plus(today, day));
+        let times = dates
+            .filter(|date| self.acts_on(*date))
+            .filter_map(|date| utc_ns(date, self.time, &self.zone));
+        times.into_iter().find(|at| *at > time)
+    }
+
+    fn acts_on(&self, date: Date) -> bool {
+        let weekly = self.days.contains(&date.weekday()) && !self.holidays.contains(&date);
+        weekly || self.dates.contains(&date)
+    }
+}
+
+/// A change of phase that the timetable will make.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
+pub struct Change {
+    /// UTC.
+    pub time: String,
+    /// By the clock of its line, with the day of the week.
+    pub local: String,
+    /// The phase that begins.
+    pub phase: Phase,
+    /// Symbol; `None`: all instruments.
+    pub instrument: Option<String>,
+}
+
+impl Config {
+    /// Line `n`, if it needs a calendar.
+    pub(crate) fn local_line(&self, n: usize) -> Result<Option<LocalLine>, ConfigError> {
+        let line = &self.schedule[n];
+        let is_daily = line.days.is_none() && line.dates.is_empty();
+        if line.time_zone.is_none() && is_daily {
+            return Ok(None);
+        }
+        self.clock_of(line, n).map(Some)
+    }
+
+    /// The same for any line.
+    fn clock_of(&self, line: &ScheduleLine, n: usize) -> Result<LocalLine, ConfigError> {
+        let key = |name: &str| format!("schedule[{n}].{name}");
+        let name = line.time_zone.as_deref().unwrap_or("UTC");
+        let zone = self.zone(&key("time_zone"), name)?;
+        let time = time_of_day(&line.time).ok_or_else(|| self.no_time(&key("time"), &line.time))?;
+        let every_day = || (0..7).map(|day| Weekday::Monday.wrapping_add(day)).collect();
+        let days = match &line.days {
+            Some(days) => days.iter().map(|day| day.known()).collect(),
+            None if line.dates.is_empty() => every_day(),
+            None => Vec::new(),
+        };
+        let dates = line.dates.iter().map(|date| self.date(key("dates"), date));
+        let dates = dates.collect::<Result<_, _>>()?;
+        let holidays = match line.days {
+            Some(_) => self.holidays()?,
+            None => Vec::new(),
+        };
+        Ok(LocalLine { time, zone, days, dates, holidays })
+    }
+
+    /// `venue.holidays`.
+    pub(crate) fn holidays(&self) -> Result<Vec<Date>, ConfigError> {
+        let dates = self.venue.holidays.iter();
+        dates.map(|date| self.date("venue.holidays".into(), date)).collect()
+    }
+
+    fn date(&self, key: String, text: &str) -> Result<Date, ConfigError> {
+        let fix = "write it like \"2026-12-25\"";
+        text.parse().map_err(|_| self.error(key, format!("{text:?} is not a date"), fix))
+    }
+
+    /// The changes of phase in the `days` days from `now` on, by time.
+    ///
+    /// # Errors
+    /// None after [`Self::parse`].
+    pub fn phase_changes(&self, now: u64, days: u64) -> Result<Vec<Change>, ConfigError> {
+        let end = now + days * NS_PER_DAY;
+        let mut all = Vec::new();
+        for (n, line) in self.schedule.iter().enumerate() {
+            let clock = self.clock_of(line, n)?;
+            let mut time = clock.after(now);
+            while let Some(at) = time.filter(|at| *at <= end) {
+                all.push((at, n, clock.zone.clone()));
+                time = clock.after(at);
+            }
+        }
+        all.sort_by_key(|(at, n, _)| (*at, *n));
+        let change = |(at, n, zone): (u64, usize, TimeZone)| {
+            let utc = Timestamp::from_nanosecond(at.into()).ok()?;
+            let line = &self.schedule[n];
+            Some(Change {
+                time: utc.to_string(),
+                local: utc.to_zoned(zone).strftime("%a %Y-%m-%d %H:%M %Z").to_string(),
+                phase: line.phase,
+                instrument: line.instrument.clone(),
+            })
+        };
+        Ok(all.into_iter().filter_map(change).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Config, DEMO};
+    use jiff::Timestamp;
+    use testkit::internal::Config as Builder;
+
+    /// US equities: a half day on the day after Thanksgiving, Christmas, and the change of the clocks.
+    const YEAR: &str = r#"
+[[schedule]]
+time = "09:30"
+time_zone = "America/New_York"
+days = ["monday", "tuesday", "wednesday", "thursday", "friday"]
+phase = "continuous"
+instrument = "ACME"
+
+[[schedule]]
+time = "16:00"
+time_zone = "America/New_York"
+days = ["monday", "tuesday", "wednesday", "thursday", "friday"]
+phase = "closed"
+
+[[schedule]]
+time = "13:00"
+time_zone = "America/New_York"
+dates = ["2026-11-27"]
+phase = "closed"
+
+[[schedule]]
+time = "09:30"
+time_zone = "America/New_York"
+dates = ["2026-11-27"]
+phase = "continuous"
+
+[[schedule]]
+time = "05:00"
+phase = "pre-open"
+"#;
+
+    fn config(more: &str) -> Config {
+        let holidays = ["2026-11-26", "2026-11-27", "2026-12-25"];
+        let text = Builder::demo().set("venue.holidays", holidays).merge(more).to_string();
+        Config::parse(&text, "x.toml").expect("valid")
+    }
+
+    fn changes(config: &Config, from: &str, days: u64) -> Vec<String> {
+        let from: Timestamp = from.parse().expect("a time");
+        let all = config.phase_changes(from.as_nanosecond() as u64, days).expect("valid");
+        let phase =
+            |change: &super::Change| serde_json::json!(change.phase).as_str().map(str::to_owned);
+        let text =
+            |change: super::Change| format!("{} {}", change.time, phase(&change).expect("a name"));
+        all.into_iter().map(text).collect()
+    }
+
+    #[test]
+    fn phases_follow_the_clock_of_their_place_and_rest_on_holidays() {
+        let config = config(YEAR);
+        assert_eq!(
+            changes(&config, "2026-11-26T05:00:00Z", 2),
+            [
+                "2026-11-27T05:00:00Z pre-open",
+                "2026-11-27T14:30:00Z continuous",
+                "2026-11-27T18:00:00Z closed",
+                "2026-11-28T05:00:00Z pre-open",
+            ]
+        );
+        // The clocks change on 1 November.
+        assert_eq!(
+            changes(&config, "2026-10-30T13:00:00Z", 4),
+            [
+                "2026-10-30T13:30:00Z continuous",
+                "2026-10-30T20:00:00Z closed",
+                "2026-10-31T05:00:00Z pre-open",
+                "2026-11-01T05:00:00Z pre-open",
+                "2026-11-02T05:00:00Z pre-open",
+                "2026-11-02T14:30:00Z continuous",
+                "2026-11-02T21:00:00Z closed",
+                "2026-11-03T05:00:00Z pre-open",
+            ]
+        );
+    }
+
+    #[test]
+    fn the_log_gets_only_lines_that_need_a_calendar() {
+        let data = config(YEAR).reference_data().expect("valid");
+        let calendar = data.calendar.expect("lines with a time zone");
+        let friday: Timestamp = "2026-11-27T12:00:00Z".parse().expect("a time");
+        let next = |line| calendar.line_after(line, friday.as_nanosecond() as u64);
+        let hours =
+            |line| next(line).map(|at| (at - friday.as_nanosecond() as u64) / 3_600_000_000_000);
+        // Monday, the half day, and a line of every day in UTC.
+        assert_eq!([0, 1, 2, 3, 4].map(hours), [Some(74), Some(81), Some(6), Some(2), None]);
+        assert_eq!(calendar.line_after(2, next(2).expect("a half day")), None);
+    }
+
+    #[test]
+    fn what_is_no_date_or_zone_is_refused() {
+        for (right, wrong, key) in [
+            ("dates = [\"2026-11-27\"]", "dates = [\"27.11.2026\"]", "schedule[2].dates"),
+            ("America/New_York", "America/New York", "schedule[0].time_zone"),
+            ("time = \"09:30\"", "time = \"9.30\"", "schedule[0].time"),
+        ] {
+            let text = DEMO.to_owned() + &YEAR.replacen(right, wrong, 1);
+            assert_eq!(Config::parse(&text, "x.toml").expect_err(wrong).key, key);
+        }
+        let text = Builder::demo().set("venue.holidays", ["Christmas"]).to_string();
+        assert_eq!(Config::parse(&text, "x.toml").expect_err("a name").key, "venue.holidays");
+    }
+}

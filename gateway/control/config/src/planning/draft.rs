@@ -1,0 +1,296 @@
+//! Turns `create`, `set` and `apply` into a draft: the entities as they should be afterwards.
+//!
+//! Checks names and types of fields. Next: `plan/` checks their meaning.
+
+use super::store::{Document, Store, firm_of};
+use admin::entity::{CREDENTIALS, REDACTED, status_of};
+use admin::tables::Status;
+use admin::{Fields, Key, Kind, Problem};
+use engine::{Engine, Rules};
+use sbe_schemas::header::fill_text;
+use sbe_schemas::types::AdminResult;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The wanted state of an entity.
+pub struct Edit {
+    pub key: Key,
+    pub before: Option<Fields>,
+    pub after: Fields,
+    /// It is closed because a host file no longer has it, which leaves its orders open.
+    pub keeps_orders: bool,
+}
+
+impl Edit {
+    /// Whether it is new, or one of these fields changes.
+    pub fn changes(&self, names: &[&str]) -> bool {
+        self.before.as_ref().is_none_or(|before| {
+            names.iter().any(|name| before.get(*name) != self.after.get(*name))
+        })
+    }
+
+    /// The same for all other fields.
+    pub fn changes_besides(&self, names: &[&str]) -> bool {
+        let all = self.after.keys().chain(self.before.iter().flat_map(Fields::keys));
+        self.changes(
+            &all.map(String::as_str).filter(|name| !names.contains(name)).collect::<Vec<_>>(),
+        )
+    }
+}
+
+#[derive(Default)]
+pub struct Draft {
+    pub edits: Vec<Edit>,
+    pub problems: Vec<Problem>,
+    /// A more specific result than `Invalid`.
+    pub rejection: Option<AdminResult>,
+    /// It comes from a host's file.
+    pub is_of_file: bool,
+    /// It raises the limits that it would exceed, and does not store the deposits that it pays.
+    pub is_import: bool,
+    /// The rules that all hosts of the cluster know; `None`: the newest.
+    pub rules: Option<Rules>,
+    /// The new baseline of these entities.
+    pub baseline: Vec<(Key, Document)>,
+    /// Set if it applies a whole host file.
+    pub file_digest: Option<String>,
+    /// Edits of that file which cannot be applied now.
+    pub warnings: Vec<String>,
+    /// The fields of each kind.
+    properties: BTreeMap<Kind, Fields>,
+}
+
+impl Draft {
+    pub fn create(&mut self, store: &Store, kind: Kind, fields: &Fields) {
+        let key = Key::of(kind, fields);
+        if store.has(&key) {
+            let fix = "change it with `set`, or reopen it with `activate`";
+            return self
+                .reject(AdminResult::AlreadyExists, Problem::new(key, "exists already", fix));
+        }
+        self.patch(store, key, Fields::new(), fields);
+    }
+
+    pub fn set(&mut self, store: &Store, key: &Key, fields: &Fields) {
+        match store.get(key) {
+            Some(current) => self.patch(store, key.clone(), current, fields),
+            None => self.reject(AdminResult::NotFound, not_found(key)),
+        }
+    }
+
+    /// Replaces whole entities. They keep status, credential, `funded` and `shared` unless the
+    /// tables set them.
+    pub fn apply(
+        &mut self,
+        store: &Store,
+        tables: &Fields,
+        is_same_secret: impl Fn(&Key, &Value, &Value) -> bool,
+    ) {
+        let mut seen = BTreeSet::new();
+        for (kind, mut fields) in self.entities_in(tables) {
+            let key = Key::of(kind, &fields);
+            if !seen.insert(key.clone()) {
+                self.problems.push(Problem::new(key, "is defined twice", "remove one of them"));
+                continue;
+            }
+            let mut kept = store.get(&key).unwrap_or_default();
+            kept.retain(|name, _| {
+                ["status", "funded", "shared"].iter().chain(&CREDENTIALS).any(|kept| kept == name)
+            });
+            // A copy of a host's file must not bring back a credential that was replaced since.
+            let of_file =
+                store.baseline.get(&key).map(|it| super::store::fields(it)).unwrap_or_default();
+            for name in CREDENTIALS {
+                let is_of_file = fields
+                    .get(name)
+                    .zip(of_file.get(name))
+                    .is_some_and(|(new, old)| is_same_secret(&key, new, old));
+                if is_of_file {
+                    fields.remove(name);
+                    if kept.get(name) != of_file.get(name) {
+                        self.warnings.push(format!(
+                            "{key} keeps its credential: the {name} in this file was replaced"
+                        ));
+                    }
+                }
+            }
+            self.patch(store, key, kept, &fields);
+        }
+    }
+
+    /// Creates entities, or changes the given fields.
+    pub fn import(&mut self, store: &Store, engine: &Engine, tables: &Fields) {
+        self.is_import = true;
+        let mut repeats_deposits = false;
+        let assets =
+            store.range(Kind::Asset, "").map(|(name, _)| (name.to_ascii_uppercase(), name));
+        let (assets, mut seen): (BTreeMap<_, _>, _) = (assets.collect(), BTreeSet::new());
+        // Two assets cannot differ only in case, unless a host's file has made them.
+        let spelled = |name: String| match assets.get(&name.to_ascii_uppercase()) {
+            Some(known) if !store.has(&Key::new(Kind::Asset, &name)) => (*known).into(),
+            _ => name,
+        };
+        for (kind, mut fields) in self.entities_in(tables) {
+            let key = Key::of(kind, &fields);
+            let mut is_unique = seen.insert(key.clone());
+            if let Some(Value::Object(deposits)) = fields.get_mut("deposit") {
+                let count = deposits.len();
+                *deposits = std::mem::take(deposits)
+                    .into_iter()
+                    .map(|(name, it)| (spelled(name), it))
+                    .collect();
+                is_unique &= deposits.len() == count;
+            }
+            for field in ["base", "quote"] {
+                if let Some(Value::String(name)) = fields.get_mut(field) {
+                    *name = spelled(std::mem::take(name));
+                }
+            }
+            repeats_deposits |= skip_paid_deposits(&mut fields, engine);
+            if is_unique {
+                let base = store.get(&key).unwrap_or_default();
+                self.patch(store, key, base, &fields);
+            } else {
+                self.problems.push(Problem::new(
+                    key,
+                    "it or a deposit is defined twice",
+                    "remove one",
+                ));
+            }
+        }
+        if repeats_deposits {
+            let warning =
+                "first deposits that were paid before are skipped; correct one with `ledger`";
+            self.warnings.push(warning.into());
+        }
+    }
+
+    fn entities_in(&mut self, tables: &Fields) -> Vec<(Kind, Fields)> {
+        let mut all = Vec::new();
+        for (name, value) in tables {
+            let Some(&kind) = Kind::ALL.iter().find(|kind| kind.table() == name) else {
+                let known: Vec<_> = Kind::ALL.iter().map(|kind| kind.table()).collect();
+                self.problems.push(Problem::new(
+                    name,
+                    "is not a table of reference data",
+                    format!("use {}", known.join(", ")),
+                ));
+                continue;
+            };
+            match (value, kind.list_field()) {
+                (_, Some(field)) => {
+                    all.push((kind, Fields::from_iter([(field.into(), value.clone())])))
+                }
+                (Value::Object(fields), _) => all.push((kind, fields.clone())),
+                (Value::Array(items), _) if items.iter().all(Value::is_object) => {
+                    all.extend(
+                        items.iter().filter_map(|item| Some((kind, item.as_object()?.clone()))),
+                    );
+                }
+                _ => self.problems.push(Problem::new(
+                    name,
+                    "is not a table",
+                    "write it as `export` does",
+                )),
+            }
+        }
+        all
+    }
+
+    /// Adds the edit that sets `patch` on top of `base`, if that changes the entity.
+    pub fn patch(&mut self, store: &Store, key: Key, base: Fields, patch: &Fields) {
+        let fix = format!("see `portcullis operate fields {}`", key.kind.name());
+        let known = self.properties.entry(key.kind).or_insert_with(|| key.kind.properties());
+        let unknown = patch.keys().filter(|name| !known.contains_key(*name));
+        self.problems
+            .extend(unknown.map(|name| Problem::new(&key, format!("unknown field {name}"), &fix)));
+        let mut fields = patched(base, patch);
+        fields.retain(|name, _| known.contains_key(name));
+        if !self.is_of_file && !store.has(&key) {
+            // A null must not turn off the balance checks of a new account.
+            for (name, value) in defaults(key.kind) {
+                fields.entry(name).or_insert(value);
+            }
+        }
+        if matches!(key.kind, Kind::ApiKey | Kind::AdminKey) && status_of(&fields) == Status::Closed
+        {
+            fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str()));
+        }
+        let after = match key.kind.normalize(&fields) {
+            Ok(after) if Key::of(key.kind, &after) == key => after,
+            Ok(_) => {
+                return self.problems.push(Problem::new(
+                    key,
+                    "an id cannot change",
+                    "create a new one, and close this one",
+                ));
+            }
+            Err(error) => {
+                let field =
+                    culprit(key.kind, &fields).map_or(String::new(), |name| format!(" {name}"));
+                return self.problems.push(Problem::new(format!("{key}{field}"), error, fix));
+            }
+        };
+        let before = store.get(&key);
+        if before.as_ref() != Some(&after) {
+            self.edits.push(Edit { key, before, after, keeps_orders: false });
+        }
+    }
+
+    fn reject(&mut self, result: AdminResult, problem: Problem) {
+        self.rejection = Some(result);
+        self.problems.push(problem);
+    }
+}
+
+/// Removes the first deposits that an account has had. `true`: there were some.
+fn skip_paid_deposits(fields: &mut Fields, engine: &Engine) -> bool {
+    let name = fields.get("name").and_then(|name| fill_text(name.as_str()?.as_bytes()));
+    let firm = firm_of(fields);
+    let (Some(name), Some(Value::Object(deposits))) = (name, fields.get_mut("deposit")) else {
+        return false;
+    };
+    let (count, money) = (deposits.len(), engine.risk().money());
+    let is_paid = |asset| engine.risk().is_endowed(firm, &name, &money.asset_name(asset));
+    deposits.retain(|asset, _| !money.find_named(asset.as_bytes()).is_some_and(is_paid));
+    let has_skipped = deposits.len() < count;
+    if deposits.is_empty() {
+        fields.remove("deposit");
+    }
+    has_skipped
+}
+
+/// Where a new entity of a command differs from one of a host's file.
+fn defaults(kind: Kind) -> Fields {
+    let of_account = [("funded".into(), true.into()), ("shared".into(), false.into())];
+    of_account.into_iter().filter(|_| kind == Kind::Account).collect()
+}
+
+/// A null removes a field, and a new credential replaces that of any other type.
+fn patched(mut fields: Fields, patch: &Fields) -> Fields {
+    let is_credential = |name: &String| CREDENTIALS.contains(&name.as_str());
+    // What `get` returned can be sent back.
+    let patch = patch.iter().filter(|(name, value)| !is_credential(name) || *value != REDACTED);
+    if patch.clone().any(|(name, value)| is_credential(name) && !value.is_null()) {
+        fields.retain(|name, _| !is_credential(name));
+    }
+    fields.extend(patch.map(|(name, value)| (name.clone(), value.clone())));
+    fields.retain(|name, value| !(value.is_null() || name == "status" && value == "active"));
+    fields
+}
+
+/// The first field with an invalid value. serde's errors do not name it.
+fn culprit(kind: Kind, fields: &Fields) -> Option<&String> {
+    fields.keys().find(|name| {
+        let alone = Fields::from_iter([((*name).clone(), fields[*name].clone())]);
+        kind.normalize(&alone).is_err_and(|error| !error.to_string().starts_with("missing field"))
+    })
+}
+
+pub fn not_found(key: &Key) -> Problem {
+    let mut fix = format!("`list {}` shows what exists; `create` adds it", key.kind.name());
+    if key.kind == Kind::ApiKey {
+        fix += &format!(". To revoke a key of an --accounts file: `create {key} status=closed`");
+    }
+    Problem::new(key, "does not exist", fix)
+}

@@ -1,0 +1,182 @@
+//! A host's configuration file as entities, and its three-way merge into the log.
+//!
+//! The log stores the last applied file as a *baseline*. Only the fields in which a file differs
+//! from it are set, so changes made by admin commands survive. Next: `reconcile.rs` decides when.
+
+use super::draft::Draft;
+use super::store::{Document, Store, document, fields, firm_of};
+use crate::{Config, ConfigError};
+use acceptors::auth::Secret;
+use admin::entity::{CREDENTIALS, fields_of};
+use admin::response::difference;
+use admin::secrets::{fingerprint, hex, sha256};
+use admin::tables::{Fees, Schedule};
+use admin::{Fields, Key, Kind};
+use engine::Engine;
+use sbe_schemas::header::fill_text;
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+/// HMAC keys of a file's sessions by fingerprint. They never enter the log.
+pub type FileKeys = HashMap<String, Vec<u8>>;
+
+/// The reference data of a file, in its order.
+pub struct HostFile {
+    pub entities: Vec<(Key, Document)>,
+    /// Independent of order, layout and the host's own tables.
+    pub digest: String,
+}
+
+impl HostFile {
+    /// Reads the secrets that a configuration names.
+    pub fn load(config: &Config) -> Result<(Self, FileKeys), ConfigError> {
+        let (mut resolved, mut keys) = (config.clone(), FileKeys::new());
+        for (n, session) in resolved.session.iter_mut().enumerate() {
+            match config.secret_of(n)? {
+                Secret::Password { password_hash, .. } => {
+                    session.password_hash = Some(password_hash)
+                }
+                Secret::Hmac(key) => {
+                    keys.insert(
+                        session.hmac_key.insert(fingerprint(&session.comp_id, &key)).clone(),
+                        key,
+                    );
+                }
+                Secret::Ed25519(_) => {}
+            }
+        }
+        Ok((Self::of(&resolved), keys))
+    }
+
+    /// The tables of a configuration as they are.
+    pub fn of(config: &Config) -> Self {
+        fn all(kind: Kind, tables: &[impl Serialize]) -> Vec<(Key, Document)> {
+            tables
+                .iter()
+                .map(fields_of)
+                .map(|fields| (Key::of(kind, &fields), document(&fields)))
+                .collect()
+        }
+        let entities = [
+            all(Kind::Venue, &[&config.venue]),
+            all(Kind::Limits, &[&config.limits]),
+            all(Kind::Hours, &config.hours),
+            all(Kind::Instrument, &config.instrument),
+            all(Kind::Asset, &config.asset),
+            all(Kind::Firm, &config.firm),
+            all(Kind::Account, &config.account),
+            all(Kind::Session, &config.session),
+            all(Kind::Fees, &[Fees { tiers: config.fee_tier.clone() }]),
+            all(Kind::Schedule, &[Schedule { lines: config.schedule.clone() }]),
+        ];
+        Self::new(entities.concat())
+    }
+
+    pub fn new(entities: Vec<(Key, Document)>) -> Self {
+        let sorted: BTreeMap<_, _> =
+            entities.iter().map(|(key, document)| (key, &document[..])).collect();
+        let digest = hex(&sha256(&sorted.into_values().collect::<Vec<_>>().concat())[..8]);
+        Self { entities, digest }
+    }
+
+    /// This file with the credentials of `fresh` sessions, or with the `fresh` instruments that it
+    /// lacks: `reload-secrets` and `add-instruments`.
+    pub fn reloaded(&self, kind: Kind, fresh: &[Fields]) -> Self {
+        let mut entities = self.entities.clone();
+        let fresh = fresh.iter().map(|fields| (Key::of(kind, fields), fields));
+        if kind == Kind::Instrument {
+            let known: BTreeSet<&Key> = self.entities.iter().map(|(key, _)| key).collect();
+            entities.extend(
+                fresh
+                    .filter(|(key, _)| !known.contains(key))
+                    .map(|(key, fields)| (key, document(fields))),
+            );
+            return Self::new(entities);
+        }
+        let fresh: BTreeMap<Key, &Fields> = fresh.collect();
+        for (key, session) in entities.iter_mut().filter(|(key, _)| key.kind == kind) {
+            let mut fields = fields(session);
+            for name in CREDENTIALS.into_iter().chain(["username"]) {
+                match fresh.get(key).and_then(|fresh| fresh.get(name)) {
+                    Some(value) => fields.insert(name.into(), value.clone()),
+                    None => fields.remove(name),
+                };
+            }
+            *session = document(&fields);
+        }
+        Self::new(entities)
+    }
+
+    /// The draft that applies this file's differences from the baseline.
+    pub fn merge(&self, store: &Store, engine: &Engine) -> Draft {
+        let mut draft = Draft::default();
+        (draft.is_of_file, draft.file_digest) = (true, Some(self.digest.clone()));
+        for (key, wanted) in
+            self.entities.iter().filter(|(key, wanted)| store.baseline.get(key) != Some(wanted))
+        {
+            let mut wanted = fields(wanted);
+            if key.kind == Kind::Account {
+                postpone_funding(&mut wanted, engine, &mut draft.warnings);
+            }
+            merge_entity(&mut draft, store, key, &wanted);
+        }
+        let listed: BTreeSet<&Key> = self.entities.iter().map(|(key, _)| key).collect();
+        let has_instruments = listed.iter().any(|key| key.kind == Kind::Instrument);
+        let closes = |key: &Key| {
+            key.kind == Kind::Session || key.kind == Kind::Instrument && has_instruments
+        };
+        let first_removal = draft.edits.len();
+        for (key, removed) in
+            store.baseline.iter().filter(|(key, _)| closes(key) && !listed.contains(key))
+        {
+            let mut wanted = fields(removed);
+            wanted.insert("status".into(), "closed".into());
+            merge_entity(&mut draft, store, key, &wanted);
+        }
+        draft.edits[first_removal..].iter_mut().for_each(|edit| edit.keeps_orders = true);
+        draft
+    }
+}
+
+fn merge_entity(draft: &mut Draft, store: &Store, key: &Key, wanted: &Fields) {
+    let patch =
+        difference(&store.baseline.get(key).map(|it| fields(it)).unwrap_or_default(), wanted);
+    if !patch.is_empty() {
+        draft.patch(store, key.clone(), store.get(key).unwrap_or_default(), &patch);
+        draft.baseline.push((key.clone(), document(wanted)));
+    }
+}
+
+/// Open orders must not prevent a start, because only a running venue can cancel them.
+fn postpone_funding(wanted: &mut Fields, engine: &Engine, warnings: &mut Vec<String>) {
+    let name = wanted["name"].as_str().and_then(|name| fill_text(name.as_bytes()));
+    let Some(at) = name.and_then(|name| engine.risk().find_account(firm_of(wanted), &name)) else {
+        return;
+    };
+    let (account, key) = (engine.risk().accounts().get(at), Key::of(Kind::Account, wanted));
+    let funded = account.funded;
+    match wanted.get_mut("funded") {
+        Some(value) if *value != funded && account.party.open_orders > 0 => {
+            *value = funded.into();
+            warnings.push(format!(
+                "{key} keeps funded = {funded}, because it has open orders. Run `portcullis \
+                 operate cancel {key}`, then `set {key} funded={}`",
+                !funded
+            ));
+        }
+        Some(_) => {}
+        None => {
+            if !funded && wanted["deposit"].as_object().is_some_and(|all| !all.is_empty()) {
+                warnings.push(format!("{key} has a deposit, but its balance is not checked. Set `funded` to true or false"));
+            }
+        }
+    }
+}
+
+/// A configuration without its reference data tables.
+pub fn host_part(config: &Config) -> Config {
+    let mut host = config.clone();
+    (host.instrument, host.asset, host.firm, host.account) = Default::default();
+    (host.session, host.hours, host.fee_tier, host.schedule) = Default::default();
+    host
+}

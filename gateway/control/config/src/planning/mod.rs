@@ -1,0 +1,14 @@
+//! Compiles a change of reference data into commands. Everything here is a function of a request,
+//! the store and the engine; the crate `service` decides when it runs.
+//!
+//! ```text
+//! file ─► draft ─► plan ─► (the log) ─► store
+//! ```
+//! It is in this crate because `Config::check` plans a file's first start.
+
+mod check;
+pub mod draft;
+pub mod file;
+pub mod memory;
+pub mod plan;
+pub mod store;

@@ -1,0 +1,291 @@
+//! Plans changes of venue-wide settings, instruments and assets.
+
+use super::super::draft::Edit;
+use super::super::store::{name_of, typed};
+use super::{Checked, Planner, mixed_versions};
+use crate::ConfigError;
+use crate::warnings::missing_rates;
+use admin::entity::status_of;
+use admin::tables::{Asset, Fees, LimitsTable, Status};
+use admin::{Key, Kind};
+use engine::Rules;
+use engine::rules::admin::validation::internal::asset_code;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{Boolean, Decimal8, EntityKind, EntityStatus, MassActionScope, Phase};
+use std::collections::BTreeSet;
+
+const ORDER_LOTS_MAX: i64 = 1 << 47;
+
+/// The fields of `InstrumentTerms`.
+const TERMS: [&str; 4] = ["fee_group", "fee_asset", "position_max", "price_min"];
+
+impl Planner<'_> {
+    /// `[venue]`, `[limits]` and `[[hours]]`.
+    pub(super) fn plan_settings(&mut self, edits: &[Edit]) -> Checked {
+        let (settings, edit) =
+            (self.settings, |kind| edits.iter().find(|edit| edit.key.kind == kind));
+        settings.check_limits()?;
+        self.report(settings.check_venue());
+        self.report(settings.calendar().map(drop));
+        self.plan.changes_calendar |= edit(Kind::Venue).or(edit(Kind::Hours)).is_some();
+        if edit(Kind::Venue).or(edit(Kind::Limits)).is_some() {
+            self.push(&settings.define_venue()?)?;
+        }
+        if let Some(limits @ Edit { before: Some(before), .. }) = edit(Kind::Limits) {
+            if limits.changes(&["sessions_max", "orders_max", "pages_max", "trades_kept"]) {
+                self.effects.push("pauses trading while the tables are resized".into());
+            }
+            let before = typed::<LimitsTable>(Kind::Limits, before).trades_kept;
+            self.plan.growth.set_trades_kept(before, settings.limits.trades_kept);
+        }
+        if edits.iter().any(|edit| edit.key.kind == Kind::Hours && edit.before.is_some()) {
+            self.effects.push("logs out the sessions that are outside their new hours".into());
+        }
+        let Some(venue) = edit(Kind::Venue).filter(|venue| venue.before.is_some()) else {
+            return Ok(());
+        };
+        if venue.changes(&["hours"]) {
+            self.refresh_default_hours()?;
+        }
+        if venue.changes(&["holidays"]) && !self.edits.contains_key(&Key::new(Kind::Schedule, "")) {
+            self.plan_schedule()?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn plan_fees(&mut self, edit: &Edit) -> Checked {
+        if self.engine.open_orders() != 0 {
+            self.effects.push("open orders keep their rates until they are replaced".into());
+        }
+        let tiers = &self.settings.fee_tier;
+        if tiers.iter().any(|a| tiers.iter().any(|b| a.maker_ppm.saturating_add(b.taker_ppm) < 0)) {
+            self.effects
+                .push("a rebate exceeds a fee, so the venue can lose money on a trade".into());
+        }
+        if tiers.iter().any(|tier| tier.volume_min.is_some()) {
+            self.effects.extend(self.missing_rates());
+        }
+        let defines = self.settings.define_fees()?;
+        let schedule = |define: &j::FeesDefine| (define.plan, define.fee_group);
+        let mut known: BTreeSet<_> = defines.iter().map(schedule).collect();
+        let before = edit.before.iter().flat_map(|before| typed::<Fees>(Kind::Fees, before).tiers);
+        for (n, tier) in before.enumerate() {
+            let old = self.settings.fee_schedule(n, &tier)?;
+            if known.insert(schedule(&old)) {
+                self.push(&j::FeesDefine { removes: Boolean::True.into(), ..old })?;
+                if let Some(plan) =
+                    tier.plan.filter(|plan| tiers.iter().all(|t| t.plan.as_ref() != Some(plan)))
+                {
+                    self.effects
+                        .push(format!("accounts with the plan {plan} pay the default rates"));
+                }
+            }
+        }
+        self.push_all(&defines)
+    }
+
+    fn missing_rates(&self) -> Option<String> {
+        let quotes: BTreeSet<&str> =
+            self.instruments.values().filter_map(|i| i.quote.as_deref()).collect();
+        let has_rate = |name: &&str| {
+            let key = Key::new(Kind::Asset, name);
+            let fields = self
+                .edits
+                .get(&key)
+                .map(|edit| edit.after.clone())
+                .or_else(|| self.store.get(&key));
+            fields.is_some_and(|fields| fields.contains_key("rate"))
+        };
+        let rated = quotes.iter().copied().filter(has_rate).collect();
+        missing_rates(quotes, rated)
+    }
+
+    pub(super) fn plan_schedule(&mut self) -> Checked {
+        self.plan.changes_calendar = true;
+        self.push_all(&self.settings.define_schedule(&self.index)?)
+    }
+
+    pub(super) fn plan_instrument(&mut self, edit: &Edit) -> Checked {
+        let (symbol, status) = (edit.key.id.as_str(), status_of(&edit.after));
+        let table = self.instruments[symbol];
+        let mut define = self.settings.define_instrument(symbol, table)?;
+        for asset in table.base.iter().chain(&table.quote).map(|name| Key::new(Kind::Asset, name)) {
+            if status != Status::Closed && self.status(&asset) == Some(Status::Closed) {
+                return self.error(&edit.key, format!("{asset} is closed"), "activate it first");
+            }
+        }
+        if let Some((base, quote)) = table.base.as_ref().zip(table.quote.as_ref()) {
+            define.base = self.declare_asset(base)?;
+            define.quote = self.declare_asset(quote)?;
+        }
+        // A few orders of the largest size must not use up the 2^61 lots of a book.
+        let lots = define.quantity_max.get() / define.lot_size.get();
+        if edit.changes(&["quantity_max", "lot"])
+            && lots > ORDER_LOTS_MAX
+            && lots.checked_mul(self.settings.limits.orders_max.into()).is_none()
+        {
+            let fix = "lower quantity_max or raise the lot";
+            return self.error(&edit.key, "quantity_max is more than 2^47 lots", fix);
+        }
+        let has_tiers = self.settings.fee_tier.iter().any(|tier| tier.fee_group == table.fee_group);
+        if let Some(group) =
+            table.fee_group.as_ref().filter(|_| !has_tiers && edit.changes(&["fee_group"]))
+        {
+            self.effects.push(format!("no fee tier has the group {group} yet"));
+        }
+        match status {
+            Status::Active => {}
+            Status::Suspended => define.phase = Phase::Halted.into(),
+            // This is how subscribers of the feed learn of a delisting.
+            Status::Closed => {
+                (define.phase, define.quantity_max) = (Phase::Closed.into(), Decimal8::new(0))
+            }
+        }
+        let at = self.index.instruments[symbol];
+        let (known, instrument) = (self.engine.instruments().get(at), (at as u32 + 1).into());
+        let was_delisted = known.is_some_and(|known| known.quantity_max == 0);
+        let changes_listing = was_delisted != (status == Status::Closed);
+        let (terms, bands) = (
+            self.settings.define_terms(symbol, table)?,
+            self.settings.define_tick_table(symbol, table)?,
+        );
+        let had_bands =
+            edit.before.as_ref().is_some_and(|before| before.contains_key("tick_table"));
+        let changes_bands = edit.changes(&["tick", "tick_table"]);
+        if had_bands && changes_bands {
+            self.push(&j::TickBandDefine { symbol: define.symbol, ..Message::ZERO })?;
+        }
+        let others = [
+            "status",
+            "phase",
+            "groups",
+            "reference_price",
+            "fee_group",
+            "fee_asset",
+            "position_max",
+        ];
+        if changes_listing || edit.changes_besides(&others) {
+            self.push(&define)?;
+        }
+        if table.tick_table.is_some() && changes_bands {
+            self.push_all(&bands)?;
+        }
+        let has_terms = terms != j::InstrumentTerms { symbol: define.symbol, ..Message::ZERO };
+        // Without terms, the command only removes earlier ones.
+        if edit.changes(&TERMS) && (has_terms || known.is_some() && !self.has_earlier_hosts) {
+            self.push(&terms)?;
+        }
+        let is_command = known.is_some() && !self.is_of_file;
+        if is_command && table.reference_price.is_some() && edit.changes(&["reference_price"]) {
+            self.push(&j::ReferencePriceSet {
+                instrument,
+                price: define.reference_price,
+                ..Message::ZERO
+            })?;
+        }
+        if changes_listing || self.engine.admin().instruments.get(at as u32) != status.known() {
+            self.push_status(EntityKind::Instrument, 0, symbol, status.known())?;
+            self.push(&j::PhaseSet { instrument, phase: define.phase, ..Message::ZERO })?;
+            self.effects
+                .extend(define.phase.known().map(|phase| format!("sets the phase to {phase:?}")));
+            if known.is_some() {
+                self.push_cancel(
+                    edit,
+                    MassActionScope::Everyone,
+                    j::MassAction { instrument, ..Message::ZERO },
+                )?;
+            }
+        } else if is_command && edit.changes(&["phase"]) {
+            self.effects
+                .push(format!("keeps the current phase; `phase {symbol} PHASE` changes that"));
+        }
+        Ok(())
+    }
+
+    pub(super) fn plan_asset(&mut self, edit: &Edit) -> Checked {
+        let (name, status) = (&edit.key.id, status_of(&edit.after));
+        let define = self.settings.define_asset(&typed(Kind::Asset, &edit.after))?;
+        if edit.before.is_none()
+            && !self.is_of_file
+            && let Some(known) = self.asset_spellings.get(&name.to_ascii_uppercase())
+        {
+            return self.error(
+                &edit.key,
+                format!("differs from asset {known} only in case"),
+                "use that spelling",
+            );
+        }
+        if status == Status::Closed {
+            let mut listed = self.instruments.values().filter(|i| i.status != Some(Status::Closed));
+            if let Some(user) =
+                listed.find(|i| i.base.iter().chain(&i.quote).any(|asset| asset == name))
+            {
+                return self.error(
+                    &edit.key,
+                    format!("instrument {} uses it", user.symbol),
+                    "close its instruments first",
+                );
+            }
+        }
+        let code = self.asset_code(name)?;
+        if !self.has_earlier_hosts || name.len() > code.len() {
+            self.push(&define)?;
+        }
+        self.push_status(EntityKind::Asset, 0, &name_of(&code), status.known())
+    }
+
+    /// The code of an instrument's asset. Defines a new long name, since the instrument's own
+    /// definition has only the code.
+    fn declare_asset(&mut self, name: &str) -> Result<[u8; 8], ConfigError> {
+        let code = self.asset_code(name)?;
+        if name.len() > code.len()
+            && self.engine.risk().money().find_named(name.as_bytes()).is_none()
+        {
+            let asset = Asset { name: name.into(), rate: None, status: None };
+            self.push(&self.settings.define_asset(&asset)?)?;
+        }
+        Ok(code)
+    }
+
+    /// The code that an asset has after the commands so far, or would get from the next one.
+    pub(super) fn asset_code(&self, name: &str) -> Result<[u8; 8], ConfigError> {
+        asset_code(&self.validator, name, self.rules).map_err(|error| {
+            if asset_code(&self.validator, name, Rules::NEWEST).is_err() {
+                return self.settings.refused(&error);
+            }
+            let key = Key::new(Kind::Asset, name);
+            let it = mixed_versions::problem(&key, "a name with the hash of another asset");
+            self.settings.error(it.key, it.problem, &it.fix)
+        })
+    }
+
+    /// A log of an earlier version can have instruments and sessions that its first file lacks.
+    pub(super) fn close_unlisted(&mut self) {
+        let closed = j::StatusSet { status: EntityStatus::Closed.into(), ..Message::ZERO };
+        for (number, known) in (1u32..).zip(self.engine.instruments()) {
+            if !self.instruments.is_empty()
+                && !self.instruments.contains_key(name_of(&known.symbol).as_str())
+            {
+                let mut set = j::StatusSet { kind: EntityKind::Instrument.into(), ..closed };
+                set.name[..known.symbol.len()].copy_from_slice(&known.symbol);
+                self.step.push(&set);
+                self.step.push(&j::PhaseSet {
+                    instrument: number.into(),
+                    phase: Phase::Closed.into(),
+                    ..Message::ZERO
+                });
+            }
+        }
+        for known in self.engine.sessions() {
+            if self.status(&Key::new(Kind::Session, name_of(&known.comp_id))).is_none() {
+                self.step.push(&j::StatusSet {
+                    kind: EntityKind::Session.into(),
+                    name: known.comp_id,
+                    ..closed
+                });
+            }
+        }
+        self.end_step();
+    }
+}

@@ -1,0 +1,373 @@
+//! Plans a draft: validates it, and computes the commands, catalog entries and audit notes that
+//! carry it out. Changes nothing, so it also is the dry run.
+//!
+//! A check that depends on other entities or on the state applies only to the fields that an edit
+//! changes. Otherwise a later change elsewhere could prevent the suspension of an entity.
+//!
+//! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys)
+//! and `session_account.rs`.
+
+mod implied;
+mod market;
+mod members;
+pub mod mixed_versions;
+mod session_account;
+
+use super::draft::{Draft, Edit};
+use super::memory::Growth;
+use super::store::{
+    BASELINE, Document, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, stored,
+    typed,
+};
+use crate::{Config, ConfigError, Instrument, TableIndex};
+use admin::audit::Note;
+use admin::entity::{FIRST_ORDERS_MAX, status_of};
+use admin::response::Change;
+use admin::secrets::SEALED;
+use admin::tables::Status;
+use admin::{Key, Kind, Problem};
+use engine::log::admin_request as log;
+use engine::partition::ReferenceDataError;
+use engine::rules::admin::validation::Validator;
+use engine::{Engine, Rules};
+use sbe_schemas::header::{Message, fill_text};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{AdminResult, EntityKind, EntityStatus, MassActionScope, MassActionType};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Baseline entries in one commit.
+const BASELINE_CHUNK: usize = 64;
+
+/// What a draft would do. It must not be logged if it has problems.
+#[derive(Default)]
+pub struct Plan {
+    pub steps: Vec<log::Change>,
+    pub changes: Vec<Change>,
+    pub problems: Vec<Problem>,
+    /// A more specific result than `Invalid`.
+    pub rejection: Option<AdminResult>,
+    pub warnings: Vec<String>,
+    /// Orders that would be cancelled.
+    pub affected: usize,
+    /// Sessions that lose their credential.
+    pub revoked: Vec<String>,
+    pub changes_calendar: bool,
+    /// It encrypts a secret, which every host must be able to decrypt.
+    pub seals: bool,
+    pub growth: Growth,
+}
+
+impl Plan {
+    /// `store` must be up to date with `engine`.
+    pub fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
+        implied::add_to(&mut draft, store, engine);
+        let rules = draft.rules.unwrap_or(Rules::NEWEST);
+        let has_earlier_hosts = !rules.has_customers();
+        if has_earlier_hosts {
+            draft
+                .warnings
+                .extend(draft.edits.iter_mut().filter_map(mixed_versions::share_new_account));
+            draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_edit));
+        }
+        if !rules.has_iceberg_fill_option() {
+            draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_option));
+        }
+        draft.edits.sort_by_key(|edit| edit.key.kind);
+        let Draft {
+            edits,
+            problems,
+            rejection,
+            warnings,
+            is_of_file,
+            is_import,
+            baseline,
+            file_digest,
+            ..
+        } = draft;
+        let mut settings = store.settings(host);
+        edits.iter().for_each(|edit| set_setting(&mut settings, &edit.key, &edit.after));
+        let instruments: Vec<Instrument> = edits
+            .iter()
+            .filter(|e| e.key.kind == Kind::Instrument)
+            .map(|e| typed(e.key.kind, &e.after))
+            .collect();
+        let mut planner = Planner {
+            store,
+            engine,
+            settings: &settings,
+            is_of_file,
+            is_import,
+            has_earlier_hosts,
+            rules,
+            baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
+            edits: edits.iter().map(|edit| (&edit.key, edit)).collect(),
+            instruments: store
+                .instruments
+                .values()
+                .chain(&instruments)
+                .map(|i| (i.symbol.as_str(), i))
+                .collect(),
+            index: TableIndex::default(),
+            asset_spellings: BTreeMap::new(),
+            noted: 0,
+            validator: Validator::new(engine),
+            step: log::Change::default(),
+            effects: Vec::new(),
+            plan: Self { problems, rejection, warnings, ..Self::default() },
+        };
+        if engine.admin().catalog.get(FIRST_ORDERS_MAX.as_bytes()).is_none() {
+            // The orders of an earlier version's log keep their ids.
+            let first = if engine.sessions().is_empty() {
+                settings.limits.orders_max as usize
+            } else {
+                engine.limits().orders_max
+            };
+            planner.step.put(FIRST_ORDERS_MAX.as_bytes(), first.to_string().as_bytes());
+        }
+        planner.build_index(&edits);
+        planner.plan_edits(&edits);
+        if is_of_file && store.file_digest.is_none() {
+            planner.close_unlisted();
+        }
+        let mut plan = planner.plan;
+        if has_earlier_hosts && plan.problems.is_empty() {
+            plan.problems.extend(mixed_versions::problem_of_steps(&plan.steps));
+        }
+        plan.growth.set_limits(engine.limits(), &planner.validator.limits());
+        for entries in baseline.chunks(BASELINE_CHUNK) {
+            let mut step = log::Change::default();
+            for (key, document) in entries {
+                step.put(format!("{BASELINE}{}", key.in_catalog()).as_bytes(), document);
+            }
+            plan.steps.push(step);
+        }
+        if let Some(digest) =
+            file_digest.filter(|digest| store.file_digest.as_ref() != Some(digest))
+        {
+            let mut step = log::Change::default();
+            step.put(FILE_DIGEST.as_bytes(), digest.as_bytes());
+            plan.steps.push(step);
+        }
+        let mut seen = BTreeSet::new();
+        plan.problems.retain(|problem| seen.insert(problem.to_string()));
+        plan
+    }
+}
+
+type Checked = Result<(), ConfigError>;
+
+/// Unless they say otherwise, its fields describe the state after all edits.
+struct Planner<'a> {
+    /// The state before.
+    store: &'a Store,
+    /// The state before.
+    engine: &'a Engine,
+    settings: &'a Config,
+    is_of_file: bool,
+    is_import: bool,
+    has_earlier_hosts: bool,
+    /// The rules that all hosts know.
+    rules: Rules,
+    /// The tables of a host's file that differ from `store.baseline`.
+    baseline: BTreeMap<&'a Key, &'a Document>,
+    edits: BTreeMap<&'a Key, &'a Edit>,
+    instruments: BTreeMap<&'a str, &'a Instrument>,
+    index: TableIndex<'a>,
+    /// The assets before, by their name in capitals.
+    asset_spellings: BTreeMap<String, &'a str>,
+    validator: Validator<'a>,
+    /// Changes whose note is in a step.
+    noted: usize,
+    /// The step that is being built, and the effects of the current edit.
+    step: log::Change,
+    effects: Vec<String>,
+    plan: Plan,
+}
+
+impl<'a> Planner<'a> {
+    /// New instruments get their numbers in the order of `edits`.
+    fn build_index(&mut self, edits: &'a [Edit]) {
+        let known = &self.store.names.instruments;
+        let symbols =
+            edits.iter().filter(|edit| edit.key.kind == Kind::Instrument).map(|edit| &edit.key.id);
+        let new = symbols.filter(|symbol| !known.contains_key(*symbol)).zip(known.len()..);
+        for (symbol, at) in
+            known.iter().map(|(symbol, number)| (symbol, *number as usize - 1)).chain(new)
+        {
+            if let Some(instrument) = self.instruments.get(symbol.as_str()) {
+                self.index.add_instrument(at, instrument);
+            }
+        }
+        let assets = edits.iter().filter(|edit| edit.key.kind == Kind::Asset);
+        self.index.assets.extend(assets.map(|edit| edit.key.id.as_str()));
+        self.index.assets.extend(self.store.range(Kind::Asset, "").map(|(name, _)| name));
+        let stored = self.store.range(Kind::Asset, "");
+        self.asset_spellings.extend(stored.map(|(name, _)| (name.to_ascii_uppercase(), name)));
+        for (firm, comp_id) in &self.store.drop_copies {
+            if !self.edits.contains_key(&Key::new(Kind::Session, comp_id)) {
+                self.index.drop_copies.insert(*firm, comp_id);
+            }
+        }
+        for edit in edits.iter().filter(|edit| is_drop_copy(&edit.after)) {
+            self.index.drop_copies.entry(firm_of(&edit.after)).or_insert(&edit.key.id);
+        }
+    }
+
+    /// Each edit is a step of its own, except for those from which other commands derive: an
+    /// interrupted request must not store the edit without these commands.
+    fn plan_edits(&mut self, edits: &[Edit]) {
+        let (settings, rest) =
+            edits.split_at(edits.partition_point(|edit| edit.key.kind < Kind::Instrument));
+        let (instruments, rest) =
+            rest.split_at(rest.partition_point(|edit| edit.key.kind == Kind::Instrument));
+        if !settings.is_empty() {
+            let planned = self.plan_settings(settings);
+            self.report(planned);
+            settings.iter().for_each(|edit| self.store_edit(edit));
+            self.end_step();
+        }
+        let regroups = !self.store.group_holders.is_empty()
+            && instruments.iter().any(|edit| edit.changes(&["groups"]));
+        for edit in instruments {
+            self.plan_edit(edit);
+            if !regroups {
+                self.end_step();
+            }
+        }
+        if regroups {
+            self.refresh_group_holders();
+            self.end_step();
+        }
+        // New customers come by the million, so they share a step and its note.
+        let is_new_customer = |edit: &Edit| {
+            edit.before.is_none() && matches!(edit.key.kind, Kind::Account | Kind::ApiKey)
+        };
+        let groups = rest.chunk_by(|a, b| is_new_customer(a) && is_new_customer(b));
+        for group in groups.flat_map(|group| group.chunks(Note::PACKED_MAX)) {
+            group.iter().for_each(|edit| self.plan_edit(edit));
+            self.end_step();
+        }
+    }
+
+    fn plan_edit(&mut self, edit: &Edit) {
+        let planned = match edit.key.kind {
+            Kind::Instrument => self.plan_instrument(edit),
+            Kind::Asset => self.plan_asset(edit),
+            Kind::Firm => self.plan_firm(edit),
+            Kind::Account => self.plan_account(edit),
+            Kind::Session => self.plan_session(edit),
+            Kind::Fees => self.plan_fees(edit),
+            Kind::Schedule => self.plan_schedule(),
+            Kind::ApiKey => self.plan_api_key(edit),
+            Kind::AdminKey => self.plan_admin_key(edit),
+            Kind::Venue | Kind::Limits | Kind::Hours => unreachable!("they are planned together"),
+        };
+        self.report(planned);
+        self.store_edit(edit);
+    }
+
+    fn store_edit(&mut self, edit: &Edit) {
+        let Edit { key, before, after, .. } = edit;
+        let change = Change {
+            effects: std::mem::take(&mut self.effects),
+            ..Change::between(key, before.as_ref(), after)
+        };
+        if self.is_import && key.kind == Kind::Account {
+            // Its deposits are paid, and are in the audit trail.
+            let kept = before.as_ref().and_then(|before| before.get("deposit").cloned());
+            let mut after = after.clone();
+            after.insert("deposit".into(), kept.unwrap_or_else(|| serde_json::json!({})));
+            self.step.put(key.in_catalog().as_bytes(), &stored(key, &after));
+        } else {
+            self.step.put(key.in_catalog().as_bytes(), &stored(key, after));
+        }
+        self.plan.changes.push(change);
+        let hmac_key = after.get("hmac_key").and_then(|key| key.as_str());
+        self.plan.seals |=
+            edit.changes(&["hmac_key"]) && hmac_key.is_some_and(|key| key.starts_with(SEALED));
+    }
+
+    fn end_step(&mut self) {
+        let per_note = if self.has_earlier_hosts { 1 } else { Note::PACKED_MAX };
+        for changes in self.plan.changes[self.noted..].chunks(per_note) {
+            match changes {
+                [only] => self.step.note(&document(&Note::Change(only.clone()))),
+                several => self.step.note(&Note::pack(several)),
+            }
+        }
+        self.noted = self.plan.changes.len();
+        self.plan.steps.push(std::mem::take(&mut self.step));
+    }
+
+    fn report(&mut self, checked: Checked) {
+        if let Err(ConfigError { key, problem, fix, .. }) = checked {
+            self.plan.problems.push(Problem { key, problem, fix });
+        }
+    }
+
+    /// Adds a command to the step, if the engine would accept it.
+    fn try_push<M: Message>(&mut self, command: &M) -> Result<(), ReferenceDataError> {
+        let slot = self.step.push(command);
+        self.validator.check(slot)?;
+        let cancelled = self.engine.orders_cancelled_by(slot);
+        if cancelled != 0 {
+            self.effects.push(format!("cancels {cancelled} open orders"));
+            self.plan.affected += cancelled;
+        }
+        Ok(())
+    }
+
+    fn push<M: Message>(&mut self, command: &M) -> Checked {
+        self.try_push(command).map_err(|error| self.settings.refused(&error))
+    }
+
+    fn push_all<M: Message>(&mut self, commands: &[M]) -> Checked {
+        commands.iter().try_for_each(|command| self.push(command))
+    }
+
+    fn push_status(
+        &mut self,
+        kind: EntityKind,
+        firm: u32,
+        name: &str,
+        status: EntityStatus,
+    ) -> Checked {
+        let name = fill_text(name.as_bytes()).expect("the name was checked");
+        self.push(&j::StatusSet {
+            name,
+            firm: firm.into(),
+            kind: kind.into(),
+            status: status.into(),
+            ..Message::ZERO
+        })
+    }
+
+    /// Cancels the orders of an entity that is being closed.
+    fn push_cancel(
+        &mut self,
+        edit: &Edit,
+        scope: MassActionScope,
+        filter: j::MassAction,
+    ) -> Checked {
+        if status_of(&edit.after) != Status::Closed || edit.keeps_orders {
+            return Ok(());
+        }
+        self.push(&j::MassAction {
+            scope: scope.into(),
+            action: MassActionType::Cancel.into(),
+            ..filter
+        })
+    }
+
+    /// The status of an entity; `None`: it does not exist.
+    fn status(&self, key: &Key) -> Option<Status> {
+        self.edits
+            .get(key)
+            .map(|edit| status_of(&edit.after))
+            .or_else(|| Some(status_of(&self.store.get(key)?)))
+    }
+
+    fn error(&self, key: &Key, problem: impl Into<String>, fix: &str) -> Checked {
+        Err(self.settings.error(key.to_string(), problem, fix))
+    }
+}

@@ -1,0 +1,321 @@
+//! This host's copy of the catalog, with the indexes that planning needs.
+//!
+//! It follows an engine by version, so an update costs as much as what changed.
+
+use crate::{Config, Instrument, LimitsTable, Venue};
+use admin::entity::status_of;
+use admin::tables::{Fees, Schedule, Status};
+use admin::{Fields, Key, Kind};
+use engine::Engine;
+use engine::state::admin::catalog::Entry;
+use sbe_schemas::header::text;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ops::Bound::{Included, Unbounded};
+use std::sync::Arc;
+
+/// Prefix of the catalog keys that hold the entities of the last applied host file.
+pub const BASELINE: &str = "baseline:";
+
+/// Catalog key of that file's digest.
+pub const FILE_DIGEST: &str = "file";
+
+/// An entity as JSON.
+pub type Document = Arc<[u8]>;
+
+pub fn document(value: &impl serde::Serialize) -> Document {
+    serde_json::to_vec(value).expect("keys are strings").into()
+}
+
+pub fn fields(document: &[u8]) -> Fields {
+    serde_json::from_slice(document).expect("a leader wrote it")
+}
+
+/// The fields of an account that a command has created, unless it has set them.
+fn of_customer(id: &str) -> Option<[(&'static str, Value); 6]> {
+    let (firm, name) = id.split_once('/')?;
+    let firm = ("firm", firm.parse::<u32>().ok()?.into());
+    Some([
+        firm,
+        ("name", name.into()),
+        ("funded", true.into()),
+        ("shared", false.into()),
+        ("open_orders_max", 0.into()),
+        ("deposit", Fields::new().into()),
+    ])
+}
+
+/// An entity as the catalog stores it. Accounts can be millions, so they leave out what is usual.
+pub fn stored(key: &Key, fields: &Fields) -> Document {
+    let usual = of_customer(&key.id).filter(|_| key.kind == Kind::Account);
+    let Some(usual) =
+        usual.filter(|usual| usual.iter().all(|(name, _)| fields.contains_key(*name)))
+    else {
+        return document(fields);
+    };
+    let mut fields = fields.clone();
+    fields.retain(|name, value| !usual.iter().any(|usual| usual.0 == name && usual.1 == *value));
+    document(&fields)
+}
+
+/// The reverse.
+pub fn entity(kind: Kind, id: &str, stored: &[u8]) -> Fields {
+    let mut fields = fields(stored);
+    if kind == Kind::Account && !fields.contains_key("name") {
+        for (name, value) in of_customer(id).into_iter().flatten() {
+            fields.entry(name).or_insert(value);
+        }
+    }
+    fields
+}
+
+/// Normalized fields as their table type.
+pub fn typed<T: DeserializeOwned>(kind: Kind, fields: &Fields) -> T {
+    kind.parse(fields).expect("a new field needs new rules")
+}
+
+pub fn name_of(padded: &[u8]) -> String {
+    String::from_utf8_lossy(text(padded)).into_owned()
+}
+
+/// Numbers of instruments and sessions, and codes of assets, by name.
+#[derive(Clone, Default)]
+pub struct Names {
+    #[doc(hidden)]
+    pub instruments: HashMap<String, u32>,
+    #[doc(hidden)]
+    pub sessions: HashMap<String, u32>,
+    /// CompIDs by number, from session 1 on.
+    #[doc(hidden)]
+    pub comp_ids: Vec<String>,
+    #[doc(hidden)]
+    pub assets: HashMap<String, [u8; 8]>,
+}
+
+impl Names {
+    /// Names of everything that the engine has defined.
+    pub fn of(engine: &Engine) -> Self {
+        let mut names = Self::default();
+        names.update(engine);
+        names
+    }
+
+    /// Adds long asset names that the log of a partition without the admin service lacks.
+    #[doc(hidden)]
+    pub fn with_assets(mut self, codes: BTreeMap<String, [u8; 8]>) -> Self {
+        self.assets.extend(codes);
+        self
+    }
+
+    fn update(&mut self, engine: &Engine) {
+        let money = engine.risk().money();
+        for at in self.assets.len() as u32..money.assets_len() {
+            self.assets.insert(name_of(&money.full_name(at)), money.asset_name(at));
+        }
+        for instrument in engine.instruments().iter().skip(self.instruments.len()) {
+            self.instruments.insert(name_of(&instrument.symbol), self.instruments.len() as u32 + 1);
+        }
+        for session in engine.sessions().iter().skip(self.comp_ids.len()) {
+            self.comp_ids.push(name_of(&session.comp_id));
+            self.sessions.insert(name_of(&session.comp_id), self.comp_ids.len() as u32);
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+pub struct Store {
+    version: u64,
+    /// They share their memory with those of an engine.
+    entries: BTreeSet<Entry>,
+    pub baseline: BTreeMap<Key, Document>,
+    /// `None`: no file has been applied yet, as in a log of an earlier version.
+    pub file_digest: Option<String>,
+    pub names: Names,
+    pub instruments: BTreeMap<String, Instrument>,
+    /// Firm and CompID of each session.
+    members: BTreeSet<(u32, String)>,
+    /// The same for drop copy sessions that are not closed.
+    pub drop_copies: BTreeSet<(u32, String)>,
+    /// Firms and sessions whose permissions name groups of instruments.
+    pub group_holders: BTreeSet<Key>,
+}
+
+impl Store {
+    pub fn is_current(&self, engine: &Engine) -> bool {
+        self.version >= engine.admin().catalog.version()
+            && self.names.instruments.len() >= engine.instruments().len()
+            && self.names.sessions.len() >= engine.sessions().len()
+            && self.names.assets.len() >= engine.risk().money().assets_len() as usize
+    }
+
+    /// Takes what is new in `engine`, and returns the entities that changed, except for customers.
+    pub fn update(&mut self, engine: &Engine) -> Vec<Key> {
+        self.names.update(engine);
+        let (catalog, is_first) = (&engine.admin().catalog, self.version == 0);
+        if is_first {
+            self.entries = catalog.entries().clone();
+        }
+        let mut changed = Vec::new();
+        for entry in catalog.changes_since(self.version) {
+            self.version = entry.version();
+            let old = if is_first { None } else { self.entries.replace(entry.clone()) };
+            let (key, value) = (entry.key(), entry.value());
+            if is_of_customer(key) {
+                continue;
+            } else if let Some(key) = Key::from_catalog(key) {
+                self.index(key.clone(), old, &fields(value));
+                changed.push(key);
+            } else if let Some(key) =
+                key.strip_prefix(BASELINE.as_bytes()).and_then(Key::from_catalog)
+            {
+                self.baseline.insert(key, value.into());
+            } else if key == FILE_DIGEST.as_bytes() {
+                self.file_digest = Some(name_of(value));
+            }
+        }
+        changed
+    }
+
+    /// A copy as it will be after these entities have been written.
+    pub fn with<'a>(&self, entities: impl Iterator<Item = (&'a Key, &'a Fields)>) -> Self {
+        let mut copy = self.clone();
+        for (version, (key, fields)) in (self.version + 1..).zip(entities) {
+            let created = self.entry(key).map_or(version, Entry::created);
+            let entry =
+                Entry::new(key.in_catalog().as_bytes(), &document(fields), created, version);
+            let old = copy.entries.replace(entry);
+            copy.index(key.clone(), old, fields);
+            if key.kind == Kind::Instrument {
+                let next = copy.names.instruments.len() as u32 + 1;
+                copy.names.instruments.entry(key.id.clone()).or_insert(next);
+            }
+        }
+        copy
+    }
+
+    fn index(&mut self, key: Key, old: Option<Entry>, new: &Fields) {
+        if key.kind == Kind::Instrument {
+            self.instruments.insert(key.id.clone(), typed(key.kind, new));
+        } else if key.kind == Kind::Session {
+            let member = |fields: &Fields| (firm_of(fields), key.id.clone());
+            if let Some(old) = old.map(|old| member(&fields(old.value()))) {
+                self.members.remove(&old);
+                self.drop_copies.remove(&old);
+            }
+            self.members.insert(member(new));
+            if is_drop_copy(new) {
+                self.drop_copies.insert(member(new));
+            }
+        }
+        if new.contains_key("instrument_groups") {
+            self.group_holders.insert(key);
+        } else {
+            self.group_holders.remove(&key);
+        }
+    }
+
+    fn entry(&self, key: &Key) -> Option<&Entry> {
+        self.entries.get(key.in_catalog().as_bytes())
+    }
+
+    pub fn has(&self, key: &Key) -> bool {
+        self.entry(key).is_some()
+    }
+
+    pub fn get(&self, key: &Key) -> Option<Fields> {
+        self.entry(key).map(|entry| entity(key.kind, &key.id, entry.value()))
+    }
+
+    /// All entities, except for customers.
+    pub fn keys(&self) -> Vec<Key> {
+        let kinds = Kind::ALL.iter().filter(|kind| !matches!(kind, Kind::Account | Kind::ApiKey));
+        kinds.flat_map(|kind| self.range(*kind, "").map(|(id, _)| Key::new(*kind, id))).collect()
+    }
+
+    fn entries_from(
+        &self,
+        kind: Kind,
+        from: &str,
+    ) -> impl Iterator<Item = (&str, &Entry)> + use<'_> {
+        let first = Key::new(kind, from).in_catalog();
+        self.entries.range::<[u8], _>((Included(first.as_bytes()), Unbounded)).map_while(
+            move |entry| {
+                let id = entry.key().strip_prefix(kind.name().as_bytes())?.strip_prefix(b"/")?;
+                Some((str::from_utf8(id).expect("a leader wrote it"), entry))
+            },
+        )
+    }
+
+    /// Id and document of the entities of a kind from this id on, ordered by id.
+    pub fn range(&self, kind: Kind, from: &str) -> impl Iterator<Item = (&str, &[u8])> + use<'_> {
+        self.entries_from(kind, from).map(|(id, entry)| (id, entry.value()))
+    }
+
+    /// The entities of a kind, oldest first.
+    pub fn in_order(&self, kind: Kind) -> Vec<(Key, Fields)> {
+        let mut all: Vec<_> = self.entries_from(kind, "").collect();
+        all.sort_by_key(|(_, entry)| entry.created());
+        all.iter()
+            .map(|(id, entry)| (Key::new(kind, id), entity(kind, id, entry.value())))
+            .collect()
+    }
+
+    /// The instruments that are not closed, by number.
+    pub fn listed_symbols(&self) -> Vec<String> {
+        let listed = self.instruments.values().filter(|i| i.status != Some(Status::Closed));
+        let mut symbols: Vec<String> = listed.map(|i| i.symbol.clone()).collect();
+        symbols.sort_by_cached_key(|symbol| self.names.instruments.get(symbol));
+        symbols
+    }
+
+    /// The CompIDs of a firm.
+    pub fn sessions_of(&self, firm: u32) -> impl Iterator<Item = &String> {
+        let members = self.members.range((firm, String::new())..);
+        members.take_while(move |(of, _)| *of == firm).map(|(_, comp_id)| comp_id)
+    }
+
+    /// The host's configuration with the venue-wide settings of the log.
+    pub fn settings(&self, host: &Config) -> Config {
+        let mut settings = host.clone();
+        for kind in [Kind::Venue, Kind::Limits, Kind::Hours, Kind::Fees, Kind::Schedule] {
+            self.in_order(kind)
+                .iter()
+                .for_each(|(key, fields)| set_setting(&mut settings, key, fields));
+        }
+        settings
+    }
+}
+
+/// Accounts and API keys can be millions, and no index needs their fields.
+fn is_of_customer(catalog_key: &[u8]) -> bool {
+    catalog_key.starts_with(b"account/") || catalog_key.starts_with(b"api-key/")
+}
+
+/// Replaces one venue-wide setting. Hours keep their position, which is their row in the engine.
+pub fn set_setting(settings: &mut Config, key: &Key, fields: &Fields) {
+    match key.kind {
+        Kind::Venue => {
+            let (comp_id, partition) = (settings.venue.comp_id.clone(), settings.venue.partition);
+            settings.venue = Venue { comp_id, partition, ..typed(key.kind, fields) };
+        }
+        Kind::Limits => settings.limits = typed::<LimitsTable>(key.kind, fields),
+        Kind::Hours => match settings.hours.iter_mut().find(|hours| hours.name == key.id) {
+            Some(hours) => *hours = typed(key.kind, fields),
+            None => settings.hours.push(typed(key.kind, fields)),
+        },
+        Kind::Fees => settings.fee_tier = typed::<Fees>(key.kind, fields).tiers,
+        Kind::Schedule => settings.schedule = typed::<Schedule>(key.kind, fields).lines,
+        _ => {}
+    }
+}
+
+/// The firm of an account or session; 0: none.
+pub fn firm_of(fields: &Fields) -> u32 {
+    fields.get("firm").and_then(|firm| firm.as_u64()).unwrap_or(0) as u32
+}
+
+/// Whether this is a drop copy session that is not closed.
+pub fn is_drop_copy(fields: &Fields) -> bool {
+    fields.get("drop_copy").is_some_and(|is| is == true) && status_of(fields) != Status::Closed
+}

@@ -1,0 +1,387 @@
+//! `portcullis operate show`: what the venue has of members, orders and instruments.
+//!
+//! Queries read the shadow engine between two batches, so no order waits for them. Decimals are
+//! text, as exact as the venue has them.
+
+use engine::Engine;
+use engine::state::book::Kind;
+use engine::state::indices::SessionIndex;
+use engine::state::orders::table::Order;
+use engine::state::risk::Blocked;
+use engine::state::risk::accounts::{Account, RiskLimits};
+use engine::state::risk::exposure::Position;
+use engine::state::sessions::session::OWN_FIRM;
+use sbe_schemas::header::{fill_text, text};
+use sbe_schemas::show::Decimal;
+use sbe_schemas::types::{FixVersion, Protocol, Side};
+use serde_json::{Value, json};
+use std::ops::Range;
+
+/// Rows of one answer.
+pub const ROWS_MAX: usize = 10_000;
+
+const FIX: &str = "use show instruments, sessions, firms, accounts, fees, balances, positions or orders; the last three \
+                   take FIRM/ACCOUNT, and orders also a COMPID";
+
+/// Columns and rows.
+type Table = (&'static [&'static str], Vec<Vec<Value>>);
+
+/// The rows of a page, and one more if there is one. Rows before it are not formatted.
+struct Page {
+    /// The cursor of the first row, and as many numbers as there are rows.
+    wanted: Range<usize>,
+    /// The cursor of the next page.
+    next: usize,
+}
+
+/// Bits of a cursor that count rows. Those above count groups, such as accounts, to skip first.
+const ROW_BITS: u32 = 32;
+
+impl Page {
+    fn of<T>(
+        &self,
+        all: impl Iterator<Item = T>,
+        row: impl Fn(T) -> Vec<Value>,
+    ) -> Vec<Vec<Value>> {
+        all.skip(self.wanted.start).take(self.wanted.len() + 1).map(row).collect()
+    }
+
+    /// The same for rows in groups. The groups before the page are not read.
+    fn of_groups<I: Iterator>(
+        &mut self,
+        groups: Range<u32>,
+        items_of: impl Fn(u32) -> I,
+        row: impl Fn(I::Item) -> Vec<Value>,
+    ) -> Vec<Vec<Value>> {
+        let (first, count) = (self.wanted.start, self.wanted.len());
+        let groups = groups.enumerate().skip(first >> ROW_BITS);
+        let all = groups.flat_map(|(at, group)| (at << ROW_BITS..).zip(items_of(group)));
+        let page: Vec<_> = all.skip(first % (1 << ROW_BITS)).take(count + 1).collect();
+        if let Some((cursor, _)) = page.get(count) {
+            self.next = *cursor;
+        }
+        page.into_iter().map(|(_, item)| row(item)).collect()
+    }
+}
+
+/// These rows of a table.
+pub fn table(
+    words: &str,
+    engine: &Engine,
+    wanted: Range<usize>,
+) -> Result<admin::response::Table, String> {
+    let words: Vec<&str> = words.split_whitespace().collect();
+    let page = &mut Page { wanted: wanted.clone(), next: wanted.end };
+    let everyone = 0..engine.risk().accounts().count();
+    let only = |whose| account(engine, whose).map(|at| at..at + 1);
+    let of_session = |at| {
+        let at = SessionIndex(at);
+        engine.orders_of(at).map(move |(order, id)| (at, order, &id[..]))
+    };
+    let (columns, mut rows) = match words[..] {
+        ["instruments"] => instruments(engine, page),
+        ["sessions"] => sessions(engine, page),
+        ["fees"] => fees(engine, page),
+        ["firms"] => firms(engine, page),
+        ["accounts"] => accounts(engine, page, everyone),
+        ["balances"] => balances(engine, page, everyone),
+        ["positions"] => positions(engine, page, everyone),
+        ["orders"] => orders(engine, page, 0..engine.sessions().len() as u32, of_session),
+        ["accounts", whose] => accounts(engine, page, only(whose)?),
+        ["balances", whose] => balances(engine, page, only(whose)?),
+        ["positions", whose] => positions(engine, page, only(whose)?),
+        ["orders", whose] if whose.contains('/') => {
+            let own = |at| engine.orders_of_account(at).map(|(at, order, id)| (at, order, &id[..]));
+            orders(engine, page, only(whose)?, own)
+        }
+        ["orders", name] => {
+            let SessionIndex(at) = session(engine, name)?;
+            orders(engine, page, at..at + 1, of_session)
+        }
+        _ => return Err(format!("\"show {}\" is not a command: {FIX}", words.join(" "))),
+    };
+    let more = rows.len() > wanted.len();
+    rows.truncate(wanted.len());
+    let columns: Vec<String> = columns.iter().map(|column| (*column).to_owned()).collect();
+    let rows = rows.into_iter().map(|row| columns.iter().cloned().zip(row).collect()).collect();
+    let next = more.then(|| page.next.to_string());
+    Ok(admin::response::Table { columns, rows, more, next, sequence: engine.seq() })
+}
+
+/// Fees that can be paid out, and deposits minus withdrawals.
+fn fees(engine: &Engine, page: &Page) -> Table {
+    let money = engine.risk().money();
+    let row = |at| {
+        vec![
+            name(&money.full_name(at)),
+            json!(decimal(money.fees(at))),
+            json!(decimal(money.deposited(at))),
+        ]
+    };
+    (&["asset", "fees", "netDeposits"], page.of(0..money.assets_len(), row))
+}
+
+fn instruments(engine: &Engine, page: &Page) -> Table {
+    let row = |at: usize| {
+        let i = &engine.instruments()[at];
+        let price = |ticks: i64| (ticks != 0).then(|| decimal(i.price(ticks).into()));
+        let best = |side| engine.books().best(at as u32, Kind::Shown, side).and_then(price);
+        vec![
+            name(&i.symbol),
+            json!(format!("{:?}", i.phase)),
+            json!(best(Side::Buy)),
+            json!(best(Side::Sell)),
+            json!(price(i.last)),
+            json!(price(i.reference)),
+            json!(engine.book(at).map_or(0, |book| book.orders)),
+        ]
+    };
+    let columns = &["symbol", "phase", "bid", "offer", "last", "reference", "shownOrders"];
+    (columns, page.of(0..engine.instruments().len(), row))
+}
+
+fn sessions(engine: &Engine, page: &Page) -> Table {
+    let row = |(at, s): (u32, &engine::state::sessions::session::Session)| {
+        let silent = engine.now().saturating_sub(s.last_heard()) / 1_000_000_000;
+        vec![
+            name(&s.comp_id),
+            json!(match s.fix_version.known() {
+                _ if s.protocol == Protocol::Sbe => "SBE",
+                Some(FixVersion::Fix42) => "FIX 4.2",
+                Some(FixVersion::Fix50Sp2) => "FIX 5.0 SP2",
+                Some(FixVersion::Fix44) | None => "FIX 4.4",
+            }),
+            firm(s.firm),
+            json!(s.bound.is_some()),
+            json!(s.bound.map(|_| silent)),
+            json!(s.next_in - 1),
+            json!(s.next_out - 1),
+            json!(engine.orders_of(SessionIndex(at)).count()),
+            json!(s.blocked().is_some()),
+        ]
+    };
+    let columns = &[
+        "session",
+        "protocol",
+        "firm",
+        "connected",
+        "silentSeconds",
+        "received",
+        "sent",
+        "openOrders",
+        "blocked",
+    ];
+    (columns, page.of((0..).zip(engine.sessions()), row))
+}
+
+fn firms(engine: &Engine, page: &Page) -> Table {
+    let configured =
+        (0..).zip(engine.risk().accounts().firms()).filter(|(_, f)| f.number & OWN_FIRM == 0);
+    let row = |(at, f): (u32, &engine::state::risk::accounts::Firm)| {
+        let mut row = vec![firm(f.number)];
+        row.extend(used(&f.party, engine.risk().open_value(Blocked::Firm(at))));
+        row
+    };
+    (
+        &["firm", "openOrders", "ordersMax", "notional", "notionalMax", "positionMax", "blocked"],
+        page.of(configured, row),
+    )
+}
+
+fn accounts(engine: &Engine, page: &Page, chosen: Range<u32>) -> Table {
+    let row = |at: u32| {
+        let account = engine.risk().accounts().get(at);
+        let mut row = owner(engine, account);
+        row.push(json!(account.funded));
+        row.extend(used(&account.party, engine.risk().open_value(Blocked::Account(at))));
+        let rates = engine.risk().rates(at, None);
+        row.extend([json!(rates.maker_ppm), json!(rates.taker_ppm)]);
+        row
+    };
+    let columns = &[
+        "firm",
+        "account",
+        "funded",
+        "openOrders",
+        "ordersMax",
+        "notional",
+        "notionalMax",
+        "positionMax",
+        "blocked",
+        "makerPpm",
+        "takerPpm",
+    ];
+    (columns, page.of(chosen, row))
+}
+
+/// What a firm or account has open, its limits, and whether it is blocked.
+fn used(party: &engine::state::risk::accounts::Party, open_value: i128) -> [Value; 6] {
+    let limits = &party.limits;
+    let limit = |max: i128, exponent| (max != i128::MAX).then(|| scaled(max, exponent));
+    let orders_max = limits.open_orders_max;
+    [
+        json!(party.open_orders),
+        json!((orders_max != RiskLimits::NONE.open_orders_max).then_some(orders_max)),
+        json!(scaled(open_value, -16)),
+        json!(limit(limits.open_notional_max, -16)),
+        json!(limit(limits.position_max, -8)),
+        json!(party.blocks.any()),
+    ]
+}
+
+fn balances(engine: &Engine, page: &mut Page, chosen: Range<u32>) -> Table {
+    let money = engine.risk().money();
+    let held = |at| {
+        let all = money.balances_of(at).map(move |(asset, it)| (at, asset, it));
+        all.filter(|(.., it)| it.total != 0 || it.reserved != 0)
+    };
+    let rows = page.of_groups(chosen, held, |(at, asset, it)| {
+        let mut row = owner(engine, engine.risk().accounts().get(at));
+        row.push(name(&money.full_name(asset)));
+        row.extend([it.total, it.reserved].map(|units| json!(decimal(units))));
+        row
+    });
+    (&["firm", "account", "asset", "balance", "reserved"], rows)
+}
+
+fn positions(engine: &Engine, page: &mut Page, chosen: Range<u32>) -> Table {
+    let risk = engine.risk();
+    let held = |at| {
+        let lots = move |(i, it): (u32, Position)| {
+            (at, i, [it.net, it.open_qty(Side::Buy).0, it.open_qty(Side::Sell).0])
+        };
+        risk.positions_from(at, 0).map(lots).filter(|(.., lots)| *lots != [0; 3])
+    };
+    let rows = page.of_groups(chosen, held, |(at, instrument, lots)| {
+        let (mut row, i) =
+            (owner(engine, risk.accounts().get(at)), &engine.instruments()[instrument as usize]);
+        row.push(name(&i.symbol));
+        row.extend(lots.map(|lots| json!(i.amount(lots).to_string())));
+        row
+    });
+    (&["firm", "account", "symbol", "position", "buying", "selling"], rows)
+}
+
+fn orders<'a, I: Iterator<Item = (SessionIndex, &'a Order, &'a [u8])>>(
+    engine: &Engine,
+    page: &mut Page,
+    owners: Range<u32>,
+    orders_of: impl Fn(u32) -> I,
+) -> Table {
+    let rows = page.of_groups(owners, orders_of, |(at, order, cl_ord_id)| {
+        open_order(engine, &engine.sessions()[at.place()].comp_id, order, cl_ord_id)
+    });
+    let columns = &[
+        "session",
+        "account",
+        "orderId",
+        "clOrdId",
+        "symbol",
+        "side",
+        "type",
+        "timeInForce",
+        "price",
+        "stopPx",
+        "quantity",
+        "filled",
+        "displayQty",
+    ];
+    (columns, rows)
+}
+
+fn open_order(engine: &Engine, comp_id: &[u8], order: &Order, cl_ord_id: &[u8]) -> Vec<Value> {
+    let i = &engine.instruments()[order.instrument.0 as usize];
+    let account = engine.risk().accounts().get(engine.account_of_order(order));
+    let price = |ticks: i64| (ticks != 0).then(|| decimal(i.price(ticks).into()));
+    vec![
+        name(comp_id),
+        name(&account.name),
+        json!(order.id.0),
+        name(cl_ord_id),
+        name(&i.symbol),
+        json!(format!("{:?}", order.side)),
+        json!(format!("{:?}", order.ord_type)),
+        json!(format!("{:?}", order.time_in_force)),
+        json!(price(order.ticks).filter(|_| !order.is_market())),
+        json!(price(engine.stop_ticks(order))),
+        json!(decimal(i.qty(order.lots).into())),
+        json!(decimal(i.qty(order.filled_lots).into())),
+        json!((order.display_lots != 0).then(|| decimal(i.qty(order.display_lots).into()))),
+    ]
+}
+
+/// The account `FIRM/NAME`. Without a firm the number is left out, as in `/CLIENT1`.
+fn account(engine: &Engine, whose: &str) -> Result<u32, String> {
+    let (number, account) = whose.split_once('/').unwrap_or(("", whose));
+    let (accounts, account) = (engine.risk().accounts(), fill_text(account.as_bytes()));
+    let in_firm = |firm| accounts.find(firm, &account?);
+    let found = match number {
+        "" => accounts
+            .firms()
+            .iter()
+            .map(|f| f.number)
+            .filter(|n| n & OWN_FIRM != 0)
+            .find_map(in_firm),
+        number => number.parse().ok().and_then(in_firm),
+    };
+    found.ok_or_else(|| {
+        format!("there is no account {whose}; an account is FIRM/NAME, as in 1/MAIN")
+    })
+}
+
+fn session(engine: &Engine, name: &str) -> Result<SessionIndex, String> {
+    let found = fill_text(name.as_bytes()).and_then(|comp_id| engine.find_session(&comp_id));
+    found.ok_or_else(|| format!("there is no session {name}"))
+}
+
+fn owner(engine: &Engine, account: &Account) -> Vec<Value> {
+    vec![firm(engine.risk().accounts().firm(account.firm).number), name(&account.name)]
+}
+
+/// A session without a firm has one of its own, which has no number for people.
+fn firm(number: u32) -> Value {
+    if number & OWN_FIRM == 0 { json!(number) } else { Value::Null }
+}
+
+pub fn name(padded: &[u8]) -> Value {
+    json!(String::from_utf8_lossy(text(padded)))
+}
+
+fn decimal(units: i128) -> String {
+    scaled(units, -8)
+}
+
+fn scaled(mantissa: i128, exponent: i8) -> String {
+    Decimal { mantissa, exponent }.to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::cell::Cell;
+
+    /// Group n has n % 4 rows. Returns a page of two, the next cursor, and the groups read.
+    fn page_from(first: usize) -> (Vec<Vec<Value>>, Option<usize>, u32) {
+        let (mut page, read) = (Page { wanted: first..first + 2, next: 0 }, Cell::new(0));
+        let items_of = |group| {
+            read.set(read.get() + 1);
+            (0..group % 4).map(move |item| [group, item])
+        };
+        let mut rows = page.of_groups(5..200, items_of, |item| vec![json!(item)]);
+        let next = (rows.len() > 2).then_some(page.next);
+        rows.truncate(2);
+        (rows, next, read.get())
+    }
+
+    #[test]
+    fn a_cursor_gives_the_page_of_a_row_count_without_reading_earlier_groups() {
+        let (mut cursor, mut count) = (Some(0), 0);
+        while let Some(first) = cursor {
+            let (rows, next, read) = page_from(first);
+            assert_eq!(rows, page_from(count).0);
+            assert!(read <= 4, "{read} groups for the rows from {count} on");
+            (cursor, count) = (next, count + rows.len());
+        }
+        assert_eq!(count, (5..200).map(|group| group % 4).sum::<usize>());
+    }
+}

@@ -1,0 +1,204 @@
+//! Searches entities, the trading state, the audit trail and message logs for a text.
+//!
+//! A request examines a bounded number of items and returns the position at which to continue, so
+//! the size of the venue does not decide how long it holds the store or the shadow engine.
+
+use super::queries::{CHANGES_MAX, audit_entry, limit, position, shown};
+use super::{Handled, Service};
+use crate::operator::show;
+use acceptors::message_log::file_in;
+use admin::audit::{AuditEntry, Note};
+use admin::inspect::{LoggedMessage, Messages, Search, Subject};
+use admin::response::{Page, Table};
+use admin::{Fields, Key, Kind, Response};
+use codecs::fix::versions::tag_name;
+use config::planning::draft::not_found;
+use config::planning::store::{Store, entity, fields, firm_of};
+use engine::Engine;
+use engine::state::admin::requests::Request;
+use sbe_schemas::types::AdminResult;
+use serde_json::Value;
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+/// Entities that one request examines.
+const ENTITIES_MAX: usize = 50_000;
+/// Rows or audit entries that one request examines while the shadow engine waits.
+const ROWS_MAX: usize = 5_000;
+/// Changes in one audit entry. An import has thousands, and `Query::Request` returns them.
+const ENTRY_CHANGES_MAX: usize = 100;
+
+/// The text of a search, in lower case.
+struct Needle(Vec<u8>);
+
+impl Needle {
+    fn is_in(&self, text: impl AsRef<[u8]>) -> bool {
+        self.0.is_empty()
+            || text.as_ref().windows(self.0.len()).any(|part| part.eq_ignore_ascii_case(&self.0))
+    }
+}
+
+impl Service {
+    pub(super) fn search(self: &Arc<Self>, search: Search) -> Handled<Response> {
+        let Search { subject, text, paging } = search;
+        let (needle, limit) = (Needle(text.to_ascii_lowercase().into()), limit(&paging)?);
+        Ok(match subject {
+            Subject::Entities(kind) => {
+                self.read(|_| ())?;
+                let after = paging.after.as_deref();
+                Response::data(entities(&self.store(), kind, &needle, after, limit))
+            }
+            Subject::State(words) => {
+                let first = position(&paging)? as usize;
+                let rows = first..first + ROWS_MAX;
+                let table = self.read(move |engine| show::table(&words, engine, rows))?;
+                let table =
+                    table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
+                Response::data(matching_rows(table, first, &needle, limit))
+            }
+            Subject::Audit => {
+                let before = if paging.after.is_some() { position(&paging)? } else { u64::MAX };
+                let Page { items, next } =
+                    self.read(move |engine| requests(engine, before, &needle, limit))?;
+                Response::data(Page { items: items.iter().map(short_entry).collect(), next })
+            }
+            Subject::Messages(session) => Response::data(self.messages(&session, &needle, limit)?),
+        })
+    }
+
+    /// Reads both files, whose size `host.message_log_mib` bounds.
+    fn messages(
+        self: &Arc<Self>,
+        session: &str,
+        needle: &Needle,
+        limit: usize,
+    ) -> Handled<Messages> {
+        self.read(|_| ())?;
+        let key = Key::new(Kind::Session, session);
+        let settings = self.store().get(&key);
+        let settings = settings.ok_or_else(|| {
+            Response::of(AdminResult::NotFound).with_problems(vec![not_found(&key)])
+        })?;
+        let (mut lines, mut more) = (VecDeque::<String>::new(), false);
+        let take = |line: &str| {
+            let owner = line.split(' ').nth(1);
+            if owner == Some("*") || owner == Some(session) && needle.is_in(line) {
+                lines.push_front(line.into());
+                more |= lines.len() > limit;
+                lines.truncate(limit);
+            }
+            Ok(())
+        };
+        file_in(&self.host.host.data).read(take, || false).map_err(|error| {
+            Response::unavailable(format!("the message log cannot be read: {error}"))
+        })?;
+        let items: Vec<_> = lines.iter().map(|line| logged_message(line)).collect();
+        let named = |field: &str| {
+            let (tag, _) = field.split_once('=')?;
+            Some((tag.to_owned(), tag_name(tag.parse().ok()?)?.to_owned()))
+        };
+        Ok(Messages {
+            host: self.name().into(),
+            is_recording: settings.get("message_log").is_some_and(|is_on| is_on == true),
+            tags: items.iter().flat_map(|item| item.message.split('|')).filter_map(named).collect(),
+            items,
+            more,
+        })
+    }
+}
+
+fn short_entry(request: &Request) -> AuditEntry {
+    let mut entry = audit_entry(request);
+    entry.changes_omitted += entry.changes.len().saturating_sub(ENTRY_CHANGES_MAX);
+    entry.changes.truncate(ENTRY_CHANGES_MAX);
+    entry
+}
+
+fn logged_message(line: &str) -> LoggedMessage {
+    let mut parts = line.trim_end().splitn(5, ' ');
+    let [time, _, port, direction, message] =
+        [(); 5].map(|()| parts.next().unwrap_or_default().to_owned());
+    LoggedMessage { time, port, direction, message }
+}
+
+fn entities(
+    store: &Store,
+    kind: Kind,
+    needle: &Needle,
+    after: Option<&str>,
+    limit: usize,
+) -> Page<Fields> {
+    let rest = store.range(kind, after.unwrap_or("")).skip_while(|(id, _)| Some(*id) == after);
+    let (mut items, mut last) = (Vec::new(), "");
+    for (examined, (id, stored)) in rest.enumerate() {
+        if items.len() == limit || examined == ENTITIES_MAX {
+            return Page { items, next: Some(last.into()) };
+        }
+        if needle.is_in(id) || has_owner(kind, stored, needle) {
+            items.push(shown(kind, entity(kind, id, stored)));
+        }
+        last = id;
+    }
+    Page { items, next: None }
+}
+
+/// No other field may decide a match: that would reveal credentials.
+fn has_owner(kind: Kind, stored: &[u8], needle: &Needle) -> bool {
+    let text = |fields: &Fields, name: &str| {
+        fields.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
+    };
+    match kind {
+        Kind::Session => {
+            let fields = fields(stored);
+            needle.is_in(format!("{}/{}", firm_of(&fields), text(&fields, "account")))
+        }
+        // Keys can be millions, so only candidates are parsed.
+        Kind::ApiKey if needle.is_in(stored) || stored.contains(&b'\\') => {
+            let fields = fields(stored);
+            ["account", "session"].iter().any(|name| needle.is_in(text(&fields, name)))
+        }
+        _ => false,
+    }
+}
+
+/// `first` is the offset of the table's first row.
+fn matching_rows(mut table: Table, first: usize, needle: &Needle, limit: usize) -> Table {
+    let is_match = |cell: &Value| match cell {
+        Value::String(text) => needle.is_in(text),
+        Value::Number(number) => needle.is_in(number.to_string()),
+        _ => false,
+    };
+    for (offset, row) in (first..).zip(std::mem::take(&mut table.rows)) {
+        if table.rows.len() == limit {
+            return Table { more: true, next: Some(offset.to_string()), ..table };
+        }
+        if row.values().any(is_match) {
+            table.rows.push(row);
+        }
+    }
+    table
+}
+
+/// The requests before a sequence, newest first. A page ends early if it has many changes.
+fn requests(engine: &Engine, before: u64, needle: &Needle, limit: usize) -> Page<Request> {
+    let older = engine.admin().requests.after(0).rev().skip_while(|it| it.seq >= before);
+    let (mut items, mut changes, mut last) = (Vec::new(), 0, before);
+    for (examined, request) in older.enumerate() {
+        // The first note has the command and its arguments.
+        let is_match = [&request.author[..], &request.id].into_iter().any(|it| needle.is_in(it))
+            || request.notes.first().is_some_and(|note| needle.is_in(note))
+            || needle.is_in(format!("{:?}", request.result));
+        if is_match {
+            changes += request.notes.iter().map(|note| Note::changes_max(note)).sum::<usize>();
+        }
+        if items.len() == limit
+            || examined == ROWS_MAX
+            || changes > CHANGES_MAX && !items.is_empty()
+        {
+            return Page { items, next: Some(last.to_string()) };
+        }
+        items.extend(is_match.then(|| request.clone()));
+        last = request.seq;
+    }
+    Page { items, next: None }
+}

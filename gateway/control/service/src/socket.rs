@@ -1,0 +1,78 @@
+//! The operator's Unix socket in the data directory, which only its owner can open.
+//!
+//! A connection carries one line, a request in JSON or plain words, and gets one line of JSON.
+
+use super::Service;
+use admin::client::REQUEST_BYTES_MAX;
+use admin::{Caller, Operation, Request, Response};
+use anyhow::Context;
+use app::operator::{COMMAND_TIMEOUT, POLL_INTERVAL, SOCKET};
+use sbe_schemas::types::AdminResult;
+use serde_json::{Value, json};
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use sys::local::LocalListener;
+use sys::threads::thread::spawn;
+
+/// Further connections wait in the kernel's backlog.
+const CONNECTIONS_MAX: usize = 32;
+
+/// # Errors
+/// The socket cannot be created there.
+pub fn listen(data: &Path) -> anyhow::Result<LocalListener> {
+    let path = data.join(SOCKET);
+    LocalListener::open(&path)
+        .with_context(|| format!("{}: cannot listen for the operator", path.display()))
+}
+
+/// Serves each connection on a thread of its own, until `stop` is set.
+pub fn serve(
+    listener: &LocalListener,
+    stop: &AtomicBool,
+    respond: impl Fn(&str) -> Value + Send + Sync + 'static,
+) {
+    let respond = Arc::new(respond);
+    while !stop.load(Ordering::Acquire) {
+        listener.wait(POLL_INTERVAL);
+        let has_room = Arc::strong_count(&respond) <= CONNECTIONS_MAX;
+        let Some(mut stream) = has_room.then(|| listener.accept(COMMAND_TIMEOUT)).flatten() else {
+            std::thread::sleep(POLL_INTERVAL / 20);
+            continue;
+        };
+        let respond = Arc::clone(&respond);
+        spawn("admin request", move || {
+            let request = stream.read_request(REQUEST_BYTES_MAX);
+            let request_bytes = request.as_ref().map_or(0, String::len);
+            let text = request.map_or_else(invalid, |line| respond(&line)).to_string();
+            release_memory_after(request_bytes + text.len());
+            let _ = stream.write_line(&text); // The caller may have left.
+        });
+    }
+}
+
+/// Parsed JSON takes many times the size of its text. Call this when it has been dropped.
+pub(super) fn release_memory_after(text_bytes: usize) {
+    const LARGE_BYTES: usize = 256 << 10;
+    if text_bytes >= LARGE_BYTES {
+        sys::huge::release_free_memory();
+    }
+}
+
+impl Service {
+    /// The response to a line from the socket.
+    pub fn on_line(self: &Arc<Self>, line: &str) -> Value {
+        if line.starts_with('{') {
+            return serde_json::from_str(line).map_or_else(invalid, |request| self.handle(request));
+        }
+        self.handle(Request::new(
+            None,
+            Caller::Local("socket".into()),
+            Operation::Words(line.into()),
+        ))
+    }
+}
+
+pub(super) fn invalid(error: impl ToString) -> Value {
+    json!(Response::rejected(AdminResult::Invalid, error))
+}
