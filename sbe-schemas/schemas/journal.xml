@@ -1057,4 +1057,11 @@
     <field name="instrument" id="5" type="uint32"/>
     <field name="settles" id="6" type="Boolean" description="Sets the position to 0 first"/>
   </sbe:message>
+  <sbe:message name="PhaseUpdate" id="130" description="Operator, since rules 15: enters the phase that follows from status, halts and schedule">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="instrument" id="2" type="uint32" description="0: every instrument"/>
+    <field name="phase" id="3" type="Phase" description="The scheduled phase of an instrument that has none"/>
+    <field name="replacesPhase" id="4" type="Boolean" description="It also replaces a scheduled phase"/>
+    <field name="liftsHalt" id="5" type="Boolean" description="Lifts the halt of the instrument, or with 0 that of the market"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 14;
+pub const RULES_VERSION: u16 = 15;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -186,4 +186,11 @@ conditions! {
 
     /// A long asset name whose first code is taken gets the next free one.
     assigns_free_asset_codes: 14,
+
+    /// The venue's block, halts and the scheduled phase are separate facts, and phases follow from them.
+    derives_trading_state: 15,
+    /// First deposits, and transfers outside a request, pass the checks of the ledger.
+    checks_every_transfer: 15,
+    /// The audit trail names the account and asset or instrument of a value, and has those of busts.
+    names_audit_subjects: 15,
 }

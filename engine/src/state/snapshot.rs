@@ -197,7 +197,7 @@ impl Engine {
         }
         self.save_hours(w);
         if self.rules.has_admin_requests() {
-            self.admin.save(w);
+            self.admin.save(self.rules, w);
         }
     }
 
@@ -291,6 +291,10 @@ impl Engine {
             *line = if r.flag()? { Some(Line::load(r, instruments)?) } else { None };
         }
         self.load_hours(r)?;
-        if self.rules.has_admin_requests() { self.admin.load(r) } else { Ok(()) }
+        if self.rules.has_admin_requests() {
+            self.admin.load(r, self.rules, counts)
+        } else {
+            Ok(())
+        }
     }
 }

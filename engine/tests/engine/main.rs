@@ -13,6 +13,7 @@ mod earlier_names;
 mod edges;
 mod extremes;
 mod fixtures;
+mod halts;
 mod hostile;
 mod hours;
 mod no_alloc;

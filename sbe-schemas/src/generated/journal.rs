@@ -1120,6 +1120,20 @@ sbe_messages! {
         /// Sets the position to 0 first.
         settles: BooleanCode,
     }
+
+    /// Operator, since rules 15: enters the phase that follows from status, halts and schedule.
+    pub struct PhaseUpdate = 130, 47 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// 0: every instrument.
+        instrument: U32,
+        /// The scheduled phase of an instrument that has none.
+        phase: PhaseCode,
+        /// It also replaces a scheduled phase.
+        replaces_phase: BooleanCode => replacesPhase,
+        /// Lifts the halt of the instrument, or with 0 that of the market.
+        lifts_halt: BooleanCode => liftsHalt,
+    }
 }
 
 sbe_blocks! {

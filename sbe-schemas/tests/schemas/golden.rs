@@ -93,7 +93,8 @@ fn every_block() -> Vec<Known> {
             SessionControl SequenceSkipped Postponed Resumed Completed
             OrderBatch ListRequest ListStatus OrderDetails ReplaceTerms DuplicateDetails LongClOrdId
             RequestDetails LogonTerms RulesActive
-            AssetDefine InstrumentTerms TickBandDefine PositionLimitDefine PositionAdjust;
+            AssetDefine InstrumentTerms TickBandDefine PositionLimitDefine PositionAdjust
+            PhaseUpdate;
         "order-entry" order_entry:
             ExecutionReportNew ExecutionReportTrade ExecutionReportReplaced ExecutionReportCanceled ExecutionReportExpired
             ExecutionReportRejected ExecutionReportRestated MassActionReport ExecutionReportStatus StatusUnknownOrder CancelReject

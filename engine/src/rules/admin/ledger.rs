@@ -2,36 +2,37 @@
 //!
 //! A reference is booked at most once. A rejected entry does not use up its reference.
 
+use super::audit::Unit;
 use crate::state::admin::ledger::{Booking, Posting};
 use crate::state::admin::requests::Observed;
 use crate::state::engine::Engine;
 use sbe_schemas::header::text;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{AdminResult, Boolean, EntityStatus, LedgerKind};
+use sbe_schemas::types::{AdminResult, Boolean, LedgerKind};
 
 impl Engine {
     pub(super) fn on_ledger_post(&mut self, post: &j::LedgerPost) -> Result<(), AdminResult> {
         let posting = self.check_ledger_post(post)?;
-        let Posting { kind, amount, .. } = posting;
-        let before = self.totals(&posting);
+        let Posting { kind, asset, amount, from, to, .. } = posting;
+        let owners = from.into_iter().chain(to).map(Some).chain([None]);
+        let before: Vec<_> = owners.map(|owner| self.reading(owner, Unit::Asset(asset))).collect();
         self.risk.post(&posting);
-        let subjects = [Observed::FromBalance, Observed::ToBalance, Observed::Fees];
-        for ((subject, before), after) in
-            subjects.into_iter().zip(before).zip(self.totals(&posting))
-        {
-            if before != after {
-                self.observe(subject, before, after);
-            }
-        }
-        if let Some(hold) = self.admin.ledger.0.get_mut(&posting.hold) {
-            hold.held -= amount;
-            let left = hold.held;
-            self.observe(Observed::Held, left + amount, left);
-        }
+        self.observe_changes(before);
         let mut booking = Booking { posting, held: 0, seq: self.seq, time: self.now };
-        if kind == LedgerKind::Hold {
-            booking.held = amount;
-            self.observe(Observed::Held, 0, amount);
+        let held = match self.admin.ledger.0.get_mut(&booking.posting.hold) {
+            Some(hold) => {
+                hold.held -= amount;
+                Some((hold.held + amount, hold.held))
+            }
+            None if kind == LedgerKind::Hold => {
+                booking.held = amount;
+                Some((0, amount))
+            }
+            None => None,
+        };
+        if let Some((before, after)) = held {
+            self.observe(Observed::Held, before, after);
+            self.name_subject(from, Unit::Asset(asset));
         }
         self.admin.ledger.0.insert(text(&post.reference).into(), booking);
         Ok(())
@@ -51,11 +52,8 @@ impl Engine {
         let Posting { kind, asset, amount, from, to, ref hold } = posting;
         // The payment behind a hold may have been sent already, so it can always be settled.
         let settles_hold = !hold.is_empty() && to.is_none();
-        if !settles_hold && !self.may_move(asset, from, to) {
-            return Err(AdminResult::NotActive);
-        }
-        if !settles_hold && from.is_some_and(|from| self.is_in_debt(from)) {
-            return Err(AdminResult::InDebt);
+        if !settles_hold {
+            self.check_movement(asset, from, to)?;
         }
         if kind == LedgerKind::Deposit && !self.risk.money().can_take(asset, amount) {
             return Err(AdminResult::OutOfRange);
@@ -73,8 +71,8 @@ impl Engine {
             None => amount,
         };
         // Orders of an unfunded account can spend what is held.
-        let overdraws =
-            kind != LedgerKind::Release && from.is_some() && amount > self.totals(&posting)[0];
+        let overdraws = kind != LedgerKind::Release
+            && from.is_some_and(|at| amount > self.risk.money().balance(at, asset).total);
         if amount > available || overdraws {
             Err(AdminResult::InsufficientBalance)
         } else {
@@ -108,53 +106,37 @@ impl Engine {
         Ok(Posting { kind, asset, amount, from, to, hold: hold.into() })
     }
 
-    fn is_in_debt(&self, account: u32) -> bool {
-        self.rules.has_customers() && self.risk.money().is_in_debt(account)
-    }
-
-    /// A suspension freezes funds. What is closed can only be emptied.
-    fn may_move(&self, asset: u32, from: Option<u32>, to: Option<u32>) -> bool {
-        let is_asset_open = match self.admin.assets.get(asset) {
-            EntityStatus::Active => true,
-            EntityStatus::Suspended => false,
-            EntityStatus::Closed => from.is_some() || to.is_none(),
-        };
-        is_asset_open
-            && from.is_none_or(|at| self.risk.status(at) != EntityStatus::Suspended)
-            && to.is_none_or(|at| self.risk.status(at) != EntityStatus::Closed)
-    }
-
-    /// The balances of both accounts, and the collected fees.
-    fn totals(&self, posting: &Posting) -> [i128; 3] {
-        let money = self.risk.money();
-        let total = |at: Option<u32>| at.map_or(0, |at| money.balance(at, posting.asset).total);
-        [total(posting.from), total(posting.to), money.fees(posting.asset)]
+    fn check_movement(
+        &self,
+        asset: u32,
+        from: Option<u32>,
+        to: Option<u32>,
+    ) -> Result<(), AdminResult> {
+        if self.gate(asset, from, to).obstacle().is_some() {
+            return Err(AdminResult::NotActive);
+        }
+        let is_in_debt = |at| self.rules.has_customers() && self.risk.money().is_in_debt(at);
+        if from.is_some_and(is_in_debt) { Err(AdminResult::InDebt) } else { Ok(()) }
     }
 
     /// A deposit or withdrawal without a reference.
-    pub(super) fn on_transfer(&mut self, transfer: &j::Transfer) -> AdminResult {
+    pub(crate) fn on_transfer(&mut self, transfer: &j::Transfer) -> AdminResult {
         let account = self.risk.find_account(transfer.firm.get(), &transfer.account);
-        let known = account.zip(self.risk.money().find_asset(&transfer.asset));
-        let Some((at, asset)) = known.filter(|_| transfer.initial.known() != Some(Boolean::True))
-        else {
+        let is_first = transfer.initial.known() == Some(Boolean::True);
+        let asset = self.risk.money().find_asset(&transfer.asset);
+        let is_checked = account.is_some() && (!is_first || self.rules.checks_every_transfer());
+        let Some(asset) = asset.filter(|_| is_checked) else {
             return self.risk.transfer(transfer);
         };
-        let amount = transfer.exact_amount().mantissa();
-        let (subject, from, to) = match amount {
-            ..0 => (Observed::FromBalance, account, None),
-            _ => (Observed::ToBalance, None, account),
-        };
-        if !self.may_move(asset, from, to) {
-            return AdminResult::NotActive;
+        let is_debit = transfer.exact_amount().mantissa() < 0;
+        let (from, to) = if is_debit { (account, None) } else { (None, account) };
+        if let Err(result) = self.check_movement(asset, from, to) {
+            return result;
         }
-        if from.is_some_and(|from| self.is_in_debt(from)) {
-            return AdminResult::InDebt;
-        }
-        let before = self.risk.money().balance(at, asset).total;
+        // First deposits come by the million, and the change of their account names them.
+        let before = (!is_first).then(|| self.reading(account, Unit::Asset(asset)));
         let result = self.risk.transfer(transfer);
-        if result == AdminResult::Done {
-            self.observe(subject, before, before + amount);
-        }
+        self.observe_changes(before);
         result
     }
 }

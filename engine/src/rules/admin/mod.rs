@@ -3,9 +3,11 @@
 //! Each step of a request yields one `AdminAnswer`, and the last one an `AdminFinished`. The steps of
 //! a duplicate, and those after a failed one, are skipped. `log/admin_request.rs` has the encoding.
 //!
-//! Next: `validation.rs` (definitions), `ledger.rs`, `status.rs`, `terms.rs`, `sessions.rs`,
-//! `preview.rs`.
+//! Next: `validation.rs` (definitions), `ledger.rs` with `gate.rs`, `status.rs`, `terms.rs`,
+//! `sessions.rs`, `audit.rs`, `preview.rs`.
 
+pub(crate) mod audit;
+pub(crate) mod gate;
 mod ledger;
 mod preview;
 mod sessions;
@@ -17,12 +19,18 @@ use crate::log::admin_request::{DATA_AT, next_entry};
 use crate::log::event::{Addressed, CONTROL};
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
-use crate::state::admin::requests::{Observed, Open, Request};
+use crate::state::admin::requests::{Open, Request};
 use crate::state::engine::Engine;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean};
 use validation::Validator;
+
+/// For the server's planner. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::gate::Gate;
+}
 
 impl Engine {
     /// Applies the commands that exist only for admin requests, and vets the other steps. `false`:
@@ -138,18 +146,6 @@ impl Engine {
             }
         }
         commit.result.known().unwrap_or(AdminResult::OutOfRange)
-    }
-
-    /// Adds a changed value to the audit trail of the current request, if there is one.
-    pub(crate) fn observe(
-        &mut self,
-        subject: Observed,
-        before: impl Into<i128>,
-        after: impl Into<i128>,
-    ) {
-        if let Some(request) = self.current_request() {
-            request.observed.push((subject, [before.into(), after.into()]));
-        }
     }
 
     /// Counts an order that the current request cancels.

@@ -1,5 +1,6 @@
 //! Applies tick tables, the fee settings of instruments, position limits and position adjustments.
 
+use super::audit::Unit;
 use crate::state::admin::requests::Observed;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
@@ -74,6 +75,7 @@ impl Engine {
         }
         let [before, after] = [before, before + lots].map(|lots| self.instruments[at].amount(lots));
         self.observe(Observed::Position, before.mantissa(), after.mantissa());
+        self.name_subject(Some(account), Unit::Instrument(at));
         Ok(())
     }
 

@@ -227,7 +227,9 @@ impl Engine {
                 // These must not overtake an overdue timer of the same subject.
                 j::DayEndSet::TEMPLATE_ID => self.day_ends <= self.now,
                 j::SessionWindow::TEMPLATE_ID => self.hours_due <= self.now,
-                j::PhaseSet::TEMPLATE_ID | j::ScheduleDefine::TEMPLATE_ID => {
+                j::PhaseSet::TEMPLATE_ID
+                | j::PhaseUpdate::TEMPLATE_ID
+                | j::ScheduleDefine::TEMPLATE_ID => {
                     self.timetable.iter().flatten().any(|line| line.due <= self.now)
                 }
                 _ => false,

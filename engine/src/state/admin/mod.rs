@@ -5,13 +5,31 @@
 pub mod catalog;
 pub mod ledger;
 pub mod requests;
+pub(crate) mod subject;
+pub(crate) mod trading;
 
-use crate::snapshot::{Reader, SnapshotError, Writer};
+use crate::log::Rules;
+use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
 use catalog::Catalog;
 use ledger::Ledger;
 use requests::Requests;
 use sbe_schemas::types::{EntityStatus, EntityStatusCode};
 use std::collections::BTreeMap;
+use trading::Trading;
+
+/// For the other crates of the server. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::subject::Subject;
+    pub use super::trading::PhaseFacts;
+
+    /// The facts of an instrument, by index, or of the whole market.
+    pub fn phase_facts(admin: &super::Admin, instrument: Option<usize>) -> PhaseFacts {
+        let trading = &admin.trading;
+        instrument
+            .map_or(trading.market, |at| trading.instruments.get(at).copied().unwrap_or_default())
+    }
+}
 
 /// Everything that only admin requests change.
 #[derive(Default)]
@@ -28,6 +46,7 @@ pub struct Admin {
     pub assets: Statuses,
     /// When the credentials of sessions were revoked in this term, by index.
     pub(crate) revoked: BTreeMap<u32, u64>,
+    pub(crate) trading: Trading,
 }
 
 /// Lifecycle states by index.
@@ -46,8 +65,8 @@ impl Statuses {
 }
 
 impl Admin {
-    pub(crate) fn save(&self, w: &mut Writer<'_>) {
-        let Self { catalog, requests, ledger, instruments, assets, revoked } = self;
+    pub(crate) fn save(&self, rules: Rules, w: &mut Writer<'_>) {
+        let Self { catalog, requests, ledger, instruments, assets, revoked, trading } = self;
         catalog.save(w);
         requests.save(w);
         ledger.save(w);
@@ -63,9 +82,17 @@ impl Admin {
             w.u32(*at);
             w.u64(*time);
         }
+        if rules.derives_trading_state() {
+            trading.save(w);
+        }
     }
 
-    pub(crate) fn load(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
+    pub(crate) fn load(
+        &mut self,
+        r: &mut Reader<'_>,
+        rules: Rules,
+        counts: &Counts,
+    ) -> Result<(), SnapshotError> {
         self.catalog.load(r)?;
         self.requests.load(r)?;
         self.ledger.load(r)?;
@@ -77,6 +104,9 @@ impl Admin {
         }
         for _ in 0..r.u32()? {
             self.revoked.insert(r.u32()?, r.u64()?);
+        }
+        if rules.derives_trading_state() {
+            self.trading = Trading::load(r, counts)?;
         }
         Ok(())
     }

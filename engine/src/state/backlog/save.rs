@@ -5,6 +5,7 @@ use super::{Backlog, Job, Origin, Work};
 use crate::log::command::{COMMAND_BYTES_MAX, COMMAND_HEAD_BYTES};
 use crate::log::event::Conn;
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
+use crate::state::admin::trading::{load_phase, phase_code};
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
@@ -16,7 +17,7 @@ use crate::state::tasks::{
 };
 use crate::state::work_limits::WorkLimits;
 use sbe_schemas::header::Message;
-use sbe_schemas::types::{CancelCauseCode, PhaseCode, PhaseReasonCode, Side, SideCode};
+use sbe_schemas::types::{CancelCauseCode, PhaseReasonCode, Side, SideCode};
 use zerocopy::IntoBytes;
 
 type Loaded<T> = Result<T, SnapshotError>;
@@ -126,10 +127,9 @@ impl Engine {
             2 => Work::Cascade(InstrumentIndex(r.index_below(counts.instruments)?)),
             3 => Work::DayEnd(r.u32()?),
             4 => {
-                let (next, end, to, reason) = (r.u32()?, r.u32()?, r.u8()?, r.u8()?);
+                let (next, end, to, reason) = (r.u32()?, r.u32()?, load_phase(r)?, r.u8()?);
                 r.check(next <= end && end <= counts.instruments.get(), "an index out of range")?;
-                let (to, reason) =
-                    r.known(PhaseCode(to).known().zip(PhaseReasonCode(reason).known()))?;
+                let reason = r.known(PhaseReasonCode(reason).known())?;
                 Work::Phases(Changes { next, end, to, reason, answers: r.flag()? })
             }
             5 => Work::QuoteCancel(QuoteCancel {
@@ -210,7 +210,7 @@ impl Work {
             Self::DayEnd(from) => words(w, &[3, from]),
             Self::Phases(Changes { next, end, to, reason, answers }) => {
                 words(w, &[4, next, end]);
-                w.bytes(&[to.code(), reason.code(), answers.into()]);
+                w.bytes(&[phase_code(to), reason.code(), answers.into()]);
             }
             Self::QuoteCancel(QuoteCancel {
                 session,

@@ -175,12 +175,6 @@ impl Generator {
             (2, MassActionType::Kill),
             (1, MassActionType::Unblock),
         ]);
-        let action = match (scope, action) {
-            (MassActionScope::Everyone, MassActionType::Block | MassActionType::Kill) => {
-                MassActionType::Cancel
-            }
-            _ => action,
-        };
         j::MassAction {
             instrument: self.random.pick(&[0, 0, 0, 0, 1, 2, 3, 9]).into(),
             side: self.random.pick(&[0, 0, 1, 2]),
@@ -197,7 +191,8 @@ impl Generator {
         if let Some(at) = closed
             && self.random.chance(if self.calm { 600 } else { 250 })
         {
-            return self.phase_set(at as u32 + 1, Phase::Continuous);
+            let instrument = if oracle.halts.contains(&None) { 0 } else { at as u32 + 1 };
+            return self.phase_set(instrument, Phase::Continuous);
         }
         if !oracle.blocks.is_empty() && self.random.chance(400) {
             let block = self.random.pick(&oracle.blocks);

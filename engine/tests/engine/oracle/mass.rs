@@ -117,7 +117,6 @@ impl Oracle {
             }
             // Only the operator can remove the operator's blocks. The operator can also remove
             // those of members.
-            MassActionType::Unblock if whom == Whom::Everyone => self.blocks.clear(),
             MassActionType::Unblock => {
                 self.blocks.retain(|b| b.whom != whom || (b.by_operator && !by_operator));
             }
@@ -192,13 +191,12 @@ impl Oracle {
     /// Whether new orders are blocked for the session, its user, the account and the firm.
     pub(crate) fn blocked(&self, session: usize, account: usize) -> [bool; 4] {
         let (user, firm) = (self.sessions[session].user, self.sessions[session].firm);
-        let everyone = self.blocks.iter().any(|b| b.whom == Whom::Everyone);
         let is = |whom: Whom| self.blocks.iter().any(|b| b.whom == whom);
         [
-            is(Whom::Session(session)),
+            is(Whom::Session(session)) || is(Whom::Everyone),
             is(Whom::User(user)),
             is(Whom::Account(account)),
-            is(Whom::Firm(firm)) || everyone,
+            is(Whom::Firm(firm)),
         ]
     }
 }

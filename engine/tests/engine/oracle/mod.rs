@@ -117,6 +117,8 @@ pub(crate) struct Oracle {
     pub(crate) tiers: BTreeMap<u32, Tier>,
     pub(crate) lines: BTreeMap<u32, Line>,
     pub(crate) blocks: Vec<Block>,
+    /// What the operator has halted: instruments, and as `None` the market.
+    pub(crate) halts: BTreeSet<Option<usize>>,
     pub(crate) permitted: BTreeMap<Holder, Permitted>,
     /// Every open order, by the low half of its OrderID.
     pub(crate) orders: BTreeMap<u32, Order>,

@@ -29,14 +29,26 @@ impl Oracle {
         let Some(phase) = c.phase.known() else {
             return self.answer(AdminResult::OutOfRange, 0);
         };
+        let subject = self.instrument_at(number);
+        let takes_orders = !matches!(phase, Phase::Halted | Phase::Closed);
+        if subject.is_some() && takes_orders && self.halts.contains(&None) {
+            return self.answer(AdminResult::NotActive, 0);
+        }
+        if phase == Phase::Halted {
+            self.halts.insert(subject);
+        } else {
+            self.halts.remove(&subject);
+        }
         chosen.for_each(|at| self.set_phase(at, phase, PhaseReason::Operator));
         self.answer(AdminResult::Done, 0);
     }
 
     /// Changes the phase and does all that follows from it. Setting the current phase changes
-    /// nothing.
+    /// nothing, and a halt holds against every phase but Closed.
     pub(crate) fn set_phase(&mut self, at: usize, phase: Phase, reason: PhaseReason) {
         let old = self.instruments[at].phase;
+        let is_halted = self.halts.contains(&None) || self.halts.contains(&Some(at));
+        let phase = if is_halted && phase != Phase::Closed { Phase::Halted } else { phase };
         if old == phase {
             return;
         }

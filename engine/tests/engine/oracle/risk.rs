@@ -374,6 +374,9 @@ impl Oracle {
         if amount == 0 {
             return self.answer(AdminResult::OutOfRange, 0);
         }
+        if amount < 0 && self.accounts[account].balances.values().any(|total| *total < 0) {
+            return self.answer(AdminResult::InDebt, 0);
+        }
         if amount < 0 && -amount > self.available(account, asset, None) {
             return self.answer(AdminResult::InsufficientBalance, 0);
         }

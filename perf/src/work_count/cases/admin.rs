@@ -8,7 +8,7 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("new").operate(command!(AdminRequest {
         head: head,
         request_id: text::<64>(1),
-        steps: 11
+        steps: 12
     }));
     rig.case("empty").operate(command!(AdminData { head: head }));
     rig.case("empty").operate(command!(AdminCommit { head: head }));
@@ -46,6 +46,7 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
         instrument: book,
         quantity: one,
     }));
+    rig.case("unchanged").operate(command!(PhaseUpdate { head: head, instrument: book }));
     let disconnect = command!(SessionControl {
         head: head,
         comp_id: text::<24>(taker),

@@ -1,0 +1,173 @@
+//! Derives the phase of an instrument from its status, the halts and the schedule, and applies the
+//! block of the whole venue.
+//!
+//! `state/admin/trading.rs` has the facts, and `phases.rs` carries out a change. The rules are
+//! docs/rulebook.md §4 and §7.
+
+use crate::log::output::Output;
+use crate::rules::admin::audit::Unit;
+use crate::state::admin::requests::Observed;
+use crate::state::admin::trading::PhaseFacts;
+use crate::state::engine::Engine;
+use crate::state::indices::{InstrumentIndex, SessionIndex};
+use crate::state::market::instrument::Instrument;
+use crate::state::risk::accounts::Blocker;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{AdminResult, Boolean, Phase, PhaseReason};
+
+impl Engine {
+    /// The phase that follows from the facts. A halted instrument still closes, and its halt shows
+    /// again when it would open.
+    fn derived_phase(&self, at: InstrumentIndex) -> Phase {
+        let trading = &self.admin.trading;
+        let own = trading.instruments[at.place()];
+        let is_halted = own.is_halted || trading.market.is_halted;
+        let scheduled = own.scheduled.filter(|phase| !is_halted || *phase == Phase::Closed);
+        self.forced_phase(at).or(scheduled).unwrap_or(Phase::Halted)
+    }
+
+    /// Updates the facts that a request for a phase changes at once. Scheduled phases of instruments
+    /// change in [`Self::next_phase`], so that each passes through all phases of queued requests.
+    pub(super) fn note_phase(
+        &mut self,
+        instrument: Option<InstrumentIndex>,
+        to: Phase,
+        reason: PhaseReason,
+    ) {
+        if !self.rules.derives_trading_state() {
+            return;
+        }
+        if reason == PhaseReason::Operator {
+            self.facts_mut(instrument).is_halted = to == Phase::Halted;
+        }
+        if instrument.is_none() && !is_halt(to, reason) {
+            // A volatility auction ends by itself.
+            let lasting = if to == Phase::VolatilityAuction { Phase::Continuous } else { to };
+            self.admin.trading.market.scheduled = Some(lasting);
+        }
+    }
+
+    /// The phase that an instrument enters when a request reaches it.
+    pub(super) fn next_phase(
+        &mut self,
+        at: InstrumentIndex,
+        asked: Option<Phase>,
+        reason: PhaseReason,
+    ) -> Phase {
+        match asked {
+            Some(to) if !self.rules.derives_trading_state() || is_halt(to, reason) => {
+                self.forced_phase(at).unwrap_or(to)
+            }
+            Some(to) => {
+                self.facts_mut(Some(at)).scheduled = Some(to);
+                self.derived_phase(at)
+            }
+            None => self.updated_phase(at),
+        }
+    }
+
+    /// The derived phase, except that a volatility auction runs to its end.
+    fn updated_phase(&self, at: InstrumentIndex) -> Phase {
+        match (self.instruments[at].phase, self.derived_phase(at)) {
+            (Phase::VolatilityAuction, Phase::Continuous) => Phase::VolatilityAuction,
+            (_, derived) => derived,
+        }
+    }
+
+    /// Whether the halt of the market keeps a single instrument from taking orders in this phase.
+    pub(super) fn is_kept_from(&self, phase: Phase) -> bool {
+        self.admin.trading.market.is_halted && !matches!(phase, Phase::Halted | Phase::Closed)
+    }
+
+    /// Operator command: follows a change of status, or lifts a halt.
+    pub(crate) fn on_phase_update(&mut self, m: &j::PhaseUpdate, sink: &mut Output<'_>) {
+        let instrument = InstrumentIndex::from_number(m.instrument.get());
+        let Some(phase) = m.phase.known() else {
+            return self.answer(AdminResult::OutOfRange, 0, sink);
+        };
+        let all = &mut self.admin.trading.instruments;
+        let chosen = instrument.map_or(0..all.len(), |at| at.place()..at.place() + 1);
+        let Some(chosen) = all.get_mut(chosen) else {
+            return self.answer(AdminResult::UnknownInstrument, 0, sink);
+        };
+        let replaces = m.replaces_phase == Boolean::True.into();
+        for facts in chosen.iter_mut().filter(|facts| replaces || facts.scheduled.is_none()) {
+            facts.scheduled = unless_halted(phase);
+        }
+        if m.lifts_halt == Boolean::True.into() {
+            self.facts_mut(instrument).is_halted = false;
+        }
+        if let Some(at) = instrument {
+            self.observe_phase(at, self.updated_phase(at));
+        }
+        self.ask_phase(instrument, None, PhaseReason::Operator, sink);
+    }
+
+    pub(super) fn observe_phase(&mut self, at: InstrumentIndex, to: Phase) {
+        self.observe(Observed::Phase, self.instruments[at].phase.code(), to.code());
+        self.name_subject(None, Unit::Instrument(at));
+    }
+
+    /// Gives a new instrument its facts and its first phase. One that is defined for continuous
+    /// trading joins the market in whatever phase that is.
+    pub(crate) fn enter_market(&mut self, new: &mut Instrument) {
+        if !self.rules.derives_trading_state() {
+            return;
+        }
+        let trading = &mut self.admin.trading;
+        if new.phase == Phase::Continuous {
+            new.phase = trading.market.scheduled.unwrap_or(Phase::Continuous);
+        }
+        let is_listed = new.quantity_max != 0;
+        let scheduled = unless_halted(new.phase).filter(|_| is_listed);
+        trading.instruments.push(PhaseFacts { scheduled, is_halted: false });
+        if trading.market.is_halted && new.phase != Phase::Closed {
+            new.phase = Phase::Halted;
+        }
+    }
+
+    /// `block everyone` and `unblock everyone`.
+    pub(crate) fn block_venue(&mut self, on: bool) {
+        self.admin.trading.is_blocked = on;
+        self.sessions.iter_mut().for_each(|session| session.blocks.set_venue(on));
+        if !on {
+            for at in std::mem::take(&mut self.admin.trading.blocked_earlier) {
+                self.sessions[SessionIndex(at)].blocks.set(Blocker::Operator, false);
+            }
+        }
+    }
+
+    /// Rules 15 begin. Earlier rules did not record why a session is blocked or an instrument is
+    /// halted, so every command that would have lifted that still does.
+    pub(crate) fn adopt_trading_state(&mut self) {
+        let blocked = (0..).zip(&self.sessions).filter(|(_, s)| s.blocks.has(Blocker::Operator));
+        self.admin.trading.blocked_earlier = blocked.map(|(at, _)| at).collect();
+        let facts = |at: InstrumentIndex| {
+            let scheduled = match self.instruments[at].phase {
+                _ if self.forced_phase(at).is_some() => None,
+                Phase::VolatilityAuction => Some(Phase::Continuous),
+                phase => unless_halted(phase),
+            };
+            PhaseFacts { scheduled, is_halted: false }
+        };
+        let all = (0..self.instruments.len() as u32).map(InstrumentIndex).map(facts).collect();
+        self.admin.trading.instruments = all;
+    }
+
+    fn facts_mut(&mut self, instrument: Option<InstrumentIndex>) -> &mut PhaseFacts {
+        let trading = &mut self.admin.trading;
+        match instrument {
+            Some(at) => &mut trading.instruments[at.place()],
+            None => &mut trading.market,
+        }
+    }
+}
+
+/// A line of the schedule can name Halted too, which lasts until the next line.
+fn is_halt(to: Phase, reason: PhaseReason) -> bool {
+    (to, reason) == (Phase::Halted, PhaseReason::Operator)
+}
+
+fn unless_halted(phase: Phase) -> Option<Phase> {
+    Some(phase).filter(|phase| *phase != Phase::Halted)
+}

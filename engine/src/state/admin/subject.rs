@@ -1,0 +1,45 @@
+//! The subject of a value in the audit trail: whose it is, and in which asset or instrument.
+//!
+//! The engine stores it among the notes of the request, by name, so that it can be read without
+//! the state.
+
+/// First byte of such a note. No note of a leader begins with it.
+const TAG: u8 = 1;
+
+/// The names that belong to one observed value. Each is empty if it does not apply.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Subject<'a> {
+    /// Position of the value in the request's `observed`.
+    pub value: u32,
+    /// Number of the account's firm; 0: there is no account.
+    pub firm: u32,
+    /// Name of the account.
+    pub account: &'a [u8],
+    /// Name of the asset.
+    pub asset: &'a [u8],
+    /// Symbol of the instrument.
+    pub instrument: &'a [u8],
+}
+
+impl<'a> Subject<'a> {
+    /// `None`: it is another kind of note.
+    pub fn of_note(note: &'a [u8]) -> Option<Self> {
+        let (value, rest) = note.strip_prefix(&[TAG])?.split_first_chunk()?;
+        let (firm, names) = rest.split_first_chunk()?;
+        let mut names = names.split(|byte| *byte == 0);
+        Some(Self {
+            value: u32::from_le_bytes(*value),
+            firm: u32::from_le_bytes(*firm),
+            account: names.next()?,
+            asset: names.next()?,
+            instrument: names.next()?,
+        })
+    }
+
+    pub(crate) fn note(&self) -> Vec<u8> {
+        let Self { value, firm, account, asset, instrument } = *self;
+        let names = [account, asset, instrument].join(&0);
+        [&[TAG][..], &value.to_le_bytes(), &firm.to_le_bytes(), &names].concat()
+    }
+}
