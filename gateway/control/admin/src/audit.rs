@@ -5,6 +5,7 @@
 
 use crate::entity::Fields;
 use crate::response::{Change, Problem, is_default};
+use engine::state::admin::internal::Subject;
 use engine::state::admin::requests::{Observed, Request};
 use sbe_schemas::Amount;
 use sbe_schemas::types::PhaseCode;
@@ -106,7 +107,7 @@ impl AuditEntry {
             values: request.observed.iter().map(value_change).collect(),
             problems: Vec::new(),
         };
-        for note in &request.notes {
+        for note in request.notes.iter().filter(|note| Subject::of_note(note).is_none()) {
             if let [PACKED, packed @ ..] = &note[..] {
                 let json = snap::raw::Decoder::new().decompress_vec(packed);
                 let json = json.map_err(serde::de::Error::custom)?;

@@ -16,8 +16,10 @@
 //! docs/administration.md.
 #![forbid(unsafe_code)]
 
+mod attribution;
 pub mod audit;
 pub mod client;
+mod control;
 pub mod entity;
 pub mod import;
 pub mod inspect;
@@ -30,3 +32,10 @@ pub mod words;
 pub use entity::{Fields, Key, Kind};
 pub use request::{Caller, Command, Operation, Query, Request};
 pub use response::{Outcome, Problem, Response};
+
+/// For the programs of this workspace. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::attribution::{AttributedEntry, AttributedValue};
+    pub use crate::control::{Control, Resume};
+}

@@ -150,7 +150,9 @@ fn explanation(result: AdminResult) -> Option<&'static str> {
         R::OutOfRange => "a value is out of range",
         R::CapacityReached => "a table is full; raise its size with `set limits`",
         R::InUse => "open orders or positions prevent the change",
-        R::NotActive => "the instrument, asset, account or firm is suspended or closed",
+        R::NotActive => {
+            "the instrument, asset, account or firm is suspended or closed, or the market is halted"
+        }
         R::Invalid | R::Skipped => "the request is invalid",
         R::NotFound => "it does not exist",
         R::AlreadyExists => "it exists already",

@@ -297,7 +297,7 @@ impl Service {
         }
     }
 
-    fn log(&self, header: Header, mut steps: Vec<Change>) -> Handled<Response> {
+    pub(super) fn log(&self, header: Header, mut steps: Vec<Change>) -> Handled<Response> {
         steps.insert(0, header.description);
         let answer = self.link.execute(Some(&header.request), &steps)?;
         self.confirmed.fetch_max(answer.seq, Ordering::AcqRel);
@@ -312,12 +312,14 @@ impl Service {
 
     /// Adds the changes and problems from the log, so that a retry gets the same response. Returns
     /// once this host has published them.
-    fn with_details(self: &Arc<Self>, response: Response) -> Handled<Response> {
+    pub(super) fn with_details(self: &Arc<Self>, response: Response) -> Handled<Response> {
         let seq = response.sequence.filter(|_| response.result != "RequestIdReused");
         let stored = self.on_engine(move |_, engine| engine.admin().requests.at(seq?).cloned());
         let stored =
             stored.map_err(|_| Response::unknown("the venue is still catching up with its log"))?;
-        let Some(entry) = stored.as_ref().map(audit_entry) else { return Ok(response) };
+        let Some(entry) = stored.as_ref().map(|it| audit_entry(it).entry) else {
+            return Ok(response);
+        };
         Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
             .with_problems(entry.problems))
     }
@@ -339,7 +341,7 @@ fn preview(mut plan: Plan) -> Response {
     }
 }
 
-fn rejection(result: AdminResult, problems: Vec<Problem>) -> Change {
+pub(super) fn rejection(result: AdminResult, problems: Vec<Problem>) -> Change {
     let mut step = Change::rejection(result);
     limited(problems).into_iter().for_each(|problem| step.note(&document(&Note::Problem(problem))));
     step

@@ -16,6 +16,7 @@
 
 pub mod actions;
 mod commands;
+mod controls;
 pub mod credentials;
 mod link;
 pub mod operator;

@@ -3,13 +3,15 @@
 use super::actions::LEDGER_KINDS;
 use super::{Handled, Service};
 use crate::operator::show;
-use admin::audit::{AuditEntry, Note, decimal, timestamp};
-use admin::entity::{CREDENTIALS, redacted, status_of};
+use admin::audit::{Note, decimal, timestamp};
+use admin::entity::{redacted, status_of};
+use admin::internal::AttributedEntry;
 use admin::request::{LedgerEntry, LedgerKind, PAGE_MAX, Paging};
 use admin::response::{Booking, Page};
 use admin::tables::Role;
 use admin::{Fields, Kind, Query, Response};
 use config::planning::draft::not_found;
+use config::planning::export::export;
 use config::planning::store::{Store, entity, name_of};
 use engine::Engine;
 use engine::state::admin::requests::Request;
@@ -63,7 +65,7 @@ impl Service {
                     );
                     return Ok(Response::rejected(AdminResult::Invalid, error));
                 }
-                Response::data(export(&self.store()))
+                Response::data(self.on_engine(|service, engine| export(&service.store(), engine))?)
             }
             Query::Audit(paging) => {
                 let (after, limit) = (position(&paging)?, limit(&paging)?);
@@ -153,24 +155,6 @@ fn list(store: &Store, kind: Kind, after: Option<&str>, limit: usize) -> Page<Fi
     }
 }
 
-fn export(store: &Store) -> Fields {
-    let mut tables = Fields::new();
-    for &kind in Kind::ALL {
-        let mut all: Vec<Fields> =
-            store.in_order(kind).into_iter().map(|(_, fields)| fields).collect();
-        all.iter_mut()
-            .for_each(|fields| fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str())));
-        let table = match (all.first(), kind.list_field()) {
-            (None, _) => continue,
-            (Some(only), Some(field)) => only[field].clone(),
-            (Some(only), None) if kind.is_singleton() => json!(only),
-            _ => json!(all),
-        };
-        tables.insert(kind.table().into(), table);
-    }
-    tables
-}
-
 /// A page ends early if it has many changes, and before a request that has no result yet.
 fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     let (mut items, mut notes) = (Vec::<Request>::new(), 0);
@@ -190,11 +174,12 @@ fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     Page { items, next: None }
 }
 
-pub(super) fn audit_entry(request: &Request) -> AuditEntry {
-    let mut entry = AuditEntry::of(request).expect("a leader wrote the notes");
+pub(super) fn audit_entry(request: &Request) -> AttributedEntry {
+    let AttributedEntry { mut entry, values } =
+        AttributedEntry::of(request).expect("a leader wrote the notes");
     entry.changes_omitted = entry.changes.len().saturating_sub(CHANGES_MAX);
     entry.changes.truncate(CHANGES_MAX);
-    entry
+    AttributedEntry { entry, values }
 }
 
 fn booking(engine: &Engine, reference: String) -> Option<Booking> {

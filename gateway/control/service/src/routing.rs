@@ -6,6 +6,7 @@ use super::{Handled, Service};
 use crate::operator::{cluster, host};
 use admin::client::{self, Failure};
 use admin::entity::status_of;
+use admin::internal::Control;
 use admin::secrets::token_hash;
 use admin::tables::{AdminKey, Role, Status};
 use admin::words::market_command;
@@ -60,7 +61,7 @@ impl Service {
     fn route(self: &Arc<Self>, request: Request) -> Handled<Value> {
         let mut tables = None;
         if let Operation::Words(line) = &request.operation {
-            if !matches!(request.caller, Caller::Local(_)) {
+            if !matches!(request.caller, Caller::Local(_)) && Control::parse(line).is_none() {
                 return Err(Response::of(AdminResult::Forbidden).into());
             }
             let words: Vec<&str> = line.split_whitespace().collect();
@@ -194,6 +195,15 @@ impl Service {
                 return self.reload(request, &author, *kind, tables.clone());
             }
             (Operation::Words(line), None) => {
+                if let Some(control) = Control::parse(line) {
+                    let invalid = |error| Response::rejected(AdminResult::Invalid, error);
+                    return Ok(json!(self.control(
+                        request,
+                        &author,
+                        role,
+                        control.map_err(invalid)?
+                    )?));
+                }
                 match line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), "")) {
                     ("show", words) => {
                         let mut table = self.show_words(words)?;

@@ -7,8 +7,9 @@ use super::queries::{CHANGES_MAX, audit_entry, limit, position, shown};
 use super::{Handled, Service};
 use crate::operator::show;
 use acceptors::message_log::file_in;
-use admin::audit::{AuditEntry, Note};
+use admin::audit::Note;
 use admin::inspect::{LoggedMessage, Messages, Search, Subject};
+use admin::internal::AttributedEntry;
 use admin::response::{Page, Table};
 use admin::{Fields, Key, Kind, Response};
 use codecs::fix::versions::tag_name;
@@ -107,11 +108,12 @@ impl Service {
     }
 }
 
-fn short_entry(request: &Request) -> AuditEntry {
-    let mut entry = audit_entry(request);
+fn short_entry(request: &Request) -> AttributedEntry {
+    let mut short = audit_entry(request);
+    let entry = &mut short.entry;
     entry.changes_omitted += entry.changes.len().saturating_sub(ENTRY_CHANGES_MAX);
     entry.changes.truncate(ENTRY_CHANGES_MAX);
-    entry
+    short
 }
 
 fn logged_message(line: &str) -> LoggedMessage {

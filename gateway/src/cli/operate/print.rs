@@ -1,7 +1,8 @@
 //! Prints the responses of `portcullis operate` for people.
 
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
-use admin::audit::AuditEntry;
+use admin::audit::{AuditEntry, ValueChange};
+use admin::internal::AttributedEntry;
 use admin::response::{Change, Drift, Page};
 use admin::words::type_of;
 use admin::{Fields, Kind, Operation, Query};
@@ -95,10 +96,10 @@ fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
             }
         }
         Query::Audit(_) => {
-            Page::<AuditEntry>::deserialize(data)?.items.iter().for_each(print_audit)
+            Page::<AttributedEntry>::deserialize(data)?.items.iter().for_each(print_audit)
         }
         Query::Search(_) | Query::Status => println!("{data:#}"),
-        Query::Request(_) => print_audit(&AuditEntry::deserialize(data)?),
+        Query::Request(_) => print_audit(&AttributedEntry::deserialize(data)?),
         Query::Drift => print_drift(&Drift::deserialize(data)?),
     }
     if let Some(next) = data["next"].as_str() {
@@ -107,17 +108,19 @@ fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn print_audit(entry: &AuditEntry) {
+fn print_audit(AttributedEntry { entry, values }: &AttributedEntry) {
     let AuditEntry { sequence, time, author, request_id, command, arguments, result, .. } = entry;
     println!(
         "{sequence}  {time}  {author}  {request_id}  {result}\n    {command}{}",
         assignments(arguments)
     );
     print_changes(&entry.changes, "    ");
-    entry
-        .values
-        .iter()
-        .for_each(|value| println!("    {}: {} -> {}", value.name, value.before, value.after));
+    for value in values {
+        let ValueChange { name, before, after } = &value.change;
+        let subject = value.subject().join(", ");
+        let subject = if subject.is_empty() { subject } else { format!(" ({subject})") };
+        println!("    {name}: {before} -> {after}{subject}");
+    }
     // A rejected request can contain any text.
     entry.problems.iter().for_each(|p| {
         println!("    {}", format!("{}: {}", p.key, p.problem).replace(char::is_control, "?"))

@@ -7,6 +7,7 @@ mod files;
 mod import;
 mod markets;
 mod outdated_fields;
+mod restrictions;
 mod session_accounts;
 
 use crate::kill::venue::small;

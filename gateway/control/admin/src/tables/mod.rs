@@ -120,7 +120,7 @@ pub struct Instrument {
     pub replace_loses_place: bool,
     /// What an iceberg trades on arrival comes out of its shown part, as at CME; absent: false.
     pub iceberg_counts_fills: Option<bool>,
-    /// Phase when it is created or activated.
+    /// Phase when it is created. With `continuous` it joins the market in the schedule's phase.
     #[serde(default)]
     pub phase: Phase,
     /// Groups that permissions can refer to.

@@ -38,6 +38,16 @@ impl LocalLine {
         times.into_iter().find(|at| *at > time)
     }
 
+    /// The last time up to `time` at which the line has acted.
+    fn until(&self, time: u64) -> Option<u64> {
+        let today = date_of(time, &self.zone)?;
+        let dates = (0..=DAYS_AHEAD).filter_map(|day| plus(today, -day));
+        let mut times = dates
+            .filter(|date| self.acts_on(*date))
+            .filter_map(|date| utc_ns(date, self.time, &self.zone));
+        times.find(|at| *at <= time)
+    }
+
     fn acts_on(&self, date: Date) -> bool {
         let weekly = self.days.contains(&date.weekday()) && !self.holidays.contains(&date);
         weekly || self.dates.contains(&date)
@@ -87,6 +97,14 @@ impl Config {
             None => Vec::new(),
         };
         Ok(LocalLine { time, zone, days, dates, holidays })
+    }
+
+    /// The valid lines whose time has come by `now`, in the order in which they were last due.
+    pub(crate) fn past_lines(&self, now: u64) -> Vec<&ScheduleLine> {
+        let last = |(n, line)| Some((self.clock_of(line, n).ok()?.until(now)?, line));
+        let mut lines: Vec<_> = self.schedule.iter().enumerate().filter_map(last).collect();
+        lines.sort_by_key(|(time, _)| *time);
+        lines.into_iter().map(|(_, line)| line).collect()
     }
 
     /// `venue.holidays`.

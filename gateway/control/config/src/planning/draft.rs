@@ -46,6 +46,8 @@ pub struct Draft {
     pub rejection: Option<AdminResult>,
     /// It comes from a host's file.
     pub is_of_file: bool,
+    /// It replaces whole entities, as when an export rebuilds a venue.
+    pub is_apply: bool,
     /// It raises the limits that it would exceed, and does not store the deposits that it pays.
     pub is_import: bool,
     /// The rules that all hosts of the cluster know; `None`: the newest.
@@ -86,6 +88,7 @@ impl Draft {
         tables: &Fields,
         is_same_secret: impl Fn(&Key, &Value, &Value) -> bool,
     ) {
+        self.is_apply = true;
         let mut seen = BTreeSet::new();
         for (kind, mut fields) in self.entities_in(tables) {
             let key = Key::of(kind, &fields);

@@ -1,9 +1,11 @@
 //! A host's configuration file as entities, and its three-way merge into the log.
 //!
 //! The log stores the last applied file as a *baseline*. Only the fields in which a file differs
-//! from it are set, so changes made by admin commands survive. Next: `reconcile.rs` decides when.
+//! from it are set, so changes made by admin commands survive; `lists.rs` does the same for the
+//! entries of a list. Next: the service decides when.
 
 use super::draft::Draft;
+use super::lists::{self, Merged};
 use super::store::{Document, Store, document, fields, firm_of};
 use crate::{Config, ConfigError};
 use acceptors::auth::Secret;
@@ -15,6 +17,7 @@ use admin::{Fields, Key, Kind};
 use engine::Engine;
 use sbe_schemas::header::fill_text;
 use serde::Serialize;
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// HMAC keys of a file's sessions by fingerprint. They never enter the log.
@@ -139,10 +142,23 @@ impl HostFile {
 }
 
 fn merge_entity(draft: &mut Draft, store: &Store, key: &Key, wanted: &Fields) {
-    let patch =
-        difference(&store.baseline.get(key).map(|it| fields(it)).unwrap_or_default(), wanted);
+    let earlier = store.baseline.get(key).map(|it| fields(it)).unwrap_or_default();
+    let mut patch = difference(&earlier, wanted);
     if !patch.is_empty() {
-        draft.patch(store, key.clone(), store.get(key).unwrap_or_default(), &patch);
+        let current = store.get(key).unwrap_or_default();
+        for (name, edited) in &mut patch {
+            let [earlier, current] =
+                [&earlier, &current].map(|it| it.get(name).unwrap_or(&Value::Null));
+            let Merged { value, lost } = lists::merge(name, earlier, edited, current);
+            *edited = value;
+            if !lost.is_empty() {
+                let lost = lost.join(", ");
+                draft
+                    .warnings
+                    .push(format!("{key}: the file overrides these {name} of commands: {lost}"));
+            }
+        }
+        draft.patch(store, key.clone(), current, &patch);
         draft.baseline.push((key.clone(), document(wanted)));
     }
 }

@@ -114,8 +114,7 @@ impl Sandbox {
 
     fn halt(&mut self, symbol: Option<&str>) -> anyhow::Result<()> {
         for instrument in self.select(symbol, |phase| phase != Phase::Closed)? {
-            if let Some(phase) = instrument.phase.filter(|phase| *phase != Phase::Halted) {
-                self.halted_in.insert(instrument.symbol.clone(), phase);
+            if instrument.phase != Some(Phase::Halted) {
                 self.set_phase(instrument.symbol, Phase::Halted)?;
             }
         }
@@ -124,9 +123,12 @@ impl Sandbox {
 
     fn resume(&mut self, symbol: Option<&str>) -> anyhow::Result<()> {
         for instrument in self.select(symbol, |phase| phase == Phase::Halted)? {
-            let before = self.halted_in.remove(&instrument.symbol);
-            let before = before.filter(|_| instrument.phase == Some(Phase::Halted));
-            self.set_phase(instrument.symbol, before.unwrap_or(Phase::Continuous))?;
+            let symbol = instrument.symbol;
+            if instrument.phase == Some(Phase::Halted) {
+                self.venue.resume(&symbol)?;
+            } else {
+                self.set_phase(symbol, Phase::Continuous)?;
+            }
         }
         self.market.step(self.venue.now_ns())
     }

@@ -18,10 +18,8 @@ use crate::replay::Replay;
 use crate::values::format_time;
 use crate::venue::{COMP_ID, Venue};
 use crate::web::{self, Web};
-use admin::tables::Phase;
 use anyhow::ensure;
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use sys::tcp::internal::ReservedPort;
 
@@ -40,8 +38,6 @@ pub(crate) struct Sandbox {
     pub(crate) market: Market,
     pub(crate) replay: Option<Replay>,
     members: Members,
-    /// The phases to which halted instruments return.
-    halted_in: BTreeMap<String, Phase>,
     pub(crate) venue: Venue,
     /// Counts the venues, from 1.
     epoch: u32,

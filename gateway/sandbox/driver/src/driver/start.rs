@@ -66,7 +66,6 @@ impl Sandbox {
         let mut sandbox = Self {
             options,
             replay: None,
-            halted_in: Default::default(),
             proxy,
             feed,
             web,
@@ -83,7 +82,7 @@ impl Sandbox {
     }
 
     pub(crate) fn reset(&mut self) -> anyhow::Result<()> {
-        (self.web, self.members, self.replay, self.halted_in) = Default::default();
+        (self.web, self.members, self.replay) = Default::default();
         self.venue.stop();
         self.proxy.reset();
         self.feed.drop_packets(Lines::Both, 0);

@@ -145,6 +145,11 @@ impl Venue {
         self.admin(Operation::Command(command))
     }
 
+    /// Lifts the halt of an instrument.
+    pub(crate) fn resume(&self, symbol: &str) -> anyhow::Result<Response> {
+        self.admin(Operation::Words(format!("resume {symbol}")))
+    }
+
     /// All rows of `operate show WORDS`.
     pub(crate) fn show(&self, words: &str) -> anyhow::Result<Vec<admin::entity::Fields>> {
         let (mut rows, mut after) = (Vec::new(), None);

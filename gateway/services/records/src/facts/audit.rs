@@ -2,13 +2,14 @@
 
 use crate::facts::Changes;
 use crate::facts::tables::{Audit, AuditChange};
-use admin::audit::AuditEntry;
+use admin::internal::AttributedEntry;
 use engine::state::admin::requests::Request;
 use serde::Serialize;
 
 /// A request that has its result.
 pub(crate) fn request(to: &mut Changes, request: &Request) {
-    let entry = AuditEntry::of(request).expect("a leader wrote the notes");
+    let AttributedEntry { entry, values } =
+        AttributedEntry::of(request).expect("a leader wrote the notes");
     let seq = entry.sequence;
     to.push(Audit {
         seq,
@@ -29,11 +30,12 @@ pub(crate) fn request(to: &mut Changes, request: &Request) {
         effects: Some(json(change.effects)),
         ..AuditChange::default()
     });
-    let values = entry.values.into_iter().map(|value| AuditChange {
+    let values = values.into_iter().map(|value| AuditChange {
         kind: "value".into(),
-        name: value.name,
-        value_before: Some(json(value.before)),
-        value_after: json(value.after),
+        effects: Some(value.subject()).filter(|subject| !subject.is_empty()).map(json),
+        name: value.change.name,
+        value_before: Some(json(value.change.before)),
+        value_after: json(value.change.after),
         ..AuditChange::default()
     });
     for (entry, change) in (1..).zip(entities.chain(values)) {

@@ -87,8 +87,8 @@ fn query_parameter(parameter: Parameter) -> Value {
         }
         Parameter::Search => ("Only items that contain this text, in any case.", text),
         Parameter::DryRun => (
-            "Validate and preview only. For reference data, ledger entries, positions and mass \
-             actions; other commands reject it.",
+            "Validate and preview only. For reference data, ledger entries, positions, mass \
+             actions and `resume`; other commands reject it.",
             json!({"type": "boolean"}),
         ),
         Parameter::Limit => {

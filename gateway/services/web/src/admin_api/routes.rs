@@ -4,9 +4,9 @@ use super::input::Input;
 use super::reply::Reply;
 use super::trades::{self, RecentTrade};
 use crate::market::Exchange;
-use admin::audit::AuditEntry;
 use admin::client::REQUEST_BYTES_MAX;
 use admin::inspect::{Messages, Subject, VenueStatus};
+use admin::internal::{AttributedEntry, Control};
 use admin::response::{Booking, Drift, Page, Table};
 use admin::{Command, Key, Kind, Operation, Query};
 use axum::http::Method;
@@ -136,6 +136,7 @@ fn commands() -> Vec<Route> {
         Route { body_bytes_max: REQUEST_BYTES_MAX, ..import },
         Route::typed("position", "Adjust or settle positions", Command::Position),
         Route::typed("phase", "Set trading phase", Command::Phase),
+        Route::control("resume", "Resume trading", Control::Resume),
         Route::typed("reference-price", "Set reference price", Command::Reference),
         Route::typed("mass-action", "Run mass action", Command::MassAction),
         Route::typed("bust", "Bust trade", Command::Bust),
@@ -152,13 +153,19 @@ fn queries() -> Vec<Route> {
     let messages = |input: &Input| input.search_in(Subject::Messages(input.id.clone()));
     vec![
         Route::query("ledger/{id}", "Get ledger entry", Shape::of::<Booking>(), ledger),
-        Route::query("requests/{id}", "Get request", Shape::of::<AuditEntry>(), request),
-        Route::query("audit", "List requests", Shape::of::<Page<AuditEntry>>(), audit).with(PAGED),
+        Route::query("requests/{id}", "Get request", Shape::of::<AttributedEntry>(), request),
+        Route::query("audit", "List requests", Shape::of::<Page<AttributedEntry>>(), audit)
+            .with(PAGED),
         Route::query("export", "Export reference data", Shape::Tables, |_| Query::Export),
         Route::query("drift", "Get drift", Shape::of::<Drift>(), |_| Query::Drift),
         Route::query("status", "Get status", Shape::of::<VenueStatus>(), |_| Query::Status),
-        Route::query("audit/recent", "Search requests", Shape::of::<Page<AuditEntry>>(), recent)
-            .with(SEARCHED),
+        Route::query(
+            "audit/recent",
+            "Search requests",
+            Shape::of::<Page<AttributedEntry>>(),
+            recent,
+        )
+        .with(SEARCHED),
         Route::query("messages/{id}", "Get messages", Shape::of::<Messages>(), messages)
             .with(&[Parameter::Limit, Parameter::Search]),
         Route::local("trades", "List trades", Shape::of::<Page<RecentTrade>>(), trades::newest)
@@ -222,6 +229,15 @@ impl Route {
         shape: Shape,
         command: impl Fn(&Input) -> Result<Command, Reply> + Send + Sync + 'static,
     ) -> Self {
+        Self::post(
+            path,
+            summary,
+            shape,
+            Box::new(move |input| command(input).map(Operation::Command)),
+        )
+    }
+
+    fn post(path: &str, summary: &str, shape: Shape, build: Box<Build>) -> Self {
         Self {
             method: Method::POST,
             path: path.into(),
@@ -230,7 +246,7 @@ impl Route {
             shape,
             needs_idempotency_key: true,
             body_bytes_max: BODY_BYTES_MAX,
-            handler: Handler::Venue(Box::new(move |input| command(input).map(Operation::Command))),
+            handler: Handler::Venue(build),
         }
     }
 
@@ -240,6 +256,16 @@ impl Route {
         T: DeserializeOwned + JsonSchema + 'static,
     {
         Self::command(path, summary, Shape::of::<T>(), move |input| input.json().map(command))
+    }
+
+    /// The same for a control.
+    fn control<T>(path: &str, summary: &str, control: fn(T) -> Control) -> Self
+    where
+        T: DeserializeOwned + JsonSchema + 'static,
+    {
+        let build =
+            move |input: &Input| control(input.json()?).operation().map_err(Reply::malformed);
+        Self::post(path, summary, Shape::of::<T>(), Box::new(build))
     }
 
     fn with(self, parameters: &'static [Parameter]) -> Self {

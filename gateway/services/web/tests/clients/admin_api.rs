@@ -37,6 +37,8 @@ fn commands_and_their_errors_have_the_documented_statuses() {
         PATCH limits {"sessions_max":100}
         POST apply {"asset":[{"name":"EUR"}]}
         POST phase {"instrument":"A/B","phase":"halted"}
+        POST resume {"instrument":"A/B"}
+        POST resume {"instrument":"A B"} -> 400 Malformed
         POST reference-price {"instrument":"ACME","price":"10"}
         POST mass-action {"action":"kill","scope":"firm","target":"9"}
         POST bust {"trade_id":7} -> 422 UnknownTrade

@@ -45,10 +45,10 @@ fn add_assets(draft: &mut Draft, store: &Store) {
 /// Creates the customer session of a firm with its first API key for an account.
 fn add_customer_sessions(draft: &mut Draft, store: &Store) {
     // The revocation of a key must not need room for a session.
-    let keys = draft.edits.iter().filter(|edit| {
-        edit.key.kind == Kind::ApiKey
-            && (edit.before.is_none() || status_of(&edit.after) == Status::Active)
-    });
+    let keys = draft
+        .edits
+        .iter()
+        .filter(|edit| edit.key.kind == Kind::ApiKey && status_of(&edit.after) == Status::Active);
     let accounts = keys.filter_map(|edit| edit.after.get("account")?.as_str());
     let firms: BTreeSet<u32> =
         accounts.filter_map(|id| id.split_once('/')?.0.parse().ok()).collect();

@@ -1,12 +1,13 @@
 //! Plans changes of venue-wide settings, instruments and assets.
 
 use super::super::draft::Edit;
+use super::super::phases::phase_after;
 use super::super::store::{name_of, typed};
 use super::{Checked, Planner, mixed_versions};
 use crate::ConfigError;
 use crate::warnings::missing_rates;
 use admin::entity::status_of;
-use admin::tables::{Asset, Fees, LimitsTable, Status};
+use admin::tables::{Asset, Fees, Instrument, LimitsTable, Status};
 use admin::{Key, Kind};
 use engine::Rules;
 use engine::rules::admin::validation::internal::asset_code;
@@ -119,15 +120,7 @@ impl Planner<'_> {
             define.base = self.declare_asset(base)?;
             define.quote = self.declare_asset(quote)?;
         }
-        // A few orders of the largest size must not use up the 2^61 lots of a book.
-        let lots = define.quantity_max.get() / define.lot_size.get();
-        if edit.changes(&["quantity_max", "lot"])
-            && lots > ORDER_LOTS_MAX
-            && lots.checked_mul(self.settings.limits.orders_max.into()).is_none()
-        {
-            let fix = "lower quantity_max or raise the lot";
-            return self.error(&edit.key, "quantity_max is more than 2^47 lots", fix);
-        }
+        self.check_order_lots(edit, &define)?;
         let has_tiers = self.settings.fee_tier.iter().any(|tier| tier.fee_group == table.fee_group);
         if let Some(group) =
             table.fee_group.as_ref().filter(|_| !has_tiers && edit.changes(&["fee_group"]))
@@ -135,7 +128,7 @@ impl Planner<'_> {
             self.effects.push(format!("no fee tier has the group {group} yet"));
         }
         match status {
-            Status::Active => {}
+            Status::Active => define.phase = self.first_phase(table).into(),
             Status::Suspended => define.phase = Phase::Halted.into(),
             // This is how subscribers of the feed learn of a delisting.
             Status::Closed => {
@@ -186,9 +179,7 @@ impl Planner<'_> {
         }
         if changes_listing || self.engine.admin().instruments.get(at as u32) != status.known() {
             self.push_status(EntityKind::Instrument, 0, symbol, status.known())?;
-            self.push(&j::PhaseSet { instrument, phase: define.phase, ..Message::ZERO })?;
-            self.effects
-                .extend(define.phase.known().map(|phase| format!("sets the phase to {phase:?}")));
+            self.plan_phase(edit, at, &define)?;
             if known.is_some() {
                 self.push_cancel(
                     edit,
@@ -196,10 +187,82 @@ impl Planner<'_> {
                     j::MassAction { instrument, ..Message::ZERO },
                 )?;
             }
+        } else if known.is_none() {
+            self.plan_listing(table, at)?;
         } else if is_command && edit.changes(&["phase"]) {
             self.effects
                 .push(format!("keeps the current phase; `phase {symbol} PHASE` changes that"));
         }
+        Ok(())
+    }
+
+    /// A few orders of the largest size must not use up the 2^61 lots of a book.
+    fn check_order_lots(&mut self, edit: &Edit, define: &j::InstrumentDefine) -> Checked {
+        let lots = define.quantity_max.get() / define.lot_size.get();
+        let known = self.engine.find_instrument(&define.symbol);
+        let known = known.map(|at| &self.engine.instruments()[at.place()]);
+        let rises = known.is_none_or(|known| lots > known.quantity_max / known.lot_size);
+        let fits = lots <= ORDER_LOTS_MAX
+            || lots.checked_mul(self.settings.limits.orders_max.into()).is_some();
+        if fits || !rises || !edit.changes(&["quantity_max", "lot"]) {
+            return Ok(());
+        }
+        let problem = "quantity_max is more than 2^47 lots";
+        if !self.is_apply {
+            return self.error(&edit.key, problem, "lower quantity_max or raise the lot");
+        }
+        // The venue of an export may have raised `orders_max` since it listed the instrument.
+        self.plan.warnings.push(format!("{}: {problem}", edit.key));
+        Ok(())
+    }
+
+    /// The phase in the definition of an active instrument.
+    fn first_phase(&self, table: &Instrument) -> Phase {
+        let own = table.phase.known();
+        // The engine's own choice also holds if the schedule acts before the step is applied.
+        let is_needed = |phase: &Phase| {
+            !self.rules.derives_trading_state() || !self.scheduled.is_of_market(*phase)
+        };
+        let scheduled = self.scheduled.phase(Some(&table.symbol)).filter(is_needed);
+        scheduled.filter(|_| own == Phase::Continuous).unwrap_or(own)
+    }
+
+    /// A new instrument follows its own lines of the schedule before those of the market.
+    fn plan_listing(&mut self, table: &Instrument, at: usize) -> Checked {
+        let scheduled = self.scheduled.phase(Some(&table.symbol));
+        let Some(phase) = scheduled.filter(|_| table.phase.known() == Phase::Continuous) else {
+            return Ok(());
+        };
+        if phase != Phase::Continuous {
+            self.effects.push(format!("joins the market in the phase {phase:?}"));
+        }
+        if !self.rules.derives_trading_state() || !self.scheduled.has_own_lines(&table.symbol) {
+            return Ok(());
+        }
+        self.push(&phase_update(at, phase, true))
+    }
+
+    /// The phase that follows a new status.
+    fn plan_phase(&mut self, edit: &Edit, at: usize, define: &j::InstrumentDefine) -> Checked {
+        let mut phase = define.phase.known().expect("the planner has set it");
+        let (symbol, is_active) = (edit.key.id.as_str(), status_of(&edit.after) == Status::Active);
+        if !self.rules.derives_trading_state() {
+            let instrument = (at as u32 + 1).into();
+            self.push(&j::PhaseSet { instrument, phase: define.phase, ..Message::ZERO })?;
+        } else if is_active {
+            let (own, scheduled) =
+                (self.instruments[symbol].phase.known(), self.scheduled.phase(Some(symbol)));
+            let is_named =
+                own != Phase::Continuous && (edit.changes(&["phase"]) || scheduled.is_none());
+            let wanted = scheduled.filter(|_| !is_named).unwrap_or(own);
+            // The phase of an instrument that an earlier file lacked says nothing.
+            let update = phase_update(at, wanted, is_named || edit.before.is_none());
+            phase = phase_after(self.engine, at, &update);
+            self.push(&update)?;
+        } else {
+            self.push(&phase_update(at, Phase::Halted, false))?;
+        }
+        self.effects.push(format!("sets the phase to {phase:?}"));
         Ok(())
     }
 
@@ -287,5 +350,14 @@ impl Planner<'_> {
             }
         }
         self.end_step();
+    }
+}
+
+fn phase_update(at: usize, phase: Phase, replaces: bool) -> j::PhaseUpdate {
+    j::PhaseUpdate {
+        instrument: (at as u32 + 1).into(),
+        phase: phase.into(),
+        replaces_phase: if replaces { Boolean::True } else { Boolean::False }.into(),
+        ..Message::ZERO
     }
 }

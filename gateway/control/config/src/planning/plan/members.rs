@@ -78,22 +78,12 @@ impl Planner<'_> {
             self.effects.push("its orders are not checked against a balance".into());
         }
         self.plan_position_limits(edit, account.firm, define.account)?;
-        let deposits = self.settings.deposits_of(id, &account, &self.index)?;
-        for (asset, deposit) in account.deposit.keys().zip(deposits) {
-            let deposit = j::Transfer { asset: self.asset_code(asset)?, ..deposit };
-            let amount = deposit.exact_amount();
-            if !risk.is_endowed(account.firm, &define.account, &deposit.asset) {
-                self.push(&deposit)?;
-                self.effects.push(format!("deposits {amount} {asset}"));
-            } else if edit.changes(&["deposit"]) {
-                self.effects
-                    .push(format!("deposits no {asset}, because its first deposit was paid"));
-            }
+        let status = new_status(edit, known.map(|known| known.party.blocks));
+        if let Some(status) = status {
+            self.push_status(EntityKind::Account, account.firm, &account.name, status.known())?;
         }
-        let Some(status) = new_status(edit, known.map(|known| known.party.blocks)) else {
-            return Ok(());
-        };
-        self.push_status(EntityKind::Account, account.firm, &account.name, status.known())?;
+        self.plan_deposits(edit, &account)?;
+        let Some(status) = status else { return Ok(()) };
         self.note_balances(at.filter(|_| status == Status::Closed).as_slice());
         self.push_cancel(
             edit,

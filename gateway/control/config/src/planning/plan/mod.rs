@@ -4,9 +4,10 @@
 //! A check that depends on other entities or on the state applies only to the fields that an edit
 //! changes. Otherwise a later change elsewhere could prevent the suspension of an entity.
 //!
-//! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys)
-//! and `session_account.rs`.
+//! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys),
+//! `deposits.rs` and `session_account.rs`.
 
+mod deposits;
 mod implied;
 mod market;
 mod members;
@@ -14,7 +15,9 @@ pub mod mixed_versions;
 mod session_account;
 
 use super::draft::{Draft, Edit};
+use super::export::omit_unwritten;
 use super::memory::Growth;
+use super::phases::Scheduled;
 use super::store::{
     BASELINE, Document, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, stored,
     typed,
@@ -60,6 +63,9 @@ pub struct Plan {
 impl Plan {
     /// `store` must be up to date with `engine`.
     pub fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
+        if draft.is_apply {
+            omit_unwritten(&mut draft.edits, engine);
+        }
         implied::add_to(&mut draft, store, engine);
         let rules = draft.rules.unwrap_or(Rules::NEWEST);
         let has_earlier_hosts = !rules.has_customers();
@@ -79,6 +85,7 @@ impl Plan {
             rejection,
             warnings,
             is_of_file,
+            is_apply,
             is_import,
             baseline,
             file_digest,
@@ -96,7 +103,13 @@ impl Plan {
             engine,
             settings: &settings,
             is_of_file,
+            is_apply,
             is_import,
+            // The instruments of a first file begin as it says.
+            scheduled: match store.file_digest {
+                Some(_) => Scheduled::new(&settings, engine),
+                None => Scheduled::default(),
+            },
             has_earlier_hosts,
             rules,
             baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
@@ -164,7 +177,9 @@ struct Planner<'a> {
     engine: &'a Engine,
     settings: &'a Config,
     is_of_file: bool,
+    is_apply: bool,
     is_import: bool,
+    scheduled: Scheduled<'a>,
     has_earlier_hosts: bool,
     /// The rules that all hosts know.
     rules: Rules,

@@ -42,7 +42,9 @@ export function describeChanges({
   return [
     ...changes.slice(0, CHANGES_MAX).map(entityChange),
     hidden > 0 && h("p", { class: "muted" }, `${number(hidden)} more changes are not shown.`),
-    ...values.map((/** @type {any} */ { name, before, after }) => difference(sentence(name), before, after)),
+    ...values.map((/** @type {any} */ { name, account, asset, instrument, before, after }) =>
+      difference([sentence(name), account, asset, instrument].filter(Boolean).join(" "), before, after),
+    ),
     ...warnings.map((/** @type {string} */ warning) => h("p", { class: "notice warning" }, warning)),
     ...problems.map((/** @type {any} */ { key, problem }) => h("p", { class: "problem" }, `${key}: ${problem}`)),
   ];

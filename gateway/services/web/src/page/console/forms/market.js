@@ -98,6 +98,17 @@ export function setReferencePrice(symbol) {
   });
 }
 
+/** @param {string} symbol `*` for the whole market. */
+export function reviewResume(symbol) {
+  const name = symbol === "*" ? "the market" : symbol;
+  return review({
+    command: { path: "resume", body: { instrument: symbol } },
+    summary: [h("p", {}, "Trading continues in the current phase of the schedule.")],
+    label: `Resume ${name}`,
+    done: `The halt of ${name} is lifted`,
+  });
+}
+
 /** @param {{scope?: string, target?: string, instrument?: string}} [initial] */
 export function massAction(initial = {}) {
   /** @param {import("./controls.js").Values} values */

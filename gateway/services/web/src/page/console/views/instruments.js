@@ -3,7 +3,7 @@
 import { h } from "../../shared.js";
 import { pathOf, query, stateRow } from "../api.js";
 import { createEntity, editEntity } from "../forms/entity.js";
-import { massAction, reviewPhase, setPhase, setReferencePrice } from "../forms/market.js";
+import { massAction, reviewPhase, reviewResume, setPhase, setReferencePrice } from "../forms/market.js";
 import { setStatus } from "../forms/participants.js";
 import { list } from "../list.js";
 import {
@@ -25,7 +25,7 @@ const PRICES = ["Bid", "Offer", "Last", "Reference"];
 /** @type {(state: any, style: string) => HTMLElement} */
 const haltOrResume = ({ symbol, phase }, style) =>
   phase === "Halted"
-    ? action("Resume", "market-operations", () => reviewPhase(symbol, "continuous"), style)
+    ? action("Resume", "market-operations", () => reviewResume(symbol), style)
     : action("Halt", "market-operations", () => reviewPhase(symbol, "halted"), style);
 
 /** @type {import("../widgets.js").Column[]} */
@@ -53,6 +53,7 @@ export const instruments = ({ signal }) => [
     action("List an instrument", "market-operations", create, "primary"),
     action("Set all phases", "market-operations", () => setPhase("*")),
     action("Halt all", "market-operations", () => reviewPhase("*", "halted"), "caution"),
+    action("Resume all", "market-operations", () => reviewResume("*")),
   ),
   list({ title: "Instruments", path: "state/instruments", columns: COLUMNS, search: "Symbol or phase", signal }),
 ];

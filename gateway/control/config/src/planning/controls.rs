@@ -1,0 +1,83 @@
+//! Plans a [`Control`]. It changes no reference data, but depends on the state.
+
+use super::phases::{Scheduled, phase_after};
+use super::store::{Store, name_of};
+use crate::Config;
+use admin::internal::Control;
+use admin::tables::Role;
+use engine::Engine;
+use engine::log::admin_request::Change;
+use sbe_schemas::header::Message;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{AdminResult, Boolean, EntityStatus, Phase};
+
+/// Symbols in one warning.
+const SYMBOLS_MAX: usize = 10;
+
+/// The commands of a control.
+#[derive(Default)]
+pub struct Planned {
+    /// To be logged.
+    pub step: Change,
+    /// What it leaves as it is.
+    pub warnings: Vec<String>,
+}
+
+/// The result of a control that is not logged as it is, and the reason.
+pub type Rejection = (AdminResult, String);
+
+/// # Errors
+/// It is not permitted or not valid.
+pub fn plan(
+    control: &Control,
+    role: Role,
+    store: &Store,
+    engine: &Engine,
+    host: &Config,
+) -> Result<Planned, Rejection> {
+    if !control.is_permitted(role) {
+        return Err((AdminResult::Forbidden, "the role of this key does not permit it".into()));
+    }
+    match control {
+        Control::Resume(resume) => plan_resume(&resume.instrument, store, engine, host),
+    }
+}
+
+fn plan_resume(
+    symbol: &str,
+    store: &Store,
+    engine: &Engine,
+    host: &Config,
+) -> Result<Planned, Rejection> {
+    let only = Some(symbol).filter(|symbol| *symbol != "*");
+    let number = only.map_or(Some(0), |symbol| store.names.instruments.get(symbol).copied());
+    let unknown = || (AdminResult::UnknownInstrument, format!("there is no instrument {symbol}"));
+    let number = number.ok_or_else(unknown)?;
+    let settings = store.settings(host);
+    let phase = Scheduled::new(&settings, engine).phase(only).unwrap_or(Phase::Continuous);
+    let update = j::PhaseUpdate {
+        instrument: number.into(),
+        phase: phase.into(),
+        lifts_halt: Boolean::True.into(),
+        ..Message::ZERO
+    };
+    let stays_halted = |at: &usize| match engine.admin().instruments.get(*at as u32) {
+        EntityStatus::Active => phase_after(engine, *at, &update) == Phase::Halted,
+        status => status == EntityStatus::Suspended,
+    };
+    let all = engine.instruments();
+    let chosen = if number == 0 { 0..all.len() } else { number as usize - 1..number as usize };
+    let halted: Vec<usize> = chosen.filter(stays_halted).collect();
+    let mut planned = Planned::default();
+    planned.step.push(&update);
+    if !halted.is_empty() {
+        let symbols: Vec<_> =
+            halted.iter().take(SYMBOLS_MAX).map(|at| name_of(&all[*at].symbol)).collect();
+        let more = if halted.len() > SYMBOLS_MAX { " and more" } else { "" };
+        planned.warnings.push(format!(
+            "another halt, a suspension or the schedule keeps {}{more} halted",
+            symbols.join(", ")
+        ));
+    }
+    Ok(planned)
+}

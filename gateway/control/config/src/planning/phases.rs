@@ -1,0 +1,62 @@
+//! The phase in which an instrument enters the market: when it is listed, activated or resumed.
+//!
+//! The engine remembers each phase that the schedule has set. It cannot know one from before the
+//! schedule was defined or rules 15 began, so the calendar supplies that.
+
+use crate::Config;
+use admin::tables::ScheduleLine;
+use engine::Engine;
+use engine::state::admin::internal::phase_facts;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{Boolean, Phase};
+
+/// The schedule up to the engine's time.
+#[derive(Default)]
+pub(super) struct Scheduled<'a> {
+    /// Oldest first.
+    lines: Vec<&'a ScheduleLine>,
+    /// The phase of the whole market, if the engine knows it.
+    market: Option<Phase>,
+}
+
+impl<'a> Scheduled<'a> {
+    pub(super) fn new(settings: &'a Config, engine: &Engine) -> Self {
+        let market = phase_facts(engine.admin(), None).scheduled;
+        Self { lines: settings.past_lines(engine.now()), market }
+    }
+
+    /// The current phase of an instrument, or of the market; `None`: nothing has set one.
+    pub(super) fn phase(&self, symbol: Option<&str>) -> Option<Phase> {
+        let applies = |line: &&&ScheduleLine| {
+            line.instrument.is_none() || line.instrument.as_deref() == symbol
+        };
+        let last = self.lines.iter().rfind(applies);
+        let phase = match last.map(|line| line.phase.known()) {
+            own if last.is_some_and(|line| line.instrument.is_some()) => own,
+            common => self.market.or(common),
+        };
+        // A volatility auction ends by itself.
+        phase.map(|it| if it == Phase::VolatilityAuction { Phase::Continuous } else { it })
+    }
+
+    /// Whether the engine would give a new instrument this phase by itself.
+    pub(super) fn is_of_market(&self, phase: Phase) -> bool {
+        self.market == Some(phase)
+    }
+
+    pub(super) fn has_own_lines(&self, symbol: &str) -> bool {
+        self.lines.iter().any(|line| line.instrument.as_deref() == Some(symbol))
+    }
+}
+
+/// The phase of an active instrument after this command.
+pub(super) fn phase_after(engine: &Engine, at: usize, update: &j::PhaseUpdate) -> Phase {
+    let [own, market] = [Some(at), None].map(|of| phase_facts(engine.admin(), of));
+    let is_set = |flag| flag == Boolean::True.into();
+    let (lifts, is_of_market) = (is_set(update.lifts_halt), update.instrument == 0);
+    let is_halted =
+        own.is_halted && (!lifts || is_of_market) || market.is_halted && !(lifts && is_of_market);
+    let scheduled = own.scheduled.filter(|_| !is_set(update.replaces_phase));
+    let scheduled = scheduled.or(update.phase.known());
+    scheduled.filter(|phase| !is_halted || *phase == Phase::Closed).unwrap_or(Phase::Halted)
+}

@@ -1,0 +1,66 @@
+//! Random administration through file, command, `apply` and import, against a model.
+//!
+//! The planner and the engine are the server's; `venue.rs` joins them without threads. After any
+//! sequence, money and trading state are those of `model.rs`, every entity can be suspended, and the
+//! export rebuilds the same venue. `SEED=N` replays one sequence and prints its steps.
+
+mod checks;
+mod model;
+mod steps;
+mod venue;
+
+use model::Model;
+use steps::Generator;
+use venue::{Fault, Venue};
+
+const STEPS: usize = 120;
+
+#[test]
+fn any_sequence_keeps_the_rules_of_administration() {
+    if let Ok(seed) = std::env::var("SEED") {
+        return run(seed.parse().unwrap(), None, |step| println!("{step}")).unwrap();
+    }
+    let mut seen = String::new();
+    for seed in 1..=testkit::tier::cases(200).max(12) {
+        println!("SEED={seed}");
+        run(seed, None, |step| seen += step).unwrap_or_else(|error| panic!("SEED={seed}: {error}"));
+    }
+    for outcome in ["Done", "NotActive", "InsufficientBalance", "AlreadyBooked", "Invalid"] {
+        assert!(seen.contains(&format!("-> {outcome}")), "no step ended with {outcome}");
+    }
+}
+
+#[test]
+fn planted_faults_are_found() {
+    for (fault, symptom) in [
+        (Fault::CopiedState, "is blocked"),
+        (Fault::CopiedState, "has the phase"),
+        (Fault::UngatedDeposit, "has a balance"),
+        (Fault::RevalidatedFields, "cannot be suspended"),
+        (Fault::ExportedDefaults, "in the rebuilt venue"),
+    ] {
+        let mut errors = (1..=200).filter_map(|seed| run(seed, Some(fault), |_| ()).err());
+        assert!(errors.any(|error| error.contains(symptom)), "{fault:?}: no seed {symptom}");
+    }
+}
+
+fn run(seed: u64, fault: Option<Fault>, mut trace: impl FnMut(&str)) -> Result<(), String> {
+    let (mut generator, mut model) = (Generator::new(seed), Model::default());
+    let mut venue = Venue::new(fault);
+    for step in generator.first_steps() {
+        let result = venue.execute(&step)?;
+        model.follow(&step, result, &venue.engine)?;
+    }
+    for _ in 0..STEPS {
+        let step = generator.step();
+        let result = venue.execute(&step).map_err(|error| format!("{step:?}: {error}"))?;
+        trace(&format!("{step:?} -> {result:?}"));
+        let followed = model.follow(&step, result, &venue.engine);
+        followed
+            .and_then(|()| model.check(&venue.engine))
+            .map_err(|it| format!("{step:?}: {it}"))?;
+    }
+    checks::export_rebuilds(&venue)?;
+    checks::all_can_be_suspended(&mut venue)?;
+    checks::export_rebuilds(&venue)
+}
