@@ -255,6 +255,7 @@
       <validValue name="UnknownHold" description="The account has no such hold in this asset">21</validValue>
       <validValue name="Forbidden" description="The role of the author does not permit it">22</validValue>
       <validValue name="InDebt" description="The account has a negative balance">23</validValue>
+      <validValue name="ApprovalPending" description="Nothing was executed; the command waits for a second key">24</validValue>
     </enum>
     <enum name="EntityKind" encodingType="uint8" description="What a StatusSet names">
       <validValue name="Instrument">0</validValue>
@@ -1063,5 +1064,34 @@
     <field name="phase" id="3" type="Phase" description="The scheduled phase of an instrument that has none"/>
     <field name="replacesPhase" id="4" type="Boolean" description="It also replaces a scheduled phase"/>
     <field name="liftsHalt" id="5" type="Boolean" description="Lifts the halt of the instrument, or with 0 that of the market"/>
+  </sbe:message>
+  <sbe:message name="AssetControls" id="131" description="Since rules 15: what may enter and leave the venue in an asset">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="asset" id="2" type="Asset"/>
+    <field name="approvalAbove" id="3" type="WideDecimal8" description="Larger entries need an approval, if needsApproval"/>
+    <field name="needsApproval" id="4" type="Boolean"/>
+    <field name="stopsDeposits" id="5" type="Boolean"/>
+    <field name="stopsWithdrawals" id="6" type="Boolean"/>
+  </sbe:message>
+  <sbe:message name="BustControls" id="132" description="Since rules 15: whether a TradeBust needs an approval">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="needsApproval" id="2" type="Boolean"/>
+  </sbe:message>
+  <sbe:message name="LedgerReverse" id="133" description="Since rules 15: reverses a ledger entry, once. The fields are those of its LedgerPost">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="reference" id="2" type="LedgerReference"/>
+    <field name="hold" id="3" type="LedgerReference"/>
+    <field name="asset" id="4" type="Asset"/>
+    <field name="amount" id="5" type="WideDecimal8"/>
+    <field name="fromAccount" id="6" type="Account"/>
+    <field name="toAccount" id="7" type="Account"/>
+    <field name="fromFirm" id="8" type="uint32"/>
+    <field name="toFirm" id="9" type="uint32"/>
+    <field name="kind" id="10" type="LedgerKind"/>
+  </sbe:message>
+  <sbe:message name="ApprovalSet" id="134" description="Since rules 15: rejects a pending command, or permits a later step of this request to repeat it">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="approval" id="2" type="uint64" description="Sequence of the pending command"/>
+    <field name="approves" id="3" type="Boolean"/>
   </sbe:message>
 </sbe:messageSchema>

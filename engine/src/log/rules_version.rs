@@ -193,4 +193,8 @@ conditions! {
     checks_every_transfer: 15,
     /// The audit trail names the account and asset or instrument of a value, and has those of busts.
     names_audit_subjects: 15,
+    /// Deposits and withdrawals can be stopped, entries reversed, and commands wait for an approval.
+    controls_money: 15,
+    /// An old ledger entry is kept only as hashes of its reference and content.
+    compacts_ledger: 15,
 }

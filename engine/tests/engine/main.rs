@@ -16,6 +16,7 @@ mod fixtures;
 mod halts;
 mod hostile;
 mod hours;
+mod money;
 mod no_alloc;
 mod oracle;
 mod play;

@@ -1134,6 +1134,58 @@ sbe_messages! {
         /// Lifts the halt of the instrument, or with 0 that of the market.
         lifts_halt: BooleanCode => liftsHalt,
     }
+
+    /// Since rules 15: what may enter and leave the venue in an asset.
+    pub struct AssetControls = 131, 67 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Currency or other asset, NUL padded; empty: none.
+        asset: [u8; 8] as text,
+        /// Larger entries need an approval, if needsApproval.
+        approval_above: WideDecimal8 as block => approvalAbove,
+        needs_approval: BooleanCode => needsApproval,
+        stops_deposits: BooleanCode => stopsDeposits,
+        stops_withdrawals: BooleanCode => stopsWithdrawals,
+    }
+
+    /// Since rules 15: whether a TradeBust needs an approval.
+    pub struct BustControls = 132, 41 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        needs_approval: BooleanCode => needsApproval,
+    }
+
+    /// Since rules 15: reverses a ledger entry, once. The fields are those of its LedgerPost.
+    pub struct LedgerReverse = 133, 361 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// NUL padded.
+        reference: [u8; 128] as text,
+        /// NUL padded.
+        hold: [u8; 128] as text,
+        /// Currency or other asset, NUL padded; empty: none.
+        asset: [u8; 8] as text,
+        /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
+        amount: WideDecimal8 as block,
+        /// Account (1), NUL padded; empty: the session's own.
+        from_account: [u8; 16] as text => fromAccount,
+        /// Account (1), NUL padded; empty: the session's own.
+        to_account: [u8; 16] as text => toAccount,
+        from_firm: U32 => fromFirm,
+        to_firm: U32 => toFirm,
+        /// Kind of a ledger entry.
+        kind: LedgerKindCode,
+    }
+
+    /// Since rules 15: rejects a pending command, or permits a later step of this request to
+    /// repeat it.
+    pub struct ApprovalSet = 134, 49 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Sequence of the pending command.
+        approval: U64,
+        approves: BooleanCode,
+    }
 }
 
 sbe_blocks! {

@@ -94,7 +94,7 @@ fn every_block() -> Vec<Known> {
             OrderBatch ListRequest ListStatus OrderDetails ReplaceTerms DuplicateDetails LongClOrdId
             RequestDetails LogonTerms RulesActive
             AssetDefine InstrumentTerms TickBandDefine PositionLimitDefine PositionAdjust
-            PhaseUpdate;
+            PhaseUpdate AssetControls BustControls LedgerReverse ApprovalSet;
         "order-entry" order_entry:
             ExecutionReportNew ExecutionReportTrade ExecutionReportReplaced ExecutionReportCanceled ExecutionReportExpired
             ExecutionReportRejected ExecutionReportRestated MassActionReport ExecutionReportStatus StatusUnknownOrder CancelReject

@@ -1,38 +1,62 @@
-//! The one gate for money: whether statuses permit a credit or debit.
+//! The one gate for money: whether statuses and controls permit a credit or debit.
 //!
-//! Ledger entries, transfers and first deposits pass it in the engine. The planner passes the state
-//! after a request through it, so that a dry run and the engine agree.
+//! Ledger entries, reversals, transfers and first deposits pass it in the engine. The planner passes
+//! the state after a request through it, so that a dry run and the engine agree.
 
+use crate::state::admin::controls::AssetControls;
 use crate::state::engine::Engine;
-use sbe_schemas::types::EntityStatus::{self, Active, Closed, Suspended};
+use sbe_schemas::types::EntityStatus::{self, Closed, Suspended};
 
-/// A movement of money, by the statuses that decide about it. That of an account includes its firm.
+/// A movement of money, by what decides about it. The status of an account includes its firm's.
 #[derive(Clone, Copy, Debug)]
 pub struct Gate {
-    /// The asset.
+    /// Its direction.
+    pub flow: Flow,
+    /// The status of the asset.
     pub asset: EntityStatus,
+    /// The controls of the asset.
+    pub controls: AssetControls,
     /// The debited account; `None`: the money comes from outside, or from the fees.
     pub from: Option<EntityStatus>,
     /// The credited account; `None`: the money leaves, or stays with `from`.
     pub to: Option<EntityStatus>,
 }
 
+/// The direction of a movement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Flow {
+    /// Into the venue.
+    In,
+    /// Out of it. A hold counts, since its payment can always be settled.
+    Out,
+    /// Within it.
+    Internal,
+    /// Back, to correct an entry. What has happened outside the venue cannot be stopped.
+    Reversal,
+}
+
 impl Gate {
     /// What prevents the movement. A suspension freezes funds, and what is closed can only be emptied.
     pub fn obstacle(self) -> Option<&'static str> {
-        match (self.asset, self.from, self.to) {
-            (Suspended, ..) => Some("the asset is suspended"),
-            (Closed, None, Some(_)) => Some("the asset is closed"),
-            (_, Some(Suspended), _) => Some("the account or its firm is suspended"),
-            (_, _, Some(Closed)) => Some("the account or its firm is closed"),
-            (Active | Closed, ..) => None,
+        match (self.flow, self.asset, self.from, self.to) {
+            (.., Some(Closed)) => Some("the account or its firm is closed"),
+            (_, Closed, None, Some(_)) => Some("the asset is closed"),
+            (Flow::Reversal, ..) => None,
+            (_, Suspended, ..) => Some("the asset is suspended"),
+            (_, _, Some(Suspended), _) => Some("the account or its firm is suspended"),
+            (Flow::In, ..) if self.controls.stops_deposits => Some("its deposits are stopped"),
+            (Flow::Out, ..) if self.controls.stops_withdrawals => {
+                Some("its withdrawals are stopped")
+            }
+            _ => None,
         }
     }
 }
 
 impl Engine {
-    pub(super) fn gate(&self, asset: u32, from: Option<u32>, to: Option<u32>) -> Gate {
+    pub(super) fn gate(&self, flow: Flow, asset: u32, from: Option<u32>, to: Option<u32>) -> Gate {
         let [from, to] = [from, to].map(|account| account.map(|at| self.risk.status(at)));
-        Gate { asset: self.admin.assets.get(asset), from, to }
+        let controls = self.admin.controls.of_asset(asset);
+        Gate { flow, asset: self.admin.assets.get(asset), controls, from, to }
     }
 }

@@ -3,6 +3,8 @@
 //! A reference is booked at most once. A rejected entry does not use up its reference.
 
 use super::audit::Unit;
+use super::gate::Flow;
+use crate::state::admin::controls::Approvable;
 use crate::state::admin::ledger::{Booking, Posting};
 use crate::state::admin::requests::Observed;
 use crate::state::engine::Engine;
@@ -13,29 +15,31 @@ use sbe_schemas::types::{AdminResult, Boolean, LedgerKind};
 impl Engine {
     pub(super) fn on_ledger_post(&mut self, post: &j::LedgerPost) -> Result<(), AdminResult> {
         let posting = self.check_ledger_post(post)?;
-        let Posting { kind, asset, amount, from, to, .. } = posting;
-        let owners = from.into_iter().chain(to).map(Some).chain([None]);
-        let before: Vec<_> = owners.map(|owner| self.reading(owner, Unit::Asset(asset))).collect();
-        self.risk.post(&posting);
-        self.observe_changes(before);
-        let mut booking = Booking { posting, held: 0, seq: self.seq, time: self.now };
-        let held = match self.admin.ledger.0.get_mut(&booking.posting.hold) {
-            Some(hold) => {
-                hold.held -= amount;
-                Some((hold.held + amount, hold.held))
-            }
-            None if kind == LedgerKind::Hold => {
-                booking.held = amount;
-                Some((0, amount))
-            }
-            None => None,
+        let permit = self.permit(Approvable::Post(*post), needs_approval(self, &posting))?;
+        self.move_money(&posting);
+        let Posting { kind, asset, amount, from, .. } = posting;
+        let held = if kind == LedgerKind::Hold { amount } else { 0 };
+        let change = match self.admin.draw_on_hold(&posting.hold, amount) {
+            Some(left) => Some((left + amount, left)),
+            None => (held != 0).then_some((0, held)),
         };
-        if let Some((before, after)) = held {
+        if let Some((before, after)) = change {
             self.observe(Observed::Held, before, after);
             self.name_subject(from, Unit::Asset(asset));
         }
-        self.admin.ledger.0.insert(text(&post.reference).into(), booking);
+        let booking = Booking { posting, held, seq: self.seq, time: self.now };
+        self.admin.book(text(&post.reference), booking);
+        self.consume_permit(permit);
         Ok(())
+    }
+
+    /// Changes the balances, and adds them to the audit trail.
+    pub(super) fn move_money(&mut self, posting: &Posting) {
+        let owners = posting.from.into_iter().chain(posting.to).map(Some).chain([None]);
+        let unit = Unit::Asset(posting.asset);
+        let before: Vec<_> = owners.map(|owner| self.reading(owner, unit)).collect();
+        self.risk.post(posting);
+        self.observe_changes(before);
     }
 
     /// What an entry would book now.
@@ -44,16 +48,19 @@ impl Engine {
     /// The result with which the engine would reject it.
     pub fn check_ledger_post(&self, post: &j::LedgerPost) -> Result<Posting, AdminResult> {
         let posting = self.posting_of(post)?;
-        match self.admin.ledger.get(text(&post.reference)) {
-            Some(booked) if booked.posting == posting => return Err(AdminResult::AlreadyBooked),
-            Some(_) => return Err(AdminResult::ReferenceReused),
+        match self.admin.was_booked_as(text(&post.reference), &posting) {
+            Some(true) => return Err(AdminResult::AlreadyBooked),
+            Some(false) => return Err(AdminResult::ReferenceReused),
             None => {}
         }
         let Posting { kind, asset, amount, from, to, ref hold } = posting;
-        // The payment behind a hold may have been sent already, so it can always be settled.
-        let settles_hold = !hold.is_empty() && to.is_none();
-        if !settles_hold {
-            self.check_movement(asset, from, to)?;
+        if !settles_hold(&posting) {
+            let flow = match (kind, to) {
+                (LedgerKind::Deposit, _) => Flow::In,
+                (_, None) => Flow::Out,
+                _ => Flow::Internal,
+            };
+            self.check_movement(flow, asset, from, to)?;
         }
         if kind == LedgerKind::Deposit && !self.risk.money().can_take(asset, amount) {
             return Err(AdminResult::OutOfRange);
@@ -80,7 +87,7 @@ impl Engine {
         }
     }
 
-    fn posting_of(&self, post: &j::LedgerPost) -> Result<Posting, AdminResult> {
+    pub(super) fn posting_of(&self, post: &j::LedgerPost) -> Result<Posting, AdminResult> {
         let account = |firm: u32, name| match firm {
             0 => Ok(None),
             _ if self.risk.accounts().find_firm(firm).is_none() => Err(AdminResult::UnknownFirm),
@@ -108,11 +115,12 @@ impl Engine {
 
     fn check_movement(
         &self,
+        flow: Flow,
         asset: u32,
         from: Option<u32>,
         to: Option<u32>,
     ) -> Result<(), AdminResult> {
-        if self.gate(asset, from, to).obstacle().is_some() {
+        if self.gate(flow, asset, from, to).obstacle().is_some() {
             return Err(AdminResult::NotActive);
         }
         let is_in_debt = |at| self.rules.has_customers() && self.risk.money().is_in_debt(at);
@@ -128,15 +136,39 @@ impl Engine {
         let Some(asset) = asset.filter(|_| is_checked) else {
             return self.risk.transfer(transfer);
         };
-        let is_debit = transfer.exact_amount().mantissa() < 0;
-        let (from, to) = if is_debit { (account, None) } else { (None, account) };
-        if let Err(result) = self.check_movement(asset, from, to) {
-            return result;
-        }
-        // First deposits come by the million, and the change of their account names them.
-        let before = (!is_first).then(|| self.reading(account, Unit::Asset(asset)));
+        let amount = transfer.exact_amount().mantissa();
+        let (flow, from, to) =
+            if amount < 0 { (Flow::Out, account, None) } else { (Flow::In, None, account) };
+        // What cannot be booked is rejected at once, not after its approval.
+        let is_covered =
+            |at| self.risk.money().balance(at, asset).available() >= amount.saturating_neg();
+        let is_large = self.admin.controls.of_asset(asset).is_above_limit(amount)
+            && from.is_none_or(is_covered);
+        let checked = self.check_movement(flow, asset, from, to);
+        let permit =
+            match checked.and_then(|()| self.permit(Approvable::Transfer(*transfer), is_large)) {
+                Ok(permit) => permit,
+                Err(result) => return result,
+            };
+        // First deposits come by the million, and the change of their account names them. One that
+        // is approved later has no such change.
+        let before = (!is_first || is_large).then(|| self.reading(account, Unit::Asset(asset)));
         let result = self.risk.transfer(transfer);
         self.observe_changes(before);
+        if result == AdminResult::Done {
+            self.consume_permit(permit);
+        }
         result
     }
+}
+
+/// The payment behind a hold may have been sent already, so it can always be settled.
+fn settles_hold(posting: &Posting) -> bool {
+    !posting.hold.is_empty() && posting.to.is_none()
+}
+
+/// Whether an entry would wait for an approval. That of a hold covers its settlement.
+pub fn needs_approval(engine: &Engine, posting: &Posting) -> bool {
+    !settles_hold(posting)
+        && engine.admin.controls.of_asset(posting.asset).is_above_limit(posting.amount)
 }

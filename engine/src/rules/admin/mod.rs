@@ -4,12 +4,14 @@
 //! a duplicate, and those after a failed one, are skipped. `log/admin_request.rs` has the encoding.
 //!
 //! Next: `validation.rs` (definitions), `ledger.rs` with `gate.rs`, `status.rs`, `terms.rs`,
-//! `sessions.rs`, `audit.rs`, `preview.rs`.
+//! `reversals.rs`, `approvals.rs`, `sessions.rs`, `audit.rs`, `preview.rs`.
 
+mod approvals;
 pub(crate) mod audit;
 pub(crate) mod gate;
 mod ledger;
 mod preview;
+mod reversals;
 mod sessions;
 mod status;
 mod terms;
@@ -29,7 +31,10 @@ use validation::Validator;
 /// For the server's planner. Not supported.
 #[doc(hidden)]
 pub mod internal {
-    pub use super::gate::Gate;
+    pub use super::approvals::is_same_author;
+    pub use super::gate::{Flow, Gate};
+    pub use super::ledger::needs_approval;
+    pub use super::reversals::{check_reversal, reversed_posting};
 }
 
 impl Engine {
@@ -56,6 +61,13 @@ impl Engine {
             (_, Some(_)) => AdminResult::Skipped,
         };
         self.answer(result, 0, sink);
+        // A first deposit that waits must not keep its account, or later ones, from being stored.
+        if result == AdminResult::ApprovalPending
+            && j::Transfer::read(m.bytes).is_ok_and(|it| it.initial == Boolean::True.into())
+            && let Some(open) = self.open_request()
+        {
+            open.result = AdminResult::Done;
+        }
         true
     }
 
@@ -76,6 +88,16 @@ impl Engine {
             j::TickBandDefine::TEMPLATE_ID => done(self.on_tick_band(m.get())),
             j::PositionLimitDefine::TEMPLATE_ID => done(self.on_position_limit(m.get())),
             j::PositionAdjust::TEMPLATE_ID => done(self.on_position_adjust(m.get())),
+            _ if !self.rules.controls_money() => return None,
+            j::AssetControls::TEMPLATE_ID => done(self.on_asset_controls(m.get())),
+            j::BustControls::TEMPLATE_ID => {
+                let controls = m.get::<j::BustControls>();
+                self.admin.controls.approves_busts =
+                    controls.needs_approval == Boolean::True.into();
+                AdminResult::Done
+            }
+            j::LedgerReverse::TEMPLATE_ID => done(self.on_ledger_reverse(m.get())),
+            j::ApprovalSet::TEMPLATE_ID => done(self.on_approval_set(m.get())),
             _ => return None,
         })
     }
@@ -93,6 +115,9 @@ impl Engine {
         let (ticket, steps_left) = (self.asked_by.generation, begin.steps.get());
         assert!(ticket != 0 && steps_left != 0, "a request has a ticket and steps");
         let (id, digest) = (text(&begin.request_id), begin.digest.get());
+        if self.rules.compacts_ledger() {
+            self.admin.compact_ledger(self.now);
+        }
         let requests = &mut self.admin.requests;
         requests.evict_expired(self.now);
         let first = requests

@@ -1,6 +1,7 @@
 //! Booked ledger entries by the caller's reference.
 //!
-//! References never expire: "not booked" must stay a safe reason to send an entry again.
+//! References never expire: "not booked" must stay a safe reason to send an entry again. An old one
+//! only becomes smaller: `references.rs`.
 
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use sbe_schemas::types::{LedgerKind, LedgerKindCode};
@@ -36,12 +37,13 @@ pub struct Booking {
     pub time: u64,
 }
 
-/// All bookings.
+/// The bookings of the last 30 days and the open holds. Before rules 15: all bookings.
 #[derive(Default)]
 pub struct Ledger(pub(crate) BTreeMap<Box<[u8]>, Booking>);
 
 impl Ledger {
-    /// The booking with this reference, without padding.
+    /// The booking with this reference, without padding. `None` does not mean that an older one
+    /// was never booked; [`Engine::check_ledger_post`](crate::Engine::check_ledger_post) knows.
     pub fn get(&self, reference: &[u8]) -> Option<&Booking> {
         self.0.get(reference)
     }

@@ -3,7 +3,10 @@
 //! Orders never read or write it, so it allocates as it grows. Next: `rules/admin/`.
 
 pub mod catalog;
+pub(crate) mod controls;
 pub mod ledger;
+mod old_references;
+pub(crate) mod references;
 pub mod requests;
 pub(crate) mod subject;
 pub(crate) mod trading;
@@ -11,7 +14,10 @@ pub(crate) mod trading;
 use crate::log::Rules;
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
 use catalog::Catalog;
+use controls::Controls;
 use ledger::Ledger;
+use old_references::OldReferences;
+use references::LedgerIndex;
 use requests::Requests;
 use sbe_schemas::types::{EntityStatus, EntityStatusCode};
 use std::collections::BTreeMap;
@@ -20,8 +26,20 @@ use trading::Trading;
 /// For the other crates of the server. Not supported.
 #[doc(hidden)]
 pub mod internal {
-    pub use super::subject::Subject;
+    pub use super::controls::{Approvable, AssetControls, Pending};
+    pub use super::references::{old_booking, open_holds, reversal};
+    pub use super::subject::{Subject, approval_in, is_of_engine};
     pub use super::trading::PhaseFacts;
+
+    /// The commands that wait for an approval, by id.
+    pub fn pending(admin: &super::Admin) -> &std::collections::BTreeMap<u64, Pending> {
+        &admin.controls.pending
+    }
+
+    /// The controls of an asset, by index.
+    pub fn asset_controls(admin: &super::Admin, asset: u32) -> AssetControls {
+        admin.controls.of_asset(asset)
+    }
 
     /// The facts of an instrument, by index, or of the whole market.
     pub fn phase_facts(admin: &super::Admin, instrument: Option<usize>) -> PhaseFacts {
@@ -38,7 +56,7 @@ pub struct Admin {
     pub catalog: Catalog,
     /// Recent requests with their results.
     pub requests: Requests,
-    /// Booked ledger entries.
+    /// Recent ledger entries, and open holds.
     pub ledger: Ledger,
     /// Status of instruments.
     pub instruments: Statuses,
@@ -47,6 +65,9 @@ pub struct Admin {
     /// When the credentials of sessions were revoked in this term, by index.
     pub(crate) revoked: BTreeMap<u32, u64>,
     pub(crate) trading: Trading,
+    pub(crate) controls: Controls,
+    old_references: OldReferences,
+    ledger_index: LedgerIndex,
 }
 
 /// Lifecycle states by index.
@@ -66,7 +87,18 @@ impl Statuses {
 
 impl Admin {
     pub(crate) fn save(&self, rules: Rules, w: &mut Writer<'_>) {
-        let Self { catalog, requests, ledger, instruments, assets, revoked, trading } = self;
+        let Self {
+            catalog,
+            requests,
+            ledger,
+            instruments,
+            assets,
+            revoked,
+            trading,
+            controls,
+            old_references,
+            ledger_index: _,
+        } = self;
         catalog.save(w);
         requests.save(w);
         ledger.save(w);
@@ -85,6 +117,10 @@ impl Admin {
         if rules.derives_trading_state() {
             trading.save(w);
         }
+        if rules.controls_money() {
+            controls.save(w);
+            old_references.save(w);
+        }
     }
 
     pub(crate) fn load(
@@ -96,6 +132,7 @@ impl Admin {
         self.catalog.load(r)?;
         self.requests.load(r)?;
         self.ledger.load(r)?;
+        self.ledger.0.iter().for_each(|(name, booking)| self.ledger_index.add(name, booking));
         for statuses in [&mut self.instruments, &mut self.assets] {
             for _ in 0..r.u32()? {
                 let (at, status) = (r.u32()?, EntityStatusCode(r.u8()?));
@@ -107,6 +144,10 @@ impl Admin {
         }
         if rules.derives_trading_state() {
             self.trading = Trading::load(r, counts)?;
+        }
+        if rules.controls_money() {
+            self.controls = Controls::load(r, counts)?;
+            self.old_references = OldReferences::load(r)?;
         }
         Ok(())
     }

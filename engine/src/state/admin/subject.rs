@@ -1,10 +1,24 @@
-//! The subject of a value in the audit trail: whose it is, and in which asset or instrument.
+//! The notes that the engine adds to a request: the subject of each value, and pending approvals.
 //!
-//! The engine stores it among the notes of the request, by name, so that it can be read without
-//! the state.
+//! A subject is stored by name, so that it can be read without the state.
 
-/// First byte of such a note. No note of a leader begins with it.
+/// First bytes of such notes. No note of a leader begins with them.
 const TAG: u8 = 1;
+const APPROVAL_TAG: u8 = 2;
+
+/// Whether the engine wrote this note.
+pub fn is_of_engine(note: &[u8]) -> bool {
+    matches!(note.first(), Some(&(TAG | APPROVAL_TAG)))
+}
+
+/// The id of the approval for which a step waits; `None`: it is another kind of note.
+pub fn approval_in(note: &[u8]) -> Option<u64> {
+    Some(u64::from_le_bytes(*note.strip_prefix(&[APPROVAL_TAG])?.first_chunk()?))
+}
+
+pub(crate) fn approval_note(id: u64) -> Vec<u8> {
+    [&[APPROVAL_TAG][..], &id.to_le_bytes()].concat()
+}
 
 /// The names that belong to one observed value. Each is empty if it does not apply.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 //! Its JSON is that of an [`AuditEntry`] with further fields, so that either type reads it.
 
 use crate::audit::{AuditEntry, ValueChange};
-use engine::state::admin::internal::Subject;
+use engine::state::admin::internal::{Subject, approval_in};
 use engine::state::admin::requests::Request;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::Error;
@@ -18,6 +18,8 @@ pub struct AttributedEntry {
     pub entry: AuditEntry,
     /// Changes of the trading state.
     pub values: Vec<AttributedValue>,
+    /// Ids of the approvals for which its steps began to wait.
+    pub approvals: Vec<u64>,
 }
 
 /// A changed value of the trading state.
@@ -67,7 +69,8 @@ impl AttributedEntry {
             value.account = (subject.firm != 0).then(|| format!("{}/{account}", subject.firm));
             (value.asset, value.instrument) = (name(subject.asset), name(subject.instrument));
         }
-        Ok(Self { entry, values })
+        let approvals = request.notes.iter().filter_map(|note| approval_in(note)).collect();
+        Ok(Self { entry, values, approvals })
     }
 }
 
@@ -75,6 +78,9 @@ impl Serialize for AttributedEntry {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut entry = json!(self.entry);
         entry["values"] = json!(self.values);
+        if !self.approvals.is_empty() {
+            entry["approvals"] = json!(self.approvals);
+        }
         entry.serialize(serializer)
     }
 }
@@ -84,7 +90,9 @@ impl<'de> Deserialize<'de> for AttributedEntry {
         let all = Value::deserialize(deserializer)?;
         let entry = AuditEntry::deserialize(&all).map_err(D::Error::custom)?;
         let values = Vec::deserialize(&all["values"]).map_err(D::Error::custom)?;
-        Ok(Self { entry: AuditEntry { values: Vec::new(), ..entry }, values })
+        let approvals = Option::deserialize(&all["approvals"]).map_err(D::Error::custom)?;
+        let entry = AuditEntry { values: Vec::new(), ..entry };
+        Ok(Self { entry, values, approvals: approvals.unwrap_or_default() })
     }
 }
 
@@ -104,6 +112,11 @@ impl JsonSchema for AttributedEntry {
             .retain(|name, _| known.contains_key(name) || !is_plain_value(name));
         if let Some(properties) = schema.get_mut("properties") {
             properties["values"]["items"] = values.into();
+            properties["approvals"] = json!({
+                "description": "Ids of the approvals for which it began to wait.",
+                "type": "array",
+                "items": {"type": "integer", "minimum": 0},
+            });
         }
         schema
     }

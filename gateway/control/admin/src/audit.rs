@@ -5,7 +5,7 @@
 
 use crate::entity::Fields;
 use crate::response::{Change, Problem, is_default};
-use engine::state::admin::internal::Subject;
+use engine::state::admin::internal::is_of_engine;
 use engine::state::admin::requests::{Observed, Request};
 use sbe_schemas::Amount;
 use sbe_schemas::types::PhaseCode;
@@ -107,7 +107,7 @@ impl AuditEntry {
             values: request.observed.iter().map(value_change).collect(),
             problems: Vec::new(),
         };
-        for note in request.notes.iter().filter(|note| Subject::of_note(note).is_none()) {
+        for note in request.notes.iter().filter(|note| !is_of_engine(note)) {
             if let [PACKED, packed @ ..] = &note[..] {
                 let json = snap::raw::Decoder::new().decompress_vec(packed);
                 let json = json.map_err(serde::de::Error::custom)?;

@@ -4,11 +4,13 @@
 //! [`Command`]: crate::Command
 
 use crate::entity::{Fields, fields_of};
-use crate::request::Operation;
+use crate::request::{LedgerEntry, Operation};
 use crate::tables::Role;
+use crate::words::{ledger, number};
 use anyhow::{anyhow, ensure};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 /// A command.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -16,6 +18,12 @@ use serde::{Deserialize, Serialize};
 pub enum Control {
     /// Lifts a halt.
     Resume(Resume),
+    /// Reverses this booked entry.
+    Reverse(LedgerEntry),
+    /// Executes a pending command.
+    Approve(Decision),
+    /// Discards one.
+    Reject(Decision),
 }
 
 /// Lifts a halt. Trading continues in the schedule's current phase.
@@ -26,6 +34,34 @@ pub struct Resume {
     pub instrument: String,
 }
 
+/// Approves or rejects a pending command.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Decision {
+    /// Its id in the table `approvals`.
+    pub approval: u64,
+}
+
+/// A booked ledger entry. After 30 days, only the records have its content.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Booking")]
+pub struct LedgerRecord {
+    /// What was booked; absent: it is older.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub entry: Option<LedgerEntry>,
+    /// Of a hold: the amount that is still held.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub held: Option<String>,
+    /// Its sequence in the log, and `seq` in the records.
+    pub sequence: u64,
+    /// When it was booked, RFC 3339; absent: it is older.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time: Option<String>,
+    /// The sequence of its reversal.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reversal_sequence: Option<u64>,
+}
+
 impl Control {
     /// `None`: the line is another command. An error says how to write it.
     pub fn parse(line: &str) -> Option<anyhow::Result<Self>> {
@@ -33,6 +69,14 @@ impl Control {
         Some(match words[..] {
             ["resume", symbol] => Ok(Self::Resume(Resume { instrument: symbol.into() })),
             ["resume", ..] => Err(anyhow!("write: resume SYMBOL|*")),
+            ["reverse", ref rest @ ..] => ledger(rest).map(Self::Reverse).map_err(|error| {
+                anyhow!(error.to_string().replace("write: ledger", "write: reverse"))
+            }),
+            ["approve", id] => number(id).map(|approval| Self::Approve(Decision { approval })),
+            ["reject", id] => number(id).map(|approval| Self::Reject(Decision { approval })),
+            [verb @ ("approve" | "reject"), ..] => {
+                Err(anyhow!("write: {verb} ID; `show approvals` lists them"))
+            }
             _ => return None,
         })
     }
@@ -44,6 +88,14 @@ impl Control {
     pub fn operation(&self) -> anyhow::Result<Operation> {
         let arguments = match self {
             Self::Resume(resume) => resume.instrument.clone(),
+            Self::Reverse(entry) => {
+                let mut fields = fields_of(entry);
+                let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+                let first = ["kind", "amount", "asset"].map(|name| fields.remove(name));
+                let options = fields.iter().map(|(name, value)| format!("{name}={}", text(value)));
+                first.iter().flatten().map(text).chain(options).collect::<Vec<_>>().join(" ")
+            }
+            Self::Approve(decision) | Self::Reject(decision) => decision.approval.to_string(),
         };
         let line = format!("{} {arguments}", self.name());
         let is_exact = Self::parse(&line).is_some_and(|read| read.is_ok_and(|read| read == *self));
@@ -59,14 +111,19 @@ impl Control {
     const fn name(&self) -> &'static str {
         match self {
             Self::Resume(_) => "resume",
+            Self::Reverse(_) => "reverse",
+            Self::Approve(_) => "approve",
+            Self::Reject(_) => "reject",
         }
     }
 
-    /// Whether a key with this role may send it.
+    /// Whether a key with this role may send it. A decision also needs the role of its command.
     pub fn is_permitted(&self, role: Role) -> bool {
         role == Role::Administrator
             || match self {
                 Self::Resume(_) => role == Role::MarketOperations,
+                Self::Reverse(_) => role == Role::Treasury,
+                Self::Approve(_) | Self::Reject(_) => role != Role::Viewer,
             }
     }
 }

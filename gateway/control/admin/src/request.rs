@@ -107,6 +107,8 @@ impl Command {
                 .contains(&field.as_str())
         };
         match self {
+            // Whoever books entries must not lift the control over them.
+            Self::Set(_, fields) if fields.contains_key("approval_above") => Role::Administrator,
             Self::Set(_, fields) if fields.keys().all(is_operational) => Role::MarketOperations,
             Self::Create(kind, _) | Self::Set(Key { kind, .. }, _) => match kind {
                 Kind::Instrument | Kind::Hours | Kind::Schedule => Role::MarketOperations,

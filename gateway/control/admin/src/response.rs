@@ -142,7 +142,7 @@ fn explanation(result: AdminResult) -> Option<&'static str> {
         R::UnknownAsset => "there is no such asset",
         R::UnknownSession => "there is no such session",
         R::UnknownTrade => "the trade does not exist, is too old, or was busted before",
-        R::UnknownHold => "the account has no hold with this reference in this asset",
+        R::UnknownHold => "the account has no open hold with this reference in this asset",
         R::InsufficientBalance => {
             "the available balance, the hold or the collected fees do not cover the amount"
         }
@@ -151,7 +151,8 @@ fn explanation(result: AdminResult) -> Option<&'static str> {
         R::CapacityReached => "a table is full; raise its size with `set limits`",
         R::InUse => "open orders or positions prevent the change",
         R::NotActive => {
-            "the instrument, asset, account or firm is suspended or closed, or the market is halted"
+            "the instrument, asset, account or firm is suspended or closed, the asset's deposits \
+             or withdrawals are stopped, or the market is halted"
         }
         R::Invalid | R::Skipped => "the request is invalid",
         R::NotFound => "it does not exist",
@@ -160,6 +161,7 @@ fn explanation(result: AdminResult) -> Option<&'static str> {
         R::ReferenceReused => "this reference was booked with different content; choose a new one",
         R::InProgress => "the first request with this id is still running",
         R::Interrupted => "the leader failed during the request; retry it to complete it",
+        R::ApprovalPending => "nothing is executed yet; a second key must approve it",
         R::Forbidden => "the role of this key does not permit the command",
     })
 }

@@ -132,7 +132,7 @@ fn mass_action(action: Action, words: &[&str]) -> anyhow::Result<MassAction> {
     }
 }
 
-fn ledger(words: &[&str]) -> anyhow::Result<LedgerEntry> {
+pub(crate) fn ledger(words: &[&str]) -> anyhow::Result<LedgerEntry> {
     const USAGE: &str = "write: ledger KIND AMOUNT ASSET reference=TEXT [from=FIRM/NAME] [to=FIRM/NAME] [hold=TEXT]";
     let [kind, amount, asset, rest @ ..] = words else { bail!(USAGE) };
     let [reference, from, to, hold] =
@@ -282,6 +282,6 @@ fn choice<T: DeserializeOwned>(word: &str, what: &str) -> anyhow::Result<T> {
     })
 }
 
-fn number<T: std::str::FromStr>(word: &str) -> anyhow::Result<T> {
+pub(crate) fn number<T: std::str::FromStr>(word: &str) -> anyhow::Result<T> {
     word.parse().ok().with_context(|| format!("{word} is not a number"))
 }

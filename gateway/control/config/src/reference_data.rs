@@ -48,7 +48,9 @@ impl Config {
                     .map(|_| ()),
             });
         }
-        self.asset.iter().for_each(|asset| check(self.define_asset(asset).map(|_| ())));
+        self.asset.iter().for_each(|asset| {
+            check(self.define_asset(asset).and_then(|_| self.define_controls(asset)).map(|_| ()))
+        });
         for (n, firm) in self.firm.iter().enumerate() {
             check(match index.firms[&firm.number] < n {
                 true => twice(format!("firm[{n}].number"), &firm.number.to_string()),

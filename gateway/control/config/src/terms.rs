@@ -31,6 +31,23 @@ impl Config {
         })
     }
 
+    /// The controls of an asset, without its code.
+    pub(crate) fn define_controls(&self, asset: &Asset) -> Result<j::AssetControls, ConfigError> {
+        let key = format!("asset[{}].approval_above", asset.name);
+        let limit = asset.approval_above.as_deref().map(|text| match text.parse() {
+            Ok(Amount::ZERO) => Ok(Amount::ZERO),
+            _ => self.amount(key, text),
+        });
+        let limit = limit.transpose()?;
+        Ok(j::AssetControls {
+            approval_above: limit.unwrap_or(Amount::ZERO).wide(),
+            needs_approval: boolean(limit.is_some()).into(),
+            stops_deposits: boolean(asset.deposits_stopped == Some(true)).into(),
+            stops_withdrawals: boolean(asset.withdrawals_stopped == Some(true)).into(),
+            ..Message::ZERO
+        })
+    }
+
     /// The codes of the file's assets in a partition without the admin service, whose log has no
     /// long names and so cannot assign free codes.
     #[doc(hidden)]
@@ -219,7 +236,7 @@ impl Config {
 #[test]
 fn a_partition_without_the_admin_service_rejects_names_with_the_same_code() {
     let mut config = Config::demo();
-    let asset = |name: &str| Asset { name: name.into(), rate: None, status: None };
+    let asset = |name: &str| serde_json::from_value(serde_json::json!({"name": name})).unwrap();
     config.asset.push(asset("GB00BK1PKQ95"));
     assert!(config.reference_data().is_ok());
     config.asset.push(asset("GB00BMTS0Z37"));

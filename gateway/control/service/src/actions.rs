@@ -97,7 +97,7 @@ pub fn encode(command: &Command, names: &Names) -> anyhow::Result<Change> {
     Ok(step)
 }
 
-fn ledger_post(entry: &LedgerEntry, names: &Names) -> anyhow::Result<j::LedgerPost> {
+pub(super) fn ledger_post(entry: &LedgerEntry, names: &Names) -> anyhow::Result<j::LedgerPost> {
     let (from, to, hold) = (entry.from.is_some(), entry.to.is_some(), entry.hold.is_some());
     let (is_complete, rule) = match entry.kind {
         LedgerKind::Deposit => (!from && to && !hold, "a deposit takes `to` only"),

@@ -154,7 +154,8 @@ impl Service {
         {
             self.reference.disconnect(comp_id);
         }
-        let has_problem = matches!(response.result.as_str(), "Invalid" | "UnknownAsset");
+        let has_problem =
+            matches!(response.result.as_str(), "Invalid" | "UnknownAsset" | "ApprovalPending");
         if has_problem { self.with_details(response) } else { Ok(response) }
     }
 
@@ -211,9 +212,7 @@ impl Service {
         self.on_engine(move |_, engine| {
             let slot = step.commands().next().expect("an action is one command");
             match (command, j::LedgerPost::read(slot)) {
-                (_, Ok(post)) => {
-                    Response::of(engine.check_ledger_post(&post).err().unwrap_or(AdminResult::Done))
-                }
+                (_, Ok(post)) => super::ledger::preview(engine, &post),
                 (Command::MassAction(_), _) => Response {
                     affected: engine.orders_cancelled_by(slot) as u32,
                     ..Response::of(AdminResult::Done)
@@ -317,9 +316,9 @@ impl Service {
         let stored = self.on_engine(move |_, engine| engine.admin().requests.at(seq?).cloned());
         let stored =
             stored.map_err(|_| Response::unknown("the venue is still catching up with its log"))?;
-        let Some(entry) = stored.as_ref().map(|it| audit_entry(it).entry) else {
-            return Ok(response);
-        };
+        let Some(stored) = stored.as_ref().map(audit_entry) else { return Ok(response) };
+        let (entry, response) =
+            (stored.entry, super::approvals::named_in(response, &stored.approvals));
         Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
             .with_problems(entry.problems))
     }

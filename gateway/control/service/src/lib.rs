@@ -15,9 +15,11 @@
 #![forbid(unsafe_code)]
 
 pub mod actions;
+pub mod approvals;
 mod commands;
-mod controls;
+pub mod controls;
 pub mod credentials;
+pub mod ledger;
 mod link;
 pub mod operator;
 mod peers;

@@ -1,18 +1,17 @@
 //! Answers queries on the leader. Each sees every command that was confirmed before it began.
 
-use super::actions::LEDGER_KINDS;
 use super::{Handled, Service};
 use crate::operator::show;
-use admin::audit::{Note, decimal, timestamp};
+use admin::audit::Note;
 use admin::entity::{redacted, status_of};
 use admin::internal::AttributedEntry;
-use admin::request::{LedgerEntry, LedgerKind, PAGE_MAX, Paging};
-use admin::response::{Booking, Page};
+use admin::request::{PAGE_MAX, Paging};
+use admin::response::Page;
 use admin::tables::Role;
 use admin::{Fields, Kind, Query, Response};
 use config::planning::draft::not_found;
 use config::planning::export::export;
-use config::planning::store::{Store, entity, name_of};
+use config::planning::store::{Store, entity};
 use engine::Engine;
 use engine::state::admin::requests::Request;
 use sbe_schemas::types::AdminResult;
@@ -80,7 +79,7 @@ impl Service {
                 None => missing("no request of the last 30 days has this id"),
             },
             Query::Ledger(reference) => {
-                match self.read(move |engine| booking(engine, reference))? {
+                match self.read(move |engine| super::ledger::record(engine, &reference))? {
                     Some(booking) => Response::data(booking),
                     None => missing("this reference is not booked"),
                 }
@@ -175,29 +174,9 @@ fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
 }
 
 pub(super) fn audit_entry(request: &Request) -> AttributedEntry {
-    let AttributedEntry { mut entry, values } =
+    let AttributedEntry { mut entry, values, approvals } =
         AttributedEntry::of(request).expect("a leader wrote the notes");
     entry.changes_omitted = entry.changes.len().saturating_sub(CHANGES_MAX);
     entry.changes.truncate(CHANGES_MAX);
-    AttributedEntry { entry, values }
-}
-
-fn booking(engine: &Engine, reference: String) -> Option<Booking> {
-    let booked = engine.admin().ledger.get(reference.as_bytes())?;
-    let (posting, accounts) = (&booked.posting, engine.risk().accounts());
-    let account =
-        |at: u32| format!("{}/{}", accounts.firm_of(at).number, name_of(&accounts.get(at).name));
-    let (kind, _) =
-        LEDGER_KINDS.into_iter().find(|(_, kind)| *kind == posting.kind).expect("all are listed");
-    let entry = LedgerEntry {
-        reference,
-        kind,
-        asset: name_of(&engine.risk().money().full_name(posting.asset)),
-        amount: decimal(posting.amount),
-        from: posting.from.map(account),
-        to: posting.to.map(account),
-        hold: (!posting.hold.is_empty()).then(|| name_of(&posting.hold)),
-    };
-    let held = (kind == LedgerKind::Hold).then(|| decimal(booked.held));
-    Some(Booking { entry, held, sequence: booked.seq, time: timestamp(booked.time) })
+    AttributedEntry { entry, values, approvals }
 }

@@ -108,7 +108,7 @@ fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn print_audit(AttributedEntry { entry, values }: &AttributedEntry) {
+fn print_audit(AttributedEntry { entry, values, approvals }: &AttributedEntry) {
     let AuditEntry { sequence, time, author, request_id, command, arguments, result, .. } = entry;
     println!(
         "{sequence}  {time}  {author}  {request_id}  {result}\n    {command}{}",
@@ -121,6 +121,7 @@ fn print_audit(AttributedEntry { entry, values }: &AttributedEntry) {
         let subject = if subject.is_empty() { subject } else { format!(" ({subject})") };
         println!("    {name}: {before} -> {after}{subject}");
     }
+    approvals.iter().for_each(|id| println!("    waits for approval {id}"));
     // A rejected request can contain any text.
     entry.problems.iter().for_each(|p| {
         println!("    {}", format!("{}: {}", p.key, p.problem).replace(char::is_control, "?"))

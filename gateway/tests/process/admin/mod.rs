@@ -6,6 +6,7 @@ mod commands;
 mod files;
 mod import;
 mod markets;
+mod money;
 mod outdated_fields;
 mod restrictions;
 mod session_accounts;

@@ -8,7 +8,7 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("new").operate(command!(AdminRequest {
         head: head,
         request_id: text::<64>(1),
-        steps: 12
+        steps: 16
     }));
     rig.case("empty").operate(command!(AdminData { head: head }));
     rig.case("empty").operate(command!(AdminCommit { head: head }));
@@ -28,6 +28,18 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
         to_firm: taker,
         to_account: text::<16>(taker),
     }));
+    rig.case("deposit").operate(j::LedgerReverse {
+        head,
+        reference: text::<128>(1),
+        kind: LedgerKind::Deposit.into(),
+        asset: ASSETS[1],
+        amount: sbe_schemas::Amount::from_mantissa(decimal(1).get().into()).wide(),
+        to_firm: taker.into(),
+        to_account: text::<16>(taker),
+        ..sbe_schemas::header::Message::ZERO
+    });
+    rig.case("none").operate(command!(AssetControls { head: head, asset: ASSETS[1] }));
+    rig.case("approval").operate(command!(BustControls { head: head }));
     let (symbol, account) = (instrument(book).symbol, text::<16>(taker));
     let one = sbe_schemas::Amount::ONE.wide();
     rig.case("without a rate").operate(command!(AssetDefine { head: head, name: text::<24>(1) }));

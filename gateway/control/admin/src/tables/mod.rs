@@ -47,6 +47,12 @@ pub struct Asset {
     pub name: String,
     /// Value of one unit in the currency of fee tiers and notional limits, a decimal.
     pub rate: Option<String>,
+    /// Deposits are rejected; absent: false.
+    pub deposits_stopped: Option<bool>,
+    /// Withdrawals and new holds are rejected; absent: false.
+    pub withdrawals_stopped: Option<bool>,
+    /// Ledger entries above this amount need the approval of a second key, a decimal; absent: none.
+    pub approval_above: Option<String>,
     /// Lifecycle state; absent: active.
     pub status: Option<Status>,
 }

@@ -37,6 +37,8 @@ pub struct Venue {
     /// Dates, `YYYY-MM-DD`, on which lines of the timetable with `days` do not act.
     #[serde(default)]
     pub holidays: Vec<String>,
+    /// A bust needs the approval of a second key; absent: false.
+    pub bust_approval: Option<bool>,
 }
 
 fn dead_man_min_ms() -> u32 {

@@ -1,10 +1,8 @@
-//! Plans a [`Control`]. It changes no reference data, but depends on the state.
+//! Plans `resume`, which needs the schedule. The service plans the other controls.
 
 use super::phases::{Scheduled, phase_after};
 use super::store::{Store, name_of};
 use crate::Config;
-use admin::internal::Control;
-use admin::tables::Role;
 use engine::Engine;
 use engine::log::admin_request::Change;
 use sbe_schemas::header::Message;
@@ -27,23 +25,8 @@ pub struct Planned {
 pub type Rejection = (AdminResult, String);
 
 /// # Errors
-/// It is not permitted or not valid.
-pub fn plan(
-    control: &Control,
-    role: Role,
-    store: &Store,
-    engine: &Engine,
-    host: &Config,
-) -> Result<Planned, Rejection> {
-    if !control.is_permitted(role) {
-        return Err((AdminResult::Forbidden, "the role of this key does not permit it".into()));
-    }
-    match control {
-        Control::Resume(resume) => plan_resume(&resume.instrument, store, engine, host),
-    }
-}
-
-fn plan_resume(
+/// There is no such instrument.
+pub fn plan_resume(
     symbol: &str,
     store: &Store,
     engine: &Engine,

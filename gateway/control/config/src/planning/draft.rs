@@ -12,6 +12,11 @@ use sbe_schemas::types::AdminResult;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The fields that control money. They need rules 15, and `apply` lifts none by omitting it.
+pub(super) const ASSET_CONTROLS: [&str; 3] =
+    ["deposits_stopped", "withdrawals_stopped", "approval_above"];
+pub(super) const BUST_APPROVAL: &str = "bust_approval";
+
 /// The wanted state of an entity.
 pub struct Edit {
     pub key: Key,
@@ -29,7 +34,13 @@ impl Edit {
         })
     }
 
-    /// The same for all other fields.
+    /// The same, except for a new entity without any of them.
+    pub(super) fn sets(&self, names: &[&str]) -> bool {
+        self.changes(names)
+            && (self.before.is_some() || names.iter().any(|name| self.after.contains_key(*name)))
+    }
+
+    /// Whether it is new, or any other field changes.
     pub fn changes_besides(&self, names: &[&str]) -> bool {
         let all = self.after.keys().chain(self.before.iter().flat_map(Fields::keys));
         self.changes(
@@ -80,8 +91,8 @@ impl Draft {
         }
     }
 
-    /// Replaces whole entities. They keep status, credential, `funded` and `shared` unless the
-    /// tables set them.
+    /// Replaces whole entities. They keep status, credential, `funded`, `shared` and the controls
+    /// over money unless the tables set them.
     pub fn apply(
         &mut self,
         store: &Store,
@@ -98,7 +109,8 @@ impl Draft {
             }
             let mut kept = store.get(&key).unwrap_or_default();
             kept.retain(|name, _| {
-                ["status", "funded", "shared"].iter().chain(&CREDENTIALS).any(|kept| kept == name)
+                let kept = ["status", "funded", "shared", BUST_APPROVAL];
+                kept.iter().chain(&CREDENTIALS).chain(&ASSET_CONTROLS).any(|kept| kept == name)
             });
             // A copy of a host's file must not bring back a credential that was replaced since.
             let of_file =

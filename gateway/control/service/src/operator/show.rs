@@ -20,8 +20,8 @@ use std::ops::Range;
 /// Rows of one answer.
 pub const ROWS_MAX: usize = 10_000;
 
-const FIX: &str = "use show instruments, sessions, firms, accounts, fees, balances, positions or orders; the last three \
-                   take FIRM/ACCOUNT, and orders also a COMPID";
+const FIX: &str = "use show instruments, sessions, firms, accounts, fees, approvals, holds, balances, positions or orders; \
+                   the last four take FIRM/ACCOUNT, and orders also a COMPID";
 
 /// Columns and rows.
 type Table = (&'static [&'static str], Vec<Vec<Value>>);
@@ -79,6 +79,13 @@ pub fn table(
         engine.orders_of(at).map(move |(order, id)| (at, order, &id[..]))
     };
     let (columns, mut rows) = match words[..] {
+        ["holds", ref filter @ ..] => {
+            let holds = crate::ledger::holds(engine, filter, wanted.start as u64, wanted.len());
+            return holds.map_err(|error| error.to_string());
+        }
+        ["approvals"] => {
+            return Ok(crate::approvals::table(engine, wanted.start as u64, wanted.len()));
+        }
         ["instruments"] => instruments(engine, page),
         ["sessions"] => sessions(engine, page),
         ["fees"] => fees(engine, page),

@@ -7,6 +7,7 @@ use admin::entity::status_of;
 use admin::tables::Status;
 use admin::{Key, Kind};
 use config::planning::store::name_of;
+use engine::state::admin::internal::asset_controls;
 use sbe_schemas::types::AdminResult;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -59,7 +60,7 @@ fn in_engine(venue: &Venue) -> BTreeMap<Key, String> {
         all.insert(Key::new(Kind::Instrument, name_of(&i.symbol)), format!("{settings:?}"));
     }
     for at in 0..money.assets_len() {
-        let settings = (admin.assets.get(at), money.rate(at));
+        let settings = (admin.assets.get(at), money.rate(at), asset_controls(admin, at));
         all.insert(Key::new(Kind::Asset, name_of(&money.full_name(at))), format!("{settings:?}"));
     }
     for firm in accounts.firms() {

@@ -25,7 +25,16 @@ fn any_sequence_keeps_the_rules_of_administration() {
         println!("SEED={seed}");
         run(seed, None, |step| seen += step).unwrap_or_else(|error| panic!("SEED={seed}: {error}"));
     }
-    for outcome in ["Done", "NotActive", "InsufficientBalance", "AlreadyBooked", "Invalid"] {
+    for outcome in [
+        "Done",
+        "NotActive",
+        "InsufficientBalance",
+        "AlreadyBooked",
+        "Invalid",
+        "ApprovalPending",
+        "Forbidden",
+        "InDebt",
+    ] {
         assert!(seen.contains(&format!("-> {outcome}")), "no step ended with {outcome}");
     }
 }
@@ -53,6 +62,9 @@ fn run(seed: u64, fault: Option<Fault>, mut trace: impl FnMut(&str)) -> Result<(
     }
     for _ in 0..STEPS {
         let step = generator.step();
+        if !venue.supports(&step) {
+            continue;
+        }
         let result = venue.execute(&step).map_err(|error| format!("{step:?}: {error}"))?;
         trace(&format!("{step:?} -> {result:?}"));
         let followed = model.follow(&step, result, &venue.engine);

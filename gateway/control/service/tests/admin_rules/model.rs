@@ -7,23 +7,30 @@ use crate::venue::{HOUR_NS, START_NS};
 use admin::{Fields, Key, Kind};
 use config::planning::store::name_of;
 use engine::Engine;
+use engine::state::admin::internal::pending;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::{AdminResult as R, Phase};
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 const ONE: i128 = 100_000_000;
 
+const FOLLOWED: [&str; 4] = ["status", "deposits_stopped", "withdrawals_stopped", "approval_above"];
+
 #[derive(Default)]
 pub(crate) struct Model {
-    /// Absent: active.
-    statuses: BTreeMap<Key, String>,
-    /// The statuses that the file names. Only a change of these counts.
-    in_file: BTreeMap<Key, String>,
+    /// The values of [`FOLLOWED`].
+    fields: BTreeMap<(Key, &'static str), Value>,
+    /// Those that the file has. Only a change of these counts.
+    in_file: BTreeMap<(Key, &'static str), Value>,
     unlisted: BTreeSet<Key>,
     /// By account and asset.
     balances: BTreeMap<(String, String), i128>,
     endowed: BTreeSet<(String, String)>,
     references: BTreeSet<String>,
+    reversed: BTreeSet<String>,
+    /// Oldest first.
+    pending: Vec<Movement>,
     /// Symbols, and `*`.
     halts: BTreeSet<String>,
     /// CompIDs, and `everyone`.
@@ -34,13 +41,16 @@ pub(crate) struct Model {
 }
 
 /// A credit, a debit, or both.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, PartialEq)]
 struct Movement {
     asset: String,
     amount: i128,
     from: Option<String>,
     to: Option<String>,
     reference: Option<String>,
+    is_first_deposit: bool,
+    /// `from` and `to` are those of the reversal, not of its entry.
+    is_reversal: bool,
 }
 
 impl Model {
@@ -51,7 +61,7 @@ impl Model {
             Step::Words(line) => return self.words(line, result, engine),
             Step::Edit(path, key, fields) if result == R::Done => self.edit(*path, key, fields)?,
             Step::Unlist(key) if result == R::Done => {
-                self.set_in_file(key, Some("closed"));
+                self.set_in_file(key, "status", Some(&"closed".into()));
                 self.unlisted.insert(key.clone());
             }
             Step::Wait(hours) => (0..*hours).for_each(|_| self.pass_an_hour()),
@@ -70,47 +80,55 @@ impl Model {
     }
 
     fn edit(&mut self, path: Path, key: &Key, fields: &Fields) -> Result<(), String> {
-        let status = fields.get("status").and_then(|status| status.as_str());
-        if path == Path::File {
-            if self.unlisted.remove(key) || status.is_some() {
-                self.set_in_file(key, status);
+        let returns = path == Path::File && self.unlisted.remove(key);
+        for name in FOLLOWED {
+            match (path, fields.get(name)) {
+                (Path::File, value) if returns || value.is_some() => {
+                    self.set_in_file(key, name, value)
+                }
+                (_, Some(value)) => drop(self.fields.insert((key.clone(), name), value.clone())),
+                _ => {}
             }
-        } else if let Some(status) = status {
-            self.statuses.insert(key.clone(), status.into());
         }
         for (asset, amount) in
             fields.get("deposit").into_iter().flat_map(|it| it.as_object().unwrap())
         {
             let amount = amount.as_str().unwrap().parse().unwrap();
             let to = Some(key.id.clone());
-            let deposit = Movement { asset: asset.clone(), amount, to, ..Movement::default() };
-            if self.endowed.contains(&(key.id.clone(), asset.clone())) {
-                continue;
-            } else if self.is_permitted(&deposit) {
-                self.endowed.insert((key.id.clone(), asset.clone()));
-                self.book(&deposit);
-            } else if matches!(path, Path::Command | Path::Import) {
+            let deposit = Movement {
+                asset: asset.clone(),
+                amount,
+                to,
+                is_first_deposit: true,
+                ..Movement::default()
+            };
+            if !self.endowed.contains(&(key.id.clone(), asset.clone()))
+                && self.move_money(&deposit, false) == R::NotActive
+                && matches!(path, Path::Command | Path::Import)
+            {
                 return Err("a deposit that the gate stops is not rejected".into());
             }
         }
         Ok(())
     }
 
-    fn set_in_file(&mut self, key: &Key, status: Option<&str>) {
-        let earlier = match status {
-            Some(status) => self.in_file.insert(key.clone(), status.into()),
-            None => self.in_file.remove(key),
-        };
-        if earlier.as_deref() != status {
-            self.statuses.insert(key.clone(), status.unwrap_or("active").into());
+    fn set_in_file(&mut self, key: &Key, name: &'static str, value: Option<&Value>) {
+        let (field, value) = ((key.clone(), name), value.cloned().unwrap_or_default());
+        if self.in_file.insert(field.clone(), value.clone()).unwrap_or_default() != value {
+            self.fields.insert(field, value);
         }
     }
 
     fn words(&mut self, line: &str, result: R, engine: &Engine) -> Result<(), String> {
         let words: Vec<&str> = line.split(' ').collect();
-        if let Some(movement) = Movement::of(&words) {
-            let expected = self.move_money(&movement, engine);
-            let is_unknown = [R::NotFound, R::UnknownFirm, R::UnknownAccount].contains(&result);
+        let expected = match (&words[..], Movement::of(&words)) {
+            ([verb @ ("approve" | "reject"), key], _) => Some(self.decide(verb, key)),
+            (_, Some(movement)) if !movement.has_known_names(engine) => Some(R::NotFound),
+            (_, movement) => movement.map(|movement| self.move_money(&movement, false)),
+        };
+        if let Some(expected) = expected {
+            let is_unknown =
+                [R::NotFound, R::UnknownFirm, R::UnknownAccount, R::UnknownAsset].contains(&result);
             let agrees = result == expected || is_unknown && expected == R::NotFound;
             return if agrees { Ok(()) } else { Err(format!("{result:?}, not {expected:?}")) };
         }
@@ -130,38 +148,85 @@ impl Model {
         Ok(())
     }
 
-    fn move_money(&mut self, movement: &Movement, engine: &Engine) -> R {
-        let Movement { asset, amount, from, to, reference } = movement;
-        let exists = |id: &String| find_account(engine, id).is_some();
-        let has_asset = engine.risk().money().find_named(asset.as_bytes()).is_some();
-        if !has_asset || !from.iter().chain(to).all(exists) {
-            return R::NotFound;
-        } else if reference.as_ref().is_some_and(|it| self.references.contains(it)) {
-            return R::AlreadyBooked;
-        } else if !self.is_permitted(movement) {
-            return R::NotActive;
-        } else if from.as_ref().is_some_and(|from| self.balance(from, asset) < *amount) {
-            return R::InsufficientBalance;
+    fn decide(&mut self, verb: &str, key: &str) -> R {
+        let Some(oldest) = self.pending.first().cloned() else { return R::NotFound };
+        match (verb, key) {
+            ("approve", "first") => R::Forbidden,
+            ("approve", _) => self.move_money(&oldest, true),
+            _ => {
+                self.pending.remove(0);
+                R::Done
+            }
         }
-        self.book(movement);
-        R::Done
     }
 
-    fn is_permitted(&self, Movement { asset, from, to, .. }: &Movement) -> bool {
-        let asset = self.status(Kind::Asset, asset);
-        asset != "suspended"
-            && (asset != "closed" || from.is_some())
-            && from.as_ref().is_none_or(|from| self.account_status(from) != "suspended")
+    fn move_money(&mut self, movement: &Movement, is_approved: bool) -> R {
+        let result = self.check_movement(movement);
+        let limit = self.field(Kind::Asset, &movement.asset, "approval_above").as_str();
+        let is_large = limit.is_some_and(|limit| movement.amount > limit.parse().unwrap());
+        let happens_once = movement.reference.is_some() || movement.is_first_deposit;
+        let waits =
+            self.pending.iter().position(|it| it == movement && (happens_once || is_approved));
+        if result == R::Done && is_large && !is_approved {
+            self.pending.extend(waits.is_none().then(|| movement.clone()));
+            return R::ApprovalPending;
+        } else if result == R::Done {
+            waits.map(|at| self.pending.remove(at));
+            self.book(movement);
+        }
+        result
+    }
+
+    fn check_movement(&self, movement: &Movement) -> R {
+        let Movement { asset, amount, from, to, reference, is_first_deposit, is_reversal } =
+            movement;
+        let is_in = |all: &BTreeSet<String>| reference.as_ref().is_some_and(|it| all.contains(it));
+        let debited = from.as_deref().filter(|_| !is_reversal);
+        let is_endowed = |to: &String| self.endowed.contains(&(to.clone(), asset.clone()));
+        if *is_reversal && !is_in(&self.references) {
+            R::NotFound
+        } else if is_in(if *is_reversal { &self.reversed } else { &self.references }) {
+            R::AlreadyBooked
+        } else if !self.is_permitted(movement) {
+            R::NotActive
+        } else if debited.is_some_and(|id| ASSETS.iter().any(|asset| self.balance(id, asset) < 0)) {
+            R::InDebt
+        } else if debited.is_some_and(|id| self.balance(id, asset) < *amount) {
+            R::InsufficientBalance
+        } else if *is_first_deposit && to.as_ref().is_some_and(is_endowed) {
+            R::InUse
+        } else {
+            R::Done
+        }
+    }
+
+    fn is_permitted(&self, Movement { asset, from, to, is_reversal, .. }: &Movement) -> bool {
+        let (status, is_set) =
+            (self.status(Kind::Asset, asset), |name| self.field(Kind::Asset, asset, name) == true);
+        let is_frozen = status == "suspended"
+            || from.as_ref().is_some_and(|from| self.account_status(from) == "suspended")
+            || from.is_none() && is_set("deposits_stopped")
+            || to.is_none() && is_set("withdrawals_stopped");
+        (*is_reversal || !is_frozen)
+            && (status != "closed" || from.is_some())
             && to.as_ref().is_none_or(|to| self.account_status(to) != "closed")
     }
 
-    fn book(&mut self, Movement { asset, amount, from, to, reference }: &Movement) {
+    fn book(&mut self, movement: &Movement) {
+        let Movement { asset, amount, from, to, reference, is_first_deposit, is_reversal } =
+            movement;
         for (account, change) in [(from, -amount), (to, *amount)] {
             if let Some(account) = account {
                 *self.balances.entry((account.clone(), asset.clone())).or_default() += change;
             }
         }
-        self.references.extend(reference.clone());
+        let booked = if *is_reversal { &mut self.reversed } else { &mut self.references };
+        booked.extend(reference.clone());
+        self.endowed.extend(to.clone().filter(|_| *is_first_deposit).map(|to| (to, asset.clone())));
+    }
+
+    fn field(&self, kind: Kind, id: &str, name: &'static str) -> &Value {
+        self.fields.get(&(Key::new(kind, id), name)).unwrap_or(&Value::Null)
     }
 
     fn balance(&self, account: &str, asset: &str) -> i128 {
@@ -169,7 +234,7 @@ impl Model {
     }
 
     fn status(&self, kind: Kind, id: &str) -> &str {
-        self.statuses.get(&Key::new(kind, id)).map_or("active", String::as_str)
+        self.field(kind, id, "status").as_str().unwrap_or("active")
     }
 
     fn account_status(&self, id: &str) -> &str {
@@ -210,6 +275,9 @@ impl Model {
     }
 
     fn check_money(&self, engine: &Engine) -> Result<(), String> {
+        if pending(engine.admin()).len() != self.pending.len() {
+            return Err(format!("{} commands should be pending", self.pending.len()));
+        }
         let money = engine.risk().money();
         for (name, asset) in
             ASSETS.iter().filter_map(|it| Some((it, money.find_named(it.as_bytes())?)))
@@ -236,10 +304,25 @@ impl Movement {
             ["deposit", amount, asset, to] => (amount, asset, None, Some(to.into())),
             ["withdraw", amount, asset, from] => (amount, asset, Some(from.into()), None),
             ["ledger", _, amount, asset, ..] => (amount, asset, option("from="), option("to=")),
+            ["reverse", _, amount, asset, ..] => (amount, asset, option("to="), option("from=")),
             _ => return None,
         };
         let (amount, reference) = (amount.parse().unwrap(), option("reference="));
-        Some(Self { asset: asset.into(), amount, from, to, reference })
+        let is_reversal = words[0] == "reverse";
+        Some(Self {
+            asset: asset.into(),
+            amount,
+            from,
+            to,
+            reference,
+            is_first_deposit: false,
+            is_reversal,
+        })
+    }
+
+    fn has_known_names(&self, engine: &Engine) -> bool {
+        engine.risk().money().find_named(self.asset.as_bytes()).is_some()
+            && self.from.iter().chain(&self.to).all(|id| find_account(engine, id).is_some())
     }
 }
 

@@ -25,7 +25,8 @@ pub(crate) enum Step {
     Edit(Path, Key, Fields),
     /// Removes a table from the file.
     Unlist(Key),
-    /// A command without reference data.
+    /// A command without reference data. `approve` and `reject` take the key that decides about the
+    /// oldest pending command; all else is sent by the key `first`.
     Words(String),
     /// So many hours pass.
     Wait(u64),
@@ -39,11 +40,13 @@ pub(crate) struct Generator {
     counter: u64,
     /// The ledger entries so far, without their first word.
     entries: Vec<String>,
+    /// Lines that must follow, the last first.
+    queued: Vec<String>,
 }
 
 impl Generator {
     pub(crate) const fn new(seed: u64) -> Self {
-        Self { state: seed, counter: 0, entries: Vec::new() }
+        Self { state: seed, counter: 0, entries: Vec::new(), queued: Vec::new() }
     }
 
     pub(crate) fn first_steps(&mut self) -> Vec<Step> {
@@ -61,16 +64,21 @@ impl Generator {
     }
 
     pub(crate) fn step(&mut self) -> Step {
+        if let Some(line) = self.queued.pop() {
+            return Step::Words(line);
+        }
         match self.below(100) {
-            0..55 => self.edit(),
-            55..57 => {
+            0..45 => self.edit(),
+            45..47 => {
                 let keys = [(Kind::Session, "S1"), (Kind::Instrument, "I2")];
                 let (kind, id) = self.pick(&keys);
                 Step::Unlist(Key::new(kind, id))
             }
-            57..80 => Step::Words(self.money()),
+            47..80 => Step::Words(self.money()),
             80..93 => Step::Words(self.market()),
-            93..98 => Step::Wait(1 + self.below(12)),
+            93..97 => Step::Wait(1 + self.below(12)),
+            // References become old.
+            97 => Step::Wait(31 * 24),
             _ => Step::Restart,
         }
     }
@@ -79,9 +87,16 @@ impl Generator {
         let path = self.pick(&[Path::File, Path::Command, Path::Apply, Path::Import]);
         let (symbol, asset) = (self.pick(&SYMBOLS), self.pick(&ASSETS));
         let tier = |plan: Option<&str>| json!({"plan": plan, "maker_ppm": 1, "taker_ppm": 2});
-        let (kind, id, choices) = match self.below(14) {
+        let (kind, id, choices) = match self.below(16) {
             0..3 => (Kind::Instrument, symbol, json!([{"groups": ["g"]}, {"position_max": "7"}])),
-            3 => (Kind::Asset, asset, json!([{"rate": "2"}])),
+            3 | 14 | 15 => {
+                let is_stopped = self.below(2) == 0;
+                let choices = json!([
+                    {"rate": "2"}, {"deposits_stopped": is_stopped}, {"withdrawals_stopped": is_stopped},
+                    {"approval_above": self.pick(&["0", "700", "5000"])},
+                ]);
+                (Kind::Asset, self.pick(&[asset, "USD"]), choices)
+            }
             4 | 5 => {
                 let choices = json!([{"open_orders_max": 3}, {"instrument_groups": ["g"]}]);
                 (Kind::Firm, self.pick(&["1", "2", "3"]), choices)
@@ -126,7 +141,23 @@ impl Generator {
         let (amount, asset) =
             (1 + self.below(1500), self.pick(&[&ASSETS[..], &["USD"; 4]].concat()));
         let (from, to) = (self.pick(&ACCOUNTS[..3]), self.pick(&ACCOUNTS));
-        let (kind, accounts) = match self.below(8) {
+        let (kind, accounts) = match self.below(13) {
+            // A chargeback of money that has left.
+            12 => {
+                let entry = format!("deposit 600 {asset} to={from} reference=r{}", self.amount());
+                let [first, second] =
+                    [600, 1].map(|amount| format!("withdraw {amount} {asset} {from}"));
+                self.queued = vec![second, format!("reverse {entry}"), first];
+                return format!("ledger {entry}");
+            }
+            8 | 9 if !self.entries.is_empty() => {
+                return format!("reverse {}", self.pick(&self.entries.clone()));
+            }
+            10 | 11 => {
+                return self
+                    .pick(&["approve second", "approve second", "approve first", "reject first"])
+                    .into();
+            }
             0 => return format!("deposit {amount} {asset} {to}"),
             1 => return format!("withdraw {amount} {asset} {from}"),
             2 if !self.entries.is_empty() => {

@@ -8,17 +8,19 @@ use admin::words::{market_command, operation};
 use admin::{Fields, Key, Kind, Operation};
 use config::Config;
 use config::planning::draft::Draft;
+use config::planning::export;
 use config::planning::file::{HostFile, host_part};
 use config::planning::plan::Plan;
 use config::planning::store::{Store, document};
-use config::planning::{controls, export};
 use engine::log::RULES_VERSION;
 use engine::log::admin_request::{Change, encode};
+use engine::state::admin::internal::pending;
 use engine::{Commands, Engine, Event, Limits};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, CommandHead};
 use serde_json::json;
+use service::controls;
 use std::collections::BTreeMap;
 
 pub(crate) const HOUR_NS: u64 = 3600 * 1_000_000_000;
@@ -79,7 +81,15 @@ impl Venue {
     pub(crate) fn execute(&mut self, step: &Step) -> Result<AdminResult, String> {
         match step {
             Step::Edit(path, key, fields) => return self.edit(*path, key, fields),
-            Step::Words(line) => return Ok(self.words(line, "key:first")),
+            Step::Words(line) => {
+                return Ok(match line.split_once(' ') {
+                    Some((verb @ ("approve" | "reject"), key)) => {
+                        let oldest = pending(self.engine.admin()).keys().next().unwrap_or(&0);
+                        self.words(&format!("{verb} {oldest}"), &format!("key:{key}"))
+                    }
+                    _ => self.words(line, "key:first"),
+                });
+            }
             Step::Unlist(key) => {
                 let mut file = self.file.clone();
                 return file.remove(key).map_or(Ok(AdminResult::NotFound), |_| self.merge(file));
@@ -141,6 +151,12 @@ impl Venue {
         result
     }
 
+    /// Whether the rules of its log know this step.
+    pub(crate) fn supports(&self, step: &Step) -> bool {
+        self.engine.active_rules().controls_money()
+            || !matches!(step, Step::Words(line) if Control::parse(line).is_some())
+    }
+
     pub(crate) fn apply(&mut self, tables: &Fields) -> Result<AdminResult, String> {
         let mut draft = Draft::default();
         draft.apply(&self.store, tables, |_, _, _| false);
@@ -184,11 +200,8 @@ impl Venue {
     fn words(&mut self, line: &str, author: &str) -> AdminResult {
         let step = if let Some(control) = Control::parse(line) {
             let Self { store, engine, host, .. } = &*self;
-            if !engine.active_rules().derives_trading_state() {
-                return AdminResult::Invalid;
-            }
             let planned =
-                controls::plan(&control.unwrap(), Role::Administrator, store, engine, host);
+                controls::plan(&control.unwrap(), author, Role::Administrator, store, engine, host);
             planned.map(|planned| planned.step).map_err(|(result, _)| result)
         } else {
             let command = match operation(&line.split(' ').collect::<Vec<_>>()).unwrap() {

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 /// A request that has its result.
 pub(crate) fn request(to: &mut Changes, request: &Request) {
-    let AttributedEntry { entry, values } =
+    let AttributedEntry { entry, values, approvals } =
         AttributedEntry::of(request).expect("a leader wrote the notes");
     let seq = entry.sequence;
     to.push(Audit {
@@ -38,7 +38,13 @@ pub(crate) fn request(to: &mut Changes, request: &Request) {
         value_after: json(value.change.after),
         ..AuditChange::default()
     });
-    for (entry, change) in (1..).zip(entities.chain(values)) {
+    let approvals = approvals.into_iter().map(|id| AuditChange {
+        kind: "approval".into(),
+        name: id.to_string(),
+        value_after: json("pending"),
+        ..AuditChange::default()
+    });
+    for (entry, change) in (1..).zip(entities.chain(values).chain(approvals)) {
         to.push(AuditChange { seq, entry, ..change });
     }
 }

@@ -95,6 +95,8 @@ impl BatchRows {
             definition(to, engine, command);
             if let Ok(post) = j::LedgerPost::read(command) {
                 self.ledger.post(to, at, engine, &post);
+            } else if let Ok(reverse) = j::LedgerReverse::read(command) {
+                self.ledger.reverse(to, at, engine, &reverse);
             }
         }
     }

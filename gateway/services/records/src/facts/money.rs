@@ -5,6 +5,8 @@ use crate::facts::tables::{
 };
 use crate::facts::{Changes, text_of};
 use engine::Engine;
+use engine::rules::admin::internal::reversed_posting;
+use engine::state::admin::internal::reversal;
 use sbe_schemas::header::text;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
@@ -161,6 +163,35 @@ impl Ledger {
             self.move_money(to, at, (debited, asset), -amount, (kind, None));
             self.move_money(to, at, (into.unwrap_or(OUTSIDE), asset), amount, (kind, None));
         }
+    }
+
+    /// The reversal of a ledger entry, if this command has booked it.
+    pub(crate) fn reverse(
+        &mut self,
+        to: &mut Changes,
+        at: Moment,
+        engine: &Engine,
+        m: &j::LedgerReverse,
+    ) {
+        let is_booked = reversal(engine.admin(), text(&m.reference)) == Some(at.seq);
+        let Some(entry) = reversed_posting(engine, m).ok().filter(|_| is_booked) else { return };
+        let [debited, credited] =
+            [entry.to, entry.from].map(|account| account.map(|at| i64::from(at) + 1));
+        let (asset, amount) = (&engine.risk().money().full_name(entry.asset), entry.amount);
+        to.push(Booking {
+            seq: at.seq,
+            time_ns: at.time,
+            reference: text_of(&m.reference),
+            kind: "reversal".into(),
+            asset: text_of(asset),
+            amount_e8: amount,
+            from_account: debited,
+            to_account: credited,
+            hold: None,
+        });
+        let source = if entry.kind == LedgerKind::FeePayout { FEES } else { OUTSIDE };
+        self.move_money(to, at, (debited.unwrap_or(OUTSIDE), asset), -amount, ("reversal", None));
+        self.move_money(to, at, (credited.unwrap_or(source), asset), amount, ("reversal", None));
     }
 
     /// What was there when the records began.

@@ -224,6 +224,26 @@ fn admin_requests_and_ledger_entries_are_recorded_once() {
     count("operator_actions WHERE command = 'LedgerPost'", 3);
     count("balances JOIN accounts USING (account) WHERE name = 'NEW' AND amount_e8 = 700000000", 1);
     wait_for(&recorder, "SELECT SUM(amount_e8) FROM balances WHERE asset = 'USD'", 0);
+
+    venue.operate_ok("set asset USD approval_above=8");
+    let mut reverse = Command::new(testkit::program());
+    reverse.args(["operate", "--json", "--data"]).arg(venue.data()).env("SUDO_USER", "night");
+    let output = reverse.arg("reverse deposit 9 USD to=1/NEW reference=a").output().unwrap();
+    let response: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    let id = &response["data"]["approvals"][0];
+    count(&format!("audit_changes WHERE kind = 'approval' AND name = '{id}'"), 1);
+    count("bookings", 3);
+    venue.operate_ok(&format!("approve {id}"));
+    count("bookings WHERE kind = 'reversal' AND reference = 'a' AND to_account IS NULL", 1);
+    count(
+        "balances JOIN accounts USING (account) WHERE name = 'NEW' AND amount_e8 = -200000000",
+        1,
+    );
+    count(
+        r#"audit_changes WHERE value_after = '"-2"' AND effects = '["account 1/NEW","asset USD"]'"#,
+        1,
+    );
+    wait_for(&recorder, "SELECT SUM(amount_e8) FROM balances WHERE asset = 'USD'", 0);
 }
 
 fn in_a_file(scenario: books::Scenario) {

@@ -1,4 +1,4 @@
-//! Finds the balance changes that ledger entries, deposits and withdrawals cause.
+//! Finds the balance changes that ledger entries, reversals, deposits and withdrawals cause.
 //!
 //! Such a command may be skipped, rejected or a duplicate, so it only says which balances to watch:
 //! the change is their difference before and after it.
@@ -64,6 +64,9 @@ impl Funds {
         if let Ok(post) = j::LedgerPost::read(command) {
             watch(post.from_firm.get(), &post.from_account, &post.asset);
             watch(post.to_firm.get(), &post.to_account, &post.asset);
+        } else if let Ok(reverse) = j::LedgerReverse::read(command) {
+            watch(reverse.from_firm.get(), &reverse.from_account, &reverse.asset);
+            watch(reverse.to_firm.get(), &reverse.to_account, &reverse.asset);
         } else if let Ok(transfer) = j::Transfer::read(command) {
             watch(transfer.firm.get(), &transfer.account, &transfer.asset);
         }

@@ -88,7 +88,7 @@ fn query_parameter(parameter: Parameter) -> Value {
         Parameter::Search => ("Only items that contain this text, in any case.", text),
         Parameter::DryRun => (
             "Validate and preview only. For reference data, ledger entries, positions, mass \
-             actions and `resume`; other commands reject it.",
+             actions, `resume`, `reverse`, `approve` and `reject`; other commands reject it.",
             json!({"type": "boolean"}),
         ),
         Parameter::Limit => {

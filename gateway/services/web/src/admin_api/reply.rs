@@ -16,7 +16,10 @@ pub(super) const FAILURES: [(u16, &str); 10] = [
     (403, "The key's role does not permit the command."),
     (404, "`NotFound`: the venue has no such item. `NoSuchRoute`: wrong path, or the API is off."),
     (408, "The body did not arrive in time."),
-    (409, "The command conflicts with the current state, or reuses an id or reference."),
+    (
+        409,
+        "The command conflicts with the state, reuses an id or reference, or waits for approval.",
+    ),
     (413, "The body is too large."),
     (422, "The venue has rejected the content."),
     (503, "This attempt was not executed. Retry with the same Idempotency-Key."),
@@ -93,6 +96,7 @@ fn status_of(response: &Response) -> StatusCode {
             | "RequestIdReused"
             | "ReferenceReused"
             | "InUse"
+            | "ApprovalPending"
             | "NotActive"
             | "InsufficientBalance"
             | "CapacityReached" => StatusCode::CONFLICT,

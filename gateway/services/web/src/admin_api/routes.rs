@@ -6,8 +6,8 @@ use super::trades::{self, RecentTrade};
 use crate::market::Exchange;
 use admin::client::REQUEST_BYTES_MAX;
 use admin::inspect::{Messages, Subject, VenueStatus};
-use admin::internal::{AttributedEntry, Control};
-use admin::response::{Booking, Drift, Page, Table};
+use admin::internal::{AttributedEntry, Control, LedgerRecord};
+use admin::response::{Drift, Page, Table};
 use admin::{Command, Key, Kind, Operation, Query};
 use axum::http::Method;
 use engine::Engine;
@@ -134,6 +134,9 @@ fn commands() -> Vec<Route> {
         Route { needs_idempotency_key: false, ..ledger },
         Route { body_bytes_max: REQUEST_BYTES_MAX, ..apply },
         Route { body_bytes_max: REQUEST_BYTES_MAX, ..import },
+        Route::control("reverse", "Reverse ledger entry", Control::Reverse),
+        Route::control("approve", "Approve pending command", Control::Approve),
+        Route::control("reject", "Reject pending command", Control::Reject),
         Route::typed("position", "Adjust or settle positions", Command::Position),
         Route::typed("phase", "Set trading phase", Command::Phase),
         Route::control("resume", "Resume trading", Control::Resume),
@@ -152,7 +155,7 @@ fn queries() -> Vec<Route> {
     let recent = |input: &Input| input.search_in(Subject::Audit);
     let messages = |input: &Input| input.search_in(Subject::Messages(input.id.clone()));
     vec![
-        Route::query("ledger/{id}", "Get ledger entry", Shape::of::<Booking>(), ledger),
+        Route::query("ledger/{id}", "Get ledger entry", Shape::of::<LedgerRecord>(), ledger),
         Route::query("requests/{id}", "Get request", Shape::of::<AttributedEntry>(), request),
         Route::query("audit", "List requests", Shape::of::<Page<AttributedEntry>>(), audit)
             .with(PAGED),
@@ -177,18 +180,26 @@ fn queries() -> Vec<Route> {
 fn state_tables() -> impl Iterator<Item = Route> {
     let whole = ["instruments", "sessions", "firms", "fees"].map(|name| (name, SEARCHED));
     let filtered = ["accounts", "balances", "positions", "orders"].map(|name| (name, FILTERED));
-    whole.into_iter().chain(filtered).map(|(name, parameters)| {
-        let show = move |input: &Input| {
-            let words = input.filter.as_ref().map(|filter| format!("{name} {filter}"));
-            let words = words.unwrap_or_else(|| name.into());
-            match input.search {
-                Some(_) => input.search_in(Subject::State(words)),
-                None => Query::Show(words, input.paging.clone()),
-            }
-        };
-        Route::query(&format!("state/{name}"), &format!("Show {name}"), Shape::of::<Table>(), show)
+    let holds = &[Parameter::After, Parameter::Limit, Parameter::Filter][..];
+    whole.into_iter().chain(filtered).chain([("holds", holds), ("approvals", PAGED)]).map(
+        |(name, parameters)| {
+            let show = move |input: &Input| {
+                let words = input.filter.as_ref().map(|filter| format!("{name} {filter}"));
+                let words = words.unwrap_or_else(|| name.into());
+                match input.search {
+                    Some(_) => input.search_in(Subject::State(words)),
+                    None => Query::Show(words, input.paging.clone()),
+                }
+            };
+            Route::query(
+                &format!("state/{name}"),
+                &format!("Show {name}"),
+                Shape::of::<Table>(),
+                show,
+            )
             .with(parameters)
-    })
+        },
+    )
 }
 
 impl Route {

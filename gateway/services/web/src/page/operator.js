@@ -6,6 +6,7 @@ import { logOut, showLogin } from "./console/login.js";
 import { startMonitor } from "./console/monitor.js";
 import { startRouter } from "./console/router.js";
 import { account, accounts } from "./console/views/accounts.js";
+import { approvals } from "./console/views/approvals.js";
 import { audit } from "./console/views/audit.js";
 import { commandLine } from "./console/views/command-line.js";
 import { funds } from "./console/views/funds.js";
@@ -26,6 +27,7 @@ const SECTIONS = [
   { path: "accounts", title: "Accounts", list: accounts, item: account },
   { path: "sessions", title: "Sessions", list: sessions, item: sessionPage },
   { path: "funds", title: "Funds", list: funds },
+  { path: "approvals", title: "Approvals", list: approvals },
   { path: "instruments", title: "Instruments", group: "Market", list: instruments, item: instrument },
   { path: "orders", title: "Orders", list: orders },
   { path: "trades", title: "Trades", list: trades },

@@ -1,12 +1,17 @@
 //! Plans the first deposits of an account. They pass the same gate as ledger entries.
 
 use super::super::draft::Edit;
+use super::super::store::typed;
 use super::{Checked, Planner};
-use crate::Account;
+use crate::{Account, ConfigError};
 use admin::entity::status_of;
+use admin::tables::{Asset, Status};
 use admin::{Key, Kind};
-use engine::rules::admin::internal::Gate;
+use engine::rules::admin::internal::{Flow, Gate};
+use engine::state::admin::internal::AssetControls;
 use sbe_schemas::journal as j;
+
+const NEEDS_APPROVAL: &str = "some first deposits wait for an approval; see `show approvals`";
 
 impl Planner<'_> {
     /// Only a deposit that the edit sets is paid, so no other edit can fail because of one. The
@@ -24,24 +29,56 @@ impl Planner<'_> {
                     .push(format!("deposits no {asset}, because its first deposit was paid"));
             } else if earlier.is_some_and(|earlier| earlier[asset] == **written) {
                 self.effects.push(format!("deposits no {asset}; book it with `ledger`"));
-            } else if let Some(obstacle) = self.gate(edit, account.firm, asset).obstacle() {
-                self.refuse_deposit(&edit.key, asset, obstacle)?;
             } else {
-                self.push(&deposit)?;
-                self.effects.push(format!("deposits {} {asset}", deposit.exact_amount()));
+                let gate = self.gate(edit, account.firm, asset)?;
+                self.plan_deposit(&edit.key, asset, &deposit, gate)?;
             }
         }
         Ok(())
     }
 
-    fn gate(&self, edit: &Edit, firm: u32, asset: &str) -> Gate {
-        let status = |key| self.status(&key).unwrap_or_default().known();
-        let owners = [status_of(&edit.after).known(), status(Key::new(Kind::Firm, firm))];
-        Gate {
-            asset: status(Key::new(Kind::Asset, asset)),
-            from: None,
-            to: owners.into_iter().max_by_key(|status| status.code()),
+    fn plan_deposit(
+        &mut self,
+        key: &Key,
+        asset: &str,
+        deposit: &j::Transfer,
+        gate: Gate,
+    ) -> Checked {
+        if let Some(obstacle) = gate.obstacle() {
+            return self.refuse_deposit(key, asset, obstacle);
         }
+        let amount = deposit.exact_amount();
+        if gate.controls.is_above_limit(amount.mantissa()) {
+            self.effects.push(format!("deposits {amount} {asset} once a second key approves it"));
+            if !self.plan.warnings.iter().any(|warning| warning == NEEDS_APPROVAL) {
+                self.plan.warnings.push(NEEDS_APPROVAL.into());
+            }
+        } else {
+            self.effects.push(format!("deposits {amount} {asset}"));
+        }
+        self.push(deposit)
+    }
+
+    fn gate(&mut self, edit: &Edit, firm: u32, asset: &str) -> Result<Gate, ConfigError> {
+        if !self.deposit_gates.contains_key(asset) {
+            let key = Key::new(Kind::Asset, asset);
+            let edited = self.edits.get(&key).map(|edit| edit.after.clone());
+            let table =
+                edited.or_else(|| self.store.get(&key)).map(|it| typed::<Asset>(key.kind, &it));
+            let controls = table.as_ref().map(|table| self.settings.define_controls(table));
+            let gate = Gate {
+                flow: Flow::In,
+                asset: table.and_then(|table| table.status).unwrap_or_default().known(),
+                controls: controls.transpose()?.as_ref().map(AssetControls::of).unwrap_or_default(),
+                from: None,
+                to: None,
+            };
+            self.deposit_gates.insert(asset.into(), gate);
+        }
+        let firm = self.status(&Key::new(Kind::Firm, firm)).unwrap_or_default();
+        let owners = [status_of(&edit.after), firm].map(Status::known);
+        let to = owners.into_iter().max_by_key(|status| status.code());
+        Ok(Gate { to, ..self.deposit_gates[asset] })
     }
 
     /// A file or an export still lists the deposit of an account that was closed since.

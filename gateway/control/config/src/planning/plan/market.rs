@@ -1,10 +1,11 @@
 //! Plans changes of venue-wide settings, instruments and assets.
 
-use super::super::draft::Edit;
+use super::super::draft::{ASSET_CONTROLS, BUST_APPROVAL, Edit};
 use super::super::phases::phase_after;
 use super::super::store::{name_of, typed};
 use super::{Checked, Planner, mixed_versions};
 use crate::ConfigError;
+use crate::reference_data::boolean;
 use crate::warnings::missing_rates;
 use admin::entity::status_of;
 use admin::tables::{Asset, Fees, Instrument, LimitsTable, Status};
@@ -32,6 +33,10 @@ impl Planner<'_> {
         self.plan.changes_calendar |= edit(Kind::Venue).or(edit(Kind::Hours)).is_some();
         if edit(Kind::Venue).or(edit(Kind::Limits)).is_some() {
             self.push(&settings.define_venue()?)?;
+        }
+        if edit(Kind::Venue).is_some_and(|venue| venue.sets(&[BUST_APPROVAL])) {
+            let needs_approval = boolean(settings.venue.bust_approval == Some(true)).into();
+            self.push(&j::BustControls { needs_approval, ..Message::ZERO })?;
         }
         if let Some(limits @ Edit { before: Some(before), .. }) = edit(Kind::Limits) {
             if limits.changes(&["sessions_max", "orders_max", "pages_max", "trades_kept"]) {
@@ -268,7 +273,8 @@ impl Planner<'_> {
 
     pub(super) fn plan_asset(&mut self, edit: &Edit) -> Checked {
         let (name, status) = (&edit.key.id, status_of(&edit.after));
-        let define = self.settings.define_asset(&typed(Kind::Asset, &edit.after))?;
+        let asset: Asset = typed(Kind::Asset, &edit.after);
+        let define = self.settings.define_asset(&asset)?;
         if edit.before.is_none()
             && !self.is_of_file
             && let Some(known) = self.asset_spellings.get(&name.to_ascii_uppercase())
@@ -295,7 +301,11 @@ impl Planner<'_> {
         if !self.has_earlier_hosts || name.len() > code.len() {
             self.push(&define)?;
         }
-        self.push_status(EntityKind::Asset, 0, &name_of(&code), status.known())
+        self.push_status(EntityKind::Asset, 0, &name_of(&code), status.known())?;
+        if edit.sets(&ASSET_CONTROLS) {
+            self.push(&j::AssetControls { asset: code, ..self.settings.define_controls(&asset)? })?;
+        }
+        Ok(())
     }
 
     /// The code of an instrument's asset. Defines a new long name, since the instrument's own
@@ -305,8 +315,8 @@ impl Planner<'_> {
         if name.len() > code.len()
             && self.engine.risk().money().find_named(name.as_bytes()).is_none()
         {
-            let asset = Asset { name: name.into(), rate: None, status: None };
-            self.push(&self.settings.define_asset(&asset)?)?;
+            let name = self.settings.name(format!("asset[{name}].name"), name)?;
+            self.push(&j::AssetDefine { name, ..Message::ZERO })?;
         }
         Ok(code)
     }
@@ -357,7 +367,7 @@ fn phase_update(at: usize, phase: Phase, replaces: bool) -> j::PhaseUpdate {
     j::PhaseUpdate {
         instrument: (at as u32 + 1).into(),
         phase: phase.into(),
-        replaces_phase: if replaces { Boolean::True } else { Boolean::False }.into(),
+        replaces_phase: boolean(replaces).into(),
         ..Message::ZERO
     }
 }

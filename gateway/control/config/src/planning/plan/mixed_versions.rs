@@ -1,6 +1,6 @@
 //! During a rolling upgrade, a host under earlier rules must apply and read each change.
 
-use super::super::draft::Edit;
+use super::super::draft::{ASSET_CONTROLS, BUST_APPROVAL, Edit};
 use admin::{Key, Kind, Problem};
 use engine::log::admin_request::Change;
 use sbe_schemas::header::{Message, header};
@@ -45,6 +45,12 @@ pub(super) fn problem_of_edit(Edit { key, after, .. }: &Edit) -> Option<Problem>
 /// The same for the field that a host under rules 12 rejects, too.
 pub(super) fn problem_of_option(Edit { key, after, .. }: &Edit) -> Option<Problem> {
     after.contains_key("iceberg_counts_fills").then(|| problem(key, "iceberg_counts_fills"))
+}
+
+/// The same for the fields that a host under rules 14 rejects.
+pub(super) fn problem_of_control(Edit { key, after, .. }: &Edit) -> Option<Problem> {
+    let mut fields = ASSET_CONTROLS.into_iter().chain([BUST_APPROVAL]);
+    fields.find(|name| after.contains_key(*name)).map(|name| problem(key, name))
 }
 
 /// The same for what only the commands of a plan show.
@@ -109,6 +115,19 @@ mod tests {
         });
         assert_eq!((before.len(), after.len()), (1, 0));
         assert!(before[0].key.ends_with("Z37") && before[0].problem.contains("on all hosts"));
+    }
+
+    #[test]
+    fn controls_over_money_wait_for_rules_15() {
+        let tables = json!({"asset": {"name": "USD", "withdrawals_stopped": true}});
+        let problems = [14_u32, 15].map(|rules| {
+            let (store, mut draft) = (Store::default(), Draft::default());
+            draft.apply(&store, tables.as_object().unwrap(), |_, _, _| false);
+            draft.rules = Some(Rules::new(rules));
+            let engine = Engine::new(Limits::default());
+            Plan::new(draft, &store, &engine, &host_part(&Config::demo())).problems.len()
+        });
+        assert_eq!(problems, [1, 0]);
     }
 
     #[test]

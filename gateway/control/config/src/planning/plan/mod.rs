@@ -31,6 +31,7 @@ use admin::tables::Status;
 use admin::{Key, Kind, Problem};
 use engine::log::admin_request as log;
 use engine::partition::ReferenceDataError;
+use engine::rules::admin::internal::Gate;
 use engine::rules::admin::validation::Validator;
 use engine::{Engine, Rules};
 use sbe_schemas::header::{Message, fill_text};
@@ -78,6 +79,11 @@ impl Plan {
         if !rules.has_iceberg_fill_option() {
             draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_option));
         }
+        if !rules.controls_money() {
+            draft
+                .problems
+                .extend(draft.edits.iter().filter_map(mixed_versions::problem_of_control));
+        }
         draft.edits.sort_by_key(|edit| edit.key.kind);
         let Draft {
             edits,
@@ -122,6 +128,7 @@ impl Plan {
                 .collect(),
             index: TableIndex::default(),
             asset_spellings: BTreeMap::new(),
+            deposit_gates: BTreeMap::new(),
             noted: 0,
             validator: Validator::new(engine),
             step: log::Change::default(),
@@ -190,6 +197,8 @@ struct Planner<'a> {
     index: TableIndex<'a>,
     /// The assets before, by their name in capitals.
     asset_spellings: BTreeMap<String, &'a str>,
+    /// By asset, without an account: an import has millions of deposits in a few assets.
+    deposit_gates: BTreeMap<String, Gate>,
     validator: Validator<'a>,
     /// Changes whose note is in a step.
     noted: usize,

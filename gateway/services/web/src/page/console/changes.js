@@ -35,6 +35,7 @@ export function describeChanges({
   changes = [],
   changes_omitted: omitted = 0,
   values = [],
+  approvals = [],
   warnings = [],
   problems = [],
 }) {
@@ -45,6 +46,7 @@ export function describeChanges({
     ...values.map((/** @type {any} */ { name, account, asset, instrument, before, after }) =>
       difference([sentence(name), account, asset, instrument].filter(Boolean).join(" "), before, after),
     ),
+    approvals.length > 0 && h("p", {}, `Began to wait for approval: ${approvals.join(", ")}`),
     ...warnings.map((/** @type {string} */ warning) => h("p", { class: "notice warning" }, warning)),
     ...problems.map((/** @type {any} */ { key, problem }) => h("p", { class: "problem" }, `${key}: ${problem}`)),
   ];

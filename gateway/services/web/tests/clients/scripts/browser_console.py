@@ -106,11 +106,39 @@ def check_halt_and_bust(page, customer):
     expect(rows(page, "Instruments").filter(has_text="BTC-USD")).to_contain_text("Halted")
     customer.reload()
     expect(customer.locator("#phase")).to_have_text("Halted")
+    click(page, "Resume all")
+    confirm(page, "Resume the market", "keeps BTC-USD halted")
     visit(page, "Trades")
     click(rows(page, "Newest trades"), "Bust")
     confirm(page, "Bust trade 1", "BTC-USD", "Buyer20/<u>desk</u>Seller2/CLIENT2", "25,000 USD")
     customer.reload()
     expect_cells(rows(customer, "Balances"), "USD", "29,999.91")
+
+
+def check_controls_over_money(page):
+    visit(page, "Funds")
+    usd = rows(page, "Controls").filter(has_text="USD")
+    click(usd, "Stop withdrawals")
+    confirm(page, "Stop withdrawals", "withdrawals_stopped")
+    click(usd, "Allow withdrawals")
+    confirm(page, "Allow withdrawals")
+    hold = {"Kind": "hold", "From account": "1/CLIENT1", "Asset": "USD", "Amount": "3", "Reference": "kept"}
+    submit(page, "Deposit", hold)
+    confirm(page, "Book hold")
+    click(rows(page, "Holds").filter(has_text="kept"), "Release")
+    confirm(page, "Book release", "3 USD")
+    click(usd, "Edit")
+    fill(page, {"approval_above": "0"})
+    click(page, "Review")
+    confirm(page, "Apply changes")
+    submit(page, "Reverse", {"Reference": "<u>wire</u>"})
+    confirm(page, "Reverse transfer", "0.1 USD", "second key")
+    expect_toast(page, "Nothing has changed yet. A second key must approve it under Approvals.")
+    visit(page, "Approvals")
+    pending = rows(page, "Pending commands").filter(has_text="Reversal of a transfer")
+    click(pending, "Reject")
+    confirm(page, "Reject command", "key:ops", "<u>wire</u>")
+    expect(pending).to_have_count(0)
 
 
 def check_instrument_with_markup(page, customer):
@@ -191,6 +219,7 @@ with browser() as open_page:
     expect_toast(customer, "Bought 0.5 BTC at 50,000.00")
     check_limits_and_transfer(console, customer)
     check_halt_and_bust(console, customer)
+    check_controls_over_money(console)
     check_instrument_with_markup(console, customer)
     check_searches(console)
     check_keys(open_page, console, customer)

@@ -24,6 +24,12 @@ import { createControls } from "./controls.js";
  * @property {string} [next] The address of the page to show afterwards.
  */
 
+/** @type {Record<string, string>} */
+const NOT_EXECUTED = {
+  AlreadyBooked: "This was already booked. Nothing has changed.",
+  ApprovalPending: "Nothing has changed yet. A second key must approve it under Approvals.",
+};
+
 /** @param {[string, string][]} secrets */
 function showSecrets(secrets) {
   const note = h("p", { class: "notice warning" }, "Copy these now. The venue cannot show them again.");
@@ -59,17 +65,14 @@ export async function review({ command, label, done, summary = [], secrets, next
     style: plan.isDestructive ? "danger" : "primary",
     async submit() {
       const result = await execute(command, id).catch((error) => {
+        if (error?.result === "ApprovalPending") return error;
         const advice = `\nThe outcome is unknown. Confirm again to find out: request ${id} is executed at most once.`;
         const message = messageOf(error) + (isRejection(error) ? "" : advice);
         if (!dialog.open) toast(`${label}: ${message}`, "error");
         throw new Error(message);
       });
       const cancelled = result.affected > 0 ? `. Orders cancelled: ${number(result.affected)}` : "";
-      toast(
-        result.result === "AlreadyBooked"
-          ? "This reference was already booked. Nothing has changed."
-          : done + cancelled,
-      );
+      toast(NOT_EXECUTED[result.result] ?? done + cancelled);
       dialog.close();
       onDone?.();
       if (secrets) showSecrets(secrets);

@@ -1,11 +1,11 @@
-// The form for deposits, withdrawals, transfers and the other ledger entries.
+// The form for deposits, withdrawals, transfers and the other ledger entries, and for their reversal.
 
 import { format, parse } from "../../common/decimal.js";
 import { facts, h, randomHex } from "../../shared.js";
-import { dryRun, query } from "../api.js";
-import { difference } from "../changes.js";
+import { dryRun, pathOf, query } from "../api.js";
+import { describeChanges, difference } from "../changes.js";
 import { decimal } from "./controls.js";
-import { ask } from "./flow.js";
+import { ask, review } from "./flow.js";
 
 /** @type {Record<string, string>} */
 const KINDS = {
@@ -33,35 +33,43 @@ async function balanceChange(account, asset, change) {
   return difference(`Balance of ${account}`, format(balance), `${format(balance + change)} ${asset}`);
 }
 
+/** @param {import("./controls.js").Values} values */
+const entryOf = ({ kind, source, target, payee, asset, amount, hold, reference }) => ({
+  kind,
+  asset,
+  amount: decimal(amount, "Amount"),
+  reference,
+  from: source || undefined,
+  to: target || payee || undefined,
+  hold: hold || undefined,
+});
+
+/** @param {any} entry */
+export const entryFacts = ({ amount, asset, from, to, hold, reference }) =>
+  facts([
+    ["Amount", h("b", {}, `${format(parse(amount))} ${asset}`)],
+    ["From", from],
+    ["To", to],
+    ["Hold", hold],
+    ["Reference", reference],
+  ]);
+
 /**
  * @param {import("./controls.js").Values} values
  * @returns {Promise<import("./flow.js").Plan>}
  */
-async function planEntry({ kind, source, target: receiver, payee, asset, amount: typed, hold, reference }) {
-  const target = receiver || payee;
-  const amount = decimal(typed, "Amount");
-  const body = {
-    kind,
-    asset,
-    amount,
-    reference,
-    from: source || undefined,
-    to: target || undefined,
-    hold: hold || undefined,
-  };
+async function planEntry(values) {
+  const body = entryOf(values);
+  const { kind, asset, amount, from: source = "", to: target } = body;
   const command = { path: "ledger", body };
-  if ((await dryRun(command)).repeated) throw new Error("This entry is already booked under this reference.");
+  const preview = await dryRun(command);
+  if (preview.repeated) throw new Error("This entry is already booked under this reference.");
   const isDebit = kind === "withdrawal" || kind === "transfer";
   const summary = [
-    facts([
-      ["Amount", h("b", {}, `${format(parse(amount))} ${asset}`)],
-      ["From", source],
-      ["To", target],
-      ["Hold", hold],
-      ["Reference", reference],
-    ]),
+    entryFacts(body),
     isDebit && (await balanceChange(source, asset, -parse(amount))),
     target && (await balanceChange(target, asset, parse(amount))),
+    ...describeChanges(preview),
   ];
   const label = `Book ${KINDS[kind].toLowerCase()}`;
   return {
@@ -74,15 +82,49 @@ async function planEntry({ kind, source, target: receiver, payee, asset, amount:
   };
 }
 
-export function bookEntry(account = "", initial = "deposit") {
+/**
+ * @param {any} entry As it was booked.
+ * @returns {import("./flow.js").Plan}
+ */
+const planReversal = (entry) => ({
+  command: { path: "reverse", body: entry },
+  summary: [entryFacts(entry), h("p", {}, "The amount moves back, even if that leaves a debt.")],
+  label: `Reverse ${KINDS[entry.kind].toLowerCase()}`,
+  done: "Entry reversed",
+  isDestructive: true,
+});
+
+/** The venue no longer has the content of an old entry, so the operator copies it from the records. */
+export function reverseEntry() {
+  ask("Reverse an entry", [{ name: "reference", label: "Reference" }], async ({ reference }) => {
+    const { entry, reversal_sequence: reversal } = await query(pathOf("ledger", reference));
+    if (reversal) throw new Error("This entry is already reversed.");
+    if (entry) return planReversal(entry);
+    const given = { name: "reference", label: "Reference", value: reference };
+    ask("Repeat the old entry", [...entryControls("", "deposit"), given], (values) => planReversal(entryOf(values)));
+    throw new Error("This entry is older than 30 days. Enter its content from the records.");
+  });
+}
+
+/** @param {any} hold A row of `state/holds`. */
+export async function releaseHold({ account, asset, held, reference }) {
+  const values = { kind: "release", source: account, asset, amount: held, hold: reference };
+  await review(await planEntry({ ...values, reference: `manual-${randomHex(6)}` }));
+}
+
+/**
+ * @param {string} account
+ * @param {string} initial
+ * @returns {import("./controls.js").Control[]}
+ */
+function entryControls(account, initial) {
   /** @type {(...kinds: string[]) => (values: import("./controls.js").Values) => boolean} */
   const is =
     (...kinds) =>
     ({ kind }) =>
       kinds.includes(kind);
   const hint = "MEMBER/NAME";
-  /** @type {import("./controls.js").Control[]} */
-  const controls = [
+  return [
     { name: "kind", label: "Kind", choices: KINDS, value: initial },
     {
       name: "source",
@@ -102,12 +144,15 @@ export function bookEntry(account = "", initial = "deposit") {
     { name: "asset", label: "Asset" },
     { name: "amount", label: "Amount" },
     { name: "hold", label: "Reference of the hold", isOptional: true, when: is("withdrawal", "transfer", "release") },
-    {
-      name: "reference",
-      label: "Reference",
-      value: `manual-${randomHex(6)}`,
-      hint: "Booked at most once. Use the payment's own reference if it has one.",
-    },
   ];
-  ask("Move funds", controls, planEntry);
+}
+
+export function bookEntry(account = "", initial = "deposit") {
+  const reference = {
+    name: "reference",
+    label: "Reference",
+    value: `manual-${randomHex(6)}`,
+    hint: "Booked at most once. Use the payment's own reference if it has one.",
+  };
+  ask("Move funds", [...entryControls(account, initial), reference], planEntry);
 }

@@ -1,8 +1,12 @@
-// Funds: the venue's totals by asset, and the balances of all accounts.
+// Funds: the venue's totals by asset, the controls of each asset, open holds and all balances.
 
-import { bookEntry } from "../forms/ledger.js";
+import { dateTime } from "../../common/time.js";
+import { pathOf } from "../api.js";
+import { editEntity } from "../forms/entity.js";
+import { review } from "../forms/flow.js";
+import { bookEntry, releaseHold, reverseEntry } from "../forms/ledger.js";
 import { list } from "../list.js";
-import { action, heading, link, numberColumn, textColumn } from "../widgets.js";
+import { action, actionsColumn, badge, heading, link, numberColumn, textColumn } from "../widgets.js";
 import { BALANCE_COLUMNS } from "./accounts.js";
 
 const TOTALS = [
@@ -17,6 +21,47 @@ const OWNER = {
   cell: ({ firm, account }) => (firm === null ? account : link("accounts", `${firm}/${account}`)),
 };
 
+const FLOWS = ["deposits", "withdrawals"];
+
+/** @type {(asset: any, flow: string) => HTMLElement} */
+function stopOrAllow(asset, flow) {
+  const stops = !asset[`${flow}_stopped`];
+  const label = `${stops ? "Stop" : "Allow"} ${flow}`;
+  const command = { method: "PATCH", path: pathOf("assets", asset.name), body: { [`${flow}_stopped`]: stops } };
+  return action(label, "treasury", () => review({ command, label, done: "Changes applied", isDestructive: stops }), "link");
+}
+
+/** @param {any} entity */
+const editAsset = (entity) =>
+  editEntity({ kind: "Asset", path: pathOf("assets", entity.name), title: entity.name, entity, fixed: ["name"] });
+
+/** @type {(title: string, field: string) => import("../widgets.js").Column} */
+const flowColumn = (title, field) => ({
+  title,
+  cell: (asset) => (asset[field] ? badge("stopped", "bad") : badge("allowed", "good")),
+});
+
+const CONTROLS = [
+  textColumn("Asset", "name"),
+  flowColumn("Deposits", "deposits_stopped"),
+  flowColumn("Withdrawals", "withdrawals_stopped"),
+  numberColumn("Approval above", "approval_above"),
+  actionsColumn((asset) => [
+    ...FLOWS.map((flow) => stopOrAllow(asset, flow)),
+    action("Edit", "treasury", () => editAsset(asset), "link"),
+  ]),
+];
+
+/** @type {import("../widgets.js").Column[]} */
+const HOLDS = [
+  { title: "Time", style: "muted", cell: ({ time }) => dateTime(time) },
+  textColumn("Reference", "reference"),
+  { title: "Account", cell: ({ account }) => link("accounts", account) },
+  textColumn("Asset", "asset"),
+  numberColumn("Held", "held"),
+  actionsColumn((hold) => [action("Release", "treasury", () => releaseHold(hold), "link")]),
+];
+
 /** @type {import("../router.js").View} */
 export const funds = ({ signal }) => [
   heading(
@@ -25,8 +70,19 @@ export const funds = ({ signal }) => [
     ...["Deposit", "Withdrawal", "Transfer"].map((kind) =>
       action(kind, "treasury", () => bookEntry("", kind.toLowerCase())),
     ),
+    action("Reverse", "treasury", reverseEntry, "caution"),
   ),
   list({ title: "Assets", path: "state/fees", columns: TOTALS, search: "Asset", isSecondary: true, signal }),
+  list({ title: "Controls", path: "assets", columns: CONTROLS, search: "Asset", isSecondary: true, signal }),
+  list({
+    title: "Holds",
+    path: "state/holds",
+    columns: HOLDS,
+    search: "Exact account, as MEMBER/NAME",
+    searchParameter: "filter",
+    isSecondary: true,
+    signal,
+  }),
   list({
     title: "Balances",
     path: "state/balances",

@@ -1,0 +1,158 @@
+//! Reads the ledger, previews entries and plans reversals. Each is a function of the engine's state.
+
+use super::actions::{LEDGER_KINDS, account, ledger_post, result_of};
+use admin::audit::{decimal, timestamp};
+use admin::entity::fields_of;
+use admin::internal::LedgerRecord;
+use admin::request::{LedgerEntry, LedgerKind};
+use admin::response::Table;
+use admin::{Fields, Response};
+use anyhow::{Context, bail};
+use config::planning::controls::{Planned, Rejection};
+use config::planning::store::{Names, name_of};
+use engine::Engine;
+use engine::rules::admin::internal::{check_reversal, needs_approval};
+use engine::state::admin::internal::{asset_controls, old_booking, open_holds, reversal};
+use engine::state::admin::ledger::Posting;
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{self, AdminResult};
+use serde_json::json;
+
+const NEEDS_APPROVAL: &str = "it needs the approval of a second key";
+
+const HOLD_COLUMNS: [&str; 7] =
+    ["sequence", "time", "reference", "account", "asset", "amount", "held"];
+
+/// `None`: the reference was never booked.
+pub(super) fn record(engine: &Engine, reference: &str) -> Option<LedgerRecord> {
+    let (admin, key) = (engine.admin(), reference.as_bytes());
+    let booked = admin.ledger.get(key);
+    let is_hold = booked.is_some_and(|booked| booked.posting.kind == types::LedgerKind::Hold);
+    Some(LedgerRecord {
+        sequence: booked.map(|booked| booked.seq).or_else(|| old_booking(admin, key))?,
+        entry: booked.map(|booked| entry(engine, reference, &booked.posting)),
+        held: booked.filter(|_| is_hold).map(|booked| decimal(booked.held)),
+        time: booked.map(|booked| timestamp(booked.time)),
+        reversal_sequence: reversal(admin, key),
+    })
+}
+
+fn entry(engine: &Engine, reference: &str, posting: &Posting) -> LedgerEntry {
+    LedgerEntry {
+        reference: reference.into(),
+        kind: kind_of(posting.kind),
+        asset: name_of(&engine.risk().money().full_name(posting.asset)),
+        amount: decimal(posting.amount),
+        from: posting.from.map(|at| account_id(engine, at)),
+        to: posting.to.map(|at| account_id(engine, at)),
+        hold: (!posting.hold.is_empty()).then(|| name_of(&posting.hold)),
+    }
+}
+
+pub(super) fn kind_of(kind: types::LedgerKind) -> LedgerKind {
+    LEDGER_KINDS.into_iter().find(|(_, known)| *known == kind).expect("all are listed").0
+}
+
+fn account_id(engine: &Engine, at: u32) -> String {
+    let accounts = engine.risk().accounts();
+    format!("{}/{}", accounts.firm_of(at).number, name_of(&accounts.get(at).name))
+}
+
+/// The dry run of an entry.
+pub(super) fn preview(engine: &Engine, post: &j::LedgerPost) -> Response {
+    match engine.check_ledger_post(post) {
+        Ok(posting) if needs_approval(engine, &posting) => {
+            Response { warnings: vec![NEEDS_APPROVAL.into()], ..Response::of(AdminResult::Done) }
+        }
+        checked => Response::of(checked.err().unwrap_or(AdminResult::Done)),
+    }
+}
+
+pub(super) fn plan_reversal(
+    entry: &LedgerEntry,
+    names: &Names,
+    engine: &Engine,
+) -> Result<Planned, Rejection> {
+    let post = ledger_post(entry, names).map_err(|error| (result_of(&error), error.to_string()))?;
+    let reverse = j::LedgerReverse {
+        head: post.head,
+        reference: post.reference,
+        hold: post.hold,
+        asset: post.asset,
+        amount: post.exact_amount().wide(),
+        from_account: post.from_account,
+        to_account: post.to_account,
+        from_firm: post.from_firm,
+        to_firm: post.to_firm,
+        kind: post.kind,
+    };
+    let posting = check_reversal(engine, &reverse).map_err(reversal_rejection)?;
+    let mut planned = Planned::default();
+    planned.step.push(&reverse);
+    if let Some(debited) = posting.to {
+        let available = engine.risk().money().balance(debited, posting.asset).available();
+        if available < posting.amount {
+            let (account, left) =
+                (account_id(engine, debited), decimal(available - posting.amount));
+            planned
+                .warnings
+                .push(format!("leaves {account} with {left} {} available", entry.asset));
+        }
+    }
+    if asset_controls(engine.admin(), posting.asset).is_above_limit(posting.amount) {
+        planned.warnings.push(NEEDS_APPROVAL.into());
+    }
+    Ok(planned)
+}
+
+fn reversal_rejection(result: AdminResult) -> Rejection {
+    let reason = match result {
+        AdminResult::NotFound => "this reference is not booked",
+        AdminResult::ReferenceReused => {
+            "this reference was booked with other content; repeat its entry"
+        }
+        AdminResult::Invalid => "a hold or release moves no money; use `ledger release` or `hold`",
+        AdminResult::NotActive => "it would credit a closed account or asset; activate that first",
+        _ => return (result, Response::of(result).error.unwrap_or_default()),
+    };
+    (result, reason.into())
+}
+
+/// `show holds [FIRM/NAME]`: at most `limit` open holds that were booked after this sequence.
+///
+/// # Errors
+/// The filter is not an account.
+pub fn holds(engine: &Engine, filter: &[&str], after: u64, limit: usize) -> anyhow::Result<Table> {
+    let only = match filter {
+        [] => None,
+        [id] => {
+            let (firm, name) = account(id)?;
+            let at = engine.risk().find_account(firm.get(), &name);
+            Some(at.with_context(|| format!("there is no account {id}"))?)
+        }
+        _ => bail!("write: show holds [FIRM/NAME]"),
+    };
+    let rows = open_holds(engine.admin(), only, after).map(|(reference, hold)| {
+        let LedgerEntry { reference, from, asset, amount, .. } =
+            entry(engine, &name_of(reference), &hold.posting);
+        let row = json!({
+            "sequence": hold.seq, "time": timestamp(hold.time), "reference": reference,
+            "account": from, "asset": asset, "amount": amount, "held": decimal(hold.held),
+        });
+        (hold.seq, fields_of(&row))
+    });
+    Ok(page(engine, &HOLD_COLUMNS, rows, limit))
+}
+
+/// A page of rows in the order of their sequences. The last one is the cursor, so no row shifts.
+pub(super) fn page(
+    engine: &Engine,
+    columns: &[&str],
+    mut rows: impl Iterator<Item = (u64, Fields)>,
+    limit: usize,
+) -> Table {
+    let (sequences, page): (Vec<u64>, Vec<Fields>) = rows.by_ref().take(limit).unzip();
+    let next = rows.next().and(sequences.last()).map(u64::to_string);
+    let columns = columns.iter().map(|name| (*name).into()).collect();
+    Table { columns, rows: page, more: next.is_some(), next, sequence: engine.seq() }
+}
