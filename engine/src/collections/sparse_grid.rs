@@ -5,6 +5,7 @@
 //! lines, and a row that grows moves only its own cells. A column is its own hash: a row that uses
 //! most columns is a plain array. A cell with the default value counts as absent, and is reused.
 
+use crate::collections::at::At;
 use crate::collections::extent::tables;
 
 /// Cells that a lookup reads at most. A row doubles when they are all in use.
@@ -77,7 +78,7 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
 
     #[inline(always)]
     pub(crate) fn get(&self, row: u32, column: u32) -> T {
-        let row = self.rows[row as usize];
+        let row = self.rows[At(row)];
         let cell = &self.cells[row.home(column)];
         if cell.column == column {
             return cell.value;
@@ -88,9 +89,9 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
     /// Adds the cell if necessary.
     #[inline(always)]
     pub(crate) fn get_mut(&mut self, row: u32, column: u32) -> &mut T {
-        let at = self.rows[row as usize].home(column);
-        if self.cells[at].column == column {
-            return &mut self.cells[at].value;
+        let at = self.rows[At(row)].home(column);
+        if self.cells[At(at)].column == column {
+            return &mut self.cells[At(at)].value;
         }
         self.find_or_add(row, column)
     }
@@ -98,7 +99,7 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
     /// Prefetches the cell at which a lookup begins.
     #[inline(always)]
     pub(crate) fn prefetch(&self, row: u32, column: u32) {
-        prefetch_index::prefetch_index(&self.cells, self.rows[row as usize].home(column));
+        prefetch_index::prefetch_index(&self.cells, self.rows[At(row)].home(column));
     }
 
     /// Adds no cell for a default value.
@@ -110,7 +111,7 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
 
     /// The cells of a row that are not default, in no particular order.
     pub(crate) fn unordered(&self, row: u32) -> impl Iterator<Item = (u32, T)> {
-        let cells = self.cells[self.rows[row as usize].cells()].iter();
+        let cells = self.cells[self.rows[At(row)].cells()].iter();
         cells.filter(|cell| cell.value != T::default()).map(|cell| (cell.column, cell.value))
     }
 
@@ -122,7 +123,7 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
 
     /// The first cell of a row from this column on that is not default.
     pub(crate) fn first_from(&self, row: u32, from: u32) -> Option<(u32, T)> {
-        let is_large = self.rows[row as usize].mask >= NEARBY_COLUMNS;
+        let is_large = self.rows[At(row)].mask >= NEARBY_COLUMNS;
         let nearby = (from..).take(if is_large { NEARBY_COLUMNS as usize } else { 0 });
         let mut nearby = nearby.map(|column| (column, self.get(row, column)));
         nearby.find(|(_, value)| *value != T::default()).or_else(|| {
@@ -133,7 +134,7 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
 
     /// Resets the cells of a row whose column is below `first`.
     pub(crate) fn clear_below(&mut self, row: u32, first: u32) {
-        let cells = self.cells[self.rows[row as usize].cells()].iter_mut();
+        let cells = self.cells[self.rows[At(row)].cells()].iter_mut();
         cells.filter(|cell| cell.column < first).for_each(|cell| cell.value = T::default());
     }
 
@@ -145,9 +146,9 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
 
     #[cold]
     fn find_or_add(&mut self, row: u32, column: u32) -> &mut T {
-        let mut found = self.find(self.rows[row as usize], column);
+        let mut found = self.find(self.rows[At(row)], column);
         while found.is_none() {
-            found = self.claim(self.rows[row as usize], column);
+            found = self.claim(self.rows[At(row)], column);
             if found.is_none() {
                 self.grow(row);
             }
@@ -164,7 +165,7 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
 
     /// Moves a row to the next larger block in which all its cells find a place.
     fn grow(&mut self, row: u32) {
-        let old = self.rows[row as usize];
+        let old = self.rows[At(row)];
         let mut size = if old.start == 0 { 1 } else { 2 * (old.mask + 1) };
         loop {
             let new = self.allocate(size);
@@ -175,7 +176,7 @@ impl<T: Copy + Default + PartialEq> SparseGrid<T> {
             });
             self.release(if fits { old } else { new });
             if fits {
-                self.rows[row as usize] = new;
+                self.rows[At(row)] = new;
                 return;
             }
             size *= 2;

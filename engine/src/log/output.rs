@@ -6,6 +6,7 @@
 //! copies them.
 
 use super::event::{Event, SINK_FREE_MIN, Sink};
+use crate::collections::at::out_of_range;
 use zerocopy::FromZeros;
 
 /// Events that are published together at most, so that readers work beside a long command.
@@ -13,26 +14,29 @@ const RUN_SLOTS_MAX: usize = 2 * SINK_FREE_MIN;
 
 /// A run of free slots.
 pub(crate) struct Output<'a> {
-    slots: &'a mut [Event],
-    written: usize,
+    free: &'a mut [Event],
 }
 
 impl Output<'_> {
     #[inline(always)]
     pub(crate) fn free(&self) -> usize {
-        self.slots.len() - self.written
+        self.free.len()
     }
 
     /// The next slot. Its old content has no meaning.
     #[inline(always)]
     pub(crate) fn slot(&mut self) -> &mut Event {
-        &mut self.slots[self.written]
+        let [slot, ..] = self.free else { out_of_range() };
+        slot
     }
 
     /// Keeps the slot that was written.
     #[inline(always)]
     pub(crate) fn publish(&mut self) {
-        self.written += 1;
+        if self.free.is_empty() {
+            out_of_range();
+        }
+        self.free = &mut std::mem::take(&mut self.free)[1..];
     }
 }
 
@@ -62,9 +66,10 @@ impl Staging {
             } else {
                 &mut self.0[..sink.free().min(RUN_SLOTS_MAX)]
             };
-            let mut output = Output { slots, written: 0 };
+            let count = slots.len();
+            let mut output = Output { free: slots };
             let is_done = work(&mut output);
-            let written = output.written;
+            let written = count - output.free();
             if is_lent {
                 sink.publish_slots(written);
             } else {

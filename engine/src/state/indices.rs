@@ -51,14 +51,14 @@ macro_rules! indexed_by {
 
             #[inline]
             fn index(&self, index: $index) -> &$item {
-                &self[index.place()]
+                &self[$crate::collections::at::At(index.0)]
             }
         }
 
         impl std::ops::IndexMut<$index> for Vec<$item> {
             #[inline]
             fn index_mut(&mut self, index: $index) -> &mut $item {
-                &mut self[index.place()]
+                &mut self[$crate::collections::at::At(index.0)]
             }
         }
     };

@@ -4,6 +4,7 @@
 //! grow with owners × instruments. An owner's *current* list, the one it used last, needs no lookup
 //! and the first owners keep it even if it is empty. Used by `rules/orders/mass_actions.rs`.
 
+use crate::collections::at::At;
 use crate::collections::bit_grid::BitGrid;
 use crate::collections::extent::tables;
 use crate::collections::hash::mix;
@@ -86,11 +87,11 @@ impl OrdersByInstrument {
     #[inline(always)]
     pub(crate) fn push(&mut self, orders: &mut Orders, slot: Slot) {
         let order = orders.get(slot);
-        let mut current = self.current[order.owner as usize];
+        let mut current = self.current[At(order.owner)];
         if self.lists.get(current as usize).is_none_or(|list| list.instrument != order.instrument) {
             current = self.select(order.owner, order.instrument);
         }
-        let list = &mut self.lists[current as usize];
+        let list = &mut self.lists[At(current)];
         let before = Slot(std::mem::replace(&mut list.last, slot.0));
         match orders.link_mut(before) {
             Some(link) => link.after = slot,
@@ -102,12 +103,12 @@ impl OrdersByInstrument {
     /// Makes the list of another instrument the current one.
     #[inline(never)]
     fn select(&mut self, owner: u32, instrument: InstrumentIndex) -> u32 {
-        let previous = self.current[owner as usize];
+        let previous = self.current[At(owner)];
         if self.lists.get(previous as usize).is_some_and(|list| list.first == NONE) {
             self.release(previous);
         }
         let list = self.find(owner, instrument).unwrap_or_else(|| self.create(owner, instrument));
-        self.current[owner as usize] = list;
+        self.current[At(owner)] = list;
         list
     }
 
@@ -116,13 +117,13 @@ impl OrdersByInstrument {
         let Link { before, after, list } = orders.record(slot).link;
         match orders.link_mut(before) {
             Some(link) => link.after = after,
-            None => self.lists[list as usize].first = after.0,
+            None => self.lists[At(list)].first = after.0,
         }
         if let Some(link) = orders.link_mut(after) {
             link.before = before;
             return;
         }
-        let shortened = &mut self.lists[list as usize];
+        let shortened = &mut self.lists[At(list)];
         shortened.last = before.0;
         let owner = shortened.owner as usize;
         if before == Slot::NONE && (self.current[owner] != list || owner >= KEEPERS_MAX) {
@@ -143,7 +144,7 @@ impl OrdersByInstrument {
                 return Some(owner);
             }
             // Only a current list can be empty. Without it, the next search is shorter.
-            self.release(self.current[owner as usize]);
+            self.release(self.current[At(owner)]);
         }
     }
 
@@ -163,7 +164,7 @@ impl OrdersByInstrument {
     #[inline(always)]
     fn find(&self, owner: u32, instrument: InstrumentIndex) -> Option<u32> {
         self.index.find(self.hash(owner, instrument), |at| {
-            let list = &self.lists[at as usize];
+            let list = &self.lists[At(at)];
             (list.owner, list.instrument) == (owner, instrument)
         })
     }
@@ -184,14 +185,14 @@ impl OrdersByInstrument {
 
     #[inline(never)]
     fn release(&mut self, at: u32) {
-        let list = self.lists[at as usize];
+        let list = self.lists[At(at)];
         self.index.remove(self.hash(list.owner, list.instrument), at);
         self.owners.set(list.instrument.0, list.owner, false);
-        if self.current[list.owner as usize] == at {
-            self.current[list.owner as usize] = NONE;
+        if self.current[At(list.owner)] == at {
+            self.current[At(list.owner)] = NONE;
         }
         let first = std::mem::replace(&mut self.free, at);
-        self.lists[at as usize] = List { owner: NONE, first, ..list };
+        self.lists[At(at)] = List { owner: NONE, first, ..list };
     }
 
     #[inline]

@@ -7,6 +7,7 @@ use super::accounts::Party;
 use super::exposure::{Change, Exposure, Position, RiskReject};
 use super::fees::Rates;
 use super::{Blocked, Risk};
+use crate::collections::at::At;
 use crate::state::units::{Lots, TickPrice};
 use sbe_schemas::types::Side;
 
@@ -36,7 +37,7 @@ impl Risk {
     #[inline(always)]
     pub(crate) fn enter_plain(&mut self, before: Option<&Exposure>, order: &Exposure) -> bool {
         let (Exposure { instrument, side, .. }, lots) = (*order, order.qty());
-        let terms = &mut self.instruments[instrument as usize];
+        let terms = &mut self.instruments[At(instrument)];
         let (account, firm) = self.accounts.both_mut(order.account);
         let mut notional = terms.notional_of(order);
         if account.is_watched | account.party.is_special() | firm.party.is_special()
@@ -116,7 +117,7 @@ impl Risk {
         spent: i64,
         exact: bool,
     ) -> Result<(), RiskReject> {
-        let terms = &self.instruments[order.instrument as usize];
+        let terms = &self.instruments[At(order.instrument)];
         let per_lot = i128::from(spent) * i128::from(terms.rules.tick_size);
         let per_lot = if exact { per_lot } else { i128::from(per_lot as i64) };
         let notional = per_lot * i128::from(terms.rules.lot_size);
@@ -140,7 +141,7 @@ impl Risk {
     /// Returns the order's notional.
     #[inline]
     fn check_size(&self, exposure: &Exposure) -> Result<i128, RiskReject> {
-        let terms = &self.instruments[exposure.instrument as usize];
+        let terms = &self.instruments[At(exposure.instrument)];
         let notional = terms.notional_of(exposure);
         if notional > terms.notional_max || notional > self.notional_ceiling {
             return Err(RiskReject::NotionalTooLarge);
@@ -156,7 +157,7 @@ impl Risk {
         new: &Exposure,
         notional: i128,
     ) -> Result<(), RiskReject> {
-        let terms = &self.instruments[new.instrument as usize];
+        let terms = &self.instruments[At(new.instrument)];
         let account = self.accounts.get(new.account);
         let firm = &self.accounts.firm(account.firm).party;
         let more = notional - terms.notional_of(old);

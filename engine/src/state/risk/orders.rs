@@ -5,6 +5,7 @@
 
 use super::Risk;
 use super::exposure::{Busted, Exposure, LOTS_MAX, Pair, Role};
+use crate::collections::at::At;
 use crate::state::units::{Lots, TickPrice};
 use sbe_schemas::types::Side;
 
@@ -39,7 +40,7 @@ impl Risk {
         let order = |exposure: &Exposure| (exposure.account, exposure.instrument, exposure.side);
         assert_eq!(order(old), order(new), "both exposures belong to one order");
         self.watch(old.account, old.instrument);
-        let terms = &mut self.instruments[old.instrument as usize];
+        let terms = &mut self.instruments[At(old.instrument)];
         let (account, firm) = self.accounts.both_mut(old.account);
         if let Some(pair) = terms.pair.as_ref().filter(|_| account.funded) {
             self.money.reserve(pair, old, new);
@@ -60,7 +61,7 @@ impl Risk {
     #[inline(always)]
     fn reduce(&mut self, order: &Exposure, Reduction { lots, is_traded }: Reduction) {
         let Exposure { instrument, side, .. } = *order;
-        let terms = &mut self.instruments[instrument as usize];
+        let terms = &mut self.instruments[At(instrument)];
         let (account, firm) = self.accounts.both_mut(order.account);
         let notional = terms.notional_at(order.price(), lots);
         for party in [&mut account.party, &mut firm.party] {
@@ -94,7 +95,7 @@ impl Risk {
         lots: Lots,
         roles: (Role, Role),
     ) -> (i64, i64) {
-        let terms = &self.instruments[buy.instrument as usize];
+        let terms = &self.instruments[At(buy.instrument)];
         let volume = self.volume_of(terms, terms.notional_at(price, lots));
         if self.watched != 0 {
             self.keep(buy.account, buy.instrument);
@@ -104,7 +105,7 @@ impl Risk {
             self.reduce(order, Reduction { lots, is_traded: true });
             self.fees.add_volume(order.account, volume);
         }
-        match &self.instruments[buy.instrument as usize].pair {
+        match &self.instruments[At(buy.instrument)].pair {
             Some(pair) => self.money.settle_trade(pair, (buy, sell), (price, lots), roles),
             None => (0, 0),
         }
@@ -130,7 +131,7 @@ impl Risk {
 
     /// The same for a trade whose buyer has paid its fee in the base asset, or has not.
     pub(crate) fn bust_trade(&mut self, b: &Busted, charges_received: bool) -> bool {
-        let pair = self.instruments[b.instrument as usize].pair;
+        let pair = self.instruments[At(b.instrument)].pair;
         let pair = pair.map(|pair| Pair { charges_received, ..pair });
         if let Some(pair) = &pair {
             let funded = [b.buyer, b.seller].map(|account| self.accounts.get(account).funded);

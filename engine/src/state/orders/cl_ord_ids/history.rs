@@ -7,7 +7,9 @@
 //! session that trades little takes little memory.
 
 use super::{ClOrdId, Id, Named, Outcome, RELEASED, same};
+use crate::collections::at::At;
 use crate::collections::extent::{Extent, Tables};
+use crate::collections::hash::mix;
 use crate::collections::tables::grow_zeroed;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::indices::SessionIndex;
@@ -140,10 +142,24 @@ pub(super) struct History {
     pub(super) discarded: Box<Record>,
 }
 
+/// Bits that a name sets in its word of the filter.
+const PATTERN_BITS: u32 = 6;
+
+/// Random words with [`PATTERN_BITS`] bits. Reading one costs less than making it from the hash.
+static PATTERNS: [u64; 256] = {
+    let (mut patterns, mut at, mut random) = ([0_u64; 256], 0, 0);
+    while at < patterns.len() {
+        random = mix(random, 1);
+        patterns[at] |= 1 << (random >> 58);
+        at += (patterns[at].count_ones() == PATTERN_BITS) as usize;
+    }
+    patterns
+};
+
 /// The bits of a name in its word of the filter, which the lowest bits of the hash select.
 #[inline(always)]
-const fn filter_bits(hash: u32) -> u64 {
-    1 << (hash >> 10 & 63) | 1 << (hash >> 16 & 63) | 1 << (hash >> 21 & 63) | 1 << (hash >> 26)
+fn filter_bits(hash: u32) -> u64 {
+    PATTERNS[(hash >> 24) as usize].rotate_left(hash >> 18)
 }
 
 #[inline(always)]
@@ -263,7 +279,8 @@ impl History {
     /// `false`: no name of the session has this hash.
     #[inline(always)]
     pub(super) fn may_have(&self, session: SessionIndex, hash: u32) -> bool {
-        let ([even, odd], bits) = (self.filters[self.filter_at(session, hash)], filter_bits(hash));
+        let ([even, odd], bits) =
+            (self.filters[At(self.filter_at(session, hash))], filter_bits(hash));
         even & bits == bits || odd & bits == bits
     }
 
@@ -372,7 +389,7 @@ impl History {
         let position = row.next;
         row.next += 1;
         self.index(named.session, named.hash, position, row);
-        let (block, at) = (&mut self.blocks[row.block as usize], Place(position).index());
+        let (block, at) = (&mut self.blocks[At(row.block)], Place(position).index());
         let forgotten = std::mem::replace(&mut block.marks[at], mark).id;
         if forgotten != Id::NONE {
             free.push(forgotten);
@@ -393,8 +410,8 @@ impl History {
     #[inline(always)]
     fn index(&mut self, session: SessionIndex, hash: u32, position: u32, row: &FinishedNames) {
         let word = self.filter_at(session, hash);
-        self.filters[word][usize::from(row.is_odd_lap)] |= filter_bits(hash);
-        self.tags[session.place() * self.tags_per_session + position as usize] = tag(hash);
+        self.filters[At(word)][usize::from(row.is_odd_lap)] |= filter_bits(hash);
+        self.tags[At(session.place() * self.tags_per_session + position as usize)] = tag(hash);
     }
 
     /// The marks of a block, and the records that [`Self::push`] does not prefetch.

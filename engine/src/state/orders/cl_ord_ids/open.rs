@@ -1,9 +1,10 @@
 //! The current names of open orders, by order slot, and the index that finds them.
 //!
 //! The index leads straight to the slot, so an order and its name are fetched together. A name
-//! remembers its lane in the index: its removal clears one byte.
+//! remembers its lane in the index: its removal clears one tag.
 
 use super::{ClOrdId, Id, Named, same};
+use crate::collections::at::At;
 use crate::collections::extent::tables;
 use crate::collections::hash_index::{HashIndex, Lane};
 use crate::state::book::slot::{OrderId, Slot};
@@ -83,7 +84,7 @@ impl OpenNames {
 
     #[inline(always)]
     pub(super) fn get(&self, slot: Slot) -> &OpenName {
-        &self.names[slot.0 as usize]
+        &self.names[At(slot.0)]
     }
 
     /// Whether the order in a slot has the name with this number.
@@ -124,7 +125,7 @@ impl OpenNames {
             self.extend_to(slot.0 as usize + 1);
         }
         let lane = self.index.insert(named.hash, slot.0);
-        self.names[slot.0 as usize] = OpenName::new(named, id, order, lane);
+        self.names[At(slot.0)] = OpenName::new(named, id, order, lane);
     }
 
     #[cold]
@@ -139,7 +140,7 @@ impl OpenNames {
     /// Returns the number of the name, and the rest of it.
     #[inline(always)]
     pub(super) fn remove(&mut self, slot: Slot) -> (Id, &OpenName) {
-        let open = &mut self.names[slot.0 as usize];
+        let open = &mut self.names[At(slot.0)];
         self.index.remove_from(open.lane, open.hash, slot.0);
         (std::mem::replace(&mut open.id, Id::NONE), open)
     }

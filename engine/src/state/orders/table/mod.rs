@@ -8,6 +8,7 @@
 mod owners;
 mod save;
 
+use crate::collections::at::At;
 use crate::collections::extent::tables;
 use crate::collections::hash::mix;
 pub use crate::state::book::slot::{OrderId, Slot};
@@ -268,7 +269,7 @@ impl Orders {
     #[inline(always)]
     pub(crate) fn insert_plain(&mut self, slot: Slot, order: Order, own: &mut OwnOrders) {
         let (own_before, own_after) = (self.append(slot, own), Slot::NONE);
-        let record = &mut self.orders[slot.0 as usize];
+        let record = &mut self.orders[At(slot.0)];
         if record.is_special {
             record.clear();
         }
@@ -326,13 +327,13 @@ impl Orders {
 
     #[inline(always)]
     pub(crate) fn record(&self, slot: Slot) -> &Record {
-        &self.orders[slot.0 as usize]
+        &self.orders[At(slot.0)]
     }
 
     /// For changes that leave a plain order plain, and its share of the checksum current.
     #[inline(always)]
     pub(crate) fn record_mut(&mut self, slot: Slot) -> &mut Record {
-        &mut self.orders[slot.0 as usize]
+        &mut self.orders[At(slot.0)]
     }
 
     /// The link of an order in its list by instrument; `None` for `Slot::NONE`.

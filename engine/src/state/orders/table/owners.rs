@@ -1,5 +1,6 @@
 //! Owners: a session together with one of its accounts, and the list of its open orders.
 
+use crate::collections::at::At;
 use crate::collections::extent::tables;
 use crate::collections::hash::{mix, mix_bytes};
 use crate::collections::tables::Table;
@@ -93,13 +94,13 @@ impl Owners {
     /// An owner.
     #[inline]
     pub fn get(&self, at: u32) -> &Owner {
-        &self.owners[at as usize]
+        &self.owners[At(at)]
     }
 
     /// An owner.
     #[inline]
     pub fn get_mut(&mut self, at: u32) -> &mut Owner {
-        &mut self.owners[at as usize]
+        &mut self.owners[At(at)]
     }
 
     /// All of them.
