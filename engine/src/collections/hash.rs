@@ -68,6 +68,7 @@ const fn fold(a: u64, b: u64) -> u64 {
 ///
 /// `side` is 1 or 2, `price` and `qty` are mantissas of 10^-8, and `priority` is the `rptSeq` of
 /// the message that gave the order its place.
+#[inline(always)]
 pub const fn order_sum(order_id: u64, side: u8, price: i64, qty: i64, priority: u64) -> u64 {
     let hash = mix(mix(K1, order_id), side as u64);
     mix(mix(mix(hash, price as u64), qty as u64), priority)

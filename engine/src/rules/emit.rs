@@ -4,8 +4,8 @@
 //! Each message is written in place, by code of its own: first the head, then the message, so that
 //! no call stands between making a field and writing it.
 
-use crate::collections::hash::{mix, mix_event};
-use crate::log::event::{Addressed, CONTROL, Conn, DETAILS, Event, HEAD_BYTES, UNSTORED};
+use crate::collections::hash::mix;
+use crate::log::event::{Addressed, CONTROL, Conn, DETAILS, Event, UNSTORED};
 use crate::log::output::Output;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
@@ -14,11 +14,6 @@ use sbe_schemas::header::Message;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{EventFlags, EventHead, EventKind};
 use std::mem::offset_of;
-use zerocopy::IntoBytes;
-
-/// The running hash has the number and length of every event, and all bytes of those whose number
-/// is a multiple of this. Every byte of every event would take a tenth of the engine's time.
-const WHOLE_EVERY: u64 = 16;
 
 /// Versions of the order entry schema that added account reports, and `priceMin`.
 const ACCOUNTS_VERSION: u16 = 2;
@@ -179,7 +174,7 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         let event = sink.slot();
-        self.begin_market(event, instrument);
+        event.head = self.counters.market_head(instrument.number(), self.cause());
         event.set_message(message);
         self.end_event(event);
         sink.publish();
@@ -210,19 +205,6 @@ impl Engine {
         event.head = next_head(&mut self.sessions[session], session, flags, cause);
     }
 
-    /// The head of a message of the feed.
-    #[inline(always)]
-    pub(crate) fn begin_market(&mut self, event: &mut Event, instrument: InstrumentIndex) {
-        event.head = EventHead {
-            kind: EventKind::Market.into(),
-            session: instrument.number().into(),
-            number: self.feed_seq.into(),
-            ..self.cause()
-        };
-        self.feed_seq += 1;
-        self.feed_changed = true;
-    }
-
     /// A head that has only the current command and its times.
     #[inline(always)]
     pub(crate) fn cause(&self) -> EventHead {
@@ -236,22 +218,9 @@ impl Engine {
         if self.third_party != 0 {
             let third_party = std::mem::take(&mut self.third_party);
             event.set_third_party(third_party);
-            self.event_hash = mix(self.event_hash, third_party.into());
+            self.counters.event_hash = mix(self.counters.event_hash, third_party.into());
         }
-        self.hash_event(event);
-    }
-
-    /// The same for an event that is for no third party.
-    #[inline(always)]
-    pub(crate) fn hash_event(&mut self, event: &Event) {
-        let number = event.head.number.get();
-        // Rules 1 and 2 hash all bytes of every event.
-        self.event_hash = if !self.rules.samples_event_hash() || number.is_multiple_of(WHOLE_EVERY)
-        {
-            mix_whole(self.event_hash, event)
-        } else {
-            mix(self.event_hash, number ^ u64::from(event.head.length.get()) << 48)
-        };
+        self.counters.hash(event);
     }
 }
 
@@ -278,11 +247,4 @@ pub(crate) fn next_head(
     }
     (s.next_out, s.last_out) = (s.next_out + 1, cause.time.get());
     head
-}
-
-#[cold]
-fn mix_whole(hash: u64, event: &Event) -> u64 {
-    // Bytes beyond the length are zero.
-    let (blocks, _) = event.as_bytes().as_chunks::<32>();
-    mix_event(hash, &blocks[..(HEAD_BYTES + event.message().len()).div_ceil(32)])
 }

@@ -56,22 +56,19 @@ impl Engine {
             asked_for: _,
             third_party: _,
             asked_by: _,
-            exec_id: _,
+            counters,
             trade_id: _,
-            feed_seq: _,
-            feed_changed,
             term: _,
             day_ends: _,
             days_over: _,
             timers: _,
             hours_due: _,
             next_due: _,
-            event_hash: _,
             busy,
             has_short_ways: _,
             staging: _,
         } = self;
-        assert!(tasks.is_empty() && !busy && !feed_changed, "the batch is not finished");
+        assert!(tasks.is_empty() && !busy && !counters.feed_changed, "the batch is not finished");
 
         let mut w = Writer::new(self.header(), out);
         w.section(Section::Venue, |w| self.save_venue(w));
@@ -144,7 +141,7 @@ impl Engine {
             seq: self.seq.into(),
             time: self.now.into(),
             term: self.term.into(),
-            event_hash: self.event_hash.into(),
+            event_hash: self.counters.event_hash.into(),
             state_hash: self.state_hash().into(),
             counts: Counts {
                 sessions: count(self.sessions.len()),
@@ -187,7 +184,13 @@ impl Engine {
         if self.rules.limits_iceberg_slices() {
             w.u32(iceberg_slices_max);
         }
-        let numbers = [self.received, self.exec_id, self.trade_id, self.feed_seq, self.day_ends];
+        let numbers = [
+            self.received,
+            self.counters.exec_id,
+            self.trade_id,
+            self.counters.feed_seq,
+            self.day_ends,
+        ];
         numbers.into_iter().for_each(|number| w.u64(number));
         for line in &self.timetable {
             w.flag(line.is_some());
@@ -207,8 +210,9 @@ impl Engine {
         let counts = &header.counts;
         self.rules = Rules::new(header.rules_version.get());
         self.risk.set_rules(self.rules);
+        self.counters.set_rules(self.rules);
         (self.seq, self.now) = (header.seq.get(), header.time.get());
-        (self.term, self.event_hash) = (header.term.get(), header.event_hash.get());
+        (self.term, self.counters.event_hash) = (header.term.get(), header.event_hash.get());
         parts.section(Section::Venue, |r| self.load_venue(r, counts))?;
         self.begin_trading_day();
         parts.section(Section::Instruments, |r| {
@@ -283,8 +287,8 @@ impl Engine {
             iceberg_slices_max: if self.rules.limits_iceberg_slices() { r.u32()? } else { 0 },
             work: WorkLimits::NONE,
         };
-        (self.received, self.exec_id) = (r.u64()?, r.u64()?);
-        (self.trade_id, self.feed_seq) = (r.u64()?, r.u64()?);
+        (self.received, self.counters.exec_id) = (r.u64()?, r.u64()?);
+        (self.trade_id, self.counters.feed_seq) = (r.u64()?, r.u64()?);
         self.day_ends = r.u64()?;
         for line in &mut self.timetable {
             let instruments = counts.instruments.get() as usize;

@@ -49,7 +49,7 @@ impl Engine {
     ) {
         let are_own = self.are_own(session, new.party_firm.get(), new.party_user.get());
         let reject = oe::ExecutionReportRejected {
-            exec_id: self.next_exec_id().into(),
+            exec_id: self.counters.take_exec_id().into(),
             cl_ord_id: new.cl_ord_id,
             account: new.account,
             symbol: new.symbol,

@@ -12,7 +12,7 @@ use crate::collections::hash_index::HashIndex;
 use crate::limits::{Limits, owners_max};
 use crate::state::book::slot::Slot;
 use crate::state::indices::InstrumentIndex;
-use crate::state::orders::table::Orders;
+use crate::state::orders::table::{Order, Orders};
 
 /// Out of range in every table.
 const NONE: u32 = u32::MAX;
@@ -84,20 +84,27 @@ impl OrdersByInstrument {
     }
 
     /// Appends an order of the table to its list.
-    #[inline(always)]
     pub(crate) fn push(&mut self, orders: &mut Orders, slot: Slot) {
-        let order = orders.get(slot);
-        let mut current = self.current[At(order.owner)];
-        if self.lists.get(current as usize).is_none_or(|list| list.instrument != order.instrument) {
+        let order = *orders.get(slot);
+        orders.record_mut(slot).link = self.append(orders, &order);
+    }
+
+    /// The same for an order that is about to be stored, with the link that this returns.
+    #[inline(always)]
+    pub(crate) fn append(&mut self, orders: &mut Orders, order: &Order) -> Link {
+        let (mut current, slot) = (self.current[At(order.owner)], order.slot());
+        let mut list = self.lists.get_mut(current as usize);
+        if list.as_ref().is_none_or(|list| list.instrument != order.instrument) {
             current = self.select(order.owner, order.instrument);
+            list = self.lists.get_mut(current as usize);
         }
-        let list = &mut self.lists[At(current)];
+        let list = list.expect("it was selected");
         let before = Slot(std::mem::replace(&mut list.last, slot.0));
         match orders.link_mut(before) {
             Some(link) => link.after = slot,
             None => list.first = slot.0,
         }
-        orders.record_mut(slot).link = Link { before, after: Slot::NONE, list: current };
+        Link { before, after: Slot::NONE, list: current }
     }
 
     /// Makes the list of another instrument the current one.
@@ -112,9 +119,9 @@ impl OrdersByInstrument {
         list
     }
 
+    /// Removes the order with this link from its list.
     #[inline(always)]
-    pub(crate) fn remove(&mut self, orders: &mut Orders, slot: Slot) {
-        let Link { before, after, list } = orders.record(slot).link;
+    pub(crate) fn unlink(&mut self, orders: &mut Orders, Link { before, after, list }: Link) {
         match orders.link_mut(before) {
             Some(link) => link.after = after,
             None => self.lists[At(list)].first = after.0,

@@ -3,9 +3,10 @@
 //!
 //! A plain order is a limit, post-only or market order of any account of its session, with or
 //! without Parties and balances. The fast path accepts only what the general path accepts, and
-//! rejects nothing: on `false` nothing has changed, and `entry.rs` decides. Both use the same
-//! records, and the same code for trades, reports and the feed. The `agree` tests play the same
-//! commands with and without the fast path and compare every byte. Called by `rules/apply.rs`.
+//! rejects nothing: on `None` nothing has changed, and `entry.rs` decides. It looks up session,
+//! instrument and order once, and passes the references to the functions that both paths use for
+//! books, risk, reports and the feed. The `agree` tests play the same commands with and without the
+//! fast path and compare every byte. Called by `rules/apply.rs`.
 
 mod cancel;
 mod new;
@@ -17,60 +18,97 @@ use crate::rules::prefetch::{Prepared, Request};
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::sessions::session::Session;
 use sbe_schemas::header::Message;
 use sbe_schemas::types::{CommandFlags, CommandHead, Verdict};
+
+/// Counts a request for which [`is_next`] holds: what `on_numbered` and `act` do for it, and their
+/// counterparts for binary clients. A method would borrow the whole engine.
+macro_rules! count_request {
+    ($engine:ident, $session:ident, $head:expr) => {{
+        if let Some(bound) = &mut $session.bound {
+            bound.test_request = None;
+        }
+        ($session.next_in, $session.last_in) = ($session.next_in + 1, $engine.now);
+        ($engine.received, $engine.requester) = ($head.received.get(), $head.session.get());
+        $engine.asked_for = 0;
+    }};
+}
+use count_request;
 
 impl Engine {
     /// Applies a request that is the next one of its session. `false`: it is anything else.
     #[inline(always)]
     pub(crate) fn apply_fast(&mut self, prepared: &Prepared<'_>, sink: &mut Output<'_>) -> bool {
-        let Prepared { command, request, hashes } = prepared;
-        match *request {
-            Request::Other => return false,
-            Request::New(new) => {
-                let Some(at) = self.accept_next(&new.head) else { return false };
-                if !self.enter_plain(at, new, hashes.name, sink) {
-                    self.on_new_order(at, inbound(command, &new.head, new), sink);
-                }
-            }
-            Request::Cancel(cancel) => {
-                let Some(at) = self.accept_next(&cancel.head) else { return false };
-                if !self.cancel_plain(at, cancel, *hashes, sink) {
-                    self.on_cancel_order(at, inbound(command, &cancel.head, cancel), sink);
-                }
-            }
-            Request::Replace(replace) => {
-                let Some(at) = self.accept_next(&replace.head) else { return false };
-                let m = inbound(command, &replace.head, replace);
-                if !self.replace_plain(at, replace, &m, *hashes, sink) {
-                    self.on_replace_order(at, m, sink);
-                }
-            }
+        if self.backlog.is_active || !self.has_short_ways {
+            return false;
         }
-        true
+        match prepared.request {
+            Request::New(new) => self.or_next(Self::enter_plain, new, prepared, sink),
+            Request::Cancel(cancel) => self.or_next(Self::cancel_plain, cancel, prepared, sink),
+            Request::Replace(replace) => self.or_next(Self::replace_plain, replace, prepared, sink),
+            Request::Other => false,
+        }
     }
 
-    /// Counts a request that has the expected number, comes from the bound connection of an
-    /// ordinary session, and has no flags: what `on_numbered` and `act` do for it, and
-    /// their counterparts for binary clients.
-    #[inline(always)]
-    fn accept_next(&mut self, head: &CommandHead) -> Option<SessionIndex> {
-        let at = SessionIndex(head.session.get().wrapping_sub(1));
-        let session = self.sessions.get_mut(at.place())?;
-        let is_special = session.is_special() || self.backlog.is_active || !self.has_short_ways;
-        let bound = session.bound.as_mut()?;
-        if is_special
-            || (head.flags, head.verdict) != (CommandFlags::EMPTY, Verdict::Fine.into())
-            || head.msg_seq_num.get() != session.next_in
-            || !bound.conn.has_sent(head)
-        {
-            return None;
+    /// One function for each kind of request. Its failed checks all lead to a cold call, so the
+    /// compiler assigns registers for an order that passes them.
+    #[inline(never)]
+    fn or_next<M>(
+        &mut self,
+        plain: impl Fn(&mut Self, &M, &Prepared<'_>, &mut Output<'_>) -> Option<()>,
+        request: &M,
+        prepared: &Prepared<'_>,
+        sink: &mut Output<'_>,
+    ) -> bool {
+        plain(self, request, prepared, sink).is_some() || self.apply_next(prepared, sink).is_some()
+    }
+
+    /// Passes a request for an order that is not plain straight to its handler.
+    #[cold]
+    #[inline(never)]
+    fn apply_next(&mut self, prepared: &Prepared<'_>, sink: &mut Output<'_>) -> Option<()> {
+        let command = prepared.command;
+        match prepared.request {
+            Request::New(m) => {
+                let at = self.accept_next(&m.head)?;
+                self.on_new_order(at, inbound(command, &m.head, m), sink);
+            }
+            Request::Cancel(m) => {
+                let at = self.accept_next(&m.head)?;
+                self.on_cancel_order(at, inbound(command, &m.head, m), sink);
+            }
+            Request::Replace(m) => {
+                let at = self.accept_next(&m.head)?;
+                self.on_replace_order(at, inbound(command, &m.head, m), sink);
+            }
+            Request::Other => return None,
         }
-        bound.test_request = None;
-        (session.next_in, session.last_in) = (session.next_in + 1, self.now);
-        (self.received, self.requester, self.asked_for) = (head.received.get(), at.number(), 0);
+        Some(())
+    }
+
+    fn accept_next(&mut self, head: &CommandHead) -> Option<SessionIndex> {
+        let at = sender(head);
+        let session = self.sessions.get_mut(at.place()).filter(|s| is_next(s, head))?;
+        count_request!(self, session, head);
         Some(at)
     }
+}
+
+/// Out of range if the command is from no session.
+#[inline(always)]
+fn sender(head: &CommandHead) -> SessionIndex {
+    SessionIndex(head.session.get().wrapping_sub(1))
+}
+
+/// Whether a request has the expected number, comes from the bound connection of an ordinary
+/// session, and has no flags.
+#[inline(always)]
+fn is_next(session: &Session, head: &CommandHead) -> bool {
+    session.bound.as_ref().is_some_and(|bound| bound.conn.has_sent(head))
+        && head.msg_seq_num.get() == session.next_in
+        && (head.flags, head.verdict) == (CommandFlags::EMPTY, Verdict::Fine.into())
+        && !session.is_special()
 }
 
 #[inline(always)]

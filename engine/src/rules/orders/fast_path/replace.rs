@@ -2,9 +2,10 @@
 
 use super::cancel::Reference;
 use super::terms::{Placement, has_special_checks, limit_price, tradable_lots};
+use super::{count_request, inbound, sender};
 use crate::log::command::TIME_IN_FORCE_OF_ORDER;
 use crate::log::output::Output;
-use crate::rules::prefetch::Hashes;
+use crate::rules::prefetch::Prepared;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::Kind;
 use crate::state::book::slot::Slot;
@@ -16,41 +17,41 @@ use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, Conditions, Decimal8Null, OrdType};
 
 impl Engine {
-    #[inline(never)]
+    #[inline(always)]
     pub(super) fn replace_plain(
         &mut self,
-        at: SessionIndex,
         replace: &j::ReplaceOrder,
-        m: &Inbound<'_>,
-        hashes: Hashes,
+        prepared: &Prepared<'_>,
         sink: &mut Output<'_>,
-    ) -> bool {
-        let name = hashes.name.of(at, &replace.cl_ord_id);
+    ) -> Option<()> {
+        let (at, m) = (sender(&replace.head), &inbound(prepared.command, &replace.head, replace));
         let reference = Reference {
-            name,
-            orig: hashes.orig.of(at, &replace.orig_cl_ord_id),
+            head: &replace.head,
+            cl_ord_id: &replace.cl_ord_id,
+            orig_cl_ord_id: &replace.orig_cl_ord_id,
             order_id: replace.order_id.get(),
             instrument: replace.instrument.get(),
             side: replace.side,
         };
-        let Some(slot) = self.plain_target(&reference) else { return false };
-        if m.is_extended() && !self.only_repeats_terms(at, slot, m) {
-            return false;
+        let slot = self.named_order(&reference, prepared)?;
+        if !self.is_plain(slot) || m.is_extended() && !self.only_repeats_terms(at, slot, m) {
+            return None;
         }
         let order = self.orders.get(slot);
-        let Some(placement) = self.plain_move(at, order, replace) else { return false };
+        let placement = self.plain_move(at, order, replace)?;
         let Placement { instrument, side, conditions, price, lots, .. } = placement;
         let (old, open) = (self.exposure_of(order), lots - Lots(order.filled_lots));
         let new = self.risk.new_exposure(old.account, instrument.0, side, price, open);
-        if !self.risk.enter_plain(Some(&old), &new) {
-            return false;
-        }
+        self.risk.enter_plain(Some(&old), &new).then_some(())?;
 
+        let session = &mut self.sessions[at];
+        count_request!(self, session, replace.head);
         if self.details.has(slot) {
             self.replace_details(at, slot, m);
         }
         self.leave_plain(slot, sink);
         let order = &mut self.orders.record_mut(slot).order;
+        let name = prepared.name.of(at, &replace.cl_ord_id);
         order.cl_ord_id = self.ids.rename(slot, name, &mut self.sessions[at].finished);
         (order.ticks, order.lots) = (price.0, lots.0);
         (order.maker_ppm, order.taker_ppm) = (new.maker_ppm, new.taker_ppm);
@@ -60,7 +61,7 @@ impl Engine {
         } else {
             self.rest_plain(slot, sink);
         }
-        true
+        Some(())
     }
 
     /// Many clients repeat the order's account in each replace.

@@ -7,9 +7,11 @@
 //! docs/rulebook.md §1.2, §2, §3, §5 and §6. `resting.rs` puts an order into its book, or ends it.
 //! Called by `entry.rs` and `rules/market/phases.rs`.
 
+use crate::log::emitter::emitter;
 use crate::log::event::SINK_FREE_MIN;
 use crate::log::output::Output;
-use crate::rules::market::feed::Execution;
+use crate::rules::market::book_messages::Execution;
+use crate::rules::orders::entry::exposure;
 use crate::rules::orders::reports::Filled;
 use crate::rules::slices::COMMAND_STEPS_MIN;
 use crate::state::book::slot::Slot;
@@ -224,7 +226,7 @@ impl Engine {
         if summary.ticks == ticks && messages < SUMMARY_MESSAGES_MAX {
             return FeedFlags::EMPTY;
         }
-        *summary = Summary { ticks, number: self.take_feed_seq() };
+        *summary = Summary { ticks, number: self.counters.take_feed_seq() };
         FeedFlags::FIRST_OF_SUMMARY
     }
 
@@ -234,16 +236,18 @@ impl Engine {
         self.end_others([maker_slot, taker_slot], sink);
         self.trade_id += 1;
         self.look_along(maker_slot);
-        let taker = self.orders.get(taker_slot);
-        let (instrument, taker_side) = (taker.instrument, taker.side);
-        let taker_exposure = self.exposure_of(taker);
-        let maker_exposure = self.exposure_of(self.orders.get(maker_slot));
-        let (price, qty) = (TickPrice(ticks), Lots(lots));
         let left = self.books.fill(maker_slot, lots);
-        self.orders.record_mut(maker_slot).order.fill(ticks, lots);
-        self.orders.record_mut(taker_slot).order.fill(ticks, lots);
-        self.instruments[instrument].note_trade(ticks);
+        let [maker, taker] = self.orders.records_mut([maker_slot, taker_slot]);
+        let (instrument, taker_side) = (taker.order.instrument, taker.order.side);
+        let taker_exposure = exposure(self.owners.get(taker.order.owner).account, &taker.order);
+        let maker_exposure = exposure(self.owners.get(maker.order.owner).account, &maker.order);
+        maker.order.fill(ticks, lots);
+        taker.order.fill(ticks, lots);
+        let has_quote = maker.order.is_quote | taker.order.is_quote;
+        let i = &mut self.instruments[instrument];
+        i.note_trade(ticks);
 
+        let (price, qty) = (TickPrice(ticks), Lots(lots));
         let (maker_fee, taker_fee) = match taker_side {
             Side::Buy => {
                 let roles = (Role::Taker, Role::Maker);
@@ -258,11 +262,14 @@ impl Engine {
         };
         if kind == Kind::Shown {
             let left = if let Left::Some(left) = left { left } else { 0 };
-            self.publish_execute(maker_slot, ticks, Execution { lots, left }, flags, sink);
+            let execution = Execution { trade_id: self.trade_id, ticks, lots, left, flags };
+            emitter!(self, sink).execute(self.books.book_mut(instrument.0), i, maker, execution);
         } else {
             self.publish_trade(instrument, ticks, lots, (Some(taker_side), flags), sink);
         }
-        self.protect_quotes([maker_slot, taker_slot], ticks, lots);
+        if has_quote {
+            self.protect_quotes([maker_slot, taker_slot], ticks, lots);
+        }
         let side = |fee, aggressor| Filled { ticks, lots, fee, aggressor, auction: false };
         self.report_trade(maker_slot, &side(maker_fee, false), sink);
         self.report_trade(taker_slot, &side(taker_fee, true), sink);

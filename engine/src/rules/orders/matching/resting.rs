@@ -4,8 +4,9 @@
 //! and indexes that only special orders are in.
 
 use super::kind_of;
+use crate::log::emitter::emitter;
 use crate::log::output::Output;
-use crate::rules::market::feed::sum_of;
+use crate::rules::market::book_messages::sum_of;
 use crate::rules::orders::entry::exposure;
 use crate::rules::orders::reports::{avg_px, outcome_with};
 use crate::state::book::slot::Slot;
@@ -13,7 +14,7 @@ use crate::state::book::{Kind, Slice};
 use crate::state::engine::Engine;
 use crate::state::orders::cl_ord_ids::ClOrdId;
 use crate::state::orders::lists::ListRole;
-use crate::state::orders::table::Record;
+use crate::state::orders::table::{Order, Record};
 use crate::state::orders::trailing::Distance;
 use crate::state::units::Ticks;
 use sbe_schemas::types::{CancelCause, OrdStatus, Side};
@@ -57,18 +58,25 @@ impl Engine {
     /// As [`Self::enter_book`], for a plain order at a price that has room.
     #[inline(never)]
     pub(crate) fn rest_plain(&mut self, slot: Slot, sink: &mut Output<'_>) {
-        let order = self.orders.get(slot);
-        let (instrument, lots) = (order.instrument, order.open_lots());
-        self.books.rest_shown(slot, instrument.0, order.side, order.ticks, lots);
+        let record = self.orders.record_mut(slot);
+        let (Order { instrument, side, ticks, .. }, lots) =
+            (record.order, record.order.open_lots());
+        self.books.rest_shown(slot, instrument.0, side, ticks, lots);
+        let (book, i) = (self.books.book_mut(instrument.0), &self.instruments[instrument]);
+        emitter!(self, sink).add(book, i, record, lots);
         self.note_quotes(instrument);
-        self.publish_add(slot, lots, sink);
     }
 
     /// As [`Self::take_off`], for a plain order that rests.
     #[inline(always)]
     pub(crate) fn leave_plain(&mut self, slot: Slot, sink: &mut Output<'_>) {
         self.books.unrest(slot);
-        self.delete_from_feed(slot, self.orders.record(slot).checksum_share, sink);
+        let Record { order, checksum_share, .. } = self.orders.record(slot);
+        emitter!(self, sink).delete(
+            self.books.book_mut(order.instrument.0),
+            order,
+            *checksum_share,
+        );
     }
 
     /// `false`: there is no memory for its price.
@@ -151,9 +159,17 @@ impl Engine {
         if self.orders.record(slot).is_special | self.backlog.is_active {
             self.forget_special(slot, status, sink);
         }
-        let order = self.orders.get(slot);
-        let avg_px = avg_px(&self.instruments[order.instrument], order);
-        self.forget_plain(slot, status, avg_px);
+        let Record { order, link, .. } = self.orders.record(slot);
+        let (instrument, link, own_links) = (order.instrument, *link, order.own_links());
+        let owner = self.owners.get_mut(order.owner);
+        self.risk.release(&exposure(owner.account, order));
+        let average = avg_px(&self.instruments[instrument], order);
+        let row = &mut self.sessions[owner.session].finished;
+        *self.ids.finish_order(slot, row) = outcome_with(order, status, average);
+        self.orders.remove_between(own_links, &mut owner.orders);
+        self.lookups.orders.unlink(&mut self.orders, link);
+        self.books.give_back(slot);
+        self.note_quotes(instrument);
     }
 
     #[inline(never)]
@@ -172,20 +188,5 @@ impl Engine {
             self.expiry.remove(&mut self.orders, slot);
             self.find_next_due();
         }
-    }
-
-    /// The part of [`Self::forget`] that every order needs. `avg_px`: its AvgPx (6).
-    #[inline(always)]
-    pub(crate) fn forget_plain(&mut self, slot: Slot, status: OrdStatus, avg_px: i64) {
-        let order = self.orders.get(slot);
-        let instrument = order.instrument;
-        let owner = self.owners.get_mut(order.owner);
-        self.risk.release(&exposure(owner.account, order));
-        let row = &mut self.sessions[owner.session].finished;
-        *self.ids.finish_order(slot, row) = outcome_with(order, status, avg_px);
-        self.orders.remove(slot, &mut owner.orders);
-        self.lookups.orders.remove(&mut self.orders, slot);
-        self.books.give_back(slot);
-        self.note_quotes(instrument);
     }
 }

@@ -43,7 +43,7 @@ impl Engine {
 
     /// The best prices of a book may have changed. Orders that wait for them are checked when the rest
     /// of the command is done, so that a mass cancel triggers nothing half-way.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn note_quotes(&mut self, instrument: InstrumentIndex) {
         if self.books.has_quoted_stops(instrument.0) {
             self.tasks_mut().follow_ups.quotes.note(instrument);

@@ -324,10 +324,10 @@ impl ClOrdIds {
             || self.find(Named { session, name, hash, customer }, row).is_none()
     }
 
-    /// The open order whose current name this is.
+    /// The open order whose current name this is. It is looked for in `probable_slot` first.
     #[inline(always)]
-    pub(crate) fn find_open(&self, named: Named<'_>) -> Option<Slot> {
-        self.open.find_expected(named)
+    pub(crate) fn find_open(&self, named: Named<'_>, probable_slot: Slot) -> Option<Slot> {
+        self.open.find_expected(named, probable_slot)
     }
 
     /// The last name of a finished order of a session.

@@ -102,11 +102,10 @@ impl OpenNames {
         self.index.find(named.hash, |slot| self.get(Slot(slot)).is(named)).map(Slot)
     }
 
-    /// As [`Self::find`], for a name that is expected to be open.
+    /// As [`Self::find`], for a name that is expected in this slot.
     #[inline(always)]
-    pub(super) fn find_expected(&self, named: Named<'_>) -> Option<Slot> {
+    pub(super) fn find_expected(&self, named: Named<'_>, slot: Slot) -> Option<Slot> {
         let Named { session, name, hash, customer } = named;
-        let slot = self.probable_slot(hash);
         match self.names.get(slot.0 as usize) {
             Some(open) if open.id != Id::NONE && open.is(named) => Some(slot),
             _ => self.find(Named { session, name, hash, customer }),

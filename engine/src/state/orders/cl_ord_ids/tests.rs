@@ -80,7 +80,10 @@ fn compare(ids: &ClOrdIds, row: &FinishedNames, model: &Model, number: u64) {
     assert_eq!(ids.find(named, row).map(|entry| order_of(ids, entry)), wanted.map(|found| found.1));
     assert_eq!(ids.is_new(named, row), wanted.is_none());
     let slot = model.open.iter().position(|open| open.is_some_and(|(name, _)| name == number));
-    assert_eq!(ids.find_open(named), slot.map(|slot| Slot(slot as u32)));
+    let slot = slot.map(|slot| Slot(slot as u32));
+    for probable in [Slot::NONE, Slot(0), slot.unwrap_or(Slot(1))] {
+        assert_eq!(ids.find_open(named, probable), slot);
+    }
     assert_eq!(ids.find(ids.named(SessionIndex(2), &text), &FinishedNames::default()), None);
     if let Some((_, order)) = wanted {
         let is_open = model.open.iter().flatten().any(|(_, open)| open == order);

@@ -8,7 +8,7 @@
 mod owners;
 mod save;
 
-use crate::collections::at::At;
+use crate::collections::at::{At, out_of_range};
 use crate::collections::extent::tables;
 use crate::collections::hash::mix;
 pub use crate::state::book::slot::{OrderId, Slot};
@@ -128,7 +128,13 @@ impl Record {
 
 impl Order {
     pub(crate) const fn slot(&self) -> Slot {
-        Slot(self.id.0 as u32)
+        self.id.slot()
+    }
+
+    /// Its neighbours in its owner's list.
+    #[inline(always)]
+    pub(crate) const fn own_links(&self) -> [Slot; 2] {
+        [self.own_before, self.own_after]
     }
 
     /// LeavesQty (151) in lots.
@@ -267,13 +273,21 @@ impl Orders {
     /// The same for an order whose rarely used fields are blank. After another such order in the
     /// slot, their cache line is not touched.
     #[inline(always)]
-    pub(crate) fn insert_plain(&mut self, slot: Slot, order: Order, own: &mut OwnOrders) {
+    pub(crate) fn insert_plain(
+        &mut self,
+        order: Order,
+        link: Link,
+        own: &mut OwnOrders,
+    ) -> &mut Record {
+        let slot = order.slot();
         let (own_before, own_after) = (self.append(slot, own), Slot::NONE);
         let record = &mut self.orders[At(slot.0)];
         if record.is_special {
             record.clear();
         }
         record.order = Order { own_before, own_after, ..order }.with_rare_fields_of(&record.order);
+        record.link = link;
+        record
     }
 
     /// Makes a slot the last of an owner's list. Returns the one that was.
@@ -299,7 +313,16 @@ impl Orders {
     /// Removes an order from its owner's list.
     #[inline(always)]
     pub fn remove(&mut self, slot: Slot, own: &mut OwnOrders) {
-        let Order { own_before, own_after, .. } = *self.get(slot);
+        self.remove_between(self.get(slot).own_links(), own);
+    }
+
+    /// The same for the order with these neighbours.
+    #[inline(always)]
+    pub(crate) fn remove_between(
+        &mut self,
+        [own_before, own_after]: [Slot; 2],
+        own: &mut OwnOrders,
+    ) {
         match self.orders.get_mut(own_before.0 as usize) {
             Some(before) => before.order.own_after = own_after,
             None => own.first = own_after,
@@ -334,6 +357,13 @@ impl Orders {
     #[inline(always)]
     pub(crate) fn record_mut(&mut self, slot: Slot) -> &mut Record {
         &mut self.orders[At(slot.0)]
+    }
+
+    /// The same for two different slots.
+    #[inline(always)]
+    pub(crate) fn records_mut(&mut self, slots: [Slot; 2]) -> [&mut Record; 2] {
+        let places = slots.map(|slot| slot.0 as usize);
+        self.orders.get_disjoint_mut(places).unwrap_or_else(|_| out_of_range())
     }
 
     /// The link of an order in its list by instrument; `None` for `Slot::NONE`.
