@@ -101,10 +101,10 @@ impl Risk {
             self.keep(buy.account, buy.instrument);
             self.keep(sell.account, sell.instrument);
         }
-        for order in [buy, sell] {
-            self.reduce(order, Reduction { lots, is_traded: true });
-            self.fees.add_volume(order.account, volume);
-        }
+        self.reduce(buy, Reduction { lots, is_traded: true });
+        self.reduce(sell, Reduction { lots, is_traded: true });
+        self.fees.add_volume(buy.account, volume);
+        self.fees.add_volume(sell.account, volume);
         match &self.instruments[At(buy.instrument)].pair {
             Some(pair) => self.money.settle_trade(pair, (buy, sell), (price, lots), roles),
             None => (0, 0),

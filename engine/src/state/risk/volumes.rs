@@ -31,6 +31,14 @@ pub(super) struct Volumes {
 
 tables!(Volumes: days);
 
+impl Day {
+    #[cold]
+    #[inline(never)]
+    fn reach_maximum(&mut self, volume: i128) {
+        self.traded = self.traded.saturating_add(volume).min(DAY_VOLUME_MAX);
+    }
+}
+
 impl Volumes {
     pub(super) fn new() -> Self {
         Self { days: SparseGrid::default(), today: DAYS }
@@ -60,7 +68,10 @@ impl Volumes {
         if today.traded == 0 {
             return self.begin_today(account, volume);
         }
-        today.traded = today.traded.saturating_add(volume).min(DAY_VOLUME_MAX);
+        match today.traded.checked_add(volume) {
+            Some(sum) if sum <= DAY_VOLUME_MAX => today.traded = sum,
+            _ => today.reach_maximum(volume),
+        }
     }
 
     #[cold]

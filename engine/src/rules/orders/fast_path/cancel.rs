@@ -4,7 +4,7 @@ use super::{count_request, is_next, sender};
 use crate::log::command::extension_offset;
 use crate::log::emitter::emitter;
 use crate::log::output::Output;
-use crate::rules::orders::entry::exposure;
+use crate::rules::orders::entry::plain_exposure;
 use crate::rules::orders::reports::{Subject, avg_px, outcome_with};
 use crate::rules::prefetch::Prepared;
 use crate::state::book::slot::Slot;
@@ -71,9 +71,9 @@ impl Engine {
         emitter!(self, sink).delete(book, order, record.checksum_share);
         let (i, owner) = (&self.instruments[instrument], self.owners.get_mut(order.owner));
         let average = avg_px(i, order);
-        *self.ids.finish_order(slot, &mut session.finished) =
-            outcome_with(order, OrdStatus::Canceled, average);
-        self.risk.release(&exposure(owner.account, order));
+        let outcome = self.ids.finish_order(slot, &mut session.finished);
+        *outcome = outcome_with(order, OrdStatus::Canceled, average);
+        self.risk.release(&plain_exposure(owner.account, order));
         let copy = session.copied_to;
         let mut emitter = emitter!(self, sink);
         emitter.write_cancel_of_client(Subject { order, i, owner, session }, cancel, average);
@@ -92,6 +92,7 @@ impl Engine {
     }
 
     /// Cancels an order whose report needs more than its record, if it is plain.
+    #[cold]
     #[inline(never)]
     fn cancel_with_details(
         &mut self,

@@ -126,6 +126,7 @@ impl Engine {
 
     /// Reports and places an order that has further events: details, which the FIX reports of a
     /// post-only order need, or a drop copy.
+    #[cold]
     #[inline(never)]
     fn confirm_with_more(&mut self, at: SessionIndex, slot: Slot, sink: &mut Output<'_>) {
         if self.orders.get(slot).conditions == Conditions::EMPTY {

@@ -25,13 +25,17 @@ pub(super) struct Placement {
 /// A limit price that is a whole number of ticks within the instrument's range.
 #[inline(always)]
 pub(super) fn limit_price(i: &Instrument, price: i64) -> Option<TickPrice> {
-    i.tick_price(price).filter(|price| price.0 <= i.ticks_max)
+    let price = i.tick_price(price)?;
+    if price.0 > i.ticks_max { None } else { Some(price) }
 }
 
 /// A quantity that the instrument accepts in continuous trading.
 #[inline(always)]
 pub(super) fn tradable_lots(i: &Instrument, qty: i64) -> Option<Lots> {
-    i.whole_lots(qty).filter(|_| qty <= i.quantity_max && i.phase == Phase::Continuous)
+    if qty > i.quantity_max || i.phase != Phase::Continuous {
+        return None;
+    }
+    i.whole_lots(qty)
 }
 
 /// Whether [`Engine::passes_special_checks`] has anything to check.

@@ -99,7 +99,7 @@ impl Engine {
         let order = self.orders.get(slot);
         let taker = self.taker(order);
         if needed > 0
-            && let Err(shortfall) = self.check_enough(order, &taker, needed)
+            && let Err(shortfall) = self.check_enough(order, &{ taker }, needed)
         {
             let ends = order.time_in_force == TimeInForce::FillOrKill
                 || order.time_in_force == TimeInForce::ImmediateOrCancel;

@@ -160,18 +160,20 @@ impl Engine {
             self.forget_special(slot, status, sink);
         }
         let Record { order, link, .. } = self.orders.record(slot);
-        let (instrument, link, own_links) = (order.instrument, *link, order.own_links());
         let owner = self.owners.get_mut(order.owner);
         self.risk.release(&exposure(owner.account, order));
-        let average = avg_px(&self.instruments[instrument], order);
+        let average = avg_px(&self.instruments[order.instrument], order);
         let row = &mut self.sessions[owner.session].finished;
-        *self.ids.finish_order(slot, row) = outcome_with(order, status, average);
+        let outcome = self.ids.finish_order(slot, row);
+        *outcome = outcome_with(order, status, average);
+        let (instrument, link, own_links) = (order.instrument, *link, order.own_links());
         self.orders.remove_between(own_links, &mut owner.orders);
         self.lookups.orders.unlink(&mut self.orders, link);
         self.books.give_back(slot);
         self.note_quotes(instrument);
     }
 
+    #[cold]
     #[inline(never)]
     fn forget_special(&mut self, slot: Slot, status: OrdStatus, sink: &mut Output<'_>) {
         if self.orders.get(slot).role != ListRole::Single {

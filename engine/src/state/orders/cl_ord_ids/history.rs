@@ -131,6 +131,8 @@ pub(super) struct History {
     filters: Vec<[u64; 2]>,
     /// A power of two.
     filter_words: usize,
+    /// The same - 1.
+    filter_mask: u32,
     /// By session and position; 0: no name.
     tags: Vec<u16>,
     tags_per_session: usize,
@@ -169,10 +171,12 @@ const fn tag(hash: u32) -> u16 {
 
 impl History {
     pub(super) fn new(kept: u32) -> Self {
+        let filter_words = kept.div_ceil(NAMES_PER_WORD).next_power_of_two();
         Self {
             kept,
             filters: Vec::new(),
-            filter_words: kept.div_ceil(NAMES_PER_WORD).next_power_of_two() as usize,
+            filter_words: filter_words as usize,
+            filter_mask: filter_words - 1,
             tags: Vec::new(),
             tags_per_session: (kept as usize).next_multiple_of(SCAN_TAGS),
             block_numbers: Vec::new(),
@@ -265,7 +269,7 @@ impl History {
 
     #[inline(always)]
     fn filter_at(&self, session: SessionIndex, hash: u32) -> usize {
-        session.place() * self.filter_words + (hash as usize & (self.filter_words - 1))
+        session.place() * self.filter_words + (hash & self.filter_mask) as usize
     }
 
     #[inline(always)]

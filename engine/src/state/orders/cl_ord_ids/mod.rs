@@ -321,7 +321,21 @@ impl ClOrdIds {
     pub(crate) fn is_new(&self, named: Named<'_>, row: &FinishedNames) -> bool {
         let Named { session, name, hash, customer } = named;
         !(self.open.may_have(hash) || self.history.may_have(session, hash))
-            || self.find(Named { session, name, hash, customer }, row).is_none()
+            || self.is_false_hit(session, name, hash, customer, row)
+    }
+
+    /// Takes the parts of a [`Named`], which then need not be stored for this rare call.
+    #[cold]
+    #[inline(never)]
+    fn is_false_hit(
+        &self,
+        session: SessionIndex,
+        name: &ClOrdId,
+        hash: u32,
+        customer: u32,
+        row: &FinishedNames,
+    ) -> bool {
+        self.find(Named { session, name, hash, customer }, row).is_none()
     }
 
     /// The open order whose current name this is. It is looked for in `probable_slot` first.

@@ -108,8 +108,21 @@ impl OpenNames {
         let Named { session, name, hash, customer } = named;
         match self.names.get(slot.0 as usize) {
             Some(open) if open.id != Id::NONE && open.is(named) => Some(slot),
-            _ => self.find(Named { session, name, hash, customer }),
+            _ => self.find_elsewhere(session, name, hash, customer),
         }
+    }
+
+    /// Takes the parts of a [`Named`], which then need not be stored for this rare call.
+    #[cold]
+    #[inline(never)]
+    fn find_elsewhere(
+        &self,
+        session: SessionIndex,
+        name: &ClOrdId,
+        hash: u32,
+        customer: u32,
+    ) -> Option<Slot> {
+        self.find(Named { session, name, hash, customer })
     }
 
     #[inline(always)]
