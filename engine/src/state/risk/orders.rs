@@ -87,6 +87,7 @@ impl Risk {
     /// Applies a trade of two orders, given their exposures before it. Returns the fees of buyer
     /// and seller in mantissas of the quote asset; 0 if trades are not settled. Both orders may
     /// belong to one account.
+    #[inline(always)]
     pub fn apply_trade(
         &mut self,
         buy: &Exposure,

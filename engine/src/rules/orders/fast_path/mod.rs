@@ -43,28 +43,17 @@ impl Engine {
         if self.backlog.is_active || !self.has_short_ways {
             return false;
         }
-        match prepared.request {
-            Request::New(new) => self.or_next(Self::enter_plain, new, prepared, sink),
-            Request::Cancel(cancel) => self.or_next(Self::cancel_plain, cancel, prepared, sink),
-            Request::Replace(replace) => self.or_next(Self::replace_plain, replace, prepared, sink),
-            Request::Other => false,
-        }
+        let applied = match prepared.request {
+            Request::New(new) => self.enter_plain(new, prepared, sink),
+            Request::Cancel(cancel) => self.cancel_plain(cancel, prepared, sink),
+            Request::Replace(replace) => self.replace_plain(replace, prepared, sink),
+            Request::Other => return false,
+        };
+        applied.is_some() || self.apply_next(prepared, sink).is_some()
     }
 
-    /// One function for each kind of request. Its failed checks all lead to a cold call, so the
-    /// compiler assigns registers for an order that passes them.
-    #[inline(never)]
-    fn or_next<M>(
-        &mut self,
-        plain: impl Fn(&mut Self, &M, &Prepared<'_>, &mut Output<'_>) -> Option<()>,
-        request: &M,
-        prepared: &Prepared<'_>,
-        sink: &mut Output<'_>,
-    ) -> bool {
-        plain(self, request, prepared, sink).is_some() || self.apply_next(prepared, sink).is_some()
-    }
-
-    /// Passes a request for an order that is not plain straight to its handler.
+    /// Passes a request for an order that is not plain straight to its handler. Since every failed
+    /// check leads to this cold call, the compiler assigns registers for an order that passes them.
     #[cold]
     #[inline(never)]
     fn apply_next(&mut self, prepared: &Prepared<'_>, sink: &mut Output<'_>) -> Option<()> {

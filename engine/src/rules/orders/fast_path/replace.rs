@@ -17,7 +17,7 @@ use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, Conditions, Decimal8Null, OrdType};
 
 impl Engine {
-    #[inline(always)]
+    #[inline(never)]
     pub(super) fn replace_plain(
         &mut self,
         replace: &j::ReplaceOrder,

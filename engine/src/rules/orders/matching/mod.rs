@@ -230,6 +230,7 @@ impl Engine {
         FeedFlags::FIRST_OF_SUMMARY
     }
 
+    #[inline(always)]
     fn trade(&mut self, taker_slot: Slot, matched: Match, flags: FeedFlags, sink: &mut Output<'_>) {
         let Match { maker: maker_slot, ticks, lots, kind } = matched;
         debug_assert!(!self.is_dead(maker_slot), "its path was cleared");
