@@ -23,7 +23,22 @@ groups:
         expr: portcullis_disk_low == 1
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} refuses new orders because its disk is nearly full."
+          summary: "{{ $labels.instance }} has a nearly full disk; as leader it rejects new orders."
+      - alert: CapacityNearlyFull
+        # All hosts have the same tables, so one alert for each is enough.
+        expr: >
+          max by (job, capacity)
+            (portcullis_capacity_used{capacity!="disk_bytes"} / portcullis_capacity_limit) > 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The venue uses {{ $value | humanizePercentage }} of its capacity for {{ $labels.capacity }}."
+      - alert: DiskNearlyFull
+        expr: portcullis_capacity_used{capacity="disk_bytes"} > 0.8 * portcullis_capacity_limit
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 80 % of the disk space outside its reserve."
       - alert: OrdersAreSlow
         expr: >
           histogram_quantile(0.99,

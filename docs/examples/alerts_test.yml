@@ -31,7 +31,43 @@ tests:
         eval_time: 4m
         exp_alerts:
           - exp_labels: { severity: page, job: portcullis, instance: b }
-            exp_annotations: { summary: b refuses new orders because its disk is nearly full. }
+            exp_annotations: { summary: b has a nearly full disk; as leader it rejects new orders. }
+  - name: capacities at 80 %, and then above
+    interval: 1m
+    input_series:
+      - series: 'portcullis_capacity_used{job="portcullis",instance="a",capacity="accounts"}'
+        values: 800x4 810x5
+      - series: 'portcullis_capacity_limit{job="portcullis",instance="a",capacity="accounts"}'
+        values: 1000x10
+      - series: 'portcullis_capacity_used{job="portcullis",instance="b",capacity="accounts"}'
+        values: 800x4 810x5
+      - series: 'portcullis_capacity_limit{job="portcullis",instance="b",capacity="accounts"}'
+        values: 1000x10
+      - series: 'portcullis_capacity_used{job="portcullis",instance="a",capacity="orders"}'
+        values: 810x10
+      - series: 'portcullis_capacity_limit{job="portcullis",instance="a",capacity="orders"}'
+        values: 2000x10
+      - series: 'portcullis_capacity_used{job="portcullis",instance="b",capacity="disk_bytes"}'
+        values: 80x4 81x5
+      - series: 'portcullis_capacity_limit{job="portcullis",instance="b",capacity="disk_bytes"}'
+        values: 100x10
+    alert_rule_test:
+      - alertname: CapacityNearlyFull
+        eval_time: 4m
+        exp_alerts: []
+      - alertname: DiskNearlyFull
+        eval_time: 4m
+        exp_alerts: []
+      - alertname: CapacityNearlyFull
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: portcullis, capacity: accounts }
+            exp_annotations: { summary: The venue uses 81% of its capacity for accounts. }
+      - alertname: DiskNearlyFull
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: portcullis, instance: b, capacity: disk_bytes }
+            exp_annotations: { summary: b uses more than 80 % of the disk space outside its reserve. }
   - name: slow orders, and packets that are lost
     interval: 1m
     input_series:

@@ -71,6 +71,10 @@ impl RequestQueue {
         self.bytes == 0
     }
 
+    pub(crate) fn used_and_max_bytes(&self, limits: &Limits) -> (usize, usize) {
+        (self.bytes, bytes_max(limits))
+    }
+
     pub(crate) fn has_any_of(&self, session: SessionIndex) -> bool {
         self.sessions[session.place()].bytes != 0
     }

@@ -84,6 +84,10 @@ impl Trailing {
         self.settled.resize(limits.instruments_max.max(self.settled.len()), None);
     }
 
+    pub(crate) fn count(&self) -> usize {
+        self.count
+    }
+
     /// Numbers of all orders and of an account's.
     pub(crate) fn counts(&self, account: u32) -> (usize, u32) {
         (self.count, self.by_account[account as usize])

@@ -72,6 +72,10 @@ impl Subscriptions {
         true
     }
 
+    pub(crate) fn count(&self) -> usize {
+        self.count
+    }
+
     /// Ends one subscription.
     pub(crate) fn remove(&mut self, session: SessionIndex, account: u32, part: Part) {
         if let Some(serial) = self.serials.get((session, account, part)) {

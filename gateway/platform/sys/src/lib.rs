@@ -35,6 +35,17 @@ pub use threads::doorbell::{Doorbell, Sleeper};
 pub mod internal {
     pub use crate::interrupts::uninterrupted;
 
+    /// Used and free bytes of the file system that holds `path`. Space that only root may use is
+    /// in neither.
+    ///
+    /// # Errors
+    /// An error of the kernel.
+    pub fn used_and_free_bytes(path: &std::path::Path) -> std::io::Result<(u64, u64)> {
+        let stat = rustix::fs::statvfs(path)?;
+        let used = stat.f_blocks.saturating_sub(stat.f_bfree);
+        Ok((used * stat.f_frsize, stat.f_bavail * stat.f_frsize))
+    }
+
     /// Resident memory for the hot threads.
     pub mod populate {
         pub use crate::populate::{allocations_of, request, stack, start};

@@ -224,10 +224,11 @@ fn print_cluster(cluster: &Fields) {
         let rules = host["rules"].as_u64().map_or(String::new(), |rules| format!(" rules {rules}"));
         let unfit =
             host["unfit"].as_str().map_or(String::new(), |cause| format!("  UNFIT: {cause}"));
+        let disk = if host["diskLow"] == true { "  DISK LOW" } else { "" };
         let (name, part, address, version) =
             (text("name"), text("part"), text("address"), text("version"));
         println!(
-            "  {name:<11} {part:<9}{address:<23} {behind:<20} {clock:<14} {version}{rules}{unfit}"
+            "  {name:<11} {part:<9}{address:<23} {behind:<20} {clock:<14} {version}{rules}{unfit}{disk}"
         );
     }
 }

@@ -55,6 +55,10 @@ fn write_member(scrape: &mut Scrape, member: &MemberView) {
         let labels = [host, ("reason", &reason.to_string())];
         scrape.gauge_with("cluster_member_unfit", help, &labels, member.unfit == Some(reason));
     }
+    if let Some(is_low) = member.disk_low {
+        let help = "Whether the member reports low disk space";
+        scrape.gauge_with("cluster_member_disk_low", help, &[host], is_low);
+    }
     if let Some(behind) = member.batches_behind {
         let help = "Batches that each host lacks, as the leader sees it";
         scrape.gauge_with("cluster_behind_batches", help, &[host], behind);

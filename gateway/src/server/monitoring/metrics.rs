@@ -3,14 +3,17 @@
 //! Threads that are in a hurry only add to counters. The shadow engine tells how many orders and
 //! sessions there are; it is a few milliseconds behind the log.
 
+use crate::server::config::Config;
 use crate::server::monitoring::cluster_metrics;
 use crate::server::operator::Asker;
 use acceptors::back_pressure::Health;
 use acceptors::order_entry::stage_times::StageReader;
 use app::metrics::Scrape;
 use engine::Engine;
+use engine::state::internal::{Capacity, capacities};
+use parking_lot::Mutex;
 use sbe_schemas::types::OrdRejReasonCode;
-use std::cell::Cell;
+use std::cell::RefCell;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -19,6 +22,7 @@ use storage::journal::JournalReaders;
 use storage::log_stream::consumers::{ConsumerStatus, Consumers};
 use storage::log_stream::server::Followers;
 use storage::membership::Shared;
+use storage::membership::internal::DiskSpace;
 use sys::host::resident_bytes;
 
 /// After this timeout, a scrape repeats the engine's values of the previous one.
@@ -31,6 +35,9 @@ pub(crate) struct Known {
     pub(crate) followers: OnceLock<Arc<Followers>>,
     pub(crate) consumers: OnceLock<Arc<Consumers>>,
     pub(crate) has_drift: OnceLock<Arc<AtomicBool>>,
+    pub(crate) shadow_engine: OnceLock<Asker>,
+    /// Set by `disk.rs`.
+    pub(crate) disk: Mutex<Option<DiskSpace>>,
     /// Set by `watchdog.rs`.
     pub(crate) is_engine_stalled: AtomicBool,
     /// Clients may log on.
@@ -47,17 +54,16 @@ pub(crate) struct Metrics {
     pub(crate) unsent: Vec<Arc<AtomicU64>>,
     /// Connections that were closed because too many had not logged on.
     pub(crate) evicted: Vec<Arc<AtomicU64>>,
-    pub(crate) shadow_engine: Asker,
 }
 
 /// State of the engine.
-#[derive(Clone, Copy)]
 struct State {
     commands: u64,
     open_orders: usize,
     sessions: usize,
     connected: usize,
     feed_messages: u64,
+    capacities: Vec<Capacity>,
 }
 
 impl State {
@@ -69,6 +75,7 @@ impl State {
             sessions: sessions.len(),
             connected: sessions.iter().filter(|session| session.bound.is_some()).count(),
             feed_messages: engine.feed_seq(),
+            capacities: capacities(engine),
         }
     }
 }
@@ -77,13 +84,16 @@ impl State {
 pub(super) struct Exporter {
     known: Arc<Known>,
     is_clustered: bool,
+    connections_max: usize,
     /// Keeps the series present while the shadow engine waits for a stalled disk.
-    last_state: Cell<Option<State>>,
+    last_state: RefCell<Option<State>>,
 }
 
 impl Exporter {
-    pub(super) fn new(known: Arc<Known>, is_clustered: bool) -> Self {
-        Self { known, is_clustered, last_state: Cell::new(None) }
+    pub(super) fn new(known: Arc<Known>, config: &Config) -> Self {
+        let (is_clustered, connections_max) =
+            (config.cluster.is_some(), config.fix.connections_max.into());
+        Self { known, is_clustered, connections_max, last_state: RefCell::default() }
     }
 
     /// All metrics that the host has by now, whether it is ready or not.
@@ -109,14 +119,40 @@ impl Exporter {
             Ok(all) => all.iter().flatten().for_each(|one| write_consumer(&mut scrape, one)),
             Err(error) => tracing::warn!("metrics: cannot read the log consumers: {error}"),
         }
+        let ask = |engine: &Asker| engine.with(ENGINE_QUERY_TIMEOUT, State::of).ok();
+        if let Some(state) = known.shadow_engine.get().and_then(ask) {
+            self.last_state.replace(Some(state));
+        }
+        let state = self.last_state.borrow();
+        if let Some(State { capacities, connected, .. }) = &*state {
+            let connections =
+                Capacity { name: "connections", used: *connected, limit: self.connections_max };
+            capacities.iter().chain([&connections]).for_each(|it| write_capacity(&mut scrape, it));
+        }
+        if let Some(disk) = *known.disk.lock() {
+            write_disk(&mut scrape, disk);
+        }
         if let Some(metrics) = known.venue.get() {
-            if let Ok(state) = metrics.shadow_engine.with(ENGINE_QUERY_TIMEOUT, State::of) {
-                self.last_state.set(Some(state));
-            }
-            metrics.write(&mut scrape, self.last_state.get());
+            metrics.write(&mut scrape, state.as_ref());
         }
         scrape.encode()
     }
+}
+
+fn write_capacity(scrape: &mut Scrape, capacity: &Capacity) {
+    let labels = &[("capacity", capacity.name)];
+    scrape.gauge_with("capacity_used", "Use of a bounded resource", labels, capacity.used);
+    let help = "Use at which the resource is exhausted";
+    scrape.gauge_with("capacity_limit", help, labels, capacity.limit);
+}
+
+fn write_disk(scrape: &mut Scrape, disk: DiskSpace) {
+    scrape.gauge("disk_free_bytes", "Free space for the data directory", disk.free_bytes);
+    let help = "Whether the disk is so full that this host, as leader, rejects new orders";
+    scrape.gauge("disk_low", help, disk.is_low);
+    let limit = (disk.used_bytes + disk.free_bytes).saturating_sub(disk.reserve_bytes);
+    let (used, limit) = (disk.used_bytes as usize, limit as usize);
+    write_capacity(scrape, &Capacity { name: "disk_bytes", used, limit });
 }
 
 fn write_consumer(scrape: &mut Scrape, consumer: &ConsumerStatus) {
@@ -134,7 +170,7 @@ fn write_consumer(scrape: &mut Scrape, consumer: &ConsumerStatus) {
 }
 
 impl Metrics {
-    fn write(&self, scrape: &mut Scrape, state: Option<State>) {
+    fn write(&self, scrape: &mut Scrape, state: Option<&State>) {
         if let Some(state) = state {
             let help = "Commands in the log, from clients, timers and the operator";
             scrape.counter("commands_total", help, state.commands);
@@ -172,8 +208,6 @@ impl Metrics {
         scrape.counter("feed_unsent_packets_total", help, sum(&self.unsent));
         let help = "Connections closed because too many had not logged on";
         scrape.counter("evicted_connections_total", help, sum(&self.evicted));
-        let help = "Whether new orders are refused because the disk is nearly full";
-        scrape.gauge("disk_low", help, self.health.disk_is_low());
         let help = "Whether the log commits nothing although commands wait";
         scrape.gauge("journal_stalled", help, self.health.is_stalled());
         let help = "How far the time of the log is ahead of the clock of the host";
@@ -189,8 +223,6 @@ impl Metrics {
             let at = read(&self.reports.snapshot_time_ns) as f64 / 1e9;
             scrape.gauge("snapshot_timestamp_seconds", "Time of the newest snapshot", at);
         }
-        let free = self.health.disk_free_bytes();
-        scrape.gauge("disk_free_bytes", "Free space for the data directory", free);
     }
 
     fn write_queues(&self, scrape: &mut Scrape) {

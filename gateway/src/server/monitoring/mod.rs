@@ -2,6 +2,7 @@
 //! and whether it is ready.
 
 mod cluster_metrics;
+pub(crate) mod disk;
 pub(crate) mod hang;
 pub mod log;
 pub(crate) mod metrics;

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use storage::membership::Shared;
+use storage::membership::internal::successor_with_room;
 use storage::membership::status::Asked;
 use sys::{Disk, RealDisk};
 
@@ -103,13 +104,12 @@ impl Monitor {
         }
     }
 
-    /// With too little space on this disk, another host should lead. If theirs are full as well,
-    /// leadership goes around, so each host keeps it for a while.
+    /// With too little space on this disk, a host that has room should lead.
     fn hand_over(&self) {
         let Some(shared) = &self.cluster else { return };
         if self.health.disk_is_low()
             && self.since.elapsed() > LEADS_LEAST
-            && let Some(name) = shared.successor()
+            && let Some(name) = successor_with_room(shared)
         {
             shared.ask(Asked::HandOver(name));
         }

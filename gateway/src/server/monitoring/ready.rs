@@ -27,7 +27,7 @@ pub(crate) fn answer_ready(
     ends: Arc<AtomicBool>,
 ) -> anyhow::Result<Option<JoinHandle<()>>> {
     let Some(address) = config.host.ready else { return Ok(None) };
-    let exporter = Exporter::new(Arc::clone(&known), config.cluster.is_some());
+    let exporter = Exporter::new(Arc::clone(&known), config);
     let readiness = Readiness { known, stop };
     let of_server = readiness.clone();
     let opened = HealthListener::open_with(address, move |path| of_server.answer(path));

@@ -28,7 +28,7 @@ use crate::server::config::{Config, Placement};
 use crate::server::monitoring::metrics::{Known, Metrics};
 use crate::server::monitoring::monitor::{Counted, Monitor};
 use crate::server::monitoring::ready::answer_ready;
-use crate::server::monitoring::{hang, watchdog};
+use crate::server::monitoring::{disk, hang, watchdog};
 use crate::server::operator::questions;
 use crate::server::simulation;
 use crate::server::startup::fix_market_data::{Opened, open_following as open_market_data};
@@ -159,6 +159,7 @@ fn serve_on(
     let known = Arc::<Known>::default();
     let (stop, ends) = (Arc::clone(&flags.stop), Arc::clone(&cold.stop));
     let stall = Duration::from_millis(config.host.stall_ms);
+    disk::watch(config, &health, &known, &ends);
     watchdog::start(Arc::clone(&health), Arc::clone(&known), stall, Arc::clone(&ends));
     if let Some(thread) = answer_ready(config, Arc::clone(&known), stop, ends)? {
         cold.add("metrics", thread);
@@ -232,6 +233,7 @@ fn serve_on(
         Arc::clone(&cold.stop),
     );
     cold.add("shadow engine", shadow_thread);
+    let _ = known.shadow_engine.set(asker);
     // With fused placement, the engine's doorbell is that of the transport.
     let ring = (host.placement != Placement::Split).then_some(&mut *host.transports[0]);
     match &cluster {
@@ -279,7 +281,6 @@ fn serve_on(
         log: readers,
         unsent: Vec::new(),
         evicted: Vec::new(),
-        shadow_engine: asker,
     };
 
     // 3. Market data: multicast, replay service, and FIX.

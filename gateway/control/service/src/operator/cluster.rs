@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
+use storage::membership::internal::disk_of;
 use storage::membership::status::{Asked, Unfit};
 use storage::membership::{Member, Part, Shared, Status};
 
@@ -32,6 +33,8 @@ pub struct MemberView {
     /// As the leader last reported it; `None`: the member does not replicate.
     pub batches_behind: Option<u64>,
     pub unfit: Option<Unfit>,
+    /// `None`: it is unreachable, or runs an earlier version.
+    pub disk_low: Option<bool>,
     /// Its clock minus this host's.
     pub clock_offset_ms: Option<i64>,
     pub version: Option<String>,
@@ -67,6 +70,7 @@ pub fn members(shared: &Shared, status: &Status) -> Vec<MemberView> {
             state,
             batches_behind,
             unfit: own.and_then(|own| own.unfit),
+            disk_low: disk_of(shared, status, id).map(|disk| disk.is_low),
             clock_offset_ms: if here { Some(0) } else { clock },
             version: hello.map(|hello| hello.version.clone()).filter(|version| !version.is_empty()),
             rules: hello.map(|hello| hello.rules),

@@ -1,6 +1,7 @@
 //! Passes connections of other cluster members from the log stream's listener to the replica.
 
 use crate::membership::clocks::Offset;
+use crate::membership::disks::Report;
 use crate::membership::members::Hello;
 use crate::membership::{Shared, Status};
 use std::sync::Arc;
@@ -39,6 +40,10 @@ impl Entrance {
     /// The cluster as this host sees it.
     pub fn status(&self) -> Status {
         self.shared.status()
+    }
+
+    pub(crate) fn report(&self) -> Report {
+        Report::of(&self.shared)
     }
 
     /// Passes the connection of a host to the replica.

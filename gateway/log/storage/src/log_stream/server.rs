@@ -246,7 +246,7 @@ fn serve(
             to_peer.sender.flush()
         }
         Some(First::Status) => {
-            let status = stored.cluster.as_ref().map(Entrance::status);
+            let status = stored.cluster.as_ref().map(Entrance::report);
             to_peer.put_json(Kind::Status, &status)?;
             to_peer.sender.flush()
         }

@@ -125,12 +125,29 @@ impl std::error::Error for StreamError {}
 /// # Errors
 /// The host cannot be reached.
 pub fn status_of(host: &str, key: &SharedKey) -> io::Result<Option<Status>> {
-    let (mut sender, mut receiver) = connect(host, key, STATUS_TIMEOUT)?;
-    sender.put(&[&[Kind::Status as u8]])?;
-    sender.flush()?;
-    match receiver.receive(STATUS_TIMEOUT)?.and_then(Message::parse) {
-        Some(Message::Status(status)) => Ok(status),
-        _ => Err(io::ErrorKind::TimedOut.into()),
+    internal::status_and_disk_of(host, key).map(|(status, _)| status)
+}
+
+pub(crate) mod internal {
+    use super::{Kind, Message, STATUS_TIMEOUT, SharedKey, Status, connect, io};
+    use crate::membership::disks::{DiskSpace, Report};
+
+    /// A host's status, and its disk if it reports one.
+    ///
+    /// # Errors
+    /// The host cannot be reached.
+    pub fn status_and_disk_of(
+        host: &str,
+        key: &SharedKey,
+    ) -> io::Result<(Option<Status>, Option<DiskSpace>)> {
+        let (mut sender, mut receiver) = connect(host, key, STATUS_TIMEOUT)?;
+        sender.put(&[&[Kind::Status as u8]])?;
+        sender.flush()?;
+        let message = receiver.receive(STATUS_TIMEOUT)?.ok_or(io::ErrorKind::TimedOut)?;
+        match Message::parse(message) {
+            Some(Message::Status(status)) => Ok((status, Report::disk_in(&message[1..]))),
+            _ => Err(io::ErrorKind::TimedOut.into()),
+        }
     }
 }
 

@@ -7,6 +7,7 @@
 //! | `status.rs` | the cluster's status for operators and the log stream |
 
 pub mod clocks;
+pub(crate) mod disks;
 pub mod members;
 pub mod status;
 pub mod vote_file;
@@ -14,3 +15,10 @@ pub mod vote_file;
 pub use members::{Member, Part};
 pub use status::{Shared, Status};
 pub use vote_file::{StoredVote, VoteFile};
+
+/// For the server. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::disks::{DiskSpace, disk_of, set_own_disk, set_peer_disk, successor_with_room};
+    pub use crate::log_stream::subscription::internal::status_and_disk_of;
+}

@@ -3,6 +3,7 @@
 //! The replica updates it a few times a second. So nobody else touches the hot thread's data.
 
 use crate::membership::clocks::Offset;
+use crate::membership::disks::{self, Disks};
 use crate::membership::members::{Hello, Member, Part};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
@@ -182,6 +183,7 @@ pub struct Shared {
     /// The last status of each reachable host, by address.
     peers: Mutex<HashMap<String, Status>>,
     clocks: Mutex<HashMap<u64, Offset>>,
+    pub(super) disks: Mutex<Disks>,
     fault: Mutex<Option<Fault>>,
     /// This process has led, and no longer does.
     pub has_lost_lead: AtomicBool,
@@ -193,7 +195,7 @@ pub struct Shared {
     pub pending_responses: AtomicU64,
 }
 
-fn lock<T>(of: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(super) fn lock<T>(of: &Mutex<T>) -> MutexGuard<'_, T> {
     of.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -289,15 +291,9 @@ impl Shared {
         std::mem::take(&mut *all)
     }
 
-    /// As leader: the host that can take over soonest, if one can.
+    /// As leader: the host that can take over soonest, if one can. One with disk space comes first.
     pub fn successor(&self) -> Option<String> {
-        let status = lock(&self.status);
-        let hosts = status.members.iter().zip(&status.behind);
-        let others = hosts.filter(|(m, _)| m.id != status.id && m.part == Part::Voter);
-        let others =
-            others.filter(|(m, _)| self.peer(m.id).is_none_or(|peer| peer.unfit.is_none()));
-        let current = others.filter_map(|(m, behind)| Some((behind.filter(|b| *b < 1000)?, m)));
-        current.min_by_key(|(behind, _)| *behind).map(|(_, member)| member.name.clone())
+        disks::successor(self).map(|(name, _)| name)
     }
 
     /// A host has connected. If it is new, the leader lets it take part.

@@ -8,8 +8,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::thread::{JoinHandle, sleep};
 use std::time::{Duration, Instant};
-use storage::log_stream::subscription::status_of;
 use storage::membership::clocks::Offset;
+use storage::membership::internal::{set_peer_disk, status_and_disk_of};
 use storage::membership::members::Hello;
 use storage::membership::status::Fault;
 use storage::membership::{Shared, Status};
@@ -69,11 +69,12 @@ pub(super) fn start(shared: Arc<Shared>, key: SharedKey, configured: Vec<String>
 impl Prober {
     fn probe(&self, address: &str) {
         let (shared, sent) = (&self.shared, monotonic_ns());
-        let peer = status_of(address, &self.key).ok().flatten();
+        let (peer, disk) = status_and_disk_of(address, &self.key).unwrap_or_default();
         let (error_ns, now, status) = ((monotonic_ns() - sent) / 2, utc_now_ns(), shared.status());
         let peer = peer.filter(|peer| peer.founder.is_none() && peer.id != status.id);
         if let Some(peer) = &peer {
             self.check_own_standing(&status, peer);
+            set_peer_disk(shared, peer.id, disk);
             if let Some(hello) = peer.hello.as_ref().filter(|hello| {
                 status.member(hello.id).is_some() && status.objection_to(hello).is_none()
             }) {

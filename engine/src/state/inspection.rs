@@ -1,0 +1,89 @@
+//! Reads the state for monitoring and for the operator's lists. Changes nothing.
+
+use crate::limits::owners_max;
+use crate::state::book::slot::{OrderId, Slot};
+use crate::state::engine::Engine;
+use crate::state::indices::SessionIndex;
+use crate::state::orders::cl_ord_ids::ClOrdId;
+use crate::state::orders::table::Order;
+use crate::state::sessions::hours::HOURS_MAX;
+use crate::state::sessions::{permissions, subscriptions};
+use crate::state::tasks::Scope;
+
+/// A table that rejects additions when it is full.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Capacity {
+    /// The label of its metrics.
+    pub name: &'static str,
+    /// Entries in use.
+    pub used: usize,
+    /// Entries that fit.
+    pub limit: usize,
+}
+
+/// Every such table of the partition. The work grows with the number of sessions only.
+pub fn capacities(engine: &Engine) -> Vec<Capacity> {
+    let (limits, accounts) = (&engine.limits, engine.risk.accounts());
+    let parked = engine.sessions.iter().map(|session| session.parked.count()).sum();
+    let hours = engine.hours.iter().filter(|row| row.now.or(row.next).is_some()).count();
+    let (queued, queued_max) = engine.backlog.requests.used_and_max_bytes(limits);
+    let all = [
+        ("sessions", engine.sessions.len(), limits.sessions_max),
+        ("instruments", engine.instruments.len(), limits.instruments_max),
+        ("assets", engine.risk.money().assets_len() as usize, limits.assets_max),
+        ("firms", accounts.firms().len(), limits.accounts_max),
+        ("accounts", accounts.count() as usize, limits.accounts_max),
+        ("orders", engine.books.live(), limits.orders_max),
+        ("price_pages", engine.books.used_pages(), limits.pages_max),
+        ("trailing_stops", engine.trailing.count(), engine.venue.work.trailing_stops_max as usize),
+        ("session_accounts", engine.owners.all().len(), owners_max(limits)),
+        ("permissions", engine.permissions.used(), permissions::sizes(limits).0),
+        ("account_subscriptions", engine.subscriptions.count(), subscriptions::ALL_MAX),
+        ("messages_after_gaps", parked, limits.parked_max),
+        ("waiting_request_bytes", queued, queued_max),
+        ("hours", hours, HOURS_MAX),
+        ("schedule_lines", engine.timetable.iter().flatten().count(), engine.timetable.len()),
+    ];
+    all.map(|(name, used, limit)| Capacity { name, used, limit }).into()
+}
+
+/// Whose orders are listed.
+#[derive(Clone, Copy, Debug)]
+pub enum OrdersOf {
+    /// A session's, account by account.
+    Session(SessionIndex),
+    /// An account's, session by session.
+    Account(u32),
+}
+
+/// Lists open orders from `first` on, without reading those before it. `None`: that order has
+/// ended, or is not in the list.
+pub fn orders_from(
+    engine: &Engine,
+    of: OrdersOf,
+    first: Option<OrderId>,
+) -> Option<impl Iterator<Item = (SessionIndex, &Order, &ClOrdId)>> {
+    let scope = match of {
+        OrdersOf::Session(session) => Scope::Session(session),
+        OrdersOf::Account(account) => Scope::Account(account),
+    };
+    let owner_from = move |at| engine.lookups.owners.member_from(scope, at);
+    let first = match first {
+        None => None,
+        Some(id) => {
+            let slot = Some(Slot(id.0 as u32)).filter(|slot| engine.books.lives(*slot))?;
+            let order = Some(engine.orders.get(slot)).filter(|order| order.id == id)?;
+            Some((owner_from(order.owner).filter(|at| *at == order.owner)?, slot))
+        }
+    };
+    let first_owner = owner_from(first.map_or(0, |(owner, _)| owner));
+    let owners = std::iter::successors(first_owner, move |at| owner_from(at + 1));
+    Some(owners.flat_map(move |at| {
+        let owner = engine.owners.get(at);
+        let resumed = first.filter(|(owner, _)| *owner == at).map(|(_, slot)| slot);
+        let slots = std::iter::successors(resumed.or(owner.orders.first()), move |slot| {
+            engine.orders.own_after(*slot)
+        });
+        slots.map(move |slot| (owner.session, engine.orders.get(slot), engine.ids.of_open(slot)))
+    }))
+}

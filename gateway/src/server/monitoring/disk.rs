@@ -1,0 +1,50 @@
+//! Measures the disk of the data directory on every host, for its metrics and for the other hosts.
+//!
+//! It has a thread of its own, because the call can block with the file system. Next: `monitor.rs`
+//! hands over from a leader whose disk is low.
+
+use crate::server::config::Config;
+use crate::server::monitoring::metrics::Known;
+use acceptors::back_pressure::Health;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+use storage::membership::internal::{DiskSpace, set_own_disk};
+use sys::internal::used_and_free_bytes;
+use sys::threads::thread::spawn;
+
+const INTERVAL: Duration = Duration::from_millis(250);
+
+/// Measures now, and then until `ends` is set.
+pub(crate) fn watch(
+    config: &Config,
+    health: &Arc<Health>,
+    known: &Arc<Known>,
+    ends: &Arc<AtomicBool>,
+) {
+    let (data, reserve_bytes) = (config.host.data.clone(), config.host.disk_reserve_mib << 20);
+    let (health, known, ends) = (Arc::clone(health), Arc::clone(known), Arc::clone(ends));
+    let mut has_failed = false;
+    let mut measure = move || {
+        let measured = used_and_free_bytes(&data);
+        if let (Err(error), false) = (&measured, has_failed) {
+            tracing::warn!("{}: cannot read the disk space: {error}", data.display());
+        }
+        has_failed = measured.is_err();
+        let disk = measured.ok().map(|(used_bytes, free_bytes)| {
+            health.disk_has(free_bytes, reserve_bytes);
+            DiskSpace { used_bytes, free_bytes, reserve_bytes, is_low: health.disk_is_low() }
+        });
+        *known.disk.lock() = disk;
+        if let Some(shared) = known.cluster.get() {
+            set_own_disk(shared, disk);
+        }
+    };
+    measure();
+    spawn("disk space", move || {
+        while !ends.load(Ordering::Acquire) {
+            std::thread::sleep(INTERVAL);
+            measure();
+        }
+    });
+}
