@@ -44,6 +44,7 @@ impl Plan {
                 dropped.add(&batch);
                 continue;
             }
+            dropped.keep(&batch);
             if let Some(newer) = newer_rules(&batch) {
                 bail!("a retained batch {newer}");
             }

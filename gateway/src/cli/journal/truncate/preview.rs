@@ -1,5 +1,6 @@
 //! Describes a truncation to the operator: dropped commands, changed files and the next steps.
 
+use crate::cli::journal::audit::Trail;
 use crate::cli::journal::{Schema, grouped, time_text};
 use engine::Engine;
 use engine::log::BatchRef;
@@ -31,15 +32,26 @@ pub(super) struct Dropped {
     by_session: BTreeMap<u32, u64>,
     /// Transfers, operator commands and definitions, in full, each with the asset that it moves.
     administrative: Vec<(String, Option<[u8; 8]>)>,
+    trail: Trail,
+    /// The audit notes of admin requests.
+    audit: Vec<String>,
 }
 
 impl Dropped {
+    /// Takes a batch that stays: a request that begins in it may end in a dropped one.
+    pub(super) fn keep(&mut self, batch: &BatchRef<'_>) {
+        batch.commands().for_each(|command| _ = self.trail.follow(command));
+    }
+
     pub(super) fn add(&mut self, batch: &BatchRef<'_>) {
         self.last_time = batch.header.time.get();
         self.first_time.get_or_insert(self.last_time);
         for (seq, command) in (batch.header.first_seq.get()..).zip(batch.commands()) {
             let template = header(command).map_or(0, |header| header.template_id.get());
             let session = head(command).map_or(0, |head| head.session.get());
+            if let Some(notes) = self.trail.follow(command).and_then(|commit| commit.notes()) {
+                self.audit.extend(notes.lines().iter().map(|line| format!("{seq} {line}")));
+            }
             self.commands += 1;
             *self.by_template.entry(template).or_default() += 1;
             if session != 0 {
@@ -95,6 +107,10 @@ pub(super) fn print(
             None => writeln!(out, "  {line}")?,
         }
     }
+    writeln!(out, "\nAudit trail of the dropped admin requests, whose changes are undone:")?;
+    for line in &dropped.audit {
+        writeln!(out, "  {line}")?;
+    }
     writeln!(out, "\nFiles:")?;
     for (path, change) in &truncation.changes {
         let action = match change {
@@ -114,7 +130,8 @@ pub(super) fn print_next_steps(truncation: &Truncation, out: &mut impl Write) ->
         "\nAfter the truncation (\"Poison commands\" in docs/operating.md):\n  \
          - Keep clients out until they reset their sequence numbers. Otherwise they can resend\n    \
          dropped requests or miss reports. They must reconcile their orders and trades.\n  \
-         - Repeat the dropped deposits, withdrawals and operator commands that still apply.\n  \
+         - Repeat the dropped deposits, withdrawals and operator commands that still apply.\n    \
+         A key or password whose revocation is dropped works again until you repeat that.\n  \
          - Rebuild standbys and backups that are past sequence {}, and run `portcullis-records rewind`.",
         truncation.last_seq()
     )?;
