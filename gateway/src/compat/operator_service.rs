@@ -96,9 +96,9 @@ impl Operator {
             ("log-level", level) => host::log_level(level, set_level),
             ("show", words) => {
                 let words = words.to_owned();
-                let table = self
-                    .asker
-                    .with(COMMAND_TIMEOUT, move |e| show::table(&words, e, 0..show::ROWS_MAX))?;
+                let table = self.asker.with(COMMAND_TIMEOUT, move |e| {
+                    show::table(&words, e, show::Cursor::default(), show::ROWS_MAX)
+                })?;
                 let mut table = serde_json::json!(table.map_err(anyhow::Error::msg)?);
                 table["ok"] = true.into();
                 table

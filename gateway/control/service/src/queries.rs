@@ -15,7 +15,6 @@ use engine::Engine;
 use engine::state::admin::requests::Request;
 use sbe_schemas::types::AdminResult;
 use serde_json::{Value, json};
-use std::ops::Range;
 use std::sync::Arc;
 
 /// Changes in one response, which must fit a message of the log stream.
@@ -36,8 +35,7 @@ impl Service {
         let missing = |error: &str| Response::rejected(AdminResult::NotFound, error);
         Ok(match query {
             Query::Show(words, paging) => {
-                let first = position(&paging)? as usize;
-                Response::data(self.show(words, first..first.saturating_add(limit(&paging)?))?)
+                Response::data(self.show(words, cursor(&paging)?, limit(&paging)?)?)
             }
             Query::Status => Response::data(self.status(author, role)),
             _ if !self.has_requests() => Response::unavailable(super::commands::UPGRADE_FIRST),
@@ -87,8 +85,13 @@ impl Service {
     }
 
     /// These rows of a table of the trading state.
-    pub(super) fn show(self: &Arc<Self>, words: String, rows: Range<usize>) -> Handled<Value> {
-        let table = self.read(move |engine| show::table(&words, engine, rows))?;
+    pub(super) fn show(
+        self: &Arc<Self>,
+        words: String,
+        first: show::Cursor,
+        limit: usize,
+    ) -> Handled<Value> {
+        let table = self.read(move |engine| show::table(&words, engine, first, limit))?;
         Ok(json!(table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?))
     }
 
@@ -98,9 +101,8 @@ impl Service {
         let (options, words): (Vec<_>, Vec<_>) = line.split_whitespace().partition(is_option);
         let paging = admin::words::paging(&options);
         let paging = paging.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
-        let (first, count) =
-            (position(&paging)? as usize, limit_of(&paging, show::ROWS_MAX, show::ROWS_MAX)?);
-        self.show(words.join(" "), first..first + count)
+        let limit = limit_of(&paging, show::ROWS_MAX, show::ROWS_MAX)?;
+        self.show(words.join(" "), cursor(&paging)?, limit)
     }
 
     pub(super) fn read<T: Send + 'static>(
@@ -123,6 +125,11 @@ fn limit_of(paging: &Paging, default: usize, max: usize) -> Handled<usize> {
     limit.ok_or_else(|| {
         Response::rejected(AdminResult::Invalid, format!("limit must be 1 to {max}")).into()
     })
+}
+
+pub(super) fn cursor(paging: &Paging) -> Handled<show::Cursor> {
+    let cursor = show::Cursor::parse(paging.after.as_deref());
+    Ok(cursor.map_err(|error| Response::rejected(AdminResult::Invalid, error))?)
 }
 
 pub(super) fn position(paging: &Paging) -> Handled<u64> {

@@ -49,12 +49,11 @@ impl Service {
                 Response::data(entities(&self.store(), kind, &needle, after, limit))
             }
             Subject::State(words) => {
-                let first = position(&paging)? as usize;
-                let rows = first..first + ROWS_MAX;
-                let table = self.read(move |engine| show::table(&words, engine, rows))?;
-                let table =
-                    table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
-                Response::data(matching_rows(table, first, &needle, limit))
+                let first = super::queries::cursor(&paging)?;
+                let table = self.read(move |engine| {
+                    matching_rows(|rows| show::table(&words, engine, first, rows), &needle, limit)
+                })?;
+                Response::data(table.map_err(|it| Response::rejected(AdminResult::Invalid, it))?)
             }
             Subject::Audit => {
                 let before = if paging.after.is_some() { position(&paging)? } else { u64::MAX };
@@ -161,22 +160,25 @@ fn has_owner(kind: Kind, stored: &[u8], needle: &Needle) -> bool {
     }
 }
 
-/// `first` is the offset of the table's first row.
-fn matching_rows(mut table: Table, first: usize, needle: &Needle, limit: usize) -> Table {
+/// `page` reads so many rows.
+fn matching_rows(
+    page: impl Fn(usize) -> Result<Table, String>,
+    needle: &Needle,
+    limit: usize,
+) -> Result<Table, String> {
     let is_match = |cell: &Value| match cell {
         Value::String(text) => needle.is_in(text),
         Value::Number(number) => needle.is_in(number.to_string()),
         _ => false,
     };
-    for (offset, row) in (first..).zip(std::mem::take(&mut table.rows)) {
-        if table.rows.len() == limit {
-            return Table { more: true, next: Some(offset.to_string()), ..table };
-        }
-        if row.values().any(is_match) {
-            table.rows.push(row);
-        }
+    let mut table = page(ROWS_MAX)?;
+    let matches = (1..).zip(&table.rows).filter(|(_, row)| row.values().any(is_match));
+    // The next page begins after the last match that is returned.
+    if let Some(rows) = matches.map(|(rows, _)| rows).nth(limit - 1) {
+        table = page(rows)?;
     }
-    table
+    table.rows.retain(|row| row.values().any(is_match));
+    Ok(table)
 }
 
 /// The requests before a sequence, newest first. A page ends early if it has many changes.

@@ -5,7 +5,9 @@
 
 use engine::Engine;
 use engine::state::book::Kind;
+use engine::state::book::slot::OrderId;
 use engine::state::indices::SessionIndex;
+use engine::state::internal::{OrdersOf, orders_from};
 use engine::state::orders::table::Order;
 use engine::state::risk::Blocked;
 use engine::state::risk::accounts::{Account, RiskLimits};
@@ -26,58 +28,105 @@ const FIX: &str = "use show instruments, sessions, firms, accounts, fees, balanc
 /// Columns and rows.
 type Table = (&'static [&'static str], Vec<Vec<Value>>);
 
-/// The rows of a page, and one more if there is one. Rows before it are not formatted.
-struct Page {
-    /// The cursor of the first row, and as many numbers as there are rows.
-    wanted: Range<usize>,
-    /// The cursor of the next page.
-    next: usize,
+/// Where a page begins. Its text is one decimal number, and a plain count of rows is valid too.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Cursor {
+    /// Rows to skip, in the low [`ROW_BITS`]. The bits above count groups, such as accounts, to
+    /// skip first.
+    rows: usize,
+    /// The id of the page's first order, which saves counting while it is open; 0: none.
+    order: u64,
 }
 
-/// Bits of a cursor that count rows. Those above count groups, such as accounts, to skip first.
 const ROW_BITS: u32 = 32;
 
-impl Page {
-    fn of<T>(
-        &self,
-        all: impl Iterator<Item = T>,
-        row: impl Fn(T) -> Vec<Value>,
-    ) -> Vec<Vec<Value>> {
-        all.skip(self.wanted.start).take(self.wanted.len() + 1).map(row).collect()
+impl Cursor {
+    /// The cursor of a request's `after`.
+    ///
+    /// # Errors
+    /// It is not the `next` of a page.
+    pub fn parse(after: Option<&str>) -> Result<Self, String> {
+        let number = after.map_or(Some(0), |after| after.parse::<u128>().ok());
+        let cursor = number.map(|it| Self { rows: it as usize, order: (it >> u64::BITS) as u64 });
+        cursor.filter(|it| it.rows < 1 << 62).ok_or("after must be the `next` of a page".into())
     }
 
-    /// The same for rows in groups. The groups before the page are not read.
+    fn text(self) -> String {
+        (u128::from(self.order) << u64::BITS | self.rows as u128).to_string()
+    }
+}
+
+/// Selects the rows of a page, and one more if there is one. Rows before it are not read.
+struct Page {
+    first: Cursor,
+    limit: usize,
+    next: Cursor,
+}
+
+impl Page {
+    fn new(first: Cursor, limit: usize) -> Self {
+        Self { first, limit, next: Cursor { rows: first.rows + limit, order: 0 } }
+    }
+
+    /// One row for each index.
+    fn of(&self, all: Range<u32>, row: impl Fn(u32) -> Vec<Value>) -> Vec<Vec<Value>> {
+        all.skip(self.first.rows).take(self.limit + 1).map(row).collect()
+    }
+
+    /// Any number of rows for each index.
     fn of_groups<I: Iterator>(
         &mut self,
         groups: Range<u32>,
         items_of: impl Fn(u32) -> I,
         row: impl Fn(I::Item) -> Vec<Value>,
     ) -> Vec<Vec<Value>> {
-        let (first, count) = (self.wanted.start, self.wanted.len());
+        let items_from = |group, order: Option<_>| order.is_none().then(|| items_of(group));
+        self.of_orders(groups, items_from, |_| 0, row)
+    }
+
+    /// The same for large groups, which `items_from` can enter at an order if that is still there.
+    fn of_orders<I: Iterator>(
+        &mut self,
+        groups: Range<u32>,
+        items_from: impl Fn(u32, Option<OrderId>) -> Option<I>,
+        id_of: impl Fn(&I::Item) -> u64,
+        row: impl Fn(I::Item) -> Vec<Value>,
+    ) -> Vec<Vec<Value>> {
+        let Cursor { rows: first, order } = self.first;
         let groups = groups.enumerate().skip(first >> ROW_BITS);
-        let all = groups.flat_map(|(at, group)| (at << ROW_BITS..).zip(items_of(group)));
-        let page: Vec<_> = all.skip(first % (1 << ROW_BITS)).take(count + 1).collect();
-        if let Some((cursor, _)) = page.get(count) {
-            self.next = *cursor;
+        let group = groups.clone().next().filter(|_| order != 0);
+        let mut resumed = group.and_then(|(_, group)| items_from(group, Some(OrderId(order))));
+        let skipped = if resumed.is_some() { 0 } else { first % (1 << ROW_BITS) };
+        let all = groups.flat_map(|(at, group)| {
+            let (start, items) = match resumed.take() {
+                None => (at << ROW_BITS, items_from(group, None)),
+                items => (first, items),
+            };
+            (start..).zip(items.into_iter().flatten())
+        });
+        let page: Vec<_> = all.skip(skipped).take(self.limit + 1).collect();
+        if let Some((rows, item)) = page.get(self.limit) {
+            self.next = Cursor { rows: *rows, order: id_of(item) };
         }
         page.into_iter().map(|(_, item)| row(item)).collect()
     }
 }
 
-/// These rows of a table.
+/// A page of a table.
+///
+/// # Errors
+/// The words name no table, account or session.
 pub fn table(
     words: &str,
     engine: &Engine,
-    wanted: Range<usize>,
+    first: Cursor,
+    limit: usize,
 ) -> Result<admin::response::Table, String> {
     let words: Vec<&str> = words.split_whitespace().collect();
-    let page = &mut Page { wanted: wanted.clone(), next: wanted.end };
+    let page = &mut Page::new(first, limit);
     let everyone = 0..engine.risk().accounts().count();
     let only = |whose| account(engine, whose).map(|at| at..at + 1);
-    let of_session = |at| {
-        let at = SessionIndex(at);
-        engine.orders_of(at).map(move |(order, id)| (at, order, &id[..]))
-    };
+    let of_session = |at| OrdersOf::Session(SessionIndex(at));
     let (columns, mut rows) = match words[..] {
         ["instruments"] => instruments(engine, page),
         ["sessions"] => sessions(engine, page),
@@ -91,8 +140,7 @@ pub fn table(
         ["balances", whose] => balances(engine, page, only(whose)?),
         ["positions", whose] => positions(engine, page, only(whose)?),
         ["orders", whose] if whose.contains('/') => {
-            let own = |at| engine.orders_of_account(at).map(|(at, order, id)| (at, order, &id[..]));
-            orders(engine, page, only(whose)?, own)
+            orders(engine, page, only(whose)?, OrdersOf::Account)
         }
         ["orders", name] => {
             let SessionIndex(at) = session(engine, name)?;
@@ -100,11 +148,11 @@ pub fn table(
         }
         _ => return Err(format!("\"show {}\" is not a command: {FIX}", words.join(" "))),
     };
-    let more = rows.len() > wanted.len();
-    rows.truncate(wanted.len());
+    let more = rows.len() > limit;
+    rows.truncate(limit);
     let columns: Vec<String> = columns.iter().map(|column| (*column).to_owned()).collect();
     let rows = rows.into_iter().map(|row| columns.iter().cloned().zip(row).collect()).collect();
-    let next = more.then(|| page.next.to_string());
+    let next = more.then(|| page.next.text());
     Ok(admin::response::Table { columns, rows, more, next, sequence: engine.seq() })
 }
 
@@ -122,10 +170,10 @@ fn fees(engine: &Engine, page: &Page) -> Table {
 }
 
 fn instruments(engine: &Engine, page: &Page) -> Table {
-    let row = |at: usize| {
-        let i = &engine.instruments()[at];
+    let row = |at: u32| {
+        let i = &engine.instruments()[at as usize];
         let price = |ticks: i64| (ticks != 0).then(|| decimal(i.price(ticks).into()));
-        let best = |side| engine.books().best(at as u32, Kind::Shown, side).and_then(price);
+        let best = |side| engine.books().best(at, Kind::Shown, side).and_then(price);
         vec![
             name(&i.symbol),
             json!(format!("{:?}", i.phase)),
@@ -133,15 +181,16 @@ fn instruments(engine: &Engine, page: &Page) -> Table {
             json!(best(Side::Sell)),
             json!(price(i.last)),
             json!(price(i.reference)),
-            json!(engine.book(at).map_or(0, |book| book.orders)),
+            json!(engine.book(at as usize).map_or(0, |book| book.orders)),
         ]
     };
     let columns = &["symbol", "phase", "bid", "offer", "last", "reference", "shownOrders"];
-    (columns, page.of(0..engine.instruments().len(), row))
+    (columns, page.of(0..engine.instruments().len() as u32, row))
 }
 
 fn sessions(engine: &Engine, page: &Page) -> Table {
-    let row = |(at, s): (u32, &engine::state::sessions::session::Session)| {
+    let row = |at: u32| {
+        let s = &engine.sessions()[at as usize];
         let silent = engine.now().saturating_sub(s.last_heard()) / 1_000_000_000;
         vec![
             name(&s.comp_id),
@@ -171,12 +220,14 @@ fn sessions(engine: &Engine, page: &Page) -> Table {
         "openOrders",
         "blocked",
     ];
-    (columns, page.of((0..).zip(engine.sessions()), row))
+    (columns, page.of(0..engine.sessions().len() as u32, row))
 }
 
-fn firms(engine: &Engine, page: &Page) -> Table {
-    let configured =
-        (0..).zip(engine.risk().accounts().firms()).filter(|(_, f)| f.number & OWN_FIRM == 0);
+fn firms(engine: &Engine, page: &mut Page) -> Table {
+    let all = engine.risk().accounts().firms();
+    let configured = |at: u32| {
+        std::iter::once((at, &all[at as usize])).filter(|(_, f)| f.number & OWN_FIRM == 0)
+    };
     let row = |(at, f): (u32, &engine::state::risk::accounts::Firm)| {
         let mut row = vec![firm(f.number)];
         row.extend(used(&f.party, engine.risk().open_value(Blocked::Firm(at))));
@@ -184,7 +235,7 @@ fn firms(engine: &Engine, page: &Page) -> Table {
     };
     (
         &["firm", "openOrders", "ordersMax", "notional", "notionalMax", "positionMax", "blocked"],
-        page.of(configured, row),
+        page.of_groups(0..all.len() as u32, configured, row),
     )
 }
 
@@ -262,15 +313,21 @@ fn positions(engine: &Engine, page: &mut Page, chosen: Range<u32>) -> Table {
     (&["firm", "account", "symbol", "position", "buying", "selling"], rows)
 }
 
-fn orders<'a, I: Iterator<Item = (SessionIndex, &'a Order, &'a [u8])>>(
+fn orders(
     engine: &Engine,
     page: &mut Page,
     owners: Range<u32>,
-    orders_of: impl Fn(u32) -> I,
+    of: impl Fn(u32) -> OrdersOf,
 ) -> Table {
-    let rows = page.of_groups(owners, orders_of, |(at, order, cl_ord_id)| {
-        open_order(engine, &engine.sessions()[at.place()].comp_id, order, cl_ord_id)
-    });
+    let from = |at, first| orders_from(engine, of(at), first);
+    let rows = page.of_orders(
+        owners,
+        from,
+        |(_, order, _)| order.id.0,
+        |(at, order, cl_ord_id)| {
+            open_order(engine, &engine.sessions()[at.place()].comp_id, order, cl_ord_id)
+        },
+    );
     let columns = &[
         "session",
         "account",
@@ -362,13 +419,13 @@ mod tests {
 
     /// Group n has n % 4 rows. Returns a page of two, the next cursor, and the groups read.
     fn page_from(first: usize) -> (Vec<Vec<Value>>, Option<usize>, u32) {
-        let (mut page, read) = (Page { wanted: first..first + 2, next: 0 }, Cell::new(0));
+        let (mut page, read) = (Page::new(Cursor { rows: first, order: 0 }, 2), Cell::new(0));
         let items_of = |group| {
             read.set(read.get() + 1);
             (0..group % 4).map(move |item| [group, item])
         };
         let mut rows = page.of_groups(5..200, items_of, |item| vec![json!(item)]);
-        let next = (rows.len() > 2).then_some(page.next);
+        let next = (rows.len() > 2).then_some(page.next.rows);
         rows.truncate(2);
         (rows, next, read.get())
     }
@@ -383,5 +440,39 @@ mod tests {
             (cursor, count) = (next, count + rows.len());
         }
         assert_eq!(count, (5..200).map(|group| group % 4).sum::<usize>());
+    }
+
+    /// A page of ten from two sessions of 1000 orders, without the order `ended`. Returns its ids,
+    /// the next cursor, and the orders read.
+    fn orders_page(after: Option<&str>, ended: u64) -> (Vec<u64>, Option<String>, usize) {
+        let (mut page, read) = (Page::new(Cursor::parse(after).unwrap(), 10), Cell::new(0));
+        let from = |group: u32, first: Option<OrderId>| {
+            let end = u64::from(group + 1) * 1000;
+            let start = first.map_or(end - 999, |id| id.0);
+            let ids = (start..=end).filter(move |id| *id != ended);
+            (start != ended).then(|| ids.inspect(|_| read.set(read.get() + 1)))
+        };
+        let rows = page.of_orders(0..2, from, |id| *id, |id| vec![json!(id)]);
+        let ids = rows.iter().take(10).map(|row| row[0].as_u64().unwrap()).collect();
+        (ids, (rows.len() > 10).then(|| page.next.text()), read.get())
+    }
+
+    #[test]
+    fn a_page_of_orders_reads_only_its_own_rows_at_any_offset() {
+        let (mut after, mut all) = (Some("0".to_owned()), Vec::new());
+        while after.is_some() {
+            let (ids, next, read) = orders_page(after.as_deref(), 0);
+            assert!(read <= 11, "{read} orders read after {}", all.len());
+            all.extend(ids);
+            after = next;
+        }
+        assert!(all.into_iter().eq(1..=2000));
+    }
+
+    #[test]
+    fn a_cursor_whose_order_has_ended_counts_rows() {
+        let (_, next, _) = orders_page(Some("1490"), 0);
+        assert_eq!(orders_page(next.as_deref(), 1501).0, Vec::from_iter(1502..1512));
+        assert!(Cursor::parse(Some("-1")).is_err());
     }
 }
