@@ -75,7 +75,16 @@ impl Request {
 /// Sends a request to the host with this data directory. The result is a [`Response`], except that
 /// `show` and the commands for the host itself have objects of their own.
 pub fn local(data: &Path, request: &Request) -> Value {
-    let mut result = encode(request).and_then(|line| call_socket(data, &line));
+    local_encoded(data, request, encode(request))
+}
+
+/// The same for a request whose JSON is `line`.
+pub(crate) fn local_encoded(
+    data: &Path,
+    request: &Request,
+    line: Result<String, Failure>,
+) -> Value {
+    let mut result = line.and_then(|line| call_socket(data, &line));
     // A venue of an earlier version takes only the words, and has rejected the line as a whole.
     if let Ok(response) = &result
         && response["ok"] == false
@@ -173,7 +182,7 @@ pub fn call<T: DeserializeOwned>(
 }
 
 fn encode(message: &impl Serialize) -> Result<String, Failure> {
-    Some(json!(message).to_string())
+    Some(serde_json::to_string(message).expect("keys are strings"))
         .filter(|text| text.len() <= REQUEST_BYTES_MAX)
         .ok_or(Failure::TooLarge)
 }

@@ -179,16 +179,23 @@ impl Key {
 
     /// The entity that these fields describe.
     pub fn of(kind: Kind, fields: &Fields) -> Self {
-        let part = |name: &&str| match fields.get(*name) {
-            Some(Value::String(text)) => text.clone(),
-            other => other.map(Value::to_string).unwrap_or_default(),
-        };
-        Self::new(kind, kind.id_fields().iter().map(part).collect::<Vec<_>>().join("/"))
+        let mut id = String::new();
+        for (n, name) in kind.id_fields().iter().enumerate() {
+            if n > 0 {
+                id.push('/');
+            }
+            match fields.get(*name) {
+                Some(Value::String(text)) => id.push_str(text),
+                Some(other) => id.push_str(&other.to_string()),
+                None => {}
+            }
+        }
+        Self { kind, id }
     }
 
     /// Its key in the catalog.
     pub fn in_catalog(&self) -> String {
-        format!("{}/{}", self.kind.name(), self.id)
+        [self.kind.name(), "/", &self.id].concat()
     }
 
     /// The reverse; `None`: the entry is not an entity.

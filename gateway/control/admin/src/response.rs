@@ -184,7 +184,7 @@ impl Change {
         Self {
             key: key.clone(),
             before: before.map(|before| redacted(difference(after, before))),
-            after: redacted(difference(before.unwrap_or(&Fields::new()), after)),
+            after: redacted(before.map_or_else(|| after.clone(), |it| difference(it, after))),
             effects: Vec::new(),
         }
     }

@@ -249,7 +249,7 @@ impl Service {
                 });
             }
             let mut draft = draft(service, &store, engine);
-            draft.rules = Some(service.rules());
+            (draft.rules, draft.is_dry_run) = (Some(service.rules()), dry_run);
             if store.file_digest.is_none() && draft.file_digest.is_none() {
                 return Err(Box::new(Response::unavailable(
                     "the leader's file is not in the log yet; `drift` shows why",
@@ -272,7 +272,14 @@ impl Service {
         }
         plan.revoked.iter().for_each(|id| self.set_access(id, None));
         withheld.sessions.extend(plan.revoked);
-        let response = self.with_details(self.log(header, plan.steps)?)?;
+        let response = match (self.log(header, plan.steps)?, plan.summary) {
+            (response, Some(summary)) if response.ok => {
+                let published = self.on_engine(|_, _| ());
+                published.map_err(|_| Response::unknown("the venue is still catching up"))?;
+                Response { data: Some(json!(summary)), ..response }
+            }
+            (response, _) => self.with_details(response)?,
+        };
         self.restore(&mut withheld);
         Ok(Response { warnings: plan.warnings, ..response })
     }
@@ -333,6 +340,7 @@ fn preview(mut plan: Plan) -> Response {
     Response {
         affected: plan.affected as u32,
         changes: plan.changes,
+        data: plan.summary.map(|summary| json!(summary)),
         warnings: plan.warnings,
         changes_omitted,
         ..Response::of(AdminResult::Done)

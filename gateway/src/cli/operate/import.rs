@@ -1,10 +1,13 @@
-//! `portcullis operate import`: validates a whole file with dry runs, and then applies it in parts.
+//! `portcullis operate import`: checks a whole file with dry runs, and then applies it in parts.
+//!
+//! Next: `admin/src/import/parts.rs` explains how the check of a part covers the earlier ones.
 
 use super::{EXIT_UNKNOWN, OperateArgs, caller, input};
+use admin::import::internal::{self, Added, File, PART, Part, PartResult, Tally, json_of};
 use admin::import::{FILE_BYTES_MAX, Fault, Import, Row};
 use admin::response::Change;
-use admin::{Command, Fields, Kind, Operation, Problem, Request};
-use anyhow::{Context, bail, ensure};
+use admin::{Kind, Problem};
+use anyhow::{bail, ensure};
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -12,10 +15,19 @@ use std::collections::{BTreeSet, HashMap};
 use std::process::ExitCode;
 use sys::{Access, Disk, DiskFile, RealDisk};
 
-/// Entities in one request. The venue plans it in a fraction of a second.
-const PART_ROWS: usize = 5000;
-/// Passwords are hashed slowly.
-const PART_SESSIONS: usize = 100;
+/// Rows in one request. The venue plans it in a fraction of a second.
+const fn part_rows(kind: Kind) -> usize {
+    match kind {
+        // Passwords are hashed slowly.
+        Kind::Session => 100,
+        // Tokens must differ, and are never repeated to another part.
+        Kind::AdminKey => usize::MAX,
+        // The plan of a small part stays in the processor's cache.
+        Kind::Account | Kind::ApiKey => 1000,
+        _ => 5000,
+    }
+}
+
 /// Faults or changes that are printed as text.
 const LINES_SHOWN: usize = 50;
 
@@ -25,13 +37,15 @@ struct Summary {
     created: usize,
     changed: usize,
     unchanged: usize,
-    /// Other changes, and the parts of the file that are skipped.
+    /// Other changes, and what is not taken as the file has it.
     notes: BTreeSet<String>,
     /// The entities that existed, each with its changed fields and their effects.
     changes: Vec<String>,
     /// Orders that are cancelled.
     affected: u64,
     faults: Vec<Fault>,
+    /// The bad rows, with `on_error=skip`.
+    skipped: Vec<Fault>,
     /// Rows that were applied before a fault.
     #[serde(skip)]
     applied: usize,
@@ -52,6 +66,7 @@ pub(super) fn run(args: &OperateArgs, words: &[&str]) -> ExitCode {
         changes,
         affected,
         faults,
+        skipped,
         applied,
         is_unknown,
     } = &summary;
@@ -68,7 +83,11 @@ pub(super) fn run(args: &OperateArgs, words: &[&str]) -> ExitCode {
         if changes.len() > LINES_SHOWN {
             println!("… and {} more; --json lists them", changes.len() - LINES_SHOWN);
         }
+        skipped.iter().for_each(|fault| println!("skipped: {file}{fault}"));
         let mut counts = format!("{created} created, {changed} changed, {unchanged} unchanged");
+        if !skipped.is_empty() {
+            counts += &format!(", {} errors skipped", skipped.len());
+        }
         if *affected != 0 {
             counts += &format!(", {affected} orders cancelled");
         }
@@ -103,104 +122,198 @@ fn import(args: &OperateArgs, words: &[&str]) -> anyhow::Result<Summary> {
     ensure!(args.request_id.is_none(), "an import is safe to repeat, and takes no --request-id");
     let bytes = RealDisk.open(path.as_ref(), Access::Read)?.bytes()?;
     ensure!(bytes <= FILE_BYTES_MAX, "the file exceeds 1 GiB; split it");
-    let import = match Import::read(kind, &sys::fs::file::read(path.as_ref())?, options) {
-        Ok(import) => import,
-        Err(faults) => return Ok(Summary { faults, ..Summary::default() }),
-    };
-    let checked = send(args, &import, true)?;
-    if args.dry_run || !checked.faults.is_empty() {
-        return Ok(checked);
+    let rejected = |faults| Ok(Summary { faults, ..Summary::default() });
+    let File { import, mut bad_rows, skips_bad_rows } =
+        match internal::read(kind, &sys::fs::file::read(path.as_ref())?, options) {
+            Ok(file) if file.skips_bad_rows || file.bad_rows.is_empty() => file,
+            Ok(file) => return rejected(file.bad_rows),
+            Err(fault) => return rejected(vec![fault]),
+        };
+    let mut check = Pass::new(args, &import, true)?;
+    let parts = check.check(&mut bad_rows)?;
+    bad_rows.sort();
+    let has_parts = check.has_parts;
+    let mut summary = check.finish();
+    if parts.is_empty() || !skips_bad_rows {
+        summary.faults.append(&mut bad_rows);
     }
-    send(args, &import, false)
-}
-
-fn send(args: &OperateArgs, import: &Import, dry_run: bool) -> anyhow::Result<Summary> {
-    let mut summary =
-        Summary { notes: import.notes.iter().cloned().collect(), ..Summary::default() };
-    let style = ProgressStyle::with_template("{msg} {wide_bar} {human_pos}/{human_len} {eta}")?;
-    let bar = ProgressBar::new(import.rows.len() as u64).with_style(style);
-    bar.set_message(if dry_run { "checking" } else { "importing" });
-    let mut besides = HashMap::<Kind, BTreeSet<String>>::new();
-    // The first new entity with each effect, and their number.
-    let mut new_with = HashMap::<String, (String, usize)>::new();
-    let size = if import.kind == Kind::Session { PART_SESSIONS } else { PART_ROWS };
-    for part in import.rows.chunks(size) {
-        let operation = Operation::Command(Command::Import(tables(import.kind, part)?));
-        let request = Request { dry_run, ..Request::new(None, caller(), operation) };
-        let response = admin::client::local(&args.data, &request);
-        if response["ok"] != true {
-            summary.is_unknown = response["outcome"] == "unknown";
-            summary.faults.extend(faults(&response, part)?);
-            if dry_run && response["problems"].is_array() {
-                continue;
-            }
-            break;
-        }
-        let changes = Option::<Vec<Change>>::deserialize(&response["changes"])?;
-        summary.unchanged += part.len();
-        summary.affected += response["affected"].as_u64().unwrap_or(0);
-        summary.notes.extend(
-            Option::<Vec<String>>::deserialize(&response["warnings"])?.into_iter().flatten(),
-        );
-        for Change { key, before, after, effects } in changes.unwrap_or_default() {
-            if key.kind != import.kind {
-                besides.entry(key.kind).or_default().insert(key.id);
-                continue;
-            }
-            summary.unchanged -= 1;
-            if before.is_some() {
-                summary.changed += 1;
-                let fields = after.iter().map(|(name, value)| format!(" {name}={value}"));
-                let effects = effects.iter().map(|effect| format!("; {effect}"));
-                summary
-                    .changes
-                    .push(format!("~ {key}{}", String::from_iter(fields.chain(effects))));
-            } else {
-                summary.created += 1;
-                let is_asked =
-                    |it: &String| it.starts_with("deposits ") || it.starts_with("sets the phase");
-                for effect in effects.into_iter().filter(|effect| !is_asked(effect)) {
-                    new_with.entry(effect).or_insert((key.id.clone(), 0)).1 += 1;
-                }
-            }
-        }
-        summary.applied += if dry_run { 0 } else { part.len() };
-        bar.inc(part.len() as u64);
+    if !args.dry_run && summary.faults.is_empty() {
+        let mut pass = Pass { has_parts, ..Pass::new(args, &import, false)? };
+        pass.apply(&parts)?;
+        summary = pass.finish();
     }
-    bar.finish_and_clear();
-    summary.notes.extend(besides.into_iter().map(|(kind, ids)| match kind {
-        Kind::Limits => "raises the limits to make room".into(),
-        _ => format!("new {}s: {}", kind.name(), ids.len()),
-    }));
-    let noted = |(effect, (first, count))| format!("{count} new, such as {first}: {effect}");
-    summary.notes.extend(new_with.into_iter().map(noted));
+    if !has_parts && parts.len() > 1 {
+        let note = "the leader runs an earlier version, which checks each part of the file alone";
+        summary.notes.insert(note.into());
+    }
     summary.faults.sort();
-    Ok(summary)
+    Ok(Summary { skipped: bad_rows, ..summary })
 }
 
-fn tables(kind: Kind, part: &[Row]) -> anyhow::Result<Fields> {
-    let with_secrets = |row: &Row| {
-        let mut fields = row.fields();
-        input::read_secrets(&mut fields).with_context(|| format!("line {}", row.line))?;
-        Ok(Value::Object(fields))
-    };
-    let rows = part.iter().map(with_secrets).collect::<anyhow::Result<_>>()?;
-    Ok(Fields::from_iter([(kind.table().into(), Value::Array(rows))]))
+/// The rows of a part that have passed the check, and the room that they take.
+type Checked<'a> = (Vec<&'a Row>, Added);
+
+/// Sends a file once: as dry runs, or to apply it.
+struct Pass<'a> {
+    args: &'a OperateArgs,
+    import: &'a Import,
+    dry_run: bool,
+    /// The leader knows [`Part`].
+    has_parts: bool,
+    summary: Summary,
+    tally: Tally,
+    bar: ProgressBar,
 }
 
-/// The problems of a response, with the lines of the entities that they name.
-fn faults(response: &Value, part: &[Row]) -> anyhow::Result<Vec<Fault>> {
-    let Some(problems) = Option::<Vec<Problem>>::deserialize(&response["problems"])? else {
-        return Ok(vec![Fault::of_file(response["error"].as_str().unwrap_or("rejected"))]);
-    };
-    let lines: HashMap<&str, usize> = part.iter().map(|row| (row.id.as_str(), row.line)).collect();
-    let line_of = |key: &str| {
+impl<'a> Pass<'a> {
+    fn new(args: &'a OperateArgs, import: &'a Import, dry_run: bool) -> anyhow::Result<Self> {
+        let style = ProgressStyle::with_template("{msg} {wide_bar} {human_pos}/{human_len} {eta}")?;
+        let bar = ProgressBar::new(import.rows.len() as u64).with_style(style);
+        bar.set_message(if dry_run { "checking" } else { "importing" });
+        let summary =
+            Summary { notes: import.notes.iter().cloned().collect(), ..Summary::default() };
+        Ok(Self { args, import, dry_run, has_parts: true, summary, tally: Tally::default(), bar })
+    }
+
+    /// Checks each part as if the good rows before it were applied. Stops at a fault of no row.
+    fn check(&mut self, bad_rows: &mut Vec<Fault>) -> anyhow::Result<Vec<Checked<'a>>> {
+        let (kind, mut parts) = (self.import.kind, Vec::new());
+        let mut part = Part { kind, others: Added::default(), earlier: Vec::new() };
+        for chunk in self.import.rows.chunks(part_rows(kind)) {
+            let mut rows: Vec<&Row> = chunk.iter().collect();
+            while !rows.is_empty() {
+                let faults = match self.send(&rows, &part)? {
+                    Ok((added, shared)) => {
+                        part.others = part.others.plus(added);
+                        part.earlier.extend(shared);
+                        parts.push((rows, added));
+                        break;
+                    }
+                    Err(faults) => faults,
+                };
+                let bad: BTreeSet<&str> = faults.iter().filter_map(|(id, _)| *id).collect();
+                if bad.is_empty() {
+                    self.summary.faults.extend(faults.into_iter().map(|(_, fault)| fault));
+                    return Ok(parts);
+                }
+                // A fault of no row may follow from these rows. If not, it comes again.
+                rows.retain(|row| !bad.contains(row.id.as_str()));
+                bad_rows.extend(faults.into_iter().filter_map(|(id, fault)| id.map(|_| fault)));
+            }
+            self.bar.inc(chunk.len() as u64);
+        }
+        Ok(parts)
+    }
+
+    /// The first part makes room for all, so the tables are resized once.
+    fn apply(&mut self, parts: &[Checked<'a>]) -> anyhow::Result<()> {
+        for (at, (rows, _)) in parts.iter().enumerate() {
+            let others = parts[at + 1..].iter().fold(Added::default(), |sum, it| sum.plus(it.1));
+            let part = Part { kind: self.import.kind, others, earlier: Vec::new() };
+            if let Err(faults) = self.send(rows, &part)? {
+                self.summary.faults.extend(faults.into_iter().map(|(_, fault)| fault));
+                break;
+            }
+            self.summary.applied += rows.len();
+            self.bar.inc(rows.len() as u64);
+        }
+        Ok(())
+    }
+
+    /// Sends rows, and adds their result to the summary.
+    fn send(&mut self, rows: &[&'a Row], part: &Part) -> anyhow::Result<Sent<'a>> {
+        let kind = part.kind;
+        let json = match encode(kind, rows) {
+            Ok(json) => json,
+            Err(faults) => return Ok(Err(faults)),
+        };
+        let sent = Some(part).filter(|_| self.has_parts);
+        let response =
+            internal::send(&self.args.data, (caller(), self.dry_run), (kind, &json), sent);
+        if response["ok"] != true {
+            self.summary.is_unknown = response["outcome"] == "unknown";
+            let Some(problems) = Option::<Vec<Problem>>::deserialize(&response["problems"])? else {
+                let error = response["error"].as_str().unwrap_or("rejected");
+                return Ok(Err(vec![(None, Fault::of_file(error))]));
+            };
+            if self.has_parts && problems.iter().any(|problem| problem.key == PART) {
+                self.has_parts = false;
+                return self.send(rows, part);
+            }
+            return Ok(Err(faults(kind, &problems, rows)));
+        }
+        let PartResult { mut tally, added, shared } =
+            Option::deserialize(&response["data"])?.unwrap_or_default();
+        // An earlier version lists the changes, and so does a request that was repeated.
+        let changes = Option::<Vec<Change>>::deserialize(&response["changes"])?;
+        changes.into_iter().flatten().for_each(|change| tally.add(kind, change));
+        self.summary.unchanged += rows.len() - tally.created - tally.changes.len();
+        self.summary.affected += response["affected"].as_u64().unwrap_or(0);
+        let warnings = Option::<Vec<String>>::deserialize(&response["warnings"])?;
+        self.summary.notes.extend(warnings.into_iter().flatten());
+        self.tally.append(tally);
+        Ok(Ok((added, shared)))
+    }
+
+    fn finish(mut self) -> Summary {
+        self.bar.finish_and_clear();
+        self.summary.notes.extend(self.tally.notes());
+        let Tally { created, changes, .. } = self.tally;
+        Summary { created, changed: changes.len(), changes, ..self.summary }
+    }
+}
+
+/// Each with the id of its row, if it has one.
+type Faults<'a> = Vec<(Option<&'a str>, Fault)>;
+
+/// What later parts must know about a part, or why it was rejected.
+type Sent<'a> = Result<(Added, Vec<(Kind, admin::Fields)>), Faults<'a>>;
+
+/// The JSON of rows with their secrets, separated by commas.
+fn encode<'a>(kind: Kind, rows: &[&'a Row]) -> Result<String, Faults<'a>> {
+    let (mut json, mut faults) = (String::new(), Vec::new());
+    for row in rows {
+        if matches!(kind, Kind::Session | Kind::ApiKey | Kind::AdminKey) {
+            let mut fields = row.fields();
+            if let Err(error) = input::read_secrets(&mut fields) {
+                faults.push((Some(row.id.as_str()), Fault::at(row.line, format!("{error:#}"))));
+            }
+            json += &Value::Object(fields).to_string();
+        } else {
+            json += json_of(row);
+        }
+        json.push(',');
+    }
+    json.pop();
+    if faults.is_empty() { Ok(json) } else { Err(faults) }
+}
+
+/// The problems of a response, with the rows that cause them.
+fn faults<'a>(kind: Kind, problems: &[Problem], rows: &[&'a Row]) -> Faults<'a> {
+    let mut named = HashMap::<(Kind, String), Vec<&Row>>::new();
+    for row in rows {
+        named.entry((kind, row.id.clone())).or_default().push(row);
+        if kind == Kind::Instrument {
+            let fields = row.fields();
+            let assets = ["base", "quote"].iter().filter_map(|name| fields.get(*name)?.as_str());
+            for asset in assets.collect::<BTreeSet<_>>() {
+                named.entry((Kind::Asset, asset.into())).or_default().push(row);
+            }
+        }
+    }
+    let rows_of = |key: &str| {
         // `KIND ID`, `KIND ID FIELD` or `KIND[ID].FIELD`
-        let (_, rest) = key.split_once([' ', '['])?;
-        let ends = rest.rmatch_indices([' ', ']']).map(|(at, _)| at);
-        [rest.len()].into_iter().chain(ends).find_map(|end| lines.get(&rest[..end]).copied())
+        let (kind, rest) = key.split_once([' ', '['])?;
+        let (kind, ends) = (Kind::named(kind)?, rest.rmatch_indices([' ', ']']).map(|(at, _)| at));
+        [rest.len()].into_iter().chain(ends).find_map(|end| named.get(&(kind, rest[..end].into())))
     };
-    let fault =
-        |problem: &Problem| Fault { line: line_of(&problem.key), message: problem.to_string() };
-    Ok(problems.iter().map(fault).collect())
+    let mut faults = Vec::new();
+    for problem in problems {
+        let of_row = |row: &&'a Row| (Some(row.id.as_str()), Fault::at(row.line, problem));
+        match rows_of(&problem.key) {
+            Some(rows) => faults.extend(rows.iter().map(of_row)),
+            None => faults.push((None, Fault::of_file(problem))),
+        }
+    }
+    faults
 }

@@ -1,6 +1,8 @@
 //! `import`, and paging through what it has created.
 
 use super::*;
+use ::admin::import::internal::{Added, Part, send};
+use ::admin::{Caller, Kind};
 use std::fmt::Write;
 
 fn import(venue: &Venue, words: &str, text: &str) -> Value {
@@ -102,4 +104,130 @@ fn imported_instruments_trade_on_their_tick_table() {
     for (price, is_valid) in [("0.2", false), ("0.505", true), ("50100", false), ("50500", true)] {
         assert_eq!(bids(&mut client, "BRK.A", price), is_valid, "{price}");
     }
+}
+
+/// The lines of the faults in a list of a response.
+fn lines(faults: &Value) -> Vec<u64> {
+    faults.as_array().unwrap().iter().map(|fault| fault["line"].as_u64().unwrap()).collect()
+}
+
+#[test]
+fn distant_rows_that_conflict_stop_the_import_or_are_skipped() {
+    let venue = start();
+    onboard(&venue);
+    let mut list = String::from("comp_id,account,drop_copy,password\nCOPY1,,yes,text:first\n");
+    (0..250).for_each(|n| writeln!(list, "S{n},MAIN,no,").unwrap());
+    list += "COPY2,,yes,\nLAST,MAIN,no,\n";
+    for words in ["--dry-run import sessions FILE firm=70", "import sessions FILE firm=70"] {
+        let failed = import(&venue, words, &list);
+        assert_eq!((lines(&failed["faults"]), &failed["applied"]), (vec![253], &0.into()));
+        assert!(failed["faults"].to_string().contains("already has a drop copy"), "{failed}");
+    }
+    rejected(&venue, "get session COPY1", "NotFound");
+
+    // One error of each stage: form, secret and plan.
+    list += "ODD,MAIN,perhaps,\nOPEN,MAIN,no,clear\nLOST,NONE,no,\n";
+    for words in ["--dry-run import", "import"] {
+        let done = import(&venue, &format!("{words} sessions FILE firm=70 on_error=skip"), &list);
+        assert_eq!(counts(&done), [252, 0, 0]);
+        assert_eq!(lines(&done["skipped"]), [253, 255, 256, 257]);
+    }
+    assert_eq!(get(&venue, "session LAST")["firm"], 70);
+    rejected(&venue, "get session COPY2", "NotFound");
+
+    // An early row can also make way for a late one.
+    let list = list.replace("COPY1,,yes,text:first", "COPY1,MAIN,no,");
+    let (good, _) = list.split_once("ODD").unwrap();
+    assert_eq!(counts(&import(&venue, "import sessions FILE firm=70", good)), [1, 1, 251]);
+}
+
+#[test]
+fn imported_firms_have_room_for_their_permissions() {
+    let venue = start();
+    let firms = 2 * get(&venue, "limits")["sessions_max"].as_u64().unwrap() + 1;
+    let list: String = (0..firms).map(|n| format!("{}\n", 1000 + n)).collect();
+    let words = "import firms FILE order_types=[\"limit\"]";
+    assert_eq!(counts(&import(&venue, words, &format!("number\n{list}"))), [firms, 0, 0]);
+}
+
+#[test]
+fn imported_instruments_have_pages_for_their_quotes_and_report_a_respelt_asset() {
+    let venue = start();
+    done(&venue, "set limits pages_max=16");
+    let words = "import instruments FILE tick=0.0001 tick_table=us-equities lot=1 quantity_max=9";
+    let list = "symbol,base,quote\nS0,,\nS1,,\nS2,,\nPAIR,NEW,usd\n";
+    let notes = import(&venue, words, list)["notes"].to_string();
+    assert!(notes.contains("pages_max=") && notes.contains("usd is read as USD"), "{notes}");
+    let mut client = venue.log_on("CLIENT3");
+    for n in 0..30 {
+        assert!(bids(&mut client, &format!("S{}", n % 3), &format!("50.{n:02}")), "order {n}");
+    }
+}
+
+#[test]
+fn a_part_is_checked_against_the_room_and_the_assets_of_the_others() {
+    let venue = start();
+    let check = |kind: Kind, row: &str, instruments, earlier: &str| {
+        let others = Added { instruments, ..Added::default() };
+        let part = Part { kind, others, earlier: serde_json::from_str(earlier).unwrap() };
+        send(&venue.data(), (Caller::Local("test".into()), true), (kind, row), Some(&part))
+    };
+    let row = r#"{"symbol": "X", "tick": "1", "lot": "1", "quantity_max": "1"}"#;
+    let listed = done(&venue, "show instruments")["rows"].as_array().unwrap().len() as u32;
+    let refused = check(Kind::Instrument, row, 65_536 - listed, "[]");
+    assert!(refused["error"].to_string().contains("at least 65537, and 65536"), "{refused}");
+    let fits = check(Kind::Instrument, row, 999 - listed, "[]");
+    assert!(fits["data"].to_string().contains("\"instruments_max\":1333"), "{fits}");
+    assert_eq!(
+        (&fits["data"]["added"]["instruments"], &fits["changes"]),
+        (&1.into(), &Value::Null)
+    );
+
+    let refused = check(Kind::Asset, r#"{"name": "gold"}"#, 0, r#"[["asset", {"name": "GOLD"}]]"#);
+    assert!(refused["error"].to_string().contains("only in case"), "{refused}");
+    let secret = r#"[["session", {"comp_id": "S", "hmac_key": "in the clear"}]]"#;
+    assert_eq!(check(Kind::Instrument, row, 0, secret)["problems"][0]["key"], "part");
+}
+
+#[test]
+#[ignore = "full tier: plans 70 000 instruments"]
+fn more_instruments_than_a_venue_can_have_are_rejected_whole() {
+    let venue = start();
+    let list: String = (0..70_000).map(|n| format!("S{n}\n")).collect();
+    let words = "import instruments FILE tick=1 lot=1 quantity_max=9 on_error=skip";
+    let failed = import(&venue, words, &format!("symbol\n{list}"));
+    assert!(failed["faults"].to_string().contains("65536 is the maximum"), "{failed}");
+    rejected(&venue, "get instrument S0", "NotFound");
+}
+
+#[test]
+fn pages_of_orders_go_on_from_their_order_or_else_from_its_row() {
+    let venue = start();
+    done(&venue, &format!("create {WIDGET}"));
+    let mut client = venue.log_on("CLIENT3");
+    done(&venue, "create instrument OTHER tick=1 lot=1 quantity_max=9");
+    for n in 0..14 {
+        let symbol = if n == 2 { "OTHER" } else { "WIDGET" };
+        assert!(bids(&mut client, symbol, &(n + 1).to_string()));
+    }
+    let page = |words: &str| {
+        let page = done(&venue, &format!("show orders {words}"));
+        let rows = page["rows"].as_array().unwrap().iter();
+        let prices = rows.map(|row| row["price"].as_str().unwrap().parse::<f64>().unwrap() as u32);
+        (prices.collect::<Vec<_>>(), page["next"].as_str().map(str::to_owned))
+    };
+    for whose in ["", "CLIENT3"] {
+        let (mut all, mut after) = (Vec::new(), Some("0".to_owned()));
+        while let Some(cursor) = after {
+            let (prices, next) = page(&format!("{whose} after={cursor} limit=4"));
+            all.extend(prices);
+            after = next;
+        }
+        assert!(all.into_iter().eq(1..=14), "{whose}");
+    }
+    let [third, fifth] = [2, 4].map(|limit| page(&format!("limit={limit}")).1.unwrap());
+    done(&venue, "cancel everyone of OTHER");
+    assert_eq!(page(&format!("after={fifth} limit=2")).0, [5, 6], "a count would skip one");
+    assert_eq!(page(&format!("after={third} limit=2")).0, [4, 5]);
+    assert!(page(&format!("CLIENT1 after={fifth}")).0.is_empty());
 }

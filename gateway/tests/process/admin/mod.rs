@@ -1,10 +1,12 @@
 //! Administration through `portcullis operate` (docs/administration.md).
 
 mod asset_names;
+mod capacity;
 mod cluster;
 mod commands;
 mod files;
 mod import;
+mod journal;
 mod markets;
 mod outdated_fields;
 mod session_accounts;

@@ -83,7 +83,7 @@ impl Marks {
         separator: u8,
     ) -> Result<Self, Fault> {
         let mut first = None;
-        for (line, text) in numbers {
+        for (line, text) in numbers.filter(|(_, text)| !is_digits(text)) {
             let mark = match ['.', ','].map(|mark| with_point(text, mark).is_some()) {
                 [true, false] => '.',
                 [false, true] => ',',
@@ -99,7 +99,14 @@ impl Marks {
         Ok(Self(first.map(|(mark, ..)| mark), separator))
     }
 
+    pub(super) fn is_comma(self) -> bool {
+        self.0 == Some(',')
+    }
+
     fn number(self, text: &str) -> Result<Amount, String> {
+        if is_digits(text) {
+            return text.parse().map_err(|error: AmountError| error.to_string());
+        }
         let Self(mark, separator) = self;
         // Spreadsheets use semicolons where the decimal mark is a comma.
         let is_ambiguous = text.contains(',') || separator == b';' && text.contains('.');
@@ -115,6 +122,11 @@ impl Marks {
             Some((digits, exponent)) => scientific(digits, exponent),
         }
     }
+}
+
+/// Most numbers are, and mean the same with either mark.
+fn is_digits(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// A number without grouping and with a point; `None`: it is none with this decimal mark.

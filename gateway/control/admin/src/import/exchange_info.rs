@@ -1,6 +1,6 @@
 //! Instruments from the response of Binance's `GET /api/v3/exchangeInfo`.
 
-use super::{Fault, Import, Options};
+use super::{Fault, Reader};
 use crate::entity::{Fields, Kind};
 use sbe_schemas::Amount;
 use serde::Deserialize;
@@ -8,7 +8,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// Filter, its key, and the field.
-const FIELDS: [(&str, &str, &str); 9] = [
+const FIELDS: [(&str, &str, &str); 10] = [
     ("PRICE_FILTER", "tickSize", "tick"),
     ("PRICE_FILTER", "minPrice", "price_min"),
     ("PRICE_FILTER", "maxPrice", "price_max"),
@@ -18,11 +18,13 @@ const FIELDS: [(&str, &str, &str); 9] = [
     ("NOTIONAL", "minNotional", "notional_min"),
     ("NOTIONAL", "maxNotional", "notional_max"),
     ("MIN_NOTIONAL", "minNotional", "notional_min"),
+    // The name in the futures API.
+    ("MIN_NOTIONAL", "notional", "notional_min"),
 ];
 
 #[derive(Deserialize)]
 struct ExchangeInfo {
-    symbols: Vec<Symbol>,
+    symbols: Vec<Value>,
 }
 
 #[derive(Deserialize)]
@@ -32,32 +34,45 @@ struct Symbol {
     status: Option<String>,
     base_asset: String,
     quote_asset: String,
-    filters: Vec<Value>,
+    filters: Vec<Fields>,
+    #[serde(flatten)]
+    others: Fields,
 }
 
-pub(super) fn read(text: &str, options: &Options, import: &mut Import) -> Vec<Fault> {
-    if import.kind != Kind::Instrument || !options.columns.is_empty() {
-        return vec![Fault::of_file("a JSON file has only instruments, and no columns")];
+/// What has no field.
+#[derive(Default)]
+struct Dropped {
+    filters: BTreeSet<String>,
+    /// Of symbols, and of the filters that are imported.
+    keys: BTreeSet<String>,
+}
+
+pub(super) fn read(text: &str, reader: &mut Reader<'_>) -> Result<(), Fault> {
+    if reader.import.kind != Kind::Instrument || !reader.options.columns.is_empty() {
+        return Err(Fault::of_file("a JSON file has only instruments, and no columns"));
     }
-    let symbols = match serde_json::from_str::<ExchangeInfo>(text) {
-        Ok(info) => info.symbols,
-        Err(error) => {
-            return vec![Fault::at(error.line(), format!("not an exchangeInfo: {error}"))];
+    let ExchangeInfo { symbols } = serde_json::from_str(text)
+        .map_err(|error| Fault::at(error.line(), format!("not an exchangeInfo: {error}")))?;
+    let (mut dropped, mut lines, mut line) = (Dropped::default(), lines_of_symbols(text), 1);
+    for symbol in &symbols {
+        line = symbol.get("symbol").and_then(|_| lines.next()).unwrap_or(line);
+        let parsed = Symbol::deserialize(symbol).map_err(|error| error.to_string());
+        let note = |what| reader.note(line, what);
+        match parsed.and_then(|symbol| fields_of(symbol, &mut dropped, note)) {
+            Ok(fields) => reader.add(line, fields),
+            Err(cause) => {
+                let name = symbol["symbol"].as_str().unwrap_or("the next symbol");
+                reader.bad_rows.push(Fault::at(line, format!("{name}: {cause}")));
+            }
         }
-    };
-    let (mut faults, mut skipped) = (Vec::new(), BTreeSet::new());
-    let mut lines = lines_of_symbols(text);
-    for symbol in symbols {
-        let line = lines.next().unwrap_or(1);
-        match fields_of(&symbol, &mut skipped) {
-            Ok(fields) => import.add(line, fields, options),
-            Err(cause) => faults.push(Fault::at(line, format!("{}: {cause}", symbol.symbol))),
+    }
+    for (what, names) in [("not imported", dropped.filters), ("keys not imported", dropped.keys)] {
+        if !names.is_empty() {
+            let names = Vec::from_iter(names).join(", ").replace(char::is_control, "?");
+            reader.import.notes.push(format!("{what}: {names}"));
         }
     }
-    if !skipped.is_empty() {
-        import.notes.push(format!("not imported: {}", Vec::from_iter(skipped).join(", ")));
-    }
-    faults
+    Ok(())
 }
 
 fn lines_of_symbols(text: &str) -> impl Iterator<Item = usize> {
@@ -65,12 +80,24 @@ fn lines_of_symbols(text: &str) -> impl Iterator<Item = usize> {
     counts.flat_map(|(line, count)| std::iter::repeat_n(line, count))
 }
 
-fn fields_of(symbol: &Symbol, skipped: &mut BTreeSet<String>) -> Result<Fields, String> {
+fn fields_of(
+    symbol: Symbol,
+    dropped: &mut Dropped,
+    mut note: impl FnMut(String),
+) -> Result<Fields, String> {
     let phase = match symbol.status.as_deref() {
-        None | Some("TRADING") => "continuous",
+        Some("TRADING") => "continuous",
         Some("HALT") => "halted",
-        Some(_) => "closed",
+        None => {
+            note("a missing status is read as the phase continuous".into());
+            "continuous"
+        }
+        Some(other) => {
+            note(format!("status {other:?} is read as the phase closed"));
+            "closed"
+        }
     };
+    dropped.keys.extend(symbol.others.into_iter().map(|(key, _)| key));
     let names = [
         ("symbol", symbol.symbol.as_str()),
         ("base", &symbol.base_asset),
@@ -80,17 +107,25 @@ fn fields_of(symbol: &Symbol, skipped: &mut BTreeSet<String>) -> Result<Fields, 
     let mut fields: Fields =
         names.map(|(name, value)| (name.into(), value.into())).into_iter().collect();
     for filter in &symbol.filters {
-        let kind = filter["filterType"].as_str().ok_or("a filter has no filterType")?;
+        let kind = filter.get("filterType").and_then(Value::as_str);
+        let kind = kind.ok_or("a filter has no filterType")?;
         if FIELDS.iter().all(|(known, ..)| *known != kind) {
-            skipped.insert(kind.into());
+            dropped.filters.insert(kind.into());
+            continue;
         }
-        for (_, key, field) in FIELDS.iter().filter(|(known, ..)| *known == kind) {
-            let Some(value) = filter.get(key) else { continue };
+        for (key, value) in filter.iter().filter(|(key, _)| *key != "filterType") {
+            let Some((.., field)) = FIELDS.iter().find(|it| it.0 == kind && it.1 == key) else {
+                dropped.keys.insert(format!("{kind}.{key}"));
+                continue;
+            };
             let text = value.as_str().ok_or_else(|| format!("{key} is not a string"))?;
             let amount: Amount = text.parse().map_err(|error| format!("{key} {text} {error}"))?;
-            // 0 switches a bound off.
-            if amount != Amount::ZERO {
-                fields.insert((*field).into(), amount.to_string().into());
+            if amount == Amount::ZERO {
+                note(format!("{key} 0 is read as no value"));
+            } else if let Some(other) = fields.insert((*field).into(), amount.to_string().into())
+                && other != fields[*field]
+            {
+                note(format!("{kind}.{key} replaces another value of {field}"));
             }
         }
     }
@@ -98,7 +133,7 @@ fn fields_of(symbol: &Symbol, skipped: &mut BTreeSet<String>) -> Result<Fields, 
         fields.remove("price_min");
     }
     if fields.remove("quantity_min").is_some_and(|min| Some(&min) != fields.get("lot")) {
-        skipped.insert("a minQty above stepSize".into());
+        dropped.filters.insert("a minQty above stepSize".into());
     }
     Ok(fields)
 }

@@ -1,14 +1,16 @@
 //! Reads the files of `portcullis operate import` into the fields of entities. Checks their form;
 //! the venue checks their meaning.
 //!
-//! Next: `sheet.rs` (CSV), `cells.rs` (its values), `exchange_info.rs` (Binance's JSON).
+//! Next: `sheet.rs` (CSV), `cells.rs` (its values), `exchange_info.rs` (Binance's JSON) and
+//! `parts.rs` (the requests).
 
 mod cells;
 mod exchange_info;
+mod parts;
 mod sheet;
 
 use crate::entity::{Fields, Key, Kind};
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::fmt;
 
 /// Size of the largest file: about ten million accounts.
@@ -54,6 +56,59 @@ struct Options {
     suffixes: HashMap<String, String>,
     /// `ignore=COLUMN,…`
     ignored: Vec<String>,
+    /// `on_error=skip`
+    skips_bad_rows: bool,
+}
+
+/// Collects the rows of a file, and what is not taken as it is written.
+struct Reader<'a> {
+    options: &'a Options,
+    import: Import,
+    /// Faults that concern only their row.
+    bad_rows: Vec<Fault>,
+    /// The first line of each reinterpretation, and the number of further ones.
+    reinterpreted: BTreeMap<String, (usize, usize)>,
+}
+
+/// For `portcullis operate` and the venue. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::parts::{Added, PART, Part, PartResult, Tally, send};
+    use super::{Fault, Import, Kind, Options, Reader, Row, exchange_info, sheet, text_of};
+
+    /// A file that has been read.
+    pub struct File {
+        /// Its good rows.
+        pub import: Import,
+        /// The others.
+        pub bad_rows: Vec<Fault>,
+        /// `on_error=skip` was given.
+        pub skips_bad_rows: bool,
+    }
+
+    /// Reads a CSV file, or Binance's `exchangeInfo`.
+    ///
+    /// # Errors
+    /// No row can be read with certainty.
+    pub fn read(kind: Kind, file: &[u8], words: &[&str]) -> Result<File, Fault> {
+        let whole = |error: anyhow::Error| Fault::of_file(format!("{error:#}"));
+        let options = Options::parse(kind, words).map_err(whole)?;
+        let (text, mut reader) = (text_of(file).map_err(whole)?, Reader::new(kind, &options));
+        match text.trim_start().starts_with('{') {
+            true => exchange_info::read(&text, &mut reader)?,
+            false => sheet::read(&text, &mut reader)?,
+        }
+        let (import, bad_rows) = reader.finish();
+        if bad_rows.is_empty() && import.rows.is_empty() {
+            return Err(Fault::of_file(format!("the file has no {}", kind.name())));
+        }
+        Ok(File { import, bad_rows, skips_bad_rows: options.skips_bad_rows })
+    }
+
+    /// The fields of a row as a JSON object.
+    pub fn json_of(row: &Row) -> &str {
+        &row.fields
+    }
 }
 
 impl Import {
@@ -62,41 +117,63 @@ impl Import {
     /// # Errors
     /// All faults, by line.
     pub fn read(kind: Kind, file: &[u8], words: &[&str]) -> Result<Self, Vec<Fault>> {
-        let whole = |error: anyhow::Error| vec![Fault::of_file(format!("{error:#}"))];
-        let options = Options::parse(kind, words).map_err(whole)?;
-        let (text, mut import) = (text_of(file).map_err(whole)?, Self::empty(kind));
-        let mut faults = match text.trim_start().starts_with('{') {
-            true => exchange_info::read(&text, &options, &mut import),
-            false => sheet::read(&text, &options, &mut import),
-        };
-        let mut lines = HashMap::new();
-        for Row { line, id, .. } in &import.rows {
-            if let Some(first) = lines.insert(id, *line) {
-                faults.push(Fault::at(*line, format!("{id} is on line {first} too; remove one")));
-            }
-        }
-        if faults.is_empty() && import.rows.is_empty() {
-            faults.push(Fault::of_file(format!("the file has no {}", kind.name())));
-        }
-        faults.sort();
-        if faults.is_empty() { Ok(import) } else { Err(faults) }
+        let file = internal::read(kind, file, words).map_err(|fault| vec![fault])?;
+        if file.bad_rows.is_empty() { Ok(file.import) } else { Err(file.bad_rows) }
+    }
+}
+
+impl<'a> Reader<'a> {
+    fn new(kind: Kind, options: &'a Options) -> Self {
+        let import = Import { kind, rows: Vec::new(), notes: Vec::new() };
+        Self { options, import, bad_rows: Vec::new(), reinterpreted: BTreeMap::new() }
     }
 
-    fn empty(kind: Kind) -> Self {
-        Self { kind, rows: Vec::new(), notes: Vec::new() }
-    }
-
-    fn add(&mut self, line: usize, mut fields: Fields, options: &Options) {
-        for (name, suffix) in &options.suffixes {
-            if let Some(serde_json::Value::String(text)) = fields.get_mut(name) {
-                text.push_str(suffix);
+    fn add(&mut self, line: usize, mut fields: Fields) {
+        for (name, suffix) in self.options.suffixes.iter().filter(|(_, it)| !it.is_empty()) {
+            match fields.get_mut(name) {
+                Some(serde_json::Value::String(text)) => text.push_str(suffix),
+                Some(_) => self.note(line, format!("{name} is not text, so +{suffix} is dropped")),
+                None => {}
             }
         }
-        for (name, value) in &options.defaults {
+        for (name, value) in &self.options.defaults {
             fields.entry(name).or_insert_with(|| value.clone());
         }
-        let id = Key::of(self.kind, &fields).id;
-        self.rows.push(Row { line, id, fields: serde_json::json!(fields).to_string().into() });
+        let id = Key::of(self.import.kind, &fields).id;
+        let fields = serde_json::to_string(&fields).expect("keys are strings").into();
+        self.import.rows.push(Row { line, id, fields });
+    }
+
+    /// Reports a value that is reinterpreted or dropped.
+    fn note(&mut self, line: usize, what: String) {
+        self.reinterpreted.entry(what).and_modify(|(_, more)| *more += 1).or_insert((line, 0));
+    }
+
+    fn finish(mut self) -> (Import, Vec<Fault>) {
+        self.remove_duplicates();
+        for (what, (line, more)) in self.reinterpreted {
+            let more = if more == 0 { String::new() } else { format!(" and {more} more") };
+            let what = what.replace(char::is_control, "?");
+            self.import.notes.push(format!("line {line}{more}: {what}"));
+        }
+        self.bad_rows.sort();
+        (self.import, self.bad_rows)
+    }
+
+    /// Nothing says which of two rows with one id is right, so neither is imported.
+    fn remove_duplicates(&mut self) {
+        let mut lines = HashMap::with_capacity(self.import.rows.len());
+        let mut repeated = HashSet::new();
+        for Row { line, id, .. } in &self.import.rows {
+            let Some(earlier) = lines.insert(id, *line) else { continue };
+            let fault =
+                |at, other| Fault::at(at, format!("{id} is on line {other} too; remove one"));
+            self.bad_rows.push(fault(*line, earlier));
+            if repeated.insert(id.clone()) && self.options.skips_bad_rows {
+                self.bad_rows.push(fault(earlier, *line));
+            }
+        }
+        self.import.rows.retain(|row| !repeated.contains(&row.id));
     }
 }
 
@@ -142,6 +219,10 @@ impl Options {
         for word in words {
             match word.split_once('=') {
                 Some(("ignore", names)) => options.ignored.extend(names.split(',').map(Into::into)),
+                Some(("on_error" | "on-error", action)) => {
+                    anyhow::ensure!(matches!(action, "stop" | "skip"), "on_error is stop or skip");
+                    options.skips_bad_rows = action == "skip";
+                }
                 Some((field, column)) if column.starts_with('@') => {
                     anyhow::ensure!(mapped.insert(field), "{field} is given twice");
                     let (column, suffix) = column.split_once('+').unwrap_or((column, ""));

@@ -1,7 +1,7 @@
 //! CSV as spreadsheets save it: finds the separator and the header, and skips what is not a row.
 
 use super::cells::{Cell, Marks};
-use super::{Fault, Import, Options};
+use super::{Fault, Options, Reader};
 use crate::entity::{Fields, Kind};
 use csv::StringRecord;
 use sbe_schemas::Amount;
@@ -10,7 +10,7 @@ use serde_json::Value;
 const SEPARATORS: [u8; 4] = *b",;\t|";
 /// Rows in which the header is looked for.
 const TITLE_ROWS_MAX: usize = 20;
-/// Faults after which reading stops.
+/// Faults after which reading stops, unless bad rows are skipped.
 const FAULTS_MAX: usize = 1000;
 
 /// Other names of columns.
@@ -35,12 +35,9 @@ struct Column {
     cell: Cell,
 }
 
-pub(super) fn read(text: &str, options: &Options, import: &mut Import) -> Vec<Fault> {
-    read_rows(text, options, import).unwrap_or_else(|fault| vec![fault])
-}
-
-fn read_rows(text: &str, options: &Options, import: &mut Import) -> Result<Vec<Fault>, Fault> {
-    let (kind, names) = (import.kind, Names { properties: import.kind.properties(), options });
+pub(super) fn read(text: &str, reader: &mut Reader<'_>) -> Result<(), Fault> {
+    let (kind, options) = (reader.import.kind, reader.options);
+    let names = Names { properties: kind.properties(), options };
     let id = kind.id_fields().last().expect("it is not a singleton");
     let has_id = |row: &StringRecord| {
         row.iter().any(|name| names.fields_of(name).any(|(field, _)| field == *id))
@@ -58,14 +55,22 @@ fn read_rows(text: &str, options: &Options, import: &mut Import) -> Result<Vec<F
         return Err(Fault::of_file(format!("there is no column \"{id}\"; {fix}")));
     };
     let columns = names.columns(kind, &header).map_err(|error| Fault::at(header_line, error))?;
-    let (titles, mut body): (Vec<_>, Vec<_>) = rows(text, separator)
-        .filter(|(_, row)| *row != header)
-        .partition(|(at, _)| *at < header_line);
+    note_columns(&header, header_line, &columns, reader);
+    let is_row = |(line, row): &(usize, StringRecord)| {
+        let is_header = *row == header;
+        if is_header && *line != header_line {
+            reader.note(*line, "a repeated header is skipped".into());
+        }
+        !is_header
+    };
+    let (titles, mut body): (Vec<_>, Vec<_>) =
+        rows(text, separator).filter(is_row).partition(|(at, _)| *at < header_line);
     let id_at = columns.iter().find(|column| column.field == *id).expect("it was found").at;
     let end = body.iter().rposition(|(_, row)| !is_trailer(row, &body[0].1, id_at));
     let trailers = body.split_off(end.map_or(0, |last| last + 1));
     for (rows, what) in [(titles, "title"), (trailers, "trailer")] {
-        import
+        reader
+            .import
             .notes
             .extend(rows.iter().map(|(line, _)| format!("line {line} is skipped as a {what}")));
     }
@@ -73,35 +78,56 @@ fn read_rows(text: &str, options: &Options, import: &mut Import) -> Result<Vec<F
         let numeric = columns.iter().filter(|column| column.cell.is_number());
         numeric.filter_map(move |column| Some((*line, row.get(column.at)?)))
     });
-    let (marks, mut faults) = (Marks::of(numbers, separator)?, Vec::new());
+    let marks = Marks::of(numbers, separator)?;
+    if marks.is_comma() {
+        reader.import.notes.push("the comma is read as the decimal mark".into());
+    }
     if let [above @ .., (line, last)] = &body[..] {
         let (name, is_sum) = (last.get(id_at).unwrap_or(""), is_sum(last, above, &columns, marks));
         let is_alone = |row: &StringRecord| row.iter().filter(|cell| !cell.is_empty()).count() == 1;
         let is_odd =
             above.len() > 1 && is_alone(last) && !above.iter().any(|(_, row)| is_alone(row));
         if is_sum && (name.is_empty() || is_total(name)) {
-            import.notes.push(format!("line {line} is skipped as a total"));
+            reader.import.notes.push(format!("line {line} is skipped as a total"));
             body.pop();
         } else if is_sum || is_total(name) || is_odd && last.len() == header.len() {
             let fix = "remove it if it is one, or else move it up";
-            faults
-                .push(Fault::at(*line, format!("the last row may be a total or a remark; {fix}")));
+            let cause = format!("the last row may be a total or a remark; {fix}");
+            reader.bad_rows.push(Fault::at(*line, cause));
+            body.pop();
         }
     }
     for (line, row) in body {
-        match fields_of(&row, &header, &columns, marks) {
+        match fields_of(&row, &header, &columns, marks, |what| reader.note(line, what)) {
             Ok(fields) if !fields.contains_key(*id) => {
-                faults.push(Fault::at(line, format!("{id} is empty")))
+                reader.bad_rows.push(Fault::at(line, format!("{id} is empty")))
             }
-            Ok(fields) => import.add(line, with_firm(kind, fields), options),
-            Err(error) => faults.push(Fault::at(line, error)),
+            Ok(fields) => reader.add(line, with_firm(kind, fields)),
+            Err(error) => reader.bad_rows.push(Fault::at(line, error)),
         }
-        if faults.len() == FAULTS_MAX {
-            faults.push(Fault::at(line + 1, "the rest is not checked; correct those above first"));
+        if reader.bad_rows.len() == FAULTS_MAX && !options.skips_bad_rows {
+            let cause = "the rest is not checked; correct those above first";
+            reader.bad_rows.push(Fault::at(line + 1, cause));
             break;
         }
     }
-    Ok(faults)
+    Ok(())
+}
+
+/// Reports the columns that are dropped, and those that are read under another name unasked.
+fn note_columns(header: &StringRecord, line: usize, columns: &[Column], reader: &mut Reader<'_>) {
+    for (at, name) in header.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
+        let mut own = columns.iter().filter(|column| column.at == at).peekable();
+        if own.peek().is_none() {
+            reader.note(line, format!("column {name:?} is not imported"));
+        }
+        let is_given = reader.options.columns.iter().any(|(_, given)| plain(given) == plain(name));
+        for Column { field, .. } in own.filter(|column| column.key.is_none() && !is_given) {
+            if plain(field) != plain(name) {
+                reader.note(line, format!("column {name:?} is read as {field}"));
+            }
+        }
+    }
 }
 
 /// The rows that are not empty, with their lines.
@@ -163,6 +189,7 @@ fn fields_of(
     header: &StringRecord,
     columns: &[Column],
     marks: Marks,
+    mut note: impl FnMut(String),
 ) -> Result<Fields, String> {
     let named = |at: usize| header.get(at).is_some_and(|name| !name.is_empty());
     let is_stray = |(at, cell): (usize, &str)| !cell.is_empty() && !named(at);
@@ -174,9 +201,14 @@ fn fields_of(
     for Column { at, field, key, cell } in columns.iter().filter(|c| !row[c.at].is_empty()) {
         let value = cell.value(&row[*at], marks);
         let value = value.map_err(|cause| format!("{}: {:?} {cause}", &header[*at], &row[*at]))?;
+        if matches!(cell, Cell::Choice) && value != row[*at] {
+            note(format!("{field} {:?} is read as {value}", &row[*at]));
+        }
         match key {
             // A sheet has 0 where an account gets no deposit.
-            Some(_) if field == "deposit" && value == "0" => {}
+            Some(_) if field == "deposit" && value == "0" => {
+                note(format!("{} is 0, so nothing is deposited", &header[*at]));
+            }
             Some(key) => fields.entry(field).or_insert(Value::Null)[key] = value,
             None => _ = fields.insert(field.clone(), value),
         }

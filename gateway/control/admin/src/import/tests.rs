@@ -106,6 +106,59 @@ fn exchange_info_gives_ranges_and_names_what_it_skips() {
     let expected = json!({"symbol": "AB", "base": "A", "quote": "B", "phase": "halted", "tick": "0.01",
         "price_min": "0.1", "lot": "1", "quantity_max": "92233720368"});
     assert_eq!(json!(import.rows[0].fields()), expected);
-    assert_eq!(import.notes, ["not imported: ICEBERG_PARTS"]);
+    assert_eq!(
+        import.notes,
+        [
+            "not imported: ICEBERG_PARTS".into(),
+            format!("line {}: maxPrice 0 is read as no value", import.rows[0].line)
+        ]
+    );
     assert!(file.lines().nth(import.rows[0].line - 1).unwrap().contains("\"symbol\""));
+}
+
+#[test]
+fn exchange_info_reports_each_status_and_key_that_it_does_not_take_as_written() {
+    let symbol = |name: &str, status: Value| {
+        let filter = json!({"filterType": "MIN_NOTIONAL", "notional": "5", "avgPriceMins": 5});
+        json!({"symbol": name, "status": status, "baseAsset": "A", "quoteAsset": "B",
+            "contractType": "PERPETUAL", "filters": [filter]})
+    };
+    let symbols = [symbol("X", json!("1")), symbol("Y", json!("1")), symbol("Z", Value::Null)];
+    let file = json!({"symbols": symbols}).to_string();
+    let import = Import::read(Kind::Instrument, file.as_bytes(), &[]).unwrap();
+    assert_eq!(import.rows[0].fields()["notional_min"], "5");
+    let expected = [
+        "keys not imported: MIN_NOTIONAL.avgPriceMins, contractType",
+        "line 1: a missing status is read as the phase continuous",
+        "line 1 and 1 more: status \"1\" is read as the phase closed",
+    ];
+    assert_eq!(import.notes, expected);
+}
+
+#[test]
+fn a_sheet_reports_what_it_does_not_take_as_written() {
+    let header = "Account;Colour;Status;Deposit USD;No\n";
+    let file = format!("{header}A;red;CLOSED;0;1\n{header}B;blue;active;0;1\nC;;;1,5;1\n");
+    let import = Import::read(Kind::Account, file.as_bytes(), &["ignore=*", "firm=@No+0"]).unwrap();
+    let expected = [
+        "the comma is read as the decimal mark",
+        "line 2 and 1 more: Deposit USD is 0, so nothing is deposited",
+        "line 3: a repeated header is skipped",
+        "line 1: column \"Account\" is read as name",
+        "line 1: column \"Colour\" is not imported",
+        "line 2 and 2 more: firm is not text, so +0 is dropped",
+        "line 2: status \"CLOSED\" is read as \"closed\"",
+    ];
+    assert_eq!(import.notes, expected);
+}
+
+#[test]
+fn skipping_lists_every_bad_row_and_keeps_neither_of_two_duplicates() {
+    let bad: String = (0..1500).map(|n| format!("BAD{n},x\n")).collect();
+    let file = format!("symbol,lot\nTWICE,1\n{bad}TWICE,2\nGOOD,1\n");
+    let read = |option| internal::read(Kind::Instrument, file.as_bytes(), &[option]);
+    let file = read("on_error=skip").unwrap();
+    assert!(file.bad_rows.iter().map(|fault| fault.line.unwrap()).eq(2..=1503));
+    assert!(file.import.rows.iter().map(|row| &row.id).eq(["GOOD"]));
+    assert!(!read("on_error=stop").unwrap().skips_bad_rows && read("on_error=ignore").is_err());
 }

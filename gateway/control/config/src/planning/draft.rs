@@ -2,14 +2,15 @@
 //!
 //! Checks names and types of fields. Next: `plan/` checks their meaning.
 
-use super::store::{Document, Store, firm_of};
+use super::import::Place;
+use super::store::{Document, Store};
 use admin::entity::{CREDENTIALS, REDACTED, status_of};
 use admin::tables::Status;
 use admin::{Fields, Key, Kind, Problem};
-use engine::{Engine, Rules};
-use sbe_schemas::header::fill_text;
+use engine::Rules;
 use sbe_schemas::types::AdminResult;
 use serde_json::Value;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The wanted state of an entity.
@@ -48,6 +49,10 @@ pub struct Draft {
     pub is_of_file: bool,
     /// It raises the limits that it would exceed, and does not store the deposits that it pays.
     pub is_import: bool,
+    /// Set if the import is a part of a file.
+    pub(super) place: Option<Place>,
+    /// Its plan is not logged, and so needs no catalog entries and audit notes.
+    pub is_dry_run: bool,
     /// The rules that all hosts of the cluster know; `None`: the newest.
     pub rules: Option<Rules>,
     /// The new baseline of these entities.
@@ -106,7 +111,7 @@ impl Draft {
                     .zip(of_file.get(name))
                     .is_some_and(|(new, old)| is_same_secret(&key, new, old));
                 if is_of_file {
-                    fields.remove(name);
+                    fields.to_mut().remove(name);
                     if kept.get(name) != of_file.get(name) {
                         self.warnings.push(format!(
                             "{key} keeps its credential: the {name} in this file was replaced"
@@ -118,54 +123,10 @@ impl Draft {
         }
     }
 
-    /// Creates entities, or changes the given fields.
-    pub fn import(&mut self, store: &Store, engine: &Engine, tables: &Fields) {
-        self.is_import = true;
-        let mut repeats_deposits = false;
-        let assets =
-            store.range(Kind::Asset, "").map(|(name, _)| (name.to_ascii_uppercase(), name));
-        let (assets, mut seen): (BTreeMap<_, _>, _) = (assets.collect(), BTreeSet::new());
-        // Two assets cannot differ only in case, unless a host's file has made them.
-        let spelled = |name: String| match assets.get(&name.to_ascii_uppercase()) {
-            Some(known) if !store.has(&Key::new(Kind::Asset, &name)) => (*known).into(),
-            _ => name,
-        };
-        for (kind, mut fields) in self.entities_in(tables) {
-            let key = Key::of(kind, &fields);
-            let mut is_unique = seen.insert(key.clone());
-            if let Some(Value::Object(deposits)) = fields.get_mut("deposit") {
-                let count = deposits.len();
-                *deposits = std::mem::take(deposits)
-                    .into_iter()
-                    .map(|(name, it)| (spelled(name), it))
-                    .collect();
-                is_unique &= deposits.len() == count;
-            }
-            for field in ["base", "quote"] {
-                if let Some(Value::String(name)) = fields.get_mut(field) {
-                    *name = spelled(std::mem::take(name));
-                }
-            }
-            repeats_deposits |= skip_paid_deposits(&mut fields, engine);
-            if is_unique {
-                let base = store.get(&key).unwrap_or_default();
-                self.patch(store, key, base, &fields);
-            } else {
-                self.problems.push(Problem::new(
-                    key,
-                    "it or a deposit is defined twice",
-                    "remove one",
-                ));
-            }
-        }
-        if repeats_deposits {
-            let warning =
-                "first deposits that were paid before are skipped; correct one with `ledger`";
-            self.warnings.push(warning.into());
-        }
-    }
-
-    fn entities_in(&mut self, tables: &Fields) -> Vec<(Kind, Fields)> {
+    pub(super) fn entities_in<'a>(
+        &mut self,
+        tables: impl IntoIterator<Item = (&'a String, &'a Value)>,
+    ) -> Vec<(Kind, Cow<'a, Fields>)> {
         let mut all = Vec::new();
         for (name, value) in tables {
             let Some(&kind) = Kind::ALL.iter().find(|kind| kind.table() == name) else {
@@ -179,12 +140,14 @@ impl Draft {
             };
             match (value, kind.list_field()) {
                 (_, Some(field)) => {
-                    all.push((kind, Fields::from_iter([(field.into(), value.clone())])))
+                    all.push((kind, Cow::Owned(Fields::from_iter([(field.into(), value.clone())]))))
                 }
-                (Value::Object(fields), _) => all.push((kind, fields.clone())),
+                (Value::Object(fields), _) => all.push((kind, Cow::Borrowed(fields))),
                 (Value::Array(items), _) if items.iter().all(Value::is_object) => {
                     all.extend(
-                        items.iter().filter_map(|item| Some((kind, item.as_object()?.clone()))),
+                        items
+                            .iter()
+                            .filter_map(|item| Some((kind, Cow::Borrowed(item.as_object()?)))),
                     );
                 }
                 _ => self.problems.push(Problem::new(
@@ -199,14 +162,16 @@ impl Draft {
 
     /// Adds the edit that sets `patch` on top of `base`, if that changes the entity.
     pub fn patch(&mut self, store: &Store, key: Key, base: Fields, patch: &Fields) {
-        let fix = format!("see `portcullis operate fields {}`", key.kind.name());
+        let fix = |kind: Kind| format!("see `portcullis operate fields {}`", kind.name());
         let known = self.properties.entry(key.kind).or_insert_with(|| key.kind.properties());
         let unknown = patch.keys().filter(|name| !known.contains_key(*name));
-        self.problems
-            .extend(unknown.map(|name| Problem::new(&key, format!("unknown field {name}"), &fix)));
+        self.problems.extend(
+            unknown.map(|name| Problem::new(&key, format!("unknown field {name}"), fix(key.kind))),
+        );
         let mut fields = patched(base, patch);
         fields.retain(|name, _| known.contains_key(name));
-        if !self.is_of_file && !store.has(&key) {
+        let before = store.get(&key);
+        if !self.is_of_file && before.is_none() {
             // A null must not turn off the balance checks of a new account.
             for (name, value) in defaults(key.kind) {
                 fields.entry(name).or_insert(value);
@@ -228,10 +193,13 @@ impl Draft {
             Err(error) => {
                 let field =
                     culprit(key.kind, &fields).map_or(String::new(), |name| format!(" {name}"));
-                return self.problems.push(Problem::new(format!("{key}{field}"), error, fix));
+                return self.problems.push(Problem::new(
+                    format!("{key}{field}"),
+                    error,
+                    fix(key.kind),
+                ));
             }
         };
-        let before = store.get(&key);
         if before.as_ref() != Some(&after) {
             self.edits.push(Edit { key, before, after, keeps_orders: false });
         }
@@ -241,23 +209,6 @@ impl Draft {
         self.rejection = Some(result);
         self.problems.push(problem);
     }
-}
-
-/// Removes the first deposits that an account has had. `true`: there were some.
-fn skip_paid_deposits(fields: &mut Fields, engine: &Engine) -> bool {
-    let name = fields.get("name").and_then(|name| fill_text(name.as_str()?.as_bytes()));
-    let firm = firm_of(fields);
-    let (Some(name), Some(Value::Object(deposits))) = (name, fields.get_mut("deposit")) else {
-        return false;
-    };
-    let (count, money) = (deposits.len(), engine.risk().money());
-    let is_paid = |asset| engine.risk().is_endowed(firm, &name, &money.asset_name(asset));
-    deposits.retain(|asset, _| !money.find_named(asset.as_bytes()).is_some_and(is_paid));
-    let has_skipped = deposits.len() < count;
-    if deposits.is_empty() {
-        fields.remove("deposit");
-    }
-    has_skipped
 }
 
 /// Where a new entity of a command differs from one of a host's file.

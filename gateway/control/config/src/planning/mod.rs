@@ -9,6 +9,7 @@
 mod check;
 pub mod draft;
 pub mod file;
+mod import;
 pub mod memory;
 pub mod plan;
 pub mod store;

@@ -47,16 +47,17 @@ fn of_customer(id: &str) -> Option<[(&'static str, Value); 6]> {
 }
 
 /// An entity as the catalog stores it. Accounts can be millions, so they leave out what is usual.
-pub fn stored(key: &Key, fields: &Fields) -> Document {
+/// `deposit` replaces that field.
+pub fn stored(key: &Key, fields: &Fields, deposit: Option<&Value>) -> Document {
     let usual = of_customer(&key.id).filter(|_| key.kind == Kind::Account);
-    let Some(usual) =
-        usual.filter(|usual| usual.iter().all(|(name, _)| fields.contains_key(*name)))
-    else {
-        return document(fields);
-    };
-    let mut fields = fields.clone();
-    fields.retain(|name, value| !usual.iter().any(|usual| usual.0 == name && usual.1 == *value));
-    document(&fields)
+    let usual = usual.filter(|usual| usual.iter().all(|(name, _)| fields.contains_key(*name)));
+    let all = fields.iter().map(|(name, value)| match deposit {
+        Some(deposit) if name == "deposit" => (name, deposit),
+        _ => (name, value),
+    });
+    let is_usual =
+        |name: &str, value: &Value| usual.iter().flatten().any(|it| it.0 == name && it.1 == *value);
+    document(&all.filter(|(name, value)| !is_usual(name, value)).collect::<BTreeMap<_, _>>())
 }
 
 /// The reverse.

@@ -4,18 +4,25 @@ use super::super::draft::{Draft, Edit};
 use super::super::store::{Store, typed};
 use crate::LimitsTable;
 use admin::entity::{fields_of, status_of};
+use admin::import::internal::Added;
 use admin::tables::{Status, customer_session};
-use admin::{Fields, Key, Kind};
+use admin::{Fields, Key, Kind, Problem};
 use engine::Engine;
+use engine::state::internal::capacities;
 use engine::state::risk::assets::NAME_BYTES_MAX;
 use serde_json::json;
 use std::collections::BTreeSet;
+
+/// Price pages for each instrument. With a fine tick each price takes a page, so this is a book of
+/// eight prices a side.
+const INSTRUMENT_PAGES: usize = 16;
 
 pub(super) fn add_to(draft: &mut Draft, store: &Store, engine: &Engine) {
     add_assets(draft, store);
     add_customer_sessions(draft, store);
     if draft.is_import {
-        raise_limits(draft, store, engine);
+        let added = draft.end_import();
+        raise_limits(draft, store, engine, added);
     }
 }
 
@@ -52,8 +59,10 @@ fn add_customer_sessions(draft: &mut Draft, store: &Store) {
     let accounts = keys.filter_map(|edit| edit.after.get("account")?.as_str());
     let firms: BTreeSet<u32> =
         accounts.filter_map(|id| id.split_once('/')?.0.parse().ok()).collect();
+    let members = draft.edits.iter().filter(|it| matches!(it.key.kind, Kind::Firm | Kind::Session));
+    let edited: BTreeSet<Key> = members.map(|edit| edit.key.clone()).collect();
     for firm in firms {
-        let exists = |key: &Key| store.has(key) || draft.edits.iter().any(|edit| edit.key == *key);
+        let exists = |key: &Key| store.has(key) || edited.contains(key);
         let key = Key::new(Kind::Session, customer_session(firm));
         if exists(&Key::new(Kind::Firm, firm)) && !exists(&key) {
             let fields = fields_of(&json!({"comp_id": key.id, "firm": firm, "customers": true}));
@@ -62,37 +71,53 @@ fn add_customer_sessions(draft: &mut Draft, store: &Store) {
     }
 }
 
-/// Raises each limit that the new entities would exceed, with a quarter to spare.
-fn raise_limits(draft: &mut Draft, store: &Store, engine: &Engine) {
+/// Raises each limit that the new entities would exceed, and sizes the price pages with the
+/// instruments.
+fn raise_limits(draft: &mut Draft, store: &Store, engine: &Engine, added: Added) {
     let key = Key::new(Kind::Limits, "");
     let Some(limits) = store.get(&key).filter(|_| draft.edits.iter().all(|edit| edit.key != key))
     else {
         return;
     };
-    let new =
-        |kind| draft.edits.iter().filter(|e| e.key.kind == kind && e.before.is_none()).count();
-    let (accounts, table) = (engine.risk().accounts(), typed::<LimitsTable>(Kind::Limits, &limits));
+    let capacities = capacities(engine);
+    let after = |name: &str, added: u32| {
+        let table = capacities.iter().find(|table| table.name == name);
+        table.expect("the engine has this table").used + added as usize
+    };
+    let table = typed::<LimitsTable>(Kind::Limits, &limits);
+    let instruments = after("instruments", added.instruments);
+    // Each session has room for two sets of permissions.
+    let sessions =
+        after("sessions", added.sessions).max(after("permissions", added.permissions).div_ceil(2));
     // A session may bring a firm and an account of its own.
-    let parties = accounts.firms().len().max(accounts.count() as usize) + new(Kind::Session);
+    let parties = after("firms", added.firms).max(after("accounts", added.accounts))
+        + added.sessions as usize;
     let sizes = [
-        (
-            "instruments_max",
-            table.instruments_max,
-            engine.instruments().len() + new(Kind::Instrument),
-        ),
-        (
-            "assets_max",
-            table.assets_max,
-            engine.risk().money().assets_len() as usize + new(Kind::Asset),
-        ),
-        ("sessions_max", table.sessions_max, engine.sessions().len() + new(Kind::Session)),
-        ("accounts_max", table.accounts_max, parties + new(Kind::Account).max(new(Kind::Firm))),
+        ("instruments_max", table.instruments_max, instruments),
+        ("assets_max", table.assets_max, after("assets", added.assets)),
+        ("sessions_max", table.sessions_max, sessions),
+        ("accounts_max", table.accounts_max, parties),
     ];
-    let exceeded = sizes.into_iter().filter(|(_, max, needed)| *needed > *max as usize);
-    let raised = exceeded.map(|(name, _, needed)| {
+    let mut raised = Fields::new();
+    for (name, _, needed) in sizes.into_iter().filter(|(_, max, needed)| *needed > *max as usize) {
         let most = crate::limit_max(name) as usize;
-        (name.into(), (needed + needed / 4).min(most).max(needed).into())
-    });
-    let raised: Fields = raised.collect();
+        if needed > most {
+            let problem = format!("the import needs at least {needed}, and {most} is the maximum");
+            let fix = "import fewer rows, or use another partition for the rest";
+            draft.problems.push(Problem::new(format!("limits.{name}"), problem, fix));
+        }
+        raised.insert(name.into(), with_spare(needed).min(most).into());
+    }
+    // A page in use has at least one order.
+    let pages_most = table.orders_max.min(crate::limit_max("pages_max")) as usize;
+    let pages = instruments * INSTRUMENT_PAGES;
+    if added.instruments > 0 && pages.min(pages_most) > table.pages_max as usize {
+        raised.insert("pages_max".into(), with_spare(pages).min(pages_most).into());
+    }
     draft.patch(store, key, limits, &raised);
+}
+
+/// Enough for the use to stay below 80 %, where the sample alerts begin.
+const fn with_spare(needed: usize) -> usize {
+    needed + needed / 3
 }

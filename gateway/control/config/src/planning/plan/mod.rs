@@ -14,6 +14,7 @@ pub mod mixed_versions;
 mod session_account;
 
 use super::draft::{Draft, Edit};
+use super::import::Place;
 use super::memory::Growth;
 use super::store::{
     BASELINE, Document, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, stored,
@@ -22,10 +23,11 @@ use super::store::{
 use crate::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
 use admin::entity::{FIRST_ORDERS_MAX, status_of};
+use admin::import::internal::PartResult;
 use admin::response::Change;
 use admin::secrets::SEALED;
 use admin::tables::Status;
-use admin::{Key, Kind, Problem};
+use admin::{Fields, Key, Kind, Problem};
 use engine::log::admin_request as log;
 use engine::partition::ReferenceDataError;
 use engine::rules::admin::validation::Validator;
@@ -43,6 +45,8 @@ const BASELINE_CHUNK: usize = 64;
 pub struct Plan {
     pub steps: Vec<log::Change>,
     pub changes: Vec<Change>,
+    /// For a part of an import, in place of `changes`.
+    pub summary: Option<PartResult>,
     pub problems: Vec<Problem>,
     /// A more specific result than `Invalid`.
     pub rejection: Option<AdminResult>,
@@ -80,6 +84,8 @@ impl Plan {
             warnings,
             is_of_file,
             is_import,
+            place,
+            is_dry_run,
             baseline,
             file_digest,
             ..
@@ -97,6 +103,8 @@ impl Plan {
             settings: &settings,
             is_of_file,
             is_import,
+            place,
+            is_dry_run,
             has_earlier_hosts,
             rules,
             baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
@@ -130,6 +138,7 @@ impl Plan {
             planner.close_unlisted();
         }
         let mut plan = planner.plan;
+        plan.summary = planner.place.map(|place| place.result);
         if has_earlier_hosts && plan.problems.is_empty() {
             plan.problems.extend(mixed_versions::problem_of_steps(&plan.steps));
         }
@@ -165,6 +174,8 @@ struct Planner<'a> {
     settings: &'a Config,
     is_of_file: bool,
     is_import: bool,
+    place: Option<Place>,
+    is_dry_run: bool,
     has_earlier_hosts: bool,
     /// The rules that all hosts know.
     rules: Rules,
@@ -268,18 +279,19 @@ impl<'a> Planner<'a> {
 
     fn store_edit(&mut self, edit: &Edit) {
         let Edit { key, before, after, .. } = edit;
-        let change = Change {
-            effects: std::mem::take(&mut self.effects),
-            ..Change::between(key, before.as_ref(), after)
-        };
-        if self.is_import && key.kind == Kind::Account {
-            // Its deposits are paid, and are in the audit trail.
-            let kept = before.as_ref().and_then(|before| before.get("deposit").cloned());
-            let mut after = after.clone();
-            after.insert("deposit".into(), kept.unwrap_or_else(|| serde_json::json!({})));
-            self.step.put(key.in_catalog().as_bytes(), &stored(key, &after));
+        let effects = std::mem::take(&mut self.effects);
+        let change = if self.is_dry_run && self.place.is_some() && before.is_none() {
+            // It is only counted.
+            Change { key: key.clone(), before: None, after: Fields::new(), effects }
         } else {
-            self.step.put(key.in_catalog().as_bytes(), &stored(key, after));
+            Change { effects, ..Change::between(key, before.as_ref(), after) }
+        };
+        if !self.is_dry_run {
+            // The deposits of an import are paid, and are in the audit trail.
+            let none = Fields::new().into();
+            let kept = before.as_ref().and_then(|before| before.get("deposit")).unwrap_or(&none);
+            let deposit = (self.is_import && key.kind == Kind::Account).then_some(kept);
+            self.step.put(key.in_catalog().as_bytes(), &stored(key, after, deposit));
         }
         self.plan.changes.push(change);
         let hmac_key = after.get("hmac_key").and_then(|key| key.as_str());
@@ -289,11 +301,15 @@ impl<'a> Planner<'a> {
 
     fn end_step(&mut self) {
         let per_note = if self.has_earlier_hosts { 1 } else { Note::PACKED_MAX };
-        for changes in self.plan.changes[self.noted..].chunks(per_note) {
+        for changes in self.plan.changes[self.noted..].chunks(per_note).filter(|_| !self.is_dry_run)
+        {
             match changes {
                 [only] => self.step.note(&document(&Note::Change(only.clone()))),
                 several => self.step.note(&Note::pack(several)),
             }
+        }
+        if let Some(place) = &mut self.place {
+            self.plan.changes.drain(..).for_each(|change| place.count(change));
         }
         self.noted = self.plan.changes.len();
         self.plan.steps.push(std::mem::take(&mut self.step));
