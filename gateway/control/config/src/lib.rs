@@ -41,6 +41,7 @@ use sbe_schemas::types::Decimal8;
 use sbe_schemas::{Amount, AmountError, journal as j};
 use serde::Deserialize;
 use std::collections::HashMap;
+use std::fmt::Display;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
@@ -239,10 +240,10 @@ impl Config {
     }
 
     /// A positive decimal that fits 64 bits.
-    fn decimal(&self, key: String, text: &str) -> Result<Decimal8, ConfigError> {
-        self.amount(key.clone(), text)?.narrow().ok_or_else(|| {
+    fn decimal(&self, key: impl Display, text: &str) -> Result<Decimal8, ConfigError> {
+        self.amount(&key, text)?.narrow().ok_or_else(|| {
             self.error(
-                key,
+                key.to_string(),
                 format!("{text:?} is too large for this key"),
                 "use at most \"92233720368\"",
             )
@@ -250,7 +251,7 @@ impl Config {
     }
 
     /// A positive amount.
-    fn amount(&self, key: String, text: &str) -> Result<Amount, ConfigError> {
+    fn amount(&self, key: impl Display, text: &str) -> Result<Amount, ConfigError> {
         let problem = match text.parse() {
             Ok(amount) if amount > Amount::ZERO => return Ok(amount),
             Ok(_) | Err(AmountError::Format) => {
@@ -259,7 +260,7 @@ impl Config {
             Err(error) => error.to_string(),
         };
         let fix = "write it as a string from \"0.00000001\" up, like \"0.01\"";
-        Err(self.error(key, format!("{text:?} {problem}"), fix))
+        Err(self.error(key.to_string(), format!("{text:?} {problem}"), fix))
     }
 
     /// The definitions in the file, for a partition without the admin service. Tick tables, rates,

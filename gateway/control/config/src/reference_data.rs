@@ -21,6 +21,7 @@ use sbe_schemas::types::{
     self, Boolean, CancelOnDisconnect, Decimal8, Protocol, SelfTrade as Mode,
     SelfTradeScope as Scope,
 };
+use std::fmt::{self, Display};
 
 /// Shortest interval of indicative prices. Calculating one walks the crossed part of a book.
 const INDICATIVE_MS_MIN: u32 = 100;
@@ -403,7 +404,7 @@ impl Config {
         account: &Account,
         index: &TableIndex<'_>,
     ) -> Result<j::AccountDefine, ConfigError> {
-        let key = |name: &str| format!("account[{n}].{name}");
+        let key = |name| AccountKey(n, [name, ""]);
         self.check_firm(key("firm"), account.firm, index)?;
         let optional = |name, text: &Option<String>| self.optional_decimal(key(name), text);
         Ok(j::AccountDefine {
@@ -444,14 +445,14 @@ impl Config {
         index: &TableIndex<'_>,
     ) -> Result<Vec<j::Transfer>, ConfigError> {
         let transfer = |(asset, amount): (&String, &String)| {
-            let key = format!("account[{n}].deposit.{asset}");
+            let key = AccountKey(n, ["deposit.", asset]);
             if !index.assets.contains(asset.as_str()) {
                 let fix = "use the base or quote of an instrument";
-                return Err(self.error(key, "no instrument has this asset", fix));
+                return Err(self.error(key.to_string(), "no instrument has this asset", fix));
             }
             let (amount, wide_amount) = self.amount(key, amount)?.split();
             Ok(j::Transfer {
-                account: self.name(format!("account[{n}].name"), &account.name)?,
+                account: self.name(AccountKey(n, ["name", ""]), &account.name)?,
                 firm: account.firm.into(),
                 amount,
                 wide_amount,
@@ -509,7 +510,7 @@ impl Config {
 
     fn check_firm(
         &self,
-        key: String,
+        key: impl Display,
         number: u32,
         index: &TableIndex<'_>,
     ) -> Result<(), ConfigError> {
@@ -517,7 +518,7 @@ impl Config {
             true => Ok(()),
             false => {
                 let fix = "add a [[firm]] with this number, or run `create firm` first";
-                Err(self.error(key, format!("there is no firm {number}"), fix))
+                Err(self.error(key.to_string(), format!("there is no firm {number}"), fix))
             }
         }
     }
@@ -525,20 +526,20 @@ impl Config {
     /// Checks the length and the characters of a name.
     pub(crate) fn name<const N: usize>(
         &self,
-        key: String,
+        key: impl Display,
         text: &str,
     ) -> Result<[u8; N], ConfigError> {
         let name = fill_text::<N>(text.as_bytes()).filter(|_| is_name(text));
         name.ok_or_else(|| {
             let fix = format!("use 1 to {N} printable ASCII characters without spaces");
-            self.error(key, format!("{text:?} is not allowed"), &fix)
+            self.error(key.to_string(), format!("{text:?} is not allowed"), &fix)
         })
     }
 
     /// A name; absent: empty.
     pub(super) fn optional_name<const N: usize>(
         &self,
-        key: String,
+        key: impl Display,
         text: &Option<String>,
     ) -> Result<[u8; N], ConfigError> {
         text.as_deref().map_or(Ok([0; N]), |text| self.name(key, text))
@@ -555,10 +556,19 @@ impl Config {
     /// A positive decimal; absent: 0.
     pub(super) fn optional_decimal(
         &self,
-        key: String,
+        key: impl Display,
         text: &Option<String>,
     ) -> Result<Decimal8, ConfigError> {
         text.as_deref().map_or(Ok(Decimal8::new(0)), |text| self.decimal(key, text))
+    }
+}
+
+/// The key of a field of an account. Accounts can be millions, so only an error formats it.
+struct AccountKey<'a, N>(N, [&'a str; 2]);
+
+impl<N: Label> Display for AccountKey<'_, N> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "account[{}].{}", self.0, self.1.concat())
     }
 }
 

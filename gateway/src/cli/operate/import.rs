@@ -23,7 +23,7 @@ const fn part_rows(kind: Kind) -> usize {
         // Tokens must differ, and are never repeated to another part.
         Kind::AdminKey => usize::MAX,
         // The plan of a small part stays in the processor's cache.
-        Kind::Account | Kind::ApiKey => 1000,
+        Kind::Account | Kind::ApiKey => 2000,
         _ => 5000,
     }
 }

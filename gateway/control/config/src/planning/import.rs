@@ -13,7 +13,7 @@ use sbe_schemas::header::fill_text;
 use serde::Deserialize;
 use serde_json::Value;
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// A firm or session with one of these fields takes a row of the engine's permissions.
 const PERMISSIONS: [&str; 5] =
@@ -38,19 +38,19 @@ impl Place {
 }
 
 /// The names of assets, by their name in capitals.
-struct Spellings {
-    names: HashSet<String>,
-    by_capitals: BTreeMap<String, String>,
+struct Spellings<'a> {
+    names: HashSet<&'a str>,
+    by_capitals: HashMap<String, &'a str>,
 }
 
-impl Spellings {
+impl Spellings<'_> {
     /// The asset from which a new name differs only in case.
-    fn other_than(&self, name: &str) -> Option<&String> {
+    fn other_than(&self, name: &str) -> Option<&str> {
         // Two assets can differ only in case if one request or file has made them.
         if self.names.contains(name) {
             None
         } else {
-            self.by_capitals.get(&name.to_ascii_uppercase())
+            self.by_capitals.get(&name.to_ascii_uppercase()).copied()
         }
     }
 }
@@ -63,11 +63,12 @@ impl Draft {
             self.begin_part(store, part);
         }
         let earlier = self.edits.iter().filter(|edit| edit.key.kind == Kind::Asset);
+        let earlier: Vec<String> = earlier.map(|edit| edit.key.id.clone()).collect();
         let stored = store.range(Kind::Asset, "").map(|(name, _)| name);
-        let names: Vec<&str> = stored.chain(earlier.map(|edit| edit.key.id.as_str())).collect();
+        let names: Vec<&str> = stored.chain(earlier.iter().map(String::as_str)).collect();
         let spellings = Spellings {
-            by_capitals: names.iter().map(|it| (it.to_ascii_uppercase(), (*it).into())).collect(),
-            names: names.into_iter().map(Into::into).collect(),
+            by_capitals: names.iter().map(|it| (it.to_ascii_uppercase(), *it)).collect(),
+            names: names.into_iter().collect(),
         };
         let (mut seen, mut warnings) = (HashSet::new(), BTreeSet::new());
         for (kind, mut fields) in self.entities_in(tables.iter().filter(|(name, _)| *name != PART))
@@ -170,13 +171,13 @@ fn added_by<'a>(edits: impl Iterator<Item = &'a Edit>) -> Added {
 /// Spells assets as the venue does, and reports each. `false`: two deposits are of one asset.
 fn respell(
     fields: &mut Cow<'_, Fields>,
-    spellings: &Spellings,
+    spellings: &Spellings<'_>,
     warnings: &mut BTreeSet<String>,
 ) -> bool {
     let mut known = |name: &str| {
         let known = spellings.other_than(name)?;
         warnings.insert(format!("asset {name} is read as {known}"));
-        Some(known.clone())
+        Some(known.to_owned())
     };
     for field in ["base", "quote"] {
         if let Some(name) = fields.get(field).and_then(Value::as_str).and_then(&mut known) {

@@ -9,6 +9,7 @@ use admin::{Fields, Key, Kind};
 use engine::Engine;
 use engine::state::admin::catalog::Entry;
 use sbe_schemas::header::text;
+use serde::Serializer;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -57,7 +58,9 @@ pub fn stored(key: &Key, fields: &Fields, deposit: Option<&Value>) -> Document {
     });
     let is_usual =
         |name: &str, value: &Value| usual.iter().flatten().any(|it| it.0 == name && it.1 == *value);
-    document(&all.filter(|(name, value)| !is_usual(name, value)).collect::<BTreeMap<_, _>>())
+    let mut json = serde_json::Serializer::new(Vec::new());
+    json.collect_map(all.filter(|(name, value)| !is_usual(name, value))).expect("keys are strings");
+    json.into_inner().into()
 }
 
 /// The reverse.

@@ -35,6 +35,7 @@ use engine::{Engine, Rules};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, EntityKind, EntityStatus, MassActionScope, MassActionType};
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Baseline entries in one commit.
@@ -117,6 +118,7 @@ impl Plan {
                 .collect(),
             index: TableIndex::default(),
             asset_spellings: BTreeMap::new(),
+            statuses: RefCell::default(),
             noted: 0,
             validator: Validator::new(engine),
             step: log::Change::default(),
@@ -186,6 +188,8 @@ struct Planner<'a> {
     index: TableIndex<'a>,
     /// The assets before, by their name in capitals.
     asset_spellings: BTreeMap<String, &'a str>,
+    /// Of the firms and assets that were looked up: every account of an import asks for them.
+    statuses: RefCell<BTreeMap<Key, Option<Status>>>,
     validator: Validator<'a>,
     /// Changes whose note is in a step.
     noted: usize,
@@ -377,10 +381,15 @@ impl<'a> Planner<'a> {
 
     /// The status of an entity; `None`: it does not exist.
     fn status(&self, key: &Key) -> Option<Status> {
-        self.edits
-            .get(key)
-            .map(|edit| status_of(&edit.after))
-            .or_else(|| Some(status_of(&self.store.get(key)?)))
+        if let Some(status) = self.statuses.borrow().get(key) {
+            return *status;
+        }
+        let edited = self.edits.get(key).map(|edit| status_of(&edit.after));
+        let status = edited.or_else(|| Some(status_of(&self.store.get(key)?)));
+        if matches!(key.kind, Kind::Firm | Kind::Asset) {
+            self.statuses.borrow_mut().insert(key.clone(), status);
+        }
+        status
     }
 
     fn error(&self, key: &Key, problem: impl Into<String>, fix: &str) -> Checked {
