@@ -9,6 +9,7 @@ mod import;
 mod journal;
 mod markets;
 mod outdated_fields;
+mod restrictions;
 mod session_accounts;
 
 use crate::kill::venue::small;
