@@ -249,7 +249,7 @@ impl Service {
                 });
             }
             let mut draft = draft(service, &store, engine);
-            draft.rules = Some(service.rules());
+            (draft.rules, draft.is_dry_run) = (Some(service.rules()), dry_run);
             if store.file_digest.is_none() && draft.file_digest.is_none() {
                 return Err(Box::new(Response::unavailable(
                     "the leader's file is not in the log yet; `drift` shows why",
@@ -272,7 +272,14 @@ impl Service {
         }
         plan.revoked.iter().for_each(|id| self.set_access(id, None));
         withheld.sessions.extend(plan.revoked);
-        let response = self.with_details(self.log(header, plan.steps)?)?;
+        let response = match (self.log(header, plan.steps)?, plan.summary) {
+            (response, Some(summary)) if response.ok => {
+                let published = self.on_engine(|_, _| ());
+                published.map_err(|_| Response::unknown("the venue is still catching up"))?;
+                Response { data: Some(json!(summary)), ..response }
+            }
+            (response, _) => self.with_details(response)?,
+        };
         self.restore(&mut withheld);
         Ok(Response { warnings: plan.warnings, ..response })
     }
@@ -297,7 +304,7 @@ impl Service {
         }
     }
 
-    fn log(&self, header: Header, mut steps: Vec<Change>) -> Handled<Response> {
+    pub(super) fn log(&self, header: Header, mut steps: Vec<Change>) -> Handled<Response> {
         steps.insert(0, header.description);
         let answer = self.link.execute(Some(&header.request), &steps)?;
         self.confirmed.fetch_max(answer.seq, Ordering::AcqRel);
@@ -312,12 +319,14 @@ impl Service {
 
     /// Adds the changes and problems from the log, so that a retry gets the same response. Returns
     /// once this host has published them.
-    fn with_details(self: &Arc<Self>, response: Response) -> Handled<Response> {
+    pub(super) fn with_details(self: &Arc<Self>, response: Response) -> Handled<Response> {
         let seq = response.sequence.filter(|_| response.result != "RequestIdReused");
         let stored = self.on_engine(move |_, engine| engine.admin().requests.at(seq?).cloned());
         let stored =
             stored.map_err(|_| Response::unknown("the venue is still catching up with its log"))?;
-        let Some(entry) = stored.as_ref().map(audit_entry) else { return Ok(response) };
+        let Some(entry) = stored.as_ref().map(|it| audit_entry(it).entry) else {
+            return Ok(response);
+        };
         Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
             .with_problems(entry.problems))
     }
@@ -333,13 +342,14 @@ fn preview(mut plan: Plan) -> Response {
     Response {
         affected: plan.affected as u32,
         changes: plan.changes,
+        data: plan.summary.map(|summary| json!(summary)),
         warnings: plan.warnings,
         changes_omitted,
         ..Response::of(AdminResult::Done)
     }
 }
 
-fn rejection(result: AdminResult, problems: Vec<Problem>) -> Change {
+pub(super) fn rejection(result: AdminResult, problems: Vec<Problem>) -> Change {
     let mut step = Change::rejection(result);
     limited(problems).into_iter().for_each(|problem| step.note(&document(&Note::Problem(problem))));
     step

@@ -3,19 +3,20 @@
 use super::actions::LEDGER_KINDS;
 use super::{Handled, Service};
 use crate::operator::show;
-use admin::audit::{AuditEntry, Note, decimal, timestamp};
-use admin::entity::{CREDENTIALS, redacted, status_of};
+use admin::audit::{Note, decimal, timestamp};
+use admin::entity::{redacted, status_of};
+use admin::internal::AttributedEntry;
 use admin::request::{LedgerEntry, LedgerKind, PAGE_MAX, Paging};
 use admin::response::{Booking, Page};
 use admin::tables::Role;
 use admin::{Fields, Kind, Query, Response};
 use config::planning::draft::not_found;
+use config::planning::export::export;
 use config::planning::store::{Store, entity, name_of};
 use engine::Engine;
 use engine::state::admin::requests::Request;
 use sbe_schemas::types::AdminResult;
 use serde_json::{Value, json};
-use std::ops::Range;
 use std::sync::Arc;
 
 /// Changes in one response, which must fit a message of the log stream.
@@ -36,8 +37,7 @@ impl Service {
         let missing = |error: &str| Response::rejected(AdminResult::NotFound, error);
         Ok(match query {
             Query::Show(words, paging) => {
-                let first = position(&paging)? as usize;
-                Response::data(self.show(words, first..first.saturating_add(limit(&paging)?))?)
+                Response::data(self.show(words, cursor(&paging)?, limit(&paging)?)?)
             }
             Query::Status => Response::data(self.status(author, role)),
             _ if !self.has_requests() => Response::unavailable(super::commands::UPGRADE_FIRST),
@@ -63,7 +63,7 @@ impl Service {
                     );
                     return Ok(Response::rejected(AdminResult::Invalid, error));
                 }
-                Response::data(export(&self.store()))
+                Response::data(self.on_engine(|service, engine| export(&service.store(), engine))?)
             }
             Query::Audit(paging) => {
                 let (after, limit) = (position(&paging)?, limit(&paging)?);
@@ -87,8 +87,13 @@ impl Service {
     }
 
     /// These rows of a table of the trading state.
-    pub(super) fn show(self: &Arc<Self>, words: String, rows: Range<usize>) -> Handled<Value> {
-        let table = self.read(move |engine| show::table(&words, engine, rows))?;
+    pub(super) fn show(
+        self: &Arc<Self>,
+        words: String,
+        first: show::Cursor,
+        limit: usize,
+    ) -> Handled<Value> {
+        let table = self.read(move |engine| show::table(&words, engine, first, limit))?;
         Ok(json!(table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?))
     }
 
@@ -98,9 +103,8 @@ impl Service {
         let (options, words): (Vec<_>, Vec<_>) = line.split_whitespace().partition(is_option);
         let paging = admin::words::paging(&options);
         let paging = paging.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
-        let (first, count) =
-            (position(&paging)? as usize, limit_of(&paging, show::ROWS_MAX, show::ROWS_MAX)?);
-        self.show(words.join(" "), first..first + count)
+        let limit = limit_of(&paging, show::ROWS_MAX, show::ROWS_MAX)?;
+        self.show(words.join(" "), cursor(&paging)?, limit)
     }
 
     pub(super) fn read<T: Send + 'static>(
@@ -123,6 +127,11 @@ fn limit_of(paging: &Paging, default: usize, max: usize) -> Handled<usize> {
     limit.ok_or_else(|| {
         Response::rejected(AdminResult::Invalid, format!("limit must be 1 to {max}")).into()
     })
+}
+
+pub(super) fn cursor(paging: &Paging) -> Handled<show::Cursor> {
+    let cursor = show::Cursor::parse(paging.after.as_deref());
+    Ok(cursor.map_err(|error| Response::rejected(AdminResult::Invalid, error))?)
 }
 
 pub(super) fn position(paging: &Paging) -> Handled<u64> {
@@ -153,24 +162,6 @@ fn list(store: &Store, kind: Kind, after: Option<&str>, limit: usize) -> Page<Fi
     }
 }
 
-fn export(store: &Store) -> Fields {
-    let mut tables = Fields::new();
-    for &kind in Kind::ALL {
-        let mut all: Vec<Fields> =
-            store.in_order(kind).into_iter().map(|(_, fields)| fields).collect();
-        all.iter_mut()
-            .for_each(|fields| fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str())));
-        let table = match (all.first(), kind.list_field()) {
-            (None, _) => continue,
-            (Some(only), Some(field)) => only[field].clone(),
-            (Some(only), None) if kind.is_singleton() => json!(only),
-            _ => json!(all),
-        };
-        tables.insert(kind.table().into(), table);
-    }
-    tables
-}
-
 /// A page ends early if it has many changes, and before a request that has no result yet.
 fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     let (mut items, mut notes) = (Vec::<Request>::new(), 0);
@@ -190,11 +181,12 @@ fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     Page { items, next: None }
 }
 
-pub(super) fn audit_entry(request: &Request) -> AuditEntry {
-    let mut entry = AuditEntry::of(request).expect("a leader wrote the notes");
+pub(super) fn audit_entry(request: &Request) -> AttributedEntry {
+    let AttributedEntry { mut entry, values } =
+        AttributedEntry::of(request).expect("a leader wrote the notes");
     entry.changes_omitted = entry.changes.len().saturating_sub(CHANGES_MAX);
     entry.changes.truncate(CHANGES_MAX);
-    entry
+    AttributedEntry { entry, values }
 }
 
 fn booking(engine: &Engine, reference: String) -> Option<Booking> {

@@ -1,12 +1,15 @@
 //! Administration through `portcullis operate` (docs/administration.md).
 
 mod asset_names;
+mod capacity;
 mod cluster;
 mod commands;
 mod files;
 mod import;
+mod journal;
 mod markets;
 mod outdated_fields;
+mod restrictions;
 mod session_accounts;
 
 use crate::kill::venue::small;

@@ -4,9 +4,10 @@
 //! A check that depends on other entities or on the state applies only to the fields that an edit
 //! changes. Otherwise a later change elsewhere could prevent the suspension of an entity.
 //!
-//! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys)
-//! and `session_account.rs`.
+//! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys),
+//! `deposits.rs` and `session_account.rs`.
 
+mod deposits;
 mod implied;
 mod market;
 mod members;
@@ -14,7 +15,10 @@ pub mod mixed_versions;
 mod session_account;
 
 use super::draft::{Draft, Edit};
+use super::export::omit_unwritten;
+use super::import::Place;
 use super::memory::Growth;
+use super::phases::Scheduled;
 use super::store::{
     BASELINE, Document, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, stored,
     typed,
@@ -22,10 +26,11 @@ use super::store::{
 use crate::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
 use admin::entity::{FIRST_ORDERS_MAX, status_of};
+use admin::import::internal::PartResult;
 use admin::response::Change;
 use admin::secrets::SEALED;
 use admin::tables::Status;
-use admin::{Key, Kind, Problem};
+use admin::{Fields, Key, Kind, Problem};
 use engine::log::admin_request as log;
 use engine::partition::ReferenceDataError;
 use engine::rules::admin::validation::Validator;
@@ -33,6 +38,7 @@ use engine::{Engine, Rules};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, EntityKind, EntityStatus, MassActionScope, MassActionType};
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Baseline entries in one commit.
@@ -43,6 +49,8 @@ const BASELINE_CHUNK: usize = 64;
 pub struct Plan {
     pub steps: Vec<log::Change>,
     pub changes: Vec<Change>,
+    /// For a part of an import, in place of `changes`.
+    pub summary: Option<PartResult>,
     pub problems: Vec<Problem>,
     /// A more specific result than `Invalid`.
     pub rejection: Option<AdminResult>,
@@ -60,6 +68,9 @@ pub struct Plan {
 impl Plan {
     /// `store` must be up to date with `engine`.
     pub fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
+        if draft.is_apply {
+            omit_unwritten(&mut draft.edits, engine);
+        }
         implied::add_to(&mut draft, store, engine);
         let rules = draft.rules.unwrap_or(Rules::NEWEST);
         let has_earlier_hosts = !rules.has_customers();
@@ -79,7 +90,10 @@ impl Plan {
             rejection,
             warnings,
             is_of_file,
+            is_apply,
             is_import,
+            place,
+            is_dry_run,
             baseline,
             file_digest,
             ..
@@ -96,7 +110,15 @@ impl Plan {
             engine,
             settings: &settings,
             is_of_file,
+            is_apply,
             is_import,
+            place,
+            is_dry_run,
+            // The instruments of a first file begin as it says.
+            scheduled: match store.file_digest {
+                Some(_) => Scheduled::new(&settings, engine),
+                None => Scheduled::default(),
+            },
             has_earlier_hosts,
             rules,
             baseline: baseline.iter().map(|(key, document)| (key, document)).collect(),
@@ -109,6 +131,7 @@ impl Plan {
                 .collect(),
             index: TableIndex::default(),
             asset_spellings: BTreeMap::new(),
+            statuses: RefCell::default(),
             noted: 0,
             validator: Validator::new(engine),
             step: log::Change::default(),
@@ -130,6 +153,7 @@ impl Plan {
             planner.close_unlisted();
         }
         let mut plan = planner.plan;
+        plan.summary = planner.place.map(|place| place.result);
         if has_earlier_hosts && plan.problems.is_empty() {
             plan.problems.extend(mixed_versions::problem_of_steps(&plan.steps));
         }
@@ -164,7 +188,11 @@ struct Planner<'a> {
     engine: &'a Engine,
     settings: &'a Config,
     is_of_file: bool,
+    is_apply: bool,
     is_import: bool,
+    place: Option<Place>,
+    is_dry_run: bool,
+    scheduled: Scheduled<'a>,
     has_earlier_hosts: bool,
     /// The rules that all hosts know.
     rules: Rules,
@@ -175,6 +203,8 @@ struct Planner<'a> {
     index: TableIndex<'a>,
     /// The assets before, by their name in capitals.
     asset_spellings: BTreeMap<String, &'a str>,
+    /// Of the firms and assets that were looked up: every account of an import asks for them.
+    statuses: RefCell<BTreeMap<Key, Option<Status>>>,
     validator: Validator<'a>,
     /// Changes whose note is in a step.
     noted: usize,
@@ -268,18 +298,19 @@ impl<'a> Planner<'a> {
 
     fn store_edit(&mut self, edit: &Edit) {
         let Edit { key, before, after, .. } = edit;
-        let change = Change {
-            effects: std::mem::take(&mut self.effects),
-            ..Change::between(key, before.as_ref(), after)
-        };
-        if self.is_import && key.kind == Kind::Account {
-            // Its deposits are paid, and are in the audit trail.
-            let kept = before.as_ref().and_then(|before| before.get("deposit").cloned());
-            let mut after = after.clone();
-            after.insert("deposit".into(), kept.unwrap_or_else(|| serde_json::json!({})));
-            self.step.put(key.in_catalog().as_bytes(), &stored(key, &after));
+        let effects = std::mem::take(&mut self.effects);
+        let change = if self.is_dry_run && self.place.is_some() && before.is_none() {
+            // It is only counted.
+            Change { key: key.clone(), before: None, after: Fields::new(), effects }
         } else {
-            self.step.put(key.in_catalog().as_bytes(), &stored(key, after));
+            Change { effects, ..Change::between(key, before.as_ref(), after) }
+        };
+        if !self.is_dry_run {
+            // The deposits of an import are paid, and are in the audit trail.
+            let none = Fields::new().into();
+            let kept = before.as_ref().and_then(|before| before.get("deposit")).unwrap_or(&none);
+            let deposit = (self.is_import && key.kind == Kind::Account).then_some(kept);
+            self.step.put(key.in_catalog().as_bytes(), &stored(key, after, deposit));
         }
         self.plan.changes.push(change);
         let hmac_key = after.get("hmac_key").and_then(|key| key.as_str());
@@ -289,11 +320,15 @@ impl<'a> Planner<'a> {
 
     fn end_step(&mut self) {
         let per_note = if self.has_earlier_hosts { 1 } else { Note::PACKED_MAX };
-        for changes in self.plan.changes[self.noted..].chunks(per_note) {
+        for changes in self.plan.changes[self.noted..].chunks(per_note).filter(|_| !self.is_dry_run)
+        {
             match changes {
                 [only] => self.step.note(&document(&Note::Change(only.clone()))),
                 several => self.step.note(&Note::pack(several)),
             }
+        }
+        if let Some(place) = &mut self.place {
+            self.plan.changes.drain(..).for_each(|change| place.count(change));
         }
         self.noted = self.plan.changes.len();
         self.plan.steps.push(std::mem::take(&mut self.step));
@@ -361,10 +396,15 @@ impl<'a> Planner<'a> {
 
     /// The status of an entity; `None`: it does not exist.
     fn status(&self, key: &Key) -> Option<Status> {
-        self.edits
-            .get(key)
-            .map(|edit| status_of(&edit.after))
-            .or_else(|| Some(status_of(&self.store.get(key)?)))
+        if let Some(status) = self.statuses.borrow().get(key) {
+            return *status;
+        }
+        let edited = self.edits.get(key).map(|edit| status_of(&edit.after));
+        let status = edited.or_else(|| Some(status_of(&self.store.get(key)?)));
+        if matches!(key.kind, Kind::Firm | Kind::Asset) {
+            self.statuses.borrow_mut().insert(key.clone(), status);
+        }
+        status
     }
 
     fn error(&self, key: &Key, problem: impl Into<String>, fix: &str) -> Checked {
