@@ -89,12 +89,14 @@ pub(super) fn plan(
     Ok(planned)
 }
 
-/// Adds the ids of the approvals that a request waits for to its response.
+/// Adds the id under which a command waits to its response. A request that goes on without its
+/// first deposits has their ids only in its audit entry.
 pub(super) fn named_in(mut response: Response, ids: &[u64]) -> Response {
-    if let ([id], Some(error)) = (ids, &mut response.error) {
+    if let ([id], Some(error), "ApprovalPending") = (ids, &mut response.error, &*response.result) {
         *error += &format!(" with `approve {id}`");
+        response.data = Some(json!({"approvals": ids}));
     }
-    Response { data: (!ids.is_empty()).then(|| json!({"approvals": ids})), ..response }
+    response
 }
 
 fn describe(engine: &Engine, id: u64, pending: &Pending) -> Fields {

@@ -86,9 +86,14 @@ pub(super) fn plan_reversal(
         to_firm: post.to_firm,
         kind: post.kind,
     };
-    let posting = check_reversal(engine, &reverse).map_err(reversal_rejection)?;
     let mut planned = Planned::default();
     planned.step.push(&reverse);
+    let posting = match check_reversal(engine, &reverse) {
+        Err(AdminResult::AlreadyBooked) => {
+            return Ok(Planned { warnings: vec!["it is reversed already".into()], ..planned });
+        }
+        checked => checked.map_err(reversal_rejection)?,
+    };
     if let Some(debited) = posting.to {
         let available = engine.risk().money().balance(debited, posting.asset).available();
         if available < posting.amount {

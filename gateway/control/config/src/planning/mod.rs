@@ -11,6 +11,7 @@ pub mod controls;
 pub mod draft;
 pub mod export;
 pub mod file;
+mod import;
 mod lists;
 pub mod memory;
 mod phases;

@@ -16,6 +16,7 @@ mod session_account;
 
 use super::draft::{Draft, Edit};
 use super::export::omit_unwritten;
+use super::import::Place;
 use super::memory::Growth;
 use super::phases::Scheduled;
 use super::store::{
@@ -25,10 +26,11 @@ use super::store::{
 use crate::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
 use admin::entity::{FIRST_ORDERS_MAX, status_of};
+use admin::import::internal::PartResult;
 use admin::response::Change;
 use admin::secrets::SEALED;
 use admin::tables::Status;
-use admin::{Key, Kind, Problem};
+use admin::{Fields, Key, Kind, Problem};
 use engine::log::admin_request as log;
 use engine::partition::ReferenceDataError;
 use engine::rules::admin::internal::Gate;
@@ -37,6 +39,7 @@ use engine::{Engine, Rules};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, EntityKind, EntityStatus, MassActionScope, MassActionType};
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Baseline entries in one commit.
@@ -47,6 +50,8 @@ const BASELINE_CHUNK: usize = 64;
 pub struct Plan {
     pub steps: Vec<log::Change>,
     pub changes: Vec<Change>,
+    /// For a part of an import, in place of `changes`.
+    pub summary: Option<PartResult>,
     pub problems: Vec<Problem>,
     /// A more specific result than `Invalid`.
     pub rejection: Option<AdminResult>,
@@ -93,6 +98,8 @@ impl Plan {
             is_of_file,
             is_apply,
             is_import,
+            place,
+            is_dry_run,
             baseline,
             file_digest,
             ..
@@ -111,6 +118,8 @@ impl Plan {
             is_of_file,
             is_apply,
             is_import,
+            place,
+            is_dry_run,
             // The instruments of a first file begin as it says.
             scheduled: match store.file_digest {
                 Some(_) => Scheduled::new(&settings, engine),
@@ -129,6 +138,7 @@ impl Plan {
             index: TableIndex::default(),
             asset_spellings: BTreeMap::new(),
             deposit_gates: BTreeMap::new(),
+            statuses: RefCell::default(),
             noted: 0,
             validator: Validator::new(engine),
             step: log::Change::default(),
@@ -150,6 +160,7 @@ impl Plan {
             planner.close_unlisted();
         }
         let mut plan = planner.plan;
+        plan.summary = planner.place.map(|place| place.result);
         if has_earlier_hosts && plan.problems.is_empty() {
             plan.problems.extend(mixed_versions::problem_of_steps(&plan.steps));
         }
@@ -186,6 +197,8 @@ struct Planner<'a> {
     is_of_file: bool,
     is_apply: bool,
     is_import: bool,
+    place: Option<Place>,
+    is_dry_run: bool,
     scheduled: Scheduled<'a>,
     has_earlier_hosts: bool,
     /// The rules that all hosts know.
@@ -199,6 +212,8 @@ struct Planner<'a> {
     asset_spellings: BTreeMap<String, &'a str>,
     /// By asset, without an account: an import has millions of deposits in a few assets.
     deposit_gates: BTreeMap<String, Gate>,
+    /// Of the firms and assets that were looked up: every account of an import asks for them.
+    statuses: RefCell<BTreeMap<Key, Option<Status>>>,
     validator: Validator<'a>,
     /// Changes whose note is in a step.
     noted: usize,
@@ -292,18 +307,19 @@ impl<'a> Planner<'a> {
 
     fn store_edit(&mut self, edit: &Edit) {
         let Edit { key, before, after, .. } = edit;
-        let change = Change {
-            effects: std::mem::take(&mut self.effects),
-            ..Change::between(key, before.as_ref(), after)
-        };
-        if self.is_import && key.kind == Kind::Account {
-            // Its deposits are paid, and are in the audit trail.
-            let kept = before.as_ref().and_then(|before| before.get("deposit").cloned());
-            let mut after = after.clone();
-            after.insert("deposit".into(), kept.unwrap_or_else(|| serde_json::json!({})));
-            self.step.put(key.in_catalog().as_bytes(), &stored(key, &after));
+        let effects = std::mem::take(&mut self.effects);
+        let change = if self.is_dry_run && self.place.is_some() && before.is_none() {
+            // It is only counted.
+            Change { key: key.clone(), before: None, after: Fields::new(), effects }
         } else {
-            self.step.put(key.in_catalog().as_bytes(), &stored(key, after));
+            Change { effects, ..Change::between(key, before.as_ref(), after) }
+        };
+        if !self.is_dry_run {
+            // The deposits of an import are paid, and are in the audit trail.
+            let none = Fields::new().into();
+            let kept = before.as_ref().and_then(|before| before.get("deposit")).unwrap_or(&none);
+            let deposit = (self.is_import && key.kind == Kind::Account).then_some(kept);
+            self.step.put(key.in_catalog().as_bytes(), &stored(key, after, deposit));
         }
         self.plan.changes.push(change);
         let hmac_key = after.get("hmac_key").and_then(|key| key.as_str());
@@ -313,11 +329,15 @@ impl<'a> Planner<'a> {
 
     fn end_step(&mut self) {
         let per_note = if self.has_earlier_hosts { 1 } else { Note::PACKED_MAX };
-        for changes in self.plan.changes[self.noted..].chunks(per_note) {
+        for changes in self.plan.changes[self.noted..].chunks(per_note).filter(|_| !self.is_dry_run)
+        {
             match changes {
                 [only] => self.step.note(&document(&Note::Change(only.clone()))),
                 several => self.step.note(&Note::pack(several)),
             }
+        }
+        if let Some(place) = &mut self.place {
+            self.plan.changes.drain(..).for_each(|change| place.count(change));
         }
         self.noted = self.plan.changes.len();
         self.plan.steps.push(std::mem::take(&mut self.step));
@@ -385,10 +405,15 @@ impl<'a> Planner<'a> {
 
     /// The status of an entity; `None`: it does not exist.
     fn status(&self, key: &Key) -> Option<Status> {
-        self.edits
-            .get(key)
-            .map(|edit| status_of(&edit.after))
-            .or_else(|| Some(status_of(&self.store.get(key)?)))
+        if let Some(status) = self.statuses.borrow().get(key) {
+            return *status;
+        }
+        let edited = self.edits.get(key).map(|edit| status_of(&edit.after));
+        let status = edited.or_else(|| Some(status_of(&self.store.get(key)?)));
+        if matches!(key.kind, Kind::Firm | Kind::Asset) {
+            self.statuses.borrow_mut().insert(key.clone(), status);
+        }
+        status
     }
 
     fn error(&self, key: &Key, problem: impl Into<String>, fix: &str) -> Checked {
