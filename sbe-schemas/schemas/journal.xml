@@ -256,6 +256,7 @@
       <validValue name="Forbidden" description="The role of the author does not permit it">22</validValue>
       <validValue name="InDebt" description="The account has a negative balance">23</validValue>
       <validValue name="ApprovalPending" description="Nothing was executed; the command waits for a second key">24</validValue>
+      <validValue name="OrderNotOpen" description="The order was filled or cancelled, or has expired">25</validValue>
     </enum>
     <enum name="EntityKind" encodingType="uint8" description="What a StatusSet names">
       <validValue name="Instrument">0</validValue>
@@ -510,8 +511,8 @@
   </sbe:message>
   <sbe:message name="ScheduleDefine" id="9" description="One line of the timetable: every day at this time, or once, this phase">
     <field name="head" id="1" type="CommandHead"/>
-    <field name="line" id="2" type="uint32" description="0 to 15; defines it anew"/>
-    <field name="instrument" id="3" type="uint32" description="0: every instrument"/>
+    <field name="line" id="2" type="uint32" description="0 to 15, since rules 15 to 255; defines it anew"/>
+    <field name="instrument" id="3" type="uint32" description="0: every instrument. Since rules 15, 2^31 + N: group N"/>
     <field name="timeNs" id="4" type="uint64" description="Nanoseconds after midnight UTC; a day or more: nanoseconds since 1970, once"/>
     <field name="phase" id="5" type="Phase"/>
     <field name="active" id="6" type="Boolean" description="False: the line is struck out"/>
@@ -1093,5 +1094,20 @@
     <field name="head" id="1" type="CommandHead"/>
     <field name="approval" id="2" type="uint64" description="Sequence of the pending command"/>
     <field name="approves" id="3" type="Boolean"/>
+  </sbe:message>
+  <sbe:message name="OperatorCancel" id="137" description="Since rules 15: cancels one order of any member">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="orderId" id="2" type="uint64"/>
+  </sbe:message>
+  <sbe:message name="GroupMemberSet" id="138" description="Since rules 15: whether an instrument follows the lines of a group">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="group" id="2" type="uint32" description="As in ScheduleDefine"/>
+    <field name="instrument" id="3" type="uint32"/>
+    <field name="isMember" id="4" type="Boolean"/>
+  </sbe:message>
+  <sbe:message name="ExpirySet" id="139" description="Since rules 15: when an instrument closes permanently and its orders expire">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="time" id="2" type="Time" description="0: never"/>
+    <field name="instrument" id="3" type="uint32"/>
   </sbe:message>
 </sbe:messageSchema>

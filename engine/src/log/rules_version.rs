@@ -189,6 +189,10 @@ conditions! {
 
     /// The venue's block, halts and the scheduled phase are separate facts, and phases follow from them.
     derives_trading_state: 15,
+    /// The schedule has 256 lines, and a line can name a group. Instruments can expire.
+    schedules_groups: 15,
+    /// The operator can cancel a single order.
+    has_operator_cancel: 15,
     /// First deposits, and transfers outside a request, pass the checks of the ledger.
     checks_every_transfer: 15,
     /// The audit trail names the account and asset or instrument of a value, and has those of busts.

@@ -42,7 +42,7 @@ pub fn capacities(engine: &Engine) -> Vec<Capacity> {
         ("messages_after_gaps", parked, limits.parked_max),
         ("waiting_request_bytes", queued, queued_max),
         ("hours", hours, HOURS_MAX),
-        ("schedule_lines", engine.timetable.iter().flatten().count(), engine.timetable.len()),
+        ("schedule_lines", engine.timetable.iter().flatten().count(), engine.lines_max()),
     ];
     all.map(|(name, used, limit)| Capacity { name, used, limit }).into()
 }

@@ -143,6 +143,6 @@ impl Engine {
                 next = self.orders.own_after(slot);
             }
         }
-        self.find_next_due();
+        self.find_calendar_due();
     }
 }

@@ -192,6 +192,9 @@ impl Engine {
             self.day_ends,
         ];
         numbers.into_iter().for_each(|number| w.u64(number));
+        if self.rules.schedules_groups() {
+            w.count(self.timetable.len());
+        }
         for line in &self.timetable {
             w.flag(line.is_some());
             if let Some(line) = line {
@@ -290,6 +293,11 @@ impl Engine {
         (self.received, self.counters.exec_id) = (r.u64()?, r.u64()?);
         (self.trade_id, self.counters.feed_seq) = (r.u64()?, r.u64()?);
         self.day_ends = r.u64()?;
+        if self.rules.schedules_groups() {
+            let lines = r.u32()? as usize;
+            r.check(lines <= self.lines_max(), "too many lines in the schedule")?;
+            self.timetable.resize(lines, None);
+        }
         for line in &mut self.timetable {
             let instruments = counts.instruments.get() as usize;
             *line = if r.flag()? { Some(Line::load(r, instruments)?) } else { None };

@@ -8,6 +8,7 @@
 mod admin;
 mod agree;
 mod bounded;
+mod calendar;
 mod common;
 mod earlier_names;
 mod edges;

@@ -183,9 +183,9 @@ sbe_messages! {
     pub struct ScheduleDefine = 9, 58 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
-        /// 0 to 15; defines it anew.
+        /// 0 to 15, since rules 15 to 255; defines it anew.
         line: U32,
-        /// 0: every instrument.
+        /// 0: every instrument. Since rules 15, 2^31 + N: group N.
         instrument: U32,
         /// Nanoseconds after midnight UTC; a day or more: nanoseconds since 1970, once.
         time_ns: U64 => timeNs,
@@ -1185,6 +1185,32 @@ sbe_messages! {
         /// Sequence of the pending command.
         approval: U64,
         approves: BooleanCode,
+    }
+
+    /// Since rules 15: cancels one order of any member.
+    pub struct OperatorCancel = 137, 48 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        order_id: U64 => orderId,
+    }
+
+    /// Since rules 15: whether an instrument follows the lines of a group.
+    pub struct GroupMemberSet = 138, 49 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// As in ScheduleDefine.
+        group: U32,
+        instrument: U32,
+        is_member: BooleanCode => isMember,
+    }
+
+    /// Since rules 15: when an instrument closes permanently and its orders expire.
+    pub struct ExpirySet = 139, 52 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// 0: never.
+        time: U64,
+        instrument: U32,
     }
 }
 

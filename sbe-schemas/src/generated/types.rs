@@ -100,6 +100,8 @@ sbe_enums! {
         InDebt = 23,
         /// Nothing was executed; the command waits for a second key.
         ApprovalPending = 24,
+        /// The order was filled or cancelled, or has expired.
+        OrderNotOpen = 25,
     }
 
     /// How a price shares out what trades there.

@@ -94,7 +94,8 @@ fn every_block() -> Vec<Known> {
             OrderBatch ListRequest ListStatus OrderDetails ReplaceTerms DuplicateDetails LongClOrdId
             RequestDetails LogonTerms RulesActive
             AssetDefine InstrumentTerms TickBandDefine PositionLimitDefine PositionAdjust
-            PhaseUpdate AssetControls BustControls LedgerReverse ApprovalSet;
+            PhaseUpdate AssetControls BustControls LedgerReverse ApprovalSet
+            OperatorCancel GroupMemberSet ExpirySet;
         "order-entry" order_entry:
             ExecutionReportNew ExecutionReportTrade ExecutionReportReplaced ExecutionReportCanceled ExecutionReportExpired
             ExecutionReportRejected ExecutionReportRestated MassActionReport ExecutionReportStatus StatusUnknownOrder CancelReject

@@ -4,10 +4,11 @@
 //! a duplicate, and those after a failed one, are skipped. `log/admin_request.rs` has the encoding.
 //!
 //! Next: `validation.rs` (definitions), `ledger.rs` with `gate.rs`, `status.rs`, `terms.rs`,
-//! `reversals.rs`, `approvals.rs`, `sessions.rs`, `audit.rs`, `preview.rs`.
+//! `reversals.rs`, `approvals.rs`, `sessions.rs`, `cancel.rs`, `audit.rs`, `preview.rs`.
 
 mod approvals;
 pub(crate) mod audit;
+mod cancel;
 pub(crate) mod gate;
 mod ledger;
 mod preview;
@@ -32,6 +33,7 @@ use validation::Validator;
 #[doc(hidden)]
 pub mod internal {
     pub use super::approvals::is_same_author;
+    pub use super::cancel::order_to_cancel;
     pub use super::gate::{Flow, Gate};
     pub use super::ledger::needs_approval;
     pub use super::reversals::{check_reversal, reversed_posting};

@@ -119,15 +119,16 @@ impl Engine {
     fn is_busy(&self, at: InstrumentIndex) -> bool {
         self.backlog.jobs.iter().any(|job| match &job.work {
             Work::Cascade(instrument) => *instrument == at,
-            Work::Phases(changes) => (changes.next..changes.end).contains(&at.0),
+            Work::Phases(changes) => {
+                (changes.next..changes.end).contains(&at.0)
+                    && self.admin.calendar.includes(changes.group, at)
+            }
             Work::FollowUps => {
                 self.reached_by_quote(at).is_some()
                     && !self.follows_other_job(&job.work, job.origin.ticket)
             }
             Work::Timers => {
-                let mut due = self.timetable.iter().flatten().filter(|line| line.due <= self.now);
-                self.instruments[at].volatility_ends <= self.now
-                    || due.any(|line| line.instrument.is_none_or(|of| of == at))
+                self.instruments[at].volatility_ends <= self.now || self.awaits_calendar(at)
             }
             _ => false,
         })

@@ -234,7 +234,7 @@ impl Engine {
         };
         let before = self.books.live();
         match self.backlog.jobs[job].work {
-            Work::Mass(mass) => self.end_order(slot, OrdStatus::Canceled, mass.cause, None, sink),
+            Work::Mass(mass) => self.end_order(slot, mass.status(), mass.cause, None, sink),
             _ => self.withdraw(Some(slot), sink),
         }
         // Other orders of its list may have ended with it.

@@ -229,8 +229,11 @@ impl Engine {
                 j::SessionWindow::TEMPLATE_ID => self.hours_due <= self.now,
                 j::PhaseSet::TEMPLATE_ID
                 | j::PhaseUpdate::TEMPLATE_ID
-                | j::ScheduleDefine::TEMPLATE_ID => {
-                    self.timetable.iter().flatten().any(|line| line.due <= self.now)
+                | j::ScheduleDefine::TEMPLATE_ID
+                | j::ExpirySet::TEMPLATE_ID => self.admin.calendar.due <= self.now,
+                j::GroupMemberSet::TEMPLATE_ID => {
+                    self.admin.calendar.due <= self.now
+                        || self.backlog.jobs.iter().any(|job| matches!(job.work, Work::Phases(_)))
                 }
                 _ => false,
             };

@@ -2,6 +2,7 @@
 //!
 //! Orders never read or write it, so it allocates as it grows. Next: `rules/admin/`.
 
+pub(crate) mod calendar;
 pub mod catalog;
 pub(crate) mod controls;
 pub mod ledger;
@@ -13,6 +14,7 @@ pub(crate) mod trading;
 
 use crate::log::Rules;
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
+use calendar::Calendar;
 use catalog::Catalog;
 use controls::Controls;
 use ledger::Ledger;
@@ -26,6 +28,9 @@ use trading::Trading;
 /// For the other crates of the server. Not supported.
 #[doc(hidden)]
 pub mod internal {
+    pub use super::calendar::{
+        FIRST_GROUP, SCHEDULE_LINES_MAX, group_members, has_expired, schedule_lines,
+    };
     pub use super::controls::{Approvable, AssetControls, Pending};
     pub use super::references::{old_booking, open_holds, reversal};
     pub use super::subject::{Subject, approval_in, is_of_engine};
@@ -54,6 +59,7 @@ pub mod internal {
 pub struct Admin {
     /// Reference data and credentials as operators wrote them.
     pub catalog: Catalog,
+    pub(crate) calendar: Calendar,
     /// Recent requests with their results.
     pub requests: Requests,
     /// Recent ledger entries, and open holds.
@@ -89,6 +95,7 @@ impl Admin {
     pub(crate) fn save(&self, rules: Rules, w: &mut Writer<'_>) {
         let Self {
             catalog,
+            calendar,
             requests,
             ledger,
             instruments,
@@ -100,6 +107,9 @@ impl Admin {
             ledger_index: _,
         } = self;
         catalog.save(w);
+        if rules.schedules_groups() {
+            calendar.save(w);
+        }
         requests.save(w);
         ledger.save(w);
         for Statuses(statuses) in [instruments, assets] {
@@ -130,6 +140,9 @@ impl Admin {
         counts: &Counts,
     ) -> Result<(), SnapshotError> {
         self.catalog.load(r)?;
+        if rules.schedules_groups() {
+            self.calendar = Calendar::load(r, counts)?;
+        }
         self.requests.load(r)?;
         self.ledger.load(r)?;
         self.ledger.0.iter().for_each(|(name, booking)| self.ledger_index.add(name, booking));

@@ -22,6 +22,9 @@ use zerocopy::IntoBytes;
 
 type Loaded<T> = Result<T, SnapshotError>;
 
+/// The kind of a job that changes the phases of a group.
+const GROUP_PHASES: u32 = 9;
+
 impl Engine {
     pub(crate) fn save_bounded_work(&self, w: &mut Writer<'_>) {
         self.venue.work.save(w);
@@ -126,11 +129,12 @@ impl Engine {
             1 => Work::FollowUps,
             2 => Work::Cascade(InstrumentIndex(r.index_below(counts.instruments)?)),
             3 => Work::DayEnd(r.u32()?),
-            4 => {
+            kind @ (4 | GROUP_PHASES) => {
+                let group = if kind == GROUP_PHASES { Some(r.u32()?) } else { None };
                 let (next, end, to, reason) = (r.u32()?, r.u32()?, load_phase(r)?, r.u8()?);
                 r.check(next <= end && end <= counts.instruments.get(), "an index out of range")?;
                 let reason = r.known(PhaseReasonCode(reason).known())?;
-                Work::Phases(Changes { next, end, to, reason, answers: r.flag()? })
+                Work::Phases(Changes { next, end, group, to, reason, answers: r.flag()? })
             }
             5 => Work::QuoteCancel(QuoteCancel {
                 session: session(r)?,
@@ -208,8 +212,11 @@ impl Work {
             Self::FollowUps => w.u32(1),
             Self::Cascade(at) => words(w, &[2, at.0]),
             Self::DayEnd(from) => words(w, &[3, from]),
-            Self::Phases(Changes { next, end, to, reason, answers }) => {
-                words(w, &[4, next, end]);
+            Self::Phases(Changes { next, end, group, to, reason, answers }) => {
+                match group {
+                    Some(group) => words(w, &[GROUP_PHASES, group, next, end]),
+                    None => words(w, &[4, next, end]),
+                }
                 w.bytes(&[phase_code(to), reason.code(), answers.into()]);
             }
             Self::QuoteCancel(QuoteCancel {

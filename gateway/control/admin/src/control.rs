@@ -16,6 +16,8 @@ use serde_json::Value;
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(untagged)]
 pub enum Control {
+    /// Cancels one order.
+    CancelOrder(CancelOrder),
     /// Lifts a halt.
     Resume(Resume),
     /// Reverses this booked entry.
@@ -24,6 +26,22 @@ pub enum Control {
     Approve(Decision),
     /// Discards one.
     Reject(Decision),
+}
+
+/// Cancels one open order.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CancelOrder {
+    /// OrderID (37), as in the table `orders`. It can exceed 2^53, so a string is accepted too.
+    #[serde(deserialize_with = "number_or_digits")]
+    #[schemars(extend("type" = ["integer", "string"]))]
+    pub order_id: u64,
+}
+
+fn number_or_digits<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+    let value = Value::deserialize(deserializer)?;
+    let number = value.as_u64().or_else(|| value.as_str()?.parse().ok());
+    number.ok_or_else(|| serde::de::Error::custom("order_id is not a whole number of 64 bits"))
 }
 
 /// Lifts a halt. Trading continues in the schedule's current phase.
@@ -67,6 +85,10 @@ impl Control {
     pub fn parse(line: &str) -> Option<anyhow::Result<Self>> {
         let words: Vec<&str> = line.split_whitespace().collect();
         Some(match words[..] {
+            ["cancel", "order", ref rest @ ..] => match rest.join(" ").parse() {
+                Ok(order_id) => Ok(Self::CancelOrder(CancelOrder { order_id })),
+                Err(_) => Err(anyhow!("write: cancel order ORDERID; `show orders` lists them")),
+            },
             ["resume", symbol] => Ok(Self::Resume(Resume { instrument: symbol.into() })),
             ["resume", ..] => Err(anyhow!("write: resume SYMBOL|*")),
             ["reverse", ref rest @ ..] => ledger(rest).map(Self::Reverse).map_err(|error| {
@@ -87,6 +109,7 @@ impl Control {
     /// A value is empty or has a space.
     pub fn operation(&self) -> anyhow::Result<Operation> {
         let arguments = match self {
+            Self::CancelOrder(cancel) => cancel.order_id.to_string(),
             Self::Resume(resume) => resume.instrument.clone(),
             Self::Reverse(entry) => {
                 let mut fields = fields_of(entry);
@@ -110,6 +133,7 @@ impl Control {
 
     const fn name(&self) -> &'static str {
         match self {
+            Self::CancelOrder(_) => "cancel order",
             Self::Resume(_) => "resume",
             Self::Reverse(_) => "reverse",
             Self::Approve(_) => "approve",
@@ -121,7 +145,7 @@ impl Control {
     pub fn is_permitted(&self, role: Role) -> bool {
         role == Role::Administrator
             || match self {
-                Self::Resume(_) => role == Role::MarketOperations,
+                Self::CancelOrder(_) | Self::Resume(_) => role == Role::MarketOperations,
                 Self::Reverse(_) => role == Role::Treasury,
                 Self::Approve(_) | Self::Reject(_) => role != Role::Viewer,
             }

@@ -151,10 +151,11 @@ fn explanation(result: AdminResult) -> Option<&'static str> {
         R::CapacityReached => "a table is full; raise its size with `set limits`",
         R::InUse => "open orders or positions prevent the change",
         R::NotActive => {
-            "the instrument, asset, account or firm is suspended or closed, the asset's deposits \
+            "the instrument, asset, account or firm is suspended, closed or expired, the asset's deposits \
              or withdrawals are stopped, or the market is halted"
         }
         R::Invalid | R::Skipped => "the request is invalid",
+        R::OrderNotOpen => "the order was filled or cancelled, or has expired",
         R::NotFound => "it does not exist",
         R::AlreadyExists => "it exists already",
         R::RequestIdReused => "this request id was used for a different command; choose a new one",

@@ -269,6 +269,11 @@ impl Config {
     /// # Errors
     /// Two long asset names have the same code. There is no other after [`Self::parse`].
     pub fn reference_data(&self) -> Result<ReferenceData, ConfigError> {
+        let has_expiry = self.instrument.iter().any(|i| i.expires_at.is_some());
+        if has_expiry || !self.scheduled_groups().is_empty() {
+            let problem = "expires_at and groups in the schedule need the admin service";
+            return Err(self.error("instrument", problem, "remove them, or start the server"));
+        }
         let venue = self.define_venue()?;
         let index = TableIndex::of(self);
         let codes = self.fixed_asset_codes()?;

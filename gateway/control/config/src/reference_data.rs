@@ -6,11 +6,12 @@
 use crate::index::TableIndex;
 use crate::{Config, ConfigError, Label, SessionProtocol, is_name, time_of_day_ns};
 use admin::tables::{
-    Account, Allocation, BandAction, Firm, Instrument, SelfTrade, SelfTradeScope, Session,
-    customer_session,
+    Account, Allocation, BandAction, Firm, Instrument, ScheduleLine, SelfTrade, SelfTradeScope,
+    Session, customer_session,
 };
 use engine::partition::ReferenceDataError;
 use engine::partition::reference_data::{AS_KNOWN, AS_KNOWN_OR_UNFUNDED, BY_CALENDAR};
+use engine::state::admin::internal::{FIRST_GROUP, SCHEDULE_LINES_MAX};
 use engine::state::market::instrument::NARROW_TICKS_MAX;
 use engine::state::market::timetable::LINES_MAX;
 use engine::state::risk::assets::NAME_BYTES_MAX;
@@ -21,12 +22,15 @@ use sbe_schemas::types::{
     self, Boolean, CancelOnDisconnect, Decimal8, Protocol, SelfTrade as Mode,
     SelfTradeScope as Scope,
 };
+use std::collections::HashSet;
 use std::fmt::{self, Display};
 
 /// Shortest interval of indicative prices. Calculating one walks the crossed part of a book.
 const INDICATIVE_MS_MIN: u32 = 100;
 /// Prices of an instrument that has a tick table and no `price_max`.
 const TABLE_TICKS_DEFAULT: i64 = 1 << 40;
+/// Characters of a display name.
+const DISPLAY_NAME_MAX: usize = 128;
 /// Larger firm numbers are reserved for sessions without a firm.
 const FIRM_MAX: u32 = (1 << 31) - 1;
 
@@ -44,6 +48,7 @@ impl Config {
                 true => twice(format!("instrument[{n}].symbol"), &instrument.symbol),
                 false => self
                     .define_instrument(n, instrument)
+                    .and_then(|_| self.expiry_of(n, instrument))
                     .and_then(|_| self.define_terms(n, instrument))
                     .and_then(|_| self.define_tick_table(n, instrument))
                     .map(|_| ()),
@@ -389,6 +394,7 @@ impl Config {
             let problem = format!("{} is out of range", firm.number);
             return Err(self.error(key("number"), problem, "choose 1 to 2147483647"));
         }
+        self.check_display_name(key("display_name"), firm.display_name.as_deref())?;
         let optional = |name, text: &Option<String>| self.optional_decimal(key(name), text);
         Ok(j::FirmDefine {
             firm: firm.number.into(),
@@ -408,6 +414,7 @@ impl Config {
     ) -> Result<j::AccountDefine, ConfigError> {
         let key = |name| AccountKey(n, [name, ""]);
         self.check_firm(key("firm"), account.firm, index)?;
+        self.check_display_name(key("display_name"), account.display_name.as_deref())?;
         let optional = |name, text: &Option<String>| self.optional_decimal(key(name), text);
         Ok(j::AccountDefine {
             fee_plan: self.optional_name(key("fee_plan"), &account.fee_plan)?,
@@ -471,33 +478,22 @@ impl Config {
         &self,
         index: &TableIndex<'_>,
     ) -> Result<Vec<j::ScheduleDefine>, ConfigError> {
-        if self.schedule.len() > LINES_MAX {
+        if self.schedule.len() > SCHEDULE_LINES_MAX {
             let problem = format!("{} lines", self.schedule.len());
-            let fix = format!("use at most {LINES_MAX}");
+            let fix = format!("use at most {SCHEDULE_LINES_MAX}");
             return Err(self.error("schedule", problem, &fix));
         }
         let struck_out = j::ScheduleDefine { active: Boolean::False.into(), ..Message::ZERO };
-        let mut lines = vec![struck_out; LINES_MAX];
+        let mut lines = vec![struck_out; LINES_MAX.max(self.schedule.len())];
         for (n, wanted) in self.schedule.iter().enumerate() {
-            let instrument = match &wanted.instrument {
-                None => 0,
-                Some(symbol) => {
-                    let at = index.instruments.get(symbol.as_str());
-                    let fix = "use the symbol of an [[instrument]], or remove the key for all \
-                               instruments";
-                    let key = format!("schedule[{n}].instrument");
-                    at.ok_or_else(|| {
-                        self.error(key, format!("no [[instrument]] has the symbol {symbol}"), fix)
-                    })? + 1
-                }
-            };
+            let instrument = self.target_of(n, wanted, index)?;
             let time_ns = match self.local_line(n)? {
                 Some(_) => BY_CALENDAR,
                 None => time_of_day_ns(&wanted.time)
                     .ok_or_else(|| self.no_time(&format!("schedule[{n}].time"), &wanted.time))?,
             };
             lines[n] = j::ScheduleDefine {
-                instrument: (instrument as u32).into(),
+                instrument: instrument.into(),
                 time_ns: time_ns.into(),
                 phase: wanted.phase.known().into(),
                 active: Boolean::True.into(),
@@ -508,6 +504,66 @@ impl Config {
             line.line.set(n);
         }
         Ok(lines)
+    }
+
+    /// The groups that the schedule names. The engine knows them by their position.
+    pub(crate) fn scheduled_groups(&self) -> Vec<&str> {
+        let mut seen = HashSet::new();
+        let named = self.schedule.iter().filter_map(|line| line.group.as_deref());
+        named.filter(|name| seen.insert(*name)).collect()
+    }
+
+    /// `ScheduleDefine::instrument` of a line.
+    fn target_of(
+        &self,
+        n: usize,
+        line: &ScheduleLine,
+        index: &TableIndex<'_>,
+    ) -> Result<u32, ConfigError> {
+        let key = format!("schedule[{n}].instrument");
+        match (&line.instrument, &line.group) {
+            (None, None) => Ok(0),
+            (Some(_), Some(_)) => Err(self.error(key, "the line has a group too", "remove one")),
+            (None, Some(group)) => {
+                let earlier = self.scheduled_groups().into_iter().take_while(|it| it != group);
+                Ok(FIRST_GROUP + earlier.count() as u32)
+            }
+            (Some(symbol), None) => {
+                let fix = "use the symbol of an [[instrument]], or remove the key for all \
+                           instruments";
+                let at = index.instruments.get(symbol.as_str()).ok_or_else(|| {
+                    self.error(key, format!("no [[instrument]] has the symbol {symbol}"), fix)
+                })?;
+                Ok(*at as u32 + 1)
+            }
+        }
+    }
+
+    /// Nanoseconds since 1970; 0: it never expires.
+    pub(crate) fn expiry_of(&self, n: impl Label, i: &Instrument) -> Result<u64, ConfigError> {
+        let Some(text) = &i.expires_at else { return Ok(0) };
+        let time = text.parse::<jiff::Timestamp>().ok();
+        let time = time.and_then(|time| u64::try_from(time.as_nanosecond()).ok());
+        time.filter(|time| (1..u64::MAX).contains(time)).ok_or_else(|| {
+            let problem = format!("{text:?} is not a time with an offset, from 1970 to 2553");
+            let fix = "write it like \"2027-03-19T16:00:00Z\" or \"2027-03-19T16:00:00-04:00\"";
+            self.error(format!("instrument[{n}].expires_at"), problem, fix)
+        })
+    }
+
+    /// A name must not move a terminal's cursor, or reorder the text next to it.
+    fn check_display_name(&self, key: impl Display, name: Option<&str>) -> Result<(), ConfigError> {
+        let Some(name) = name else { return Ok(()) };
+        let is_control = |c: char| {
+            c.is_control() || matches!(c, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+        };
+        let is_valid = !name.trim().is_empty()
+            && name.chars().count() <= DISPLAY_NAME_MAX
+            && !name.contains(is_control);
+        is_valid.then_some(()).ok_or_else(|| {
+            let fix = format!("use 1 to {DISPLAY_NAME_MAX} characters, and no control characters");
+            self.error(key.to_string(), "is not a display name", &fix)
+        })
     }
 
     fn check_firm(

@@ -7,7 +7,7 @@ use admin::secrets::random_id;
 use admin::tables::Role;
 use admin::{Problem, Request, Response};
 use config::Config;
-use config::planning::controls::{Planned, Rejection, plan_resume};
+use config::planning::controls::{Planned, Rejection, plan_cancel, plan_resume};
 use config::planning::store::Store;
 use engine::Engine;
 use sbe_schemas::types::AdminResult;
@@ -27,6 +27,7 @@ pub fn plan(
         return Err((AdminResult::Forbidden, "the role of this key does not permit it".into()));
     }
     match control {
+        Control::CancelOrder(cancel) => Ok(plan_cancel(cancel.order_id, engine)),
         Control::Resume(resume) => plan_resume(&resume.instrument, store, engine, host),
         Control::Reverse(entry) => ledger::plan_reversal(entry, &store.names, engine),
         Control::Approve(it) => approvals::plan(it.approval, Some(author), role, engine),
@@ -53,10 +54,10 @@ impl Service {
             plan(&control, &author, role, &service.store(), engine, &service.host)
         })?;
         match planned {
-            Ok(Planned { warnings, .. }) if request.dry_run => {
-                Ok(Response { warnings, ..Response::of(AdminResult::Done) })
+            Ok(Planned { warnings, preview, .. }) if request.dry_run => {
+                Ok(Response { warnings, ..preview.unwrap_or(Response::of(AdminResult::Done)) })
             }
-            Ok(Planned { step, warnings }) => {
+            Ok(Planned { step, warnings, .. }) => {
                 let response = self.log(header, vec![step])?;
                 match response.result.as_str() {
                     "ApprovalPending" => self.with_details(response),

@@ -37,6 +37,16 @@ impl Needle {
         self.0.is_empty()
             || text.as_ref().windows(self.0.len()).any(|part| part.eq_ignore_ascii_case(&self.0))
     }
+
+    /// The same for the display name of a stored entity, in any case of any script.
+    fn is_in_display_name(&self, stored: &[u8]) -> bool {
+        const FIELD: &[u8] = b"\"display_name\"";
+        // Accounts can be millions, so only those with a name are parsed.
+        stored.windows(FIELD.len()).any(|part| part == FIELD)
+            && fields(stored).get("display_name").and_then(Value::as_str).is_some_and(|name| {
+                name.to_lowercase().contains(&String::from_utf8_lossy(&self.0).to_lowercase())
+            })
+    }
 }
 
 impl Service {
@@ -149,6 +159,7 @@ fn has_owner(kind: Kind, stored: &[u8], needle: &Needle) -> bool {
         fields.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
     };
     match kind {
+        Kind::Firm | Kind::Account => needle.is_in_display_name(stored),
         Kind::Session => {
             let fields = fields(stored);
             needle.is_in(format!("{}/{}", firm_of(&fields), text(&fields, "account")))

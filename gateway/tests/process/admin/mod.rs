@@ -7,6 +7,7 @@ mod commands;
 mod files;
 mod import;
 mod journal;
+mod lifecycle;
 mod markets;
 mod money;
 mod outdated_fields;

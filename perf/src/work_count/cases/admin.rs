@@ -8,7 +8,7 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("new").operate(command!(AdminRequest {
         head: head,
         request_id: text::<64>(1),
-        steps: 16
+        steps: 18
     }));
     rig.case("empty").operate(command!(AdminData { head: head }));
     rig.case("empty").operate(command!(AdminCommit { head: head }));
@@ -58,6 +58,8 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
         instrument: book,
         quantity: one,
     }));
+    rig.case("none").operate(command!(ExpirySet { head: head, instrument: book }));
+    rig.case("none").operate(command!(GroupMemberSet { head: head, instrument: book }));
     rig.case("unchanged").operate(command!(PhaseUpdate { head: head, instrument: book }));
     let disconnect = command!(SessionControl {
         head: head,
@@ -67,5 +69,6 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("disconnect").operate(disconnect);
     let band = command!(TickBandDefine { head: head, symbol: symbol });
     rig.case("with open orders").operate(band).expect::<j::AdminFinished>(1);
+    rig.case("unknown order").operate(command!(OperatorCancel { order_id: 0_u64 }));
     sessions::reconnect(rig, taker, logon());
 }

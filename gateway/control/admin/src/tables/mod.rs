@@ -129,7 +129,9 @@ pub struct Instrument {
     /// Phase when it is created. With `continuous` it joins the market in the schedule's phase.
     #[serde(default)]
     pub phase: Phase,
-    /// Groups that permissions can refer to.
+    /// When it closes permanently and its open orders expire, as in `2027-03-19T16:00:00Z`.
+    pub expires_at: Option<String>,
+    /// Groups that permissions and the schedule can refer to.
     #[serde(default)]
     pub groups: Vec<String>,
     /// Lifecycle state; absent: active.
@@ -327,6 +329,8 @@ pub enum SelfTradeScope {
 pub struct Firm {
     /// Number that sessions and accounts refer to.
     pub number: u32,
+    /// Free text of at most 128 characters, for operators.
+    pub display_name: Option<String>,
     /// Largest number of open orders of all its accounts; 0: no limit.
     #[serde(default)]
     pub open_orders_max: u32,
@@ -359,6 +363,8 @@ pub struct Account {
     pub name: String,
     /// Number of its firm.
     pub firm: u32,
+    /// As for a firm.
+    pub display_name: Option<String>,
     /// As for a firm.
     #[serde(default)]
     pub open_orders_max: u32,
@@ -414,8 +420,10 @@ pub struct ScheduleLine {
     pub dates: Vec<String>,
     /// Phase that begins then.
     pub phase: Phase,
-    /// Symbol; absent: all instruments.
+    /// Symbol; absent together with `group`: all instruments.
     pub instrument: Option<String>,
+    /// One of the `groups` of instruments, instead of `instrument`.
+    pub group: Option<String>,
 }
 
 /// A day of the week.

@@ -63,7 +63,7 @@ pub struct Change {
     pub local: String,
     /// The phase that begins.
     pub phase: Phase,
-    /// Symbol; `None`: all instruments.
+    /// Symbol, or `group NAME`; `None`: all instruments.
     pub instrument: Option<String>,
 }
 
@@ -141,7 +141,11 @@ impl Config {
                 time: utc.to_string(),
                 local: utc.to_zoned(zone).strftime("%a %Y-%m-%d %H:%M %Z").to_string(),
                 phase: line.phase,
-                instrument: line.instrument.clone(),
+                instrument: line
+                    .group
+                    .as_ref()
+                    .map(|name| format!("group {name}"))
+                    .or_else(|| line.instrument.clone()),
             })
         };
         Ok(all.into_iter().filter_map(change).collect())

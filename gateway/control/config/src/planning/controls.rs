@@ -1,10 +1,14 @@
-//! Plans `resume`, which needs the schedule. The service plans the other controls.
+//! Plans `resume` and `cancel order`. The service plans the other controls.
 
 use super::phases::{Scheduled, phase_after};
 use super::store::{Store, name_of};
 use crate::Config;
+use admin::Response;
 use engine::Engine;
 use engine::log::admin_request::Change;
+use engine::rules::admin::internal::order_to_cancel;
+use engine::state::admin::internal::has_expired;
+use engine::state::book::slot::OrderId;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, EntityStatus, Phase};
@@ -19,6 +23,8 @@ pub struct Planned {
     pub step: Change,
     /// What it leaves as it is.
     pub warnings: Vec<String>,
+    /// The response to a dry run, if it is more than `Done`.
+    pub preview: Option<Response>,
 }
 
 /// The result of a control that is not logged as it is, and the reason.
@@ -36,7 +42,11 @@ pub fn plan_resume(
     let number = only.map_or(Some(0), |symbol| store.names.instruments.get(symbol).copied());
     let unknown = || (AdminResult::UnknownInstrument, format!("there is no instrument {symbol}"));
     let number = number.ok_or_else(unknown)?;
+    if number != 0 && has_expired(engine, number as usize - 1) {
+        return Err((AdminResult::NotActive, format!("{symbol} has expired")));
+    }
     let settings = store.settings(host);
+    let only = only.and_then(|symbol| store.instruments.get(symbol));
     let phase = Scheduled::new(&settings, engine).phase(only).unwrap_or(Phase::Continuous);
     let update = j::PhaseUpdate {
         instrument: number.into(),
@@ -45,6 +55,7 @@ pub fn plan_resume(
         ..Message::ZERO
     };
     let stays_halted = |at: &usize| match engine.admin().instruments.get(*at as u32) {
+        _ if has_expired(engine, *at) => false,
         EntityStatus::Active => phase_after(engine, *at, &update) == Phase::Halted,
         status => status == EntityStatus::Suspended,
     };
@@ -63,4 +74,15 @@ pub fn plan_resume(
         ));
     }
     Ok(planned)
+}
+
+/// It is always logged: this engine may lag behind the one that has just accepted the order.
+pub fn plan_cancel(order_id: u64, engine: &Engine) -> Planned {
+    let preview = match order_to_cancel(engine, OrderId(order_id)) {
+        Ok(_) => Response { affected: 1, ..Response::of(AdminResult::Done) },
+        Err(result) => Response::of(result),
+    };
+    let mut planned = Planned { preview: Some(preview), ..Planned::default() };
+    planned.step.push(&j::OperatorCancel { order_id: order_id.into(), ..Message::ZERO });
+    planned
 }

@@ -1,14 +1,23 @@
 //! Merges a list or table that both a host's file and commands have changed, entry by entry.
 
 use admin::Fields;
-use engine::state::market::timetable::LINES_MAX;
+use engine::state::admin::internal::SCHEDULE_LINES_MAX;
 use sbe_schemas::Amount;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// The fields that identify a fee tier or a line of the schedule. Other entries are their own id.
-const IDENTITY: [&str; 8] =
-    ["plan", "fee_group", "volume_min", "time", "time_zone", "days", "dates", "instrument"];
+const IDENTITY: [&str; 9] = [
+    "plan",
+    "fee_group",
+    "volume_min",
+    "time",
+    "time_zone",
+    "days",
+    "dates",
+    "instrument",
+    "group",
+];
 
 /// Fee tiers of one plan and group.
 const TIERS_MAX: usize = 8;
@@ -75,7 +84,7 @@ fn entries(value: &Value) -> Entries {
 /// `None`: the entries do not fit together. That must not keep a host from starting.
 fn valid_list(name: &str, mut list: Vec<Value>) -> Option<Vec<Value>> {
     let is_valid = match name {
-        "lines" => list.len() <= LINES_MAX,
+        "lines" => list.len() <= SCHEDULE_LINES_MAX,
         "tiers" => {
             let volume = |tier: &Value| tier["volume_min"].as_str()?.parse::<Amount>().ok();
             list.sort_by_key(volume);

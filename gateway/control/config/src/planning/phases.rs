@@ -4,9 +4,9 @@
 //! schedule was defined or rules 15 began, so the calendar supplies that.
 
 use crate::Config;
-use admin::tables::ScheduleLine;
+use admin::tables::{Instrument, ScheduleLine};
 use engine::Engine;
-use engine::state::admin::internal::phase_facts;
+use engine::state::admin::internal::{has_expired, phase_facts};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, Phase};
 
@@ -26,13 +26,13 @@ impl<'a> Scheduled<'a> {
     }
 
     /// The current phase of an instrument, or of the market; `None`: nothing has set one.
-    pub(super) fn phase(&self, symbol: Option<&str>) -> Option<Phase> {
+    pub(super) fn phase(&self, instrument: Option<&Instrument>) -> Option<Phase> {
         let applies = |line: &&&ScheduleLine| {
-            line.instrument.is_none() || line.instrument.as_deref() == symbol
+            is_for_all(line) || instrument.is_some_and(|instrument| names(line, instrument))
         };
         let last = self.lines.iter().rfind(applies);
         let phase = match last.map(|line| line.phase.known()) {
-            own if last.is_some_and(|line| line.instrument.is_some()) => own,
+            own if last.is_some_and(|line| !is_for_all(line)) => own,
             common => self.market.or(common),
         };
         // A volatility auction ends by itself.
@@ -44,13 +44,26 @@ impl<'a> Scheduled<'a> {
         self.market == Some(phase)
     }
 
-    pub(super) fn has_own_lines(&self, symbol: &str) -> bool {
-        self.lines.iter().any(|line| line.instrument.as_deref() == Some(symbol))
+    pub(super) fn has_own_lines(&self, instrument: &Instrument) -> bool {
+        self.lines.iter().any(|line| names(line, instrument))
     }
+}
+
+const fn is_for_all(line: &ScheduleLine) -> bool {
+    line.instrument.is_none() && line.group.is_none()
+}
+
+/// Whether a line names an instrument or one of its groups.
+fn names(line: &ScheduleLine, instrument: &Instrument) -> bool {
+    line.instrument.as_ref() == Some(&instrument.symbol)
+        || line.group.as_ref().is_some_and(|group| instrument.groups.contains(group))
 }
 
 /// The phase of an active instrument after this command.
 pub(super) fn phase_after(engine: &Engine, at: usize, update: &j::PhaseUpdate) -> Phase {
+    if has_expired(engine, at) {
+        return Phase::Closed;
+    }
     let [own, market] = [Some(at), None].map(|of| phase_facts(engine.admin(), of));
     let is_set = |flag| flag == Boolean::True.into();
     let (lifts, is_of_market) = (is_set(update.lifts_halt), update.instrument == 0);

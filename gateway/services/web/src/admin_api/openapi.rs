@@ -88,7 +88,8 @@ fn query_parameter(parameter: Parameter) -> Value {
         Parameter::Search => ("Only items that contain this text, in any case.", text),
         Parameter::DryRun => (
             "Validate and preview only. For reference data, ledger entries, positions, mass \
-             actions, `resume`, `reverse`, `approve` and `reject`; other commands reject it.",
+             actions, `cancel-order`, `resume`, `reverse`, `approve` and `reject`; \
+             other commands reject it.",
             json!({"type": "boolean"}),
         ),
         Parameter::Limit => {

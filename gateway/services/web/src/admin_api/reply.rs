@@ -99,6 +99,7 @@ fn status_of(response: &Response) -> StatusCode {
             | "ApprovalPending"
             | "NotActive"
             | "InsufficientBalance"
+            | "OrderNotOpen"
             | "CapacityReached" => StatusCode::CONFLICT,
             _ => StatusCode::UNPROCESSABLE_ENTITY,
         },

@@ -142,6 +142,7 @@ fn commands() -> Vec<Route> {
         Route::control("resume", "Resume trading", Control::Resume),
         Route::typed("reference-price", "Set reference price", Command::Reference),
         Route::typed("mass-action", "Run mass action", Command::MassAction),
+        Route::control("cancel-order", "Cancel one order", Control::CancelOrder),
         Route::typed("bust", "Bust trade", Command::Bust),
         Route::typed("disconnect", "Disconnect session", Command::Disconnect),
         Route::typed("sequence", "Set sequence numbers", Command::Sequence),

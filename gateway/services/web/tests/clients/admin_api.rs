@@ -16,6 +16,23 @@ const DEPOSIT: &str = r#"POST ledger {"reference":"a/b+c?%","kind":"deposit","as
 const BOOKING: &str = "ledger/a/b+c%3F%25";
 
 #[test]
+fn firms_and_accounts_are_found_by_their_display_names() {
+    let venue = venue(MIO);
+    let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
+    let admin = Admin::of(&web);
+    admin.check(
+        r#"
+        POST firms {"number":9,"display_name":"Ärzte\"Bank"}
+        POST accounts {"firm":9,"name":"A","display_name":"Pension"}
+    "#,
+    );
+    let found = |path| admin.data(path)["items"].as_array().unwrap().len();
+    let searches =
+        ["firms?search=%C3%A4RZTE%22", "accounts?search=pens", "accounts?search=display"];
+    assert_eq!(searches.map(found), [1, 1, 0]);
+}
+
+#[test]
 fn commands_and_their_errors_have_the_documented_statuses() {
     let venue = venue(MIO);
     let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
@@ -41,6 +58,9 @@ fn commands_and_their_errors_have_the_documented_statuses() {
         POST resume {"instrument":"A B"} -> 400 Malformed
         POST reference-price {"instrument":"ACME","price":"10"}
         POST mass-action {"action":"kill","scope":"firm","target":"9"}
+        POST cancel-order {"order_id":7} -> 404 NotFound
+        POST cancel-order {"order_id":"18446744073709551615"} -> 404 NotFound
+        POST cancel-order {"order_id":1.5} -> 400 Malformed
         POST bust {"trade_id":7} -> 422 UnknownTrade
         POST disconnect {"session":"NEW"}
         POST sequence {"session":"NEW","next_in":5}

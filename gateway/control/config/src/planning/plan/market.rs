@@ -55,7 +55,7 @@ impl Planner<'_> {
             self.refresh_default_hours()?;
         }
         if venue.changes(&["holidays"]) && !self.edits.contains_key(&Key::new(Kind::Schedule, "")) {
-            self.plan_schedule()?;
+            self.plan_holidays()?;
         }
         Ok(())
     }
@@ -107,11 +107,6 @@ impl Planner<'_> {
         missing_rates(quotes, rated)
     }
 
-    pub(super) fn plan_schedule(&mut self) -> Checked {
-        self.plan.changes_calendar = true;
-        self.push_all(&self.settings.define_schedule(&self.index)?)
-    }
-
     pub(super) fn plan_instrument(&mut self, edit: &Edit) -> Checked {
         let (symbol, status) = (edit.key.id.as_str(), status_of(&edit.after));
         let table = self.instruments[symbol];
@@ -158,6 +153,7 @@ impl Planner<'_> {
             "status",
             "phase",
             "groups",
+            "expires_at",
             "reference_price",
             "fee_group",
             "fee_asset",
@@ -166,6 +162,8 @@ impl Planner<'_> {
         if changes_listing || edit.changes_besides(&others) {
             self.push(&define)?;
         }
+        self.plan_expiry(edit, table, at)?;
+        self.plan_groups(table, at)?;
         if table.tick_table.is_some() && changes_bands {
             self.push_all(&bands)?;
         }
@@ -228,20 +226,20 @@ impl Planner<'_> {
         let is_needed = |phase: &Phase| {
             !self.rules.derives_trading_state() || !self.scheduled.is_of_market(*phase)
         };
-        let scheduled = self.scheduled.phase(Some(&table.symbol)).filter(is_needed);
+        let scheduled = self.scheduled.phase(Some(table)).filter(is_needed);
         scheduled.filter(|_| own == Phase::Continuous).unwrap_or(own)
     }
 
     /// A new instrument follows its own lines of the schedule before those of the market.
     fn plan_listing(&mut self, table: &Instrument, at: usize) -> Checked {
-        let scheduled = self.scheduled.phase(Some(&table.symbol));
+        let scheduled = self.scheduled.phase(Some(table));
         let Some(phase) = scheduled.filter(|_| table.phase.known() == Phase::Continuous) else {
             return Ok(());
         };
         if phase != Phase::Continuous {
             self.effects.push(format!("joins the market in the phase {phase:?}"));
         }
-        if !self.rules.derives_trading_state() || !self.scheduled.has_own_lines(&table.symbol) {
+        if !self.rules.derives_trading_state() || !self.scheduled.has_own_lines(table) {
             return Ok(());
         }
         self.push(&phase_update(at, phase, true))
@@ -255,8 +253,8 @@ impl Planner<'_> {
             let instrument = (at as u32 + 1).into();
             self.push(&j::PhaseSet { instrument, phase: define.phase, ..Message::ZERO })?;
         } else if is_active {
-            let (own, scheduled) =
-                (self.instruments[symbol].phase.known(), self.scheduled.phase(Some(symbol)));
+            let table = self.instruments[symbol];
+            let (own, scheduled) = (table.phase.known(), self.scheduled.phase(Some(table)));
             let is_named =
                 own != Phase::Continuous && (edit.changes(&["phase"]) || scheduled.is_none());
             let wanted = scheduled.filter(|_| !is_named).unwrap_or(own);

@@ -3,6 +3,7 @@
 use super::super::draft::{ASSET_CONTROLS, BUST_APPROVAL, Edit};
 use admin::{Key, Kind, Problem};
 use engine::log::admin_request::Change;
+use engine::state::market::timetable::LINES_MAX;
 use sbe_schemas::header::{Message, header};
 use sbe_schemas::journal as j;
 
@@ -40,6 +41,17 @@ pub(super) fn problem_of_edit(Edit { key, after, .. }: &Edit) -> Option<Problem>
         .or_else(|| NEW_TIER_FIELDS.into_iter().find(in_tier))
         .or_else(|| LIMITS_MAX.into_iter().find(is_above).map(|(name, _)| name))?;
     Some(problem(key, &format!("this {field}")))
+}
+
+/// The same for the names, expiry times and schedules that need rules 15.
+pub(super) fn problem_of_listing(Edit { key, after, .. }: &Edit) -> Option<Problem> {
+    let lines = after.get("lines").and_then(|lines| lines.as_array());
+    let what = match lines {
+        Some(lines) if lines.len() > LINES_MAX => "a schedule of more than 16 lines",
+        Some(lines) if lines.iter().any(|line| line.get("group").is_some()) => "a line for a group",
+        _ => ["display_name", "expires_at"].into_iter().find(|name| after.contains_key(*name))?,
+    };
+    Some(problem(key, what))
 }
 
 /// The same for the field that a host under rules 12 rejects, too.
@@ -101,6 +113,26 @@ mod tests {
         draft.apply(&store, tables.as_object().unwrap(), |_, _, _| false);
         draft.rules = Some(Rules::new(11_u32));
         Plan::new(draft, &store, &Engine::new(Limits::default()), &host_part(&Config::demo()))
+    }
+
+    #[test]
+    fn display_names_expiries_and_larger_schedules_wait_for_rules_15() {
+        let line = json!({"time": "09:00", "phase": "closed"});
+        for tables in [
+            json!({"firm": {"number": 1, "display_name": "A"}}),
+            json!({"schedule": [{"time": "09:00", "phase": "closed", "group": "G"}]}),
+            json!({"schedule": vec![line; 17]}),
+            json!({"instrument": {"symbol": "X", "tick": "1", "lot": "1", "quantity_max": "9", "expires_at": "2100-01-01T00:00:00Z"}}),
+        ] {
+            let problems = [14_u32, 15].map(|rules| {
+                let (store, mut draft) = (Store::default(), Draft::default());
+                draft.apply(&store, tables.as_object().unwrap(), |_, _, _| false);
+                draft.rules = Some(Rules::new(rules));
+                let engine = Engine::new(Limits::default());
+                Plan::new(draft, &store, &engine, &host_part(&Config::demo())).problems.len()
+            });
+            assert_eq!(problems, [1, 0], "{tables}");
+        }
     }
 
     #[test]

@@ -5,8 +5,9 @@
 //! changes. Otherwise a later change elsewhere could prevent the suspension of an entity.
 //!
 //! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys),
-//! `deposits.rs` and `session_account.rs`.
+//! `calendar.rs`, `deposits.rs` and `session_account.rs`.
 
+mod calendar;
 mod deposits;
 mod implied;
 mod market;
@@ -80,6 +81,11 @@ impl Plan {
                 .warnings
                 .extend(draft.edits.iter_mut().filter_map(mixed_versions::share_new_account));
             draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_edit));
+        }
+        if !rules.schedules_groups() {
+            draft
+                .problems
+                .extend(draft.edits.iter().filter_map(mixed_versions::problem_of_listing));
         }
         if !rules.has_iceberg_fill_option() {
             draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_option));

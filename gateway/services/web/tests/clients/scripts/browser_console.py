@@ -98,6 +98,15 @@ def check_limits_and_transfer(page, customer):
     confirm(page, "Cancel open orders")
     expect(customer.locator("#open-count")).to_have_text("(0)")
 
+    place(customer, "Buy", "99", "1")
+    expect(customer.locator("#open-count")).to_have_text("(1)")
+    submit(page, "Edit", {"display_name": "<u>Desk</u>"})
+    confirm(page, "Apply changes", "<u>Desk</u>")
+    expect(page.locator(".heading")).to_contain_text("<u>Desk</u>")
+    click(rows(page, "Open orders").filter(has_text="99"), "Cancel")
+    confirm(page, "Cancel the order", "buy 1 BTC-USD")
+    expect(customer.locator("#open-count")).to_have_text("(0)")
+
 
 def check_halt_and_bust(page, customer):
     visit(page, "Instruments")

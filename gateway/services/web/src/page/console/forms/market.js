@@ -109,6 +109,17 @@ export function reviewResume(symbol) {
   });
 }
 
+/** @param {any} order A row of `state/orders`. */
+export function cancelOrder({ orderId, session, side, quantity, symbol }) {
+  return review({
+    command: { path: "cancel-order", body: { order_id: String(orderId) } },
+    summary: [h("p", {}, `Order ${orderId} of ${session}: ${side.toLowerCase()} ${quantity} ${symbol}.`)],
+    label: "Cancel the order",
+    done: `Order ${orderId} is cancelled`,
+    isDestructive: true,
+  });
+}
+
 /** @param {{scope?: string, target?: string, instrument?: string}} [initial] */
 export function massAction(initial = {}) {
   /** @param {import("./controls.js").Values} values */

@@ -39,6 +39,7 @@ export const LIMIT_COLUMNS = [
 /** @type {Column[]} */
 export const ACCOUNT_COLUMNS = [
   { title: "Account", cell: ({ firm, name }) => link("accounts", `${firm}/${name}`) },
+  textColumn("Name", "display_name"),
   STATUS_COLUMN,
   textColumn("Fee plan", "fee_plan"),
   ...LIMIT_COLUMNS,
@@ -72,6 +73,7 @@ export async function account({ id, signal }) {
     heading(
       `Account ${id}`,
       [
+        entity.display_name,
         badge(entity.status),
         state.blocked && badge("blocked"),
         !state.funded && badge("unfunded"),

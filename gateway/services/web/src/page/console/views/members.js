@@ -13,12 +13,13 @@ import { ACCOUNT_COLUMNS, LIMIT_COLUMNS, STATUS_COLUMN } from "./accounts.js";
 export function members({ signal }) {
   const columns = [
     { title: "Member", cell: (/** @type {any} */ { number }) => link("members", number, `Member ${number}`) },
+    textColumn("Name", "display_name"),
     STATUS_COLUMN,
     ...LIMIT_COLUMNS,
   ];
   return [
     heading("Members", [], action("Onboard a member", "administrator", onboard, "primary")),
-    list({ title: "Members", path: "firms", columns, search: "Member number", signal }),
+    list({ title: "Members", path: "firms", columns, search: "Member number or name", signal }),
   ];
 }
 
@@ -40,7 +41,7 @@ export async function member({ id, signal }) {
   return [
     heading(
       `Member ${id}`,
-      [badge(entity.status), state.blocked && badge("blocked")],
+      [entity.display_name, badge(entity.status), state.blocked && badge("blocked")],
       action("Add an account", "administrator", () => onboard(id)),
       action("Limits", "market-operations", () => setLimits("firms", id, entity)),
       action("Edit", "administrator", () =>

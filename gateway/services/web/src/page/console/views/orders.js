@@ -1,9 +1,9 @@
 // The open orders of the whole venue.
 
 import { h } from "../../shared.js";
-import { massAction } from "../forms/market.js";
+import { cancelOrder, massAction } from "../forms/market.js";
 import { list } from "../list.js";
-import { action, heading, link, numberColumn, sentence, textColumn } from "../widgets.js";
+import { action, actionsColumn, heading, link, numberColumn, sentence, textColumn } from "../widgets.js";
 
 /** @type {import("../widgets.js").Column[]} */
 export const ORDER_COLUMNS = [
@@ -18,6 +18,7 @@ export const ORDER_COLUMNS = [
   numberColumn("Stop", "stopPx"),
   numberColumn("Quantity", "quantity"),
   numberColumn("Filled", "filled"),
+  actionsColumn((order) => [action("Cancel", "market-operations", () => cancelOrder(order), "link")]),
 ];
 
 /** @type {import("../router.js").View} */

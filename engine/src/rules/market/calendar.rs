@@ -1,0 +1,118 @@
+//! Changes of phase at fixed times: the lines of the schedule, their groups, and the expiry of
+//! instruments.
+//!
+//! `state/admin/calendar.rs` has the groups and expiry times, and `phases.rs` carries out a change.
+
+use crate::limits::NS_PER_DAY;
+use crate::log::output::Output;
+use crate::state::admin::calendar::{FIRST_GROUP, SCHEDULE_LINES_MAX};
+use crate::state::engine::Engine;
+use crate::state::indices::InstrumentIndex;
+use crate::state::market::timetable::{LINES_MAX, Line, next_time_of_day};
+use crate::state::tasks::{Answer, Scope};
+use sbe_schemas::journal as j;
+use sbe_schemas::types::{AdminResult, Boolean, CancelCause, PhaseReason};
+
+type Applied = Result<(), AdminResult>;
+
+impl Engine {
+    /// Starts the line or expiry that is due first. Lines go first, so that an auction which ends
+    /// at the expiry time still trades.
+    pub(crate) fn fire_calendar(&mut self, due: u64, sink: &mut Output<'_>) {
+        let lines = (0..).zip(&mut self.timetable);
+        let mut lines = lines.filter_map(|(number, line)| Some((number, line.as_mut()?)));
+        if let Some((number, line)) = lines.find(|(_, line)| line.due == due) {
+            line.act(self.now, self.rules);
+            let Line { instrument, phase, .. } = *line;
+            match self.admin.calendar.line_groups.get(&number) {
+                Some(&group) => self.ask_group_phase(group, phase, sink),
+                None => self.ask_phase(instrument, Some(phase), PhaseReason::Schedule, sink),
+            }
+        } else if let Some(at) = self.admin.calendar.take_expiry(due) {
+            self.ask_phase(Some(at), None, PhaseReason::Schedule, sink);
+            let cause = CancelCause::ExpireTime;
+            self.start_mass(Scope::Everyone, Some(at), None, cause, Answer::Nobody, sink);
+        }
+        self.find_calendar_due();
+    }
+
+    /// Follows a change of a line or an expiry.
+    pub(crate) fn find_calendar_due(&mut self) {
+        let lines = self.timetable.iter().flatten().map(|line| line.due);
+        self.admin.calendar.due = lines.fold(self.admin.calendar.next_expiry(), u64::min);
+        self.find_next_due();
+    }
+
+    /// Whether an overdue line or expiry will change the phase of an instrument.
+    pub(crate) fn awaits_calendar(&self, at: InstrumentIndex) -> bool {
+        let calendar = &self.admin.calendar;
+        let acts = |(number, line): (u32, &Option<Line>)| {
+            line.is_some_and(|line| line.due <= self.now && line.instrument.is_none_or(|i| i == at))
+                && calendar.includes(calendar.line_groups.get(&number).copied(), at)
+        };
+        calendar.due <= self.now
+            && (calendar.expires_by(at, self.now) && !calendar.has_expired(at)
+                || (0..).zip(&self.timetable).any(acts))
+    }
+
+    /// Whether a line of the timetable still acts.
+    pub(crate) fn has_time_ahead(&self, line: u32) -> bool {
+        self.timetable.get(line as usize).copied().flatten().is_some_and(|it| it.due != u64::MAX)
+    }
+
+    /// The lines that the timetable can have.
+    pub(crate) fn lines_max(&self) -> usize {
+        if self.rules.schedules_groups() { SCHEDULE_LINES_MAX } else { LINES_MAX }
+    }
+
+    /// Defines a line of the timetable.
+    pub(crate) fn on_schedule(&mut self, d: &j::ScheduleDefine) -> Applied {
+        let (number, target, time_ns) = (d.line.get(), d.instrument.get(), d.time_ns.get());
+        let at = number as usize;
+        let phase = d.phase.known().filter(|_| at < self.lines_max());
+        let phase = phase.ok_or(AdminResult::OutOfRange)?;
+        let group = target.checked_sub(FIRST_GROUP).filter(|_| self.rules.schedules_groups());
+        let instrument = InstrumentIndex::from_number(target).filter(|_| group.is_none());
+        if instrument.is_some_and(|at| at.place() >= self.instruments.len()) {
+            return Err(AdminResult::UnknownInstrument);
+        }
+        let once = self.rules.has_one_time_schedule() && time_ns >= NS_PER_DAY;
+        let due = if once { time_ns } else { next_time_of_day(self.now, time_ns) };
+        let is_active = d.active.known() == Some(Boolean::True);
+        self.timetable.resize(self.timetable.len().max(at + 1), None);
+        self.timetable[at] = is_active.then_some(Line { instrument, time_ns, phase, due });
+        match group.filter(|_| is_active) {
+            Some(group) => self.admin.calendar.line_groups.insert(number, group),
+            None => self.admin.calendar.line_groups.remove(&number),
+        };
+        self.find_calendar_due();
+        Ok(())
+    }
+
+    pub(crate) fn on_group_member(&mut self, set: &j::GroupMemberSet) -> Applied {
+        let member = (set.group.get(), self.known_instrument(set.instrument.get())?.0);
+        let members = &mut self.admin.calendar.members;
+        match set.is_member.known() {
+            _ if member.0 as usize >= SCHEDULE_LINES_MAX => return Err(AdminResult::OutOfRange),
+            Some(Boolean::True) => members.insert(member),
+            _ => members.remove(&member),
+        };
+        Ok(())
+    }
+
+    /// A time that has passed takes effect directly after this command.
+    pub(crate) fn on_expiry(&mut self, set: &j::ExpirySet) -> Applied {
+        let at = self.known_instrument(set.instrument.get())?;
+        if self.admin.calendar.has_expired(at) {
+            return Err(AdminResult::NotActive);
+        }
+        self.admin.calendar.set_expiry(at, set.time.get());
+        self.find_calendar_due();
+        Ok(())
+    }
+
+    fn known_instrument(&self, number: u32) -> Result<InstrumentIndex, AdminResult> {
+        let at = InstrumentIndex::from_number(number);
+        at.filter(|at| at.place() < self.instruments.len()).ok_or(AdminResult::UnknownInstrument)
+    }
+}
