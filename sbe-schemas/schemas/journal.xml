@@ -1095,6 +1095,11 @@
     <field name="approval" id="2" type="uint64" description="Sequence of the pending command"/>
     <field name="approves" id="3" type="Boolean"/>
   </sbe:message>
+  <sbe:message name="InstrumentRename" id="136" description="Since rules 15: gives an instrument a symbol that no other has">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="symbol" id="2" type="Symbol"/>
+    <field name="instrument" id="3" type="uint32"/>
+  </sbe:message>
   <sbe:message name="OperatorCancel" id="137" description="Since rules 15: cancels one order of any member">
     <field name="head" id="1" type="CommandHead"/>
     <field name="orderId" id="2" type="uint64"/>

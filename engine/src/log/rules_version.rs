@@ -193,6 +193,8 @@ conditions! {
     schedules_groups: 15,
     /// The operator can cancel a single order.
     has_operator_cancel: 15,
+    /// An instrument can change its symbol.
+    renames_instruments: 15,
     /// First deposits, and transfers outside a request, pass the checks of the ledger.
     checks_every_transfer: 15,
     /// The audit trail names the account and asset or instrument of a value, and has those of busts.

@@ -1187,6 +1187,15 @@ sbe_messages! {
         approves: BooleanCode,
     }
 
+    /// Since rules 15: gives an instrument a symbol that no other has.
+    pub struct InstrumentRename = 136, 60 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Symbol (55), NUL padded.
+        symbol: [u8; 16] as text,
+        instrument: U32,
+    }
+
     /// Since rules 15: cancels one order of any member.
     pub struct OperatorCancel = 137, 48 bytes {
         /// The 40 bytes after the message header of every command.

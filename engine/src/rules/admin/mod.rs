@@ -4,7 +4,8 @@
 //! a duplicate, and those after a failed one, are skipped. `log/admin_request.rs` has the encoding.
 //!
 //! Next: `validation.rs` (definitions), `ledger.rs` with `gate.rs`, `status.rs`, `terms.rs`,
-//! `reversals.rs`, `approvals.rs`, `sessions.rs`, `cancel.rs`, `audit.rs`, `preview.rs`.
+//! `reversals.rs`, `approvals.rs`, `sessions.rs`, `cancel.rs`, `rename.rs`, `audit.rs`,
+//! `preview.rs`.
 
 mod approvals;
 pub(crate) mod audit;
@@ -12,6 +13,7 @@ mod cancel;
 pub(crate) mod gate;
 mod ledger;
 mod preview;
+mod rename;
 mod reversals;
 mod sessions;
 mod status;
@@ -90,6 +92,9 @@ impl Engine {
             j::TickBandDefine::TEMPLATE_ID => done(self.on_tick_band(m.get())),
             j::PositionLimitDefine::TEMPLATE_ID => done(self.on_position_limit(m.get())),
             j::PositionAdjust::TEMPLATE_ID => done(self.on_position_adjust(m.get())),
+            j::InstrumentRename::TEMPLATE_ID if self.rules.renames_instruments() => {
+                done(self.on_rename(m.get(), sink))
+            }
             _ if !self.rules.controls_money() => return None,
             j::AssetControls::TEMPLATE_ID => done(self.on_asset_controls(m.get())),
             j::BustControls::TEMPLATE_ID => {

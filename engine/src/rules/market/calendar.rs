@@ -111,7 +111,7 @@ impl Engine {
         Ok(())
     }
 
-    fn known_instrument(&self, number: u32) -> Result<InstrumentIndex, AdminResult> {
+    pub(crate) fn known_instrument(&self, number: u32) -> Result<InstrumentIndex, AdminResult> {
         let at = InstrumentIndex::from_number(number);
         at.filter(|at| at.place() < self.instruments.len()).ok_or(AdminResult::UnknownInstrument)
     }

@@ -1,7 +1,8 @@
 //! The catalog: a replicated key-value store for reference data and credentials.
 //!
 //! The engine never interprets a value; the `admin` crate defines them. Entries are not deleted, so
-//! a reader keeps a copy current with [`Catalog::changes_since`] alone.
+//! a reader keeps a copy current with [`Catalog::changes_since`] alone. An empty value stands for
+//! none: it is left under the old symbol of a renamed instrument.
 
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use std::borrow::Borrow;

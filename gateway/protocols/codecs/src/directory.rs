@@ -131,6 +131,7 @@ impl Directory {
             let is_known = self.padded_symbol(instrument) == definition.symbol
                 && self.instrument_of(definition.symbol) == instrument;
             self.revision += u64::from(!is_known);
+            self.forget_symbol(instrument, definition.symbol);
             put(&mut self.symbols, instrument, definition.symbol);
             self.copy_base(instrument);
             self.buckets.resize(BUCKETS, ([0; _], 0));
@@ -142,6 +143,17 @@ impl Directory {
             }
         } else if let Some(active) = event.get::<RulesActive>() {
             self.assume_rules(Rules::new(active.rules.get()));
+        }
+    }
+
+    /// Removes the old symbol of a renamed instrument, unless another one has taken it.
+    fn forget_symbol(&mut self, instrument: u32, new: Symbol) {
+        let old = self.padded_symbol(instrument);
+        if old != new && self.instrument_of(old) == instrument {
+            self.instruments.retain(|(_, known)| *known != instrument);
+            if let Some((_, known)) = self.buckets.get_mut(bucket(old)).filter(|it| it.0 == old) {
+                *known = 0;
+            }
         }
     }
 
@@ -255,6 +267,20 @@ mod tests {
         assert_eq!([d.base(1), d.base(2), d.base(3)], [&b"BTC"[..], b"ETH", b""]);
         specify(d, &[("B", "SOL")]);
         assert_eq!([d.base(1), d.base(2)], [&b""[..], b"SOL"]);
+    }
+
+    #[test]
+    fn an_old_symbol_is_unknown_unless_another_instrument_has_taken_it() {
+        let mut directory = Directory::default();
+        for (instrument, symbol) in [(1_u32, b"A"), (2, b"B"), (1, b"B"), (2, b"C")] {
+            let (instrument, symbol) = (instrument.into(), fill_text(symbol).unwrap());
+            directory.learn(&Event::of(&InstrumentDefinition {
+                instrument,
+                symbol,
+                ..Message::ZERO
+            }));
+        }
+        assert_eq!([b"A", b"B", b"C"].map(|symbol| directory.instrument(symbol)), [0, 1, 2]);
     }
 
     #[test]

@@ -76,3 +76,20 @@ fn a_command_in_doubt_has_its_own_exit_code_and_a_safe_retry() {
     cluster.hosts.iter().for_each(|host| _ = done(host, &retry));
     assert_eq!(funds(&cluster.hosts[0]), ["1005", "0"]);
 }
+
+#[test]
+fn a_new_leader_knows_a_rename_and_an_expiry() {
+    let mut cluster = Cluster::new(small(MIO));
+    let leader = cluster.settle();
+    let (host, file) = (&cluster.hosts[leader], cluster.hosts[leader].directory().join("old.toml"));
+    let expired = "[[instrument]]\nsymbol = 'OLD'\ntick = '1'\nlot = '1'\nquantity_max = '9'\n\
+                   expires_at = '2001-01-01T00:00:00Z'";
+    std::fs::write(&file, expired).unwrap();
+    done(host, &format!("apply {}", file.display()));
+    done(host, "set instrument ACME symbol=APEX");
+    cluster.hosts[leader].kill_9();
+    let leader = cluster.settle();
+    done(&cluster.hosts[leader], "phase * continuous");
+    let mut client = log_on(cluster.hosts[leader].address(), "CLIENT1", "client1").unwrap();
+    assert_eq!(["APEX", "ACME", "OLD"].map(|it| bids(&mut client, it, "1")), [true, false, false]);
+}

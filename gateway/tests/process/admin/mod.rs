@@ -11,6 +11,7 @@ mod lifecycle;
 mod markets;
 mod money;
 mod outdated_fields;
+mod renames;
 mod restrictions;
 mod session_accounts;
 

@@ -8,7 +8,7 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("new").operate(command!(AdminRequest {
         head: head,
         request_id: text::<64>(1),
-        steps: 18
+        steps: 20
     }));
     rig.case("empty").operate(command!(AdminData { head: head }));
     rig.case("empty").operate(command!(AdminCommit { head: head }));
@@ -58,6 +58,13 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
         instrument: book,
         quantity: one,
     }));
+    for (case, symbol) in [("to another symbol", text::<16>(u32::MAX)), ("back", symbol)] {
+        rig.case(case).operate(command!(InstrumentRename {
+            head: head,
+            symbol: symbol,
+            instrument: book
+        }));
+    }
     rig.case("none").operate(command!(ExpirySet { head: head, instrument: book }));
     rig.case("none").operate(command!(GroupMemberSet { head: head, instrument: book }));
     rig.case("unchanged").operate(command!(PhaseUpdate { head: head, instrument: book }));

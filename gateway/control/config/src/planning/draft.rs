@@ -4,6 +4,7 @@
 
 use super::import::Place;
 use super::store::{Document, Store};
+use super::symbols::FileSymbols;
 use admin::entity::{CREDENTIALS, REDACTED, status_of};
 use admin::tables::Status;
 use admin::{Fields, Key, Kind, Problem};
@@ -74,6 +75,10 @@ pub struct Draft {
     pub file_digest: Option<String>,
     /// Edits of that file which cannot be applied now.
     pub warnings: Vec<String>,
+    /// The old symbols of that file.
+    pub(super) file_symbols: FileSymbols,
+    /// The old and the new symbol of an instrument. Such a draft has no edits.
+    pub(super) rename: Option<(String, String)>,
     /// The fields of each kind.
     properties: BTreeMap<Kind, Fields>,
 }
@@ -90,7 +95,13 @@ impl Draft {
     }
 
     pub fn set(&mut self, store: &Store, key: &Key, fields: &Fields) {
+        let symbol = fields.get("symbol").and_then(Value::as_str).filter(|symbol| {
+            key.kind == Kind::Instrument && fields.len() == 1 && *symbol != key.id
+        });
         match store.get(key) {
+            Some(_) if symbol.is_some() => {
+                self.rename = symbol.map(|new| (key.id.clone(), new.into()))
+            }
             Some(current) => self.patch(store, key.clone(), current, fields),
             None => self.reject(AdminResult::NotFound, not_found(key)),
         }
@@ -199,11 +210,11 @@ impl Draft {
         let after = match key.kind.normalize(&fields) {
             Ok(after) if Key::of(key.kind, &after) == key => after,
             Ok(_) => {
-                return self.problems.push(Problem::new(
-                    key,
-                    "an id cannot change",
-                    "create a new one, and close this one",
-                ));
+                let fix = match key.kind {
+                    Kind::Instrument => "to rename it, set symbol and no other field",
+                    _ => "create a new one, and close this one",
+                };
+                return self.problems.push(Problem::new(key, "an id cannot change", fix));
             }
             Err(error) => {
                 let field =

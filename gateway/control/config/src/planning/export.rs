@@ -21,6 +21,10 @@ pub fn export(store: &Store, engine: &Engine) -> Fields {
             Kind::Account => accounts(store, engine),
             _ => store.in_order(kind).into_iter().map(|(_, fields)| fields).collect(),
         };
+        if kind == Kind::Instrument {
+            // A rename makes the entry younger, but a rebuilt venue must have the same numbers.
+            all.sort_by_cached_key(|fields| store.names.instruments.get(&Key::of(kind, fields).id));
+        }
         all.iter_mut()
             .for_each(|fields| fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str())));
         let table = match (all.first(), kind.list_field()) {

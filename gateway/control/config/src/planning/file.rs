@@ -7,6 +7,7 @@
 use super::draft::Draft;
 use super::lists::{self, Merged};
 use super::store::{Document, Store, document, fields, firm_of};
+use super::symbols::FileSymbols;
 use crate::{Config, ConfigError};
 use acceptors::auth::Secret;
 use admin::entity::{CREDENTIALS, fields_of};
@@ -114,8 +115,12 @@ impl HostFile {
     pub fn merge(&self, store: &Store, engine: &Engine) -> Draft {
         let mut draft = Draft::default();
         (draft.is_of_file, draft.file_digest) = (true, Some(self.digest.clone()));
+        draft.file_symbols = FileSymbols::of(&self.entities, store);
+        let has_old_symbols = !draft.file_symbols.renames.is_empty();
+        let translated = has_old_symbols.then(|| draft.file_symbols.translate(&self.entities));
+        let entities = translated.as_ref().unwrap_or(&self.entities);
         for (key, wanted) in
-            self.entities.iter().filter(|(key, wanted)| store.baseline.get(key) != Some(wanted))
+            entities.iter().filter(|(key, wanted)| store.baseline.get(key) != Some(wanted))
         {
             let mut wanted = fields(wanted);
             if key.kind == Kind::Account {
@@ -123,7 +128,7 @@ impl HostFile {
             }
             merge_entity(&mut draft, store, key, &wanted);
         }
-        let listed: BTreeSet<&Key> = self.entities.iter().map(|(key, _)| key).collect();
+        let listed: BTreeSet<&Key> = entities.iter().map(|(key, _)| key).collect();
         let has_instruments = listed.iter().any(|key| key.kind == Kind::Instrument);
         let closes = |key: &Key| {
             key.kind == Kind::Session || key.kind == Kind::Instrument && has_instruments

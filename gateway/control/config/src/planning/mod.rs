@@ -17,3 +17,4 @@ pub mod memory;
 mod phases;
 pub mod plan;
 pub mod store;
+mod symbols;

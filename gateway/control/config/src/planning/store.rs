@@ -8,7 +8,7 @@ use admin::tables::{Fees, Schedule, Status};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use engine::state::admin::catalog::Entry;
-use sbe_schemas::header::text;
+use sbe_schemas::header::{fill_text, text};
 use serde::Serializer;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -21,6 +21,9 @@ pub const BASELINE: &str = "baseline:";
 
 /// Catalog key of that file's digest.
 pub const FILE_DIGEST: &str = "file";
+
+/// Catalog key of the old symbols that files still have, with the current ones.
+pub(super) const FILE_SYMBOLS: &str = "file-symbols";
 
 /// An entity as JSON.
 pub type Document = Arc<[u8]>;
@@ -117,8 +120,8 @@ impl Names {
         for at in self.assets.len() as u32..money.assets_len() {
             self.assets.insert(name_of(&money.full_name(at)), money.asset_name(at));
         }
-        for instrument in engine.instruments().iter().skip(self.instruments.len()) {
-            self.instruments.insert(name_of(&instrument.symbol), self.instruments.len() as u32 + 1);
+        for (number, instrument) in (1..).zip(engine.instruments()).skip(self.instruments.len()) {
+            self.instruments.insert(name_of(&instrument.symbol), number);
         }
         for session in engine.sessions().iter().skip(self.comp_ids.len()) {
             self.comp_ids.push(name_of(&session.comp_id));
@@ -135,6 +138,7 @@ pub struct Store {
     pub baseline: BTreeMap<Key, Document>,
     /// `None`: no file has been applied yet, as in a log of an earlier version.
     pub file_digest: Option<String>,
+    pub(super) file_symbols: BTreeMap<String, String>,
     pub names: Names,
     pub instruments: BTreeMap<String, Instrument>,
     /// Firm and CompID of each session.
@@ -167,6 +171,8 @@ impl Store {
             let (key, value) = (entry.key(), entry.value());
             if is_of_customer(key) {
                 continue;
+            } else if value.is_empty() {
+                self.remove(key);
             } else if let Some(key) = Key::from_catalog(key) {
                 self.index(key.clone(), old, &fields(value));
                 changed.push(key);
@@ -176,9 +182,33 @@ impl Store {
                 self.baseline.insert(key, value.into());
             } else if key == FILE_DIGEST.as_bytes() {
                 self.file_digest = Some(name_of(value));
+            } else if key == FILE_SYMBOLS.as_bytes() {
+                self.file_symbols = serde_json::from_slice(value).expect("a leader wrote it");
             }
         }
+        let is_outdated = |key: &Key| {
+            let known = fill_text(key.id.as_bytes()).and_then(|it| engine.find_instrument(&it));
+            known.map(|at| at.number()) != self.names.instruments.get(&key.id).copied()
+        };
+        // Only a rename changes more than the end of the list.
+        if changed.iter().filter(|key| key.kind == Kind::Instrument).any(is_outdated)
+            || self.names.instruments.len() != engine.instruments().len()
+        {
+            self.names.instruments.clear();
+            self.names.update(engine);
+        }
         changed
+    }
+
+    /// Forgets the old symbol of a renamed instrument.
+    fn remove(&mut self, catalog_key: &[u8]) {
+        self.entries.remove(catalog_key);
+        if let Some(key) = catalog_key.strip_prefix(BASELINE.as_bytes()).and_then(Key::from_catalog)
+        {
+            self.baseline.remove(&key);
+        } else if let Some(key) = Key::from_catalog(catalog_key) {
+            self.instruments.remove(&key.id);
+        }
     }
 
     /// A copy as it will be after these entities have been written.

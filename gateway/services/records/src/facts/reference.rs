@@ -68,10 +68,11 @@ impl Known {
 
 /// The row that a command may have changed, if it is a definition.
 pub(crate) fn definition(to: &mut Changes, engine: &Engine, command: &[u8]) {
-    if let Some(at) =
-        j::InstrumentDefine::read(command).ok().and_then(|d| engine.find_instrument(&d.symbol))
-    {
+    let renamed = || j::InstrumentRename::read(command).map(|rename| rename.symbol);
+    let symbol = j::InstrumentDefine::read(command).map(|d| d.symbol).or_else(|_| renamed());
+    if let Some(at) = symbol.ok().and_then(|symbol| engine.find_instrument(&symbol)) {
         instrument(to, engine, at.number());
+        to.instruments.insert(at.number());
     } else if let Some(at) =
         j::SessionDefine::read(command).ok().and_then(|d| engine.find_session(&d.comp_id))
     {

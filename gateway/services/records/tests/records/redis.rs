@@ -47,6 +47,11 @@ fn the_market_is_there_as_it_is() {
     assert_eq!(message["day"]["volume"], "0.2");
     let mut connection = client.get_connection().unwrap();
     assert_eq!(get(&mut connection, ticker), message);
+
+    venue.operate_ok("set instrument BTC-USD symbol=XBT-USD");
+    recorder.await_current(&venue);
+    assert_eq!(get(&mut connection, "portcullis:ticker:XBT-USD")["day"], message["day"]);
+    assert_eq!(get(&mut connection, ticker), Value::Null);
 }
 
 fn wait_for_trades(messages: &mut ::redis::PubSub<'_>, wanted: i64) -> Value {

@@ -89,6 +89,23 @@ fn tables_of_a_newer_program_are_left_alone() {
 }
 
 #[test]
+fn a_renamed_instrument_keeps_its_trades_and_its_successor_has_none() {
+    let venue = venue(URING);
+    let mut recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    recorder.start();
+    Members::of(&venue).trade("before");
+    wait_for(&recorder, "SELECT COUNT(*) FROM trades", 1);
+    venue.operate_ok("set instrument BTC-USD symbol=XBT-USD");
+    venue.operate_ok("create instrument BTC-USD tick=1 lot=1 quantity_max=9");
+    let fills = "SELECT COUNT(*) FROM fills JOIN instruments USING (instrument) WHERE symbol =";
+    wait_for(&recorder, &format!("{fills} 'XBT-USD'"), 2);
+    wait_for(&recorder, "SELECT COUNT(*) FROM instruments WHERE symbol = 'BTC-USD'", 1);
+    wait_for(&recorder, &format!("{fills} 'BTC-USD'"), 0);
+    let renames = "SELECT COUNT(*) FROM audit_changes WHERE value_after LIKE '%XBT-USD%'";
+    wait_for(&recorder, renames, 1);
+}
+
+#[test]
 fn a_database_of_e73eab6_is_continued() {
     let (venue, mut recorder) =
         from_fixture(URING, "records-e73eab6", "sqlite", "sqlite = \"records.db\"");

@@ -146,7 +146,11 @@ impl Exchange {
                     on_chunk(self, &mut news);
                 }
                 Progress::End(_, command) => {
-                    self.accounts.after_command(engine, command, &mut news.accounts)
+                    self.accounts.after_command(engine, command, &mut news.accounts);
+                    if sbe_schemas::journal::InstrumentRename::decode(command).is_ok() {
+                        news.has_listings = true;
+                        news.renamed.extend(self.follow_rename());
+                    }
                 }
             }
         }
@@ -287,6 +291,23 @@ impl Exchange {
             // Nobody could enter an order before the events that follow.
             let levels = Levels::new(Book::empty_at(0), engine.seq());
             self.markets.push(Market { name, trades, candles, levels });
+        }
+        renamed
+    }
+
+    /// Names all instruments anew, as an instance would that starts now. Returns those whose name
+    /// has changed.
+    fn follow_rename(&mut self) -> Vec<usize> {
+        let Some(engine) = &self.engine else { return Vec::new() };
+        self.names = Names::default();
+        for at in 0..self.markets.len() {
+            let (base, quote) = assets_of(engine, at);
+            self.names.add(text(&engine.instruments()[at].symbol), &(base + &quote));
+        }
+        let is_renamed = |at: &usize| self.markets[*at].name != self.names.published(*at);
+        let renamed: Vec<usize> = (0..self.markets.len()).filter(is_renamed).collect();
+        for &at in &renamed {
+            self.markets[at].name = self.announce_name(engine, at);
         }
         renamed
     }

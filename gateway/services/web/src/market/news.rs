@@ -17,11 +17,11 @@ pub struct News {
     pub aggregates: Vec<(usize, Aggregate)>,
     /// Instruments whose books have changed.
     pub books: Vec<usize>,
-    /// Instruments that have lost their name to a new one.
+    /// Instruments whose name has changed.
     pub renamed: Vec<usize>,
     /// Price levels that were touched, with their instruments.
     pub(crate) levels: Vec<(usize, Side, i64)>,
-    /// Whether instruments were listed.
+    /// Whether instruments were listed or renamed.
     pub(crate) has_listings: bool,
     /// What concerns clients with API keys.
     pub accounts: AccountNews,

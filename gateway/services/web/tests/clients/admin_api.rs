@@ -33,6 +33,23 @@ fn firms_and_accounts_are_found_by_their_display_names() {
 }
 
 #[test]
+fn the_public_api_follows_a_rename() {
+    let venue = venue(MIO);
+    let web = Web::without_accounts(&venue, venue.log_stream(), &[]);
+    Admin::of(&web).check(
+        r#"
+        POST instruments {"symbol":"OLD","tick":"1","lot":"1","quantity_max":"10"}
+        PATCH instruments/OLD {"symbol":"ACME"} -> 409 AlreadyExists
+        PATCH instruments/OLD {"symbol":"NEW"}
+        GET instruments/OLD -> 404 NotFound
+    "#,
+    );
+    let has_book = |symbol: &str| web.get(&format!("depth?symbol={symbol}"))["bids"].is_array();
+    wait_until("the new name", || has_book("NEW"));
+    assert!(!has_book("OLD"));
+}
+
+#[test]
 fn commands_and_their_errors_have_the_documented_statuses() {
     let venue = venue(MIO);
     let web = Web::without_accounts(&venue, venue.log_stream(), &[]);

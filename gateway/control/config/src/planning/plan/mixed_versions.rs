@@ -82,7 +82,7 @@ pub fn has_wide_amount(slot: &[u8]) -> bool {
     amount.is_ok_and(|amount| amount.narrow().is_none())
 }
 
-pub(super) fn problem(key: &Key, what: &str) -> Problem {
+pub(in crate::planning) fn problem(key: &Key, what: &str) -> Problem {
     Problem::new(
         key,
         format!("{what} needs the new version on all hosts"),

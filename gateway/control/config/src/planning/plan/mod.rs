@@ -21,9 +21,10 @@ use super::import::Place;
 use super::memory::Growth;
 use super::phases::Scheduled;
 use super::store::{
-    BASELINE, Document, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, stored,
-    typed,
+    BASELINE, Document, FILE_DIGEST, FILE_SYMBOLS, Store, document, firm_of, is_drop_copy,
+    set_setting, stored, typed,
 };
+use super::symbols::plan_rename;
 use crate::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
 use admin::entity::{FIRST_ORDERS_MAX, status_of};
@@ -70,11 +71,17 @@ pub struct Plan {
 impl Plan {
     /// `store` must be up to date with `engine`.
     pub fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
+        let rules = draft.rules.unwrap_or(Rules::NEWEST);
+        if let Some((old, new)) = &draft.rename {
+            return plan_rename(old, new, rules, store, host);
+        }
+        if draft.file_digest.is_some() {
+            draft.problems.append(&mut draft.file_symbols.problems);
+        }
         if draft.is_apply {
             omit_unwritten(&mut draft.edits, engine);
         }
         implied::add_to(&mut draft, store, engine);
-        let rules = draft.rules.unwrap_or(Rules::NEWEST);
         let has_earlier_hosts = !rules.has_customers();
         if has_earlier_hosts {
             draft
@@ -108,6 +115,7 @@ impl Plan {
             is_dry_run,
             baseline,
             file_digest,
+            file_symbols,
             ..
         } = draft;
         let mut settings = store.settings(host);
@@ -183,6 +191,9 @@ impl Plan {
         {
             let mut step = log::Change::default();
             step.put(FILE_DIGEST.as_bytes(), digest.as_bytes());
+            if file_symbols.renames != store.file_symbols {
+                step.put(FILE_SYMBOLS.as_bytes(), &document(&file_symbols.renames));
+            }
             plan.steps.push(step);
         }
         let mut seen = BTreeSet::new();

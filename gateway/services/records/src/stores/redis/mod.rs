@@ -14,11 +14,12 @@ pub use crate::compat::redis::connect;
 use crate::config::{StoreTable, secret};
 use crate::facts::table::{Record, Table, decimal};
 use crate::facts::tables::{BUSTS, Bust, CANDLES, FILLS, Fill};
-use crate::facts::{Changes, Row, Wants, text_of};
+use crate::facts::{Changes, Row, Value, Wants, text_of};
 use crate::log::lock;
 use crate::position::Position;
 use crate::stores::lost::Lost;
 use crate::stores::{Connect, End, Failure, Findings, Jump, Part, Store};
+use admin::Key;
 use engine::Engine;
 use engine::state::book::Kind;
 use engine::state::market::instrument::Instrument;
@@ -49,6 +50,8 @@ pub struct Redis {
     writes_all: bool,
     /// Index of the instrument that is inspected next.
     inspected: usize,
+    /// Old symbols up to this version of the catalog have no keys.
+    catalog_version: u64,
 }
 
 pub(crate) fn connector(config: StoreTable) -> Connect {
@@ -65,6 +68,7 @@ pub(crate) fn connector(config: StoreTable) -> Connect {
             is_stale: false,
             writes_all: true,
             inspected: 0,
+            catalog_version: 0,
         }))
     })
 }
@@ -126,7 +130,9 @@ impl Redis {
             let is_missing =
                 ticker.is_null() && engine.instruments()[number as usize - 1].last != 0;
             self.is_stale |= is_missing || ticker["seq"].as_u64() > Some(from);
-            self.days.insert(number, CANDLES.row(&ticker["day"]));
+            // Another instrument may have had this symbol.
+            let is_own = |day: &Row| day[0] == Value::from(number);
+            self.days.insert(number, CANDLES.row(&ticker["day"]).filter(is_own));
         }
         Ok(self.days.entry(number).or_default())
     }
@@ -162,6 +168,20 @@ impl Redis {
         )
     }
 
+    /// Deletes the keys of symbols that no instrument has any more.
+    fn delete_renamed(&mut self, engine: &Engine) -> Result<(), Failure> {
+        let catalog = &engine.admin().catalog;
+        let removed =
+            catalog.changes_since(self.catalog_version).filter(|it| it.value().is_empty());
+        for Key { id, .. } in removed.filter_map(|entry| Key::from_catalog(entry.key())) {
+            for what in ["book", "ticker"] {
+                self.server.delete(&format!("{}{what}:{id}", self.prefix))?;
+            }
+        }
+        self.catalog_version = catalog.version();
+        Ok(())
+    }
+
     fn refill_if_stale(&mut self) -> Result<(), Failure> {
         if self.is_stale { self.server.forget_position().and(Err(Failure::Refill)) } else { Ok(()) }
     }
@@ -191,6 +211,7 @@ impl Store for Redis {
             keys.extend(self.keys(engine, number, from)?);
         }
         self.refill_if_stale()?;
+        self.delete_renamed(engine)?;
         self.server.write(&keys, (from, position.seq), &serde_json::to_string(position)?)
     }
 

@@ -68,6 +68,10 @@ impl Server {
         Ok(redis::cmd("EXISTS").arg(key).query(&mut *self.connection)?)
     }
 
+    pub(super) fn delete(&mut self, key: &str) -> Result<(), Failure> {
+        Ok(redis::cmd("DEL").arg(key).exec(&mut *self.connection)?)
+    }
+
     /// The position and its history.
     pub(super) fn position(&mut self) -> Result<(Option<u64>, Option<String>), Failure> {
         let keys = [&self.position_key, &self.history_key];

@@ -7,6 +7,7 @@ import { dateTime } from "../../common/time.js";
 import { facts, h } from "../../shared.js";
 import { pathOf, query, stateRow } from "../api.js";
 import { difference } from "../changes.js";
+import { addressOf } from "../router.js";
 import { number, sentence } from "../widgets.js";
 import { decimal, integer } from "./controls.js";
 import { ask, review } from "./flow.js";
@@ -82,6 +83,16 @@ export function setPhase(symbol) {
     [{ name: "phase", label: "Phase", choices }],
     ({ phase }) => planPhase(symbol, phase),
   );
+}
+
+/** @param {string} old */
+export function rename(old) {
+  ask(`Rename ${old}`, [{ name: "symbol", label: "New symbol" }], ({ symbol }) => ({
+    command: { method: "PATCH", path: pathOf("instruments", old), body: { symbol } },
+    label: "Rename instrument",
+    done: `${old} is now ${symbol}`,
+    next: addressOf("instruments", symbol),
+  }));
 }
 
 /** @param {string} symbol */

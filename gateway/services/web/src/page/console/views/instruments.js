@@ -3,7 +3,7 @@
 import { h } from "../../shared.js";
 import { pathOf, query, stateRow } from "../api.js";
 import { createEntity, editEntity } from "../forms/entity.js";
-import { massAction, reviewPhase, reviewResume, setPhase, setReferencePrice } from "../forms/market.js";
+import { massAction, rename, reviewPhase, reviewResume, setPhase, setReferencePrice } from "../forms/market.js";
 import { setStatus } from "../forms/participants.js";
 import { list } from "../list.js";
 import {
@@ -71,6 +71,7 @@ export async function instrument({ id, signal }) {
       action("Edit", "market-operations", () =>
         editEntity({ kind: "Instrument", path, title: id, entity, fixed: ["symbol", "base", "quote"] }),
       ),
+      action("Rename", "market-operations", () => rename(id)),
       action("Status", "market-operations", () => setStatus("instruments", id, entity.status)),
       action("Cancel orders", "market-operations", () => massAction({ scope: "everyone", instrument: id }), "caution"),
       haltOrResume(state, "caution"),

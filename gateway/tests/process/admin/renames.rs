@@ -1,0 +1,77 @@
+//! An instrument changes its symbol, and everything that refers to it follows.
+
+use super::*;
+use serde_json::json;
+
+fn symbols(venue: &Venue) -> Vec<String> {
+    let rows = done(venue, "show instruments")["rows"].take();
+    rows.as_array().unwrap().iter().map(|row| row["symbol"].as_str().unwrap().into()).collect()
+}
+
+#[test]
+fn orders_and_references_follow_and_the_old_symbol_can_be_reused() {
+    let mut venue = start();
+    for command in [
+        &format!("create {WIDGET}"),
+        "create firm 70 instruments=WIDGET",
+        "create account 70/MAIN position_limits={WIDGET='5'}",
+        "create session NEW firm=70 account=MAIN password=text:new",
+        "set schedule lines=[{time='00:00',dates=['2100-01-01'],phase='closed',instrument='WIDGET'}]",
+    ] {
+        done(&venue, command);
+    }
+    let mut client = venue.log_on("NEW");
+    // The gateway learns the shape of these orders.
+    assert!((0..3).all(|_| bids(&mut client, "WIDGET", "1")));
+    rejected(&venue, "set instrument WIDGET symbol=ACME", "AlreadyExists");
+    rejected(&venue, "set instrument WIDGET symbol=GADGET lot=2", "an id cannot change");
+    done(&venue, "--dry-run set instrument WIDGET symbol=OTHER");
+    let rename = "--request-id r set instrument WIDGET symbol=GADGET";
+    assert_eq!(done(&venue, rename)["changes"].as_array().unwrap().len(), 4);
+    assert_eq!(done(&venue, rename)["repeated"], true);
+    assert!(!bids(&mut client, "WIDGET", "1") && bids(&mut client, "GADGET", "1"));
+    rejected(&venue, "get instrument WIDGET", "NotFound");
+    assert_eq!(get(&venue, "firm 70")["instruments"], json!(["GADGET"]));
+    assert_eq!(get(&venue, "account 70/MAIN")["position_limits"], json!({"GADGET": "5"}));
+    assert_eq!(get(&venue, "schedule")["lines"][0]["instrument"], "GADGET");
+
+    done(&venue, &format!("create {WIDGET}"));
+    assert!(!bids(&mut client, "WIDGET", "1"), "the successor inherits no permission");
+    assert_eq!(done(&venue, "cancel everyone of WIDGET")["affected"].as_u64().unwrap_or(0), 0);
+    done(&venue, "position adjust GADGET 70/MAIN 1");
+    assert!(!bids(&mut client, "GADGET", "1"), "its position limit stays");
+    assert_eq!(done(&venue, "cancel everyone of GADGET")["affected"], 4);
+    client.expect("35=8 150=4 55=GADGET");
+    restart(&mut venue);
+    assert!(symbols(&venue).ends_with(&["GADGET".into(), "WIDGET".into()]));
+    done(&venue, "set instrument GADGET quantity_max=50");
+}
+
+#[test]
+fn a_file_may_keep_the_old_symbol_or_take_the_new_one() {
+    let mut venue = start();
+    let mut expected = symbols(&venue);
+    let old = std::mem::replace(&mut expected[0], "SECOND".into());
+    done(&venue, &format!("set instrument {old} symbol=FIRST"));
+    done(&venue, "set instrument FIRST symbol=SECOND");
+    done(&venue, "set instrument SECOND protection_bps=70");
+    rejected(&venue, &format!("set instrument {} symbol={old}", expected[1]), "still stands for");
+    let export = String::from_utf8(run(&venue, "export").stdout).unwrap();
+    assert!(export.find("SECOND") < export.find(&format!("symbol = \"{}\"", expected[1])));
+    done(&venue, "add-instruments");
+
+    for (symbol, bps) in [(old.as_str(), 10), ("SECOND", 20)] {
+        venue.configure(|config| {
+            config.set("instrument[#0].symbol", symbol).set("instrument[#0].collar_bps", bps)
+        });
+        restart(&mut venue);
+        let table = get(&venue, "instrument SECOND");
+        assert!(table["collar_bps"] == bps && table["protection_bps"] == 70, "{table}");
+        assert_eq!((symbols(&venue), &table["status"]), (expected.clone(), &json!("active")));
+    }
+    let successor = json!({"symbol": old, "tick": "1", "lot": "1", "quantity_max": "9"});
+    venue.configure(|config| config.add("instrument", successor));
+    restart(&mut venue);
+    expected.push(old);
+    assert_eq!(symbols(&venue), expected);
+}
