@@ -21,7 +21,7 @@ fn the_operator_cancels_one_order_and_learns_when_there_is_none() {
     // This order takes the slot of the first.
     rig.send(&bid(4));
     let results = [id, id + (2 << 32), 0, u64::MAX].map(|id| result(&rig.send(&cancel(id))));
-    assert_eq!(results, [R::OrderNotOpen, R::NotFound, R::NotFound, R::NotFound]);
+    assert_eq!(results, [R::NotActive, R::NotFound, R::NotFound, R::NotFound]);
     assert_eq!(rig.engine.open_orders(), 2);
     rig.check_replay();
 }

@@ -13,7 +13,7 @@ use sbe_schemas::types::{AdminResult, CancelCause, OrdStatus};
 pub fn order_to_cancel(engine: &Engine, id: OrderId) -> Result<Slot, AdminResult> {
     match engine.books.find(id) {
         Some(slot) if !engine.is_dead(slot) => Ok(slot),
-        _ if engine.books.has_issued(id) => Err(AdminResult::OrderNotOpen),
+        _ if engine.books.has_issued(id) => Err(AdminResult::NotActive),
         _ => Err(AdminResult::NotFound),
     }
 }

@@ -5,12 +5,16 @@
 
 use crate::entity::{Fields, fields_of};
 use crate::request::{LedgerEntry, Operation};
+use crate::response::Response;
 use crate::tables::Role;
 use crate::words::{ledger, number};
 use anyhow::{anyhow, ensure};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+/// The result of a request that waits for a second key.
+pub const APPROVAL_PENDING: &str = "ApprovalPending";
 
 /// A command.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -139,6 +143,16 @@ impl Control {
             Self::Approve(_) => "approve",
             Self::Reject(_) => "reject",
         }
+    }
+
+    /// Replaces the general explanation of a rejection, if this command has a more exact one.
+    pub fn explain(&self, response: Response) -> Response {
+        let error = match (self, response.result.as_str()) {
+            (Self::CancelOrder(_), "NotActive") => "the order was filled or cancelled, or expired",
+            (Self::CancelOrder(_), "NotFound") => "no order has had this OrderID",
+            _ => return response,
+        };
+        Response { error: Some(error.into()), ..response }
     }
 
     /// Whether a key with this role may send it. A decision also needs the role of its command.

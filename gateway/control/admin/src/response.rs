@@ -155,14 +155,12 @@ fn explanation(result: AdminResult) -> Option<&'static str> {
              or withdrawals are stopped, or the market is halted"
         }
         R::Invalid | R::Skipped => "the request is invalid",
-        R::OrderNotOpen => "the order was filled or cancelled, or has expired",
         R::NotFound => "it does not exist",
         R::AlreadyExists => "it exists already",
         R::RequestIdReused => "this request id was used for a different command; choose a new one",
         R::ReferenceReused => "this reference was booked with different content; choose a new one",
         R::InProgress => "the first request with this id is still running",
         R::Interrupted => "the leader failed during the request; retry it to complete it",
-        R::ApprovalPending => "nothing is executed yet; a second key must approve it",
         R::Forbidden => "the role of this key does not permit the command",
     })
 }

@@ -50,17 +50,20 @@ impl Service {
         let id = if control.is_permitted(role) { request.id.clone() } else { random_id() };
         let header = Header::new(&id, author, control.description(), &control)?;
         let (name, author) = (control.description().0, author.to_owned());
+        let asked = control.clone();
         let planned = self.on_engine(move |service, engine| {
-            plan(&control, &author, role, &service.store(), engine, &service.host)
+            plan(&asked, &author, role, &service.store(), engine, &service.host)
         })?;
         match planned {
             Ok(Planned { warnings, preview, .. }) if request.dry_run => {
-                Ok(Response { warnings, ..preview.unwrap_or(Response::of(AdminResult::Done)) })
+                let preview = preview.unwrap_or_else(|| Response::of(AdminResult::Done));
+                Ok(Response { warnings, ..control.explain(preview) })
             }
             Ok(Planned { step, warnings, .. }) => {
-                let response = self.log(header, vec![step])?;
+                let response = control.explain(self.log(header, vec![step])?);
                 match response.result.as_str() {
-                    "ApprovalPending" => self.with_details(response),
+                    "Forbidden" => self.with_details(response),
+                    _ if response.repeated => Ok(response),
                     _ => Ok(Response { warnings, ..response }),
                 }
             }

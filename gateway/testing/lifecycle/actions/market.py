@@ -2,7 +2,7 @@
 
 from actions.registry import action
 from actions.trading import MID, PRICE_STEP, accepted, bid, cancels, cross, rejected
-from clients.commands import market, mass_action
+from clients.commands import cancel_order, market, mass_action
 from expect import require, same
 from model.amounts import decimal
 from model.trading import Order
@@ -25,6 +25,17 @@ def hold_auction(world: World) -> None:
 
 
 @action()
+def halt_and_resume(world: World) -> None:
+    symbol = world.random.choice(world.symbols)
+    for instrument in (symbol, "*"):
+        world.execute(market("phase", instrument=instrument, phase="halted"))
+    world.execute(market("resume", instrument=symbol))
+    rejected(world, bid(world, world.member().sbe, symbol), "Halted")
+    world.execute(market("resume", instrument="*"))
+    accepted(world, bid(world, world.member().sbe, symbol))
+
+
+@action()
 def cancel_and_block(world: World) -> None:
     member = world.member()
     firm = str(member.firm)
@@ -42,6 +53,15 @@ def cancel_and_block(world: World) -> None:
         if verb != "cancel":
             rejected(world, bid(world, member.sbe), "Blocked")
             world.execute(mass_action("unblock", scope, targets[scope]))
+
+
+@action()
+def cancel_one_order(world: World) -> None:
+    accepted(world, bid(world, world.member().sbe))
+    world.settle()
+    order_id, order = world.random.choice(sorted(world.model.trading.open_orders().items()))
+    cancels(world, cancel_order(order_id), lambda other: other is order)
+    world.execute(cancel_order(order_id), "NotActive")
 
 
 @action()

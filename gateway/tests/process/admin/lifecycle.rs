@@ -19,9 +19,9 @@ fn the_operator_cancels_one_order_once() {
     assert_eq!(done(&venue, &format!("--request-id c cancel order {id}"))["affected"], 1);
     client.expect(&format!("35=8 150=4 37={id} 11=second"));
     assert_eq!(done(&venue, &format!("--request-id c cancel order {id}"))["repeated"], true);
-    rejected(&venue, &format!("cancel order {id}"), "OrderNotOpen");
-    rejected(&venue, &format!("--dry-run cancel order {id}"), "OrderNotOpen");
-    rejected(&venue, "cancel order 999", "NotFound");
+    rejected(&venue, &format!("cancel order {id}"), "filled or cancelled");
+    rejected(&venue, &format!("--dry-run cancel order {id}"), "filled or cancelled");
+    rejected(&venue, "cancel order 999", "no order has had");
     rejected(&venue, "cancel order second", "cancel order ORDERID");
     let entry = get(&venue, "request c");
     assert!(entry["command"] == "cancel order" && entry["arguments"]["order_id"] == id, "{entry}");
