@@ -59,7 +59,7 @@ def cancel_and_block(world: World) -> None:
 def cancel_one_order(world: World) -> None:
     accepted(world, bid(world, world.member().sbe))
     world.settle()
-    order_id, order = world.random.choice(sorted(world.model.trading.open_orders().items()))
+    *_, (order_id, order) = world.model.trading.open_orders().items()
     cancels(world, cancel_order(order_id), lambda other: other is order)
     world.execute(cancel_order(order_id), "NotActive")
 
