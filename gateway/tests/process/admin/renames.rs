@@ -69,8 +69,9 @@ fn a_file_may_keep_the_old_symbol_or_take_the_new_one() {
         assert!(table["collar_bps"] == bps && table["protection_bps"] == 70, "{table}");
         assert_eq!((symbols(&venue), &table["status"]), (expected.clone(), &json!("active")));
     }
-    let successor = json!({"symbol": old, "tick": "1", "lot": "1", "quantity_max": "9"});
-    venue.configure(|config| config.add("instrument", successor));
+    let successor =
+        format!("[[instrument]]\nsymbol = {old:?}\ntick = '1'\nlot = '1'\nquantity_max = '9'");
+    venue.configure(|config| config.merge(&successor));
     restart(&mut venue);
     expected.push(old);
     assert_eq!(symbols(&venue), expected);
