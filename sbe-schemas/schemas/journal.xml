@@ -255,7 +255,6 @@
       <validValue name="UnknownHold" description="The account has no such hold in this asset">21</validValue>
       <validValue name="Forbidden" description="The role of the author does not permit it">22</validValue>
       <validValue name="InDebt" description="The account has a negative balance">23</validValue>
-      <validValue name="ApprovalPending" description="Nothing was executed; the command waits for a second key">24</validValue>
     </enum>
     <enum name="EntityKind" encodingType="uint8" description="What a StatusSet names">
       <validValue name="Instrument">0</validValue>

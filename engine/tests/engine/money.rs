@@ -82,7 +82,7 @@ fn an_approval_permits_only_its_own_command_once_and_not_to_its_author() {
     assert_eq!(venue.request("key:a", &deposit("small", 5)), R::Done);
     let large = deposit("large", 6);
     for _ in 0..2 {
-        assert_eq!(venue.request("user:ann@a", &large), R::ApprovalPending);
+        assert_eq!(venue.request("user:ann@a", &large), R::Forbidden);
     }
     venue.restore();
     let [id] = pending(venue.engine.admin()).keys().copied().collect::<Vec<_>>()[..] else {
@@ -99,8 +99,8 @@ fn an_approval_permits_only_its_own_command_once_and_not_to_its_author() {
         venue.log(author, step)
     };
     assert_eq!(approve(&mut venue, "user:ann@b", &large), R::Forbidden);
-    assert_eq!(approve(&mut venue, "key:b", &deposit("large", 7)), R::ApprovalPending);
-    assert_eq!(venue.request("key:b", &large), R::ApprovalPending);
+    assert_eq!(approve(&mut venue, "key:b", &deposit("large", 7)), R::Forbidden);
+    assert_eq!(venue.request("key:b", &large), R::Forbidden);
     assert_eq!(venue.balance(), 5);
     assert_eq!(approve(&mut venue, "key:b", &large), R::Done);
     assert_eq!(approve(&mut venue, "key:b", &large), R::NotFound);

@@ -65,6 +65,8 @@ class World:
                 self.model.reference.update(kind, name, fields, response.get("changes", []))
             if command.booking:
                 self.model.funds.book(command.booking)
+            if command.reversal:
+                self.model.funds.reverse(command.reversal)
 
     def settle(self) -> None:
         """Brings the model up to date with every execution report."""

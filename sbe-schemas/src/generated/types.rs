@@ -98,8 +98,6 @@ sbe_enums! {
         Forbidden = 22,
         /// The account has a negative balance.
         InDebt = 23,
-        /// Nothing was executed; the command waits for a second key.
-        ApprovalPending = 24,
     }
 
     /// How a price shares out what trades there.

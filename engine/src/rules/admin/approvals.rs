@@ -40,7 +40,8 @@ impl Engine {
         Ok(())
     }
 
-    /// Lets a command pass if it needs no approval or has one. Otherwise it becomes pending.
+    /// Lets a command pass if it needs no approval or has one. Otherwise it becomes pending: its result
+    /// is `Forbidden`, and a note of its request has its id.
     pub(crate) fn permit(
         &mut self,
         command: Approvable,
@@ -67,7 +68,7 @@ impl Engine {
         if known.is_none() {
             self.admin.controls.add(id, pending);
         }
-        Err(AdminResult::ApprovalPending)
+        Err(AdminResult::Forbidden)
     }
 
     /// The command has been executed, so it no longer waits.

@@ -62,7 +62,7 @@ impl Engine {
         };
         self.answer(result, 0, sink);
         // A first deposit that waits must not keep its account, or later ones, from being stored.
-        if result == AdminResult::ApprovalPending
+        if result == AdminResult::Forbidden
             && j::Transfer::read(m.bytes).is_ok_and(|it| it.initial == Boolean::True.into())
             && let Some(open) = self.open_request()
         {

@@ -3,12 +3,13 @@
 //! The leader logs [`Note`]s with a request, and the engine keeps them with its result. Neither
 //! contains a credential.
 
+use crate::control::APPROVAL_PENDING;
 use crate::entity::Fields;
 use crate::response::{Change, Problem, is_default};
-use engine::state::admin::internal::is_of_engine;
+use engine::state::admin::internal::{approval_in, is_of_engine};
 use engine::state::admin::requests::{Observed, Request};
 use sbe_schemas::Amount;
-use sbe_schemas::types::PhaseCode;
+use sbe_schemas::types::{AdminResult, PhaseCode};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -107,6 +108,11 @@ impl AuditEntry {
             values: request.observed.iter().map(value_change).collect(),
             problems: Vec::new(),
         };
+        // To the engine, a command that waits is one that its author alone may not execute.
+        let waits = || request.notes.iter().any(|note| approval_in(note).is_some());
+        if request.result == AdminResult::Forbidden && waits() {
+            entry.result = APPROVAL_PENDING.into();
+        }
         for note in request.notes.iter().filter(|note| !is_of_engine(note)) {
             if let [PACKED, packed @ ..] = &note[..] {
                 let json = snap::raw::Decoder::new().decompress_vec(packed);

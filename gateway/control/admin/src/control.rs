@@ -12,6 +12,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+/// The result of a request that waits for a second key.
+pub const APPROVAL_PENDING: &str = "ApprovalPending";
+
 /// A command.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(untagged)]

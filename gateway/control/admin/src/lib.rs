@@ -37,5 +37,5 @@ pub use response::{Outcome, Problem, Response};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::attribution::{AttributedEntry, AttributedValue};
-    pub use crate::control::{Control, Decision, LedgerRecord, Resume};
+    pub use crate::control::{APPROVAL_PENDING, Control, Decision, LedgerRecord, Resume};
 }

@@ -161,7 +161,6 @@ fn explanation(result: AdminResult) -> Option<&'static str> {
         R::ReferenceReused => "this reference was booked with different content; choose a new one",
         R::InProgress => "the first request with this id is still running",
         R::Interrupted => "the leader failed during the request; retry it to complete it",
-        R::ApprovalPending => "nothing is executed yet; a second key must approve it",
         R::Forbidden => "the role of this key does not permit the command",
     })
 }

@@ -5,6 +5,7 @@
 use super::ledger::{kind_of, page};
 use admin::audit::{Note, timestamp};
 use admin::entity::fields_of;
+use admin::internal::APPROVAL_PENDING;
 use admin::response::Table;
 use admin::tables::Role;
 use admin::{Fields, Response};
@@ -89,14 +90,16 @@ pub(super) fn plan(
     Ok(planned)
 }
 
-/// Adds the id under which a command waits to its response. A request that goes on without its
+/// The response of a command that waits under one of these ids. A request that goes on without its
 /// first deposits has their ids only in its audit entry.
-pub(super) fn named_in(mut response: Response, ids: &[u64]) -> Response {
-    if let ([id], Some(error), "ApprovalPending") = (ids, &mut response.error, &*response.result) {
-        *error += &format!(" with `approve {id}`");
-        response.data = Some(json!({"approvals": ids}));
+pub(super) fn named_in(response: Response, ids: &[u64]) -> Response {
+    let ([id], "Forbidden") = (ids, &*response.result) else { return response };
+    Response {
+        result: APPROVAL_PENDING.into(),
+        error: Some(format!("nothing is executed yet; a second key must send `approve {id}`")),
+        data: Some(json!({"approvals": ids})),
+        ..response
     }
-    response
 }
 
 fn describe(engine: &Engine, id: u64, pending: &Pending) -> Fields {

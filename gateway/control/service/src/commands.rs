@@ -155,7 +155,7 @@ impl Service {
             self.reference.disconnect(comp_id);
         }
         let has_problem =
-            matches!(response.result.as_str(), "Invalid" | "UnknownAsset" | "ApprovalPending");
+            matches!(response.result.as_str(), "Invalid" | "UnknownAsset" | "Forbidden");
         if has_problem { self.with_details(response) } else { Ok(response) }
     }
 

@@ -59,7 +59,8 @@ impl Service {
             Ok(Planned { step, warnings }) => {
                 let response = self.log(header, vec![step])?;
                 match response.result.as_str() {
-                    "ApprovalPending" => self.with_details(response),
+                    "Forbidden" => self.with_details(response),
+                    _ if response.repeated => Ok(response),
                     _ => Ok(Response { warnings, ..response }),
                 }
             }

@@ -9,13 +9,14 @@ use crate::operator::show;
 use acceptors::message_log::file_in;
 use admin::audit::Note;
 use admin::inspect::{LoggedMessage, Messages, Search, Subject};
-use admin::internal::AttributedEntry;
+use admin::internal::{APPROVAL_PENDING, AttributedEntry};
 use admin::response::{Page, Table};
 use admin::{Fields, Key, Kind, Response};
 use codecs::fix::versions::tag_name;
 use config::planning::draft::not_found;
 use config::planning::store::{Store, entity, fields, firm_of};
 use engine::Engine;
+use engine::state::admin::internal::approval_in;
 use engine::state::admin::requests::Request;
 use sbe_schemas::types::AdminResult;
 use serde_json::Value;
@@ -191,7 +192,10 @@ fn requests(engine: &Engine, before: u64, needle: &Needle, limit: usize) -> Page
         // The first note has the command and its arguments.
         let is_match = [&request.author[..], &request.id].into_iter().any(|it| needle.is_in(it))
             || request.notes.first().is_some_and(|note| needle.is_in(note))
-            || needle.is_in(format!("{:?}", request.result));
+            || needle.is_in(format!("{:?}", request.result))
+            || request.result == AdminResult::Forbidden
+                && needle.is_in(APPROVAL_PENDING)
+                && request.notes.iter().any(|note| approval_in(note).is_some());
         if is_match {
             changes += request.notes.iter().map(|note| Note::changes_max(note)).sum::<usize>();
         }

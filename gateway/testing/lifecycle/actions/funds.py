@@ -1,8 +1,11 @@
 """Ledger entries of every kind, and those that must be rejected."""
 
+from dataclasses import replace
+
 from actions.registry import action
 from actions.trading import cross
-from clients.commands import adjust, change, ledger
+from clients.commands import adjust, change, ledger, market, reverse
+from expect import same
 from model.amounts import ONE
 from world import World
 
@@ -43,6 +46,26 @@ def hold_funds(world: World) -> None:
     world.execute(ledger("withdrawal", part, "USD", world.name("ref-"), from_hold))
     world.execute(ledger("release", part + 1, "USD", world.name("ref-"), from_hold), "InsufficientBalance")
     world.execute(change("account", account, status="active"))
+
+
+@action()
+def reverse_deposit(world: World) -> None:
+    deposit = ledger("deposit", 7 * ONE, "USD", world.name("ref-"), {"to": world.member().account})
+    world.execute(deposit)
+    world.execute(reverse(deposit))
+    world.execute(reverse(deposit), "AlreadyBooked")
+
+
+@action("http")
+def approve_and_reject(world: World) -> None:
+    """A user of the CLI asks, and the admin key decides."""
+    world.execute(change("asset", "BTC", approval_above="1000"))
+    for verb in ("approve", "reject"):
+        deposit = ledger("deposit", 1001 * ONE, "BTC", world.name("ref-"), {"to": world.member().account})
+        (approval,) = world.execute(replace(deposit, route=""), "ApprovalPending")["data"]["approvals"]
+        same("pending commands", [row["approval"] for row in world.admin.show("approvals")], [approval])
+        world.execute(replace(market(verb, approval=approval), booking=deposit.booking if verb == "approve" else None))
+    world.execute(change("asset", "BTC", approval_above=None))
 
 
 @action()

@@ -25,6 +25,17 @@ def hold_auction(world: World) -> None:
 
 
 @action()
+def halt_and_resume(world: World) -> None:
+    symbol = world.random.choice(world.symbols)
+    for instrument in (symbol, "*"):
+        world.execute(market("phase", instrument=instrument, phase="halted"))
+    world.execute(market("resume", instrument=symbol))
+    rejected(world, bid(world, world.member().sbe, symbol), "Halted")
+    world.execute(market("resume", instrument="*"))
+    accepted(world, bid(world, world.member().sbe, symbol))
+
+
+@action()
 def cancel_and_block(world: World) -> None:
     member = world.member()
     firm = str(member.firm)

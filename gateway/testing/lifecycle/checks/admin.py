@@ -55,6 +55,7 @@ def ledger(world: World) -> None:
         booking = world.admin.query(f"get ledger {reference}", f"ledger/{reference}")
         same(f"ledger entry {reference}", booking["entry"], funds.entries[reference])
         same(f"amount held by {reference}", units(booking.get("held", "0")), funds.held[reference])
+    same("open holds", {row["reference"]: units(row["held"]) for row in world.admin.show("holds")}, nonzero(funds.held))
 
 
 @check()
@@ -64,7 +65,10 @@ def reference_data(world: World) -> None:
     require(SECRET_PREFIX not in str(tables), "the export contains a secret")
     for kind in COLLECTIONS:
         exported = {id_of(kind, fields): comparable(fields) for fields in tables.get(kind.replace("-", "_"), [])}
-        same(f"export of {kind}", exported, world.model.reference.of_kind(kind))
+        expected = world.model.reference.of_kind(kind)
+        if kind == "account":  # The export spells out the defaults of a host's file.
+            expected = {name: {"funded": bool(it["deposit"]), "shared": True} | it for name, it in expected.items()}
+        same(f"export of {kind}", exported, expected)
 
 
 @check(may_lag=True)

@@ -93,8 +93,8 @@ def bookings(world: World) -> None:
     rows = sql(world, "SELECT from_account, to_account, amount_e8, reference, asset, NULLIF(hold, '') FROM bookings")
     found = [(accounts.get(payer), accounts.get(payee), int(amount), *rest) for payer, payee, amount, *rest in rows]
     expected = [
-        (entry.get("from"), entry.get("to"), units(entry["amount"]), reference, entry["asset"], entry.get("hold"))
-        for reference, entry in world.model.funds.entries.items()
+        (entry.get("from"), entry.get("to"), units(entry["amount"]), *map(entry.get, ("reference", "asset", "hold")))
+        for entry in [*world.model.funds.entries.values(), *world.model.funds.reversals]
     ]
     same("recorded bookings", Counter(found), Counter(expected))
 

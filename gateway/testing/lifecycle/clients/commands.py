@@ -19,6 +19,7 @@ class Command:
     body: Json | None = None
     edits: list[tuple[str, str, Json]] = field(default_factory=list)  # Kind, id, fields.
     booking: Json | None = None
+    reversal: Json | None = None  # The entry that it reverses.
 
 
 def path_of(kind: str) -> str:
@@ -63,6 +64,10 @@ def ledger(kind: str, amount: int, asset: str, reference: str, parties: Json) ->
     return Command(f"ledger {kind}", words, "POST ledger", entry, booking=entry)
 
 
+def reverse(booked: Command) -> Command:
+    return Command("reverse", ["reverse", *booked.words[1:]], "POST reverse", booked.body, reversal=booked.booking)
+
+
 def adjust(verb: str, amount: int, asset: str, account: str) -> Command:
     """`deposit` or `withdraw`. Without a reference, only the request id makes a retry safe."""
     entry = {"kind": "deposit", "to": account} if verb == "deposit" else {"kind": "withdrawal", "from": account}
@@ -71,7 +76,7 @@ def adjust(verb: str, amount: int, asset: str, account: str) -> Command:
 
 
 def market(verb: str, **arguments: object) -> Command:
-    """`phase`, `reference`, `bust` or `disconnect`, with the arguments in the CLI's order."""
+    """`phase`, `resume`, `reference`, `bust`, `disconnect` or a decision, with the arguments in the CLI's order."""
     path = "reference-price" if verb == "reference" else verb
     return Command(verb, [verb, *map(str, arguments.values())], f"POST {path}", arguments)
 

@@ -12,6 +12,7 @@ class Funds:
         self.fees: Counter[str] = Counter()  # By asset.
         self.entries: dict[str, Json] = {}  # By reference.
         self.held: Counter[str] = Counter()  # By reference.
+        self.reversals: list[Json] = []  # With the accounts of their entries swapped.
 
     def book(self, entry: Json) -> None:
         kind, asset, amount = entry["kind"], entry["asset"], units(entry["amount"])
@@ -27,6 +28,10 @@ class Funds:
             self.held[entry["reference"]] = amount
         elif kind == "fee-payout":
             self.fees[asset] -= amount
+
+    def reverse(self, deposit: Json) -> None:
+        self.balances[deposit["to"], deposit["asset"]] -= units(deposit["amount"])
+        self.reversals.append(deposit | {"from": deposit["to"], "to": None})
 
     def holds(self) -> Counter[tuple[str, str]]:
         """By account and asset."""

@@ -31,12 +31,12 @@ fn any_sequence_keeps_the_rules_of_administration() {
         "InsufficientBalance",
         "AlreadyBooked",
         "Invalid",
-        "ApprovalPending",
         "Forbidden",
         "InDebt",
     ] {
         assert!(seen.contains(&format!("-> {outcome}")), "no step ended with {outcome}");
     }
+    assert!(seen.contains(r#"approve second") -> Done"#), "nothing was approved");
 }
 
 #[test]

@@ -169,7 +169,7 @@ impl Model {
             self.pending.iter().position(|it| it == movement && (happens_once || is_approved));
         if result == R::Done && is_large && !is_approved {
             self.pending.extend(waits.is_none().then(|| movement.clone()));
-            return R::ApprovalPending;
+            return R::Forbidden;
         } else if result == R::Done {
             waits.map(|at| self.pending.remove(at));
             self.book(movement);
