@@ -8,7 +8,7 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("new").operate(command!(AdminRequest {
         head: head,
         request_id: text::<64>(1),
-        steps: 16
+        steps: 15
     }));
     rig.case("empty").operate(command!(AdminData { head: head }));
     rig.case("empty").operate(command!(AdminCommit { head: head }));
