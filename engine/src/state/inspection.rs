@@ -3,12 +3,13 @@
 use crate::limits::owners_max;
 use crate::state::book::slot::{OrderId, Slot};
 use crate::state::engine::Engine;
-use crate::state::indices::SessionIndex;
+use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::orders::cl_ord_ids::ClOrdId;
 use crate::state::orders::table::Order;
 use crate::state::sessions::hours::HOURS_MAX;
 use crate::state::sessions::{permissions, subscriptions};
 use crate::state::tasks::Scope;
+use std::collections::BTreeSet;
 
 /// A table that rejects additions when it is full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,4 +87,20 @@ pub fn orders_from(
         });
         slots.map(move |slot| (owner.session, engine.orders.get(slot), engine.ids.of_open(slot)))
     }))
+}
+
+/// Whether the instrument with this index has expired.
+pub fn has_expired(engine: &Engine, at: usize) -> bool {
+    engine.admin.calendar.has_expired(InstrumentIndex(at as u32))
+}
+
+/// The number of each group with the index of each of its instruments.
+pub fn group_members(engine: &Engine) -> &BTreeSet<(u32, u32)> {
+    &engine.admin.calendar.members
+}
+
+/// The number of each line in use, and whether it names a group.
+pub fn schedule_lines(engine: &Engine) -> impl Iterator<Item = (u32, bool)> {
+    let used = (0..).zip(&engine.timetable).filter(|(_, line)| line.is_some());
+    used.map(|(number, _)| (number, engine.admin.calendar.line_groups.contains_key(&number)))
 }

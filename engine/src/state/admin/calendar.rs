@@ -3,7 +3,6 @@
 //! The lines themselves are `Engine::timetable`. Next: `rules/market/calendar.rs`.
 
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
-use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -116,20 +115,4 @@ impl Calendar {
         }
         Ok(calendar)
     }
-}
-
-/// Whether the instrument with this index has expired.
-pub fn has_expired(engine: &Engine, at: usize) -> bool {
-    engine.admin.calendar.has_expired(InstrumentIndex(at as u32))
-}
-
-/// The number of each group with the index of each of its instruments.
-pub fn group_members(engine: &Engine) -> &BTreeSet<(u32, u32)> {
-    &engine.admin.calendar.members
-}
-
-/// The number of each line in use, and whether it names a group.
-pub fn schedule_lines(engine: &Engine) -> impl Iterator<Item = (u32, bool)> {
-    let used = (0..).zip(&engine.timetable).filter(|(_, line)| line.is_some());
-    used.map(|(number, _)| (number, engine.admin.calendar.line_groups.contains_key(&number)))
 }

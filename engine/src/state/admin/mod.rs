@@ -28,9 +28,7 @@ use trading::Trading;
 /// For the other crates of the server. Not supported.
 #[doc(hidden)]
 pub mod internal {
-    pub use super::calendar::{
-        FIRST_GROUP, SCHEDULE_LINES_MAX, group_members, has_expired, schedule_lines,
-    };
+    pub use super::calendar::{FIRST_GROUP, SCHEDULE_LINES_MAX};
     pub use super::controls::{Approvable, AssetControls, Pending};
     pub use super::references::{old_booking, open_holds, reversal};
     pub use super::subject::{Subject, approval_in, is_of_engine};

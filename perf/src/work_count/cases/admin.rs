@@ -76,6 +76,5 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("disconnect").operate(disconnect);
     let band = command!(TickBandDefine { head: head, symbol: symbol });
     rig.case("with open orders").operate(band).expect::<j::AdminFinished>(1);
-    rig.case("unknown order").operate(command!(OperatorCancel { order_id: 0_u64 }));
     sessions::reconnect(rig, taker, logon());
 }

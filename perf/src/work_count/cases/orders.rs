@@ -47,6 +47,10 @@ pub(super) fn single_orders(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("by OrderID").send(taker, cancel).expect::<Canceled>(1);
     cancel.cl_ord_id = rig.cl_ord_id();
     rig.case("too late").send(taker, cancel).expect::<oe::CancelReject>(1);
+
+    let Accepted { order_id, .. } = rig.enter(taker, bid).event();
+    let cancel = command!(OperatorCancel { order_id: order_id });
+    rig.case("open order").operate(cancel).expect::<Canceled>(1);
 }
 
 pub(super) fn lists(rig: &mut Rig, Roles { maker, taker, book, .. }: Roles) {

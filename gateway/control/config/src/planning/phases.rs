@@ -6,7 +6,8 @@
 use crate::Config;
 use admin::tables::{Instrument, ScheduleLine};
 use engine::Engine;
-use engine::state::admin::internal::{has_expired, phase_facts};
+use engine::state::admin::internal::phase_facts;
+use engine::state::internal::has_expired;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, Phase};
 
