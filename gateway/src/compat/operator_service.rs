@@ -2,8 +2,10 @@
 //! server uses the crate `service` instead.
 
 pub use crate::server::administration::Names;
+use crate::server::administration::{delaying_restart, socket};
 use crate::server::config::Config;
 use crate::server::monitoring::log::set_level;
+use crate::server::operator::{Answer, Asker, OPERATOR};
 use acceptors::auth::SecretsSender;
 use acceptors::back_pressure::Health;
 use acceptors::command_ring::{CommandSender, Ring};
@@ -15,8 +17,10 @@ use codecs::command_slot::Slot;
 use engine::log::admin_request::encode;
 use sbe_schemas::types::{AdminResult, CommandHead};
 use serde_json::{Value, json};
-use service::operator::{Answer, Asker, OPERATOR, cluster, host, show};
-use service::{actions, socket};
+use service::actions;
+use service::operator::cluster::{self, Begun, ClusterCommand};
+use service::operator::host::{self, HealthRow, HostReply};
+use service::operator::show;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -90,10 +94,10 @@ impl Operator {
 
     fn execute(&mut self, line: &str) -> anyhow::Result<Value> {
         Ok(match line.split_once(' ').unwrap_or((line, "")) {
-            ("cluster", words) => cluster::execute(words, self.cluster.as_ref(), || {}),
-            ("status", "") => host::status(&self.health),
-            ("timings", "") => host::timings(&self.stages),
-            ("log-level", level) => host::log_level(level, set_level),
+            ("cluster", words) => cluster_command(words, self.cluster.as_ref()),
+            ("status", "") => HealthRow::of(&self.health).table(),
+            ("timings", "") => HostReply::Timings(self.stages.json()).into_json(),
+            ("log-level", level) => host::done(set_level(level)).into_json(),
             ("show", words) => {
                 let words = words.to_owned();
                 let table = self
@@ -166,6 +170,24 @@ impl Operator {
     }
 }
 
+fn cluster_command(words: &str, shared: Option<&Arc<Shared>>) -> Value {
+    let command = ClusterCommand::parse(&words.split_whitespace().collect::<Vec<_>>());
+    delaying_restart(shared.filter(|_| matches!(command, ClusterCommand::Change(_))), || {
+        let change = match cluster::begin(&command, shared.map(Arc::as_ref)) {
+            Begun::Finished(body) => return body.into_json(),
+            Begun::Pending(change) => change,
+        };
+        let since = Instant::now();
+        while since.elapsed() < cluster::CHANGE_TIMEOUT {
+            if let Some(response) = change.outcome() {
+                return json!(response);
+            }
+            std::thread::sleep(cluster::POLL_INTERVAL);
+        }
+        json!(cluster::timed_out())
+    })
+}
+
 /// Serves the `cluster` commands on a follower, until it is dropped.
 #[deprecated(note = "start the venue with `server::startup`, which serves all admin commands")]
 pub struct FollowerDesk(Arc<AtomicBool>, Option<JoinHandle<()>>);
@@ -178,7 +200,7 @@ impl FollowerDesk {
     pub fn open(data: &Path, shared: Arc<Shared>) -> anyhow::Result<Self> {
         let (listener, stop) = (socket::listen(data)?, Arc::<AtomicBool>::default());
         let respond = move |line: &str| match line.trim().strip_prefix("cluster") {
-            Some(words) => cluster::execute(words, Some(&shared), || {}),
+            Some(words) => cluster_command(words, Some(&shared)),
             None => json!({"ok": false, "error": "this host does not lead"}),
         };
         Ok(Self(

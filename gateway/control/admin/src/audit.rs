@@ -5,6 +5,7 @@
 
 use crate::entity::Fields;
 use crate::response::{Change, Problem, is_default};
+use crate::stored_names::{phase_name, result_name};
 use engine::state::admin::requests::{Observed, Request};
 use sbe_schemas::Amount;
 use sbe_schemas::types::PhaseCode;
@@ -33,6 +34,15 @@ impl Note {
     /// An upper bound of the changes in a stored note.
     pub fn changes_max(note: &[u8]) -> usize {
         if note.first() == Some(&PACKED) { Self::PACKED_MAX } else { 1 }
+    }
+
+    /// The length of a stored note as JSON.
+    #[doc(hidden)]
+    pub fn json_bytes(note: &[u8]) -> usize {
+        match note {
+            [PACKED, packed @ ..] => snap::raw::decompress_len(packed).unwrap_or(packed.len()),
+            _ => note.len(),
+        }
     }
 
     /// Several changes as one note: JSON, compressed with Snappy.
@@ -99,7 +109,7 @@ impl AuditEntry {
             author: String::from_utf8_lossy(&request.author).into(),
             command: String::new(),
             arguments: Fields::new(),
-            result: format!("{:?}", request.result),
+            result: result_name(request.result).into(),
             affected: request.affected,
             changes: Vec::new(),
             changes_omitted: 0,
@@ -127,7 +137,7 @@ impl AuditEntry {
 
 fn value_change((subject, values): &(Observed, [i128; 2])) -> ValueChange {
     let phase = |code: i128| {
-        PhaseCode(code as u8).known().map_or(code.to_string(), |phase| format!("{phase:?}"))
+        PhaseCode(code as u8).known().map_or(code.to_string(), |phase| phase_name(phase).into())
     };
     let (name, [before, after]) = match subject {
         Observed::FromBalance => ("from_balance", values.map(decimal)),

@@ -24,8 +24,14 @@ pub mod inspect;
 pub mod request;
 pub mod response;
 pub mod secrets;
+mod stored_names;
 pub mod tables;
 pub mod words;
+
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::stored_names::{phase_name, result_name};
+}
 
 pub use entity::{Fields, Key, Kind};
 pub use request::{Caller, Command, Operation, Query, Request};

@@ -2,6 +2,7 @@
 
 use crate::entity::{Fields, Key, redacted};
 use crate::request::LedgerEntry;
+use crate::stored_names::result_name;
 use sbe_schemas::types::AdminResult;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -76,7 +77,7 @@ impl Response {
         Self {
             ok: outcome == Outcome::Done,
             outcome,
-            result: format!("{result:?}"),
+            result: result_name(result).into(),
             affected: 0,
             request_id: None,
             sequence: None,

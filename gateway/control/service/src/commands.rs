@@ -1,19 +1,22 @@
 //! Executes commands on the leader. Accepted or rejected, each is logged with its author.
 
-use super::actions::{self, padded, result_of};
-use super::credentials::Protector;
-use super::queries::{CHANGES_MAX, audit_entry};
-use super::{Handled, Service, lock, positions};
+use crate::actions::{self, padded, result_of};
+use crate::bounds::{self, ARGUMENTS_BYTES_MAX, FORBIDDEN_BYTES_MAX, FORBIDDEN_COST_NS};
+use crate::catalog::{Catalog, Fixed};
+use crate::credentials::Protector;
+use crate::queries::{CHANGES_MAX, audit_entry};
+use crate::request::Parsed;
+use crate::{Core, Handled, positions};
 use admin::audit::Note;
 use admin::entity::{fields_of, redacted};
 use admin::request::SetPosition;
-use admin::secrets::{fingerprint, random_id, sha256};
+use admin::secrets::{fingerprint, sha256};
 use admin::tables::Role;
 use admin::{Command, Fields, Key, Problem, Request, Response};
 use config::planning::draft::Draft;
 use config::planning::plan::Plan;
 use config::planning::plan::mixed_versions::has_wide_amount;
-use config::planning::store::{Store, document};
+use config::planning::store::{document, name_of};
 use engine::Engine;
 use engine::log::admin_request::Change;
 use sbe_schemas::header::{Message, text};
@@ -22,26 +25,25 @@ use sbe_schemas::types::AdminResult;
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
-/// Validation errors of one request that are logged and returned.
-const PROBLEMS_MAX: usize = 1000;
+pub(crate) const UPGRADE_FIRST: &str = "a host of the cluster runs an earlier version; this command and --request-id need the new one on all hosts";
 
-pub(super) const UPGRADE_FIRST: &str = "a host of the cluster runs an earlier version; this command and --request-id need the new one on all hosts";
+const OVER_BUDGET: &str =
+    "this key has sent too many rejected requests, so this one was not logged";
 
 /// Id, author and description of a request.
-pub(super) struct Header {
-    pub(super) request: j::AdminRequest,
+pub(crate) struct Header {
+    pub(crate) request: j::AdminRequest,
     /// The first step.
-    pub(super) description: Change,
+    pub(crate) description: Change,
 }
 
 impl Header {
     /// `content` tells a retry from another command with the same id.
-    pub(super) fn new(
+    pub(crate) fn new(
         id: &str,
         author: &str,
-        (name, arguments): (String, Fields),
+        (name, mut arguments): (String, Fields),
         content: &impl Serialize,
     ) -> Handled<Self> {
         let invalid = |error| Response::rejected(AdminResult::Invalid, error);
@@ -52,82 +54,125 @@ impl Header {
             digest: u64::from_le_bytes(*digest.first_chunk().expect("it has 32 bytes")).into(),
             ..Message::ZERO
         };
+        bounds::bound_arguments(&mut arguments, ARGUMENTS_BYTES_MAX);
         let mut description = Change::default();
         description.note(&document(&Note::Command(name, arguments)));
         Ok(Self { request, description })
     }
+
+    fn author(&self) -> String {
+        name_of(&self.request.author)
+    }
 }
 
 /// What is switched off from before a change is logged until its result is known.
-#[derive(Default)]
-pub(super) struct Withheld {
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Withheld {
     /// No logon may be verified with their old credentials.
-    sessions: Vec<String>,
+    sessions: bool,
     /// The old calendar must not fill in the times of a new timetable.
     timetable: bool,
 }
 
-impl Service {
-    pub(super) fn command(
-        self: &Arc<Self>,
-        request: &Request,
-        author: &str,
+impl Core {
+    pub(crate) async fn command(
+        &self,
+        parsed: &Arc<Parsed>,
+        author: String,
         role: Role,
-        mut command: Command,
     ) -> Handled<Response> {
+        let (request, command) = (&parsed.request, parsed.command().expect("it is a command"));
         if !command.is_permitted(role) {
-            // Logged under an id of its own, so that it does not use up another caller's.
-            let header = Header::new(&random_id(), author, describe(&command), &())?;
-            if !request.dry_run {
-                self.log(header, vec![Change::rejection(AdminResult::Forbidden)])?;
-            }
-            return Ok(Response::rejected(
-                AdminResult::Forbidden,
-                format!("this command needs the role {}", json!(command.role())),
-            ));
+            return self.forbid(parsed, author).await;
         }
-        let problems = Protector::protect(&mut command, self.secrets_key.as_ref(), &request.id);
-        let header = Header::new(&request.id, author, describe(&command), &command)?;
+        let is_change = matches!(
+            command,
+            Command::Create(..) | Command::Set(..) | Command::Apply(_) | Command::Import(_)
+        );
+        let (fixed, original) = (Arc::clone(&self.fixed), Arc::clone(parsed));
+        let prepare = move || -> Handled<_> {
+            let mut command = original.command().expect("it is a command").clone();
+            let id = &original.request.id;
+            let problems = Protector::protect(&mut command, fixed.secrets_key.as_ref(), id);
+            Ok((Header::new(id, &author, describe(&command), &command)?, command, problems))
+        };
+        let (header, command, problems) =
+            self.io.work_if(is_change || parsed.is_large, prepare).await?;
         match command {
-            Command::Create(..) | Command::Set(..) | Command::Apply(_) | Command::Import(_) => {}
-            Command::Position(set) => return self.set_positions(header, request.dry_run, set),
-            action => return self.act(request, header, action),
+            _ if is_change => {}
+            Command::Position(set) => {
+                return self.set_positions(header, request.dry_run, set).await;
+            }
+            action => return self.act(request, header, action).await,
         }
-        self.change(header, request.dry_run, move |service, store, engine| {
+        let draft = move |Catalog { store, fixed, .. }: &Catalog, engine: &Engine| {
             let mut draft = Draft::default();
             draft.problems = problems;
             match &command {
                 Command::Create(kind, fields) => draft.create(store, *kind, fields),
                 Command::Set(key, fields) => draft.set(store, key, fields),
-                Command::Apply(tables) => draft
-                    .apply(store, tables, |key, new, old| service.is_same_secret(key, new, old)),
+                Command::Apply(tables) => {
+                    draft.apply(store, tables, |key, new, old| fixed.is_same_secret(key, new, old));
+                }
                 Command::Import(tables) => draft.import(store, engine, tables),
                 _ => unreachable!("it is an action"),
             }
-
             draft
-        })
+        };
+        self.change(header, request.dry_run, draft).await
     }
 
-    /// Whether a credential of a command is that of a host's file, which may be a fingerprint.
-    fn is_same_secret(&self, key: &Key, new: &Value, of_file: &Value) -> bool {
-        let opened =
-            new.as_str().and_then(|sealed| self.secrets_key.as_ref()?.open(&key.id, sealed));
-        new == of_file || opened.is_some_and(|secret| *of_file == fingerprint(&key.id, &secret))
+    /// Rejects a command that the caller's role does not permit.
+    async fn forbid(&self, parsed: &Arc<Parsed>, author: String) -> Handled<Response> {
+        let role = parsed.command().expect("it is a command").role();
+        let error = format!("this command needs the role {}", json!(role));
+        let response = Response::rejected(AdminResult::Forbidden, error);
+        if parsed.request.dry_run {
+            return Ok(response);
+        }
+        let Some(unlogged) = self.spend(&author, FORBIDDEN_COST_NS) else {
+            return Ok(Response { warnings: vec![OVER_BUDGET.into()], ..response });
+        };
+        // Logged under an id of its own, so that it does not use up another caller's.
+        let (id, original) = (self.fixed.host.random_id(), Arc::clone(parsed));
+        let header = move || {
+            let (name, mut arguments) = describe(original.command().expect("it is a command"));
+            bounds::bound_arguments(&mut arguments, FORBIDDEN_BYTES_MAX);
+            Header::new(&id, &author, (name, arguments), &())
+        };
+        let header = self.io.work_if(parsed.is_large, header).await?;
+        self.log(header, vec![rejection(AdminResult::Forbidden, Vec::new(), unlogged)]).await?;
+        Ok(response)
+    }
+
+    /// Logs a request that has failed validation.
+    async fn reject(
+        &self,
+        header: Header,
+        result: AdminResult,
+        mut problems: Vec<Problem>,
+    ) -> Handled<Response> {
+        problems.iter_mut().for_each(bounds::shorten_problem);
+        // Not `rejected`: only the log knows whether an earlier attempt with this id has succeeded.
+        let Some(unlogged) = self.spend(&header.author(), bounds::cost_ns(&problems)) else {
+            let error = Some(format!("{OVER_BUDGET}; correct it, or try again later"));
+            return Err(Response { problems, error, ..Response::unavailable("") }.into());
+        };
+        let response = self.log(header, vec![rejection(result, problems, unlogged)]).await?;
+        self.with_details(response).await
+    }
+
+    fn spend(&self, author: &str, cost_ns: u64) -> Option<u64> {
+        self.state.borrow_mut().budgets.spend(author, cost_ns, self.io.now())
     }
 
     /// Executes a command that changes no reference data.
-    fn act(
-        self: &Arc<Self>,
-        request: &Request,
-        header: Header,
-        command: Command,
-    ) -> Handled<Response> {
-        let encode = || actions::encode(&command, &self.store().names);
+    async fn act(&self, request: &Request, header: Header, command: Command) -> Handled<Response> {
+        let encode = || actions::encode(&command, &self.view().names);
         let mut step = encode();
         if step.is_err() {
             // Right after a start, the name may be on its way.
-            self.on_engine(|_, _| ())?;
+            self.on_engine(|_, _| ()).await?;
             step = encode();
         }
         if !self.is_upgraded()
@@ -138,28 +183,31 @@ impl Service {
         if request.dry_run || !self.has_requests() {
             let step = step.map_err(|error| Response::rejected(result_of(&error), error))?;
             return if request.dry_run {
-                self.preview_action(command, step)
+                self.preview_action(command, step).await
             } else {
-                self.act_without_id(request, &command, step)
+                self.act_without_id(request, &command, step).await
             };
         }
-        let step = step.unwrap_or_else(|error| {
-            rejection(result_of(&error), vec![Problem::new(describe(&command).0, error, "")])
-        });
-        let response = self.log(header, vec![step])?;
+        let response = match step {
+            Ok(step) => self.log(header, vec![step]).await?,
+            Err(error) => {
+                let (result, name) = (result_of(&error), describe(&command).0);
+                return self.reject(header, result, vec![Problem::new(name, error, "")]).await;
+            }
+        };
         if let Command::Disconnect(of) = &command
             && response.ok
             && !response.repeated
             && let Ok(comp_id) = padded(&of.session, "a CompID")
         {
-            self.reference.disconnect(comp_id);
+            self.fixed.reference.disconnect(comp_id);
         }
         let has_problem = matches!(response.result.as_str(), "Invalid" | "UnknownAsset");
-        if has_problem { self.with_details(response) } else { Ok(response) }
+        if has_problem { self.with_details(response).await } else { Ok(response) }
     }
 
-    fn set_positions(
-        self: &Arc<Self>,
+    async fn set_positions(
+        &self,
         header: Header,
         dry_run: bool,
         set: SetPosition,
@@ -167,26 +215,23 @@ impl Service {
         if !self.is_upgraded() {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
         }
-        let planned = self.on_engine(move |service, engine| {
-            positions::plan(&set, &service.store().names, engine)
-        })?;
-        match planned {
+        let plan = self.on_engine(move |it, engine| positions::plan(&set, &it.store.names, engine));
+        match plan.await? {
             Ok(step) if dry_run => {
                 let warning = format!("would change {} positions", step.commands().count());
                 Ok(Response { warnings: vec![warning], ..Response::of(AdminResult::Done) })
             }
-            Ok(step) => self.log(header, vec![step]),
+            Ok(step) => self.log(header, vec![step]).await,
             Err(error) if dry_run => Ok(Response::rejected(AdminResult::Invalid, error)),
             Err(error) => {
-                let step =
-                    rejection(AdminResult::Invalid, vec![Problem::new("position", error, "")]);
-                self.with_details(self.log(header, vec![step])?)
+                let problems = vec![Problem::new("position", error, "")];
+                self.reject(header, AdminResult::Invalid, problems).await
             }
         }
     }
 
     /// During a rolling upgrade, the commands of earlier versions work as they did there.
-    fn act_without_id(
+    async fn act_without_id(
         &self,
         request: &Request,
         command: &Command,
@@ -199,7 +244,7 @@ impl Service {
         {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
         }
-        let answer = self.link.execute(None, &[step])?;
+        let answer = self.submit(None, vec![step]).await?;
         Ok(Response {
             affected: answer.affected,
             sequence: Some(answer.seq),
@@ -207,7 +252,7 @@ impl Service {
         })
     }
 
-    fn preview_action(self: &Arc<Self>, command: Command, step: Change) -> Handled<Response> {
+    async fn preview_action(&self, command: Command, step: Change) -> Handled<Response> {
         self.on_engine(move |_, engine| {
             let slot = step.commands().next().expect("an action is one command");
             match (command, j::LedgerPost::read(slot)) {
@@ -224,23 +269,24 @@ impl Service {
                 ),
             }
         })
+        .await
     }
 
     /// Plans, logs and publishes a change of reference data.
-    pub(super) fn change(
-        self: &Arc<Self>,
+    pub(crate) async fn change(
+        &self,
         header: Header,
         dry_run: bool,
-        draft: impl FnOnce(&Self, &Store, &Engine) -> Draft + Send + 'static,
+        draft: impl FnOnce(&Catalog, &Engine) -> Draft + Send + 'static,
     ) -> Handled<Response> {
         if !self.has_requests() {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
         }
-        let mut withheld = lock(&self.changing);
-        self.barrier()?;
+        let _exclusive = self.io.exclusive().await;
+        self.barrier().await?;
         let id = header.request.request_id;
-        let mut plan = self.on_engine(move |service, engine| {
-            let (store, first) = (service.store(), engine.admin().requests.find(text(&id)));
+        let plan = self.on_engine(move |catalog, engine| {
+            let first = engine.admin().requests.find(text(&id));
             if !dry_run && first.is_some_and(|first| first.result != AdminResult::Interrupted) {
                 // The engine repeats the first result, unless that expires just now.
                 return Ok(Plan {
@@ -248,59 +294,76 @@ impl Service {
                     ..Plan::default()
                 });
             }
-            let mut draft = draft(service, &store, engine);
-            draft.rules = Some(service.rules());
-            if store.file_digest.is_none() && draft.file_digest.is_none() {
+            let mut draft = draft(catalog, engine);
+            draft.rules = Some(catalog.rules);
+            if catalog.store.file_digest.is_none() && draft.file_digest.is_none() {
                 return Err(Box::new(Response::unavailable(
                     "the leader's file is not in the log yet; `drift` shows why",
                 )));
             }
-            Ok(Plan::new(draft, &store, engine, &service.host))
-        })??;
-        self.check_hosts(&mut plan);
+            let mut plan = catalog.plan(draft, engine);
+            // What a turn would take long to free is freed here.
+            plan.problems = bounds::bound_problems(plan.problems);
+            if !dry_run {
+                plan.changes = Vec::new();
+            }
+            if !plan.problems.is_empty() {
+                plan.steps = Vec::new();
+            }
+            Ok(plan)
+        });
+        let mut plan = plan.await??;
+        self.check_hosts(&mut plan).await;
         if dry_run {
-            return Ok(preview(plan));
+            return Ok(self.io.work(|| preview(plan)).await);
         }
         if !plan.problems.is_empty() {
-            let step = rejection(plan.rejection.unwrap_or(AdminResult::Invalid), plan.problems);
-            return self.with_details(self.log(header, vec![step])?);
+            let result = plan.rejection.unwrap_or(AdminResult::Invalid);
+            return self.reject(header, result, plan.problems).await;
         }
         plan.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
         if plan.changes_calendar {
-            withheld.timetable = true;
-            self.link.set_timetable((None, Vec::new()))?;
+            self.state.borrow_mut().withheld.timetable = true;
+            self.set_timetable((None, Vec::new())).await?;
         }
-        plan.revoked.iter().for_each(|id| self.set_access(id, None));
-        withheld.sessions.extend(plan.revoked);
-        let response = self.with_details(self.log(header, plan.steps)?)?;
-        self.restore(&mut withheld);
+        if !plan.revoked.is_empty() {
+            self.state.borrow_mut().withheld.sessions = true;
+            self.io.on_catalog(|catalog| catalog.withhold(plan.revoked)).await;
+        }
+        let response = self.with_details(self.log(header, plan.steps).await?).await?;
+        self.restore().await;
         Ok(Response { warnings: plan.warnings, ..response })
     }
 
     /// Restores what a request with an unknown outcome has left withheld.
-    pub(super) fn restore_withheld(self: &Arc<Self>) -> Handled<()> {
-        let mut withheld = lock(&self.changing);
-        if withheld.timetable || !withheld.sessions.is_empty() {
-            self.barrier()?;
-            self.on_engine(|_, _| ())?;
-            self.restore(&mut withheld);
+    pub(crate) async fn restore_withheld(&self) -> Handled<()> {
+        let _exclusive = self.io.exclusive().await;
+        let withheld = self.state.borrow().withheld;
+        if withheld.timetable || withheld.sessions {
+            self.barrier().await?;
+            self.on_engine(|_, _| ()).await?;
+            self.restore().await;
         }
         Ok(())
     }
 
-    fn restore(&self, withheld: &mut Withheld) {
-        let store = self.store();
-        withheld.sessions.drain(..).for_each(|id| self.publish_session(&store, &id));
+    async fn restore(&self) {
+        let withheld = self.state.borrow().withheld;
+        if withheld.sessions {
+            self.io.on_catalog(Catalog::release).await;
+            self.state.borrow_mut().withheld.sessions = false;
+        }
         if withheld.timetable {
-            let timetable = self.timetable(&store).expect("this host has validated it");
-            withheld.timetable = self.link.set_timetable(timetable).is_err();
+            let timetable = self.io.on_catalog(|it| it.fixed.timetable(&it.store)).await;
+            let sent = self.set_timetable(timetable.expect("this host has validated it")).await;
+            self.state.borrow_mut().withheld.timetable = sent.is_err();
         }
     }
 
-    fn log(&self, header: Header, mut steps: Vec<Change>) -> Handled<Response> {
+    async fn log(&self, header: Header, mut steps: Vec<Change>) -> Handled<Response> {
         steps.insert(0, header.description);
-        let answer = self.link.execute(Some(&header.request), &steps)?;
-        self.confirmed.fetch_max(answer.seq, Ordering::AcqRel);
+        let answer = self.submit(Some(header.request), steps).await?;
+        self.confirm(answer.seq);
         let response = Response::of(answer.result);
         Ok(Response {
             affected: answer.affected,
@@ -312,21 +375,30 @@ impl Service {
 
     /// Adds the changes and problems from the log, so that a retry gets the same response. Returns
     /// once this host has published them.
-    fn with_details(self: &Arc<Self>, response: Response) -> Handled<Response> {
+    async fn with_details(&self, response: Response) -> Handled<Response> {
         let seq = response.sequence.filter(|_| response.result != "RequestIdReused");
         let stored = self.on_engine(move |_, engine| engine.admin().requests.at(seq?).cloned());
-        let stored =
-            stored.map_err(|_| Response::unknown("the venue is still catching up with its log"))?;
-        let Some(entry) = stored.as_ref().map(audit_entry) else { return Ok(response) };
+        let behind = |_| Response::unknown("the venue is still catching up with its log");
+        let Some(stored) = stored.await.map_err(behind)? else { return Ok(response) };
+        let entry = self.io.work(move || audit_entry(&stored)).await;
         Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
             .with_problems(entry.problems))
+    }
+}
+
+impl Fixed {
+    /// Whether a credential of a command is that of a host's file, which may be a fingerprint.
+    fn is_same_secret(&self, key: &Key, new: &Value, of_file: &Value) -> bool {
+        let opened =
+            new.as_str().and_then(|sealed| self.secrets_key.as_ref()?.open(&key.id, sealed));
+        new == of_file || opened.is_some_and(|secret| *of_file == fingerprint(&key.id, &secret))
     }
 }
 
 fn preview(mut plan: Plan) -> Response {
     if !plan.problems.is_empty() {
         return Response::of(plan.rejection.unwrap_or(AdminResult::Invalid))
-            .with_problems(limited(plan.problems));
+            .with_problems(plan.problems);
     }
     let changes_omitted = plan.changes.len().saturating_sub(CHANGES_MAX);
     plan.changes.truncate(CHANGES_MAX);
@@ -339,22 +411,15 @@ fn preview(mut plan: Plan) -> Response {
     }
 }
 
-fn rejection(result: AdminResult, problems: Vec<Problem>) -> Change {
-    let mut step = Change::rejection(result);
-    limited(problems).into_iter().for_each(|problem| step.note(&document(&Note::Problem(problem))));
-    step
-}
-
-fn limited(mut problems: Vec<Problem>) -> Vec<Problem> {
-    if problems.len() > PROBLEMS_MAX {
-        let more = problems.drain(PROBLEMS_MAX..).count();
-        problems.push(Problem::new(
-            "request",
-            format!("{more} more errors"),
-            "correct those above first",
-        ));
+/// `unlogged`: earlier rejections of the author that are not in the audit trail.
+fn rejection(result: AdminResult, mut problems: Vec<Problem>, unlogged: u64) -> Change {
+    if unlogged > 0 {
+        let problem = format!("{unlogged} earlier rejected requests of this key were not logged");
+        problems.push(Problem::new("key", problem, ""));
     }
-    problems
+    let mut step = Change::rejection(result);
+    problems.into_iter().for_each(|problem| step.note(&document(&Note::Problem(problem))));
+    step
 }
 
 /// Name and arguments of a command, for the audit trail.

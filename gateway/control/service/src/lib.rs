@@ -1,13 +1,19 @@
-//! The admin service: executes the requests of the `admin` crate. It runs on every host, on cold
-//! threads, and no other thread waits for it.
+//! The admin service: executes the requests of the `admin` crate. It runs on every host.
+//!
+//! [`Service`] is a state machine. It has no thread, clock, lock or file: whatever takes time is an
+//! [`Output`] that its driver executes and completes. The drivers are
+//! `gateway/src/server/administration/` and the simulators.
 //!
 //! ```text
-//! socket ─┐            ┌─► queries, search, status
-//!         ├─► routing ─┼─► commands ─┬─► actions ───────┬─► link ─► log ─► store ─► publish
-//! peers ──┘            │             └─► draft ─► plan ─┘
-//!                      └─► peers           ▲
-//!                        (a follower)      └─ file ◄─ reconcile
+//!            ┌─► queries, search, status ──────────────► catalog, shadow engine
+//! request ─► routing ─► commands ─┬─► actions ───────┬─► link ─► log ─► catalog ─► publish
+//!            └─► peers            └─► draft ─► plan ─┘
+//!              (a follower)             ▲
+//!                                       └─ file ◄─ reconcile
 //! ```
+//! Each request is an `async` function, which the compiler turns into its states. There is no
+//! runtime: [`Service::turn`] polls them in order, so equal inputs give equal outputs (`io.rs`).
+//!
 //! Only the leader's service changes reference data, one request at a time. So a plan that it has
 //! made from the shadow engine still holds when the engine applies it, except where trading
 //! interferes; the engine validates each step again.
@@ -15,8 +21,12 @@
 #![forbid(unsafe_code)]
 
 pub mod actions;
+mod bounds;
+mod catalog;
 mod commands;
 pub mod credentials;
+mod host;
+mod io;
 mod link;
 pub mod operator;
 mod peers;
@@ -24,168 +34,173 @@ mod positions;
 mod publish;
 mod queries;
 mod reconcile;
+mod reply;
+mod request;
 mod routing;
 mod search;
-pub mod socket;
 mod status;
 
-pub use link::AdminInputs;
-pub use link::Link;
+pub use catalog::{Catalog, Loaded, Term};
+pub use host::{Host, Leading};
+pub use io::{CatalogJob, Completion, EngineJob, Output, PeerCall, Ticket, Work};
+pub use link::{AdminInputs, Link, Submission};
+pub use reply::{Body, Reply};
+pub use request::Inbound;
 
-use crate::operator::Asker;
-use acceptors::back_pressure::Health;
-use acceptors::order_entry::stage_times::StageReader;
-use acceptors::reference::Reference;
+use acceptors::operator_answers::Answer;
 use admin::Response;
-use admin::secrets::SecretsKey;
-use config::planning::file::{self, FileKeys, HostFile};
-use config::planning::store::Store;
-use config::{Config, ConfigError};
-use engine::log::admin_request::Change;
+use bounds::RejectionBudgets;
+use catalog::{Fixed, View};
+use config::planning::store::Names;
 use engine::{Engine, Rules};
-use sbe_schemas::header::Message;
-use sbe_schemas::journal as j;
-use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock, RwLockReadGuard};
-use std::time::{Duration, Instant};
-use storage::journal::JournalReaders;
-use storage::log_stream::consumers::Consumers;
-use storage::log_stream::server::Followers;
-use storage::membership::Shared;
-use sys::tcp::encrypted::SharedKey;
+use io::Io;
+use std::cell::RefCell;
+use std::pin::Pin;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::task::{Context, Waker};
+use std::time::Duration;
 
 /// Time for the shadow engine to catch up, and again for planning or reading.
 const ENGINE_TIMEOUT: Duration = Duration::from_secs(20);
 
+/// Interval at which a read checks whether the shadow engine has caught up.
+const CATCH_UP_INTERVAL: Duration = Duration::from_micros(200);
+
 /// The error is the response.
 type Handled<T> = Result<T, Box<Response>>;
 
-/// What a host needs from its files in order to lead. Loaded before it joins its cluster.
-pub struct Loaded {
-    file: HostFile,
-    file_keys: FileKeys,
-    secrets_key: Option<SecretsKey>,
-    log_key: Option<SharedKey>,
-    /// The configuration without its reference data.
-    pub host: Config,
-}
-
-impl Loaded {
-    pub fn from(config: &Config) -> Result<Self, ConfigError> {
-        let (file, file_keys) = HostFile::load(config)?;
-        let secrets_key =
-            config.host.secrets_key.as_deref().map(SecretsKey::read).transpose().map_err(
-                |error| {
-                    config.error(
-                        "host.secrets_key",
-                        error.to_string(),
-                        "write env:NAME or file:PATH with the output of `openssl rand -hex 32`",
-                    )
-                },
-            )?;
-        let log_key =
-            config.log_stream.as_ref().map(|table| config.log_stream_key(table)).transpose()?;
-        Ok(Self { file, file_keys, secrets_key, log_key, host: file::host_part(config) })
-    }
-}
-
-/// The service of one host.
+/// The service of one host. Times are nanoseconds of a monotonic clock.
 pub struct Service {
-    host: Config,
-    /// As loaded at startup, plus what `reload-secrets` and `add-instruments` have read since.
-    file: Mutex<Arc<HostFile>>,
-    /// Such commands that the log may have, but `file` does not yet.
-    reloads_under_way: AtomicUsize,
-    file_keys: Mutex<FileKeys>,
-    secrets_key: Option<SecretsKey>,
-    store: RwLock<Store>,
-    pub reference: Arc<Reference>,
-    /// Sessions whose HMAC key this host does not have.
-    without_key: Mutex<BTreeSet<String>>,
-    /// Held while reference data changes.
-    changing: Mutex<commands::Withheld>,
-    link: Link,
-    set_log_level: fn(&str) -> anyhow::Result<()>,
-    shadow: Asker,
-    journal: JournalReaders,
-    cluster: Option<(Arc<Shared>, SharedKey)>,
-    listed: OnceLock<Vec<String>>,
-    pub consumers: OnceLock<Arc<Consumers>>,
+    core: Rc<Core>,
+    /// The reconciler, and the requests in the order of their arrival.
+    tasks: Vec<Pin<Box<dyn Future<Output = ()>>>>,
+    tickets: u64,
+}
+
+/// What the tasks share. No borrow of `state` lasts across an `await`.
+struct Core {
+    fixed: Arc<Fixed>,
+    io: Io,
+    state: RefCell<State>,
+}
+
+struct State {
+    /// The newest one that a job has returned.
+    view: View,
     /// Set once this host leads.
-    pub leader: OnceLock<(Arc<Health>, StageReader)>,
-    /// Set if this host has a log stream.
-    pub followers: OnceLock<Arc<Followers>>,
-    /// The newest rules version that all hosts know.
-    rules: AtomicU32,
+    leading: Option<Leading>,
     /// Reads must see at least this sequence.
-    confirmed: AtomicU64,
-    /// Requests that are being executed.
-    active: AtomicUsize,
-    /// This host's file has edits that are not in the log, or lacks a key.
-    pub has_drift: Arc<AtomicBool>,
+    confirmed: u64,
+    /// Requests that are being executed as leader.
+    active: usize,
+    /// Reloads that the log may have, but the catalog's file does not yet.
+    reloads_under_way: usize,
+    withheld: commands::Withheld,
+    budgets: RejectionBudgets,
+    has_drift: bool,
 }
 
 impl Service {
-    pub fn new(
-        loaded: Loaded,
-        link: Link,
-        shadow: Asker,
-        journal: JournalReaders,
-        cluster: Option<Arc<Shared>>,
-        set_log_level: fn(&str) -> anyhow::Result<()>,
-    ) -> Arc<Self> {
-        let Loaded { file, file_keys, secrets_key, log_key, host } = loaded;
-        Arc::new(Self {
-            host,
-            file: Mutex::new(Arc::new(file)),
-            reloads_under_way: AtomicUsize::new(0),
-            file_keys: Mutex::new(file_keys),
-            secrets_key,
-            store: RwLock::default(),
-            reference: Arc::default(),
-            without_key: Mutex::default(),
-            changing: Mutex::default(),
-            link,
-            set_log_level,
-            shadow,
-            journal,
-            cluster: cluster.zip(log_key),
-            listed: OnceLock::new(),
-            consumers: OnceLock::new(),
-            leader: OnceLock::new(),
-            followers: OnceLock::new(),
-            rules: AtomicU32::new(Rules::FIRST.version()),
-            confirmed: AtomicU64::new(0),
-            active: AtomicUsize::new(0),
-            has_drift: Arc::default(),
-        })
+    /// The service whose jobs run on this catalog.
+    pub fn new(catalog: &mut Catalog) -> Self {
+        let state = State {
+            view: catalog.view(),
+            leading: None,
+            confirmed: 0,
+            active: 0,
+            reloads_under_way: 0,
+            withheld: commands::Withheld::default(),
+            budgets: RejectionBudgets::default(),
+            has_drift: false,
+        };
+        let fixed = Arc::clone(&catalog.fixed);
+        let core = Rc::new(Core { fixed, io: Io::default(), state: state.into() });
+        let reconciler = Rc::clone(&core);
+        let reconciler = Box::pin(async move { reconciler.reconcile().await });
+        Self { core, tasks: vec![reconciler], tickets: 0 }
     }
 
-    /// The instruments that were listed when this host began to lead.
-    pub fn symbols(&self) -> Vec<String> {
-        self.listed.get().cloned().unwrap_or_default()
+    /// Accepts a request. Exactly one [`Output::Reply`] has its ticket.
+    pub fn submit(&mut self, inbound: Inbound) -> Ticket {
+        self.tickets += 1;
+        let (core, ticket) = (Rc::clone(&self.core), Ticket(self.tickets));
+        self.tasks.push(Box::pin(async move {
+            let reply = core.serve(inbound).await;
+            core.io.emit(Output::Reply(ticket, reply));
+        }));
+        self.core.io.wake();
+        ticket
     }
 
-    /// The CompID of the session with this number.
-    pub fn comp_id(&self, session: u32) -> Option<String> {
-        self.store().names.comp_ids.get((session as usize).checked_sub(1)?).cloned()
+    /// Takes the result of an [`Output`].
+    pub fn complete(&mut self, mut completion: Completion) {
+        if let Some(view) = completion.view.take() {
+            self.adopt(view);
+        }
+        self.core.io.complete(completion);
     }
 
-    fn name(&self) -> &str {
-        self.host.cluster.as_ref().map_or("local", |cluster| &cluster.name)
+    /// Takes the engine's result of a [`Submission`].
+    pub fn on_answer(&mut self, answer: Answer) {
+        self.core.io.on_answer(answer);
     }
 
-    fn store(&self) -> RwLockReadGuard<'_, Store> {
-        self.store.read().unwrap_or_else(PoisonError::into_inner)
+    /// Takes the result of [`Catalog::begin_term`].
+    pub fn begin_term(&mut self, term: Term) {
+        self.adopt(term.view);
+        self.core.confirm(term.ready_seq);
     }
 
-    fn file(&self) -> Arc<HostFile> {
-        Arc::clone(&lock(&self.file))
+    /// From now on this host executes requests itself.
+    pub fn lead(&mut self, leading: Leading) {
+        self.core.state.borrow_mut().leading = Some(leading);
+        self.core.io.wake();
+    }
+
+    /// Advances every request as far as it can go without further input.
+    pub fn turn(&mut self, now: u64) {
+        let context = &mut Context::from_waker(Waker::noop());
+        while self.core.io.begin_pass(now) {
+            self.tasks.retain_mut(|task| task.as_mut().poll(context).is_pending());
+        }
+    }
+
+    /// The next thing that the driver must do.
+    pub fn next_output(&mut self) -> Option<Output> {
+        self.core.io.next_output()
+    }
+
+    /// When the next turn is due, if no input comes first.
+    pub fn due(&self) -> u64 {
+        self.core.io.due()
+    }
+
+    /// This host's file has edits that are not in the log, or lacks a key.
+    pub fn has_drift(&self) -> bool {
+        self.core.state.borrow().has_drift
+    }
+
+    pub fn names(&self) -> Arc<Names> {
+        self.core.view().names
+    }
+
+    /// Views come from two threads, so an older one can arrive later.
+    fn adopt(&mut self, view: View) {
+        let known = &mut self.core.state.borrow_mut().view;
+        if view.generation > known.generation {
+            *known = view;
+        }
+    }
+}
+
+impl Core {
+    fn view(&self) -> View {
+        self.state.borrow().view.clone()
     }
 
     fn rules(&self) -> Rules {
-        Rules::new(self.rules.load(Ordering::Acquire))
+        self.state.borrow().view.rules
     }
 
     /// False while a host of the cluster has a version without admin requests.
@@ -198,52 +213,41 @@ impl Service {
         self.rules().has_customers()
     }
 
-    /// Learns which rules all hosts know.
-    fn follow_rules(&self, rules: Rules) {
-        self.rules.fetch_max(rules.version(), Ordering::AcqRel);
-    }
-
-    /// Logs an empty command. Its commit proves that this host still leads, and that every earlier
-    /// request has been applied.
-    fn barrier(&self) -> Handled<()> {
-        let mut step = Change::default();
-        step.push(&j::AdminCommit::ZERO);
-        let answer = self.link.execute(None, &[step]);
-        let answer = answer.map_err(|_| {
-            Response::unavailable("the log does not commit; check the disk and the quorum")
-        })?;
-        self.confirmed.fetch_max(answer.seq, Ordering::AcqRel);
-        Ok(())
+    fn confirm(&self, seq: u64) {
+        let confirmed = &mut self.state.borrow_mut().confirmed;
+        *confirmed = seq.max(*confirmed);
     }
 
     /// Runs `read` on the shadow engine, once it has everything that is committed now.
-    fn on_engine<T: Send + 'static>(
-        self: &Arc<Self>,
-        read: impl FnOnce(&Self, &Engine) -> T + Send + 'static,
-    ) -> Handled<T> {
-        let needed = self
-            .confirmed
-            .load(Ordering::Acquire)
-            .max(self.journal.committed_seq().saturating_sub(1));
-        let (service, deadline) = (Arc::clone(self), Instant::now() + ENGINE_TIMEOUT);
-        while self.shadow.with(ENGINE_TIMEOUT, Engine::seq).map_err(Response::unavailable)? < needed
-        {
-            if Instant::now() > deadline {
-                return Err(Response::unavailable(
-                    "the venue is still catching up with its log; try again",
-                )
-                .into());
+    async fn on_engine<T, F>(&self, mut read: F) -> Handled<T>
+    where
+        T: Send + 'static,
+        F: FnOnce(&mut Catalog, &Engine) -> T + Send + 'static,
+    {
+        let needed = self.state.borrow().confirmed.max(self.fixed.host.committed_seq());
+        let deadline = self.io.after(ENGINE_TIMEOUT);
+        loop {
+            let attempt = move |catalog: &mut Catalog, engine: &Engine| {
+                if engine.seq() < needed {
+                    return Err(read);
+                }
+                catalog.follow(engine);
+                Ok(read(catalog, engine))
+            };
+            match self.io.on_engine(ENGINE_TIMEOUT, attempt).await {
+                Some(Ok(result)) => return Ok(result),
+                Some(Err(unused)) if self.io.now() <= deadline => read = unused,
+                Some(Err(_)) => {
+                    let error = "the venue is still catching up with its log; try again";
+                    return Err(Response::unavailable(error).into());
+                }
+                None => return Err(busy().into()),
             }
-            std::thread::sleep(Duration::from_micros(200));
+            self.io.pause(CATCH_UP_INTERVAL).await;
         }
-        let result = self.shadow.with(ENGINE_TIMEOUT, move |engine| {
-            service.follow(engine);
-            read(&service, engine)
-        });
-        Ok(result.map_err(Response::unavailable)?)
     }
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+fn busy() -> Response {
+    Response::unavailable("the venue is busy; try again")
 }

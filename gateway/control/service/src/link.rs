@@ -1,34 +1,43 @@
-//! The channel from admin threads to the partition, and back.
+//! The channel from the service to the partition, and back.
 //!
 //! The engine's thread only polls a ring. Results return through the event ring and the first
 //! gateway, and find their request by its ticket.
 
-use super::lock;
+use crate::io::{Completion, NEVER, Output};
+use crate::{Core, Handled};
 use acceptors::operator_answers::{ANSWERS_MAX, Answer, OPERATOR};
 use admin::Response;
 use app::operator::COMMAND_TIMEOUT;
 use engine::log::admin_request::{Change, encode};
 use engine::state::sessions::hours::Calendar;
 use engine::{Log, Partition};
+use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::CommandHead;
-use std::collections::HashMap;
-use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex};
-use std::time::{Duration, Instant};
-use sys::Doorbell;
-
-const POLL_INTERVAL: Duration = Duration::from_micros(100);
+use std::sync::Arc;
+use std::time::Duration;
 
 /// Time that a long request gets for each run, on top of [`COMMAND_TIMEOUT`].
 const RUN_TIMEOUT: Duration = Duration::from_millis(20);
 
+/// A request with more steps and commands is encoded in a job.
+const LIGHT_COMMANDS_MAX: usize = 64;
+
+/// The ticket of the merge that begins a term. Nobody waits for it.
+pub(crate) const MERGE_TICKET: u32 = 1;
+
 /// The arguments of [`Partition::set_calendar`].
-pub(super) type Timetable = (Option<Arc<dyn Calendar>>, Vec<j::ScheduleDefine>);
+pub(crate) type Timetable = (Option<Arc<dyn Calendar>>, Vec<j::ScheduleDefine>);
 
 enum Input {
     Runs(Vec<Vec<u8>>),
     Timetable(Timetable),
+}
+
+/// An input for the partition.
+pub struct Submission {
+    call: u64,
+    input: Input,
 }
 
 /// The partition's end of the channel.
@@ -52,87 +61,73 @@ impl AdminInputs {
     }
 }
 
-/// The end of the admin threads.
+/// The driver's end.
 pub struct Link {
-    inputs: Mutex<rtrb::Producer<Input>>,
-    bell: Doorbell,
-    answers: Mutex<Answers>,
-    tickets: AtomicU32,
-}
-
-struct Answers {
-    ring: rtrb::Consumer<Answer>,
-    /// By ticket.
-    awaited: HashMap<u32, Option<Answer>>,
+    inputs: rtrb::Producer<Input>,
+    answers: rtrb::Consumer<Answer>,
 }
 
 impl Link {
-    /// Also returns the ends of the partition and of the gateway. `bell` wakes the partition.
-    pub fn new(bell: Doorbell) -> (Self, AdminInputs, rtrb::Producer<Answer>) {
+    /// Also returns the ends of the partition and of the gateway.
+    pub fn new() -> (Self, AdminInputs, rtrb::Producer<Answer>) {
         let (inputs, of_partition) = rtrb::RingBuffer::new(ANSWERS_MAX);
-        let (of_gateway, ring) = rtrb::RingBuffer::new(ANSWERS_MAX);
-        let answers = Mutex::new(Answers { ring, awaited: HashMap::new() });
-        (
-            Self { inputs: Mutex::new(inputs), bell, answers, tickets: AtomicU32::new(0) },
-            AdminInputs(of_partition),
-            of_gateway,
-        )
+        // The reconciler and requests that have timed out have answers, too.
+        let (of_gateway, answers) = rtrb::RingBuffer::new(2 * ANSWERS_MAX);
+        (Self { inputs, answers }, AdminInputs(of_partition), of_gateway)
     }
 
-    pub(super) fn wake(&self) {
-        self.bell.ring();
+    /// Afterwards the driver must wake the partition.
+    pub fn send(&mut self, Submission { call, input }: Submission) -> Completion {
+        Completion::new(call, self.inputs.push(input).is_ok())
     }
 
-    /// The head of the next request's commands.
-    pub(super) fn next_head(&self) -> CommandHead {
-        let ticket = self.tickets.fetch_add(1, Ordering::Relaxed) % (1 << 31) + 1;
-        CommandHead {
-            gateway: OPERATOR.into(),
-            conn_generation: ticket.into(),
-            ..CommandHead::ZERO
-        }
+    /// For [`Service::on_answer`](crate::Service::on_answer).
+    pub fn next_answer(&mut self) -> Option<Answer> {
+        self.answers.pop().ok()
     }
+}
 
+pub(crate) fn head(ticket: u32) -> CommandHead {
+    CommandHead { gateway: OPERATOR.into(), conn_generation: ticket.into(), ..CommandHead::ZERO }
+}
+
+impl Core {
     /// Logs a request, or one plain command, and waits for its result.
-    pub(super) fn execute(
+    pub(crate) async fn submit(
         &self,
-        request: Option<&j::AdminRequest>,
-        steps: &[Change],
-    ) -> Result<Answer, Box<Response>> {
-        let head = self.next_head();
-        let (ticket, runs) = (head.conn_generation.get(), encode(head, request, steps));
-        let deadline = Instant::now() + COMMAND_TIMEOUT + RUN_TIMEOUT * (runs.len() as u32 - 1);
-        lock(&self.answers).awaited.insert(ticket, None);
-        let result = self.send(Input::Runs(runs)).and_then(|()| self.wait(ticket, deadline));
-        lock(&self.answers).awaited.remove(&ticket);
-        result
+        request: Option<j::AdminRequest>,
+        steps: Vec<Change>,
+    ) -> Handled<Answer> {
+        let ticket = (self.io.next_number() % (1 << 31)) as u32 + MERGE_TICKET + 1;
+        let is_heavy = steps.len() > LIGHT_COMMANDS_MAX
+            || steps.iter().flat_map(Change::commands).nth(LIGHT_COMMANDS_MAX).is_some();
+        let encoded = move || encode(head(ticket), request.as_ref(), &steps);
+        let runs = self.io.work_if(is_heavy, encoded).await;
+        let deadline = self.io.after(COMMAND_TIMEOUT + RUN_TIMEOUT * (runs.len() as u32 - 1));
+        let answer = self.io.answer(ticket, deadline, self.send(Input::Runs(runs))).await?;
+        answer.ok_or_else(|| Response::unknown("no response from the engine").into())
     }
 
-    pub(super) fn set_timetable(&self, timetable: Timetable) -> Result<(), Box<Response>> {
-        self.send(Input::Timetable(timetable))
-    }
-
-    fn send(&self, input: Input) -> Result<(), Box<Response>> {
-        lock(&self.inputs)
-            .push(input)
-            .map_err(|_| Response::unavailable("the engine accepts no commands now; try again"))?;
-        self.bell.ring();
+    /// Logs an empty command. Its commit proves that this host still leads, and that every earlier
+    /// request has been applied.
+    pub(crate) async fn barrier(&self) -> Handled<()> {
+        let mut step = Change::default();
+        step.push(&j::AdminCommit::ZERO);
+        let answer = self.submit(None, vec![step]).await.map_err(|_| {
+            Response::unavailable("the log does not commit; check the disk and the quorum")
+        })?;
+        self.confirm(answer.seq);
         Ok(())
     }
 
-    fn wait(&self, ticket: u32, deadline: Instant) -> Result<Answer, Box<Response>> {
-        while Instant::now() < deadline {
-            std::thread::sleep(POLL_INTERVAL);
-            // Again, in case the first ring came just before the engine's thread went to sleep.
-            self.bell.ring();
-            let Answers { ring, awaited } = &mut *lock(&self.answers);
-            while let Ok(answer) = ring.pop() {
-                awaited.entry(answer.ticket).and_modify(|place| *place = Some(answer));
-            }
-            if let Some(answer) = awaited[&ticket] {
-                return Ok(answer);
-            }
+    pub(crate) async fn set_timetable(&self, timetable: Timetable) -> Handled<()> {
+        self.send(Input::Timetable(timetable)).await
+    }
+
+    async fn send(&self, input: Input) -> Handled<()> {
+        match self.io.call(NEVER, |call| Output::Submit(Submission { call, input })).await {
+            Some(true) => Ok(()),
+            _ => Err(Response::unavailable("the engine accepts no commands now; try again").into()),
         }
-        Err(Response::unknown("no response from the engine").into())
     }
 }

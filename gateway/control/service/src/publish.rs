@@ -1,55 +1,77 @@
 //! Passes the log's reference data to the parts of this host that do not read the log: credentials
 //! and market settings to the gateways, the calendar to the partition.
 
-use super::link::Timetable;
-use super::{Service, lock};
+use crate::catalog::{Catalog, Fixed};
+use crate::link::Timetable;
 use acceptors::auth::Secret;
 use acceptors::reference::{Access, Market};
 use admin::entity::status_of;
 use admin::tables::Status;
 use admin::{Key, Kind};
 use codecs::directory::Specification;
+use config::planning::file::{FileKeys, HostFile};
 use config::planning::store::{Store, typed};
 use config::{Session, TableIndex, public_key};
 use engine::Engine;
 use sbe_schemas::header::fill_text;
 use std::collections::BTreeSet;
-use std::sync::PoisonError;
 
-impl Service {
-    /// Catches up with an engine. One that is behind changes nothing.
-    pub(super) fn follow(&self, engine: &Engine) {
-        self.follow_rules(engine.active_rules());
-        if self.store().is_current(engine) {
-            return;
-        }
-        let mut store = self.store.write().unwrap_or_else(PoisonError::into_inner);
-        let had_file = store.file_digest.is_some();
-        let changed = store.update(engine);
-        // Until a whole file is in the log, this host's own counts (`reconcile.rs`).
-        if store.file_digest.is_some() {
-            self.publish(&store, &if had_file { changed } else { store.keys() });
-        }
-    }
-
-    pub(super) fn publish(&self, store: &Store, changed: &[Key]) {
+impl Catalog {
+    /// Publishes these entities as they are in `merged`, or else in the store.
+    pub(crate) fn publish(&mut self, merged: Option<&Store>, changed: &[Key]) {
+        let store = merged.unwrap_or(&self.store);
         let ids = |kind| changed.iter().filter(move |key| key.kind == kind).map(|key| &key.id);
         let members = ids(Kind::Firm)
             .filter_map(|id| id.parse().ok())
             .flat_map(|firm| store.sessions_of(firm));
-        for comp_id in ids(Kind::Session).chain(members).collect::<BTreeSet<_>>() {
-            self.publish_session(store, comp_id);
+        for id in ids(Kind::Session).chain(members).collect::<BTreeSet<_>>() {
+            // `release` publishes a session that is withheld.
+            if self.withheld.contains(id) || self.publish_session(store, id) {
+                self.without_key.remove(id);
+            } else {
+                self.without_key.insert(id.clone());
+            }
         }
         if changed
             .iter()
             .any(|key| matches!(key.kind, Kind::Venue | Kind::Limits | Kind::Instrument))
         {
-            self.publish_market(store);
+            self.fixed.publish_market(store);
         }
     }
 
-    pub(super) fn publish_session(&self, store: &Store, id: &str) {
-        lock(&self.without_key).remove(id);
+    /// Publishes the store as it will be with this file.
+    pub(crate) fn publish_file(&mut self, file: &HostFile, engine: &Engine) -> Store {
+        let edits = file.merge(&self.store, engine).edits;
+        let merged = self.store.with(edits.iter().map(|edit| (&edit.key, &edit.after)));
+        self.publish(Some(&merged), &merged.keys());
+        merged
+    }
+
+    /// No logon of these sessions succeeds until [`Self::release`].
+    pub(crate) fn withhold(&mut self, sessions: Vec<String>) {
+        sessions.iter().for_each(|id| self.set_access(id, None));
+        self.withheld.extend(sessions);
+    }
+
+    /// The store must have the result of every request that has withheld a session.
+    pub(crate) fn release(&mut self) {
+        let sessions = std::mem::take(&mut self.withheld);
+        self.publish_sessions(sessions);
+    }
+
+    pub(crate) fn learn_keys(&mut self, keys: FileKeys) {
+        self.file_keys.extend(keys);
+        self.publish_sessions(self.without_key.clone());
+    }
+
+    fn publish_sessions(&mut self, ids: BTreeSet<String>) {
+        let keys: Vec<Key> = ids.into_iter().map(|id| Key::new(Kind::Session, id)).collect();
+        self.publish(None, &keys);
+    }
+
+    /// `false`: this host lacks its HMAC key.
+    fn publish_session(&self, store: &Store, id: &str) -> bool {
         let fields = store
             .get(&Key::new(Kind::Session, id))
             .filter(|fields| status_of(fields) == Status::Active);
@@ -61,19 +83,24 @@ impl Service {
         let session = fields
             .map(|fields| typed::<Session>(Kind::Session, &fields))
             .filter(|s| !is_closed(s.firm));
-        self.reference.message_log().set(id, session.as_ref().is_some_and(|s| s.message_log));
-        let access = |s: Session| {
+        let is_logged = session.as_ref().is_some_and(|s| s.message_log);
+        self.fixed.reference.message_log().set(id, is_logged);
+        let has_hmac = session.as_ref().is_some_and(|s| s.hmac_key.is_some());
+        let access = session.and_then(|s| {
             Some(Access {
                 venue_tags: s.venue_tags,
                 acts_for_others: s.acts_for_others,
                 secret: self.secret_of(s)?,
             })
-        };
-        self.set_access(id, session.and_then(access));
+        });
+        let lacks_key = has_hmac && access.is_none();
+        self.set_access(id, access);
+        !lacks_key
     }
 
-    pub(super) fn set_access(&self, id: &str, access: Option<Access>) {
-        self.reference.set_access(fill_text(id.as_bytes()).expect("the name was checked"), access);
+    fn set_access(&self, id: &str, access: Option<Access>) {
+        let comp_id = fill_text(id.as_bytes()).expect("the name was checked");
+        self.fixed.reference.set_access(comp_id, access);
     }
 
     fn secret_of(&self, session: Session) -> Option<Secret> {
@@ -83,23 +110,15 @@ impl Service {
         let Some(stored) = session.hmac_key else {
             return public_key(&session.ed25519_key?).map(Secret::Ed25519);
         };
-        let key = self.hmac_key(&session.comp_id, &stored);
-        if key.is_none() {
-            lock(&self.without_key).insert(session.comp_id);
-        }
-        key.map(Secret::Hmac)
+        // It is a fingerprint or an encrypted secret.
+        let opened = || self.fixed.secrets_key.as_ref()?.open(&session.comp_id, &stored);
+        self.file_keys.get(&stored).cloned().or_else(opened).map(Secret::Hmac)
     }
+}
 
-    /// The key behind a fingerprint or an encrypted secret.
-    pub(super) fn hmac_key(&self, id: &str, stored: &str) -> Option<Vec<u8>> {
-        lock(&self.file_keys)
-            .get(stored)
-            .cloned()
-            .or_else(|| self.secrets_key.as_ref()?.open(id, stored))
-    }
-
+impl Fixed {
     fn publish_market(&self, store: &Store) {
-        let settings = store.settings(&self.host);
+        let settings = store.settings(&self.config);
         let quoted = store
             .instruments
             .values()
@@ -123,8 +142,8 @@ impl Service {
 
     /// # Errors
     /// This host does not know a time zone of the log.
-    pub(super) fn timetable(&self, store: &Store) -> anyhow::Result<Timetable> {
-        let settings = store.settings(&self.host);
+    pub(crate) fn timetable(&self, store: &Store) -> anyhow::Result<Timetable> {
+        let settings = store.settings(&self.config);
         let symbols = settings.schedule.iter().filter_map(|line| line.instrument.as_deref());
         let numbered = symbols.filter_map(|symbol| {
             Some((symbol, *store.names.instruments.get(symbol)? as usize - 1))

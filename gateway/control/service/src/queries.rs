@@ -1,12 +1,12 @@
 //! Answers queries on the leader. Each sees every command that was confirmed before it began.
 
 use super::actions::LEDGER_KINDS;
-use super::{Handled, Service};
+use super::{Catalog, Core, Handled, bounds};
 use crate::operator::show;
 use admin::audit::{AuditEntry, Note, decimal, timestamp};
 use admin::entity::{CREDENTIALS, redacted, status_of};
 use admin::request::{LedgerEntry, LedgerKind, PAGE_MAX, Paging};
-use admin::response::{Booking, Page};
+use admin::response::{Booking, Page, Table};
 use admin::tables::Role;
 use admin::{Fields, Kind, Query, Response};
 use config::planning::draft::not_found;
@@ -14,9 +14,8 @@ use config::planning::store::{Store, entity, name_of};
 use engine::Engine;
 use engine::state::admin::requests::Request;
 use sbe_schemas::types::AdminResult;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::ops::Range;
-use std::sync::Arc;
 
 /// Changes in one response, which must fit a message of the log stream.
 pub(super) const CHANGES_MAX: usize = 20_000;
@@ -24,11 +23,14 @@ pub(super) const CHANGES_MAX: usize = 20_000;
 /// An export is one response, which the leader builds in memory.
 const EXPORT_MAX: usize = 250_000;
 
+/// JSON in a page of the audit trail, unless its first entry alone has more.
+const AUDIT_PAGE_BYTES_MAX: usize = 4 << 20;
+
 const PAGE_DEFAULT: usize = 100;
 
-impl Service {
-    pub(super) fn query(
-        self: &Arc<Self>,
+impl Core {
+    pub(crate) async fn query(
+        &self,
         query: Query,
         author: String,
         role: Role,
@@ -37,48 +39,55 @@ impl Service {
         Ok(match query {
             Query::Show(words, paging) => {
                 let first = position(&paging)? as usize;
-                Response::data(self.show(words, first..first.saturating_add(limit(&paging)?))?)
+                let table = self.show(words, first..first.saturating_add(limit(&paging)?)).await?;
+                self.io.work(|| Response::data(table)).await
             }
-            Query::Status => Response::data(self.status(author, role)),
+            Query::Status => Response::data(self.status(author, role).await),
             _ if !self.has_requests() => Response::unavailable(super::commands::UPGRADE_FIRST),
-            Query::Search(search) => self.search(search)?,
-            Query::Drift => Response::data(self.drift()),
+            Query::Search(search) => self.search(search).await?,
+            Query::Drift => {
+                let drift = self.drift().await;
+                self.io.work(|| Response::data(drift)).await
+            }
             Query::Get(key) => {
-                self.read(|_| ())?;
-                match self.store().get(&key) {
+                self.read_store(move |store| match store.get(&key) {
                     Some(fields) => Response::data(shown(key.kind, fields)),
                     None => {
                         Response::of(AdminResult::NotFound).with_problems(vec![not_found(&key)])
                     }
-                }
+                })
+                .await?
             }
             Query::List(kind, paging) => {
-                self.read(|_| ())?;
-                Response::data(list(&self.store(), kind, paging.after.as_deref(), limit(&paging)?))
+                let (limit, after) = (limit(&paging)?, paging.after);
+                self.read_store(move |it| Response::data(list(it, kind, after.as_deref(), limit)))
+                    .await?
             }
             Query::Export => {
-                if self.read(|engine| engine.admin().catalog.entries().len())? > EXPORT_MAX {
+                if self.read(|engine| engine.admin().catalog.entries().len()).await? > EXPORT_MAX {
                     let error = format!(
                         "the venue has more than {EXPORT_MAX} entities; page through `list`"
                     );
                     return Ok(Response::rejected(AdminResult::Invalid, error));
                 }
-                Response::data(export(&self.store()))
+                self.io.on_catalog(|catalog| Response::data(export(&catalog.store))).await
             }
             Query::Audit(paging) => {
                 let (after, limit) = (position(&paging)?, limit(&paging)?);
                 let Page { items, next } =
-                    self.read(move |engine| requests(engine, after, limit))?;
-                Response::data(Page { items: items.iter().map(audit_entry).collect(), next })
+                    self.read(move |engine| requests(engine, after, limit)).await?;
+                let page = move || Page { items: items.iter().map(audit_entry).collect(), next };
+                self.io.work(|| Response::data(page())).await
             }
-            Query::Request(id) => match self
-                .read(move |engine| engine.admin().requests.find(id.as_bytes()).cloned())?
-            {
-                Some(request) => Response::data(audit_entry(&request)),
-                None => missing("no request of the last 30 days has this id"),
-            },
+            Query::Request(id) => {
+                let find = move |it: &Engine| it.admin().requests.find(id.as_bytes()).cloned();
+                match self.read(find).await? {
+                    Some(found) => self.io.work(move || Response::data(audit_entry(&found))).await,
+                    None => missing("no request of the last 30 days has this id"),
+                }
+            }
             Query::Ledger(reference) => {
-                match self.read(move |engine| booking(engine, reference))? {
+                match self.read(move |engine| booking(engine, reference)).await? {
                     Some(booking) => Response::data(booking),
                     None => missing("this reference is not booked"),
                 }
@@ -87,30 +96,55 @@ impl Service {
     }
 
     /// These rows of a table of the trading state.
-    pub(super) fn show(self: &Arc<Self>, words: String, rows: Range<usize>) -> Handled<Value> {
-        let table = self.read(move |engine| show::table(&words, engine, rows))?;
-        Ok(json!(table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?))
+    pub(crate) async fn show(&self, words: String, rows: Range<usize>) -> Handled<Table> {
+        let table = self.read(move |engine| show::table(&words, engine, rows)).await?;
+        Ok(table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?)
     }
 
-    /// `show` with a line of words, which may end in `after=` and `limit=`.
-    pub(super) fn show_words(self: &Arc<Self>, line: &str) -> Handled<Value> {
-        let is_option = |word: &&str| word.starts_with("after=") || word.starts_with("limit=");
-        let (options, words): (Vec<_>, Vec<_>) = line.split_whitespace().partition(is_option);
-        let paging = admin::words::paging(&options);
-        let paging = paging.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
+    /// `show` from a command line, which has larger pages.
+    pub(crate) async fn show_line(&self, words: String, paging: &Paging) -> Handled<Table> {
         let (first, count) =
-            (position(&paging)? as usize, limit_of(&paging, show::ROWS_MAX, show::ROWS_MAX)?);
-        self.show(words.join(" "), first..first + count)
+            (position(paging)? as usize, limit_of(paging, show::ROWS_MAX, show::ROWS_MAX)?);
+        self.show(words, first..first + count).await
     }
 
-    pub(super) fn read<T: Send + 'static>(
-        self: &Arc<Self>,
+    pub(crate) async fn read<T: Send + 'static>(
+        &self,
         read: impl FnOnce(&Engine) -> T + Send + 'static,
     ) -> Handled<T> {
-        if self.cluster.is_some() && self.has_requests() {
-            self.barrier()?;
+        if self.fixed.host.cluster().is_some() && self.has_requests() {
+            self.barrier().await?;
         }
-        self.on_engine(|_, engine| read(engine))
+        self.on_engine(|_, engine| read(engine)).await
+    }
+
+    /// The same for the store, without holding up the shadow engine.
+    pub(crate) async fn read_store<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&Store) -> T + Send + 'static,
+    ) -> Handled<T> {
+        self.read(|_| ()).await?;
+        Ok(self.io.on_catalog(|catalog: &mut Catalog| read(&catalog.store)).await)
+    }
+}
+
+/// The size of a page of the audit trail.
+#[derive(Default)]
+pub(crate) struct PageSize {
+    changes: usize,
+    bytes: usize,
+}
+
+impl PageSize {
+    pub(crate) fn add(&mut self, request: &Request) {
+        for note in &request.notes {
+            self.changes += Note::changes_max(note);
+            self.bytes += Note::json_bytes(note);
+        }
+    }
+
+    pub(crate) fn is_too_large(&self) -> bool {
+        self.changes > CHANGES_MAX || self.bytes > AUDIT_PAGE_BYTES_MAX
     }
 }
 
@@ -171,13 +205,13 @@ fn export(store: &Store) -> Fields {
     tables
 }
 
-/// A page ends early if it has many changes, and before a request that has no result yet.
+/// A page ends early if it is large, and before a request that has no result yet.
 fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
-    let (mut items, mut notes) = (Vec::<Request>::new(), 0);
+    let (mut items, mut size) = (Vec::<Request>::new(), PageSize::default());
     for request in engine.admin().requests.after(after) {
-        notes += request.notes.iter().map(|note| Note::changes_max(note)).sum::<usize>();
+        size.add(request);
         if items.len() == limit
-            || notes > CHANGES_MAX && !items.is_empty()
+            || size.is_too_large() && !items.is_empty()
             || request.result == AdminResult::InProgress
         {
             return Page {
@@ -194,6 +228,9 @@ pub(super) fn audit_entry(request: &Request) -> AuditEntry {
     let mut entry = AuditEntry::of(request).expect("a leader wrote the notes");
     entry.changes_omitted = entry.changes.len().saturating_sub(CHANGES_MAX);
     entry.changes.truncate(CHANGES_MAX);
+    // Earlier versions have logged them whole.
+    bounds::bound_arguments(&mut entry.arguments, bounds::ARGUMENTS_BYTES_MAX);
+    entry.problems.iter_mut().for_each(bounds::shorten_problem);
     entry
 }
 

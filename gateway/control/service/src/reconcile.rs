@@ -1,27 +1,23 @@
 //! Decides when a host's file is merged into the log, and reports drift until then.
 //!
-//! A host on its own merges at startup. A cluster merges once all voters have the same file, so a
-//! failover changes nothing. The first file of a log is the leader's.
+//! A host on its own merges at startup (`catalog.rs`). A cluster merges once all voters have the
+//! same file, so a failover changes nothing. The first file of a log is the leader's.
 
-use super::commands::Header;
-use super::routing::author;
-use super::{Handled, Service, lock};
+use crate::commands::Header;
+use crate::io::NEVER;
+use crate::reply::Body;
+use crate::request::Tables;
+use crate::{Catalog, Core, ENGINE_TIMEOUT, Handled, busy};
 use admin::response::{Change, HostDrift};
-use admin::secrets::random_id;
 use admin::{Fields, Key, Kind, Problem, Request, Response};
-use anyhow::{bail, ensure};
 use app::operator::COMMAND_TIMEOUT;
 use config::planning::draft::Draft;
 use config::planning::file::HostFile;
-use config::planning::plan::Plan;
-use config::planning::store::{Store, fields};
-use engine::log::admin_request::encode;
-use engine::{Commands, Engine, Log, Partition, Rules};
+use config::planning::store::{Document, fields};
+use engine::Engine;
 use sbe_schemas::types::AdminResult;
-use serde_json::{Value, json};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 const TURN_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -34,163 +30,74 @@ const DRIFT_GRACE: Duration = Duration::from_secs(2);
 /// Entities in each list of a [`HostDrift`].
 const DRIFT_CHANGES_MAX: usize = 1000;
 
-impl Service {
-    /// Begins the term of a partition that was elected under `rules`. `is_alone`: no other host votes.
-    ///
-    /// # Errors
-    /// The host is alone, and its file does not fit the log.
-    pub fn begin_term(
-        &self,
-        partition: &mut Partition<impl Log>,
-        rules: Rules,
-        is_alone: bool,
-        now: u64,
-    ) -> anyhow::Result<()> {
-        let engine = partition.engine();
-        self.follow(engine);
-        self.follow_rules(rules);
-        let store = self.store();
-        let runs = if is_alone { self.merge_alone(&store, engine, rules)? } else { Vec::new() };
-        // No client gets in before these runs have been applied, so their result is published now.
-        let uses_file = !runs.is_empty() || store.file_digest.is_none();
-        let merged = uses_file.then(|| self.publish_file(&self.file(), &store, engine));
-        let merged = merged.as_ref().unwrap_or(&store);
-        let (calendar, lines) = self.timetable(merged)?;
-        self.listed.get_or_init(|| merged.listed_symbols());
-        // Two more commands come before or after them.
-        let commands = runs.iter().flat_map(|run| Commands::new(run)).count() as u64 + 2;
-        self.confirmed.fetch_max(engine.seq() + commands, Ordering::AcqRel);
-        partition.set_calendar(calendar, &lines);
-        partition.begin_term(now, runs);
-        Ok(())
-    }
-
-    fn merge_alone(
-        &self,
-        store: &Store,
-        engine: &Engine,
-        rules: Rules,
-    ) -> anyhow::Result<Vec<Vec<u8>>> {
-        if !rules.has_admin_requests() {
-            ensure!(!engine.sessions().is_empty(), "a new cluster needs this version on all hosts");
-            return Ok(Vec::new());
-        }
-        let file = self.file();
-        let mut draft = file.merge(store, engine);
-        draft.rules = Some(self.rules());
-        let mut plan = Plan::new(draft, store, engine, &self.host);
-        self.check_own_host(&mut plan);
-        if !plan.problems.is_empty() {
-            let lines: Vec<_> = plan
-                .problems
-                .iter()
-                .map(|problem| format!("{}: {problem}", self.host.file))
-                .collect();
-            bail!(lines.join("\n"));
-        }
-        plan.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
-        if plan.steps.is_empty() {
-            return Ok(Vec::new());
-        }
-        let Header { request, description } = self.merge_header(&file);
-        plan.steps.insert(0, description);
-        Ok(encode(self.link.next_head(), Some(&request), &plan.steps))
-    }
-
-    fn merge_header(&self, file: &HostFile) -> Header {
-        let arguments = Fields::from_iter([("digest".into(), file.digest.clone().into())]);
-        Header::new(
-            &random_id(),
-            &author("file", self.name()),
-            ("merge-file".into(), arguments),
-            &(),
-        )
-        .expect("id and author are valid")
-    }
-
-    /// Publishes the store as it will be with this file.
-    fn publish_file(&self, file: &HostFile, store: &Store, engine: &Engine) -> Store {
-        let merged =
-            store.with(file.merge(store, engine).edits.iter().map(|edit| (&edit.key, &edit.after)));
-        self.publish(&merged, &merged.keys());
-        merged
-    }
-
-    /// Follows the log and merges the file when it is due, until `stop` is set.
-    pub fn reconcile(self: &Arc<Self>, stop: &AtomicBool) {
-        let (mut merge_due, mut keys_due) = (Instant::now(), Instant::now());
-        let at_startup = self.file();
-        let mut warning_due = Some(Instant::now() + DRIFT_GRACE);
-        while !stop.load(Ordering::Acquire) {
-            std::thread::sleep(TURN_INTERVAL);
-            let (service, now) = (Arc::clone(self), Instant::now());
-            if self.shadow.with(COMMAND_TIMEOUT, move |engine| service.follow(engine)).is_err() {
+impl Core {
+    /// Follows the log and merges the file when it is due.
+    pub(crate) async fn reconcile(&self) {
+        // A host on its own has merged its file when it leads, and has no drift before.
+        let is_started = || (self.fixed.host.cluster().is_some() || self.leads()).then_some(());
+        self.io.until(NEVER, is_started).await;
+        let (mut merge_due, mut keys_due) = (0, 0);
+        let (at_startup, path) = (self.view().file, &self.fixed.config.file);
+        let mut warning_due = Some(self.io.after(DRIFT_GRACE));
+        loop {
+            self.io.pause(TURN_INTERVAL).await;
+            if self.io.on_engine(COMMAND_TIMEOUT, Catalog::follow).await.is_none() {
                 continue;
             }
             // What fails here is tried again.
-            if self.leader.get().is_some()
-                && self.restore_withheld().is_ok()
-                && now >= merge_due
-                && let Err(response) = self.merge_if_agreed()
+            if self.leads()
+                && self.restore_withheld().await.is_ok()
+                && self.io.now() >= merge_due
+                && let Err(response) = self.merge_if_agreed().await
             {
-                tracing::warn!(
-                    "{} is not applied: {}",
-                    self.host.file,
-                    response.error.unwrap_or_default()
-                );
-                merge_due = now + RETRY_INTERVAL;
+                tracing::warn!("{path} is not applied: {}", response.error.unwrap_or_default());
+                merge_due = self.io.after(RETRY_INTERVAL);
             }
-            let lacks_keys = !lock(&self.without_key).is_empty();
-            if lacks_keys && now >= keys_due {
-                let _ = self.read_again(Kind::Session);
-                keys_due = now + RETRY_INTERVAL;
+            if self.view().lacks_keys && self.io.now() >= keys_due {
+                let _ = self.read_again(Kind::Session).await; // `drift` reports the missing key.
+                keys_due = self.io.after(RETRY_INTERVAL);
             }
-            let is_applied = self.is_applied(&at_startup) || self.is_applied(&self.file());
-            let has_drift = lacks_keys || self.has_requests() && !is_applied;
-            self.has_drift.store(has_drift, Ordering::Relaxed);
+            let view = self.view();
+            let is_applied = view.is_applied(&at_startup) || view.is_applied(&view.file);
+            let has_drift = view.lacks_keys || self.has_requests() && !is_applied;
+            self.state.borrow_mut().has_drift = has_drift;
             if !has_drift {
-                warning_due = Some(now + DRIFT_GRACE);
-            } else if warning_due.take_if(|due| now >= *due).is_some() {
+                warning_due = Some(self.io.after(DRIFT_GRACE));
+            } else if warning_due.take_if(|due| self.io.now() >= *due).is_some() {
                 tracing::warn!(
-                    "drift: {} differs from the file in the log, or lacks a key. See `portcullis operate drift`",
-                    self.host.file
+                    "drift: {path} differs from the file in the log, or lacks a key. See `portcullis operate drift`"
                 );
             }
         }
-    }
-
-    fn is_applied(&self, file: &HostFile) -> bool {
-        self.store().file_digest.as_ref() == Some(&file.digest)
     }
 
     /// The digest, not the baseline, says whether a file is new: files that predate a
     /// `reload-secrets` must not undo it.
-    fn merge_if_agreed(self: &Arc<Self>) -> Handled<()> {
-        if !self.has_requests() || self.is_applied(&self.file()) {
+    async fn merge_if_agreed(&self) -> Handled<()> {
+        let view = self.view();
+        if !self.has_requests() || view.is_applied(&view.file) {
             return Ok(());
         }
-        let is_first = self.on_engine(|service, _| service.store().file_digest.is_none())?;
-        let agreed = || {
-            let file = self.settled_file().filter(|file| !self.is_applied(file))?;
-            (is_first || self.voters_have(&file.digest)).then_some(file)
-        };
+        let is_first = self.on_engine(|catalog, _| catalog.store.file_digest.is_none()).await?;
         // The baseline must be older than the agreement. The first check only saves its copy.
-        let Some(baseline) = agreed().map(|_| Arc::new(self.store().baseline.clone())) else {
+        if self.agreed_file(is_first).await.is_none() {
             return Ok(());
-        };
-        let Some(file) = agreed() else { return Ok(()) };
+        }
+        let baseline = self.io.on_catalog(|catalog| Arc::new(catalog.store.baseline.clone())).await;
+        let Some(file) = self.agreed_file(is_first).await else { return Ok(()) };
         // The dry run keeps a file that is rejected again and again out of the audit trail.
         for dry_run in [true, false] {
-            let (header, file) = (self.merge_header(&file), Arc::clone(&file));
+            let (header, file) = (self.fixed.merge_header(&file), Arc::clone(&file));
             let baseline = Arc::clone(&baseline);
-            let response = self.change(header, dry_run, move |_, store, engine| {
+            let draft = move |catalog: &Catalog, engine: &Engine| {
                 // Otherwise a reload came in between, and the next turn decides again.
-                if store.baseline == *baseline {
-                    file.merge(store, engine)
+                if catalog.store.baseline == *baseline {
+                    file.merge(&catalog.store, engine)
                 } else {
                     Draft::default()
                 }
-            })?;
+            };
+            let response = self.change(header, dry_run, draft).await?;
             if !response.ok {
                 return Err(response.into());
             }
@@ -198,148 +105,155 @@ impl Service {
         Ok(())
     }
 
+    async fn agreed_file(&self, is_first: bool) -> Option<Arc<HostFile>> {
+        let file = self.settled_file().filter(|file| !self.view().is_applied(file))?;
+        (is_first || self.voters_have(&file.digest).await).then_some(file)
+    }
+
     /// The tables of one kind in the file as it is on disk now. Also learns its HMAC keys.
-    pub(super) fn read_again(&self, kind: Kind) -> Handled<(Kind, Vec<Fields>)> {
-        let loaded = self.host.read_again().and_then(|config| HostFile::load(&config));
-        let (file, keys) =
-            loaded.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
-        lock(&self.file_keys).extend(keys);
-        let (_no_change, lacking) = (lock(&self.changing), lock(&self.without_key).clone());
-        lacking.iter().for_each(|id| self.publish_session(&self.store(), id));
-        Ok((
-            kind,
-            file.entities
-                .iter()
-                .filter(|(key, _)| key.kind == kind)
-                .map(|(_, table)| fields(table))
-                .collect(),
-        ))
+    pub(crate) async fn read_again(&self, kind: Kind) -> Handled<Tables> {
+        let loaded = self.on_host(move |host| {
+            let (file, keys) = HostFile::load(&host.read_config()?)?;
+            let of_kind = file.entities.iter().filter(|(key, _)| key.kind == kind);
+            Ok((of_kind.map(|(_, table)| fields(table)).collect(), keys))
+        });
+        let invalid = |error: config::ConfigError| Response::rejected(AdminResult::Invalid, error);
+        let (tables, keys) = loaded.await.map_err(invalid)?;
+        let learn = self.io.on_engine(ENGINE_TIMEOUT, |catalog, _| catalog.learn_keys(keys));
+        learn.await.ok_or_else(busy)?;
+        Ok((kind, tables))
     }
 
     /// `reload-secrets` and `add-instruments`: merges that part of one host's file at once.
-    pub(super) fn reload(
-        self: &Arc<Self>,
+    pub(crate) async fn reload(
+        &self,
         request: &Request,
-        author: &str,
-        kind: Kind,
-        tables: Vec<Fields>,
-    ) -> Handled<Value> {
+        author: String,
+        tables: Arc<Tables>,
+    ) -> Handled<Body> {
+        let kind = tables.0;
         if !self.has_requests() && !request.dry_run {
-            let file = self.file().reloaded(kind, &tables);
-            self.on_engine(move |service, engine| {
-                drop(service.publish_file(&file, &service.store(), engine))
-            })?;
-            return Ok(json!(Response::of(AdminResult::Done)));
+            let publish = move |catalog: &mut Catalog, engine: &Engine| {
+                catalog.publish_file(&catalog.file.reloaded(kind, &tables.1), engine);
+            };
+            self.on_engine(publish).await?;
+            return Ok(Body::Response(Response::of(AdminResult::Done)));
         }
         let name = if kind == Kind::Session { "reload-secrets" } else { "add-instruments" };
-        let header = Header::new(&request.id, author, (name.into(), Fields::new()), &tables)?;
-        let response = self.change(header, request.dry_run, move |_, store, engine| {
+        let (id, content) = (request.id.clone(), Arc::clone(&tables));
+        let header = move || Header::new(&id, &author, (name.into(), Fields::new()), &content.1);
+        let header = self.io.work(header).await?;
+        let draft = move |Catalog { store, .. }: &Catalog, engine: &Engine| {
             let baseline = HostFile::new(store.baseline.clone().into_iter().collect());
-            let mut draft = baseline.reloaded(kind, &tables).merge(store, engine);
+            let mut draft = baseline.reloaded(kind, &tables.1).merge(store, engine);
             draft.file_digest = None;
             draft
-        })?;
-        let added = response
-            .changes
-            .iter()
-            .filter(|change| change.key.kind == kind && change.before.is_none());
-        let mut value = json!(response);
-        if kind == Kind::Instrument && response.ok {
-            value["added"] = added.map(|change| change.key.id.clone()).collect();
+        };
+        let response = self.change(header, request.dry_run, draft).await?;
+        if kind != Kind::Instrument || !response.ok {
+            return Ok(Body::Response(response));
         }
-        Ok(value)
+        let added = response.changes.iter().filter(|it| it.key.kind == kind && it.before.is_none());
+        let added = added.map(|change| change.key.id.clone()).collect();
+        Ok(Body::Added(response, added))
     }
 
     /// Executes a reload, and adds its tables to this host's file if it succeeds.
-    pub(super) fn remember_reload(
+    pub(crate) async fn remember_reload(
         &self,
-        kind: Kind,
-        tables: &[Fields],
-        execute: impl FnOnce() -> Handled<Value>,
-    ) -> Handled<Value> {
-        self.reloads_under_way.fetch_add(1, Ordering::SeqCst);
-        let response = execute();
-        if response.as_ref().is_ok_and(|response| response["ok"] == true) {
-            let mut file = lock(&self.file);
-            *file = Arc::new(file.reloaded(kind, tables));
+        tables: Arc<Tables>,
+        execute: impl Future<Output = Handled<Body>>,
+    ) -> Handled<Body> {
+        self.state.borrow_mut().reloads_under_way += 1;
+        let result = execute.await;
+        if result.as_ref().is_ok_and(Body::is_ok) {
+            let add = move |catalog: &mut Catalog| {
+                catalog.file = Arc::new(catalog.file.reloaded(tables.0, &tables.1));
+            };
+            self.io.on_catalog(add).await;
         }
-        self.reloads_under_way.fetch_sub(1, Ordering::SeqCst);
-        response
+        self.state.borrow_mut().reloads_under_way -= 1;
+        result
     }
 
     /// This host's file; `None` during a reload, which a merge of the file would undo.
-    pub(super) fn settled_file(&self) -> Option<Arc<HostFile>> {
-        (self.reloads_under_way.load(Ordering::SeqCst) == 0).then(|| self.file())
+    pub(crate) fn settled_file(&self) -> Option<Arc<HostFile>> {
+        (self.state.borrow().reloads_under_way == 0).then(|| self.view().file)
     }
 
     /// Whether this host's file differs from the log only by what other hosts have reloaded.
-    fn lacks_only_reloads(self: &Arc<Self>) -> bool {
-        if self.is_applied(&self.file()) {
+    async fn lacks_only_reloads(&self) -> bool {
+        let view = self.view();
+        if view.is_applied(&view.file) {
             return true;
         }
         let (Ok((_, sessions)), Ok((_, instruments))) =
-            (self.read_again(Kind::Session), self.read_again(Kind::Instrument))
+            (self.read_again(Kind::Session).await, self.read_again(Kind::Instrument).await)
         else {
             return false;
         };
-        let file =
-            self.file().reloaded(Kind::Session, &sessions).reloaded(Kind::Instrument, &instruments);
-        let agrees = self.on_engine(move |service, engine| {
-            let store = service.store();
-            Plan::new(file.merge(&store, engine), &store, engine, &service.host).changes.is_empty()
+        let agrees = self.on_engine(move |catalog, engine| {
+            let file = catalog.file.reloaded(Kind::Session, &sessions);
+            let file = file.reloaded(Kind::Instrument, &instruments);
+            catalog.plan(file.merge(&catalog.store, engine), engine).changes.is_empty()
         });
-        agrees.is_ok_and(|agrees| agrees)
+        agrees.await.is_ok_and(|agrees| agrees)
     }
 
-    pub(super) fn own_drift(self: &Arc<Self>) -> HostDrift {
+    pub(crate) async fn own_drift(&self) -> HostDrift {
         let mut drift = HostDrift {
-            host: self.name().into(),
-            file: Some(self.file().digest.clone()),
+            host: self.fixed.name().into(),
+            file: Some(self.view().file.digest.clone()),
             ..HostDrift::default()
         };
-        let plan = self.on_engine(|service, engine| {
-            let store = service.store();
-            Plan::new(service.file().merge(&store, engine), &store, engine, &service.host)
-        });
-        match plan {
-            Ok(plan) if !plan.changes.is_empty() && self.lacks_only_reloads() => {
+        match self.on_engine(|catalog, engine| catalog.pending_edits(engine)).await {
+            Ok((pending, _)) if !pending.is_empty() && self.lacks_only_reloads().await => {
                 let note = "it was loaded before `reload-secrets` or `add-instruments` ran on another host";
                 drift.problems.push(format!("{note}. Update it, and run the same command here"));
             }
-            Ok(mut plan) => {
-                self.check_own_host(&mut plan);
-                drift.problems = plan
-                    .problems
-                    .iter()
-                    .take(DRIFT_CHANGES_MAX)
-                    .map(Problem::to_string)
-                    .chain(plan.warnings)
-                    .collect();
-                drift.pending = plan.changes.into_iter().take(DRIFT_CHANGES_MAX).collect();
+            Ok(edits) => (drift.pending, drift.problems) = edits,
+            // Further jobs would wait behind the shadow engine.
+            Err(response) => {
+                return HostDrift { problems: Vec::from_iter(response.error), ..drift };
             }
-            Err(response) => drift.problems.extend(response.error),
         }
-        let store = self.store();
-        let overridden = |(key, baseline): (&Key, &config::planning::store::Document)| {
-            Some(Change::between(key, Some(&fields(baseline)), &store.get(key)?))
+        let (overridden, problems) = self.io.on_catalog(|it| (it.overridden(), it.lacks())).await;
+        drift.overridden = overridden;
+        drift.problems.extend(problems);
+        if self.state.borrow().leading.is_none() {
+            drift.problems.extend(self.on_host(|host| host.unusable_addresses()).await);
+        }
+        drift
+    }
+}
+
+impl Catalog {
+    /// What a merge of the file would change, and its problems and warnings.
+    fn pending_edits(&self, engine: &Engine) -> (Vec<Change>, Vec<String>) {
+        let mut plan = self.plan(self.file.merge(&self.store, engine), engine);
+        self.fixed.check_own_host(&mut plan);
+        plan.changes.truncate(DRIFT_CHANGES_MAX);
+        let problems = plan.problems.iter().take(DRIFT_CHANGES_MAX).map(Problem::to_string);
+        (plan.changes, problems.chain(plan.warnings).collect())
+    }
+
+    /// What admin commands have changed in the entities of the last applied file.
+    fn overridden(&self) -> Vec<Change> {
+        let change = |(key, baseline): (&Key, &Document)| {
+            Some(Change::between(key, Some(&fields(baseline)), &self.store.get(key)?))
         };
-        drift.overridden = store
-            .baseline
-            .iter()
-            .filter_map(overridden)
-            .filter(|change| !change.after.is_empty())
-            .take(DRIFT_CHANGES_MAX)
-            .collect();
-        drift.problems.extend(self.timetable(&store).err().map(|error| error.to_string()));
-        let lacks = |id| {
+        let changes = self.store.baseline.iter().filter_map(change);
+        changes.filter(|change| !change.after.is_empty()).take(DRIFT_CHANGES_MAX).collect()
+    }
+
+    /// The time zones and keys of the log that this host does not have.
+    fn lacks(&self) -> Vec<String> {
+        let key = |id| {
             format!(
                 "session {id} cannot log on here: its HMAC key is not in this file, or host.secrets_key differs"
             )
         };
-        drift.problems.extend(lock(&self.without_key).clone().into_iter().map(lacks));
-        if self.leader.get().is_none() {
-            drift.problems.extend(self.host.unusable_addresses());
-        }
-        drift
+        let zone = self.fixed.timetable(&self.store).err().map(|error| error.to_string());
+        zone.into_iter().chain(self.without_key.iter().map(key)).collect()
     }
 }

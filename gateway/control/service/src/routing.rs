@@ -1,24 +1,20 @@
 //! Decides where a request is executed, and who has sent it.
 
-use super::commands::UPGRADE_FIRST;
-use super::peers::Message;
-use super::{Handled, Service};
-use crate::operator::{cluster, host};
+use crate::commands::UPGRADE_FIRST;
+use crate::operator::cluster::{self, Begun, ClusterCommand};
+use crate::operator::host::{self, HealthRow, HostReply};
+use crate::reply::{Body, Relayed, Reply};
+use crate::request::{Inbound, Line, Message, Parsed, Routed, Source};
+use crate::{Core, Handled, Host, Leading};
 use admin::client::{self, Failure};
-use admin::entity::status_of;
 use admin::secrets::token_hash;
-use admin::tables::{AdminKey, Role, Status};
-use admin::words::market_command;
-use admin::{Caller, Fields, Kind, Operation, Query, Request, Response};
+use admin::tables::Role;
+use admin::{Caller, Kind, Operation, Query, Response};
 use app::operator::COMMAND_TIMEOUT;
-use config::planning::store::{fields, typed};
 use engine::log::Rules;
 use sbe_schemas::types::AdminResult;
-use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Requests of the admin API that run at once. The socket has as many more, for emergencies.
 const ACTIVE_MAX: usize = 32;
@@ -33,186 +29,214 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 /// Length of `AdminRequest.author`.
 const AUTHOR_BYTES: usize = 64;
 
-/// A request on its way to the leader.
-#[derive(Clone, Deserialize, Serialize)]
-pub(super) struct Routed {
-    pub(super) request: Request,
-    /// The host that received it.
-    pub(super) host: String,
-    /// For `reload-secrets` and `add-instruments`: the tables of that host's file.
-    pub(super) tables: Option<(Kind, Vec<Fields>)>,
-}
+/// The author of a request with an admin key is this and the key's name.
+pub(crate) const KEY_PREFIX: &str = "key:";
 
-impl Service {
-    /// Executes a request here or on the leader.
-    pub(super) fn handle(self: &Arc<Self>, request: Request) -> Value {
-        let (id, is_command, dry_run) = (request.id.clone(), request.is_command(), request.dry_run);
-        let mut response = self.route(request).unwrap_or_else(|response| json!(response));
-        if is_command && self.has_requests() {
-            response["request_id"] = id.into();
-        }
-        if dry_run {
-            response["dry_run"] = true.into();
-        }
-        response
+/// The result of one attempt to reach the leader; `Ok(None)`: that host does not lead.
+type Attempt = Result<Option<Body>, Failure>;
+
+impl Core {
+    pub(crate) async fn serve(&self, Inbound(source): Inbound) -> Reply {
+        let body = match source {
+            Source::Client(parsed) => return self.serve_client(&parsed).await,
+            // Outside a cluster the member key only reads.
+            Source::Forwarded(_) if self.fixed.host.cluster().is_none() => {
+                Body::Response(Response::unauthorized())
+            }
+            Source::Forwarded(routed) if self.leads() => self.execute_as_leader(&routed).await,
+            Source::Forwarded(_) => Body::NotLeader,
+            Source::Report => Body::Report(self.report().await),
+            Source::Drift => Body::Drift(self.own_drift().await),
+            Source::Followers => Body::Followers(self.own_followers()),
+        };
+        body.into()
     }
 
-    fn route(self: &Arc<Self>, request: Request) -> Handled<Value> {
-        let mut tables = None;
-        if let Operation::Words(line) = &request.operation {
-            if !matches!(request.caller, Caller::Local(_)) {
-                return Err(Response::of(AdminResult::Forbidden).into());
+    /// Executes a request here or on the leader.
+    async fn serve_client(&self, parsed: &Arc<Parsed>) -> Reply {
+        let (body, request) =
+            (self.route(parsed).await.unwrap_or_else(Body::from), &parsed.request);
+        let request_id = (request.is_command() && self.has_requests()).then(|| request.id.clone());
+        Reply { body: body.into(), request_id, dry_run: request.dry_run }
+    }
+
+    async fn route(&self, parsed: &Arc<Parsed>) -> Handled<Body> {
+        let (request, host) = (&parsed.request, self.fixed.name().into());
+        let mut routed = Routed { parsed: Arc::clone(parsed), host, tables: None };
+        match (&request.operation, &parsed.line) {
+            (Operation::Words(_), None) => return Err(Response::of(AdminResult::Forbidden).into()),
+            (Operation::Query(Query::Status), _) => return self.route_status(&routed).await,
+            (_, Some(line)) if request.dry_run && line.is_immediate() => {
+                let error = "this command has no dry run";
+                return Err(Response::rejected(AdminResult::Invalid, error).into());
             }
-            let words: Vec<&str> = line.split_whitespace().collect();
-            let consumers = self.consumers.get().expect("set before the first request");
-            match (&words[..], self.leader.get().filter(|_| self.leads())) {
-                (["cluster" | "consumers" | "log-level", _, ..], _) if request.dry_run => {
-                    return Err(Response::rejected(
-                        AdminResult::Invalid,
-                        "this command has no dry run",
-                    )
-                    .into());
+            (_, Some(Line::Reload(kind))) => {
+                let tables = Arc::new(self.read_again(*kind).await?);
+                routed.tables = Some(Arc::clone(&tables));
+                if !request.dry_run {
+                    return self.remember_reload(tables, self.send_to_leader(&routed)).await;
                 }
-                (["cluster"], _) => return Ok(self.cluster_command("")),
-                (["log-level", level], _) => return Ok(host::log_level(level, self.set_log_level)),
-                (["consumers", words @ ..], _) => return Ok(host::consumers(consumers, words)),
-                (["status"], Some((health, _))) => {
-                    let mut status = host::status(health);
-                    status["consumers"] = host::consumers(consumers, &[])["rows"].take();
-                    return Ok(status);
-                }
-                (["timings"], Some((_, stages))) => return Ok(host::timings(stages)),
-                // Scripts find the leader with these.
-                (["status" | "timings"], None) => return Err(self.not_leader().into()),
-                (["reload-secrets"], _) => tables = Some(self.read_again(Kind::Session)?),
-                (["add-instruments"], _) => tables = Some(self.read_again(Kind::Instrument)?),
-                _ => {}
             }
+            (_, Some(line)) => {
+                if let Some(body) = self.execute_here(line).await? {
+                    return Ok(body);
+                }
+            }
+            (_, None) => {}
         }
-        let routed = Routed { request, host: self.name().into(), tables };
-        if matches!(routed.request.operation, Operation::Query(Query::Status)) {
-            return self.route_status(&routed);
-        }
-        let Some((kind, tables)) = routed.tables.as_ref().filter(|_| !routed.request.dry_run)
-        else {
-            return self.send_to_leader(&routed);
+        self.send_to_leader(&routed).await
+    }
+
+    /// `None`: the line is for the leader.
+    async fn execute_here(&self, line: &Line) -> Handled<Option<Body>> {
+        let reply = match line {
+            Line::Cluster(command @ ClusterCommand::Overview) => {
+                return Ok(Some(self.cluster_command(command).await));
+            }
+            Line::LogLevel(level) => {
+                let level = level.clone();
+                self.on_host(move |host| host::done(host.set_log_level(&level))).await
+            }
+            Line::Consumers => self.on_host(host::consumers).await,
+            Line::RemoveConsumer(name) => {
+                let name = name.clone();
+                self.on_host(move |host| host::remove_consumer(host, &name)).await
+            }
+            Line::InvalidConsumers => {
+                HostReply::Failed("expected `consumers` or `consumers remove NAME`".into())
+            }
+            // Scripts find the leader with these two.
+            Line::Status => {
+                let row = HealthRow::of(&self.leading().ok_or_else(|| self.not_leader())?.health);
+                HostReply::Status(row, self.on_host(|host| host.consumers().ok()).await)
+            }
+            Line::Timings => {
+                HostReply::Timings(self.leading().ok_or_else(|| self.not_leader())?.stages.json())
+            }
+            _ => return Ok(None),
         };
-        self.remember_reload(*kind, tables, || self.send_to_leader(&routed))
+        Ok(Some(Body::Host(reply)))
+    }
+
+    /// Runs a job that calls the host's blocking methods.
+    pub(crate) async fn on_host<T: Send + 'static>(
+        &self,
+        job: impl FnOnce(&dyn Host) -> T + Send + 'static,
+    ) -> T {
+        let host = Arc::clone(&self.fixed.host);
+        self.io.work(move || job(&*host)).await
     }
 
     /// Without a reachable leader, this host reports what it sees.
-    fn route_status(self: &Arc<Self>, routed: &Routed) -> Handled<Value> {
-        let message = Message::Forwarded(routed.clone());
-        let leader = self.leader_address();
-        match leader.and_then(|address| self.call(&address, &message, STATUS_TIMEOUT).ok()) {
-            None | Some(Value::Null) if self.leads() => self.execute(routed),
-            // A host that is still in recovery may not know the caller's key yet.
-            None | Some(Value::Null) => self
-                .execute(routed)
-                .map_err(|_| Response::unavailable("the venue has no reachable leader").into()),
-            Some(response) => Ok(response),
+    async fn route_status(&self, routed: &Routed) -> Handled<Body> {
+        if let Some(address) = self.leader_address()
+            && let Ok(Some(body)) = self.forward(&address, routed, STATUS_TIMEOUT).await
+        {
+            return Ok(body);
         }
+        match self.execute(routed).await {
+            // A host that is still in recovery may not know the caller's key yet.
+            Err(_) if !self.leads() => Err(no_leader().into()),
+            result => result,
+        }
+    }
+
+    async fn forward(&self, address: &str, routed: &Routed, timeout: Duration) -> Attempt {
+        let message = Message::Forwarded(routed.clone());
+        let reply: Option<Relayed> = self.io.call_peer(address, message, timeout).await?;
+        Ok(reply.map(Body::Relayed))
     }
 
     /// Retries across an election. The request id makes that safe.
-    fn send_to_leader(self: &Arc<Self>, routed: &Routed) -> Handled<Value> {
-        let (deadline, mut doubt) = (Instant::now() + COMMAND_TIMEOUT, None);
+    async fn send_to_leader(&self, routed: &Routed) -> Handled<Body> {
+        let (deadline, mut doubt) = (self.io.after(COMMAND_TIMEOUT), None);
         loop {
-            let response = match self.leader_address() {
-                _ if self.leads() => Ok(self.execute_as_leader(routed)),
+            let led = self.leads();
+            let attempt = match self.leader_address() {
+                _ if led => Ok(Some(self.execute_as_leader(routed).await)),
                 // Just after startup, this host has yet to learn the rules from its log.
-                Some(_) if self.rules() == Rules::FIRST => Ok(Value::Null),
+                Some(_) if self.rules() == Rules::FIRST => Ok(None),
                 Some(_) if !self.has_requests() => return Err(self.not_leader().into()),
-                Some(address) => {
-                    self.call(&address, &Message::Forwarded(routed.clone()), client::TIMEOUT)
-                }
-                None => Ok(Value::Null),
+                Some(address) => self.forward(&address, routed, client::TIMEOUT).await,
+                None => Ok(None),
             };
-            match response {
-                Ok(Value::Null) | Err(Failure::Unreachable(_)) => {}
+            match attempt {
                 // Only a logged result resolves the doubt about an earlier attempt.
-                Ok(response) if doubt.is_none() || response["sequence"].is_u64() => {
-                    return Ok(response);
+                Ok(Some(body)) if doubt.is_none() || body.is_logged() => return Ok(body),
+                Err(Failure::NoResponse(cause)) if routed.parsed.request.is_command() => {
+                    doubt = Some(cause);
                 }
-                Err(Failure::NoResponse(cause)) if routed.request.is_command() => {
-                    doubt = Some(cause)
-                }
-                Ok(_) | Err(Failure::NoResponse(_)) => {}
+                Ok(_) | Err(Failure::NoResponse(_) | Failure::Unreachable(_)) => {}
                 Err(failure) => return Err(failure.response(false).into()),
             }
-            if Instant::now() > deadline {
-                return Err(doubt
-                    .map_or(
-                        Response::unavailable("the venue has no reachable leader"),
-                        Response::unknown,
-                    )
-                    .into());
+            if self.io.now() > deadline {
+                return Err(doubt.map_or_else(no_leader, Response::unknown).into());
             }
-            std::thread::sleep(RETRY_INTERVAL);
+            let has_taken_over = || (!led && self.leads()).then_some(());
+            self.io.until(self.io.after(RETRY_INTERVAL), has_taken_over).await;
         }
     }
 
-    pub(super) fn leads(&self) -> bool {
-        let is_deposed = self
-            .cluster
-            .as_ref()
-            .is_some_and(|(shared, _)| shared.has_lost_lead.load(Ordering::Acquire));
-        self.leader.get().is_some() && !is_deposed
+    pub(crate) fn leads(&self) -> bool {
+        self.state.borrow().leading.is_some() && !self.fixed.host.has_lost_lead()
     }
 
-    /// Null: this host does not lead.
-    pub(super) fn execute_as_leader(self: &Arc<Self>, routed: &Routed) -> Value {
-        if !self.leads() {
-            return Value::Null;
+    pub(crate) fn leading(&self) -> Option<Leading> {
+        self.state.borrow().leading.clone().filter(|_| self.leads())
+    }
+
+    async fn execute_as_leader(&self, routed: &Routed) -> Body {
+        let is_local = matches!(routed.parsed.request.caller, Caller::Local(_));
+        if self.state.borrow().active >= if is_local { 2 * ACTIVE_MAX } else { ACTIVE_MAX } {
+            let error = "too many admin requests are running; try again";
+            return Body::Response(Response::unavailable(error));
         }
-        let active_max = if matches!(routed.request.caller, Caller::Local(_)) {
-            2 * ACTIVE_MAX
-        } else {
-            ACTIVE_MAX
-        };
-        let result = match self.active.fetch_add(1, Ordering::AcqRel) {
-            active if active < active_max => self.execute(routed),
-            _ => {
-                Err(Response::unavailable("too many admin requests are running; try again").into())
-            }
-        };
-        self.active.fetch_sub(1, Ordering::AcqRel);
-        result.unwrap_or_else(|response| json!(response))
+        self.state.borrow_mut().active += 1;
+        let result = self.execute(routed).await;
+        self.state.borrow_mut().active -= 1;
+        result.unwrap_or_else(Body::from)
     }
 
-    fn execute(self: &Arc<Self>, Routed { request, host, tables }: &Routed) -> Handled<Value> {
+    async fn execute(&self, Routed { parsed, host, tables }: &Routed) -> Handled<Body> {
+        let request = &parsed.request;
         let (author, role) = self.authenticate(&request.caller, host)?;
-        let command = match (&request.operation, tables) {
-            (Operation::Query(query), _) => {
-                return Ok(json!(self.query(query.clone(), author, role)?));
+        let invalid = |error: &str| Response::rejected(AdminResult::Invalid, error);
+        Ok(Body::Response(match (&request.operation, &parsed.line, tables) {
+            (Operation::Query(query), ..) => self.query(query.clone(), author, role).await?,
+            (Operation::Command(_), ..) | (_, Some(Line::Market(_)), _) => {
+                self.command(parsed, author, role).await?
             }
-            (Operation::Command(command), _) => command.clone(),
-            (Operation::Words(_), Some((Kind::Instrument, _))) if !self.has_requests() => {
-                return Err(Response::unavailable(UPGRADE_FIRST).into());
+            (_, Some(Line::Reload(Kind::Instrument)), _) if !self.has_requests() => {
+                Response::unavailable(UPGRADE_FIRST)
             }
-            (Operation::Words(_), Some((kind, tables))) => {
-                return self.reload(request, &author, *kind, tables.clone());
+            (_, Some(Line::Reload(_)), Some(tables)) => {
+                return self.reload(request, author, Arc::clone(tables)).await;
             }
-            (Operation::Words(line), None) => {
-                match line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), "")) {
-                    ("show", words) => {
-                        let mut table = self.show_words(words)?;
-                        table["ok"] = true.into();
-                        return Ok(table);
-                    }
-                    ("cluster", words) => return Ok(self.cluster_command(words)),
-                    _ => market_command(line)
-                        .map_err(|error| Response::rejected(AdminResult::Invalid, error))?,
-                }
+            (_, Some(Line::Show(words, paging)), _) => {
+                return Ok(Body::Rows(self.show_line(words.clone(), paging).await?));
             }
-        };
-        Ok(json!(self.command(request, &author, role, command)?))
+            (_, Some(Line::Cluster(command)), _) => return Ok(self.cluster_command(command).await),
+            (_, Some(Line::Invalid(error)), _) => invalid(error),
+            (_, Some(_), _) => invalid("this command is for one host, and cannot be forwarded"),
+            (_, None, _) => Response::of(AdminResult::Forbidden),
+        }))
     }
 
-    fn cluster_command(&self, words: &str) -> Value {
-        cluster::execute(words, self.cluster.as_ref().map(|(shared, _)| shared), || {
-            self.link.wake()
-        })
+    async fn cluster_command(&self, command: &ClusterCommand) -> Body {
+        let host = &self.fixed.host;
+        let change = match cluster::begin(command, host.cluster()) {
+            Begun::Finished(body) => return *body,
+            Begun::Pending(change) => change,
+        };
+        let deadline = self.io.after(cluster::CHANGE_TIMEOUT);
+        while self.io.now() < deadline {
+            host.wake_replica();
+            if let Some(response) = change.outcome() {
+                return Body::Response(response);
+            }
+            self.io.pause(cluster::POLL_INTERVAL).await;
+        }
+        Body::Response(cluster::timed_out())
     }
 
     /// The caller's name in the audit trail, and its role.
@@ -221,20 +245,18 @@ impl Service {
             Caller::Local(name) => return Ok((author(name, host), Role::Administrator)),
             Caller::Token(token) => Some(token_hash(token)),
         };
-        let store = self.store();
-        let active = store
-            .range(Kind::AdminKey, "")
-            .map(|(_, key)| fields(key))
-            .filter(|key| status_of(key) == Status::Active);
-        let key =
-            active.map(|key| typed::<AdminKey>(Kind::AdminKey, &key)).find(|key| key.token == hash);
-        key.map(|key| (format!("key:{}", key.name), key.role))
-            .ok_or_else(|| Response::unauthorized().into())
+        let keys = self.view().admin_keys;
+        let key = keys.iter().find(|key| key.token == hash).ok_or_else(Response::unauthorized)?;
+        Ok((format!("{KEY_PREFIX}{}", key.name), key.role))
     }
 }
 
+fn no_leader() -> Response {
+    Response::unavailable("the venue has no reachable leader")
+}
+
 /// `NAME@HOST` in printable ASCII. A name that is too long ends in `...`.
-pub(super) fn author(name: &str, host: &str) -> String {
+pub(crate) fn author(name: &str, host: &str) -> String {
     let printable = |text: &str| text.as_bytes().escape_ascii().to_string().replace(' ', "_");
     let (mut name, host) = (printable(name), printable(host));
     let room = AUTHOR_BYTES.saturating_sub(host.len() + 1);

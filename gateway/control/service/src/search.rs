@@ -3,12 +3,11 @@
 //! A request examines a bounded number of items and returns the position at which to continue, so
 //! the size of the venue does not decide how long it holds the store or the shadow engine.
 
-use super::queries::{CHANGES_MAX, audit_entry, limit, position, shown};
-use super::{Handled, Service};
-use crate::operator::show;
-use acceptors::message_log::file_in;
-use admin::audit::{AuditEntry, Note};
+use super::queries::{PageSize, audit_entry, limit, position, shown};
+use super::{Core, Handled, Host};
+use admin::audit::AuditEntry;
 use admin::inspect::{LoggedMessage, Messages, Search, Subject};
+use admin::internal::result_name;
 use admin::response::{Page, Table};
 use admin::{Fields, Key, Kind, Response};
 use codecs::fix::versions::tag_name;
@@ -19,7 +18,6 @@ use engine::state::admin::requests::Request;
 use sbe_schemas::types::AdminResult;
 use serde_json::Value;
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 /// Entities that one request examines.
 const ENTITIES_MAX: usize = 50_000;
@@ -38,73 +36,76 @@ impl Needle {
     }
 }
 
-impl Service {
-    pub(super) fn search(self: &Arc<Self>, search: Search) -> Handled<Response> {
+impl Core {
+    pub(crate) async fn search(&self, search: Search) -> Handled<Response> {
         let Search { subject, text, paging } = search;
         let (needle, limit) = (Needle(text.to_ascii_lowercase().into()), limit(&paging)?);
         Ok(match subject {
             Subject::Entities(kind) => {
-                self.read(|_| ())?;
-                let after = paging.after.as_deref();
-                Response::data(entities(&self.store(), kind, &needle, after, limit))
+                let page = move |store: &Store| {
+                    Response::data(entities(store, kind, &needle, paging.after.as_deref(), limit))
+                };
+                self.read_store(page).await?
             }
             Subject::State(words) => {
                 let first = position(&paging)? as usize;
-                let rows = first..first + ROWS_MAX;
-                let table = self.read(move |engine| show::table(&words, engine, rows))?;
-                let table =
-                    table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?;
-                Response::data(matching_rows(table, first, &needle, limit))
+                let table = self.show(words, first..first + ROWS_MAX).await?;
+                let rows = move || Response::data(matching_rows(table, first, &needle, limit));
+                self.io.work(rows).await
             }
             Subject::Audit => {
                 let before = if paging.after.is_some() { position(&paging)? } else { u64::MAX };
                 let Page { items, next } =
-                    self.read(move |engine| requests(engine, before, &needle, limit))?;
-                Response::data(Page { items: items.iter().map(short_entry).collect(), next })
+                    self.read(move |engine| requests(engine, before, &needle, limit)).await?;
+                let page = move || Page { items: items.iter().map(short_entry).collect(), next };
+                self.io.work(|| Response::data(page())).await
             }
-            Subject::Messages(session) => Response::data(self.messages(&session, &needle, limit)?),
+            Subject::Messages(session) => self.messages(session, needle, limit).await?,
         })
     }
 
-    /// Reads both files, whose size `host.message_log_mib` bounds.
-    fn messages(
-        self: &Arc<Self>,
-        session: &str,
-        needle: &Needle,
-        limit: usize,
-    ) -> Handled<Messages> {
-        self.read(|_| ())?;
-        let key = Key::new(Kind::Session, session);
-        let settings = self.store().get(&key);
-        let settings = settings.ok_or_else(|| {
-            Response::of(AdminResult::NotFound).with_problems(vec![not_found(&key)])
-        })?;
-        let (mut lines, mut more) = (VecDeque::<String>::new(), false);
-        let take = |line: &str| {
-            let owner = line.split(' ').nth(1);
-            if owner == Some("*") || owner == Some(session) && needle.is_in(line) {
-                lines.push_front(line.into());
-                more |= lines.len() > limit;
-                lines.truncate(limit);
-            }
-            Ok(())
-        };
-        file_in(&self.host.host.data).read(take, || false).map_err(|error| {
-            Response::unavailable(format!("the message log cannot be read: {error}"))
-        })?;
-        let items: Vec<_> = lines.iter().map(|line| logged_message(line)).collect();
-        let named = |field: &str| {
-            let (tag, _) = field.split_once('=')?;
-            Some((tag.to_owned(), tag_name(tag.parse().ok()?)?.to_owned()))
-        };
-        Ok(Messages {
-            host: self.name().into(),
-            is_recording: settings.get("message_log").is_some_and(|is_on| is_on == true),
-            tags: items.iter().flat_map(|item| item.message.split('|')).filter_map(named).collect(),
-            items,
-            more,
+    async fn messages(&self, session: String, needle: Needle, limit: usize) -> Handled<Response> {
+        let key = Key::new(Kind::Session, &session);
+        let settings = self.read_store(move |store| store.get(&key).ok_or_else(|| not_found(&key)));
+        let missing = |problem| Response::of(AdminResult::NotFound).with_problems(vec![problem]);
+        let settings = settings.await?.map_err(missing)?;
+        let is_recording = settings.get("message_log").is_some_and(|is_on| is_on == true);
+        let name = self.fixed.name().into();
+        self.on_host(move |host| {
+            let (items, more) = logged_messages(host, &session, &needle, limit)?;
+            let named = |field: &str| {
+                let (tag, _) = field.split_once('=')?;
+                Some((tag.to_owned(), tag_name(tag.parse().ok()?)?.to_owned()))
+            };
+            let tags =
+                items.iter().flat_map(|it| it.message.split('|')).filter_map(named).collect();
+            Ok(Response::data(Messages { host: name, is_recording, tags, items, more }))
         })
+        .await
     }
+}
+
+/// The newest matches, and whether there are more. Reads both files, whose size
+/// `host.message_log_mib` bounds.
+fn logged_messages(
+    host: &dyn Host,
+    session: &str,
+    needle: &Needle,
+    limit: usize,
+) -> Handled<(Vec<LoggedMessage>, bool)> {
+    let (mut lines, mut more) = (VecDeque::<String>::new(), false);
+    let mut take = |line: &str| {
+        let owner = line.split(' ').nth(1);
+        if owner == Some("*") || owner == Some(session) && needle.is_in(line) {
+            lines.push_front(line.into());
+            more |= lines.len() > limit;
+            lines.truncate(limit);
+        }
+    };
+    host.read_message_log(&mut take).map_err(|error| {
+        Response::unavailable(format!("the message log cannot be read: {error}"))
+    })?;
+    Ok((lines.iter().map(|line| logged_message(line)).collect(), more))
 }
 
 fn short_entry(request: &Request) -> AuditEntry {
@@ -179,21 +180,19 @@ fn matching_rows(mut table: Table, first: usize, needle: &Needle, limit: usize) 
     table
 }
 
-/// The requests before a sequence, newest first. A page ends early if it has many changes.
+/// The requests before a sequence, newest first. A page ends early if it is large.
 fn requests(engine: &Engine, before: u64, needle: &Needle, limit: usize) -> Page<Request> {
     let older = engine.admin().requests.after(0).rev().skip_while(|it| it.seq >= before);
-    let (mut items, mut changes, mut last) = (Vec::new(), 0, before);
+    let (mut items, mut size, mut last) = (Vec::new(), PageSize::default(), before);
     for (examined, request) in older.enumerate() {
         // The first note has the command and its arguments.
         let is_match = [&request.author[..], &request.id].into_iter().any(|it| needle.is_in(it))
             || request.notes.first().is_some_and(|note| needle.is_in(note))
-            || needle.is_in(format!("{:?}", request.result));
+            || needle.is_in(result_name(request.result));
         if is_match {
-            changes += request.notes.iter().map(|note| Note::changes_max(note)).sum::<usize>();
+            size.add(request);
         }
-        if items.len() == limit
-            || examined == ROWS_MAX
-            || changes > CHANGES_MAX && !items.is_empty()
+        if items.len() == limit || examined == ROWS_MAX || size.is_too_large() && !items.is_empty()
         {
             return Page { items, next: Some(last.to_string()) };
         }

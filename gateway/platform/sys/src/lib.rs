@@ -14,6 +14,7 @@
 //! | [`host`] | limits, memory and restart of this process |
 //! | [`teardown`] | closes the sockets of a killed process before its memory is freed |
 
+mod bounded_read;
 pub mod fs;
 pub mod host;
 pub mod huge;
@@ -33,6 +34,7 @@ pub use threads::doorbell::{Doorbell, Sleeper};
 /// For the other crates of portcullis. Not supported.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::bounded_read::read_at_most;
     pub use crate::interrupts::uninterrupted;
 
     /// Resident memory for the hot threads.

@@ -1,7 +1,9 @@
 //! The gateways of order entry. All listen at the same addresses, and the kernel gives each
 //! connection to one of them. The first one shares its thread with the feed.
 
-use super::{ColdThreads, pin};
+use super::placement::pin;
+use super::process::ColdThreads;
+use crate::server::administration::Admin;
 use crate::server::config::{Config, ReceiveTimestamps, Transport, WaitingMode};
 use crate::server::monitoring::traces::TraceSender;
 use crate::server::threads::{Flags, run_gateway};
@@ -18,7 +20,6 @@ use engine::Event;
 use net::BoxedTransport;
 use net::stream::timestamps::TimestampSource;
 use net::stream::tls::TlsTransport;
-use service::Service;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::thread::JoinHandle;
@@ -153,7 +154,7 @@ fn settings(config: &Config, number: u16) -> Settings {
 pub(super) fn time_stages(
     config: &Config,
     gateways: &mut [Gateway],
-    admin: &Arc<Service>,
+    admin: &Admin,
     cold: &mut ColdThreads,
 ) -> StageReader {
     let mut all = StageReader::default();
@@ -168,7 +169,7 @@ pub(super) fn time_stages(
             let (tracer, reports) = Tracer::new(config.host.traces_one_in);
             clock.tracer = Some(tracer);
             let log = (config.feed.epoch, config.venue.partition);
-            let admin = Arc::clone(admin);
+            let admin = admin.clone();
             let comp_id = Box::new(move |session| admin.comp_id(session));
             let sender = TraceSender { reports, collector, log, comp_id };
             let stop = Arc::clone(&cold.stop);

@@ -1,10 +1,10 @@
 //! Replays the log until this process leads, before any client can connect. In a cluster that
 //! can take days: the host follows another one.
 
+use crate::server::administration::Admin;
 use crate::server::config::Config;
 use crate::server::startup::line_b::LineB;
 use crate::server::threads::{EnginePart, carry_writes};
-use service::Service;
 
 use anyhow::bail;
 use net::StreamTransport;
@@ -26,6 +26,13 @@ use sys::threads::idle::{Idle, Waiting};
 /// Longest sleep of a follower; bounds how late it notices that the leader is silent.
 const FOLLOWER_SLEEP: Duration = Duration::from_millis(5);
 
+/// This host leads, and its term has begun.
+#[derive(Default)]
+pub(super) struct Elected {
+    /// The instruments that were listed then.
+    pub(super) symbols: Vec<String>,
+}
+
 /// Replays the log and becomes the leader. `ring`: the transport of the engine's thread.
 ///
 /// # Errors
@@ -33,14 +40,15 @@ const FOLLOWER_SLEEP: Duration = Duration::from_millis(5);
 pub(super) fn replay(
     engine: &mut EnginePart,
     mut ring: Ring<'_>,
-    admin: &Service,
+    admin: &Admin,
     simulated: Option<Clock>,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Elected> {
+    let mut elected = Elected::default();
     while !engine.partition.is_live() {
         let now = simulated.map_or_else(|| log_time(engine), |clock| clock.now_ns());
-        turn(engine, &mut ring, admin, now)?;
+        turn(engine, &mut ring, admin, &mut elected, now)?;
     }
-    Ok(())
+    Ok(elected)
 }
 
 type Ring<'a> = Option<&'a mut (dyn StreamTransport + Send + 'static)>;
@@ -54,7 +62,8 @@ fn log_time(engine: &mut EnginePart) -> u64 {
 fn turn(
     engine: &mut EnginePart,
     ring: &mut Ring<'_>,
-    admin: &Service,
+    admin: &Admin,
+    elected: &mut Elected,
     now: u64,
 ) -> anyhow::Result<usize> {
     let mut done = engine.turn(now);
@@ -68,7 +77,7 @@ fn turn(
         if is_alone {
             super::clock_jump::warn(engine.partition.engine(), now);
         }
-        admin.begin_term(&mut engine.partition, rules, is_alone, now)?;
+        elected.symbols = admin.begin_term(&mut engine.partition, rules, is_alone, now)?;
         done += 1;
     }
     Ok(done)
@@ -80,11 +89,11 @@ pub(super) struct Follower<'a> {
     pub(super) shared: &'a Arc<Shared>,
     pub(super) stop: &'a AtomicBool,
     pub(super) waiting: Waiting,
-    pub(super) admin: &'a Service,
+    pub(super) admin: &'a Admin,
 }
 
 impl Follower<'_> {
-    /// Follows until this host leads. `false`: it was stopped.
+    /// Follows until this host leads. `None`: it was stopped.
     ///
     /// # Errors
     /// See [`replay`].
@@ -95,17 +104,19 @@ impl Follower<'_> {
         sleeper: &Sleeper,
         config: &Config,
         out: &mut impl Write,
-    ) -> anyhow::Result<bool> {
+    ) -> anyhow::Result<Option<Elected>> {
+        let mut elected = Elected::default();
         let mut line_b = LineB::open(config, self.shared)?;
         let (mut known_leader, mut ahead_ns) = (0, 0);
         // It stays awake a little: the sender of a message would pay for waking this processor.
         let mut idle = Idle::new(self.waiting.of_follower());
         while !engine.partition.is_live() {
             if self.stop.load(Ordering::Relaxed) {
-                return Ok(false);
+                return Ok(None);
             }
             let now = log_time(engine);
-            let (done, now) = (turn(engine, &mut ring, self.admin, now)?, engine.clock.now_ns());
+            let (done, now) =
+                (turn(engine, &mut ring, self.admin, &mut elected, now)?, engine.clock.now_ns());
             line_b.turn(&mut engine.partition, now);
             let Some(replica) = engine.partition.log().replica() else { continue };
             match replica.fault() {
@@ -152,7 +163,6 @@ impl Follower<'_> {
                 None => {}
             }
         }
-
-        Ok(true)
+        Ok(Some(elected))
     }
 }

@@ -129,7 +129,7 @@ fn spawn_queries(
     questions: Receiver<Question>,
 ) {
     spawn("queries", move || {
-        for question in questions {
+        for question in questions.into_iter().filter_map(Question::answer_without_engine) {
             let Some(shadow_engine) = shared.upgrade() else { return };
             question.answer(shadow_engine.lock().engine());
         }

@@ -304,23 +304,31 @@ pub(super) fn first(mistakes: Vec<ConfigError>) -> ConfigError {
     mistakes.into_iter().next().expect("an error has a reason")
 }
 
+/// Parsing takes some 30 times the size of a file.
+const FILE_BYTES_MAX: u64 = 256 << 20;
+
 /// Path and text of a file.
 pub(crate) fn text_of(path: &Path) -> Result<(String, String), ConfigError> {
     let file = path.display().to_string();
-    let text = sys::fs::file::read(path)
-        .and_then(|bytes| String::from_utf8(bytes).map_err(std::io::Error::other));
-    match text {
-        Ok(text) => Ok((file, text)),
-        Err(error) => Err(ConfigError {
-            file,
-            line: None,
-            key: "(the file)".into(),
-            problem: error.to_string(),
-            fix: "give the path of a readable TOML file; `portcullis serve --print-config` prints \
-                  one to start from"
-                .into(),
-        }),
-    }
+    let error = |problem: String, fix: &str| ConfigError {
+        file: file.clone(),
+        line: None,
+        key: "(the file)".into(),
+        problem,
+        fix: fix.into(),
+    };
+    let unreadable = |cause: &dyn std::error::Error| {
+        let fix = "give the path of a readable TOML file; `portcullis serve --print-config` prints \
+                   one to start from";
+        error(cause.to_string(), fix)
+    };
+    let bytes = sys::internal::read_at_most(path, FILE_BYTES_MAX);
+    let bytes = bytes.map_err(|cause| unreadable(&cause))?.ok_or_else(|| {
+        let fix = "load accounts and instruments in such numbers with `portcullis operate import`";
+        error(format!("the file exceeds {} MiB", FILE_BYTES_MAX >> 20), fix)
+    })?;
+    let text = String::from_utf8(bytes).map_err(|cause| unreadable(&cause))?;
+    Ok((file, text))
 }
 
 impl ConfigError {

@@ -2,21 +2,18 @@
 //!
 //! A change responds when it has happened. `cluster/src/replica/requests.rs` decides whether it is safe.
 
+use crate::operator::host::HostReply;
+use crate::reply::Body;
 use admin::Response;
 use sbe_schemas::types::AdminResult;
 use serde::Serialize;
-use serde_json::{Value, json};
-use std::sync::Arc;
-use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use storage::membership::status::{Asked, Unfit};
 use storage::membership::{Member, Part, Shared, Status};
 
-const CHANGE_TIMEOUT: Duration = Duration::from_secs(15);
-const POLL_INTERVAL: Duration = Duration::from_millis(1);
-
-/// Time for a response to reach its socket.
-const SEND_TIME: Duration = Duration::from_millis(20);
+pub const CHANGE_TIMEOUT: Duration = Duration::from_secs(15);
+/// Interval at which a change's outcome is checked.
+pub const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 /// A member as this host sees it.
 #[derive(Serialize)]
@@ -75,75 +72,124 @@ pub fn members(shared: &Shared, status: &Status) -> Vec<MemberView> {
     status.members.iter().cloned().map(view).collect()
 }
 
-/// Executes what follows the word `cluster`. `wake` wakes the replica's thread.
-pub fn execute(words: &str, shared: Option<&Arc<Shared>>, wake: impl Fn()) -> Value {
-    let rejected = |error: String| json!(Response::rejected(AdminResult::Invalid, error));
-    let Some(shared) = shared else {
-        return rejected("this venue runs on one host: its configuration has no [cluster]".into());
-    };
-    let status = shared.status();
-    let words: Vec<&str> = words.split_whitespace().collect();
-    let (asked, name) = match words[..] {
-        [] => return json!({"ok": true, "cluster": overview(shared, &status)}),
-        ["remove", name] => (Asked::Remove(name.into()), name),
-        ["hand-over", name] => (Asked::HandOver(name.into()), name),
-        _ => {
-            let fix = "use `cluster`, `cluster remove NAME` or `cluster hand-over NAME`";
-            return rejected(format!("\"cluster {}\" is not a command: {fix}", words.join(" ")));
-        }
-    };
-    if status.members.iter().all(|member| member.name != name) {
-        return rejected(format!("the cluster has no host {name}"));
-    }
-    shared.pending_responses.fetch_add(1, Ordering::AcqRel);
-    let response = change(shared, &status, &asked, wake);
-    let shared = Arc::clone(shared);
-    sys::threads::thread::spawn("admin request", move || {
-        std::thread::sleep(SEND_TIME);
-        shared.pending_responses.fetch_sub(1, Ordering::AcqRel);
-    });
-    json!(response)
+/// What follows the word `cluster`.
+pub enum ClusterCommand {
+    Overview,
+    Change(Asked),
+    Invalid(String),
 }
 
-fn change(shared: &Shared, before: &Status, asked: &Asked, wake: impl Fn()) -> Response {
-    let has_happened = |now: &Status| match asked {
-        Asked::Remove(name) => {
-            before.members.iter().any(|m| m.name == *name && now.removed.contains(&m.id))
+impl ClusterCommand {
+    pub fn parse(words: &[&str]) -> Self {
+        match *words {
+            [] => Self::Overview,
+            ["remove", name] => Self::Change(Asked::Remove(name.into())),
+            ["hand-over", name] => Self::Change(Asked::HandOver(name.into())),
+            _ => {
+                let fix = "use `cluster`, `cluster remove NAME` or `cluster hand-over NAME`";
+                Self::Invalid(format!("\"cluster {}\" is not a command: {fix}", words.join(" ")))
+            }
         }
-        Asked::HandOver(name) => now.member(now.leader).is_some_and(|leader| leader.name == *name),
+    }
+}
+
+pub enum Begun<'a> {
+    Finished(Box<Body>),
+    Pending(Box<PendingChange<'a>>),
+}
+
+/// Executes a command, or passes it to the replica.
+pub fn begin<'a>(command: &'a ClusterCommand, shared: Option<&'a Shared>) -> Begun<'a> {
+    let finished = |body: Body| Begun::Finished(body.into());
+    let rejected =
+        |error: &str| finished(Body::Response(Response::rejected(AdminResult::Invalid, error)));
+    let Some(shared) = shared else {
+        return rejected("this venue runs on one host: its configuration has no [cluster]");
     };
-    if !has_happened(before) {
+    let asked = match command {
+        ClusterCommand::Overview => {
+            return finished(Body::Host(HostReply::Cluster(Overview::of(shared))));
+        }
+        ClusterCommand::Invalid(error) => return rejected(error),
+        ClusterCommand::Change(asked) => asked,
+    };
+    let (Asked::Remove(name) | Asked::HandOver(name)) = asked;
+    let change = PendingChange { shared, asked, before: shared.status() };
+    if change.before.members.iter().all(|member| member.name != *name) {
+        return rejected(&format!("the cluster has no host {name}"));
+    }
+    if !change.has_happened(&change.before) {
         shared.take_rejection(asked);
         shared.ask(asked.clone());
     }
-    let since = Instant::now();
-    while since.elapsed() < CHANGE_TIMEOUT {
-        wake();
-        let now = shared.status();
-        if has_happened(&now) {
-            return Response::of(AdminResult::Done);
+    Begun::Pending(change.into())
+}
+
+/// A change that the replica has been asked for.
+pub struct PendingChange<'a> {
+    shared: &'a Shared,
+    asked: &'a Asked,
+    before: Status,
+}
+
+impl PendingChange<'_> {
+    /// `None`: it is still under way.
+    pub fn outcome(&self) -> Option<Response> {
+        let now = self.shared.status();
+        if self.has_happened(&now) {
+            return Some(Response::of(AdminResult::Done));
         }
-        if let Some(reason) = shared.take_rejection(asked) {
-            return Response::rejected(AdminResult::Invalid, reason);
+        if let Some(reason) = self.shared.take_rejection(self.asked) {
+            return Some(Response::rejected(AdminResult::Invalid, reason));
         }
-        if let Some(other) = now.member(now.leader).filter(|leader| leader.id != now.id) {
-            return Response::unknown(format!("host {} has become the leader", other.name));
-        }
-        std::thread::sleep(POLL_INTERVAL);
+        let other = now.member(now.leader).filter(|leader| leader.id != now.id)?;
+        Some(Response::unknown(format!("host {} has become the leader", other.name)))
     }
+
+    fn has_happened(&self, now: &Status) -> bool {
+        match self.asked {
+            Asked::Remove(name) => {
+                self.before.members.iter().any(|m| m.name == *name && now.removed.contains(&m.id))
+            }
+            Asked::HandOver(name) => {
+                now.member(now.leader).is_some_and(|leader| leader.name == *name)
+            }
+        }
+    }
+}
+
+/// The response to a change that has no outcome after [`CHANGE_TIMEOUT`].
+pub fn timed_out() -> Response {
     Response::unknown("the change has not completed; check with `cluster`")
 }
 
-fn overview(shared: &Shared, status: &Status) -> Value {
-    let log = status.hello.as_ref().and_then(|own| own.log);
-    json!({
-        "leader": status.member(status.leader).map(|leader| &leader.name),
-        "term": status.term,
-        "committedBatches": status.committed,
-        "logId": log.map(|log| format!("{:016x}", log.id)),
-        "timeline": log.map(|log| log.timeline),
-        "sequence": status.chain.0,
-        "checksum": format!("{:08x}", status.chain.1),
-        "hosts": members(shared, status),
-    })
+/// The cluster as this host sees it.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Overview {
+    leader: Option<String>,
+    term: u64,
+    committed_batches: u64,
+    log_id: Option<String>,
+    timeline: Option<u64>,
+    sequence: u64,
+    checksum: String,
+    hosts: Vec<MemberView>,
+}
+
+impl Overview {
+    pub(crate) fn of(shared: &Shared) -> Self {
+        let status = shared.status();
+        let log = status.hello.as_ref().and_then(|own| own.log);
+        Self {
+            leader: status.member(status.leader).map(|leader| leader.name.clone()),
+            term: status.term,
+            committed_batches: status.committed,
+            log_id: log.map(|log| format!("{:016x}", log.id)),
+            timeline: log.map(|log| log.timeline.into()),
+            sequence: status.chain.0,
+            checksum: format!("{:08x}", status.chain.1),
+            hosts: members(shared, &status),
+        }
+    }
 }

@@ -1,45 +1,85 @@
 //! Operator commands that concern one host and are not logged.
 
+use crate::Host;
+use crate::operator::cluster::Overview;
 use acceptors::back_pressure::Health;
-use acceptors::order_entry::stage_times::StageReader;
+use serde::Serialize;
 use serde_json::{Value, json};
-use storage::log_stream::consumers::Consumers;
+use storage::log_stream::consumers::ConsumerStatus;
 
-/// The health of the host, as a table with one row.
-pub fn status(health: &Health) -> Value {
-    let row = json!({
-        "diskIsLow": health.disk_is_low(),
-        "journalIsStalled": health.is_stalled(),
-        "logAheadOfClockSeconds": health.log_ahead_ns() / 1_000_000_000,
-    });
-    let columns = ["diskIsLow", "journalIsStalled", "logAheadOfClockSeconds"];
-    json!({"ok": true, "columns": columns, "rows": [row], "more": false})
+/// The reply to such a command.
+pub enum HostReply {
+    Done,
+    Failed(String),
+    /// With the consumers, unless they cannot be read.
+    Status(HealthRow, Option<Vec<ConsumerStatus>>),
+    Consumers(Vec<ConsumerStatus>),
+    Timings(Value),
+    Cluster(Overview),
 }
 
-/// Lists the named consumers of the log, or removes one.
-pub fn consumers(all: &Consumers, words: &[&str]) -> Value {
-    let failure = |error: String| json!({"ok": false, "error": error});
-    let columns = ["name", "seq", "connected", "retainedBytes", "retainedBytesMax", "lost"];
-    let response = match words {
-        [] => all
-            .statuses()
-            .map(|rows| json!({"ok": true, "columns": columns, "rows": rows, "more": false})),
-        ["remove", name] => all.remove(name).map(|is_known| match is_known {
-            true => json!({"ok": true, "result": "Done"}),
-            false => failure(format!("there is no consumer {name}; `consumers` lists them")),
-        }),
-        _ => Ok(failure("expected `consumers` or `consumers remove NAME`".into())),
-    };
-    response.unwrap_or_else(|error| failure(error.to_string()))
-}
-
-pub fn timings(stages: &StageReader) -> Value {
-    json!({"ok": true, "timings": stages.json()})
-}
-
-pub fn log_level(level: &str, set_level: fn(&str) -> anyhow::Result<()>) -> Value {
-    match set_level(level) {
-        Ok(()) => json!({"ok": true, "result": "Done"}),
-        Err(error) => json!({"ok": false, "error": error.to_string()}),
+impl HostReply {
+    pub fn into_json(self) -> Value {
+        match self {
+            Self::Done => json!({"ok": true, "result": "Done"}),
+            Self::Failed(error) => json!({"ok": false, "error": error}),
+            Self::Status(row, consumers) => {
+                let mut table = row.table();
+                table["consumers"] = json!(consumers);
+                table
+            }
+            Self::Consumers(rows) => {
+                let columns =
+                    ["name", "seq", "connected", "retainedBytes", "retainedBytesMax", "lost"];
+                json!({"ok": true, "columns": columns, "rows": rows, "more": false})
+            }
+            Self::Timings(timings) => json!({"ok": true, "timings": timings}),
+            Self::Cluster(overview) => json!({"ok": true, "cluster": overview}),
+        }
     }
+}
+
+/// The health of the host.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct HealthRow {
+    disk_is_low: bool,
+    journal_is_stalled: bool,
+    log_ahead_of_clock_seconds: i64,
+}
+
+impl HealthRow {
+    pub fn of(health: &Health) -> Self {
+        Self {
+            disk_is_low: health.disk_is_low(),
+            journal_is_stalled: health.is_stalled(),
+            log_ahead_of_clock_seconds: health.log_ahead_ns() / 1_000_000_000,
+        }
+    }
+
+    /// As a table with one row.
+    pub fn table(&self) -> Value {
+        let columns = ["diskIsLow", "journalIsStalled", "logAheadOfClockSeconds"];
+        json!({"ok": true, "columns": columns, "rows": [self], "more": false})
+    }
+}
+
+pub fn done(result: anyhow::Result<()>) -> HostReply {
+    result.map_or_else(failed, |()| HostReply::Done)
+}
+
+pub(crate) fn consumers(host: &dyn Host) -> HostReply {
+    host.consumers().map_or_else(failed, HostReply::Consumers)
+}
+
+pub(crate) fn remove_consumer(host: &dyn Host, name: &str) -> HostReply {
+    match host.remove_consumer(name) {
+        Ok(true) => HostReply::Done,
+        Ok(false) => failed(format!("there is no consumer {name}; `consumers` lists them")),
+        Err(error) => failed(error),
+    }
+}
+
+fn failed(error: impl ToString) -> HostReply {
+    HostReply::Failed(error.to_string())
 }

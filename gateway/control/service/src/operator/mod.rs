@@ -4,8 +4,4 @@
 
 pub mod cluster;
 pub mod host;
-mod questions;
 pub mod show;
-
-pub use acceptors::operator_answers::{ANSWERS_MAX, Answer, OPERATOR};
-pub use questions::{Asker, Question, questions};

@@ -170,6 +170,7 @@ pub struct Gateway {
     health: Arc<Health>,
     /// Answers to the operator.
     operator: Option<rtrb::Producer<Answer>>,
+    operator_bell: Option<sys::Doorbell>,
     stages: Option<StageClock>,
     /// Hits and misses of FIX shapes that the health does not have yet.
     shape_counts: [u64; 2],
@@ -226,6 +227,7 @@ impl Gateway {
             blocked: false,
             health: Arc::default(),
             operator: None,
+            operator_bell: None,
             stages: None,
             shape_counts: [0; 2],
         }
@@ -245,6 +247,12 @@ impl Gateway {
     /// Shares the limits of connections with other gateways.
     pub fn shares_limits(&mut self, connected: Connected) {
         self.connected = connected;
+    }
+
+    /// Rings this doorbell with each answer to the operator.
+    #[doc(hidden)]
+    pub fn wake_for_answers(&mut self, bell: sys::Doorbell) {
+        self.operator_bell = Some(bell);
     }
 
     /// Sets the queue for answers to the operator.

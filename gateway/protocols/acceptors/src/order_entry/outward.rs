@@ -193,6 +193,7 @@ impl Gateway {
                 (asked.generation, finished.affected.get(), finished.seq.get());
             let repeated = finished.repeated.known() == Some(Boolean::True);
             let _ = operator.push(Answer { ticket, result, affected, seq, repeated });
+            self.operator_bell.iter().for_each(sys::Doorbell::ring);
         }
     }
 

@@ -187,8 +187,11 @@ impl Planner<'_> {
         if changes_listing || self.engine.admin().instruments.get(at as u32) != status.known() {
             self.push_status(EntityKind::Instrument, 0, symbol, status.known())?;
             self.push(&j::PhaseSet { instrument, phase: define.phase, ..Message::ZERO })?;
-            self.effects
-                .extend(define.phase.known().map(|phase| format!("sets the phase to {phase:?}")));
+            self.effects.extend(
+                define.phase.known().map(|phase| {
+                    format!("sets the phase to {}", admin::internal::phase_name(phase))
+                }),
+            );
             if known.is_some() {
                 self.push_cancel(
                     edit,

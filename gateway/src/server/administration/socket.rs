@@ -2,9 +2,8 @@
 //!
 //! A connection carries one line, a request in JSON or plain words, and gets one line of JSON.
 
-use super::Service;
+use admin::Response;
 use admin::client::REQUEST_BYTES_MAX;
-use admin::{Caller, Operation, Request, Response};
 use anyhow::Context;
 use app::operator::{COMMAND_TIMEOUT, POLL_INTERVAL, SOCKET};
 use sbe_schemas::types::AdminResult;
@@ -20,14 +19,14 @@ const CONNECTIONS_MAX: usize = 32;
 
 /// # Errors
 /// The socket cannot be created there.
-pub fn listen(data: &Path) -> anyhow::Result<LocalListener> {
+pub(crate) fn listen(data: &Path) -> anyhow::Result<LocalListener> {
     let path = data.join(SOCKET);
     LocalListener::open(&path)
         .with_context(|| format!("{}: cannot listen for the operator", path.display()))
 }
 
 /// Serves each connection on a thread of its own, until `stop` is set.
-pub fn serve(
+pub(crate) fn serve(
     listener: &LocalListener,
     stop: &AtomicBool,
     respond: impl Fn(&str) -> Value + Send + Sync + 'static,
@@ -56,20 +55,6 @@ pub(super) fn release_memory_after(text_bytes: usize) {
     const LARGE_BYTES: usize = 256 << 10;
     if text_bytes >= LARGE_BYTES {
         sys::huge::release_free_memory();
-    }
-}
-
-impl Service {
-    /// The response to a line from the socket.
-    pub fn on_line(self: &Arc<Self>, line: &str) -> Value {
-        if line.starts_with('{') {
-            return serde_json::from_str(line).map_or_else(invalid, |request| self.handle(request));
-        }
-        self.handle(Request::new(
-            None,
-            Caller::Local("socket".into()),
-            Operation::Words(line.into()),
-        ))
     }
 }
 

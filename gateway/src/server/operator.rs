@@ -6,13 +6,34 @@ use std::sync::mpsc::{Receiver, Sender, channel, sync_channel};
 use std::time::{Duration, Instant};
 use sys::Doorbell;
 
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::operator_service::{FollowerDesk, Names, Operator};
+pub use acceptors::operator_answers::{ANSWERS_MAX, Answer, OPERATOR};
+
 /// A query on the state of the shadow engine.
-pub struct Question(Box<dyn FnOnce(&Engine) + Send>);
+pub struct Question(Job);
+
+enum Job {
+    Read(Box<dyn FnOnce(&Engine) + Send>),
+    /// Keeps its place among the reads, but the shadow engine need not wait for it.
+    Aside(Box<dyn FnOnce() + Send>),
+}
 
 impl Question {
     /// Answers it from the state of `engine`.
     pub fn answer(self, engine: &Engine) {
-        self.0(engine);
+        match self.0 {
+            Job::Read(read) => read(engine),
+            Job::Aside(job) => job(),
+        }
+    }
+
+    /// Answers it if it needs no engine, or else returns it.
+    pub(crate) fn answer_without_engine(self) -> Option<Self> {
+        let Job::Aside(job) = self.0 else { return Some(self) };
+        job();
+        None
     }
 }
 
@@ -28,17 +49,26 @@ pub fn questions() -> (Asker, Receiver<Question>) {
 
 impl Asker {
     /// Rings this doorbell with each question, so that the shadow engine catches up.
-    #[doc(hidden)]
-    pub fn waking(self, bell: Doorbell) -> Self {
+    pub(crate) fn waking(self, bell: Doorbell) -> Self {
         Self(self.0, Some(bell))
+    }
+
+    /// Queues a read. It never runs if the venue is stopping.
+    pub(crate) fn read(&self, read: impl FnOnce(&Engine) + Send + 'static) {
+        let _ = self.0.send(Question(Job::Read(Box::new(read))));
+        self.1.iter().for_each(Doorbell::ring);
+    }
+
+    /// The same for a job that needs no engine.
+    pub(crate) fn run(&self, job: impl FnOnce() + Send + 'static) {
+        let _ = self.0.send(Question(Job::Aside(Box::new(job))));
     }
 
     /// Waits for what `look` finds in the state of the engine.
     ///
     /// # Errors
     /// The venue is busy for longer than `timeout`. If `look` has not begun by then, it never runs.
-    #[doc(hidden)]
-    pub fn with<T: Send + 'static>(
+    pub(crate) fn with<T: Send + 'static>(
         &self,
         timeout: Duration,
         look: impl FnOnce(&Engine) -> T + Send + 'static,
@@ -50,8 +80,7 @@ impl Asker {
                 let _ = found.send(look(engine)); // The caller may have timed out meanwhile.
             }
         };
-        let _ = self.0.send(Question(Box::new(question)));
-        self.1.iter().for_each(Doorbell::ring);
+        self.read(question);
         answered.recv_timeout(timeout).context("the venue is busy; try again")
     }
 }

@@ -1,0 +1,235 @@
+//! This host's reference data: the store, its file and its keys.
+//!
+//! Planning holds the catalog for seconds, so the service does not own it. The driver runs the
+//! service's jobs on it, and each returns a small [`View`], with which a command is authenticated
+//! and encoded without a wait. Next: `publish.rs`.
+
+use crate::commands::Header;
+use crate::host::Host;
+use crate::link::{MERGE_TICKET, head};
+use crate::routing::author;
+use acceptors::reference::Reference;
+use admin::entity::status_of;
+use admin::secrets::SecretsKey;
+use admin::tables::{AdminKey, Status};
+use admin::{Fields, Key, Kind};
+use anyhow::{bail, ensure};
+use config::planning::draft::Draft;
+use config::planning::file::{FileKeys, HostFile, host_part};
+use config::planning::plan::Plan;
+use config::planning::store::{Names, Store, fields, typed};
+use config::{Config, ConfigError};
+use engine::log::admin_request::encode;
+use engine::{Commands, Engine, Log, Partition, Rules};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// What a host needs from its files in order to lead. Loaded before it joins its cluster.
+pub struct Loaded {
+    file: HostFile,
+    file_keys: FileKeys,
+    secrets_key: Option<SecretsKey>,
+    /// The configuration without its reference data.
+    pub config: Config,
+}
+
+impl Loaded {
+    /// Reads the secrets that a configuration names.
+    pub fn from(config: &Config) -> Result<Self, ConfigError> {
+        let (file, file_keys) = HostFile::load(config)?;
+        let unreadable = |error: anyhow::Error| {
+            let fix = "write env:NAME or file:PATH with the output of `openssl rand -hex 32`";
+            config.error("host.secrets_key", error.to_string(), fix)
+        };
+        let secrets_key = config.host.secrets_key.as_deref().map(SecretsKey::read);
+        let secrets_key = secrets_key.transpose().map_err(unreadable)?;
+        Ok(Self { file, file_keys, secrets_key, config: host_part(config) })
+    }
+}
+
+/// What the service and its jobs share, and nobody replaces.
+pub(crate) struct Fixed {
+    pub(crate) config: Config,
+    pub(crate) secrets_key: Option<SecretsKey>,
+    pub(crate) host: Arc<dyn Host>,
+    pub(crate) reference: Arc<Reference>,
+}
+
+impl Fixed {
+    pub(crate) fn name(&self) -> &str {
+        self.config.cluster.as_ref().map_or("local", |cluster| &cluster.name)
+    }
+
+    pub(crate) fn merge_header(&self, file: &HostFile) -> Header {
+        let arguments = Fields::from_iter([("digest".into(), file.digest.clone().into())]);
+        let (id, author) = (self.host.random_id(), author("file", self.name()));
+        Header::new(&id, &author, ("merge-file".into(), arguments), &())
+            .expect("id and author are valid")
+    }
+}
+
+/// The part of the catalog that the service needs in a turn.
+#[derive(Clone)]
+pub(crate) struct View {
+    pub(crate) generation: u64,
+    pub(crate) rules: Rules,
+    pub(crate) names: Arc<Names>,
+    pub(crate) admin_keys: Arc<[AdminKey]>,
+    pub(crate) file: Arc<HostFile>,
+    /// Digest of the last file in the log.
+    pub(crate) applied_digest: Option<String>,
+    pub(crate) lacks_keys: bool,
+}
+
+impl View {
+    pub(crate) fn is_applied(&self, file: &HostFile) -> bool {
+        self.applied_digest.as_ref() == Some(&file.digest)
+    }
+}
+
+/// The start of a term, for [`Service::begin_term`](crate::Service::begin_term).
+pub struct Term {
+    /// The instruments that are listed.
+    pub symbols: Vec<String>,
+    /// Reads must see the commands that begin the term.
+    pub(crate) ready_seq: u64,
+    pub(crate) view: View,
+}
+
+pub struct Catalog {
+    pub(crate) fixed: Arc<Fixed>,
+    pub(crate) store: Store,
+    /// As loaded at startup, plus what `reload-secrets` and `add-instruments` have read since.
+    pub(crate) file: Arc<HostFile>,
+    pub(crate) file_keys: FileKeys,
+    /// Sessions whose HMAC key this host does not have.
+    pub(crate) without_key: BTreeSet<String>,
+    /// Sessions that must not log on, because a change of their credential may be in the log.
+    pub(crate) withheld: BTreeSet<String>,
+    /// The newest rules version that all hosts know.
+    pub(crate) rules: Rules,
+    /// Copies of parts of the store, for views.
+    names: Arc<Names>,
+    admin_keys: Arc<[AdminKey]>,
+    views: u64,
+}
+
+impl Catalog {
+    /// An empty catalog that publishes to the gateways through `reference`.
+    pub fn new(loaded: Loaded, host: Arc<dyn Host>, reference: Arc<Reference>) -> Self {
+        let Loaded { file, file_keys, secrets_key, config } = loaded;
+        Self {
+            fixed: Arc::new(Fixed { config, secrets_key, host, reference }),
+            store: Store::default(),
+            file: Arc::new(file),
+            file_keys,
+            without_key: BTreeSet::new(),
+            withheld: BTreeSet::new(),
+            rules: Rules::FIRST,
+            names: Arc::default(),
+            admin_keys: Arc::default(),
+            views: 0,
+        }
+    }
+
+    pub fn store(&self) -> &Store {
+        &self.store
+    }
+
+    /// Begins the term of a partition that was elected under `rules`. `is_alone`: no other host
+    /// votes.
+    ///
+    /// # Errors
+    /// The host is alone, and its file does not fit the log.
+    pub fn begin_term(
+        &mut self,
+        partition: &mut Partition<impl Log>,
+        rules: Rules,
+        is_alone: bool,
+        now: u64,
+    ) -> anyhow::Result<Term> {
+        let engine = partition.engine();
+        self.follow(engine);
+        self.rules = self.rules.max(rules);
+        let runs = if is_alone { self.merge_alone(engine, rules)? } else { Vec::new() };
+        // No client gets in before these runs have been applied, so their result is published now.
+        let uses_file = !runs.is_empty() || self.store.file_digest.is_none();
+        let merged = uses_file.then(|| self.publish_file(&Arc::clone(&self.file), engine));
+        let merged = merged.as_ref().unwrap_or(&self.store);
+        let ((calendar, lines), symbols) = (self.fixed.timetable(merged)?, merged.listed_symbols());
+        // Two more commands come before or after them.
+        let commands = runs.iter().flat_map(|run| Commands::new(run)).count() as u64 + 2;
+        let ready_seq = engine.seq() + commands;
+        partition.set_calendar(calendar, &lines);
+        partition.begin_term(now, runs);
+        Ok(Term { symbols, ready_seq, view: self.view() })
+    }
+
+    fn merge_alone(&self, engine: &Engine, rules: Rules) -> anyhow::Result<Vec<Vec<u8>>> {
+        if !rules.has_admin_requests() {
+            ensure!(!engine.sessions().is_empty(), "a new cluster needs this version on all hosts");
+            return Ok(Vec::new());
+        }
+        let mut draft = self.file.merge(&self.store, engine);
+        draft.rules = Some(self.rules);
+        let mut plan = self.plan(draft, engine);
+        self.fixed.check_own_host(&mut plan);
+        if !plan.problems.is_empty() {
+            let line = |problem| format!("{}: {problem}", self.fixed.config.file);
+            bail!(plan.problems.iter().map(line).collect::<Vec<_>>().join("\n"));
+        }
+        plan.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
+        if plan.steps.is_empty() {
+            return Ok(Vec::new());
+        }
+        let Header { request, description } = self.fixed.merge_header(&self.file);
+        plan.steps.insert(0, description);
+        Ok(encode(head(MERGE_TICKET), Some(&request), &plan.steps))
+    }
+
+    pub(crate) fn plan(&self, draft: Draft, engine: &Engine) -> Plan {
+        Plan::new(draft, &self.store, engine, &self.fixed.config)
+    }
+
+    /// Catches up with an engine. One that is behind changes nothing.
+    pub(crate) fn follow(&mut self, engine: &Engine) {
+        self.rules = self.rules.max(engine.active_rules());
+        if self.store.is_current(engine) {
+            return;
+        }
+        let had_file = self.store.file_digest.is_some();
+        let changed = self.store.update(engine);
+        self.copy_for_views(&changed);
+        // Until a whole file is in the log, this host's own counts (`begin_term`).
+        if self.store.file_digest.is_some() {
+            let changed = if had_file { changed } else { self.store.keys() };
+            self.publish(None, &changed);
+        }
+    }
+
+    fn copy_for_views(&mut self, changed: &[Key]) {
+        let has = |kinds: &[Kind]| changed.iter().any(|key| kinds.contains(&key.kind));
+        let sizes = |it: &Names| [it.instruments.len(), it.sessions.len(), it.assets.len()];
+        if has(&[Kind::Instrument, Kind::Asset]) || sizes(&self.names) != sizes(&self.store.names) {
+            self.names = Arc::new(self.store.names.clone());
+        }
+        if has(&[Kind::AdminKey]) {
+            let all = self.store.range(Kind::AdminKey, "").map(|(_, key)| fields(key));
+            let active = all.filter(|key| status_of(key) == Status::Active);
+            self.admin_keys = active.map(|key| typed(Kind::AdminKey, &key)).collect();
+        }
+    }
+
+    pub(crate) fn view(&mut self) -> View {
+        self.views += 1;
+        View {
+            generation: self.views,
+            rules: self.rules,
+            names: Arc::clone(&self.names),
+            admin_keys: Arc::clone(&self.admin_keys),
+            file: Arc::clone(&self.file),
+            applied_digest: self.store.file_digest.clone(),
+            lacks_keys: !self.without_key.is_empty(),
+        }
+    }
+}

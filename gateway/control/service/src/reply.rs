@@ -1,0 +1,104 @@
+//! The replies of the service, and their JSON, which the caller's thread writes.
+
+use crate::operator::host::HostReply;
+use crate::peers::Report;
+use admin::Response;
+use admin::inspect::Follower;
+use admin::response::{HostDrift, Table};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+pub struct Reply {
+    pub body: Box<Body>,
+    /// The id with which a command can be retried.
+    pub request_id: Option<String>,
+    pub dry_run: bool,
+}
+
+pub enum Body {
+    Response(Response),
+    /// Of `add-instruments`, with the new symbols.
+    Added(Response, Vec<String>),
+    /// Of `show`.
+    Rows(Table),
+    Host(HostReply),
+    Relayed(Relayed),
+    // Only other hosts receive these.
+    NotLeader,
+    Report(Report),
+    Drift(HostDrift),
+    Followers(Vec<Follower>),
+}
+
+/// The leader's reply as it was received: a newer version can have further fields.
+#[derive(Deserialize)]
+pub struct Relayed(Value);
+
+impl Body {
+    pub fn is_ok(&self) -> bool {
+        match self {
+            Self::Response(response) | Self::Added(response, _) => response.ok,
+            Self::Relayed(Relayed(json)) => json["ok"] == true,
+            Self::Host(HostReply::Failed(_)) | Self::NotLeader => false,
+            _ => true,
+        }
+    }
+
+    /// Whether it is the result of a request in the log.
+    pub fn is_logged(&self) -> bool {
+        match self {
+            Self::Response(response) | Self::Added(response, _) => response.sequence.is_some(),
+            Self::Relayed(Relayed(json)) => json["sequence"].is_u64(),
+            _ => false,
+        }
+    }
+
+    pub fn into_json(self) -> Value {
+        let with = |mut json: Value, name: &str, value: Value| {
+            json[name] = value;
+            json
+        };
+        match self {
+            Self::Response(response) => json!(response),
+            Self::Added(response, symbols) => with(json!(response), "added", symbols.into()),
+            Self::Rows(table) => with(json!(table), "ok", true.into()),
+            Self::Host(reply) => reply.into_json(),
+            Self::Relayed(Relayed(json)) => json,
+            Self::NotLeader => Value::Null,
+            Self::Report(report) => json!(report),
+            Self::Drift(drift) => json!(drift),
+            Self::Followers(followers) => json!(followers),
+        }
+    }
+}
+
+impl Reply {
+    pub fn into_json(self) -> Value {
+        let mut json = self.body.into_json();
+        if let Some(id) = self.request_id {
+            json["request_id"] = id.into();
+        }
+        if self.dry_run {
+            json["dry_run"] = true.into();
+        }
+        json
+    }
+}
+
+impl From<Body> for Reply {
+    fn from(body: Body) -> Self {
+        Self { body: body.into(), request_id: None, dry_run: false }
+    }
+}
+
+impl From<Response> for Reply {
+    fn from(response: Response) -> Self {
+        Body::Response(response).into()
+    }
+}
+
+impl From<Box<Response>> for Body {
+    fn from(response: Box<Response>) -> Self {
+        Self::Response(*response)
+    }
+}

@@ -1,0 +1,205 @@
+//! The edge of the service: turns bytes into typed requests, on the caller's thread.
+//!
+//! Nothing after this file parses a command line. Next: `routing.rs`.
+
+use crate::bounds::check_size;
+use crate::operator::cluster::ClusterCommand;
+use crate::reply::Reply;
+use admin::request::Paging;
+use admin::words::{market_command, paging};
+use admin::{Caller, Command, Fields, Kind, Operation, Request, Response};
+use sbe_schemas::types::AdminResult;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize, Serializer};
+use std::sync::Arc;
+use storage::log_stream::read_keys::PeerRole;
+
+/// A longer request is described and hashed in a job.
+const LIGHT_BYTES_MAX: usize = 4096;
+
+/// A request for [`Service::submit`](crate::Service::submit). A caller that keeps a clone until the
+/// reply frees a large request on its own thread.
+#[derive(Clone)]
+pub struct Inbound(pub(crate) Source);
+
+#[derive(Clone)]
+pub(crate) enum Source {
+    Client(Arc<Parsed>),
+    /// From a follower to its leader.
+    Forwarded(Routed),
+    Report,
+    Drift,
+    Followers,
+}
+
+pub(crate) struct Parsed {
+    /// As it was sent, because a leader of another version parses the text itself.
+    pub(crate) request: Request,
+    /// The meaning of [`Operation::Words`].
+    pub(crate) line: Option<Line>,
+    pub(crate) is_large: bool,
+}
+
+/// A command line.
+pub(crate) enum Line {
+    Status,
+    Timings,
+    LogLevel(String),
+    Consumers,
+    RemoveConsumer(String),
+    /// Other words after `consumers`.
+    InvalidConsumers,
+    Cluster(ClusterCommand),
+    /// `reload-secrets` or `add-instruments`.
+    Reload(Kind),
+    Show(String, Paging),
+    Market(Command),
+    /// The leader rejects it, unless it has a newer version.
+    Invalid(String),
+}
+
+/// A request on its way to the leader.
+#[derive(Clone)]
+pub(crate) struct Routed {
+    pub(crate) parsed: Arc<Parsed>,
+    /// The host that received it.
+    pub(crate) host: String,
+    /// For a reload: the tables of that host's file.
+    pub(crate) tables: Option<Arc<Tables>>,
+}
+
+pub(crate) type Tables = (Kind, Vec<Fields>);
+
+/// [`Routed`] on the wire.
+#[derive(Deserialize, Serialize)]
+struct Envelope<R, T> {
+    request: R,
+    host: String,
+    tables: Option<T>,
+}
+
+impl Serialize for Routed {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let (request, tables) = (&self.parsed.request, self.tables.as_deref());
+        Envelope { request, host: self.host.clone(), tables }.serialize(serializer)
+    }
+}
+
+/// An admin message on the log stream port.
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Message<F> {
+    /// From a web gateway.
+    Request(Request),
+    Forwarded(F),
+    /// Asks for a [`Report`](crate::peers::Report).
+    Report,
+    /// Asks for a [`HostDrift`](admin::response::HostDrift).
+    Drift,
+    /// Asks for the [`Follower`](admin::inspect::Follower)s of the host's log stream.
+    Followers,
+}
+
+pub(crate) type PeerMessage = Message<Routed>;
+
+impl Inbound {
+    /// A line from the operator socket: a request in JSON, or plain words.
+    pub fn from_line(line: &str) -> Result<Self, Reply> {
+        let request = if line.starts_with('{') {
+            decode(line.as_bytes())?
+        } else {
+            Request::new(None, Caller::Local("socket".into()), Operation::Words(line.into()))
+        };
+        Ok(Self(Source::Client(Parsed::new(request, line.len()))))
+    }
+
+    /// A message from a peer that has a key of the log stream.
+    pub fn from_peer(role: PeerRole, message: &[u8]) -> Result<Self, Reply> {
+        let unauthorized = || Err(Response::unauthorized().into());
+        Ok(Self(match decode::<Message<Envelope<Request, Tables>>>(message)? {
+            Message::Request(request @ Request { caller: Caller::Token(_), .. }) => {
+                Source::Client(Parsed::new(request, message.len()))
+            }
+            Message::Request(_) => return unauthorized(),
+            _ if role == PeerRole::Reader => return unauthorized(),
+            Message::Forwarded(Envelope { request, host, tables }) => {
+                let parsed = Parsed::new(request, message.len());
+                Source::Forwarded(Routed { parsed, host, tables: tables.map(Arc::new) })
+            }
+            Message::Report => Source::Report,
+            Message::Drift => Source::Drift,
+            Message::Followers => Source::Followers,
+        }))
+    }
+
+    /// Whether it can make this host give up the lead, and restart.
+    pub fn changes_cluster(&self) -> bool {
+        let (Source::Client(parsed) | Source::Forwarded(Routed { parsed, .. })) = &self.0 else {
+            return false;
+        };
+        matches!(parsed.line, Some(Line::Cluster(ClusterCommand::Change(_))))
+    }
+}
+
+fn decode<T: DeserializeOwned>(json: &[u8]) -> Result<T, Reply> {
+    let invalid = |error: String| Response::rejected(AdminResult::Invalid, error);
+    check_size(json).map_err(invalid)?;
+    Ok(serde_json::from_slice(json).map_err(|error| invalid(error.to_string()))?)
+}
+
+impl Parsed {
+    fn new(request: Request, bytes: usize) -> Arc<Self> {
+        let line = match (&request.operation, &request.caller) {
+            (Operation::Words(_), Caller::Token(_))
+            | (Operation::Command(_) | Operation::Query(_), _) => None,
+            (Operation::Words(text), Caller::Local(_)) => Some(Line::parse(text)),
+        };
+        Arc::new(Self { request, line, is_large: bytes > LIGHT_BYTES_MAX })
+    }
+
+    pub(crate) fn command(&self) -> Option<&Command> {
+        match (&self.request.operation, &self.line) {
+            (Operation::Command(command), _) | (_, Some(Line::Market(command))) => Some(command),
+            _ => None,
+        }
+    }
+}
+
+impl Line {
+    fn parse(text: &str) -> Self {
+        let words: Vec<&str> = text.split_whitespace().collect();
+        match &words[..] {
+            ["status"] => Self::Status,
+            ["timings"] => Self::Timings,
+            ["log-level", level] => Self::LogLevel((*level).into()),
+            ["consumers"] => Self::Consumers,
+            ["consumers", "remove", name] => Self::RemoveConsumer((*name).into()),
+            ["consumers", ..] => Self::InvalidConsumers,
+            ["cluster", words @ ..] => Self::Cluster(ClusterCommand::parse(words)),
+            ["reload-secrets"] => Self::Reload(Kind::Session),
+            ["add-instruments"] => Self::Reload(Kind::Instrument),
+            ["show", words @ ..] => {
+                let is_option =
+                    |word: &&str| word.starts_with("after=") || word.starts_with("limit=");
+                let (options, words): (Vec<_>, Vec<_>) = words.iter().copied().partition(is_option);
+                paging(&options).map_or_else(Self::invalid, |it| Self::Show(words.join(" "), it))
+            }
+            _ => market_command(text).map_or_else(Self::invalid, Self::Market),
+        }
+    }
+
+    fn invalid(error: anyhow::Error) -> Self {
+        Self::Invalid(error.to_string())
+    }
+
+    /// Whether it changes a host or the cluster, and has no dry run.
+    pub(crate) fn is_immediate(&self) -> bool {
+        matches!(
+            self,
+            Self::LogLevel(_)
+                | Self::RemoveConsumer(_)
+                | Self::InvalidConsumers
+                | Self::Cluster(ClusterCommand::Change(_) | ClusterCommand::Invalid(_))
+        )
+    }
+}

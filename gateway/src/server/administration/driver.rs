@@ -1,0 +1,128 @@
+//! The thread that owns the admin service. It sleeps until an input or a deadline, and passes each
+//! output to a thread that may block.
+
+use crate::server::operator::Asker;
+use admin::client;
+use config::planning::store::Names;
+use parking_lot::Mutex;
+use service::{Catalog, Completion, Inbound, Leading, Link, Output, Reply, Service, Term, Ticket};
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, Sender, SyncSender};
+use std::time::Duration;
+use sys::tcp::encrypted::SharedKey;
+use sys::threads::clock::monotonic_ns;
+use sys::threads::thread::spawn;
+use sys::{Doorbell, Sleeper};
+
+/// Bounds how late the thread notices that it must stop.
+const SLEEP_MAX: Duration = Duration::from_millis(100);
+
+pub(super) enum Input {
+    Request(Inbound, SyncSender<Reply>),
+    Completion(Completion),
+    Term(Term),
+    Lead(Leading),
+}
+
+/// The way to the thread.
+#[derive(Clone)]
+pub(super) struct Inbox(pub(super) Sender<Input>, pub(super) Doorbell);
+
+impl Inbox {
+    /// The input is dropped if the thread has stopped.
+    pub(super) fn send(&self, input: Input) {
+        let _ = self.0.send(input);
+        self.1.ring();
+    }
+
+    fn complete(&self, completion: Completion) {
+        self.send(Input::Completion(completion));
+    }
+}
+
+pub(super) struct Driver {
+    pub(super) inputs: Receiver<Input>,
+    pub(super) inbox: Inbox,
+    pub(super) sleeper: Sleeper,
+    pub(super) catalog: Arc<Mutex<Catalog>>,
+    pub(super) link: Link,
+    pub(super) engine_bell: Doorbell,
+    pub(super) shadow: Asker,
+    /// The key of the other hosts' log streams.
+    pub(super) peer_key: Option<SharedKey>,
+    pub(super) has_drift: Arc<AtomicBool>,
+    pub(super) names: Arc<Mutex<Arc<Names>>>,
+}
+
+impl Driver {
+    pub(super) fn run(mut self, stop: &AtomicBool) {
+        let mut service = Service::new(&mut self.catalog.lock());
+        let mut callers: HashMap<Ticket, SyncSender<Reply>> = HashMap::new();
+        loop {
+            // Read before the turn, which then sees every answer from before the stop.
+            let is_stopping = stop.load(Ordering::Acquire);
+            for input in self.inputs.try_iter() {
+                match input {
+                    Input::Request(inbound, caller) => {
+                        callers.insert(service.submit(inbound), caller);
+                    }
+                    Input::Completion(completion) => service.complete(completion),
+                    Input::Term(term) => service.begin_term(term),
+                    Input::Lead(leading) => service.lead(leading),
+                }
+            }
+            while let Some(answer) = self.link.next_answer() {
+                service.on_answer(answer);
+            }
+            service.turn(monotonic_ns());
+            self.has_drift.store(service.has_drift(), Ordering::Relaxed);
+            *self.names.lock() = service.names();
+            while let Some(output) = service.next_output() {
+                self.execute(output, &mut service, &mut callers);
+            }
+            let rest = Duration::from_nanos(service.due().saturating_sub(monotonic_ns()));
+            if is_stopping {
+                return;
+            } else if !rest.is_zero() && self.sleeper.announce() {
+                self.sleeper.wait(rest.min(SLEEP_MAX));
+            }
+        }
+    }
+
+    fn execute(
+        &mut self,
+        output: Output,
+        service: &mut Service,
+        callers: &mut HashMap<Ticket, SyncSender<Reply>>,
+    ) {
+        let (inbox, catalog) = (self.inbox.clone(), Arc::clone(&self.catalog));
+        match output {
+            Output::Reply(ticket, reply) => {
+                let caller = callers.remove(&ticket).expect("a request has one reply");
+                let _ = caller.send(reply);
+            }
+            Output::Submit(submission) => {
+                service.complete(self.link.send(submission));
+                self.engine_bell.ring();
+            }
+            Output::Engine(job) => self.shadow.read(move |engine| {
+                if monotonic_ns() < job.deadline {
+                    inbox.complete(job.run(&mut catalog.lock(), engine));
+                }
+            }),
+            Output::Catalog(job) => {
+                self.shadow.run(move || inbox.complete(job.run(&mut catalog.lock())));
+            }
+            Output::Work(work) => _ = spawn("admin job", move || inbox.complete(work.run())),
+            Output::Peer(call) => {
+                let key = self.peer_key.clone().expect("a cluster has a log stream");
+                spawn("admin job", move || {
+                    let response = client::call(&call.address, &key, call.message(), call.timeout);
+                    inbox.complete(call.complete(response));
+                });
+            }
+        }
+    }
+}

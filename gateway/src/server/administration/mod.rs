@@ -1,0 +1,173 @@
+//! The threads around the admin service, which is a state machine in the crate `service`.
+//!
+//! ```text
+//! socket, log stream ─► parse ─► driver ─┬─► partition ─► first gateway ─► driver
+//!   (a thread each)                      ├─► `queries` thread: the catalog and the shadow engine
+//!                                        └─► a thread for each other job and each call of a peer
+//! ```
+
+mod driver;
+mod host;
+pub(crate) mod socket;
+
+pub use config::planning::store::Names;
+pub(crate) use host::ThisHost;
+pub use service::AdminInputs;
+
+use crate::server::operator::Asker;
+use acceptors::operator_answers::Answer;
+use acceptors::order_entry::Gateway;
+use acceptors::reference::Reference;
+use admin::Response;
+use admin::client::REQUEST_BYTES_MAX;
+use anyhow::Context;
+use driver::{Driver, Inbox, Input};
+use engine::{Log, Partition, Rules};
+use parking_lot::Mutex;
+use serde_json::{Value, json};
+use service::{Catalog, Inbound, Leading, Link, Loaded, Reply};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{channel, sync_channel};
+use std::time::Duration;
+use storage::log_stream::read_keys::PeerRole;
+use storage::membership::Shared;
+use sys::threads::thread::spawn;
+use sys::{Doorbell, Sleeper};
+
+/// Time for a response to reach its socket.
+const SEND_TIME: Duration = Duration::from_millis(20);
+
+/// The admin service of this host, for any thread.
+#[derive(Clone)]
+pub(crate) struct Admin {
+    inbox: Inbox,
+    /// The `queries` thread uses it, and the engine's thread when it is elected.
+    catalog: Arc<Mutex<Catalog>>,
+    cluster: Option<Arc<Shared>>,
+    names: Arc<Mutex<Arc<Names>>>,
+    pub(crate) reference: Arc<Reference>,
+    /// This host's file has edits that are not in the log, or lacks a key.
+    pub(crate) has_drift: Arc<AtomicBool>,
+}
+
+/// The first gateway's end of the channel from the engine to the service.
+pub(crate) struct Answers(rtrb::Producer<Answer>, Doorbell);
+
+impl Answers {
+    pub(crate) fn connect(self, gateway: &mut Gateway) {
+        gateway.answers(self.0);
+        gateway.wake_for_answers(self.1);
+    }
+}
+
+impl Admin {
+    /// Starts the service's thread, which runs until `stop` is set.
+    pub(crate) fn start(
+        loaded: Loaded,
+        host: ThisHost,
+        shadow: Asker,
+        stop: Arc<AtomicBool>,
+    ) -> anyhow::Result<(Self, AdminInputs, Answers)> {
+        let table = host.config.log_stream.as_ref();
+        let peer_key = table.map(|table| host.config.log_stream_key(table)).transpose()?;
+        let sleeper = Sleeper::new().context("cannot create a doorbell (eventfd)")?;
+        let ((sender, inputs), (link, admin_inputs, answers)) = (channel(), Link::new());
+        let answers = Answers(answers, sleeper.doorbell());
+        let (cluster, engine_bell) = (host.cluster.clone(), host.engine_bell.clone());
+        let reference = Arc::<Reference>::default();
+        let catalog = Catalog::new(loaded, Arc::new(host), Arc::clone(&reference));
+        let admin = Self {
+            inbox: Inbox(sender, sleeper.doorbell()),
+            catalog: Arc::new(Mutex::new(catalog)),
+            cluster,
+            names: Arc::default(),
+            reference,
+            has_drift: Arc::default(),
+        };
+        let Self { inbox, catalog, names, has_drift, .. } = admin.clone();
+        let driver = Driver {
+            inputs,
+            inbox,
+            sleeper,
+            catalog,
+            link,
+            engine_bell,
+            shadow,
+            peer_key,
+            has_drift,
+            names,
+        };
+        // Not joined: it writes nothing.
+        let _ = spawn("admin", move || driver.run(&stop));
+        Ok((admin, admin_inputs, answers))
+    }
+
+    /// See [`Catalog::begin_term`]. Returns the instruments that are listed.
+    pub(crate) fn begin_term(
+        &self,
+        partition: &mut Partition<impl Log>,
+        rules: Rules,
+        is_alone: bool,
+        now: u64,
+    ) -> anyhow::Result<Vec<String>> {
+        let mut term = self.catalog.lock().begin_term(partition, rules, is_alone, now)?;
+        let symbols = std::mem::take(&mut term.symbols);
+        self.inbox.send(Input::Term(term));
+        Ok(symbols)
+    }
+
+    /// From now on this host executes requests itself.
+    pub(crate) fn lead(&self, leading: Leading) {
+        self.inbox.send(Input::Lead(leading));
+    }
+
+    /// The CompID of the session with this number.
+    pub(crate) fn comp_id(&self, session: u32) -> Option<String> {
+        self.names.lock().comp_ids.get((session as usize).checked_sub(1)?).cloned()
+    }
+
+    /// The response to a line from the socket.
+    pub(crate) fn on_line(&self, line: &str) -> Value {
+        self.call(Inbound::from_line(line)).into_json()
+    }
+
+    /// The response to a message from a peer that has a key of the log stream.
+    pub(crate) fn on_message(&self, role: PeerRole, message: &[u8]) -> Vec<u8> {
+        let reply = self.call(Inbound::from_peer(role, message));
+        let is_logged = reply.body.is_logged();
+        let text = reply.into_json().to_string();
+        socket::release_memory_after(message.len() + text.len());
+        if text.len() <= REQUEST_BYTES_MAX {
+            return text.into_bytes();
+        }
+        let error = "the response exceeds 16 MiB; use `portcullis operate` on the leader";
+        let json = if is_logged { json!(Response::unknown(error)) } else { socket::invalid(error) };
+        json.to_string().into_bytes()
+    }
+
+    fn call(&self, inbound: Result<Inbound, Reply>) -> Reply {
+        let inbound = match inbound {
+            Ok(inbound) => inbound,
+            Err(rejection) => return rejection,
+        };
+        let wait = || {
+            let (caller, reply) = sync_channel(1);
+            self.inbox.send(Input::Request(inbound.clone(), caller));
+            reply.recv().unwrap_or_else(|_| Response::unknown("the venue is stopping").into())
+        };
+        delaying_restart(self.cluster.as_ref().filter(|_| inbound.changes_cluster()), wait)
+    }
+}
+
+/// A leader that hands over restarts, but not before the result of `respond` has been sent.
+pub(crate) fn delaying_restart<T>(cluster: Option<&Arc<Shared>>, respond: impl FnOnce() -> T) -> T {
+    let Some(shared) = cluster.cloned() else { return respond() };
+    shared.pending_responses.fetch_add(1, Ordering::AcqRel);
+    let response = respond();
+    spawn("admin request", move || {
+        std::thread::sleep(SEND_TIME);
+        shared.pending_responses.fetch_sub(1, Ordering::AcqRel);
+    });
+    response
+}

@@ -1,0 +1,295 @@
+//! The last stage of a start: opens order entry and market data, and runs the hot threads.
+
+use super::banner::{Started, announce};
+use super::fix_market_data::{Opened, open_following as open_market_data};
+use super::gateways::{Ends, listen, open_gateways, spawn_gateways, time_stages};
+use super::open_feed::{OpenFeed, open_feed};
+use super::placement::pin;
+use super::process::Process;
+use super::replay::Elected;
+use super::replay_service::{Service, open_replay, spawn_service};
+use super::shadow_thread::SnapshotFeed;
+use super::standby::{EdgeEnds, Host, Standby};
+use super::{CHANNEL_INCREMENTAL, CHANNEL_SNAPSHOT, lock_memory};
+use crate::server::administration::Admin;
+use crate::server::config::{Config, Placement};
+use crate::server::monitoring::metrics::Metrics;
+use crate::server::monitoring::monitor::{Counted, Monitor};
+use crate::server::simulation;
+use crate::server::threads::{EdgePart, EnginePart, Flags, run_engine, run_fused, run_split};
+use acceptors::auth::auth_ways_of;
+use acceptors::message_log;
+use acceptors::order_entry::Gateway;
+use acceptors::order_entry::stage_times::StageReader;
+use acceptors::reference::Reference;
+use anyhow::Context;
+use engine::Event;
+use feed::channels::OutLines;
+use feed::publisher::Publisher;
+use marketdata::packer::Packer;
+use marketdata::snapshot::SnapshotCycle;
+use sandbox::venue::protocol::{Addresses, Clock};
+use service::Leading;
+use std::io::Write;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::sync_channel;
+use std::thread::JoinHandle;
+use sys::Sleeper;
+use sys::internal::populate::allocations_of;
+use sys::threads::event_ring::EventReader;
+use sys::threads::idle::Waiting;
+use sys::threads::thread::spawn;
+
+/// Packets from before the restart that the publisher sends again.
+const PACKETS_SENT_AGAIN: usize = 64;
+
+/// A host that is ready: all threads but the hot ones run.
+pub(super) struct Leader {
+    engine: EnginePart,
+    engine_sleeper: Sleeper,
+    gateways: Vec<Gateway>,
+    publisher: Publisher<OutLines>,
+    placement: Placement,
+    waiting: Waiting,
+    /// `None`: a service that a sandbox needs is not configured.
+    for_sandbox: Option<Addresses>,
+}
+
+impl Leader {
+    pub(super) fn open(
+        process: &mut Process,
+        config: &Config,
+        standby: Standby,
+        elected: Elected,
+        out: &mut impl Write,
+    ) -> anyhow::Result<Self> {
+        let Standby { mut host, engine, admin, cluster, edge, shadow, log, .. } = standby;
+        let (replay_ms, seq) =
+            (process.begun.elapsed().as_millis(), engine.partition.engine().seq());
+        let (back_end, on_ring) = (host.transports[0].name(), host.writes_journal());
+        let (entry, feed_events) = OrderEntry::open(process, config, &mut host, edge, &admin)?;
+        let evicted = entry.gateways.iter().map(Gateway::evicted).collect();
+        let mut feed = Feed::open(config, &admin.reference, feed_events, evicted)?;
+        feed.publisher.lines().only_a = cluster.as_ref().map(|shared| shared.line_b_elsewhere());
+        feed.publisher.send_again(engine.partition.recent_events().events(), PACKETS_SENT_AGAIN);
+
+        let health = Arc::clone(&process.health);
+        admin.lead(Leading { health: Arc::clone(&health), stages: entry.stages.clone() });
+        if cluster.is_none() {
+            process.serve_operators(&admin)?;
+        }
+        let metrics = Metrics {
+            stages: entry.stages,
+            health: Arc::clone(&health),
+            reports: shadow.reports,
+            log: log.readers,
+            unsent: feed.unsent.counts(),
+            evicted: feed.evicted.counts(),
+            shadow_engine: shadow.asker,
+        };
+        let mut monitor = Monitor::new(config, health, feed.unsent, feed.evicted, cluster.clone());
+        monitor.look(); // Before the first client.
+        let cycle = SnapshotCycle::new(CHANNEL_SNAPSHOT, config.feed.epoch);
+        // Its thread ends the process if it fails.
+        let _ = shadow.feed.send(SnapshotFeed {
+            cycle,
+            lines: feed.snapshots,
+            monitor,
+            begins_at: seq,
+        });
+        let replay = feed.replay.map(|(address, service)| {
+            process.cold.add("feed", spawn_service(service, Arc::clone(&process.cold.stop)));
+            address
+        });
+        if config.host.lock_memory {
+            lock_memory(config)?;
+        }
+
+        let Host { cores, placement, fallback, engine_sleeper, .. } = host;
+        let waiting = process.layout.leader_waiting(config);
+        let started = Started {
+            symbols: elected.symbols,
+            rules: engine.partition.engine().active_rules().version(),
+            back_end,
+            path_to_device: engine.partition.log().journal().path_to_device().unwrap_or_default(),
+            on_ring,
+            fallback: fallback.as_deref(),
+            feed: (&feed.sent_by, feed.fallback.as_deref()),
+            placement,
+            waiting,
+            cores,
+            plan: process.layout.describe(),
+            addresses: &entry.addresses,
+            market_data: feed.over_fix.as_ref().map(|it| (it.address, it.over_tls)),
+            snapshot_seq: log.snapshot_seq,
+            followed_to: cluster.map(|_| seq),
+            commands: log.recovered.commands.saturating_sub(log.snapshot_seq),
+            torn_bytes: log.recovered.torn_bytes,
+            replay_ms,
+            replay,
+            log_stream: log.stream,
+        };
+        process.declare_ready(config, &started, metrics, out)?;
+        if let Some(over_fix) = feed.over_fix {
+            let thread = over_fix.serve(Arc::clone(&process.flags.stop));
+            process.cold.add("market data over FIX", thread);
+        }
+        let (for_sandbox, gateways, publisher) =
+            (started.for_sandbox(), entry.gateways, feed.publisher);
+        Ok(Self { engine, engine_sleeper, gateways, publisher, placement, waiting, for_sandbox })
+    }
+
+    /// Runs the hot threads until a signal stops them.
+    pub(super) fn run(
+        self,
+        flags: &Arc<Flags>,
+        config: &Config,
+        simulated: Option<Clock>,
+    ) -> anyhow::Result<EnginePart> {
+        let Self { engine, mut gateways, publisher, waiting, .. } = self;
+        let further = spawn_gateways(config, gateways.split_off(1), engine.clock, waiting, flags);
+        let edge = EdgePart { gateway: gateways.remove(0), publisher };
+        pin(config.host.core_of_gateway(0))?;
+        if let Some(clock) = simulated {
+            let addresses = self.for_sandbox.context("a sandbox's venue has every service")?;
+            let engine = simulation::run(edge, engine, clock, addresses);
+            flags.stop.store(true, Ordering::Relaxed);
+            return Ok(engine);
+        }
+        match self.placement {
+            Placement::Split => {
+                let thread = (self.engine_sleeper, config.host.engine_core);
+                run_on_threads(edge, further, engine, thread, waiting, flags)
+            }
+            Placement::Fused | Placement::Auto => Ok(run_fused(edge, engine, waiting, flags)),
+        }
+    }
+}
+
+impl Process {
+    fn declare_ready(
+        &self,
+        config: &Config,
+        started: &Started<'_>,
+        metrics: Metrics,
+        out: &mut impl Write,
+    ) -> anyhow::Result<()> {
+        let market_data =
+            started.market_data.into_iter().flat_map(|(plain, tls)| [Some(plain), tls]);
+        let others = market_data.chain([started.replay]).flatten();
+        let ports = started.addresses.iter().copied().chain(others).map(|address| address.port());
+        let _ = self.flags.client_ports.set(ports.collect());
+        announce(out, config, started)?;
+        let _ = self.known.venue.set(metrics);
+        Ok(())
+    }
+}
+
+/// The gateways, which listen but do not run yet.
+struct OrderEntry {
+    gateways: Vec<Gateway>,
+    addresses: Vec<SocketAddr>,
+    stages: StageReader,
+}
+
+impl OrderEntry {
+    /// Takes the host's transports, and starts the gateways' cold threads. Also returns the feed's
+    /// end of the event ring.
+    fn open(
+        process: &mut Process,
+        config: &Config,
+        host: &mut Host,
+        EdgeEnds { rings, outboxes, answers }: EdgeEnds,
+        admin: &Admin,
+    ) -> anyhow::Result<(Self, EventReader<Event>)> {
+        let addresses = allocations_of(|| listen(config, &mut host.transports))?;
+        let (bells, transports) = (host.gateway_doorbells(), std::mem::take(&mut host.transports));
+        let (auth, checker) = auth_ways_of(Arc::clone(&admin.reference), transports.len());
+        let ends = rings.gateways.into_iter().zip(outboxes).zip(auth);
+        let ends = ends.map(|(((commands, events), outbox), auth)| Ends {
+            commands,
+            events,
+            outbox,
+            auth,
+        });
+        let mut gateways = allocations_of(|| {
+            let mut gateways = open_gateways(config, transports, ends.collect(), &process.health);
+            gateways.iter_mut().for_each(|it| it.follow_reference(Arc::clone(&admin.reference)));
+            gateways
+        });
+        answers.connect(&mut gateways[0]);
+        let stages =
+            allocations_of(|| time_stages(config, &mut gateways, admin, &mut process.cold));
+
+        let _ = spawn("secrets", move || checker.run(&bells));
+        let (log, stop) =
+            (Arc::clone(admin.reference.message_log()), Arc::clone(&process.cold.stop));
+        let bytes_max = u64::from(config.host.message_log_mib.get()) << 20;
+        let writer = message_log::Writer::new(log, process.data.path(), bytes_max);
+        process.cold.add("message log", spawn("message log", move || writer.run(&stop)));
+        Ok((Self { gateways, addresses, stages }, rings.feed_events))
+    }
+}
+
+/// Everything that sends market data, with its counters.
+struct Feed {
+    publisher: Publisher<OutLines>,
+    snapshots: OutLines,
+    over_fix: Option<Opened>,
+    replay: Option<(SocketAddr, Service)>,
+    /// Transport of lines A and B, and why it is not the configured one.
+    sent_by: String,
+    fallback: Option<String>,
+    unsent: Counted,
+    /// Connections evicted before their logon, including those of order entry.
+    evicted: Counted,
+}
+
+impl Feed {
+    fn open(
+        config: &Config,
+        reference: &Arc<Reference>,
+        events: EventReader<Event>,
+        evicted: Vec<Arc<AtomicU64>>,
+    ) -> anyhow::Result<Self> {
+        let OpenFeed { mut lines, mut snapshots, fallback } = allocations_of(|| open_feed(config))?;
+        let sent_by = lines.describe();
+        let unsent = Counted::new(vec![lines.unsent(), snapshots.unsent()]);
+        let mut evicted = Counted::new(evicted);
+        let over_fix =
+            open_market_data(config, reference)?.map(|(opened, [incremental, snapshot])| {
+                lines.taps.push(incremental);
+                snapshots.taps.push(snapshot);
+                evicted.add(opened.evicted());
+                opened
+            });
+        let replay = open_replay(config, reference, &mut lines, &mut snapshots)?;
+        let packer = allocations_of(|| Packer::new(CHANNEL_INCREMENTAL, config.feed.epoch))
+            .paced(config.feed.pacing_us != 0);
+        let publisher = Publisher::new(events, packer, lines, config.feed.heartbeat_ms * 1_000_000);
+        Ok(Self { publisher, snapshots, over_fix, replay, sent_by, fallback, unsent, evicted })
+    }
+}
+
+/// Runs the first gateway and the feed on this thread, and the engine on another.
+fn run_on_threads(
+    edge: EdgePart<OutLines>,
+    further_gateways: Vec<JoinHandle<()>>,
+    engine: EnginePart,
+    (sleeper, core): (Sleeper, Option<usize>),
+    waiting: Waiting,
+    flags: &Arc<Flags>,
+) -> anyhow::Result<EnginePart> {
+    let (give, take) = sync_channel(1);
+    let clock = engine.clock;
+    let engine_flags = Arc::clone(flags);
+    let thread = spawn("engine", move || {
+        pin(core).unwrap_or_else(|error| panic!("{error:#}"));
+        let engine = run_engine(engine, &sleeper, waiting, &engine_flags);
+        let _ = give.send(engine);
+    });
+    run_split(edge, (thread, further_gateways), clock, waiting, flags);
+    take.recv().context("the engine thread has ended")
+}

@@ -1,0 +1,429 @@
+//! The second stage of a start: recovers the state, starts what a follower runs, and replays the
+//! log until this host leads. Next: `leader.rs`.
+
+use super::gateways::open_transport;
+use super::log_stream::{open_log_stream, watch_read_keys};
+use super::placement::{self, Layout, pin};
+use super::process::Process;
+use super::replay::{Elected, Follower, replay};
+use super::shadow_thread::{Doorbells, SnapshotFeed, spawn_shadow_engine};
+use super::{cluster, consumers, lock_memory};
+use crate::server::administration::{Admin, AdminInputs, Answers, ThisHost, socket};
+use crate::server::config::{Config, Placement};
+use crate::server::operator::{Asker, Question, questions};
+use crate::server::threads::{EnginePart, Flags, Released};
+use ::cluster::venue_log::VenueLog;
+use acceptors::back_pressure::{Health, StallWatch};
+use acceptors::command_ring::{CommandReceivers, CommandSender, EventSender};
+use anyhow::Context;
+use engine::{Event, Limits, Partition};
+use net::BoxedTransport;
+use sandbox::venue::protocol::Clock;
+use service::Loaded;
+use std::io::Write;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::time::Duration;
+use storage::derived::feed_history as history;
+use storage::derived::report_counts::ReportCounts;
+use storage::derived::shadow_engine::{DerivedStores, OutboxClient, ShadowEngine, outbox_way};
+use storage::derived::snapshot_interval::SnapshotInterval;
+use storage::journal::{self, JournalReader, JournalReaders, Recovered};
+use storage::log_stream::LogStreamServer;
+use storage::log_stream::consumers::Consumers;
+use storage::membership::Shared;
+use storage::recovery::{Start, start};
+use sys::fs::file::DataDir;
+use sys::internal::populate::{self, allocations_of};
+use sys::threads::clock::SteadyClock;
+use sys::threads::event_ring::{EventReader, event_ring};
+use sys::threads::idle::Waiting;
+use sys::threads::thread::spawn;
+use sys::{Doorbell, RealDisk, Sleeper};
+use zerocopy::FromZeros;
+
+/// Checkpoints by which the shadow engine may lag behind.
+const CHECKPOINTS: usize = 65_536;
+const POPULATE_UNSUPPORTED: &str =
+    "orders will wait for page faults: use Linux 5.14 or newer, or set host.lock_memory";
+
+/// A host that has its state and serves no clients yet.
+pub(super) struct Standby {
+    pub(super) host: Host,
+    pub(super) engine: EnginePart,
+    pub(super) admin: Admin,
+    pub(super) cluster: Option<Arc<Shared>>,
+    pub(super) edge: EdgeEnds,
+    pub(super) shadow: RunningShadow,
+    pub(super) log: OpenLog,
+    waiting: Waiting,
+}
+
+/// What the gateways and the publisher will be connected to.
+pub(super) struct EdgeEnds {
+    pub(super) rings: RingEnds,
+    /// One for each gateway.
+    pub(super) outboxes: Vec<OutboxClient>,
+    pub(super) answers: Answers,
+}
+
+/// The shadow engine once its thread runs.
+pub(super) struct RunningShadow {
+    pub(super) asker: Asker,
+    pub(super) reports: Arc<ReportCounts>,
+    /// Until this host leads, it has no feed to send snapshots on.
+    pub(super) feed: SyncSender<SnapshotFeed>,
+}
+
+/// How to read the log, and what its recovery has found.
+pub(super) struct OpenLog {
+    pub(super) readers: JournalReaders,
+    pub(super) stream: Option<SocketAddr>,
+    pub(super) recovered: Recovered,
+    /// Sequence of the snapshot that the start uses; 0: none.
+    pub(super) snapshot_seq: u64,
+}
+
+impl Standby {
+    pub(super) fn open(
+        process: &mut Process,
+        config: &Config,
+        loaded: Loaded,
+        cluster: Option<cluster::Host>,
+        simulated: Option<Clock>,
+    ) -> anyhow::Result<Self> {
+        let limits = config.engine_limits(hash_seed());
+        if simulated.is_none() {
+            populate::start(|| tracing::warn!("{POPULATE_UNSUPPORTED}"));
+        }
+        let host = allocations_of(|| Host::open(config, &process.layout))?;
+        let waiting = placement::waiting(config, host.cores);
+        placement::calibrate_stopwatch(config);
+        let consumers = consumers::open(config)?;
+        let Recovery { log, recovered, readers, cluster, shadow, outboxes, links, snapshot_seq } =
+            recover(config, &process.data, limits, (cluster, Arc::clone(&consumers)), &host)?;
+        let (entrance, cluster) = cluster.map(|links| (links.entrance, links.shared)).unzip();
+        let (server, stream) = open_log_stream(config, readers.clone(), limits, entrance)?.unzip();
+
+        let this_host = ThisHost {
+            config: loaded.config.clone(),
+            cluster: cluster.clone(),
+            journal: readers.clone(),
+            consumers: Arc::clone(&consumers),
+            followers: server.as_ref().map(LogStreamServer::followers),
+            engine_bell: host.engine_doorbell(),
+        };
+        process.monitor(&this_host);
+        let (asker, questions) = questions();
+        let to_shadow = asker.clone().waking(shadow.sleeper.doorbell());
+        let (admin, admin_inputs, answers) =
+            Admin::start(loaded, this_host, to_shadow, Arc::clone(&process.cold.stop))?;
+        let _ = process.known.has_drift.set(Arc::clone(&admin.has_drift));
+        if let Some(server) = server {
+            process.serve_log_stream(config, server, &admin, consumers, cluster.clone())?;
+        }
+
+        let (health, flags) = (&process.health, &process.flags);
+        let (engine, rings) =
+            connect_engine(config, limits, (log, links, admin_inputs), &host, health, flags)?;
+        let reports = shadow.engine.counts();
+        // A sandbox's logons and controls wait for that thread, often on a busy host.
+        let feed = process.run_shadow(config, shadow, &host, questions, simulated.is_none());
+        Ok(Self {
+            host,
+            engine,
+            admin,
+            cluster,
+            edge: EdgeEnds { rings, outboxes, answers },
+            shadow: RunningShadow { asker, reports, feed },
+            log: OpenLog { readers, stream, recovered, snapshot_seq },
+            waiting,
+        })
+    }
+
+    /// Replays or follows the log until this host leads. `None`: it was stopped before.
+    pub(super) fn wait_for_election(
+        &mut self,
+        process: &mut Process,
+        config: &Config,
+        simulated: Option<Clock>,
+        out: &mut impl Write,
+    ) -> anyhow::Result<Option<Elected>> {
+        let Self { host, engine, admin, waiting, .. } = self;
+        // With fused placement, the engine's doorbell is that of the transport.
+        let ring = (host.placement != Placement::Split).then_some(&mut *host.transports[0]);
+        let Some(shared) = &self.cluster else {
+            return replay(engine, ring, admin, simulated).map(Some);
+        };
+        process.serve_operators(admin)?;
+        let (flags, stall) = (&process.flags, Duration::from_millis(config.host.stall_ms));
+        let ports = Arc::clone(&flags.client_ports);
+        cluster::fence::start(Arc::clone(shared), Arc::clone(&process.health), ports, stall);
+        if config.host.lock_memory {
+            lock_memory(config)?;
+        }
+        pin(placement::follower_core(config, host.placement))?;
+        let (data, stop) = (process.data.path(), &flags.stop);
+        let follower = Follower { data, shared, stop, waiting: *waiting, admin };
+        let elected = follower.follow(engine, ring, &host.engine_sleeper, config, out)?;
+        if elected.is_some() {
+            let _ = flags.cluster.set(Arc::clone(shared));
+        }
+        Ok(elected)
+    }
+}
+
+impl Process {
+    fn monitor(&self, host: &ThisHost) {
+        let _ = self.known.consumers.set(Arc::clone(&host.consumers));
+        let _ = host.cluster.clone().map(|shared| self.known.cluster.set(shared));
+        let _ = host.followers.clone().map(|followers| self.known.followers.set(followers));
+    }
+
+    fn serve_log_stream(
+        &mut self,
+        config: &Config,
+        mut server: LogStreamServer,
+        admin: &Admin,
+        consumers: Arc<Consumers>,
+        cluster: Option<Arc<Shared>>,
+    ) -> anyhow::Result<()> {
+        let (stop, admin) = (Arc::clone(&self.cold.stop), admin.clone());
+        server.serve_admin_by_role(move |role, message| admin.on_message(role, message));
+        watch_read_keys(config, server.read_keys(), Arc::clone(&stop))?;
+        server.serve_consumers(Arc::clone(&consumers));
+        consumers::watch(config, consumers, cluster, Arc::clone(&stop))?;
+        self.cold.add("log stream", spawn("log stream", move || server.run(&stop)));
+        Ok(())
+    }
+
+    pub(super) fn serve_operators(&mut self, admin: &Admin) -> anyhow::Result<()> {
+        let listener = socket::listen(self.data.path())?;
+        let (stop, admin) = (Arc::clone(&self.cold.stop), admin.clone());
+        let serve = move || socket::serve(&listener, &stop, move |line| admin.on_line(line));
+        self.cold.add("operator", spawn("operator", serve));
+        Ok(())
+    }
+
+    fn run_shadow(
+        &mut self,
+        config: &Config,
+        shadow: Shadow,
+        host: &Host,
+        questions: Receiver<Question>,
+        is_background: bool,
+    ) -> SyncSender<SnapshotFeed> {
+        let (feed, to_come) = sync_channel(1);
+        let thread = spawn_shadow_engine(
+            shadow.engine,
+            Doorbells { own: shadow.sleeper, gateways: host.gateway_doorbells() },
+            (to_come, questions),
+            Duration::from_millis(config.feed.snapshot_ms),
+            (config.host.durability, is_background),
+            self.layout.shadow_core(),
+            Arc::clone(&self.cold.stop),
+        );
+        self.cold.add("shadow engine", thread);
+        feed
+    }
+}
+
+/// Log and shadow engine as recovered from disk.
+struct Recovery {
+    log: VenueLog,
+    recovered: Recovered,
+    readers: JournalReaders,
+    cluster: Option<cluster::Links>,
+    shadow: Shadow,
+    /// Request messages for resends from the shadow engine, one for each gateway.
+    outboxes: Vec<OutboxClient>,
+    links: ShadowLinks,
+    /// Sequence of the snapshot that the start uses; 0: none.
+    snapshot_seq: u64,
+}
+
+/// The shadow engine before its thread runs, and the doorbell on which the thread will sleep.
+struct Shadow {
+    engine: ShadowEngine<JournalReader>,
+    sleeper: Sleeper,
+}
+
+/// Channels between the hot engine and the shadow engine.
+struct ShadowLinks {
+    checkpoints: rtrb::Producer<(u64, u64)>,
+    /// Last sequence that the log may delete.
+    released: Arc<AtomicU64>,
+}
+
+/// Checks the journal, removes an unfinished batch at its end, and restores the shadow engine from
+/// the newest snapshot.
+fn recover(
+    config: &Config,
+    data: &DataDir,
+    limits: Limits,
+    (cluster, consumers): (Option<cluster::Host>, Arc<Consumers>),
+    host: &Host,
+) -> anyhow::Result<Recovery> {
+    let mut settings = journal::Settings::new(config.venue.partition, config.host.durability);
+    if cluster.as_ref().is_none_or(cluster::Host::is_founder) {
+        settings.segment_bytes = u64::from(config.host.segment_kib) << 10;
+    }
+    let settings =
+        settings.for_log_in(&RealDisk, data.path()).context("cannot read the journal")?;
+    let of_feed = history::Settings {
+        kept_bytes: config.feed.history_mib.saturating_mul(1 << 20),
+        ..history::Settings::new(config.venue.partition, config.feed.epoch)
+    };
+    let begun = start(&RealDisk, data.path(), limits, settings, of_feed)?;
+    let Start { mut journal, source, shadow, begun_seq, begun_batch, .. } = begun;
+    let Start { outboxes, snapshots, history, .. } = begun;
+    journal.allocate_segments_on_thread(cluster.is_some());
+    if config.host.preallocate_log {
+        journal.grow();
+    }
+    if !host.writes_journal() {
+        journal.write_on_thread();
+    }
+    journal.wakes(host.engine_doorbell());
+    let (recovered, readers) = (journal.recovered(), journal.readers());
+    let (log, in_cluster, cluster) = match cluster {
+        None => (VenueLog::Alone(journal), None, None),
+        Some(cluster) => {
+            let bell = host.engine_doorbell();
+            let (replica, batch, links) =
+                allocations_of(|| cluster.open_log(data.path(), journal, begun_batch, bell))?;
+            let in_cluster = (batch, replica.vote_file());
+            (VenueLog::Replicated(Box::new(replica)), Some(in_cluster), Some(links))
+        }
+    };
+
+    let released = Arc::new(AtomicU64::new(0));
+    let stores = DerivedStores {
+        history,
+        snapshots: snapshots.retaining(move || consumers.released_seq()),
+        every_commands: config.host.snapshot_commands,
+        released: Arc::clone(&released),
+        cluster: in_cluster,
+    };
+    let way = |_| outbox_way(usize::from(config.fix.connections_max));
+    let (mut to_shadow, servers): (Vec<_>, _) = (0..config.host.gateways).map(way).unzip();
+    let sleeper = Sleeper::new().context("cannot create a doorbell (eventfd)")?;
+    to_shadow.iter_mut().for_each(|outbox| outbox.wakes(sleeper.doorbell()));
+    let (checkpoints, of_hot_engine) = allocations_of(|| rtrb::RingBuffer::new(CHECKPOINTS));
+    let interval = SnapshotInterval {
+        events: config.host.snapshot_events,
+        log_bytes: config.host.snapshot_log_mib.saturating_mul(1 << 20),
+    };
+    let engine = ShadowEngine::new(shadow, source, outboxes, stores, servers, of_hot_engine)
+        .with_snapshot_interval(interval)
+        .with_messages_kept(config.host.messages_kept);
+    Ok(Recovery {
+        log,
+        recovered,
+        readers,
+        cluster,
+        shadow: Shadow { engine, sleeper },
+        outboxes: to_shadow,
+        links: ShadowLinks { checkpoints, released },
+        snapshot_seq: begun_seq,
+    })
+}
+
+/// Cores and transports of this host, and the placement of the hot threads.
+pub(super) struct Host {
+    pub(super) cores: usize,
+    pub(super) placement: Placement,
+    /// One for each gateway, at least one.
+    pub(super) transports: Vec<BoxedTransport>,
+    /// Why io_uring is not used.
+    pub(super) fallback: Option<String>,
+    pub(super) engine_sleeper: Sleeper,
+}
+
+impl Host {
+    fn open(config: &Config, layout: &Layout) -> anyhow::Result<Self> {
+        let (cores, placement) = (layout.cores, layout.placement);
+        let (transport, fallback) = open_transport(config)?;
+        let mut transports = vec![transport];
+        for _ in 1..config.host.gateways {
+            transports.push(open_transport(config)?.0);
+        }
+        // A preloaded stack must see the wait for the replication sockets.
+        let is_preloaded = sys::preload::network_stack().is_some();
+        let sleeper = if is_preloaded { Sleeper::with_epoll() } else { Sleeper::new() };
+        let engine_sleeper = sleeper.context("cannot create a doorbell (eventfd)")?;
+        Ok(Self { cores, placement, transports, fallback, engine_sleeper })
+    }
+
+    pub(super) fn gateway_doorbells(&self) -> Vec<Doorbell> {
+        self.transports.iter().map(|transport| transport.doorbell()).collect()
+    }
+
+    /// Whether gateway and engine share a thread, so that its io_uring also writes the journal.
+    pub(super) fn writes_journal(&self) -> bool {
+        self.placement != Placement::Split && self.transports[0].writes_files()
+    }
+
+    /// Doorbell of the engine's thread.
+    fn engine_doorbell(&self) -> Doorbell {
+        match self.placement {
+            Placement::Split => self.engine_sleeper.doorbell(),
+            Placement::Fused | Placement::Auto => self.transports[0].doorbell(),
+        }
+    }
+}
+
+/// The outer ends of the engine's rings.
+pub(super) struct RingEnds {
+    pub(super) gateways: Vec<(CommandSender, EventReader<Event>)>,
+    pub(super) feed_events: EventReader<Event>,
+}
+
+/// Connects the partition with its journal and its rings.
+fn connect_engine(
+    config: &Config,
+    limits: Limits,
+    (log, links, admin): (VenueLog, ShadowLinks, AdminInputs),
+    host: &Host,
+    health: &Arc<Health>,
+    flags: &Arc<Flags>,
+) -> anyhow::Result<(EnginePart, RingEnds)> {
+    let readers = host.transports.len() + 1;
+    let (events, mut readers) = event_ring(config.limits.event_slots, readers, Event::new_zeroed());
+    let feed_events = readers.pop().context("a reader for the feed")?;
+    let mut rings = CommandReceivers::default();
+    let is_split = host.placement == Placement::Split;
+    let connect = |events| {
+        let mut commands = rings.add();
+        if is_split {
+            commands.wakes(host.engine_doorbell());
+        }
+        (commands, events)
+    };
+    let gateways = allocations_of(|| readers.into_iter().map(connect).collect());
+
+    let sleeping = if is_split { host.gateway_doorbells() } else { Vec::new() };
+    let mut partition = Partition::administered(limits, log);
+    partition.pace_feed(config.feed.pacing_us * 1000);
+    let engine = EnginePart {
+        partition,
+        admin,
+        rings,
+        events: EventSender::new(events, sleeping),
+        checkpoints: links.checkpoints,
+        released: Released::new(links.released),
+        stall: StallWatch::new(config.host.stall_ms * 1_000_000),
+        health: Arc::clone(health),
+        flags: Arc::clone(flags),
+        clock: SteadyClock::default(),
+    };
+    Ok((engine, RingEnds { gateways, feed_events }))
+}
+
+/// Key of the ClOrdID hash table, unknown to clients. No state depends on it.
+fn hash_seed() -> u64 {
+    use std::hash::{BuildHasher, RandomState};
+    RandomState::new().hash_one(std::process::id())
+}
