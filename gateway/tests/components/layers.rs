@@ -118,7 +118,7 @@ fn the_codecs_know_no_socket_and_no_number_of_their_own() {
     must_not_say("gateway/protocols/codecs/src/sbe", &[], &words);
 }
 
-/// Market data over FIX gets its time and its packets from `server/startup/mod.rs` and uses no part
+/// Market data over FIX gets its time and its packets from `server/startup/` and uses no part
 /// of the order path.
 #[test]
 fn market_data_over_fix_is_given_what_it_knows() {
@@ -139,6 +139,26 @@ fn market_data_over_fix_is_given_what_it_knows() {
         &["statistics.rs"],
         &["storage::"],
     );
+}
+
+/// It is a state machine: its driver has the threads, the clocks and the files.
+#[test]
+fn the_admin_service_neither_blocks_nor_reads_a_clock() {
+    let words = [
+        "thread::",
+        "Instant",
+        "clock::",
+        "sys::",
+        "Mutex",
+        "RwLock",
+        "OnceLock",
+        "atomic",
+        "mpsc",
+        "client::call",
+        "secrets::random_id",
+        "HashMap",
+    ];
+    must_not_say("gateway/control/service/src", &["operator/show.rs"], &words);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Recovers the state at startup: the newest usable snapshot, the journal after it, and the engine
 //! of the shadow engine at the same position.
 //!
-//! Independent of sockets, configuration and threads: `gateway/src/server/startup/mod.rs` uses it
+//! Independent of sockets, configuration and threads: `gateway/src/server/startup/` uses it
 //! to start a process, the simulator to start one on a failing disk.
 
 use crate::derived::feed_history::{self as history, History, HistoryError};

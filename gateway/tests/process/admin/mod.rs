@@ -1,6 +1,7 @@
 //! Administration through `portcullis operate` (docs/administration.md).
 
 mod asset_names;
+mod bounds;
 mod cluster;
 mod commands;
 mod files;

@@ -8,9 +8,8 @@ use crate::fix_rules::script::{Case, Who};
 use engine::log::simulated::Faults;
 use gateway::server::config::Config;
 use net::stream::sim::SimClient;
-use sbe_schemas::types::Decimal8;
 use simulator::venue::fake::Fake;
-use simulator::venue::world::{Cast, World};
+use simulator::venue::world::World;
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -24,30 +23,17 @@ impl Simulated {
         let text =
             cast::config(testkit::internal::Config::demo(), std::iter::once((index, case)), 0)
                 .to_string();
-        let config = Config::parse(&text, "(a case)").unwrap_or_else(|error| panic!("{error}"));
-        let mut reference_data = config.reference_data().unwrap();
-        // The world sets its own sizes.
-        let sizes = &mut reference_data.venue;
-        for size in [&mut sizes.sessions_max, &mut sizes.instruments_max, &mut sizes.orders_max] {
-            size.set(0);
-        }
-        for size in [&mut sizes.pages_max, &mut sizes.accounts_max, &mut sizes.assets_max] {
-            size.set(0);
-        }
+        let mut config = Config::parse(&text, "(a case)").unwrap_or_else(|error| panic!("{error}"));
         // No case trades the instruments of the demo. Memory for their prices would cost each start
         // more time than the case itself.
-        for instrument in &mut reference_data.instruments {
-            if instrument.price_max.get() > 10_000 * 100_000_000 {
-                instrument.price_max = Decimal8::new(1000 * instrument.tick_size.get());
+        for instrument in &mut config.instrument {
+            if instrument.price_max.as_ref().is_some_and(|it| it.parse::<f64>().unwrap() > 10_000.0)
+            {
+                instrument.price_max = Some("10".into());
             }
         }
-        let cast = Cast {
-            reference_data,
-            secrets: config.secrets().expect("keys"),
-            venue: cast::VENUE.into(),
-        };
         let store = Fake::new(index as u64, Faults::default());
-        Self(Rc::new(RefCell::new(World::of_cast(1 + index as u64, cast, store))))
+        Self(Rc::new(RefCell::new(World::of_config(1 + index as u64, config, store))))
     }
 
     /// The process dies and starts again after `later_ms`.

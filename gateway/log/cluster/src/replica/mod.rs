@@ -422,6 +422,17 @@ impl<D: Disk> Replica<D> {
 
     // ----- entries -----
 
+    /// Holds between turns. `Entries::push` asserts that sequences and checksums chain.
+    fn assert_positions(&self) {
+        let (store, raft) = (self.node.store(), &self.node.raft);
+        assert!(store.applied <= self.committed, "only committed batches are applied");
+        assert!(self.committed <= raft.raft_log.committed, "only Raft commits");
+        assert!(self.written <= self.journaled, "the journal writes what it has accepted");
+        assert!(self.journaled <= store.last(), "the journal has no batch that the log lacks");
+        assert!(self.told <= self.committed, "others are told only of committed batches");
+        assert!(self.leads.is_none_or(|term| term <= raft.term), "no term is led before it begins");
+    }
+
     /// Does what Raft asks for: entries into memory, votes to the device, messages to the others.
     fn take_ready(&mut self) {
         while self.node.has_ready() {
@@ -443,6 +454,8 @@ impl<D: Disk> Replica<D> {
                 self.remember(state.clone());
             }
             if let Some(last) = ready.take_committed_entries().last() {
+                assert!(last.index > self.committed, "the commit index only grows");
+                assert!(last.index <= self.node.store().last(), "a committed batch is in the log");
                 self.committed = last.index;
                 let next_seq = self.node.store().end_of(last.index).next_seq;
                 self.journal.commit_to(next_seq);
@@ -467,6 +480,7 @@ impl<D: Disk> Replica<D> {
         let before = entry.index - 1;
         if store.last() > before {
             // Another leader has replaced what this host had from the one before.
+            assert!(before >= self.committed, "a committed batch is never replaced");
             store.truncate(before);
             for waiting in &mut self.waiting {
                 waiting.last = waiting.last.min(before);
@@ -476,12 +490,16 @@ impl<D: Disk> Replica<D> {
                 self.written = self.written.min(before);
             }
         }
+        assert!(entry.term >= store.end_of(before).term, "terms only grow along the log");
         store.push(entry, is_own);
     }
 
     /// Term and vote are on the device before any message that depends on them leaves.
     fn remember(&mut self, state: HardState) {
-        if (state.term, state.vote) != (self.vote.state.term, self.vote.state.vote) {
+        let (term, vote) = (self.vote.state.term, self.vote.state.vote);
+        assert!(state.term >= term, "the term only grows");
+        assert!(state.term > term || vote == 0 || state.vote == vote, "a term has one vote");
+        if (state.term, state.vote) != (term, vote) {
             (self.vote.state.term, self.vote.state.vote) = (state.term, state.vote);
             self.save_vote();
         }
@@ -608,6 +626,7 @@ impl<D: Disk> Log for Replica<D> {
             return;
         }
         let store = self.node.mut_store();
+        assert!(store.applied < self.committed, "only committed batches are applied");
         store.applied += 1;
         let applied = store.applied;
         let change = store.get(applied).and_then(|slot| slot.change());
@@ -635,6 +654,7 @@ impl<D: Disk> Log for Replica<D> {
         done += self.catch_up();
         done += self.tick(now) + self.tell_committed(now);
         self.take_ready();
+        self.assert_positions();
         done
     }
 

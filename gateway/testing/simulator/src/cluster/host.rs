@@ -1,13 +1,18 @@
 //! One host: all real parts between network and disk.
 
+use crate::administration::files::{self, table};
+use acceptors::operator_answers::{Answer, OPERATOR};
 use cluster::{Arrived, Network, OldBatch, OldBatches, Replica};
+use config::Config;
+use engine::Engine;
 use engine::log::BatchRef;
 use engine::log::simulated::Dice;
-use engine::{CommandBuffer, Event, Inputs, Limits, Partition, ReferenceData, Sink};
+use engine::{CommandBuffer, Event, Inputs, Limits, Partition, Sink};
 use raft::eraftpb::Message;
 use sbe_schemas::header::{Message as _, fill_text};
 use sbe_schemas::journal as j;
-use sbe_schemas::types::{CommandHead, Decimal8, Phase};
+use sbe_schemas::types::{Boolean, CommandHead, Decimal8};
+use serde_json::json;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -22,6 +27,10 @@ use zerocopy::{FromZeros, IntoBytes};
 
 /// Small, so that segments are soon reused; the longest batch of a run fits.
 const SEGMENT_BYTES: u64 = 6 * 4096;
+/// The same with an operator, whose imports fill whole batches.
+const OPERATED_SEGMENT_BYTES: u64 = 20 * 4096;
+/// Of the clients.
+pub(super) const GATEWAY: u16 = 1;
 const BATCH_COMMANDS_MAX: usize = 128;
 const RING: usize = 256;
 /// Little, so that hosts that were away need the log stream.
@@ -48,36 +57,21 @@ fn limits() -> Limits {
     }
 }
 
-fn reference_data() -> ReferenceData {
-    let instrument = j::InstrumentDefine {
-        symbol: fill_text(b"ACME").unwrap(),
-        tick_size: Decimal8::new(1_000_000),
-        lot_size: Decimal8::new(100_000_000),
-        quantity_max: Decimal8::new(100_000_000_000),
-        price_max: Decimal8::new(100 * 100_000_000),
-        base: fill_text(b"X").unwrap(),
-        quote: fill_text(b"USD").unwrap(),
-        phase: Phase::Continuous.into(),
-        ..j::InstrumentDefine::ZERO
-    };
-    let account = j::AccountDefine {
-        account: fill_text(b"A").unwrap(),
-        firm: 1.into(),
-        ..j::AccountDefine::ZERO
-    };
-    let firm = j::FirmDefine { firm: 1.into(), ..j::FirmDefine::ZERO };
-    let venue = j::VenueDefine {
-        heartbeat_min_s: 1.into(),
-        heartbeat_max_s: 60.into(),
-        ..j::VenueDefine::ZERO
-    };
-    ReferenceData {
-        venue,
-        instruments: vec![instrument],
-        firms: vec![firm],
-        accounts: vec![account],
-        ..ReferenceData::default()
-    }
+/// The file of every host.
+pub(crate) fn config() -> Config {
+    let mut config = files::empty(limits());
+    config.instrument.push(table(json!({
+        "symbol": "ACME",
+        "tick": "0.01",
+        "lot": "1",
+        "quantity_max": "1000",
+        "price_max": "100",
+        "base": "X",
+        "quote": "USD",
+    })));
+    config.firm.push(table(json!({"number": 1})));
+    config.account.push(table(json!({"firm": 1, "name": "A"})));
+    config
 }
 
 /// Commands of clients that this host has received.
@@ -89,7 +83,7 @@ impl Inputs for Offers {
         let mut taken = 0;
         for ticket in self.0.iter().take(BATCH_COMMANDS_MAX) {
             let head = CommandHead {
-                gateway: 1.into(),
+                gateway: GATEWAY.into(),
                 conn_generation: (*ticket).into(),
                 ..CommandHead::ZERO
             };
@@ -115,6 +109,13 @@ impl Inputs for Offers {
 pub struct Answers {
     slot: Event,
     pub given: Vec<(u32, u64)>,
+    pub(crate) of_operator: Vec<Answer>,
+}
+
+impl Answers {
+    pub(crate) fn new() -> Self {
+        Self { slot: Event::new_zeroed(), given: Vec::new(), of_operator: Vec::new() }
+    }
 }
 
 impl Sink for Answers {
@@ -128,8 +129,25 @@ impl Sink for Answers {
 
     fn publish(&mut self) {
         let ticket = self.slot.head.conn_generation.get();
-        if ticket != 0 && self.slot.get::<j::AdminAnswer>().is_some() {
-            self.given.push((ticket, self.slot.head.seq.get()));
+        let seq = self.slot.head.seq;
+        let plain = self.slot.get().map(|&j::AdminAnswer { result, affected }| j::AdminFinished {
+            seq,
+            result,
+            affected,
+            ..j::AdminFinished::ZERO
+        });
+        let Some(finished) = plain.or(self.slot.get().copied()) else { return };
+        match self.slot.conn().map(|conn| conn.gateway) {
+            Some(GATEWAY) => self.given.push((ticket, seq.get())),
+            // As the first gateway does.
+            Some(OPERATOR) => self.of_operator.push(Answer {
+                ticket,
+                result: finished.result.known().unwrap(),
+                affected: finished.affected.get(),
+                seq: finished.seq.get(),
+                repeated: finished.repeated.known() == Some(Boolean::True),
+            }),
+            _ => {}
         }
     }
 }
@@ -242,10 +260,25 @@ pub struct Begin<'a> {
 }
 
 impl Life {
+    /// A host without an admin service, whose reference data is fixed.
     pub fn begin(of: &Begin<'_>) -> Result<Self, String> {
+        let reference_data = config().reference_data().unwrap();
+        Self::open(of, SEGMENT_BYTES, |log| Partition::new(limits(), log, reference_data))
+    }
+
+    /// A host as the server starts it: its admin service begins each term.
+    pub(super) fn administered(of: &Begin<'_>, has_operator: bool) -> Result<Self, String> {
+        let segment_bytes = if has_operator { OPERATED_SEGMENT_BYTES } else { SEGMENT_BYTES };
+        Self::open(of, segment_bytes, |log| Partition::administered(limits(), log))
+    }
+
+    fn open(
+        of: &Begin<'_>,
+        segment_bytes: u64,
+        partition: impl FnOnce(Replica<SimDisk>) -> Partition<Replica<SimDisk>>,
+    ) -> Result<Self, String> {
         let said = |error: &dyn std::fmt::Display| format!("{error:#}");
-        let settings =
-            Settings { partition: 1, durability: of.durability, segment_bytes: SEGMENT_BYTES };
+        let settings = Settings { partition: 1, durability: of.durability, segment_bytes };
         let of_feed = storage::derived::feed_history::Settings::new(1, 1);
         let begun = recovery::start(of.disk, &data(), limits(), settings, of_feed);
         let mut begun = begun.map_err(|error| said(&error))?;
@@ -304,9 +337,9 @@ impl Life {
         );
         Ok(Self {
             disk: of.disk.clone(),
-            partition: Partition::new(limits(), replica, reference_data()),
+            partition: partition(replica),
             offers: Offers::default(),
-            answers: Answers { slot: Event::new_zeroed(), given: Vec::new() },
+            answers: Answers::new(),
             to_replica,
             from_replica,
             shadow,
@@ -367,6 +400,10 @@ impl Life {
             on_batch(&batch)?;
         }
         Ok(())
+    }
+
+    pub(super) fn shadow_engine(&self) -> &Engine {
+        self.shadow.engine()
     }
 
     /// Last sequence and state hash of both engines.

@@ -1,5 +1,6 @@
 //! What everybody must agree on.
 
+use crate::cluster::host::GATEWAY;
 use engine::log::BatchRef;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::Transfer;
@@ -43,7 +44,8 @@ impl Truth {
         for (seq, command) in (first_seq..).zip(batch.commands()) {
             let Ok((transfer, ..)) = Transfer::decode(command) else { continue };
             let ticket = transfer.head.conn_generation.get();
-            if ticket != 0 && self.commands.insert(ticket, seq).is_some() {
+            if transfer.head.gateway.get() == GATEWAY && self.commands.insert(ticket, seq).is_some()
+            {
                 return Err(format!("command {ticket} was executed twice"));
             }
         }

@@ -1,5 +1,5 @@
 //! A world on a disk with faults: the real journal, segment allocator, outboxes and snapshots,
-//! started like a process by `server/startup/mod.rs`.
+//! started like a process by `server/startup/standby.rs`.
 //!
 //! The steps of the world replace the thread that allocates segments and the ring that carries
 //! writes; each takes a random number of steps. A life has at most one disk fault, at a random
@@ -21,7 +21,7 @@ const BLOCK: u64 = 4096;
 /// Bytes before the output of `Engine::save` in a snapshot file.
 const SNAPSHOT_HEADER_BYTES: usize = 64;
 /// Small, so that segments are soon reused; the longest batch of a run fits.
-const SEGMENT_BYTES: u64 = 4 * BLOCK;
+const SEGMENT_BYTES: u64 = 8 * BLOCK;
 /// Feed messages in one file of the history.
 const FEED_FILE_MESSAGES: u64 = 40;
 

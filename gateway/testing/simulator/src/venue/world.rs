@@ -1,34 +1,38 @@
 //! The simulated venue: all real parts except the kernel, on one thread, over several lives. Its
 //! storage is a [`Store`]: `fake.rs` or `real.rs`.
 
+use crate::administration::files::{self, table};
+use crate::administration::node::{Caller, Node, Setup};
+use crate::administration::operator::Operator;
+use crate::administration::{AdminFault, Summary};
 use crate::stop::caught;
 use crate::venue::abuser::{self, ABUSERS, Abuser};
 use crate::venue::checks;
 use crate::venue::client::{self, CLIENTS, Client, LISTENERS};
 use crate::venue::history::{Batch, End, History, ReadWitness, Start, Witness};
 use acceptors::admission::transport_limits;
-use acceptors::auth::{Checker, Secret, auth_way};
+use acceptors::auth::{Checker, Secret, auth_way, auth_ways_of};
 use acceptors::back_pressure::{Health, StallWatch};
 use acceptors::command_ring::CommandReceivers;
 use acceptors::order_entry::connection::{ConnectionLimits, WireProtocol};
 use acceptors::order_entry::{Gateway, Settings};
-use argon2::{Algorithm, Argon2, Params, PasswordHasher, Version};
+use acceptors::reference::Reference;
 use codecs::trading_day::TradingDay;
+use config::Config;
 use engine::log::simulated::Dice;
 use engine::{Engine, Event, Limits, Log, Partition, ReferenceData};
 use feed::publisher::{Lines, Publisher};
 use marketdata::packer::Packer;
 use net::stream::sim::SimNet;
 use net::{StreamTransport, TransportLimits};
-use sbe_schemas::header::{Message, fill_text};
-use sbe_schemas::journal as j;
-use sbe_schemas::types::{Decimal8, Phase, Protocol};
+use serde_json::json;
+use service::Inbound;
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::path::Path;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use storage::derived::feed_history::{HistoryReader, Limit, Stored};
 use storage::derived::outbox::Outboxes;
@@ -43,6 +47,8 @@ const CONNECTIONS_MAX: u16 = 16;
 const STALL_NS: u64 = 10_000_000;
 /// Five steps share a packet of the feed, in a quarter of the lives.
 const PACING_NS: u64 = 5_000_000;
+/// A part of an import must fit the small segments.
+const PART_ACCOUNTS_MAX: u64 = 10;
 
 /// Events of a run. Chances are per step, out of 1000.
 #[derive(Clone, Copy, Debug)]
@@ -157,38 +163,45 @@ pub struct Cast {
     pub venue: String,
 }
 
+/// Where a process gets its reference data.
+enum ReferenceSource {
+    /// The admin service merges it, as in the server.
+    File(Box<Config>),
+    Fixed(Box<Cast>),
+}
+
 /// Sessions of the random clients, and of hostile ones if there are any.
 pub fn random_cast(abusers: usize) -> Cast {
-    let instruments = ["ACME", "BTC-USD"].map(|symbol| j::InstrumentDefine {
-        symbol: fill_text(symbol.as_bytes()).unwrap(),
-        tick_size: Decimal8::new(1_000_000),
-        lot_size: Decimal8::new(100_000_000),
-        quantity_max: Decimal8::new(100_000_000_000_000),
-        // All clients trade around 10. Without a price limit each start would spend most of its
-        // time on memory for prices that never occur.
-        price_max: Decimal8::new(1000 * 100_000_000),
-        phase: Phase::Continuous.into(),
-        ..j::InstrumentDefine::ZERO
+    let config = random_config(abusers);
+    let (reference_data, secrets) = (config.reference_data().unwrap(), config.secrets().unwrap());
+    Cast { reference_data, secrets, venue: config.venue.comp_id }
+}
+
+fn random_config(abusers: usize) -> Config {
+    let mut config = files::empty(limits());
+    config.venue.comp_id = "VENUE".into();
+    // All clients trade around 10. Without a price limit each start would spend most of its time
+    // on memory for prices that never occur.
+    config.instrument.extend(["ACME", "BTC-USD"].map(|symbol| {
+        table(json!({
+            "symbol": symbol,
+            "tick": "0.01",
+            "lot": "1",
+            "quantity_max": "1000000",
+            "price_max": "1000",
+        }))
+    }));
+    let hash = files::password_hash("secret");
+    let by_password = |comp_id: String| table(json!({"comp_id": comp_id, "password_hash": hash}));
+    let healthy = (0..CLIENTS).map(|n| match client::width(n) {
+        None => by_password(client::comp_id(n)),
+        Some(_) => {
+            let key = format!("text:{}", String::from_utf8(client::key(n)).unwrap());
+            table(json!({"comp_id": client::comp_id(n), "protocol": "sbe", "hmac_key": key}))
+        }
     });
-    let session = |comp_id: String, protocol: Protocol| j::SessionDefine {
-        comp_id: fill_text(comp_id.as_bytes()).unwrap(),
-        protocol: protocol.into(),
-        ..j::SessionDefine::ZERO
-    };
-    let healthy = (0..CLIENTS).map(|n| session(client::comp_id(n), protocol(n)));
-    let others = (0..abusers).map(|n| session(abuser::comp_id(n), Protocol::Fix44));
-    let venue = j::VenueDefine {
-        heartbeat_min_s: 1.into(),
-        heartbeat_max_s: 60.into(),
-        ..j::VenueDefine::ZERO
-    };
-    let reference_data = ReferenceData {
-        venue,
-        instruments: instruments.to_vec(),
-        sessions: healthy.chain(others).collect(),
-        ..ReferenceData::default()
-    };
-    Cast { reference_data, secrets: secrets(), venue: "VENUE".into() }
+    config.session = healthy.chain((0..abusers).map(abuser::comp_id).map(by_password)).collect();
+    config
 }
 
 /// Stores every published packet.
@@ -203,6 +216,8 @@ impl Lines for Wire {
 
 /// A life of the process.
 struct Life<S: Store> {
+    /// `None`: the reference data is fixed.
+    node: Option<Node>,
     net: SimNet,
     gateway: Gateway,
     partition: Partition<Witness<S::Log>>,
@@ -239,7 +254,10 @@ pub struct World<S: Store> {
     now: u64,
     store: S,
     life: Option<Life<S>>,
-    cast: Cast,
+    source: ReferenceSource,
+    operator: Option<Operator>,
+    /// The version of the operator's file that the process has loaded.
+    file_version: u32,
     clients: Vec<Box<dyn Client>>,
     abusers: Vec<Abuser>,
     history: History,
@@ -254,7 +272,11 @@ impl<S: Store> World<S> {
             now: START_NS,
             store,
             life: None,
-            cast: random_cast(if plan.abuse { ABUSERS } else { 0 }),
+            source: ReferenceSource::File(
+                random_config(if plan.abuse { ABUSERS } else { 0 }).into(),
+            ),
+            operator: None,
+            file_version: 0,
             clients: client::all(seed),
             abusers: if plan.abuse { abuser::all(seed) } else { Vec::new() },
             history: History::default(),
@@ -264,10 +286,7 @@ impl<S: Store> World<S> {
 
     /// Runs the plan, lets all clients catch up, and checks everything.
     pub fn run(mut self) -> Result<Ended<S>, String> {
-        let played = caught(|| self.play());
-        self.life = None;
-        self.history.clients = self.clients.iter().map(|client| client.told().clone()).collect();
-        played.and_then(|()| caught(|| checks::all(&self.history)))?;
+        self.play_and_check()?;
         let seq = self.history.committed_seq();
         let slowest = self.clients.iter().map(|client| client.slowest_answer_ns()).max();
         Ok(Ended {
@@ -278,6 +297,21 @@ impl<S: Store> World<S> {
             history: self.history,
             store: self.store,
         })
+    }
+
+    /// The same while an operator administers the venue.
+    #[doc(hidden)]
+    pub fn run_with_operator(mut self, planted: Option<AdminFault>) -> Result<Summary, String> {
+        self.operator = Some(Operator::new(self.dice.roll(), PART_ACCOUNTS_MAX, planted));
+        self.play_and_check()?;
+        Ok(self.operator.expect("it was set").summary)
+    }
+
+    fn play_and_check(&mut self) -> Result<(), String> {
+        let played = caught(|| self.play());
+        self.life = None;
+        self.history.clients = self.clients.iter().map(|client| client.told().clone()).collect();
+        played.and_then(|()| caught(|| checks::all(&self.history)))
     }
 
     fn play(&mut self) -> Result<(), String> {
@@ -319,6 +353,10 @@ impl<S: Store> World<S> {
     /// Runs one millisecond of a life, or of a start.
     fn step(&mut self, trading: bool) -> Result<(), String> {
         self.now += 1_000_000;
+        let is_outdated = |it: &Operator| it.file_version() > self.file_version;
+        if self.life.is_some() && self.operator.as_ref().is_some_and(is_outdated) {
+            self.end_life();
+        }
         let done = match &self.life {
             Some(_) => caught(|| self.live(trading)),
             None => caught(|| self.begin_life()),
@@ -340,7 +378,15 @@ impl<S: Store> World<S> {
         self.keep_snapshot(begun.start.from);
         let number = self.history.starts.len();
         let (seed, slots) = (self.dice.roll(), self.plan.event_slots);
-        self.life = Some(Life::new(begun, number, seed, slots, &self.cast));
+        self.file_version = self.operator.as_ref().map_or(0, Operator::file_version);
+        let source = match (&self.source, &self.operator) {
+            (ReferenceSource::File(config), Some(_)) => {
+                &ReferenceSource::File(files::operated(*config.clone(), self.file_version).into())
+            }
+            (source, _) => source,
+        };
+        let planted = self.operator.as_ref().and_then(Operator::planted);
+        self.life = Some(Life::new(begun, number, seed, slots, source, planted));
         self.clients.iter_mut().for_each(|client| client.begin_life(number));
         Ok(())
     }
@@ -382,7 +428,7 @@ impl<S: Store> World<S> {
         life.gateway.receive(now);
         while life.checker.turn() {}
         self.store.carry(&mut life.partition.log_mut().log)?;
-        life.decide(now);
+        life.decide(now)?;
         let waits = !life.partition.is_idle() || self.store.is_busy(&life.partition.log().log);
         life.stall.look(now, life.partition.engine().seq(), waits, &life.health);
         self.store.carry(&mut life.partition.log_mut().log)?;
@@ -394,7 +440,35 @@ impl<S: Store> World<S> {
             life.shadow_engine.turn().map_err(|stop| stop.to_string())?;
             self.keep_snapshot(life.shadow_engine.engine().seq());
         }
+        self.administer(life, trading)
+    }
+
+    /// A step of the admin service, and of the operator.
+    fn administer(&mut self, life: &mut Life<S>, is_working: bool) -> Result<(), String> {
+        let Some(node) = &mut life.node else { return Ok(()) };
+        node.turn(self.now, life.shadow_engine.engine());
+        let Some(operator) = &mut self.operator else { return Ok(()) };
+        for (caller, json) in std::mem::take(&mut node.replies) {
+            let Caller::Operator(number) = caller else { unreachable!("it has no peers") };
+            operator.on_reply(number, json)?;
+        }
+        for (number, line) in operator.turn(is_working) {
+            node.submit(Caller::Operator(number), Inbound::from_line(&line));
+        }
+        if node.leads() && operator.revoked_password().is_some_and(|it| node.accepts(it)) {
+            return Err("a revoked credential has logged on".into());
+        }
         Ok(())
+    }
+
+    fn check_administration(&mut self) -> Result<(), String> {
+        let life = self.life.as_mut().expect("it is settled");
+        let (Some(operator), Some(node)) = (&self.operator, &mut life.node) else { return Ok(()) };
+        operator.check(life.partition.engine(), std::iter::once(node.store()))?;
+        match node.accepts(operator.generation()) {
+            true => Ok(()),
+            false => Err("a confirmed change is lost: the last password is not accepted".into()),
+        }
     }
 
     /// Records the snapshot of this sequence if it exists and is new.
@@ -428,7 +502,7 @@ impl<S: Store> World<S> {
             if quiet == 30 {
                 self.history.end = Some(self.look_at_the_end());
                 self.history.kept_feed = self.read_kept_feed()?;
-                return Ok(());
+                return self.check_administration();
             }
         }
         let clients: Vec<_> = self.clients.iter().map(|client| client.describe()).collect();
@@ -442,6 +516,7 @@ impl<S: Store> World<S> {
             client.is_on() && engine.sessions().get(n).is_some_and(|s| client.expects(s.next_out))
         };
         self.clients.iter().map(Box::as_ref).enumerate().all(knows_all)
+            && self.operator.as_ref().is_none_or(Operator::is_done)
             && life.partition.is_idle()
             && life.partition.packet_held_until().is_none()
             && !self.store.is_busy(&life.partition.log().log)
@@ -477,7 +552,16 @@ impl<S: Store> World<S> {
 impl<S: Store> World<S> {
     /// A world without clients: the test connects and moves the clock.
     pub fn of_cast(seed: u64, cast: Cast, store: S) -> Self {
-        Self { cast, clients: Vec::new(), ..Self::new(seed, Plan::default(), store) }
+        let source = ReferenceSource::Fixed(cast.into());
+        Self { source, clients: Vec::new(), ..Self::new(seed, Plan::default(), store) }
+    }
+
+    /// The same with an admin service that merges this file. The world sets its `[limits]`.
+    #[doc(hidden)]
+    pub fn of_config(seed: u64, mut config: Config, store: S) -> Self {
+        files::resize(&mut config, limits());
+        let source = ReferenceSource::File(config.into());
+        Self { source, clients: Vec::new(), ..Self::new(seed, Plan::default(), store) }
     }
 
     pub fn now(&self) -> u64 {
@@ -516,7 +600,8 @@ impl<S: Store> Life<S> {
         number: usize,
         seed: u64,
         event_slots: usize,
-        cast: &Cast,
+        from: &ReferenceSource,
+        planted: Option<AdminFault>,
     ) -> Self {
         let net = SimNet::new(seed);
         let sizes = TransportLimits {
@@ -530,12 +615,19 @@ impl<S: Store> Life<S> {
         }
         let (outbox_client, outbox_server) = outbox_way(usize::from(CONNECTIONS_MAX));
         let (checkpoints, hot) = rtrb::RingBuffer::new(64);
-        let (auth_client, checker) = auth_way(cast.secrets.clone());
+        let reference = Arc::<Reference>::default();
+        let (venue, (auth_client, checker)) = match from {
+            ReferenceSource::Fixed(cast) => (&cast.venue, auth_way(cast.secrets.clone())),
+            ReferenceSource::File(config) => {
+                let (mut clients, checker) = auth_ways_of(Arc::clone(&reference), 1);
+                (&config.venue.comp_id, (clients.remove(0), checker))
+            }
+        };
         let (events, mut readers) = event_ring(event_slots, 2, Event::new_zeroed());
         let (feed_reader, gateway_reader) = (readers.pop().unwrap(), readers.pop().unwrap());
         let mut rings = CommandReceivers::default();
         let mut gateway = Gateway::new(
-            settings(&cast.venue),
+            settings(venue),
             Box::new(transport),
             CONNECTIONS_MAX,
             rings.add(),
@@ -549,11 +641,21 @@ impl<S: Store> Life<S> {
         let released = Arc::clone(&keeping.released);
         let read = Rc::default();
         let source = ReadWitness { source, life: number, given: Rc::clone(&read) };
-        let mut partition =
-            Partition::new(limits(), Witness::new(log, number), cast.reference_data.clone());
+        let log = Witness::new(log, number);
+        let (mut partition, node) = match from {
+            ReferenceSource::Fixed(cast) => {
+                (Partition::new(limits(), log, cast.reference_data.clone()), None)
+            }
+            ReferenceSource::File(config) => {
+                gateway.follow_reference(Arc::clone(&reference));
+                let setup = Setup { config: *config.clone(), cluster: None, reference, planted };
+                (Partition::administered(limits(), log), Some(connect(setup, seed, &mut gateway)))
+            }
+        };
         let is_paced = seed.is_multiple_of(4);
         partition.pace_feed(if is_paced { PACING_NS } else { 0 });
         Self {
+            node,
             net,
             gateway,
             partition,
@@ -583,9 +685,9 @@ impl<S: Store> Life<S> {
     }
 
     /// The engine's part of a turn, as in `server/threads.rs`.
-    fn decide(&mut self, now: u64) {
-        if self.partition.turn(now, &mut self.rings, &mut self.events) > 0 {
-            self.partition.turn(now, &mut self.rings, &mut self.events);
+    fn decide(&mut self, now: u64) -> Result<(), String> {
+        if self.turn_partition(now)? > 0 {
+            self.turn_partition(now)?;
         }
         assert!(self.partition.refused().is_none());
         let released = self.released.swap(0, Ordering::Relaxed);
@@ -595,7 +697,26 @@ impl<S: Store> Life<S> {
         if let Some(checkpoint) = self.partition.take_checkpoint() {
             self.checkpoints.push(checkpoint).unwrap();
         }
+        Ok(())
     }
+
+    fn turn_partition(&mut self, now: u64) -> Result<usize, String> {
+        let done = self.partition.turn(now, &mut self.rings, &mut self.events);
+        if let Some(node) = &mut self.node {
+            if node.has_lost_lead(&self.partition) {
+                *node =
+                    connect(node.setup(), now + self.partition.engine().seq(), &mut self.gateway);
+            }
+            node.serve_partition(&mut self.partition, true, now)?;
+        }
+        Ok(done)
+    }
+}
+
+fn connect(setup: Setup, seed: u64, gateway: &mut Gateway) -> Node {
+    let (node, answers) = Node::new(setup, seed);
+    gateway.answers(answers);
+    node
 }
 
 fn settings(venue: &str) -> Settings {
@@ -620,28 +741,4 @@ fn settings(venue: &str) -> Settings {
         currencies: HashMap::new(),
         trading_day: TradingDay::default(),
     }
-}
-
-fn secrets() -> HashMap<[u8; 24], Secret> {
-    static HASH: OnceLock<String> = OnceLock::new();
-    let password_hash = HASH.get_or_init(|| {
-        let cheap = Params::new(8, 1, 1, None).unwrap();
-        let argon = Argon2::new(Algorithm::Argon2id, Version::V0x13, cheap);
-        argon.hash_password(b"secret").unwrap().to_string()
-    });
-    let of = |n| {
-        let by_password = Secret::Password { username: None, password_hash: password_hash.clone() };
-        let secret = client::width(n).map_or(by_password, |_| Secret::Hmac(client::key(n)));
-        (fill_text::<24>(client::comp_id(n).as_bytes()).unwrap(), secret)
-    };
-    let by_password = Secret::Password { username: None, password_hash: password_hash.clone() };
-    let abuser = |n| {
-        let comp_id = abuser::comp_id(n);
-        (fill_text::<24>(comp_id.as_bytes()).unwrap(), by_password.clone())
-    };
-    (0..CLIENTS).map(of).chain((0..ABUSERS).map(abuser)).collect()
-}
-
-fn protocol(client: usize) -> Protocol {
-    if client::width(client).is_some() { Protocol::Sbe } else { Protocol::Fix44 }
 }

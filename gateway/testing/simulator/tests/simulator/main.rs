@@ -11,6 +11,7 @@
 )]
 
 mod abuse;
+mod administration;
 mod binary_session;
 mod cluster;
 mod disk_fails;

@@ -1,9 +1,13 @@
 //! Hosts, network and clients in steps of a millisecond.
 
+mod admin;
 mod incidents;
 
 pub use incidents::Incident;
 
+use self::admin::Administration;
+use crate::administration::operator::Operator;
+use crate::administration::{AdminFault, Summary};
 use crate::cluster::host::{Begin, Journals, Life, copy, data};
 use crate::cluster::network::{Faults, Network};
 use crate::cluster::truth::Truth;
@@ -23,6 +27,8 @@ use sys::fs::sim_disk::{Fault, Lie, SimDisk};
 const HOSTS: usize = 3;
 const START_NS: u64 = 1_700_000_000_000_000_000;
 const MS: u64 = 1_000_000;
+/// The larger parts of an import need several batches, so that a failover can interrupt them.
+const PART_ACCOUNTS_MAX: u64 = 160;
 
 /// Messages of a host that has found its own data damaged.
 const DAMAGE: [&str; 5] = [
@@ -171,6 +177,7 @@ struct Host {
 }
 
 pub struct World {
+    seed: u64,
     plan: Plan,
     dice: Dice,
     now: u64,
@@ -205,6 +212,7 @@ impl World {
             hosts.iter().for_each(|host| host.disk.lie(Lie::Sync));
         }
         Self {
+            seed,
             plan,
             dice,
             now: 0,
@@ -222,11 +230,24 @@ impl World {
     }
 
     pub fn run(mut self) -> Result<Ended, String> {
+        self.play(&mut Administration::new(self.seed, None))
+    }
+
+    /// The same while an operator administers the venue.
+    #[doc(hidden)]
+    pub fn run_with_operator(mut self, planted: Option<AdminFault>) -> Result<Summary, String> {
+        let operator = Operator::new(self.seed, PART_ACCOUNTS_MAX, planted);
+        let mut admin = Administration::new(self.seed, Some(operator));
+        self.play(&mut admin)?;
+        Ok(admin.operator.expect("it was given").summary)
+    }
+
+    fn play(&mut self, admin: &mut Administration) -> Result<Ended, String> {
         for _ in 0..self.plan.steps {
             self.misfortune();
             self.continue_incident()?;
             self.trading = !self.plan.begun_by_one || self.now > 800;
-            self.step()?;
+            self.step(admin)?;
             // Three times in the second half.
             if self.now > self.plan.steps / 2 && self.now.is_multiple_of(self.plan.steps / 8) {
                 self.upgrade(self.now as usize % HOSTS);
@@ -243,8 +264,9 @@ impl World {
         for n in 0..HOSTS {
             self.upgrade(n); // Who was away until now.
         }
-        self.settle()?;
+        self.settle(admin)?;
         self.check()?;
+        self.check_administration(admin)?;
         self.ended.answered = self.truth.answered;
         self.ended.leaders = self.truth.leaders();
         self.ended.caught_up = self.used.load(Ordering::Relaxed);
@@ -370,8 +392,9 @@ impl World {
         }
     }
 
-    fn step(&mut self) -> Result<(), String> {
+    fn step(&mut self, admin: &mut Administration) -> Result<(), String> {
         self.now += 1;
+        self.administer(admin, self.now <= self.plan.steps);
         while let Some(message) = self.network.receive(self.now) {
             if self.plan.planted == Some(Planted::ConfirmsEarly)
                 && let Some(answer) = confirm(&message).filter(|_| self.dice.hits(300))
@@ -390,7 +413,7 @@ impl World {
             }
             let mut turned = Ok(());
             let said = caught(|| {
-                turned = self.turn(n);
+                turned = self.turn(n, admin);
                 Ok(())
             });
             // `turn` reports what must not happen; a process may end in other ways.
@@ -412,7 +435,7 @@ impl World {
     }
 
     /// One turn of a host. A panic is the end of its process.
-    fn turn(&mut self, n: usize) -> Result<(), String> {
+    fn turn(&mut self, n: usize, admin: &mut Administration) -> Result<(), String> {
         let (id, now) = (self.hosts[n].id, START_NS + self.now * MS + self.hosts[n].clock_ahead);
         let runs = self.hosts[n].life.is_some();
         assert!(!(runs && self.hosts[n].disk.is_dead()), "the process has died");
@@ -439,20 +462,22 @@ impl World {
             let rules = self.hosts[n].rules;
             let begin =
                 Begin { host: n, id, hosts, disk, durability, journals, used, joins, rules };
-            let begun = Life::begin(&begin).unwrap_or_else(|error| panic!("{error}"));
-            self.hosts[n].life = Some(begun);
+            let begun = Life::administered(&begin, admin.operator.is_some());
+            self.hosts[n].life = Some(begun.unwrap_or_else(|error| panic!("{error}")));
+            self.start_service(n, admin);
         }
         // It is connected to all of the others.
         let (name, known) = (format!("host{}", n + 1), self.hosts[n].rules);
         let forgets = self.plan.planted == Some(Planted::ForgetsOldPrograms);
         let rules = if forgets { RULES_VERSION } else { known };
-        let (address, reads_answers) = (String::new(), false);
+        let (address, reads_answers) = (admin::address(n), false);
         let hello = Hello { id, name, address, rules, reads_answers, ..Hello::default() };
         let lives = self.hosts.iter().filter_map(|host| host.life.as_ref());
         lives.for_each(|life| life.shared.hello(hello.clone()));
         self.share_clock(n);
         let life = self.hosts[n].life.as_mut().expect("it has begun");
-        if life.partition.is_live() && self.trading {
+        let has_account = life.partition.engine().risk().accounts().count() > 0;
+        if life.partition.is_live() && has_account && self.trading {
             for _ in 0..self.dice.below(4) {
                 life.offers.0.push(self.truth.send(self.now));
             }
@@ -463,6 +488,7 @@ impl World {
         let has_answered = !life.answers.given.is_empty();
         for (ticket, seq) in life.answers.given.drain(..) {
             self.truth.answer(self.now, id, ticket, seq)?;
+            admin.on_client_answer(ticket)?;
             self.answers.push((ticket, seq));
         }
         let replica = life.partition.log();
@@ -500,11 +526,11 @@ impl World {
             self.hosts[n].needs_copy = true;
             panic!("it starts again with a copy (planned)");
         }
-        Ok(())
+        self.turn_service(n, now, admin)
     }
 
     /// Ends all faults and waits until every host has everything.
-    fn settle(&mut self) -> Result<(), String> {
+    fn settle(&mut self, admin: &mut Administration) -> Result<(), String> {
         self.network.faults = Faults::default();
         self.network.cuts.clear();
         for host in &mut self.hosts {
@@ -513,16 +539,19 @@ impl World {
         }
         let answered = self.truth.answered;
         for _ in 0..20_000 {
-            self.step()?;
+            self.step(admin)?;
             // A command must succeed before they all come to rest.
             self.trading &= self.truth.answered == answered;
+            if self.trading || !admin.is_done() {
+                continue;
+            }
             let states: Vec<_> =
                 self.hosts.iter().filter_map(|host| Some(host.life.as_ref()?.states())).collect();
             let same = states.len() == HOSTS && states.iter().flatten().all(|s| *s == states[0][0]);
             let life = self.hosts[0].life.as_ref();
             let newest =
                 life.map(|life| life.partition.engine().rules()) == Some(RULES_VERSION.into());
-            if same && newest && !self.trading {
+            if same && newest {
                 return Ok(());
             }
         }
@@ -531,7 +560,8 @@ impl World {
             Some((life.states(), life.partition.log().describe()))
         };
         let hosts: Vec<_> = self.hosts.iter().map(said).collect();
-        Err(format!("the hosts never agree: {hosts:#?}"))
+        let pending = admin.operator.as_ref().map(Operator::describe);
+        Err(format!("the hosts never agree: {hosts:#?}, pending: {pending:?}"))
     }
 
     fn check(&mut self) -> Result<(), String> {
