@@ -83,7 +83,9 @@ impl Core {
     ) -> Handled<Response> {
         let (request, command) = (&parsed.request, parsed.command().expect("it is a command"));
         if !command.is_permitted(role) {
-            return self.forbid(parsed, author).await;
+            let error = format!("this command needs the role {}", json!(command.role()));
+            let describe = |it: &Parsed| describe(it.command().expect("it is a command"));
+            return self.forbid(parsed, author, error, describe).await;
         }
         let is_change = matches!(
             command,
@@ -123,9 +125,13 @@ impl Core {
     }
 
     /// Rejects a command that the caller's role does not permit.
-    async fn forbid(&self, parsed: &Arc<Parsed>, author: String) -> Handled<Response> {
-        let role = parsed.command().expect("it is a command").role();
-        let error = format!("this command needs the role {}", json!(role));
+    pub(crate) async fn forbid(
+        &self,
+        parsed: &Arc<Parsed>,
+        author: String,
+        error: String,
+        describe: impl FnOnce(&Parsed) -> (String, Fields) + Send + 'static,
+    ) -> Handled<Response> {
         let response = Response::rejected(AdminResult::Forbidden, error);
         if parsed.request.dry_run {
             return Ok(response);
@@ -136,7 +142,7 @@ impl Core {
         // Logged under an id of its own, so that it does not use up another caller's.
         let (id, original) = (self.fixed.host.random_id(), Arc::clone(parsed));
         let header = move || {
-            let (name, mut arguments) = describe(original.command().expect("it is a command"));
+            let (name, mut arguments) = describe(&original);
             bounds::bound_arguments(&mut arguments, FORBIDDEN_BYTES_MAX);
             Header::new(&id, &author, (name, arguments), &())
         };
@@ -146,7 +152,7 @@ impl Core {
     }
 
     /// Logs a request that has failed validation.
-    async fn reject(
+    pub(crate) async fn reject(
         &self,
         header: Header,
         result: AdminResult,
@@ -295,7 +301,7 @@ impl Core {
                 });
             }
             let mut draft = draft(catalog, engine);
-            draft.rules = Some(catalog.rules);
+            (draft.rules, draft.is_dry_run) = (Some(catalog.rules), dry_run);
             if catalog.store.file_digest.is_none() && draft.file_digest.is_none() {
                 return Err(Box::new(Response::unavailable(
                     "the leader's file is not in the log yet; `drift` shows why",
@@ -330,7 +336,15 @@ impl Core {
             self.state.borrow_mut().withheld.sessions = true;
             self.io.on_catalog(|catalog| catalog.withhold(plan.revoked)).await;
         }
-        let response = self.with_details(self.log(header, plan.steps).await?).await?;
+        let response = match (self.log(header, plan.steps).await?, plan.summary) {
+            (response, Some(summary)) if response.ok => {
+                let published = self.on_engine(|_, _| ()).await;
+                published.map_err(|_| Response::unknown("the venue is still catching up"))?;
+                let data = Some(self.io.work(move || json!(summary)).await);
+                Response { data, ..response }
+            }
+            (response, _) => self.with_details(response).await?,
+        };
         self.restore().await;
         Ok(Response { warnings: plan.warnings, ..response })
     }
@@ -360,7 +374,7 @@ impl Core {
         }
     }
 
-    async fn log(&self, header: Header, mut steps: Vec<Change>) -> Handled<Response> {
+    pub(crate) async fn log(&self, header: Header, mut steps: Vec<Change>) -> Handled<Response> {
         steps.insert(0, header.description);
         let answer = self.submit(Some(header.request), steps).await?;
         self.confirm(answer.seq);
@@ -380,7 +394,7 @@ impl Core {
         let stored = self.on_engine(move |_, engine| engine.admin().requests.at(seq?).cloned());
         let behind = |_| Response::unknown("the venue is still catching up with its log");
         let Some(stored) = stored.await.map_err(behind)? else { return Ok(response) };
-        let entry = self.io.work(move || audit_entry(&stored)).await;
+        let entry = self.io.work(move || audit_entry(&stored).entry).await;
         Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
             .with_problems(entry.problems))
     }
@@ -405,6 +419,7 @@ fn preview(mut plan: Plan) -> Response {
     Response {
         affected: plan.affected as u32,
         changes: plan.changes,
+        data: plan.summary.map(|summary| json!(summary)),
         warnings: plan.warnings,
         changes_omitted,
         ..Response::of(AdminResult::Done)

@@ -24,6 +24,7 @@ pub mod actions;
 mod bounds;
 mod catalog;
 mod commands;
+mod controls;
 pub mod credentials;
 mod host;
 mod io;

@@ -3,19 +3,20 @@
 use super::actions::LEDGER_KINDS;
 use super::{Catalog, Core, Handled, bounds};
 use crate::operator::show;
-use admin::audit::{AuditEntry, Note, decimal, timestamp};
-use admin::entity::{CREDENTIALS, redacted, status_of};
+use admin::audit::{Note, decimal, timestamp};
+use admin::entity::{redacted, status_of};
+use admin::internal::AttributedEntry;
 use admin::request::{LedgerEntry, LedgerKind, PAGE_MAX, Paging};
 use admin::response::{Booking, Page, Table};
 use admin::tables::Role;
 use admin::{Fields, Kind, Query, Response};
 use config::planning::draft::not_found;
+use config::planning::export::export;
 use config::planning::store::{Store, entity, name_of};
 use engine::Engine;
 use engine::state::admin::requests::Request;
 use sbe_schemas::types::AdminResult;
 use serde_json::json;
-use std::ops::Range;
 
 /// Changes in one response, which must fit a message of the log stream.
 pub(super) const CHANGES_MAX: usize = 20_000;
@@ -38,8 +39,7 @@ impl Core {
         let missing = |error: &str| Response::rejected(AdminResult::NotFound, error);
         Ok(match query {
             Query::Show(words, paging) => {
-                let first = position(&paging)? as usize;
-                let table = self.show(words, first..first.saturating_add(limit(&paging)?)).await?;
+                let table = self.show(words, cursor(&paging)?, limit(&paging)?).await?;
                 self.io.work(|| Response::data(table)).await
             }
             Query::Status => Response::data(self.status(author, role).await),
@@ -70,7 +70,8 @@ impl Core {
                     );
                     return Ok(Response::rejected(AdminResult::Invalid, error));
                 }
-                self.io.on_catalog(|catalog| Response::data(export(&catalog.store))).await
+                let tables = self.on_engine(|it, engine| export(&it.store, engine)).await?;
+                self.io.work(|| Response::data(tables)).await
             }
             Query::Audit(paging) => {
                 let (after, limit) = (position(&paging)?, limit(&paging)?);
@@ -96,16 +97,15 @@ impl Core {
     }
 
     /// These rows of a table of the trading state.
-    pub(crate) async fn show(&self, words: String, rows: Range<usize>) -> Handled<Table> {
-        let table = self.read(move |engine| show::table(&words, engine, rows)).await?;
+    async fn show(&self, words: String, first: show::Cursor, limit: usize) -> Handled<Table> {
+        let table = self.read(move |engine| show::table(&words, engine, first, limit)).await?;
         Ok(table.map_err(|error| Response::rejected(AdminResult::Invalid, error))?)
     }
 
     /// `show` from a command line, which has larger pages.
     pub(crate) async fn show_line(&self, words: String, paging: &Paging) -> Handled<Table> {
-        let (first, count) =
-            (position(paging)? as usize, limit_of(paging, show::ROWS_MAX, show::ROWS_MAX)?);
-        self.show(words, first..first + count).await
+        let limit = limit_of(paging, show::ROWS_MAX, show::ROWS_MAX)?;
+        self.show(words, cursor(paging)?, limit).await
     }
 
     pub(crate) async fn read<T: Send + 'static>(
@@ -159,6 +159,11 @@ fn limit_of(paging: &Paging, default: usize, max: usize) -> Handled<usize> {
     })
 }
 
+pub(super) fn cursor(paging: &Paging) -> Handled<show::Cursor> {
+    let cursor = show::Cursor::parse(paging.after.as_deref());
+    Ok(cursor.map_err(|error| Response::rejected(AdminResult::Invalid, error))?)
+}
+
 pub(super) fn position(paging: &Paging) -> Handled<u64> {
     let after = paging
         .after
@@ -187,24 +192,6 @@ fn list(store: &Store, kind: Kind, after: Option<&str>, limit: usize) -> Page<Fi
     }
 }
 
-fn export(store: &Store) -> Fields {
-    let mut tables = Fields::new();
-    for &kind in Kind::ALL {
-        let mut all: Vec<Fields> =
-            store.in_order(kind).into_iter().map(|(_, fields)| fields).collect();
-        all.iter_mut()
-            .for_each(|fields| fields.retain(|name, _| !CREDENTIALS.contains(&name.as_str())));
-        let table = match (all.first(), kind.list_field()) {
-            (None, _) => continue,
-            (Some(only), Some(field)) => only[field].clone(),
-            (Some(only), None) if kind.is_singleton() => json!(only),
-            _ => json!(all),
-        };
-        tables.insert(kind.table().into(), table);
-    }
-    tables
-}
-
 /// A page ends early if it is large, and before a request that has no result yet.
 fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     let (mut items, mut size) = (Vec::<Request>::new(), PageSize::default());
@@ -224,14 +211,15 @@ fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     Page { items, next: None }
 }
 
-pub(super) fn audit_entry(request: &Request) -> AuditEntry {
-    let mut entry = AuditEntry::of(request).expect("a leader wrote the notes");
+pub(super) fn audit_entry(request: &Request) -> AttributedEntry {
+    let AttributedEntry { mut entry, values } =
+        AttributedEntry::of(request).expect("a leader wrote the notes");
     entry.changes_omitted = entry.changes.len().saturating_sub(CHANGES_MAX);
     entry.changes.truncate(CHANGES_MAX);
     // Earlier versions have logged them whole.
     bounds::bound_arguments(&mut entry.arguments, bounds::ARGUMENTS_BYTES_MAX);
     entry.problems.iter_mut().for_each(bounds::shorten_problem);
-    entry
+    AttributedEntry { entry, values }
 }
 
 fn booking(engine: &Engine, reference: String) -> Option<Booking> {

@@ -5,6 +5,7 @@
 use crate::bounds::check_size;
 use crate::operator::cluster::ClusterCommand;
 use crate::reply::Reply;
+use admin::internal::Control;
 use admin::request::Paging;
 use admin::words::{market_command, paging};
 use admin::{Caller, Command, Fields, Kind, Operation, Request, Response};
@@ -35,7 +36,7 @@ pub(crate) enum Source {
 pub(crate) struct Parsed {
     /// As it was sent, because a leader of another version parses the text itself.
     pub(crate) request: Request,
-    /// The meaning of [`Operation::Words`].
+    /// The meaning of [`Operation::Words`], unless the caller may not send them.
     pub(crate) line: Option<Line>,
     pub(crate) is_large: bool,
 }
@@ -54,6 +55,8 @@ pub(crate) enum Line {
     Reload(Kind),
     Show(String, Paging),
     Market(Command),
+    /// The only line that an admin key may send.
+    Control(Control),
     /// The leader rejects it, unless it has a newer version.
     Invalid(String),
 }
@@ -150,9 +153,9 @@ fn decode<T: DeserializeOwned>(json: &[u8]) -> Result<T, Reply> {
 impl Parsed {
     fn new(request: Request, bytes: usize) -> Arc<Self> {
         let line = match (&request.operation, &request.caller) {
-            (Operation::Words(_), Caller::Token(_))
-            | (Operation::Command(_) | Operation::Query(_), _) => None,
             (Operation::Words(text), Caller::Local(_)) => Some(Line::parse(text)),
+            (Operation::Words(text), Caller::Token(_)) => Line::control(text),
+            (Operation::Command(_) | Operation::Query(_), _) => None,
         };
         Arc::new(Self { request, line, is_large: bytes > LIGHT_BYTES_MAX })
     }
@@ -184,8 +187,13 @@ impl Line {
                 let (options, words): (Vec<_>, Vec<_>) = words.iter().copied().partition(is_option);
                 paging(&options).map_or_else(Self::invalid, |it| Self::Show(words.join(" "), it))
             }
-            _ => market_command(text).map_or_else(Self::invalid, Self::Market),
+            _ => Self::control(text)
+                .unwrap_or_else(|| market_command(text).map_or_else(Self::invalid, Self::Market)),
         }
+    }
+
+    fn control(text: &str) -> Option<Self> {
+        Some(Control::parse(text)?.map_or_else(Self::invalid, Self::Control))
     }
 
     fn invalid(error: anyhow::Error) -> Self {

@@ -216,6 +216,9 @@ impl Core {
                 return Ok(Body::Rows(self.show_line(words.clone(), paging).await?));
             }
             (_, Some(Line::Cluster(command)), _) => return Ok(self.cluster_command(command).await),
+            (_, Some(Line::Control(control)), _) => {
+                self.control(parsed, author, role, control.clone()).await?
+            }
             (_, Some(Line::Invalid(error)), _) => invalid(error),
             (_, Some(_), _) => invalid("this command is for one host, and cannot be forwarded"),
             (_, None, _) => Response::of(AdminResult::Forbidden),

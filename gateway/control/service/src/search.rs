@@ -5,9 +5,9 @@
 
 use super::queries::{PageSize, audit_entry, limit, position, shown};
 use super::{Core, Handled, Host};
-use admin::audit::AuditEntry;
+use crate::operator::show;
 use admin::inspect::{LoggedMessage, Messages, Search, Subject};
-use admin::internal::result_name;
+use admin::internal::{AttributedEntry, result_name};
 use admin::response::{Page, Table};
 use admin::{Fields, Key, Kind, Response};
 use codecs::fix::versions::tag_name;
@@ -48,10 +48,13 @@ impl Core {
                 self.read_store(page).await?
             }
             Subject::State(words) => {
-                let first = position(&paging)? as usize;
-                let table = self.show(words, first..first + ROWS_MAX).await?;
-                let rows = move || Response::data(matching_rows(table, first, &needle, limit));
-                self.io.work(rows).await
+                let first = super::queries::cursor(&paging)?;
+                let table = self.read(move |engine| {
+                    matching_rows(|rows| show::table(&words, engine, first, rows), &needle, limit)
+                });
+                let table =
+                    table.await?.map_err(|it| Response::rejected(AdminResult::Invalid, it))?;
+                self.io.work(|| Response::data(table)).await
             }
             Subject::Audit => {
                 let before = if paging.after.is_some() { position(&paging)? } else { u64::MAX };
@@ -108,11 +111,12 @@ fn logged_messages(
     Ok((lines.iter().map(|line| logged_message(line)).collect(), more))
 }
 
-fn short_entry(request: &Request) -> AuditEntry {
-    let mut entry = audit_entry(request);
+fn short_entry(request: &Request) -> AttributedEntry {
+    let mut short = audit_entry(request);
+    let entry = &mut short.entry;
     entry.changes_omitted += entry.changes.len().saturating_sub(ENTRY_CHANGES_MAX);
     entry.changes.truncate(ENTRY_CHANGES_MAX);
-    entry
+    short
 }
 
 fn logged_message(line: &str) -> LoggedMessage {
@@ -162,22 +166,25 @@ fn has_owner(kind: Kind, stored: &[u8], needle: &Needle) -> bool {
     }
 }
 
-/// `first` is the offset of the table's first row.
-fn matching_rows(mut table: Table, first: usize, needle: &Needle, limit: usize) -> Table {
+/// `page` reads so many rows.
+fn matching_rows(
+    page: impl Fn(usize) -> Result<Table, String>,
+    needle: &Needle,
+    limit: usize,
+) -> Result<Table, String> {
     let is_match = |cell: &Value| match cell {
         Value::String(text) => needle.is_in(text),
         Value::Number(number) => needle.is_in(number.to_string()),
         _ => false,
     };
-    for (offset, row) in (first..).zip(std::mem::take(&mut table.rows)) {
-        if table.rows.len() == limit {
-            return Table { more: true, next: Some(offset.to_string()), ..table };
-        }
-        if row.values().any(is_match) {
-            table.rows.push(row);
-        }
+    let mut table = page(ROWS_MAX)?;
+    let matches = (1..).zip(&table.rows).filter(|(_, row)| row.values().any(is_match));
+    // The next page begins after the last match that is returned.
+    if let Some(rows) = matches.map(|(rows, _)| rows).nth(limit - 1) {
+        table = page(rows)?;
     }
-    table
+    table.rows.retain(|row| row.values().any(is_match));
+    Ok(table)
 }
 
 /// The requests before a sequence, newest first. A page ends early if it is large.

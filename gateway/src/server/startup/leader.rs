@@ -87,7 +87,6 @@ impl Leader {
             log: log.readers,
             unsent: feed.unsent.counts(),
             evicted: feed.evicted.counts(),
-            shadow_engine: shadow.asker,
         };
         let mut monitor = Monitor::new(config, health, feed.unsent, feed.evicted, cluster.clone());
         monitor.look(); // Before the first client.

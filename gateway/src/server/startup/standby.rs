@@ -10,7 +10,7 @@ use super::shadow_thread::{Doorbells, SnapshotFeed, spawn_shadow_engine};
 use super::{cluster, consumers, lock_memory};
 use crate::server::administration::{Admin, AdminInputs, Answers, ThisHost, socket};
 use crate::server::config::{Config, Placement};
-use crate::server::operator::{Asker, Question, questions};
+use crate::server::operator::{Question, questions};
 use crate::server::threads::{EnginePart, Flags, Released};
 use ::cluster::venue_log::VenueLog;
 use acceptors::back_pressure::{Health, StallWatch};
@@ -71,7 +71,6 @@ pub(super) struct EdgeEnds {
 
 /// The shadow engine once its thread runs.
 pub(super) struct RunningShadow {
-    pub(super) asker: Asker,
     pub(super) reports: Arc<ReportCounts>,
     /// Until this host leads, it has no feed to send snapshots on.
     pub(super) feed: SyncSender<SnapshotFeed>,
@@ -131,13 +130,14 @@ impl Standby {
         let reports = shadow.engine.counts();
         // A sandbox's logons and controls wait for that thread, often on a busy host.
         let feed = process.run_shadow(config, shadow, &host, questions, simulated.is_none());
+        let _ = process.known.shadow_engine.set(asker);
         Ok(Self {
             host,
             engine,
             admin,
             cluster,
             edge: EdgeEnds { rings, outboxes, answers },
-            shadow: RunningShadow { asker, reports, feed },
+            shadow: RunningShadow { reports, feed },
             log: OpenLog { readers, stream, recovered, snapshot_seq },
             waiting,
         })

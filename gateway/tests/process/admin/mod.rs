@@ -2,12 +2,15 @@
 
 mod asset_names;
 mod bounds;
+mod capacity;
 mod cluster;
 mod commands;
 mod files;
 mod import;
+mod journal;
 mod markets;
 mod outdated_fields;
+mod restrictions;
 mod session_accounts;
 
 use crate::kill::venue::small;
