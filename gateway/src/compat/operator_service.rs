@@ -174,7 +174,8 @@ fn cluster_command(words: &str, shared: Option<&Arc<Shared>>) -> Value {
     let command = ClusterCommand::parse(&words.split_whitespace().collect::<Vec<_>>());
     delaying_restart(shared.filter(|_| matches!(command, ClusterCommand::Change(_))), || {
         let change = match cluster::begin(&command, shared.map(Arc::as_ref)) {
-            Begun::Finished(body) => return body.into_json(),
+            Begun::Rejected(response) => return json!(response),
+            Begun::Overview(overview) => return HostReply::Cluster(*overview).into_json(),
             Begun::Pending(change) => change,
         };
         let since = Instant::now();

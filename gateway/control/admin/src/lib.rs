@@ -24,6 +24,7 @@ pub mod entity;
 pub mod import;
 pub mod inspect;
 pub mod request;
+mod request_size;
 pub mod response;
 pub mod secrets;
 mod stored_names;
@@ -39,5 +40,6 @@ pub use response::{Outcome, Problem, Response};
 pub mod internal {
     pub use crate::attribution::{AttributedEntry, AttributedValue};
     pub use crate::control::{Control, Resume};
+    pub use crate::request_size::check_size;
     pub use crate::stored_names::{phase_name, result_name};
 }

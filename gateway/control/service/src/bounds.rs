@@ -1,15 +1,10 @@
-//! Limits that apply before a request costs memory: the size of its JSON, what it adds to the
-//! audit trail, and how many rejections of one admin key are logged.
+//! Limits what a request adds to the audit trail, and how many rejections of one admin key are
+//! logged. Every host keeps the trail in memory for 30 days.
 
 use crate::routing::KEY_PREFIX;
 use admin::{Fields, Problem};
 use serde_json::Value;
 use std::collections::BTreeMap;
-
-/// JSON objects in a request. The shortest valid entities fill 16 MiB with fewer.
-const OBJECTS_MAX: usize = 800_000;
-/// The same for values of any kind.
-const VALUES_MAX: usize = 4_000_000;
 
 /// Longest text in the arguments or problems of an audit entry.
 const TEXT_BYTES_MAX: usize = 1024;
@@ -28,26 +23,6 @@ pub(crate) const FORBIDDEN_COST_NS: u64 = 100 * SECOND_NS;
 const INVALID_COST_NS: u64 = 10 * SECOND_NS;
 /// What a key may spend at once: 100 forbidden commands, or 1000 invalid ones.
 const BURST_NS: u64 = 100 * FORBIDDEN_COST_NS;
-
-/// Counts objects and values without building them: a parsed `{}` takes a hundred times its text.
-pub(crate) fn check_size(json: &[u8]) -> Result<(), String> {
-    let (mut objects, mut values, mut in_string, mut bytes) = (0, 0, false, json.iter());
-    while let Some(byte) = bytes.next() {
-        match (byte, in_string) {
-            (b'"', _) => in_string = !in_string,
-            (b'\\', true) => _ = bytes.next(),
-            (b'{', false) => objects += 1,
-            (b',' | b'[', false) => values += 1,
-            _ => {}
-        }
-        if objects > OBJECTS_MAX || values > VALUES_MAX {
-            return Err(format!(
-                "the request has more than {OBJECTS_MAX} objects or {VALUES_MAX} values; split it"
-            ));
-        }
-    }
-    Ok(())
-}
 
 /// Keeps both ends, because an error message ends with its reason.
 fn shorten(text: &mut String) {
@@ -141,16 +116,6 @@ mod tests {
     use super::*;
     use admin::entity::fields_of;
     use serde_json::json;
-
-    #[test]
-    fn objects_are_counted_outside_of_strings_only() {
-        let list = |item: &str, count: usize| format!("[{}]", vec![item; count].join(","));
-        assert_eq!(check_size(list("{}", OBJECTS_MAX).as_bytes()), Ok(()));
-        assert!(check_size(list("{}", OBJECTS_MAX + 1).as_bytes()).is_err());
-        assert!(check_size(list("0", VALUES_MAX + 1).as_bytes()).is_err());
-        let text = format!(r#"["\"{}"]"#, "{".repeat(OBJECTS_MAX + 1));
-        assert_eq!(check_size(text.as_bytes()), Ok(()));
-    }
 
     #[test]
     fn long_arguments_are_cut_visibly_and_short_ones_stay() {

@@ -2,10 +2,9 @@
 //!
 //! Nothing after this file parses a command line. Next: `routing.rs`.
 
-use crate::bounds::check_size;
 use crate::operator::cluster::ClusterCommand;
 use crate::reply::Reply;
-use admin::internal::Control;
+use admin::internal::{Control, check_size};
 use admin::request::Paging;
 use admin::words::{market_command, paging};
 use admin::{Caller, Command, Fields, Kind, Operation, Request, Response};
@@ -38,6 +37,8 @@ pub(crate) struct Parsed {
     pub(crate) request: Request,
     /// The meaning of [`Operation::Words`], unless the caller may not send them.
     pub(crate) line: Option<Line>,
+    /// It can change the exchange.
+    pub(crate) is_command: bool,
     pub(crate) is_large: bool,
 }
 
@@ -157,7 +158,12 @@ impl Parsed {
             (Operation::Words(text), Caller::Token(_)) => Line::control(text),
             (Operation::Command(_) | Operation::Query(_), _) => None,
         };
-        Arc::new(Self { request, line, is_large: bytes > LIGHT_BYTES_MAX })
+        Arc::new(Self {
+            is_command: request.is_command(),
+            request,
+            line,
+            is_large: bytes > LIGHT_BYTES_MAX,
+        })
     }
 
     pub(crate) fn command(&self) -> Option<&Command> {

@@ -56,7 +56,7 @@ impl Core {
     async fn serve_client(&self, parsed: &Arc<Parsed>) -> Reply {
         let (body, request) =
             (self.route(parsed).await.unwrap_or_else(Body::from), &parsed.request);
-        let request_id = (request.is_command() && self.has_requests()).then(|| request.id.clone());
+        let request_id = (parsed.is_command && self.has_requests()).then(|| request.id.clone());
         Reply { body: body.into(), request_id, dry_run: request.dry_run }
     }
 
@@ -163,7 +163,7 @@ impl Core {
             match attempt {
                 // Only a logged result resolves the doubt about an earlier attempt.
                 Ok(Some(body)) if doubt.is_none() || body.is_logged() => return Ok(body),
-                Err(Failure::NoResponse(cause)) if routed.parsed.request.is_command() => {
+                Err(Failure::NoResponse(cause)) if routed.parsed.is_command => {
                     doubt = Some(cause);
                 }
                 Ok(_) | Err(Failure::NoResponse(_) | Failure::Unreachable(_)) => {}
@@ -228,7 +228,8 @@ impl Core {
     async fn cluster_command(&self, command: &ClusterCommand) -> Body {
         let host = &self.fixed.host;
         let change = match cluster::begin(command, host.cluster()) {
-            Begun::Finished(body) => return *body,
+            Begun::Rejected(response) => return response.into(),
+            Begun::Overview(overview) => return Body::Host(HostReply::Cluster(*overview)),
             Begun::Pending(change) => change,
         };
         let deadline = self.io.after(cluster::CHANGE_TIMEOUT);

@@ -2,8 +2,6 @@
 //!
 //! A change responds when it has happened. `cluster/src/replica/requests.rs` decides whether it is safe.
 
-use crate::operator::host::HostReply;
-use crate::reply::Body;
 use admin::Response;
 use sbe_schemas::types::AdminResult;
 use serde::Serialize;
@@ -98,22 +96,20 @@ impl ClusterCommand {
 }
 
 pub enum Begun<'a> {
-    Finished(Box<Body>),
+    Rejected(Box<Response>),
+    Overview(Box<Overview>),
     Pending(Box<PendingChange<'a>>),
 }
 
 /// Executes a command, or passes it to the replica.
 pub fn begin<'a>(command: &'a ClusterCommand, shared: Option<&'a Shared>) -> Begun<'a> {
-    let finished = |body: Body| Begun::Finished(body.into());
     let rejected =
-        |error: &str| finished(Body::Response(Response::rejected(AdminResult::Invalid, error)));
+        |error: &str| Begun::Rejected(Response::rejected(AdminResult::Invalid, error).into());
     let Some(shared) = shared else {
         return rejected("this venue runs on one host: its configuration has no [cluster]");
     };
     let asked = match command {
-        ClusterCommand::Overview => {
-            return finished(Body::Host(HostReply::Cluster(Overview::of(shared))));
-        }
+        ClusterCommand::Overview => return Begun::Overview(Overview::of(shared).into()),
         ClusterCommand::Invalid(error) => return rejected(error),
         ClusterCommand::Change(asked) => asked,
     };

@@ -98,6 +98,7 @@ impl Input {
         if !self.body.trim_ascii_start().starts_with(b"{") {
             return Err(Reply::malformed("the body must be a JSON object"));
         }
+        admin::internal::check_size(&self.body).map_err(Reply::malformed)?;
         serde_json::from_slice(&self.body).map_err(Reply::malformed)
     }
 

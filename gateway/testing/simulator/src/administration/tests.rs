@@ -1,5 +1,6 @@
 //! What the service promises about waiting, its JSON and its limits, on a manual clock.
 
+use super::files::{ROTATED, password, password_hash, table};
 use super::node::{Caller, Node, Setup};
 use crate::cluster::host::{Answers, Offers, config};
 use acceptors::operator_answers::Answer;
@@ -65,6 +66,10 @@ impl Venue {
         self.wait(request)
     }
 
+    fn catalog_version(&self) -> u64 {
+        self.partition.engine().admin().catalog.version()
+    }
+
     fn with_key(role: &str) -> Self {
         let mut venue = Self::start();
         let key = json!({"name": "k", "role": role, "token": TOKEN});
@@ -79,7 +84,6 @@ impl Venue {
         let (mut items, mut after) = (Vec::new(), json!("0"));
         while !after.is_null() {
             let mut page = self.call(&query(&after))["data"].take();
-            assert!(page.to_string().len() < 5 << 20);
             items.append(page["items"].as_array_mut().unwrap());
             after = page["next"].take();
         }
@@ -88,7 +92,7 @@ impl Venue {
 }
 
 fn request(caller: Value, operation: Value) -> String {
-    let (caller, operation) = (super::files::table(caller), super::files::table(operation));
+    let (caller, operation) = (table(caller), table(operation));
     json!(admin::Request::new(None, caller, operation)).to_string()
 }
 
@@ -129,14 +133,11 @@ fn the_status_needs_neither_the_log_nor_the_shadow_engine() {
 #[test]
 fn a_credential_is_withdrawn_before_its_change_is_logged() {
     let mut venue = Venue::start();
-    let hash = |n| super::files::password_hash(&super::files::password(n));
-    let session = json!({"comp_id": super::files::ROTATED, "password_hash": hash(0)});
-    assert_eq!(
-        venue.call(&local(json!({"command": {"create": ["session", session]}})))["ok"],
-        true
-    );
-    let (key, version) =
-        (json!({"kind": "session", "id": super::files::ROTATED}), venue.catalog_version());
+    let hash = |n| password_hash(&password(n));
+    let session = json!({"comp_id": ROTATED, "firm": 1, "account": "A", "password_hash": hash(0)});
+    let created = venue.call(&local(json!({"command": {"create": ["session", session]}})));
+    assert!(venue.node.accepts(0), "{created}");
+    let (key, version) = (json!({"kind": "session", "id": ROTATED}), venue.catalog_version());
     let change = venue.send(&local(json!({"command": {"set": [key, {"password_hash": hash(1)}]}})));
     while venue.node.accepts(0) {
         venue.call("timings"); // One step.
@@ -144,12 +145,6 @@ fn a_credential_is_withdrawn_before_its_change_is_logged() {
     }
     assert_eq!(venue.wait(change)["ok"], true);
     assert_eq!([0, 1].map(|n| venue.node.accepts(n)), [false, true]);
-}
-
-impl Venue {
-    fn catalog_version(&self) -> u64 {
-        self.partition.engine().admin().catalog.version()
-    }
 }
 
 #[test]
@@ -209,9 +204,12 @@ fn a_key_over_its_budget_can_still_send_valid_commands() {
 fn a_page_of_the_audit_trail_is_bounded_in_bytes() {
     let mut venue = Venue::start();
     let fields: admin::Fields = (0..900).map(|n| (format!("{n:>900}"), json!(1))).collect();
-    for _ in 0..7 {
+    for _ in 0..5 {
         let set = json!({"command": {"set": [{"kind": "firm", "id": "1"}, fields]}});
         assert_eq!(venue.call(&local(set))["outcome"], "rejected");
     }
-    assert_eq!(venue.audit().iter().filter(|entry| entry["command"] == "set").count(), 7);
+    // Each has nearly 1 MiB of errors.
+    let page = venue.call(&local(json!({"query": {"audit": {}}})))["data"].take();
+    let sets = page["items"].as_array().unwrap().iter().filter(|it| it["command"] == "set");
+    assert_eq!((sets.count(), page["next"].is_string()), (4, true));
 }
