@@ -232,8 +232,9 @@ class Facts:
         else:
             (named,) = shape.values()
             brackets, numbers, has_private = "{}", named["fields"], named["has_stripped_fields"]
-        fields = [self.signature(Ref(ref.crate, number)) for number in numbers if number is not None]
-        return brackets, fields, is_closed and not has_private
+        refs = (Ref(ref.crate, number) for number in numbers if number is not None)
+        fields = [self.signature(field) for field in refs if not is_hidden(self.workspace.item(field))]
+        return brackets, fields, is_closed and not has_private and len(fields) == len(numbers)
 
     def of(self, ref: Ref) -> Iterator[str]:
         item = self.workspace.item(ref)

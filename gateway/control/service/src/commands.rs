@@ -5,7 +5,7 @@ use crate::bounds::{self, ARGUMENTS_BYTES_MAX, FORBIDDEN_BYTES_MAX, FORBIDDEN_CO
 use crate::catalog::{Catalog, Fixed};
 use crate::credentials::Protector;
 use crate::queries::{CHANGES_MAX, audit_entry};
-use crate::request::Parsed;
+use crate::request::{LIGHT_BYTES_MAX, Parsed};
 use crate::{Core, Handled, positions};
 use admin::audit::Note;
 use admin::entity::{fields_of, redacted};
@@ -27,6 +27,9 @@ use serde_json::{Value, json};
 use std::sync::Arc;
 
 pub(crate) const UPGRADE_FIRST: &str = "a host of the cluster runs an earlier version; this command and --request-id need the new one on all hosts";
+
+/// The audit entry of a request with more notes is decoded in a job.
+const LIGHT_NOTES_MAX: usize = 4;
 
 const OVER_BUDGET: &str =
     "this key has sent too many rejected requests, so this one was not logged";
@@ -98,8 +101,12 @@ impl Core {
             let problems = Protector::protect(&mut command, fixed.secrets_key.as_ref(), id);
             Ok((Header::new(id, &author, describe(&command), &command)?, command, problems))
         };
+        let may_hash_passwords = match command {
+            Command::Create(_, fields) | Command::Set(_, fields) => fields.contains_key("password"),
+            _ => is_change,
+        };
         let (header, command, problems) =
-            self.io.work_if(is_change || parsed.is_large, prepare).await?;
+            self.io.work_if(may_hash_passwords || parsed.is_large, prepare).await?;
         match command {
             _ if is_change => {}
             Command::Position(set) => {
@@ -394,7 +401,9 @@ impl Core {
         let stored = self.on_engine(move |_, engine| engine.admin().requests.at(seq?).cloned());
         let behind = |_| Response::unknown("the venue is still catching up with its log");
         let Some(stored) = stored.await.map_err(behind)? else { return Ok(response) };
-        let entry = self.io.work(move || audit_entry(&stored).entry).await;
+        let is_heavy = stored.notes.len() > LIGHT_NOTES_MAX
+            || stored.notes.iter().any(|note| Note::json_bytes(note) > LIGHT_BYTES_MAX);
+        let entry = self.io.work_if(is_heavy, move || audit_entry(&stored).entry).await;
         Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
             .with_problems(entry.problems))
     }

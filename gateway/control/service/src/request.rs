@@ -14,8 +14,8 @@ use serde::{Deserialize, Serialize, Serializer};
 use std::sync::Arc;
 use storage::log_stream::read_keys::PeerRole;
 
-/// A longer request is described and hashed in a job.
-const LIGHT_BYTES_MAX: usize = 4096;
+/// Longer JSON is processed in a job. For less, the job would cost more than the work.
+pub(crate) const LIGHT_BYTES_MAX: usize = 4096;
 
 /// A request for [`Service::submit`](crate::Service::submit). A caller that keeps a clone until the
 /// reply frees a large request on its own thread.
