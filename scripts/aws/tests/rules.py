@@ -14,7 +14,8 @@ Stacks = dict[str, Template]
 PROJECT = FOLDER.parent.parent
 PING_S = 20
 """Time between two pings on a WebSocket of portcullis-web."""
-(IDLE_S,) = re.findall(r"IDLE_TIMEOUT: .*from_secs\((\d+)\)", (PROJECT / "gateway/services/web/src/connections.rs").read_text())
+WEB_CONNECTIONS = PROJECT / "gateway/services/web/src/connections.rs"
+(IDLE_S,) = re.findall(r"IDLE_TIMEOUT: .*from_secs\((\d+)\)", WEB_CONNECTIONS.read_text())
 WITHOUT_RESOURCES = {"cloudwatch:PutMetricData", "ec2:DescribeVolumes"}
 """Actions that IAM cannot limit to a resource."""
 
