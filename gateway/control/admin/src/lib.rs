@@ -39,7 +39,7 @@ pub use response::{Outcome, Problem, Response};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::attribution::{AttributedEntry, AttributedValue};
-    pub use crate::control::{Control, Resume};
+    pub use crate::control::{APPROVAL_PENDING, Control, Decision, LedgerRecord, Resume};
     pub use crate::request_size::check_size;
     pub use crate::stored_names::{phase_name, result_name};
 }

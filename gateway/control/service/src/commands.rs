@@ -215,7 +215,8 @@ impl Core {
         {
             self.fixed.reference.disconnect(comp_id);
         }
-        let has_problem = matches!(response.result.as_str(), "Invalid" | "UnknownAsset");
+        let has_problem =
+            matches!(response.result.as_str(), "Invalid" | "UnknownAsset" | "Forbidden");
         if has_problem { self.with_details(response).await } else { Ok(response) }
     }
 
@@ -269,9 +270,7 @@ impl Core {
         self.on_engine(move |_, engine| {
             let slot = step.commands().next().expect("an action is one command");
             match (command, j::LedgerPost::read(slot)) {
-                (_, Ok(post)) => {
-                    Response::of(engine.check_ledger_post(&post).err().unwrap_or(AdminResult::Done))
-                }
+                (_, Ok(post)) => crate::ledger::preview(engine, &post),
                 (Command::MassAction(_), _) => Response {
                     affected: engine.orders_cancelled_by(slot) as u32,
                     ..Response::of(AdminResult::Done)
@@ -396,14 +395,16 @@ impl Core {
 
     /// Adds the changes and problems from the log, so that a retry gets the same response. Returns
     /// once this host has published them.
-    async fn with_details(&self, response: Response) -> Handled<Response> {
+    pub(crate) async fn with_details(&self, response: Response) -> Handled<Response> {
         let seq = response.sequence.filter(|_| response.result != "RequestIdReused");
         let stored = self.on_engine(move |_, engine| engine.admin().requests.at(seq?).cloned());
         let behind = |_| Response::unknown("the venue is still catching up with its log");
         let Some(stored) = stored.await.map_err(behind)? else { return Ok(response) };
         let is_heavy = stored.notes.len() > LIGHT_NOTES_MAX
             || stored.notes.iter().any(|note| Note::json_bytes(note) > LIGHT_BYTES_MAX);
-        let entry = self.io.work_if(is_heavy, move || audit_entry(&stored).entry).await;
+        let stored = self.io.work_if(is_heavy, move || audit_entry(&stored)).await;
+        let (entry, response) =
+            (stored.entry, crate::approvals::named_in(response, &stored.approvals));
         Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
             .with_problems(entry.problems))
     }

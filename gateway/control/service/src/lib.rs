@@ -21,13 +21,15 @@
 #![forbid(unsafe_code)]
 
 pub mod actions;
+pub mod approvals;
 mod bounds;
 mod catalog;
 mod commands;
-mod controls;
+pub mod controls;
 pub mod credentials;
 mod host;
 mod io;
+pub mod ledger;
 mod link;
 pub mod operator;
 mod peers;

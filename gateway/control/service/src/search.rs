@@ -7,13 +7,14 @@ use super::queries::{PageSize, audit_entry, limit, position, shown};
 use super::{Core, Handled, Host};
 use crate::operator::show;
 use admin::inspect::{LoggedMessage, Messages, Search, Subject};
-use admin::internal::{AttributedEntry, result_name};
+use admin::internal::{APPROVAL_PENDING, AttributedEntry, result_name};
 use admin::response::{Page, Table};
 use admin::{Fields, Key, Kind, Response};
 use codecs::fix::versions::tag_name;
 use config::planning::draft::not_found;
 use config::planning::store::{Store, entity, fields, firm_of};
 use engine::Engine;
+use engine::state::admin::internal::approval_in;
 use engine::state::admin::requests::Request;
 use sbe_schemas::types::AdminResult;
 use serde_json::Value;
@@ -195,7 +196,10 @@ fn requests(engine: &Engine, before: u64, needle: &Needle, limit: usize) -> Page
         // The first note has the command and its arguments.
         let is_match = [&request.author[..], &request.id].into_iter().any(|it| needle.is_in(it))
             || request.notes.first().is_some_and(|note| needle.is_in(note))
-            || needle.is_in(result_name(request.result));
+            || needle.is_in(result_name(request.result))
+            || request.result == AdminResult::Forbidden
+                && needle.is_in(APPROVAL_PENDING)
+                && request.notes.iter().any(|note| approval_in(note).is_some());
         if is_match {
             size.add(request);
         }

@@ -9,6 +9,7 @@ mod files;
 mod import;
 mod journal;
 mod markets;
+mod money;
 mod outdated_fields;
 mod restrictions;
 mod session_accounts;

@@ -22,8 +22,8 @@ use std::ops::Range;
 /// Rows of one answer.
 pub const ROWS_MAX: usize = 10_000;
 
-const FIX: &str = "use show instruments, sessions, firms, accounts, fees, balances, positions or orders; the last three \
-                   take FIRM/ACCOUNT, and orders also a COMPID";
+const FIX: &str = "use show instruments, sessions, firms, accounts, fees, approvals, holds, balances, positions or orders; \
+                   the last four take FIRM/ACCOUNT, and orders also a COMPID";
 
 /// Columns and rows.
 type Table = (&'static [&'static str], Vec<Vec<Value>>);
@@ -128,6 +128,14 @@ pub fn table(
     let only = |whose| account(engine, whose).map(|at| at..at + 1);
     let of_session = |at| OrdersOf::Session(SessionIndex(at));
     let (columns, mut rows) = match words[..] {
+        // The cursor of these two is a sequence of the log.
+        ["holds", ref filter @ ..] => {
+            let holds = crate::ledger::holds(engine, filter, first.rows as u64, limit);
+            return holds.map_err(|error| error.to_string());
+        }
+        ["approvals"] => {
+            return Ok(crate::approvals::table(engine, first.rows as u64, limit));
+        }
         ["instruments"] => instruments(engine, page),
         ["sessions"] => sessions(engine, page),
         ["fees"] => fees(engine, page),

@@ -61,6 +61,7 @@ impl Dropped {
                 let _ = j::describe(command, &mut line); // Writing to a string cannot fail.
                 let asset = j::Transfer::read(command).map(|transfer| transfer.asset);
                 let asset = asset.or_else(|_| j::LedgerPost::read(command).map(|post| post.asset));
+                let asset = asset.or_else(|_| j::LedgerReverse::read(command).map(|it| it.asset));
                 self.administrative.push((line, asset.ok()));
             }
         }
