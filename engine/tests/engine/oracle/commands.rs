@@ -393,7 +393,7 @@ impl Generator {
     }
 
     fn line(&mut self) -> Command {
-        let line = self.random.pick(&[0, 1, 4, 5, 15, 16]);
+        let line = self.random.pick(&[0, 1, 4, 5, 255, 256]);
         let mut d = line_of(line, &mut self.random);
         d.active = boolean(self.random.chance(800));
         if self.random.chance(300) {

@@ -7,7 +7,7 @@ use sbe_schemas::types::{AdminResult, Boolean, CancelCause, Phase, PhaseReason, 
 
 const NS_PER_DAY: u64 = 24 * 3600 * 1_000_000_000;
 /// Lines of the timetable.
-const LINES: u32 = 16;
+const LINES: u32 = 256;
 
 /// One line of the timetable.
 #[derive(Clone, Copy, Debug)]

@@ -5,6 +5,7 @@
 
 use crate::entity::{Fields, fields_of};
 use crate::request::{LedgerEntry, Operation};
+use crate::response::Response;
 use crate::tables::Role;
 use crate::words::{ledger, number};
 use anyhow::{anyhow, ensure};
@@ -19,6 +20,8 @@ pub const APPROVAL_PENDING: &str = "ApprovalPending";
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(untagged)]
 pub enum Control {
+    /// Cancels one order.
+    CancelOrder(CancelOrder),
     /// Lifts a halt.
     Resume(Resume),
     /// Reverses this booked entry.
@@ -27,6 +30,22 @@ pub enum Control {
     Approve(Decision),
     /// Discards one.
     Reject(Decision),
+}
+
+/// Cancels one open order.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CancelOrder {
+    /// OrderID (37), as in the table `orders`. It can exceed 2^53, so a string is accepted too.
+    #[serde(deserialize_with = "number_or_digits")]
+    #[schemars(extend("type" = ["integer", "string"]))]
+    pub order_id: u64,
+}
+
+fn number_or_digits<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+    let value = Value::deserialize(deserializer)?;
+    let number = value.as_u64().or_else(|| value.as_str()?.parse().ok());
+    number.ok_or_else(|| serde::de::Error::custom("order_id is not a whole number of 64 bits"))
 }
 
 /// Lifts a halt. Trading continues in the schedule's current phase.
@@ -70,6 +89,10 @@ impl Control {
     pub fn parse(line: &str) -> Option<anyhow::Result<Self>> {
         let words: Vec<&str> = line.split_whitespace().collect();
         Some(match words[..] {
+            ["cancel", "order", ref rest @ ..] => match rest.join(" ").parse() {
+                Ok(order_id) => Ok(Self::CancelOrder(CancelOrder { order_id })),
+                Err(_) => Err(anyhow!("write: cancel order ORDERID; `show orders` lists them")),
+            },
             ["resume", symbol] => Ok(Self::Resume(Resume { instrument: symbol.into() })),
             ["resume", ..] => Err(anyhow!("write: resume SYMBOL|*")),
             ["reverse", ref rest @ ..] => ledger(rest).map(Self::Reverse).map_err(|error| {
@@ -90,6 +113,7 @@ impl Control {
     /// A value is empty or has a space.
     pub fn operation(&self) -> anyhow::Result<Operation> {
         let arguments = match self {
+            Self::CancelOrder(cancel) => cancel.order_id.to_string(),
             Self::Resume(resume) => resume.instrument.clone(),
             Self::Reverse(entry) => {
                 let mut fields = fields_of(entry);
@@ -113,6 +137,7 @@ impl Control {
 
     const fn name(&self) -> &'static str {
         match self {
+            Self::CancelOrder(_) => "cancel order",
             Self::Resume(_) => "resume",
             Self::Reverse(_) => "reverse",
             Self::Approve(_) => "approve",
@@ -120,11 +145,21 @@ impl Control {
         }
     }
 
+    /// Replaces the general explanation of a rejection, if this command has a more exact one.
+    pub fn explain(&self, response: Response) -> Response {
+        let error = match (self, response.result.as_str()) {
+            (Self::CancelOrder(_), "NotActive") => "the order was filled or cancelled, or expired",
+            (Self::CancelOrder(_), "NotFound") => "no order has had this OrderID",
+            _ => return response,
+        };
+        Response { error: Some(error.into()), ..response }
+    }
+
     /// Whether a key with this role may send it. A decision also needs the role of its command.
     pub fn is_permitted(&self, role: Role) -> bool {
         role == Role::Administrator
             || match self {
-                Self::Resume(_) => role == Role::MarketOperations,
+                Self::CancelOrder(_) | Self::Resume(_) => role == Role::MarketOperations,
                 Self::Reverse(_) => role == Role::Treasury,
                 Self::Approve(_) | Self::Reject(_) => role != Role::Viewer,
             }

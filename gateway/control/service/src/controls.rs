@@ -7,7 +7,7 @@ use admin::internal::Control;
 use admin::tables::Role;
 use admin::{Problem, Response};
 use config::Config;
-use config::planning::controls::{Planned, Rejection, plan_resume};
+use config::planning::controls::{Planned, Rejection, plan_cancel, plan_resume};
 use config::planning::store::Store;
 use engine::Engine;
 use sbe_schemas::types::AdminResult;
@@ -27,6 +27,7 @@ pub fn plan(
         return Err((AdminResult::Forbidden, "the role of this key does not permit it".into()));
     }
     match control {
+        Control::CancelOrder(cancel) => Ok(plan_cancel(cancel.order_id, engine)),
         Control::Resume(resume) => plan_resume(&resume.instrument, store, engine, host),
         Control::Reverse(entry) => ledger::plan_reversal(entry, &store.names, engine),
         Control::Approve(it) => approvals::plan(it.approval, Some(author), role, engine),
@@ -51,15 +52,17 @@ impl Core {
         }
         let (request, name) = (&parsed.request, control.description().0);
         let header = Header::new(&request.id, &author, control.description(), &control)?;
+        let requested = control.clone();
         let planned = self.on_engine(move |catalog, engine| {
-            plan(&control, &author, role, &catalog.store, engine, &catalog.fixed.config)
+            plan(&requested, &author, role, &catalog.store, engine, &catalog.fixed.config)
         });
         match planned.await? {
-            Ok(Planned { warnings, .. }) if request.dry_run => {
-                Ok(Response { warnings, ..Response::of(AdminResult::Done) })
+            Ok(Planned { warnings, preview, .. }) if request.dry_run => {
+                let preview = preview.unwrap_or_else(|| Response::of(AdminResult::Done));
+                Ok(Response { warnings, ..control.explain(preview) })
             }
-            Ok(Planned { step, warnings }) => {
-                let response = self.log(header, vec![step]).await?;
+            Ok(Planned { step, warnings, .. }) => {
+                let response = control.explain(self.log(header, vec![step]).await?);
                 match response.result.as_str() {
                     "Forbidden" => self.with_details(response).await,
                     _ if response.repeated => Ok(response),

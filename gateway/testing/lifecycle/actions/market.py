@@ -2,7 +2,7 @@
 
 from actions.registry import action
 from actions.trading import MID, PRICE_STEP, accepted, bid, cancels, cross, rejected
-from clients.commands import market, mass_action
+from clients.commands import cancel_order, market, mass_action
 from expect import require, same
 from model.amounts import decimal
 from model.trading import Order
@@ -53,6 +53,15 @@ def cancel_and_block(world: World) -> None:
         if verb != "cancel":
             rejected(world, bid(world, member.sbe), "Blocked")
             world.execute(mass_action("unblock", scope, targets[scope]))
+
+
+@action()
+def cancel_one_order(world: World) -> None:
+    accepted(world, bid(world, world.member().sbe))
+    world.settle()
+    *_, (order_id, order) = world.model.trading.open_orders().items()
+    cancels(world, cancel_order(order_id), lambda other: other is order)
+    world.execute(cancel_order(order_id), "NotActive")
 
 
 @action()

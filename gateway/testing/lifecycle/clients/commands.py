@@ -75,6 +75,10 @@ def adjust(verb: str, amount: int, asset: str, account: str) -> Command:
     return Command(verb, [verb, decimal(amount), asset, account], booking=entry)
 
 
+def cancel_order(order_id: int) -> Command:
+    return Command("cancel order", ["cancel", "order", str(order_id)], "POST cancel-order", {"order_id": order_id})
+
+
 def market(verb: str, **arguments: object) -> Command:
     """`phase`, `resume`, `reference`, `bust`, `disconnect` or a decision, with the arguments in the CLI's order."""
     path = "reference-price" if verb == "reference" else verb

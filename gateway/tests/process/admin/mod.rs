@@ -8,9 +8,11 @@ mod commands;
 mod files;
 mod import;
 mod journal;
+mod lifecycle;
 mod markets;
 mod money;
 mod outdated_fields;
+mod renames;
 mod restrictions;
 mod session_accounts;
 

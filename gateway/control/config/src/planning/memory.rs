@@ -12,6 +12,10 @@ const ENGINES: u64 = 2;
 /// A trade that is kept for busts.
 const TRADE_BYTES: u64 = 400;
 
+/// The ClOrdID filter and tags of a session, which are resident for so many sessions.
+const FILTER_BYTES: u128 = 24 << 10;
+const SESSIONS_WITH_FILTER_MAX: u128 = 4096;
+
 /// Memory of one engine, or what a host has left.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
 pub struct Bytes {
@@ -36,7 +40,8 @@ impl Bytes {
             + instruments * 4096
             + accounts * 700
             + assets * 128
-            + sessions * 4096;
+            + sessions * 4096
+            + sessions.min(SESSIONS_WITH_FILTER_MAX) * FILTER_BYTES;
         let address_space = memory + sessions * u128::from(limits.finished_kept) * 144;
         let [memory, address_space] =
             [memory, address_space].map(|bytes| bytes.min(1 << 60) as u64);

@@ -5,8 +5,9 @@
 //! changes. Otherwise a later change elsewhere could prevent the suspension of an entity.
 //!
 //! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys),
-//! `deposits.rs` and `session_account.rs`.
+//! `calendar.rs`, `deposits.rs` and `session_account.rs`.
 
+mod calendar;
 mod deposits;
 mod implied;
 mod market;
@@ -20,9 +21,10 @@ use super::import::Place;
 use super::memory::Growth;
 use super::phases::Scheduled;
 use super::store::{
-    BASELINE, Document, FILE_DIGEST, Store, document, firm_of, is_drop_copy, set_setting, stored,
-    typed,
+    BASELINE, Document, FILE_DIGEST, FILE_SYMBOLS, Store, document, firm_of, is_drop_copy,
+    set_setting, stored, typed,
 };
+use super::symbols::plan_rename;
 use crate::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
 use admin::entity::{FIRST_ORDERS_MAX, status_of};
@@ -69,17 +71,28 @@ pub struct Plan {
 impl Plan {
     /// `store` must be up to date with `engine`.
     pub fn new(mut draft: Draft, store: &Store, engine: &Engine, host: &Config) -> Self {
+        let rules = draft.rules.unwrap_or(Rules::NEWEST);
+        if let Some((old, new)) = &draft.rename {
+            return plan_rename(old, new, rules, store, host);
+        }
+        if draft.file_digest.is_some() {
+            draft.problems.append(&mut draft.file_symbols.problems);
+        }
         if draft.is_apply {
             omit_unwritten(&mut draft.edits, engine);
         }
         implied::add_to(&mut draft, store, engine);
-        let rules = draft.rules.unwrap_or(Rules::NEWEST);
         let has_earlier_hosts = !rules.has_customers();
         if has_earlier_hosts {
             draft
                 .warnings
                 .extend(draft.edits.iter_mut().filter_map(mixed_versions::share_new_account));
             draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_edit));
+        }
+        if !rules.schedules_groups() {
+            draft
+                .problems
+                .extend(draft.edits.iter().filter_map(mixed_versions::problem_of_listing));
         }
         if !rules.has_iceberg_fill_option() {
             draft.problems.extend(draft.edits.iter().filter_map(mixed_versions::problem_of_option));
@@ -102,6 +115,7 @@ impl Plan {
             is_dry_run,
             baseline,
             file_digest,
+            file_symbols,
             ..
         } = draft;
         let mut settings = store.settings(host);
@@ -177,6 +191,9 @@ impl Plan {
         {
             let mut step = log::Change::default();
             step.put(FILE_DIGEST.as_bytes(), digest.as_bytes());
+            if file_symbols.renames != store.file_symbols {
+                step.put(FILE_SYMBOLS.as_bytes(), &document(&file_symbols.renames));
+            }
             plan.steps.push(step);
         }
         let mut seen = BTreeSet::new();

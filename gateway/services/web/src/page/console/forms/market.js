@@ -7,6 +7,7 @@ import { dateTime } from "../../common/time.js";
 import { facts, h } from "../../shared.js";
 import { pathOf, query, stateRow } from "../api.js";
 import { difference } from "../changes.js";
+import { addressOf } from "../router.js";
 import { number, sentence } from "../widgets.js";
 import { decimal, integer } from "./controls.js";
 import { ask, review } from "./flow.js";
@@ -84,6 +85,16 @@ export function setPhase(symbol) {
   );
 }
 
+/** @param {string} old */
+export function rename(old) {
+  ask(`Rename ${old}`, [{ name: "symbol", label: "New symbol" }], ({ symbol }) => ({
+    command: { method: "PATCH", path: pathOf("instruments", old), body: { symbol } },
+    label: "Rename instrument",
+    done: `${old} is now ${symbol}`,
+    next: addressOf("instruments", symbol),
+  }));
+}
+
 /** @param {string} symbol */
 export function setReferencePrice(symbol) {
   ask(`Reference price of ${symbol}`, [{ name: "typed", label: "Price" }], async ({ typed }) => {
@@ -106,6 +117,17 @@ export function reviewResume(symbol) {
     summary: [h("p", {}, "Trading continues in the current phase of the schedule.")],
     label: `Resume ${name}`,
     done: `The halt of ${name} is lifted`,
+  });
+}
+
+/** @param {any} order A row of `state/orders`. */
+export function cancelOrder({ orderId, session, side, quantity, symbol }) {
+  return review({
+    command: { path: "cancel-order", body: { order_id: String(orderId) } },
+    summary: [h("p", {}, `Order ${orderId} of ${session}: ${side.toLowerCase()} ${quantity} ${symbol}.`)],
+    label: "Cancel the order",
+    done: `Order ${orderId} is cancelled`,
+    isDestructive: true,
   });
 }
 
