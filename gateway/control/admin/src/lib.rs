@@ -24,8 +24,10 @@ pub mod entity;
 pub mod import;
 pub mod inspect;
 pub mod request;
+mod request_size;
 pub mod response;
 pub mod secrets;
+mod stored_names;
 pub mod tables;
 pub mod words;
 
@@ -38,4 +40,6 @@ pub use response::{Outcome, Problem, Response};
 pub mod internal {
     pub use crate::attribution::{AttributedEntry, AttributedValue};
     pub use crate::control::{APPROVAL_PENDING, Control, Decision, LedgerRecord, Resume};
+    pub use crate::request_size::check_size;
+    pub use crate::stored_names::{phase_name, result_name};
 }

@@ -1,11 +1,11 @@
 //! Executes a [`Control`] on the leader. [`plan`] decides what it does, from the state alone.
 
-use super::commands::{Header, UPGRADE_FIRST, rejection};
-use super::{Handled, Service, approvals, ledger};
+use crate::commands::{Header, UPGRADE_FIRST};
+use crate::request::Parsed;
+use crate::{Core, Handled, approvals, ledger};
 use admin::internal::Control;
-use admin::secrets::random_id;
 use admin::tables::Role;
-use admin::{Problem, Request, Response};
+use admin::{Problem, Response};
 use config::Config;
 use config::planning::controls::{Planned, Rejection, plan_cancel, plan_resume};
 use config::planning::store::Store;
@@ -35,42 +35,43 @@ pub fn plan(
     }
 }
 
-impl Service {
-    pub(super) fn control(
-        self: &Arc<Self>,
-        request: &Request,
-        author: &str,
+impl Core {
+    pub(crate) async fn control(
+        &self,
+        parsed: &Arc<Parsed>,
+        author: String,
         role: Role,
         control: Control,
     ) -> Handled<Response> {
         if !self.rules().derives_trading_state() {
             return Err(Response::unavailable(UPGRADE_FIRST).into());
         }
-        // A forbidden request must not use up the id of another caller.
-        let id = if control.is_permitted(role) { request.id.clone() } else { random_id() };
-        let header = Header::new(&id, author, control.description(), &control)?;
-        let (name, author) = (control.description().0, author.to_owned());
-        let asked = control.clone();
-        let planned = self.on_engine(move |service, engine| {
-            plan(&asked, &author, role, &service.store(), engine, &service.host)
-        })?;
-        match planned {
+        if !control.is_permitted(role) {
+            let error = "the role of this key does not permit it".into();
+            return self.forbid(parsed, author, error, move |_| control.description()).await;
+        }
+        let (request, name) = (&parsed.request, control.description().0);
+        let header = Header::new(&request.id, &author, control.description(), &control)?;
+        let requested = control.clone();
+        let planned = self.on_engine(move |catalog, engine| {
+            plan(&requested, &author, role, &catalog.store, engine, &catalog.fixed.config)
+        });
+        match planned.await? {
             Ok(Planned { warnings, preview, .. }) if request.dry_run => {
                 let preview = preview.unwrap_or_else(|| Response::of(AdminResult::Done));
                 Ok(Response { warnings, ..control.explain(preview) })
             }
             Ok(Planned { step, warnings, .. }) => {
-                let response = control.explain(self.log(header, vec![step])?);
+                let response = control.explain(self.log(header, vec![step]).await?);
                 match response.result.as_str() {
-                    "Forbidden" => self.with_details(response),
+                    "Forbidden" => self.with_details(response).await,
                     _ if response.repeated => Ok(response),
                     _ => Ok(Response { warnings, ..response }),
                 }
             }
             Err((result, error)) if request.dry_run => Ok(Response::rejected(result, error)),
             Err((result, error)) => {
-                let step = rejection(result, vec![Problem::new(name, error, "")]);
-                self.with_details(self.log(header, vec![step])?)
+                self.reject(header, result, vec![Problem::new(name, error, "")]).await
             }
         }
     }

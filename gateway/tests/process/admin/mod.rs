@@ -1,6 +1,7 @@
 //! Administration through `portcullis operate` (docs/administration.md).
 
 mod asset_names;
+mod bounds;
 mod capacity;
 mod cluster;
 mod commands;

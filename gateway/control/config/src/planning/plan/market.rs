@@ -8,6 +8,7 @@ use crate::ConfigError;
 use crate::reference_data::boolean;
 use crate::warnings::missing_rates;
 use admin::entity::status_of;
+use admin::internal::phase_name;
 use admin::tables::{Asset, Fees, Instrument, LimitsTable, Status};
 use admin::{Key, Kind};
 use engine::Rules;
@@ -237,7 +238,7 @@ impl Planner<'_> {
             return Ok(());
         };
         if phase != Phase::Continuous {
-            self.effects.push(format!("joins the market in the phase {phase:?}"));
+            self.effects.push(format!("joins the market in the phase {}", phase_name(phase)));
         }
         if !self.rules.derives_trading_state() || !self.scheduled.has_own_lines(table) {
             return Ok(());
@@ -265,7 +266,7 @@ impl Planner<'_> {
         } else {
             self.push(&phase_update(at, Phase::Halted, false))?;
         }
-        self.effects.push(format!("sets the phase to {phase:?}"));
+        self.effects.push(format!("sets the phase to {}", phase_name(phase)));
         Ok(())
     }
 
