@@ -32,6 +32,7 @@ type OnEngine = Box<dyn FnOnce(&mut Catalog, &Engine) -> Erased + Send>;
 pub struct Ticket(pub(crate) u64);
 
 /// What the driver must do. All but a reply yield a [`Completion`], in any order.
+#[expect(clippy::large_enum_variant, reason = "few exist at a time")]
 pub enum Output {
     Reply(Ticket, Reply),
     /// For [`Link::send`](crate::Link::send), in the order of the outputs.

@@ -92,6 +92,7 @@ impl Serialize for Routed {
 /// An admin message on the log stream port.
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
+#[expect(clippy::large_enum_variant, reason = "few exist at a time")]
 pub(crate) enum Message<F> {
     /// From a web gateway.
     Request(Request),

@@ -59,11 +59,7 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
         quantity: one,
     }));
     for (case, symbol) in [("to another symbol", text::<16>(u32::MAX)), ("back", symbol)] {
-        rig.case(case).operate(command!(InstrumentRename {
-            head: head,
-            symbol: symbol,
-            instrument: book
-        }));
+        rig.case(case).operate(j::InstrumentRename { head, symbol, instrument: book.into() });
     }
     rig.case("none").operate(command!(ExpirySet { head: head, instrument: book }));
     rig.case("none").operate(command!(GroupMemberSet { head: head, instrument: book }));
@@ -76,5 +72,8 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("disconnect").operate(disconnect);
     let band = command!(TickBandDefine { head: head, symbol: symbol });
     rig.case("with open orders").operate(band).expect::<j::AdminFinished>(1);
+    let decision = command!(AdminRequest { head: head, request_id: text::<64>(2), steps: 1 });
+    rig.case("decision").operate(decision);
+    rig.case("unknown").operate(command!(ApprovalSet { head: head })).expect::<j::AdminFinished>(1);
     sessions::reconnect(rig, taker, logon());
 }

@@ -3,6 +3,7 @@
 //! The planner and the engine are the server's; `venue.rs` joins them without threads. After any
 //! sequence, money and trading state are those of `model.rs`, every entity can be suspended, and the
 //! export rebuilds the same venue. `SEED=N` replays one sequence and prints its steps.
+#![allow(clippy::unwrap_used, reason = "a test")]
 
 mod checks;
 mod model;
