@@ -177,6 +177,14 @@ impl Rig {
         self
     }
 
+    /// Requires that the last command waits for an approval, and returns the id of that.
+    pub(super) fn expect_pending(&mut self) -> u64 {
+        if self.errors.pop_if(|error| error.ends_with("rejected: Forbidden")).is_none() {
+            self.fail("it needs no approval");
+        }
+        self.engine.seq()
+    }
+
     /// The first `M` that the last command produced. If there is none, the run fails.
     pub(super) fn event<M: Message>(&mut self) -> M {
         self.events.iter().find_map(Event::get).copied().unwrap_or_else(|| {

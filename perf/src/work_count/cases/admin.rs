@@ -72,8 +72,28 @@ pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
     rig.case("disconnect").operate(disconnect);
     let band = command!(TickBandDefine { head: head, symbol: symbol });
     rig.case("with open orders").operate(band).expect::<j::AdminFinished>(1);
-    let decision = command!(AdminRequest { head: head, request_id: text::<64>(2), steps: 1 });
-    rig.case("decision").operate(decision);
-    rig.case("unknown").operate(command!(ApprovalSet { head: head })).expect::<j::AdminFinished>(1);
+    approval(rig, head, taker);
     sessions::reconnect(rig, taker, logon());
+}
+
+/// A deposit waits for a second key, and is rejected.
+fn approval(rig: &mut Rig, head: CommandHead, firm: u32) {
+    let request =
+        |id: u32| command!(AdminRequest { head: head, request_id: text::<64>(id), steps: 2 });
+    let controls = command!(AssetControls { head: head, asset: ASSETS[1] });
+    rig.operate(request(2))
+        .operate(j::AssetControls { needs_approval: Boolean::True.into(), ..controls });
+    let deposit = command!(LedgerPost {
+        head: head,
+        reference: text::<128>(2),
+        kind: LedgerKind::Deposit,
+        asset: ASSETS[1],
+        amount: decimal(1),
+        to_firm: firm,
+        to_account: text::<16>(firm),
+    });
+    let pending = rig.case("for an approval").operate(deposit).expect_pending();
+    rig.operate(request(3));
+    rig.case("rejection").operate(command!(ApprovalSet { head: head, approval: pending }));
+    rig.operate(controls).expect::<j::AdminFinished>(1);
 }

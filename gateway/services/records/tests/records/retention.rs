@@ -41,8 +41,9 @@ fn a_replaced_recorder_host_resumes_after_an_outage_and_a_restart_of_the_venue()
     venue.kill_9();
     venue.launch();
     let mut members = Members::with_reset(&venue);
-    members.fill_log();
+    // A shadow engine that lags takes fewer snapshots, and so the venue itself needs more of its log.
     wait_until("retention is reported", || {
+        members.fill_log();
         consumer(&venue)["retainedBytes"].as_u64() > Some(512_000)
     });
     recorder.lose_host();

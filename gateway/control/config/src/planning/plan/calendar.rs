@@ -75,7 +75,11 @@ impl Planner<'_> {
         }
         if has_expired(self.engine, at) {
             let problem = "has expired, so expires_at cannot change";
-            return self.error(&edit.key, problem, "restore it, and list a new instrument");
+            return self.error(
+                &edit.key,
+                problem,
+                "leave expires_at as it is, and list a new instrument",
+            );
         }
         let time = self.settings.expiry_of(edit.key.id.as_str(), table)?;
         if (1..=self.engine.now()).contains(&time) {
