@@ -26,6 +26,7 @@ use engine::{Log, Partition, Rules};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 use service::{Catalog, Inbound, Leading, Link, Loaded, Reply};
+use std::cell::Cell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{channel, sync_channel};
@@ -156,7 +157,30 @@ impl Admin {
             self.inbox.send(Input::Request(inbound.clone(), caller));
             reply.recv().unwrap_or_else(|_| Response::unknown("the venue is stopping").into())
         };
-        delaying_restart(self.cluster.as_ref().filter(|_| inbound.changes_cluster()), wait)
+        let cluster = self.cluster.as_ref().filter(|_| inbound.changes_cluster());
+        UNSENT.set(cluster.map(Unsent::new));
+        delaying_restart(cluster, wait)
+    }
+}
+
+thread_local! {
+    /// A request has a thread of its own, which ends once it has sent the response.
+    static UNSENT: Cell<Option<Unsent>> = const { Cell::new(None) };
+}
+
+/// Delays the restart of a leader beyond [`SEND_TIME`], if the thread that responds is descheduled.
+struct Unsent(Arc<Shared>);
+
+impl Unsent {
+    fn new(shared: &Arc<Shared>) -> Self {
+        shared.pending_responses.fetch_add(1, Ordering::AcqRel);
+        Self(Arc::clone(shared))
+    }
+}
+
+impl Drop for Unsent {
+    fn drop(&mut self) {
+        self.0.pending_responses.fetch_sub(1, Ordering::AcqRel);
     }
 }
 
