@@ -30,14 +30,10 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{channel, sync_channel};
-use std::time::Duration;
 use storage::log_stream::read_keys::PeerRole;
 use storage::membership::Shared;
 use sys::threads::thread::spawn;
 use sys::{Doorbell, Sleeper};
-
-/// Time for a response to reach its socket.
-const SEND_TIME: Duration = Duration::from_millis(20);
 
 /// The admin service of this host, for any thread.
 #[derive(Clone)]
@@ -157,9 +153,7 @@ impl Admin {
             self.inbox.send(Input::Request(inbound.clone(), caller));
             reply.recv().unwrap_or_else(|_| Response::unknown("the venue is stopping").into())
         };
-        let cluster = self.cluster.as_ref().filter(|_| inbound.changes_cluster());
-        UNSENT.set(cluster.map(Unsent::new));
-        delaying_restart(cluster, wait)
+        delaying_restart(self.cluster.as_ref().filter(|_| inbound.changes_cluster()), wait)
     }
 }
 
@@ -168,7 +162,7 @@ thread_local! {
     static UNSENT: Cell<Option<Unsent>> = const { Cell::new(None) };
 }
 
-/// Delays the restart of a leader beyond [`SEND_TIME`], if the thread that responds is descheduled.
+/// Delays the restart of a leader that hands over.
 struct Unsent(Arc<Shared>);
 
 impl Unsent {
@@ -184,14 +178,8 @@ impl Drop for Unsent {
     }
 }
 
-/// A leader that hands over restarts, but not before the result of `respond` has been sent.
+/// A leader that hands over restarts, but not before this thread has sent the result of `respond`.
 pub(crate) fn delaying_restart<T>(cluster: Option<&Arc<Shared>>, respond: impl FnOnce() -> T) -> T {
-    let Some(shared) = cluster.cloned() else { return respond() };
-    shared.pending_responses.fetch_add(1, Ordering::AcqRel);
-    let response = respond();
-    spawn("admin request", move || {
-        std::thread::sleep(SEND_TIME);
-        shared.pending_responses.fetch_sub(1, Ordering::AcqRel);
-    });
-    response
+    UNSENT.set(cluster.map(Unsent::new));
+    respond()
 }
