@@ -162,7 +162,8 @@ fn beside_a_running_venue_a_journal_is_never_called_damaged() {
         let seq = lines[0]["lastSeq"].as_u64().unwrap();
         assert!(seq >= last, "what was read is there the next time");
         last = seq;
-        assert_eq!(venue.journal("replay", &["--check-outboxes"]).status.code(), Some(0));
+        let replay = venue.journal("replay", &["--check-outboxes"]);
+        assert_eq!(replay.status.code(), Some(0), "{replay:?}");
         let (code, told) = snapshot_json("verify", &venue.data());
         assert_eq!(code, 0, "{told}");
         assert!(Instant::now() < deadline);
