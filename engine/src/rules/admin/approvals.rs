@@ -9,7 +9,7 @@ use crate::state::engine::Engine;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean};
 
-/// The permission to execute a command. Pass it to [`Engine::consume_permit`] once that has succeeded.
+/// The permission to execute a command. Pass it to [`Engine::consume_permit`] after success.
 #[must_use]
 pub(crate) struct Permit(Option<u64>);
 

@@ -90,7 +90,7 @@ pub(super) fn plan(
     Ok(planned)
 }
 
-/// The response of a command that waits under one of these ids. A request that goes on without its
+/// The response of a command that waits under one of these ids. A request that continues without its
 /// first deposits has their ids only in its audit entry.
 pub(super) fn named_in(response: Response, ids: &[u64]) -> Response {
     let ([id], "Forbidden") = (ids, &*response.result) else { return response };

@@ -1,6 +1,7 @@
 //! `portcullis operate cluster`: the members as any host sees them, hand-overs and removals.
 //!
-//! A change responds when it has happened. `cluster/src/replica/requests.rs` decides whether it is safe.
+//! A change responds when it has happened. `cluster/src/replica/requests.rs` decides whether it is
+//! safe.
 
 use admin::Response;
 use sbe_schemas::types::AdminResult;

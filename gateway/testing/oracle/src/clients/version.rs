@@ -1,4 +1,5 @@
-//! Adapts the venue's messages to a FIX version, as `gateway/protocols/codecs/src/fix/versions` does.
+//! Adapts the venue's messages to a FIX version, as `gateway/protocols/codecs/src/fix/versions`
+//! does.
 //!
 //! Requests keep all their fields, because the venue accepts FIX 4.4 tags in every version. A
 //! message or field that a version lacks has its FIX 4.4 definition.
