@@ -1,8 +1,9 @@
 //! `portcullis check`: whether a venue would start with a configuration.
 
 use crate::cli::end_with_reader;
-use crate::server::config::{Change, Config, ConfigError};
+use crate::server::config::{Change, ConfigError};
 use crate::server::startup::placement::describe_plan;
+use config::ConfigFile;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -33,13 +34,13 @@ pub struct CheckArgs {
 /// None: mistakes in the file are printed.
 pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     end_with_reader();
-    match Config::check(&args.config) {
-        Ok(config) => {
+    match ConfigFile::check(&args.config) {
+        Ok(file) => {
             let changes = match args.calendar {
-                true => Some(config.phase_changes(utc_now_ns(), DAYS)?),
+                true => Some(file.config.phase_changes(utc_now_ns(), DAYS)?),
                 false => None,
             };
-            print_valid(&config, changes.as_deref(), args.json);
+            print_valid(&file, changes.as_deref(), args.json);
             Ok(ExitCode::SUCCESS)
         }
         Err(mistakes) => {
@@ -49,14 +50,15 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     }
 }
 
-fn print_valid(config: &Config, changes: Option<&[Change]>, as_json: bool) {
+fn print_valid(file: &ConfigFile, changes: Option<&[Change]>, as_json: bool) {
+    let config = &file.config;
     let (instruments, sessions) = (config.instrument.len(), config.session.len());
     let mut warnings = config.warnings();
     // Only a warning: the file may be meant for another host.
     let warn = |ConfigError { key, problem, fix, .. }| {
         warnings.push(format!("{key}: the venue would not start on this host: {problem}; {fix}"));
     };
-    let plan = describe_plan(config).map_err(warn).ok().flatten();
+    let plan = describe_plan(config, file.gateways).map_err(warn).ok().flatten();
     if as_json {
         let file = &config.file;
         let mut told =

@@ -50,6 +50,9 @@ pub struct Host {
     #[serde(default)]
     pub dedicated: bool,
     /// The host is dedicated, and neither the file nor an option has set `gateways`. Not a key.
+    ///
+    /// Only `startup::serve` and `serve_host` read it, on behalf of programs that call them.
+    #[deprecated(note = "not a key: the startup code decides this")]
     #[serde(skip)]
     pub plans_gateways: bool,
     /// Core of the gateway thread, or a list with one for each; if fused, of the only hot thread.
@@ -112,19 +115,6 @@ impl Cores {
 
 fn gateways() -> u16 {
     1
-}
-
-/// Whether a file has the key `host.gateways`. [`Host`] cannot tell 1 from its default.
-pub(super) fn sets_gateways(text: &str) -> bool {
-    #[derive(Deserialize)]
-    struct File {
-        host: Keys,
-    }
-    #[derive(Deserialize)]
-    struct Keys {
-        gateways: Option<u16>,
-    }
-    toml::from_str(text).is_ok_and(|file: File| file.host.gateways.is_some())
 }
 
 fn snapshot_commands() -> u64 {

@@ -20,6 +20,7 @@ use checks::{first, place_of};
 pub(crate) use checks::{secrets::is_usable, text_of};
 use codecs::sbe::frame::Width;
 use codecs::trading_day::TradingDay;
+pub use config_file::{ConfigFile, GatewayCount};
 use engine::{Limits, ReferenceData};
 pub use feed::channels::FeedTransport;
 pub use host::{
@@ -47,6 +48,8 @@ use std::path::Path;
 use std::time::Duration;
 
 mod checks;
+pub mod compat;
+mod config_file;
 mod host;
 mod hours;
 mod index;
@@ -139,8 +142,7 @@ impl Config {
     /// # Errors
     /// The first error in the file.
     pub fn read_for(path: &Path, host: Option<&str>) -> Result<Self, ConfigError> {
-        let (file, text) = text_of(path)?;
-        Self::parse_for(&text, &file, host).map_err(first)
+        ConfigFile::read(path, host).map(|file| file.config)
     }
 
     /// The same file as it is now.
@@ -188,7 +190,7 @@ impl Config {
             }]
         })?;
         config.file = file.into();
-        config.host.plans_gateways = config.host.dedicated && !host::sets_gateways(text);
+        compat::fill_plans_gateways(&mut config.host, text);
         Ok(config)
     }
 

@@ -30,6 +30,8 @@ mod standby;
 use crate::server::config::Config;
 use crate::server::threads::EnginePart;
 use anyhow::Context;
+use config::GatewayCount;
+use internal::Start;
 use leader::Leader;
 use process::{ColdThreads, Process};
 use sandbox::venue::protocol::Clock;
@@ -54,7 +56,8 @@ pub fn serve(config: &Config, out: &mut impl Write) -> anyhow::Result<()> {
 /// # Errors
 /// See [`serve`].
 pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyhow::Result<()> {
-    serve_on(config, is_first, None, out)
+    let gateways = config::compat::gateway_count(&config.host);
+    serve_on(config, Start { is_first, gateways, simulated: None }, out)
 }
 
 /// Runs a sandbox's venue on the clock of its driver, until that one has gone.
@@ -62,17 +65,38 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
 /// # Errors
 /// See [`serve`].
 pub(crate) fn serve_simulated(config: &Config, clock: Clock) -> anyhow::Result<()> {
-    serve_on(config, false, Some(clock), &mut std::io::sink())
+    let start = Start { is_first: false, gateways: GatewayCount::Set, simulated: Some(clock) };
+    serve_on(config, start, &mut std::io::sink())
 }
 
-fn serve_on(
-    config: &Config,
-    is_first: bool,
-    simulated: Option<Clock>,
-    mut out: &mut dyn Write,
-) -> anyhow::Result<()> {
-    let out = &mut out;
-    let (mut process, loaded) = Process::start(config)?;
+/// For the `portcullis` program. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    use super::{Clock, Config, GatewayCount, Write};
+
+    /// What a start depends on besides the keys of the configuration.
+    #[derive(Clone, Copy)]
+    pub struct Start {
+        /// This host begins the cluster of the configuration.
+        pub is_first: bool,
+        /// Whether a dedicated host may choose the number of gateways.
+        pub gateways: GatewayCount,
+        /// The clock of a sandbox.
+        pub simulated: Option<Clock>,
+    }
+
+    /// See [`serve`](super::serve).
+    ///
+    /// # Errors
+    /// The same.
+    pub fn serve_as(config: &Config, start: Start, out: &mut impl Write) -> anyhow::Result<()> {
+        super::serve_on(config, start, out)
+    }
+}
+
+fn serve_on(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Result<()> {
+    let (Start { is_first, gateways, simulated }, out) = (start, &mut out);
+    let (mut process, loaded) = Process::start(config, gateways)?;
     let (data, stop) = (process.data.path(), &process.flags.stop);
     let cluster = match cluster::Host::prepare(config, data, is_first, stop, out) {
         Err(error) if stop.load(Ordering::Relaxed) => return Ok(writeln!(out, "{error:#}")?),

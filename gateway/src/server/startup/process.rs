@@ -9,6 +9,7 @@ use crate::server::monitoring::{disk, hang, watchdog};
 use crate::server::threads::Flags;
 use acceptors::back_pressure::Health;
 use anyhow::{Context, anyhow, bail};
+use config::GatewayCount;
 use service::Loaded;
 use std::any::Any;
 use std::sync::Arc;
@@ -39,10 +40,10 @@ pub(super) struct Process {
 }
 
 impl Process {
-    pub(super) fn start(config: &Config) -> anyhow::Result<(Self, Loaded)> {
+    pub(super) fn start(config: &Config, gateways: GatewayCount) -> anyhow::Result<(Self, Loaded)> {
         let begun = Instant::now();
         keep_files_private();
-        let layout = Layout::reserve(config)?;
+        let layout = Layout::reserve(config, gateways)?;
         let needed = config.open_files_with(layout.gateways(config));
         if let Err(limit) = raise_open_files(needed) {
             bail!(

@@ -3,7 +3,7 @@
 use super::file::{HostFile, host_part};
 use super::plan::Plan;
 use super::store::Store;
-use crate::{Config, ConfigError, text_of};
+use crate::{Config, ConfigError, ConfigFile};
 use admin::Problem;
 use engine::{Engine, Limits};
 use std::collections::HashSet;
@@ -15,8 +15,11 @@ impl Config {
     /// # Errors
     /// The errors of all tables.
     pub fn check(path: &Path) -> Result<Self, Vec<ConfigError>> {
-        let (file, text) = text_of(path).map_err(|error| vec![error])?;
-        let config = Self::parse_unchecked(&text, &file)?;
+        ConfigFile::check(path).map(|file| file.config)
+    }
+
+    pub(crate) fn check_text(text: &str, file: &str) -> Result<Self, Vec<ConfigError>> {
+        let config = Self::parse_unchecked(text, file)?;
         let mut errors = config.mistakes();
         // The plan repeats the checks of each table.
         let known: HashSet<String> = errors.iter().map(|error| error.problem.clone()).collect();
@@ -25,7 +28,7 @@ impl Config {
         if errors.is_empty() {
             Ok(config)
         } else {
-            Err(errors.into_iter().map(|error| error.found_in(&text)).collect())
+            Err(errors.into_iter().map(|error| error.found_in(text)).collect())
         }
     }
 

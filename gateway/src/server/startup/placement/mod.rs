@@ -7,6 +7,7 @@ mod plan;
 
 use crate::server::config::{Config, ConfigError, Cores, Host, Placement, Transport, WaitingMode};
 use anyhow::Context;
+use config::GatewayCount;
 use plan::{Constraints, Machine, Plan, PlanError, Thread};
 use std::collections::BTreeSet;
 use std::io;
@@ -33,11 +34,11 @@ pub(super) struct Layout {
 impl Layout {
     /// Decides, and keeps all other threads off the cores of the pinned ones. Called before any
     /// thread starts.
-    pub(super) fn reserve(config: &Config) -> anyhow::Result<Self> {
+    pub(super) fn reserve(config: &Config, gateways: GatewayCount) -> anyhow::Result<Self> {
         let host = &config.host;
         let mut reserved = cpu::allowed_cores().context("cannot read the cores of this process")?;
         let mut layout = if host.dedicated {
-            let plan = plan_this_host(config)?;
+            let plan = plan_this_host(config, gateways)?;
             tracing::info!("host.dedicated: {plan}");
             reserved.retain(|cpu| !plan.shared.contains(cpu));
             let is_fused = plan.cpus_of(Thread::Fused).next().is_some();
@@ -124,9 +125,12 @@ impl Layout {
 ///
 /// # Errors
 /// Why the venue would not start here.
-pub(crate) fn describe_plan(config: &Config) -> Result<Option<String>, ConfigError> {
+pub(crate) fn describe_plan(
+    config: &Config,
+    gateways: GatewayCount,
+) -> Result<Option<String>, ConfigError> {
     if config.host.dedicated {
-        return plan_this_host(config).map(|plan| Some(plan.to_string()));
+        return plan_this_host(config, gateways).map(|plan| Some(plan.to_string()));
     }
     check_named_cores(config, config.host.placement).map(|()| None)
 }
@@ -143,7 +147,7 @@ fn check_named_cores(config: &Config, placement: Placement) -> Result<(), Config
     Err(config.error(key, problem, "choose one of these, or use dedicated = true instead"))
 }
 
-fn plan_this_host(config: &Config) -> Result<Plan, ConfigError> {
+fn plan_this_host(config: &Config, gateways: GatewayCount) -> Result<Plan, ConfigError> {
     let error = |problem: String, fix| config.error("host.dedicated", problem, fix);
     // Options may have overridden the file.
     config.check_dedicated()?;
@@ -153,7 +157,7 @@ fn plan_this_host(config: &Config) -> Result<Plan, ConfigError> {
         error(format!("cannot read the topology: {cause}"), fix)
     })?;
     let is_preloaded = sys::preload::network_stack().is_some();
-    plan::plan(&machine, constraints(&config.host, is_preloaded)).map_err(|cause| match cause {
+    plan::plan(&machine, constraints(&config.host, gateways, is_preloaded)).map_err(|cause| match cause {
         PlanError::TooFewCpus { needed, usable } => error(
             format!("the threads need {needed} CPUs, and this process has {usable}"),
             "give it more CPUs, remove placement and gateways if they are set, or remove the key",
@@ -171,10 +175,10 @@ fn read_machine(cpus: &[usize]) -> io::Result<Machine> {
     Ok(Machine { cpus: read_topology(root, cpus)?, mask, quota })
 }
 
-fn constraints(host: &Host, is_preloaded: bool) -> Constraints {
+fn constraints(host: &Host, gateways: GatewayCount, is_preloaded: bool) -> Constraints {
     // Gateways share their ports. AF_XDP cannot, and a preloaded stack needs its own setup for it.
     let can_share = host.transport != Transport::Xdp && !is_preloaded;
-    let is_open = host.plans_gateways && host.gateways == 1 && can_share;
+    let is_open = gateways == GatewayCount::Open && host.gateways == 1 && can_share;
     Constraints { placement: host.placement, gateways: (!is_open).then_some(host.gateways) }
 }
 
@@ -240,14 +244,19 @@ mod tests {
 
     #[test]
     fn the_plan_chooses_gateways_only_if_the_key_is_absent_and_ports_can_be_shared() {
-        let gateways = |builder| constraints(&parsed(builder).unwrap().host, false).gateways;
+        let gateways = |builder: Builder| {
+            let count = GatewayCount::of(&builder.to_string());
+            let host = parsed(builder).unwrap().host;
+            assert_eq!(config::compat::gateway_count(&host), count);
+            constraints(&host, count, false).gateways
+        };
         assert_eq!(gateways(dedicated()), None);
         assert_eq!(gateways(dedicated().set("host.gateways", 1)), Some(1));
         assert_eq!(gateways(dedicated().set("host.gateways", 4)), Some(4));
         let mut host = parsed(dedicated()).unwrap().host;
-        assert_eq!(constraints(&host, true).gateways, Some(1));
+        assert_eq!(constraints(&host, GatewayCount::Open, true).gateways, Some(1));
         host.transport = Transport::Xdp;
-        assert_eq!(constraints(&host, false).gateways, Some(1));
+        assert_eq!(constraints(&host, GatewayCount::Open, false).gateways, Some(1));
     }
 
     #[test]
@@ -262,7 +271,8 @@ mod tests {
     #[test]
     fn a_core_that_this_host_lacks_or_that_two_threads_share_is_found_before_startup() {
         let split = || Builder::demo().set("host.placement", "split");
-        let key_of = |builder| describe_plan(&parsed(builder).unwrap()).unwrap_err().key;
+        let key_of =
+            |builder| describe_plan(&parsed(builder).unwrap(), GatewayCount::Set).unwrap_err().key;
         for key in ["host.gateway_core", "host.engine_core"] {
             assert_eq!(key_of(split().set(key, 1023)), key);
         }

@@ -1,0 +1,62 @@
+//! A configuration file as the startup code needs it: with the facts that [`Config`] has no key for.
+
+use crate::checks::first;
+use crate::{Config, ConfigError, text_of};
+use serde::Deserialize;
+use std::path::Path;
+
+/// Whether the operator has chosen the number of gateways. `host.gateways` cannot tell 1 from its
+/// default.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum GatewayCount {
+    /// By the file or by an option.
+    Set,
+    /// The plan of a dedicated host may choose it.
+    Open,
+}
+
+impl GatewayCount {
+    /// According to the text of a file.
+    pub fn of(text: &str) -> Self {
+        #[derive(Deserialize)]
+        struct File {
+            host: Keys,
+        }
+        #[derive(Deserialize)]
+        struct Keys {
+            gateways: Option<u16>,
+        }
+        let is_set = toml::from_str(text).is_ok_and(|file: File| file.host.gateways.is_some());
+        if is_set { Self::Set } else { Self::Open }
+    }
+}
+
+/// A file that has been read and checked.
+#[derive(Clone, Debug)]
+pub struct ConfigFile {
+    /// Its tables.
+    pub config: Config,
+    /// Whether it has `host.gateways`.
+    pub gateways: GatewayCount,
+}
+
+impl ConfigFile {
+    /// See [`Config::read_for`].
+    ///
+    /// # Errors
+    /// The first error in the file.
+    pub fn read(path: &Path, host: Option<&str>) -> Result<Self, ConfigError> {
+        let (file, text) = text_of(path)?;
+        let config = Config::parse_for(&text, &file, host).map_err(first)?;
+        Ok(Self { config, gateways: GatewayCount::of(&text) })
+    }
+
+    /// See [`Config::check`].
+    ///
+    /// # Errors
+    /// All errors in the file.
+    pub fn check(path: &Path) -> Result<Self, Vec<ConfigError>> {
+        let (file, text) = text_of(path).map_err(|error| vec![error])?;
+        Ok(Self { config: Config::check_text(&text, &file)?, gateways: GatewayCount::of(&text) })
+    }
+}
