@@ -3,6 +3,7 @@
 
 logs=
 groups=()
+job_timeout_s=
 
 # With KEEP=true, the logs of the previous run move to DIRECTORY.before.
 open_logs() { # DIRECTORY KEEP
@@ -27,15 +28,26 @@ step() { printf '\n== %s (%d s so far)\n' "$*" "$SECONDS"; }
 skip() { echo "SKIPPED (missing) $*" >>"$PORTCULLIS_SKIPS"; }
 
 # Runs a command with its output in a log. Exit code 75 means that it cannot run on this host.
+# After `job_timeout_s` it is ended, and fails.
 job() { # NAME COMMAND...
     local name=$1 status=0 result=ok times TIMEFORMAT='%0R s (CPU: %0U s user, %0S s system)'
-    times=$({ time "${@:2}" >"$logs/$name.log" 2>&1 </dev/null; } 2>&1) || status=$?
+    local limited=(timeout --foreground --kill-after=10 "$job_timeout_s")
+    times=$({ time "${limited[@]}" "${@:2}" >"$logs/$name.log" 2>&1 </dev/null; } 2>&1) || status=$?
     case $status in
     0) echo "$name" >>"$logs/passed" ;;
     75) result=skipped && skip "$name: $(tail -1 "$logs/$name.log")" ;;
+    124) result=TIMEOUT && echo "$name" >>"$logs/failed" && report_timeout "$logs/$name.log" ;;
     *) result=FAILED && echo "$name" >>"$logs/failed" ;;
     esac
     printf '%-8s%-28s%s\n' "$result" "$name" "$times"
+}
+
+# Appends the tests that the harness has reported as slow, and that have no result.
+report_timeout() { # LOG
+    local running
+    running=$(awk '/^test .* has been running for/ { slow[$2] } /^test .* \.\.\. / { delete slow[$2] }
+        END { for (name in slow) print "still running: " name }' "$1")
+    printf '\ntimed out after %d s\n%s\n' "$job_timeout_s" "$running" >>"$1"
 }
 
 job_with() { # PROGRAM NAME COMMAND...
@@ -51,11 +63,11 @@ start() { # FUNCTION...
 }
 
 # The same on CPU time that nothing else wants, so that tests with real timeouts are not delayed.
-start_idle() { start at_idle_priority "$1"; }
+start_idle() { start at_idle_priority "$@"; }
 at_idle_priority() {
     local shell=$BASHPID
     chrt --idle --pid 0 "$shell" || echo "running at normal priority" >&2
-    "$1"
+    "$@"
 }
 
 await_jobs() {
@@ -88,8 +100,25 @@ summarise() {
     while read -r name; do
         echo "FAILED: $name"
         grep -a -m3 -A2 ' panicked at ' "$logs/$name.log" | cut -c1-400 || tail -5 "$logs/$name.log"
+        grep -a '^still running: ' "$logs/$name.log" || true
     done <"$logs/failed"
     awk '/^test result:/ { passed += $4; failed += $6; ignored += $8 }
         END { printf "%d passed, %d failed, %d skipped\n", passed, failed, ignored }' "$logs"/*.log
+    return $status
+}
+
+# Fails unless each filter has matched a test that ran.
+require_matches() { # FILTERS...
+    local filter ran status=0
+    ran=$(sed -nE 's/^test (\S+)( - should panic)? \.\.\. ok$/\1/p' "$logs"/*.log)
+    for filter in "${@:-}"; do
+        if [ -n "$ran" ] && grep -qF -- "$filter" <<<"$ran"; then continue; fi
+        status=1
+        if sed -nE 's/^test (\S+) \.\.\. ignored.*/\1/p' "$logs"/*.log | grep -F -- "$filter" >/dev/null; then
+            echo "FAILED: only tests of the full tier match '$filter': add --full"
+        else
+            echo "FAILED: no test matches '$filter'"
+        fi
+    done
     return $status
 }

@@ -1,0 +1,59 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # Shares its variables with scripts/test.
+# The parts of scripts/test that are not test binaries.
+
+default_checks=(examples features)
+# These share the lock of target/debug.
+compiler_checks=(doc-tests rustfmt clippy public-api public-api-checker fuzz-targets)
+computing_checks=(loom lint alert-rules instructions-growth instructions)
+# These run the programs of target/debug.
+program_checks=(examples feed-examples lifecycle package aws)
+full_checks=("${compiler_checks[@]}" "${computing_checks[@]}" "${program_checks[@]:1}")
+
+run_checks() { # NAMES...
+    local name
+    for name in "$@"; do run_check "$name"; done
+}
+
+run_check() { # NAME
+    case $1 in
+    examples) job "$1" scripts/tools/test-examples "$target/debug" ;;
+    feed-examples) job "$1" scripts/tools/test-examples "$target/debug" feed ;;
+    features) if $full; then job "$1" scripts/tools/same-features --full; else job "$1" scripts/tools/same-features; fi ;;
+    doc-tests) job "$1" cargo test --quiet --locked --doc "${full_tier[@]}" ;;
+    rustfmt) job "$1" cargo fmt --all --check ;;
+    clippy) job "$1" cargo clippy --quiet --locked "${full_tier[@]}" --all-targets -- -D warnings ;;
+    public-api) job "$1" scripts/api ;;
+    public-api-checker) job "$1" scripts/api --test ;;
+    fuzz-targets)
+        job "$1" cargo check --quiet --locked --manifest-path gateway/testing/fuzz/Cargo.toml --features web \
+            --target-dir "$target"
+        ;;
+    loom) job "$1" env RUSTFLAGS="--cfg loom" cargo test --quiet -p loom-tests --target-dir "$target/loom" ;;
+    lint) job "$1" scripts/lint ;;
+    alert-rules) job_with promtool "$1" promtool test rules docs/examples/alerts_test.yml ;;
+    instructions-growth) job_with valgrind "$1" scripts/instructions-growth ;;
+    instructions)
+        if [ "$(uname -m)" = x86_64 ]; then
+            job_with valgrind "$1" scripts/instructions
+        else
+            skip "instructions: the recorded counts are for x86-64"
+        fi
+        ;;
+    lifecycle) job "$1" gateway/testing/lifecycle/run --bin "$target/debug" --seed 1 ;;
+    package)
+        if [ "$(id -u)" = 0 ]; then
+            job_with systemd-nspawn "$1" scripts/test-package "$target/debug"
+        else
+            skip "the Debian package: needs root"
+        fi
+        ;;
+    aws)
+        if [ "$(id -u)" = 0 ]; then
+            job "$1" scripts/aws/check "$target/debug"
+        else
+            job "$1" scripts/aws/check
+            skip "the hosts of the AWS templates: need root"
+        fi
+        ;;
+    esac
+}
