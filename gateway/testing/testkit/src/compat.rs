@@ -1,7 +1,6 @@
 //! Items of earlier releases, which the rig in `internal` has replaced.
 #![allow(deprecated)]
 
-use crate::internal::Config;
 use crate::{Venue, tier};
 
 /// Both transports with every placement; see [`placed`].
@@ -49,7 +48,7 @@ impl Venue {
     pub fn new(name: &str, arguments: &[&str], change: impl Fn(String) -> String) -> Self {
         let venue = Self::in_new_directory(name, arguments.iter().map(|&a| a.into()).collect());
         let group = venue.group(0).ip().octets();
-        let demo = Config::DEMO
+        let demo = crate::internal::DEMO
             .replace("127.0.0.1:9001", "127.0.0.1:0")
             .replace("127.0.0.1:9002", "127.0.0.1:0")
             .replace("127.0.0.1:9003", "127.0.0.1:0")

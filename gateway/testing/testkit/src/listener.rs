@@ -2,6 +2,7 @@
 //! time to pass.
 
 use crate::PATIENCE;
+use crate::internal::Deadline;
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
@@ -77,6 +78,7 @@ impl Listener {
 
     /// Waits until it ends by itself; returns all that it has printed. Its exit code must be 0.
     pub fn lines(mut self) -> Vec<Value> {
+        let _deadline = Deadline::of(&self.child);
         self.lines.extend(self.incoming.iter());
         let status = self.child.wait().unwrap();
         assert!(status.success(), "{status}: {:?}", self.lines);

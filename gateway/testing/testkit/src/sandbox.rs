@@ -1,9 +1,10 @@
 //! `portcullis sandbox` as a child process, controlled through its command line.
 
+use crate::internal::{Deadline, command, output};
 use crate::{FixClient, Listener, program};
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 /// A running sandbox. Dropping it kills the driver, and its venue then deletes the data.
 #[derive(Debug)]
@@ -17,9 +18,10 @@ pub struct Sandbox {
 impl Sandbox {
     /// Starts one with these options, which are separated by spaces.
     pub fn start(options: &str) -> Self {
-        let mut command = Command::new(program());
+        let mut command = command(program());
         command.arg("sandbox").args(options.split_whitespace()).stdout(Stdio::piped());
         let (mut process, mut line) = (command.spawn().unwrap(), String::new());
+        let _deadline = Deadline::of(&process);
         BufReader::new(process.stdout.take().unwrap()).read_line(&mut line).unwrap();
         Self { process, ready: serde_json::from_str(&line).expect("the sandbox starts") }
     }
@@ -31,9 +33,9 @@ impl Sandbox {
 
     /// Sends a control, and returns its result or its error.
     pub fn try_control(&self, words: &str) -> Result<Value, String> {
-        let mut command = Command::new(program());
+        let mut command = command(program());
         command.env("PORTCULLIS_SANDBOX", self.address("/control")).arg("sandbox");
-        let output = command.args(words.split_whitespace()).output().unwrap();
+        let output = output(command.args(words.split_whitespace()));
         match output.status.success() {
             true => Ok(serde_json::from_slice(&output.stdout).unwrap()),
             false => Err(String::from_utf8_lossy(&output.stderr).into_owned()),
@@ -50,9 +52,9 @@ impl Sandbox {
     #[doc(hidden)]
     #[track_caller]
     pub fn operate(&self, arguments: &str) {
-        let mut command = Command::new(program());
+        let mut command = command(program());
         command.args(["operate", "--data", self.address("/data")]);
-        let output = command.args(arguments.split_whitespace()).output().unwrap();
+        let output = output(command.args(arguments.split_whitespace()));
         assert!(output.status.success(), "{arguments}: {output:?}");
     }
 
@@ -65,7 +67,7 @@ impl Sandbox {
 
     /// A subscriber of its feed, with further arguments of `portcullis listen`.
     pub fn listen(&self, arguments: &[&str]) -> Listener {
-        let mut command = Command::new(program());
+        let mut command = command(program());
         command.args(["listen", "--json"]).args(arguments);
         for line in ["a", "b", "snapshot"] {
             command.args([&format!("--{line}"), self.address(&format!("/feed/{line}"))]);

@@ -1,7 +1,7 @@
 //! The `portcullis` binary as a child process with ports, multicast groups and a data directory of
 //! its own.
 
-use crate::internal::Config;
+use crate::internal::{Config, Deadline, command, output, real_timeouts};
 use crate::{FixClient, Listener, wait_until};
 use std::ffi::OsStr;
 use std::fs::File;
@@ -34,13 +34,16 @@ pub fn program() -> &'static Path {
 }
 
 /// The path of a current `binary` of `package`. Cargo builds only those of the package under test,
-/// and `scripts/test` builds all (`PORTCULLIS_BUILT`); any other is built here.
+/// and a whole tier of `scripts/test` builds all (`PORTCULLIS_BUILT`). Any other is built here, with
+/// the features of the tier if `scripts/test` has given them (`PORTCULLIS_BUILD_OPTIONS`).
 pub fn built(package: &str, binary: &str) -> PathBuf {
     let is_under_test = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == package);
     let profile = profile();
     if !is_under_test && std::env::var_os("PORTCULLIS_BUILT").is_none() {
         let mut build = Command::new(env!("CARGO"));
-        build.args(["build", "--quiet", "--package", package, "--bin", binary]);
+        let options = std::env::var("PORTCULLIS_BUILD_OPTIONS");
+        let options = options.unwrap_or_else(|_| format!("--package {package}"));
+        build.args(["build", "--quiet", "--bin", binary]).args(options.split_whitespace());
         build.arg("--target-dir").arg(profile.parent().expect("target"));
         if profile.ends_with("release") {
             build.arg("--release");
@@ -139,7 +142,7 @@ impl Venue {
     /// `serve` for this venue with another program.
     #[doc(hidden)]
     pub fn serve_with(&self, program: impl AsRef<OsStr>) -> Command {
-        let mut command = Command::new(program);
+        let mut command = command(program);
         command.arg("serve").arg(self.config_file());
         command.arg("--data").arg(self.data()).args(&self.arguments);
         command.envs(self.environment.iter().map(|(name, value)| (name, value)));
@@ -187,9 +190,11 @@ impl Venue {
     /// `portcullis` with these arguments, separated by spaces, in the venue's directory.
     #[doc(hidden)]
     pub fn run(&self, arguments: &str) -> Output {
-        let mut command = Command::new(program());
+        let mut command = command(program());
         command.args(arguments.split_whitespace()).current_dir(&self.directory);
-        command.envs(self.environment.iter().cloned()).output().unwrap()
+        // Nobody has to wait for a venue that is known to be down.
+        command.envs((!self.is_running()).then(real_timeouts));
+        output(command.envs(self.environment.iter().cloned()))
     }
 
     /// The response to `portcullis operate --json` with these arguments; null if there is none.
@@ -233,7 +238,8 @@ impl Venue {
     }
 
     fn read_until_ready(&mut self) -> Option<Lines<BufReader<ChildStdout>>> {
-        let stdout = self.child.as_mut().expect("spawned").stdout.take().unwrap();
+        let child = self.child.as_mut().expect("spawned");
+        let (stdout, _deadline) = (child.stdout.take().unwrap(), Deadline::of(child));
         let mut lines = BufReader::new(stdout).lines();
         for line in &mut lines {
             let line = line.unwrap();
@@ -334,13 +340,13 @@ impl Venue {
     pub fn listen(&self, arguments: &[&str]) -> Listener {
         let [a, b, snapshot] = [0, 1, 2].map(|line| self.group(line).to_string());
         let lines = ["listen", "--json", "--a", &a, "--b", &b, "--snapshot", &snapshot];
-        Listener::start(Command::new(program()).args(lines).args(arguments))
+        Listener::start(command(program()).args(lines).args(arguments))
     }
 
     /// `portcullis journal WHAT DATA …`
     pub fn journal(&self, what: &str, arguments: &[&str]) -> Output {
-        let mut command = Command::new(program());
-        command.args(["journal", what]).arg(self.data()).args(arguments).output().unwrap()
+        let mut command = command(program());
+        output(command.args(["journal", what]).arg(self.data()).args(arguments))
     }
 
     /// The same with `--json`: exit code and lines.
@@ -354,7 +360,7 @@ impl Venue {
     /// Starts a second process on the same data, which must fail; returns what it wrote to standard
     /// error.
     pub fn start_another(&self) -> String {
-        let output = self.command().output().unwrap();
+        let output = output(&mut self.command());
         assert!(!output.status.success());
         String::from_utf8(output.stderr).unwrap()
     }

@@ -5,7 +5,7 @@
 //! do not read; `stop/`: a venue that stops; `hours/`: session hours, which need a simulated clock.
 //!
 //! `script.rs` explains the language, `cast.rs` the sessions, and `play.rs` plays a case.
-//! `binary.rs` plays them against the real program, `simulated.rs` in the simulator.
+//! `binary.rs` plays them against the real program, and the simulator's tests share the player.
 //! `FIX_RULES=word` plays only files whose name contains the word.
 
 mod binary;
@@ -16,19 +16,17 @@ mod play;
 mod player;
 mod required;
 mod script;
-mod simulated;
 
 use binary::{Binary, at_once, play_through};
 use neighbour::Neighbour;
 use play::Play;
-use script::{Act, Case};
-use simulated::Simulated;
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use script::Case;
 use testkit::internal::{
     MIO, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS, transport_tests,
 };
-use testkit::tier;
+
+/// The directories of the scripts.
+const SCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/process/fix_rules");
 
 fn fail_if_any(wrong: &[String], where_: &str) {
     assert!(wrong.is_empty(), "{where_}: {} went wrong\n{}", wrong.len(), wrong.join("\n\n"));
@@ -175,8 +173,11 @@ transport_tests!(a_venue_that_stops_says_so, MIO_SPLIT);
 /// Each case has its own venue, which is stopped by SIGTERM.
 fn a_venue_that_stops_says_so(on: Transport) {
     for case in script::read("stop") {
+        // A case in which no client sends a Logout waits until the venue gives up.
+        let has_response = case.lines.iter().any(|line| line.text.ends_with("> 5"));
+        let setup = if has_response { Setup::on(on) } else { Setup::on(on).real_timeouts() };
         let cases = [case];
-        let mut host = Binary::start(Setup::on(on), &cases, 0);
+        let mut host = Binary::start(setup, &cases, 0);
         let mut play = Play::new(&cases[0], 0, &host);
         let mut played = Ok(());
         while played.is_ok() && !play.is_over() {
@@ -188,82 +189,4 @@ fn a_venue_that_stops_says_so(on: Transport) {
         let played = played.and_then(|()| play.farewell(&host));
         played.unwrap_or_else(|error| panic!("{on:?}: {error}"));
     }
-}
-
-/// Plays each case in the simulator: once as written, and once with a crash after every line if the
-/// case allows that. After a crash at any point, all clients must find their sessions in order.
-/// `scripts/soak` crashes all cases, other runs a tenth.
-#[test]
-fn every_rule_holds_in_the_simulator() {
-    let directories = ["session", "orders", "hours"];
-    let cases: Vec<Case> = directories.into_iter().flat_map(script::read).collect();
-    let wrong = Mutex::new(Vec::new());
-    let next = AtomicUsize::new(0);
-    std::thread::scope(|scope| {
-        for _ in 0..2 {
-            scope.spawn(|| {
-                loop {
-                    let n = next.fetch_add(1, Ordering::Relaxed);
-                    let Some(case) = cases.get(n) else { return };
-                    if let Err(error) = simulate(n, case) {
-                        wrong.lock().unwrap().push(error);
-                    }
-                }
-            });
-        }
-    });
-    fail_if_any(&wrong.into_inner().unwrap(), "the simulator");
-}
-
-fn simulate(n: usize, case: &Case) -> Result<(), String> {
-    let host = Simulated::new(n, case);
-    let mut play = Play::new(case, n, &host);
-    play.run(&host)?;
-    if !tier::is_full() && !n.is_multiple_of(10) {
-        return Ok(());
-    }
-    if case.survives() {
-        for later_ms in [0, 2000] {
-            play_with_crashes(n, case, &play.story(), later_ms)
-                .map_err(|error| format!("{error}\n    (crashes, {later_ms} ms each)"))?;
-        }
-    }
-    let anew = case.lines.iter().any(|line| matches!(line.act, Act::BeginsAnew(_)));
-    for line in (1..=case.lines.len()).filter(|_| !case.survives()) {
-        if anew && case.lines[..line].iter().any(|line| matches!(line.act, Act::Waits(_))) {
-            continue; // They have begun anew, and the client has not been told.
-        }
-        if case.lines[line - 1].text.contains("141=Y") {
-            continue; // Nobody knows whether the numbers began again: a client has to ask its operator.
-        }
-        leave_at(n, case, line)
-            .map_err(|error| format!("{error}\n    (a crash behind step {line})"))?;
-    }
-    Ok(())
-}
-
-fn play_with_crashes(n: usize, case: &Case, story: &[String], later_ms: u64) -> Result<(), String> {
-    let host = Simulated::new(n, case);
-    let mut play = Play::new(case, n, &host);
-    while !play.is_over() {
-        play.step(&host)?;
-        host.crash(later_ms);
-        play.recover(&host)?;
-    }
-    play.farewell(&host)?;
-    if play.story() == *story {
-        return Ok(());
-    }
-    let (seen, wanted) = (play.story().join("\n      "), story.join("\n      "));
-    Err(format!("{}\n      {seen}\n    is not\n      {wanted}", case.name))
-}
-
-fn leave_at(n: usize, case: &Case, line: usize) -> Result<(), String> {
-    let host = Simulated::new(n, case);
-    let mut play = Play::new(case, n, &host);
-    (0..line).try_for_each(|_| play.step(&host))?;
-    host.crash(0);
-    play.recover(&host)?;
-    play.take_all(&host)?;
-    play.farewell(&host)
 }

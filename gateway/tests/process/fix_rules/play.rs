@@ -408,6 +408,7 @@ impl<'a, W: Wire> Play<'a, W> {
 
     /// Accepts every message that a recovery has brought. An order that one client resends can
     /// trade with a client that has already recovered.
+    #[allow(dead_code, reason = "only the simulator's tests crash in the middle of any case")]
     pub fn take_all<H: Host<Wire = W>>(&mut self, host: &H) -> Result<(), String> {
         for player in &mut self.players {
             let pending = std::mem::take(&mut player.pending);

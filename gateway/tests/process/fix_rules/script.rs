@@ -206,8 +206,7 @@ impl Line {
 
 /// Reads all cases of a directory beside this file.
 pub fn read(directory: &str) -> Vec<Case> {
-    let root =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/process/fix_rules").join(directory);
+    let root = Path::new(super::SCRIPTS).join(directory);
     let only = std::env::var("FIX_RULES").unwrap_or_default();
     let files = std::fs::read_dir(&root).unwrap_or_else(|e| panic!("{}: {e}", root.display()));
     let mut files: Vec<_> = files.map(|file| file.unwrap().path()).collect();

@@ -32,13 +32,9 @@ pub const VARIANTS: [Options; 8] = [
     options("process", Transport { name: "uring", ..MIO_SPLIT }, 40),
 ];
 
-/// The demo venue with less memory and no fsync. It accepts orders even if the disk is nearly full.
+/// The demo venue without fsync. It accepts orders even if the disk is nearly full.
 pub fn small(on: Transport) -> Setup {
-    Setup::on(on)
-        .set("host.durability", "process")
-        .set("host.disk_reserve_mib", 0)
-        .set("limits.orders_max", 20_000)
-        .set("limits.pages_max", 4096)
+    Setup::on(on).set("host.durability", "process").set("host.disk_reserve_mib", 0)
 }
 
 /// The same with these options, not started yet.

@@ -66,7 +66,8 @@ fn a_new_log_is_small_and_grows_without_losing_an_order() {
 
 #[test]
 fn a_preallocated_log_grows_without_an_order() {
-    let venue = Setup::on(URING).set("host.preallocate_log", true).start();
+    let setup = Setup::on(URING).remove("host.segment_kib");
+    let venue = setup.set("host.preallocate_log", true).start();
     let journal = venue.data().join("journal");
     wait_until("the next segments exist", || disk_bytes(&journal) >= 3 * (64 << 20));
 }

@@ -4,28 +4,12 @@
 use testkit::internal::{LOG_KEY, Setup, Transport};
 use testkit::{FixClient, Venue, free_address};
 
-/// The demo's passwords at the lowest cost of Argon2. A logon at the usual one takes 40 ms of CPU.
-const HASH_PREFIX: &str = "$argon2id$v=19$m=8,t=1,p=1$c2FsdHNhbHQ$";
-const HASHES: [(&str, &str); 5] = [
-    ("CLIENT1", "25eM474YAw8WnhVzkuiVkQ"),
-    ("CLIENT2", "CqrY6MharZTvzldQFsCNYA"),
-    ("CLIENT6", "A6mAkzgdPqC1xTlO2PSFGw"),
-    ("WEB1", "oFBoXgoq7rRqkiAEmVsLVQ"),
-    ("WEB2", "05pgxvO2uemPuaamrqzv/w"),
-];
-
 /// The demo venue with a log stream on a fixed port, and without rate limits.
 pub(crate) fn setup(transport: Transport) -> Setup {
-    let with_hash = |setup: Setup, (session, hash)| {
-        setup.set(&format!("session[{session}].password_hash"), format!("{HASH_PREFIX}{hash}"))
-    };
-    HASHES
-        .into_iter()
-        .fold(Setup::on(transport), with_hash)
+    Setup::on(transport)
         .set("log_stream.listen", free_address())
         .set("log_stream.key", LOG_KEY)
         .set("host.durability", "process")
-        .set("host.segment_kib", 4096)
         .set("fix.rate_soft", 100_000_000)
         .set("fix.rate_hard", 100_000_000)
 }

@@ -547,7 +547,7 @@ impl<S: Store> World<S> {
     }
 }
 
-/// For tests with other clients: `tests/process/fix_rules`.
+/// For tests with other clients: `tests/simulator/fix_rules`.
 #[allow(dead_code, reason = "two test programs share this file")]
 impl<S: Store> World<S> {
     /// A world without clients: the test connects and moves the clock.

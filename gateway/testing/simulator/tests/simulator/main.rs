@@ -15,6 +15,7 @@ mod administration;
 mod binary_session;
 mod cluster;
 mod disk_fails;
+mod fix_rules;
 mod history;
 mod journal;
 mod log_misbehaves;

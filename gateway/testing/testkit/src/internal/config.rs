@@ -6,10 +6,15 @@
 use serde::Serialize;
 use std::fmt;
 use std::path::Path;
+use std::sync::LazyLock;
 use toml::{Table, Value};
 
 /// Lists the keys of every table. A test of the manual compares them with those of the parser.
-const REFERENCE: &str = include_str!("../../../../../docs/configuration.md");
+static REFERENCE: LazyLock<String> = LazyLock::new(|| read_source("docs/configuration.md"));
+
+/// What `portcullis serve --print-config` prints.
+pub(crate) static DEMO: LazyLock<String> =
+    LazyLock::new(|| read_source("gateway/control/config/src/demo.toml"));
 
 /// Keys that identify an entry of a list.
 const IDENTIFIERS: [&str; 4] = ["comp_id", "symbol", "name", "number"];
@@ -36,12 +41,9 @@ pub struct Config {
 }
 
 impl Config {
-    /// What `portcullis serve --print-config` prints.
-    pub(crate) const DEMO: &str = include_str!("../../../../control/config/src/demo.toml");
-
     /// The demo venue, unchanged.
     pub fn demo() -> Self {
-        Self::parse(Self::DEMO)
+        Self::parse(&DEMO)
     }
 
     /// The configuration of a venue.
@@ -190,6 +192,12 @@ impl fmt::Display for Config {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.root.fmt(f)
     }
+}
+
+/// A file of the repository. It is read at run time, so that editing it recompiles no test.
+fn read_source(path: &str) -> String {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
+    std::fs::read_to_string(root.join(path)).expect(path)
 }
 
 #[track_caller]

@@ -3,16 +3,20 @@
 //! - `config.rs`: a configuration that is edited by key
 //! - `setup.rs`: a configuration with a transport and options, from which venues are made
 //! - `cluster.rs`: venues that share a replicated log
+//! - `process.rs`: child processes with long timeouts and deadlines
 //! - `http.rs`: the HTTP client
 //! - `shapes.rs`: the hit rate of a real FIX client
 
 mod cluster;
 mod config;
 pub mod http;
+mod process;
 mod setup;
 pub mod shapes;
 
 pub use crate::__transport_tests as transport_tests;
 pub use cluster::{Cluster, LOG_KEY};
 pub use config::Config;
+pub(crate) use config::DEMO;
+pub use process::{Deadline, command, output, real_timeouts};
 pub use setup::{AUTO, MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS, XDP};

@@ -2,6 +2,7 @@
 
 use super::Config;
 use crate::Venue;
+use argon2::{Argon2, Params, PasswordHasher};
 use serde::Serialize;
 use std::time::SystemTime;
 
@@ -69,11 +70,13 @@ macro_rules! __transport_tests {
     };
 }
 
-/// The demo venue on ports that the kernel chooses, with long timeouts.
+/// The demo venue on ports that the kernel chooses, with long timeouts, less memory, small
+/// log segments and cheap password hashes.
 #[derive(Clone, Debug)]
 pub struct Setup {
     config: Config,
     options: Vec<String>,
+    has_real_timeouts: bool,
 }
 
 impl Setup {
@@ -83,11 +86,15 @@ impl Setup {
             .set("host.transport", transport.name)
             .set("host.placement", transport.placement)
             .set("host.gateways", transport.gateways)
+            .set("host.segment_kib", 4096)
+            .set("limits.orders_max", 20_000)
+            .set("limits.pages_max", 4096)
             .set("venue.day_end", half_a_day_from_now());
         for table in ["fix", "sbe", "fix_market_data"] {
             config = config.set(&format!("{table}.listen"), "127.0.0.1:0");
         }
-        Self { config: config.with_long_timeouts(), options: Vec::new() }
+        let config = with_cheap_hashes(config).with_long_timeouts();
+        Self { config, options: Vec::new(), has_real_timeouts: false }
     }
 
     /// See [`Config::set`].
@@ -124,6 +131,12 @@ impl Setup {
         self
     }
 
+    /// For a test that waits until a timeout expires that is a constant of the program.
+    #[must_use]
+    pub fn real_timeouts(self) -> Self {
+        Self { has_real_timeouts: true, ..self }
+    }
+
     /// The configuration so far.
     pub fn config(&self) -> &Config {
         &self.config
@@ -139,6 +152,7 @@ impl Setup {
             }
         }
         venue.set_config(&config);
+        venue.environment.extend(self.has_real_timeouts.then(super::real_timeouts));
         venue
     }
 
@@ -148,6 +162,17 @@ impl Setup {
         venue.launch();
         venue
     }
+}
+
+/// The demo's passwords at the lowest cost of Argon2. A logon at the usual one takes 40 ms of CPU.
+fn with_cheap_hashes(demo: Config) -> Config {
+    let argon = Argon2::from(Params::new(8, 1, 1, None).unwrap());
+    let sessions = demo.get("session").as_array().unwrap().clone();
+    let with_password = sessions.iter().filter(|session| session.get("password_hash").is_some());
+    with_password.map(|session| session["comp_id"].as_str().unwrap()).fold(demo, |config, name| {
+        let hash = argon.hash_password_with_salt(name.to_lowercase().as_bytes(), b"saltsalt");
+        config.set(&format!("session[{name}].password_hash"), hash.unwrap().to_string())
+    })
 }
 
 /// A time of day in UTC that no test reaches, so that day orders do not expire.
