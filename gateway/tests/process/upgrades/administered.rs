@@ -1,4 +1,4 @@
-//! Continues a cluster whose credentials, holds and long asset names 135b187a has logged.
+//! Continues clusters whose credentials, ledger and reference data a release has logged.
 
 use super::{
     adopted_hashes, assert_replays_agree, has_newest_rules, replay_as_recorded, unpack_into,
@@ -8,7 +8,7 @@ use crate::sbe::schema::{Schema, XML};
 use hmac::{Hmac, KeyInit, Mac};
 use serde_json::Value;
 use std::net::TcpListener;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use testkit::internal::{Cluster, LOG_KEY, Setup, URING, http};
 use testkit::{FixClient, Venue, free_address, wait_until};
 
@@ -18,15 +18,27 @@ const OTHER_SHARE: &str = "GB00BMTS0Z37";
 
 #[test]
 fn a_cluster_of_135b187a_keeps_its_credentials_holds_and_asset_names() {
-    // The hosts' addresses are in the log. This port keeps concurrent test runs apart.
-    let mut lock = None;
+    continue_cluster("cluster-135b187a", "127.77.1.1:19000", repair_the_implicit_account);
+}
+
+#[test]
+fn a_cluster_of_bebad70d_also_keeps_its_renames_reversals_and_pending_approvals() {
+    continue_cluster("cluster-bebad70d", "127.77.2.1:19000", |leader| {
+        trade_under_the_new_symbols(leader);
+        continue_reversals_and_approvals(leader);
+    });
+}
+
+/// The hosts' addresses are in the log. The port `lock` keeps concurrent test runs apart.
+fn continue_cluster(fixture: &str, lock: &str, check_more: impl FnOnce(&Venue)) {
+    let mut locked = None;
     wait_until("no other run uses the cluster's addresses", || {
-        lock = TcpListener::bind("127.77.1.1:19000").ok();
-        lock.is_some()
+        locked = TcpListener::bind(lock).ok();
+        locked.is_some()
     });
     let mut cluster = Cluster::new(Setup::on(URING));
     for (n, host) in cluster.hosts.iter_mut().enumerate() {
-        unpack_into(host, "cluster-135b187a", Cluster::name(n));
+        unpack_into(host, fixture, Cluster::name(n));
         assert_eq!(adopted_hashes(&replay_as_recorded(host)), 0);
         host.configure(|config| config.set("sbe.listen", free_address()));
     }
@@ -43,7 +55,10 @@ fn a_cluster_of_135b187a_keeps_its_credentials_holds_and_asset_names() {
     continue_the_order(leader);
     let desk = [format!("{SHARE} 400 0"), format!("{OTHER_SHARE} 8 0"), "USD 1000 0".into()];
     assert_eq!(funds(leader, "70/DESK"), desk);
-    repair_the_accounts(leader);
+    // Its fee plan has ended.
+    leader.operate_ok("suspend account 70/ANN");
+    assert_eq!(leader.operate("withdraw 1 USD 70/ANN")["result"], "NotActive");
+    check_more(leader);
 
     hosts.iter_mut().for_each(Venue::kill_9);
     hosts.iter().for_each(assert_replays_agree);
@@ -88,7 +103,7 @@ fn check_web_credentials(host: &Venue) {
     let (address, accounts) = (free_address(), host.directory().join("accounts.toml"));
     let venue = format!("hosts = ['{}']\nsession = 'WEB1'\npassword = 'text:web1'", host.address());
     std::fs::write(&accounts, format!("[venue]\n{venue}")).unwrap();
-    let mut command = Command::new(testkit::built("web", "portcullis-web"));
+    let mut command = testkit::internal::command(testkit::built("web", "portcullis-web"));
     command.args(["--listen", &address, "--key", LOG_KEY, "--from", host.log_stream()]);
     command.args(["--secrets-key", &host.config().text("host.secrets_key")]);
     let _web = Web(command.arg("--accounts").arg(accounts).stdout(Stdio::null()).spawn().unwrap());
@@ -138,10 +153,8 @@ fn continue_the_order(host: &Venue) {
     desk.expect_skipping("35=8 150=F 39=2 11=resting 32=90 14=100");
 }
 
-/// What 135b187a has left of an ended fee plan, and of a session that came before its account.
-fn repair_the_accounts(host: &Venue) {
-    host.operate_ok("suspend account 70/ANN");
-    assert_eq!(host.operate("withdraw 1 USD 70/ANN")["result"], "NotActive");
+/// What 135b187a has left of a session that came before its account.
+fn repair_the_implicit_account(host: &Venue) {
     let mut early = host.log_on("EARLY");
     let bid = |id: &str| format!("11={id}|55=SHARE|54=1|60=NOW|38=1|40=2|44=1|59=3|");
     early.send("D", &bid("unchecked"));
@@ -149,4 +162,31 @@ fn repair_the_accounts(host: &Venue) {
     host.operate_ok("create account 71/MAIN");
     early.send("D", &bid("checked"));
     early.expect_skipping("35=8 150=8 11=checked");
+}
+
+/// The first of each pair is in the newest snapshot, and the second only in the log.
+fn trade_under_the_new_symbols(host: &Venue) {
+    let mut seller = host.connect("CLIENT3");
+    seller.log_on_with("141=Y|");
+    for (comp_id, old, new) in [("CLIENT7", "ETH-USD", "ETHER-USD"), ("CLIENT8", "FB", "META")] {
+        assert_eq!(host.operate(&format!("get instrument {old}"))["result"], "NotFound");
+        let mut owner = host.connect(comp_id);
+        owner.next_out = 3;
+        owner.log_on_after_gap();
+        seller.send("D", &format!("11={new}|55={new}|54=2|60=NOW|38=5|40=2|44=1|"));
+        owner.expect_skipping(&format!("35=8 150=F 39=2 11=resting 55={new}"));
+    }
+}
+
+fn continue_reversals_and_approvals(host: &Venue) {
+    for (amount, reference) in [(200, "card-early"), (30, "card-late")] {
+        let again = format!("reverse deposit {amount} EUR to=70/BOB reference={reference}");
+        assert_eq!(host.operate_ok(&again)["result"], "AlreadyBooked");
+    }
+    assert_eq!(funds(host, "70/BOB"), ["EUR 900 0"]);
+    let pending = || host.operate_ok("show approvals")["rows"].as_array().unwrap().clone();
+    let ids: Vec<_> = pending().iter().map(|row| row["approval"].as_u64().unwrap()).collect();
+    assert_eq!(ids, [402, 454]);
+    ids.iter().for_each(|id| drop(host.operate_ok(&format!("approve {id}"))));
+    assert_eq!((funds(host, "70/BOB"), pending()), (vec!["EUR 45900 0".into()], vec![]));
 }
