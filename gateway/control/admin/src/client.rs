@@ -13,6 +13,7 @@ use std::borrow::Borrow;
 use std::io;
 use std::path::Path;
 use std::time::{Duration, Instant};
+use sys::internal::with_slack;
 use sys::local::LocalStream;
 use sys::tcp::encrypted::{MESSAGE_BYTES_MAX, SharedKey, connect};
 
@@ -122,10 +123,10 @@ fn call_socket(data: &Path, line: &str) -> Result<Value, Failure> {
 fn connect_socket(path: &Path) -> io::Result<LocalStream> {
     let started = Instant::now();
     loop {
-        match LocalStream::connect(path, TIMEOUT) {
+        match LocalStream::connect(path, with_slack(TIMEOUT)) {
             Err(error)
                 if error.kind() == io::ErrorKind::ConnectionRefused
-                    && started.elapsed() < RESTART_TIMEOUT =>
+                    && started.elapsed() < with_slack(RESTART_TIMEOUT) =>
             {
                 std::thread::sleep(POLL_INTERVAL);
             }
@@ -146,7 +147,7 @@ where
 {
     let mut last = T::from(Response::unavailable("no host is configured"));
     for host in hosts {
-        let result = call(host, key, &json!({"request": request}), TIMEOUT);
+        let result = call(host, key, &json!({"request": request}), with_slack(TIMEOUT));
         let tries_next = result.is_err();
         let response: T = result.unwrap_or_else(|failure| request.failed(failure).into());
         // Only a result resolves the doubt about an earlier attempt.
@@ -171,7 +172,7 @@ pub fn call<T: DeserializeOwned>(
     timeout: Duration,
 ) -> Result<T, Failure> {
     let message = encode(message)?;
-    let (mut sender, mut receiver) = connect(host, key, CONNECT_TIMEOUT)
+    let (mut sender, mut receiver) = connect(host, key, with_slack(CONNECT_TIMEOUT))
         .map_err(|error| Failure::Unreachable(format!("cannot reach {host}: {error}")))?;
     let mut exchange = || -> io::Result<T> {
         sender.put(&[&[MESSAGE_KIND], message.as_bytes()])?;

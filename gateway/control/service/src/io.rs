@@ -137,6 +137,8 @@ pub(crate) struct Io {
     answers: RefCell<BTreeMap<u32, Option<Answer>>>,
     /// Changes of reference data that have queued, and that have ended.
     changes: Cell<(u64, u64)>,
+    /// See [`Service::lengthen_timeouts`](crate::Service::lengthen_timeouts).
+    pub(crate) timeout_slack: Cell<Duration>,
 }
 
 /// The right to change reference data.
@@ -174,6 +176,11 @@ impl Io {
 
     pub(crate) fn after(&self, time: Duration) -> u64 {
         self.now() + time.as_nanos() as u64
+    }
+
+    /// The time at which something that begins now has failed.
+    pub(crate) fn deadline(&self, timeout: Duration) -> u64 {
+        self.after(timeout + self.timeout_slack.get())
     }
 
     pub(crate) fn emit(&self, output: Output) {
@@ -264,7 +271,7 @@ impl Io {
         job: impl FnOnce(&mut Catalog, &Engine) -> T + Send + 'static,
     ) -> Option<T> {
         let job: OnEngine = Box::new(|catalog, engine| Box::new(job(catalog, engine)));
-        let deadline = self.after(timeout);
+        let deadline = self.deadline(timeout);
         self.call(deadline, |call| Output::Engine(EngineJob { call, deadline, job })).await
     }
 
@@ -302,6 +309,7 @@ impl Io {
         timeout: Duration,
     ) -> Result<T, Failure> {
         let (address, decode) = (address.into(), decode::<T>);
+        let timeout = timeout + self.timeout_slack.get();
         let output = |call| Output::Peer(PeerCall { call, address, timeout, message, decode });
         self.call(NEVER, output).await.expect("it has no deadline")
     }

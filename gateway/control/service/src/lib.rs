@@ -124,6 +124,11 @@ impl Service {
         Self { core, tasks: vec![reconciler], tickets: 0 }
     }
 
+    /// Adds to every timeout, for the tests of real processes.
+    pub fn lengthen_timeouts(&mut self, slack: Duration) {
+        self.core.io.timeout_slack.set(slack);
+    }
+
     /// Accepts a request. Exactly one [`Output::Reply`] has its ticket.
     pub fn submit(&mut self, inbound: Inbound) -> Ticket {
         self.tickets += 1;
@@ -228,7 +233,7 @@ impl Core {
         F: FnOnce(&mut Catalog, &Engine) -> T + Send + 'static,
     {
         let needed = self.state.borrow().confirmed.max(self.fixed.host.committed_seq());
-        let deadline = self.io.after(ENGINE_TIMEOUT);
+        let deadline = self.io.deadline(ENGINE_TIMEOUT);
         loop {
             let attempt = move |catalog: &mut Catalog, engine: &Engine| {
                 if engine.seq() < needed {

@@ -103,7 +103,7 @@ impl Core {
             || steps.iter().flat_map(Change::commands).nth(LIGHT_COMMANDS_MAX).is_some();
         let encoded = move || encode(head(ticket), request.as_ref(), &steps);
         let runs = self.io.work_if(is_heavy, encoded).await;
-        let deadline = self.io.after(COMMAND_TIMEOUT + RUN_TIMEOUT * (runs.len() as u32 - 1));
+        let deadline = self.io.deadline(COMMAND_TIMEOUT + RUN_TIMEOUT * (runs.len() as u32 - 1));
         let answer = self.io.answer(ticket, deadline, self.send(Input::Runs(runs))).await?;
         answer.ok_or_else(|| Response::unknown("no response from the engine").into())
     }

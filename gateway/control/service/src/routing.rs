@@ -149,7 +149,7 @@ impl Core {
 
     /// Retries across an election. The request id makes that safe.
     async fn send_to_leader(&self, routed: &Routed) -> Handled<Body> {
-        let (deadline, mut doubt) = (self.io.after(COMMAND_TIMEOUT), None);
+        let (deadline, mut doubt) = (self.io.deadline(COMMAND_TIMEOUT), None);
         loop {
             let led = self.leads();
             let attempt = match self.leader_address() {
@@ -232,7 +232,7 @@ impl Core {
             Begun::Overview(overview) => return Body::Host(HostReply::Cluster(*overview)),
             Begun::Pending(change) => change,
         };
-        let deadline = self.io.after(cluster::CHANGE_TIMEOUT);
+        let deadline = self.io.deadline(cluster::CHANGE_TIMEOUT);
         while self.io.now() < deadline {
             host.wake_replica();
             if let Some(response) = change.outcome() {

@@ -3,6 +3,7 @@
 use anyhow::Context;
 use std::path::Path;
 use std::time::Duration;
+use sys::internal::with_slack;
 use sys::local::LocalStream;
 
 /// Name of the Unix socket in the data directory.
@@ -20,7 +21,7 @@ const RESPONSE_BYTES_MAX: u64 = 16 << 20;
 /// The venue cannot be reached.
 pub fn request(data: &Path, command: &str) -> anyhow::Result<serde_json::Value> {
     let path = data.join(SOCKET);
-    let mut stream = LocalStream::connect(&path, COMMAND_TIMEOUT + POLL_INTERVAL).with_context(|| {
+    let mut stream = LocalStream::connect(&path, with_slack(COMMAND_TIMEOUT) + POLL_INTERVAL).with_context(|| {
         format!(
             "{}: no venue listens on this socket. Check that it runs, and that --data is its data \
              directory",

@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::time::Duration;
+use sys::internal::with_slack;
 
 /// Longest time for one request and its answer.
 const TIMEOUT: Duration = Duration::from_secs(2);
@@ -15,7 +16,8 @@ pub struct HttpPost {
 impl HttpPost {
     /// `url` begins with `http://`. Nothing is sent yet.
     pub fn to(url: String) -> Self {
-        let settings = ureq::Agent::config_builder().timeout_global(Some(TIMEOUT)).proxy(None);
+        let settings =
+            ureq::Agent::config_builder().timeout_global(Some(with_slack(TIMEOUT))).proxy(None);
         Self { agent: settings.build().new_agent(), url }
     }
 

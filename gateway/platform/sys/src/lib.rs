@@ -26,6 +26,7 @@ pub mod preload;
 pub mod tcp;
 pub mod teardown;
 pub mod threads;
+mod timeouts;
 
 pub use fs::disk::{Access, Blocks, Disk, DiskFile, DiskWrite, DiskWritten};
 pub use fs::file::RealDisk;
@@ -36,6 +37,7 @@ pub use threads::doorbell::{Doorbell, Sleeper};
 pub mod internal {
     pub use crate::bounded_read::read_at_most;
     pub use crate::interrupts::uninterrupted;
+    pub use crate::timeouts::{timeout_slack, with_slack, with_slack_ns};
 
     /// Used and free bytes of the file system that holds `path`. Space that only root may use is
     /// in neither.

@@ -15,6 +15,7 @@ use std::sync::mpsc::sync_channel;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use sys::fs::file::DataDir;
+use sys::internal::with_slack;
 use sys::threads::thread::spawn;
 
 const POLL: Duration = Duration::from_millis(20);
@@ -127,7 +128,8 @@ fn release(log: &Log, stores: &[Running]) {
 
 fn await_end(store: &Running, since: Instant) {
     // An archive writes rarely, so its last write is large.
-    let grace = if store.table.archive.is_some() { store.table.timeout() } else { STOP_GRACE };
+    let grace =
+        if store.table.archive.is_some() { store.table.timeout() } else { with_slack(STOP_GRACE) };
     while !store.thread.is_finished() && since.elapsed() < grace {
         std::thread::sleep(POLL);
     }

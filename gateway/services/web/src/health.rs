@@ -4,6 +4,7 @@ use crate::history::Unavailable;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+use sys::internal::with_slack;
 use tokio::sync::watch;
 
 /// The state is stale when it has not been at the end of the venue's log for this long.
@@ -36,7 +37,7 @@ impl Health {
 
     /// The age of a stale state.
     pub(crate) fn staleness(&self) -> Option<Duration> {
-        self.current_at().map(|at| at.elapsed()).filter(|age| *age > STALE_AFTER)
+        self.current_at().map(|at| at.elapsed()).filter(|age| *age > with_slack(STALE_AFTER))
     }
 
     pub(crate) fn set_seeded(&self) {

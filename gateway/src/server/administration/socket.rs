@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use sys::internal::with_slack;
 use sys::local::LocalListener;
 use sys::threads::thread::spawn;
 
@@ -35,7 +36,9 @@ pub(crate) fn serve(
     while !stop.load(Ordering::Acquire) {
         listener.wait(POLL_INTERVAL);
         let has_room = Arc::strong_count(&respond) <= CONNECTIONS_MAX;
-        let Some(mut stream) = has_room.then(|| listener.accept(COMMAND_TIMEOUT)).flatten() else {
+        let Some(mut stream) =
+            has_room.then(|| listener.accept(with_slack(COMMAND_TIMEOUT))).flatten()
+        else {
             std::thread::sleep(POLL_INTERVAL / 20);
             continue;
         };

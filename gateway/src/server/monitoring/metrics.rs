@@ -24,6 +24,7 @@ use storage::log_stream::server::Followers;
 use storage::membership::Shared;
 use storage::membership::internal::DiskSpace;
 use sys::host::resident_bytes;
+use sys::internal::with_slack;
 
 /// After this timeout, a scrape repeats the engine's values of the previous one.
 const ENGINE_QUERY_TIMEOUT: Duration = Duration::from_millis(500);
@@ -119,7 +120,7 @@ impl Exporter {
             Ok(all) => all.iter().flatten().for_each(|one| write_consumer(&mut scrape, one)),
             Err(error) => tracing::warn!("metrics: cannot read the log consumers: {error}"),
         }
-        let ask = |engine: &Asker| engine.with(ENGINE_QUERY_TIMEOUT, State::of).ok();
+        let ask = |engine: &Asker| engine.with(with_slack(ENGINE_QUERY_TIMEOUT), State::of).ok();
         if let Some(state) = known.shadow_engine.get().and_then(ask) {
             self.last_state.replace(Some(state));
         }

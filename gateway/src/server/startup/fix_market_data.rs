@@ -13,6 +13,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::thread::JoinHandle;
 use sys::Doorbell;
+use sys::internal::with_slack_ns;
 use sys::threads::clock::SteadyClock;
 use sys::threads::thread::spawn;
 
@@ -106,7 +107,7 @@ impl Opened {
         let _ = spawn("md-secrets", move || checker.run(&[bell]));
         spawn("market-data", move || {
             let mut clock = SteadyClock::default();
-            feed.run(&stop, STOP_GRACE_NS, || (clock.now_ns(), clock.ahead_ns()));
+            feed.run(&stop, with_slack_ns(STOP_GRACE_NS), || (clock.now_ns(), clock.ahead_ns()));
         })
     }
 }

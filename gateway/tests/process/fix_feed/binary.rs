@@ -41,6 +41,7 @@ fn market_data_follows_orders_and_the_end_is_told() {
         orders.order("b", "2", "2", "10");
         orders.expect("35=8 150=0");
         data.expect("35=X 268=2 279=0 269=2 270=10 271=2 279=1 269=0 270=10 271=3");
+        drop(orders);
         venue.signal("TERM");
         data.expect("35=B 148=the venue stops");
         data.expect("35=5 58=the venue stops; log on again later");

@@ -56,13 +56,14 @@ fn a_cluster_begins_with_the_data_of_a_single_host() {
         client.order(&format!("single{n}"), "1", "1", "5");
         client.expect_skipping(&format!("35=8 11=single{n}"));
     }
+    let mut next_out = client.next_out;
+    drop(client);
     single.stop();
     assert!(single.data().join("snapshots").exists());
 
     let mut cluster = Cluster::new(small(URING));
     std::fs::rename(single.data(), cluster.hosts[0].data()).unwrap();
     cluster.start_all();
-    let mut next_out = client.next_out;
     for is_first in [true, false] {
         let leader = cluster.leader();
         let mut client = cluster.hosts[leader].connect("CLIENT1");

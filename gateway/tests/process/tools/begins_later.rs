@@ -290,6 +290,7 @@ fn newer_rules_are_refused_by_a_replay_and_by_a_start() {
 }
 
 #[test]
+#[ignore = "full tier: races a writer"]
 fn beside_segments_that_are_used_again_nothing_is_called_damaged() {
     let venue = venue(PROCESS);
     let limits =

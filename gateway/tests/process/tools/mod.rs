@@ -38,8 +38,8 @@ fn traded_with(options: Options, orders: u32) -> Venue {
     // A ClOrdID with every printable byte, and a decimal with all places.
     a.send("D", "11=\"q\\u\"{=}~|55=BTC-USD|54=1|60=NOW|38=0.00001|40=2|44=12345.67|59=1|18=6|");
     a.expect_skipping("35=8 150=0 11=\"q\\u\"{=}~");
-    venue.signal("TERM");
-    assert_eq!(venue.wait_for_exit(), Some(0));
+    drop(a);
+    venue.stop();
     venue
 }
 
@@ -145,6 +145,7 @@ fn verify_dump_stats_and_replay_tell_one_story() {
 }
 
 #[test]
+#[ignore = "full tier: races a writer"]
 fn beside_a_running_venue_a_journal_is_never_called_damaged() {
     let mut venue = venue(Options { snapshot_commands: 2000, ..PROCESS });
     venue.launch();

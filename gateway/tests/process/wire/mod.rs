@@ -71,6 +71,7 @@ fn a_venue_that_cannot_log_goes_on() {
     let mut client = venue.log_on("CLIENT1");
     client.order("a1", "1", "100", "10.5");
     client.expect("35=8 150=0 11=a1");
+    drop(client);
     venue.stop();
 }
 
@@ -272,7 +273,8 @@ fn a_slow_reader_loses_nothing_and_holds_nobody_up(on: Transport) {
 
 #[test]
 fn a_client_that_stays_behind_too_long_is_cut_off_and_gets_all_of_it_later() {
-    let venue = unthrottled(URING).set("fix.slow_ms", 300).start();
+    let venue =
+        unthrottled(URING).set("fix.slow_ms", 300).set("limits.orders_max", 1 << 16).start();
     let mut slow = venue.log_on("CLIENT1");
     // Otherwise the kernel may grow the buffer to 32 MiB.
     socket2::SockRef::from(&slow.socket()).set_recv_buffer_size(128 << 10).unwrap();
@@ -504,7 +506,7 @@ fn a_flood_from_one_client_does_not_hold_up_another() {
 
 transport_tests!(the_venue_stops_though_a_client_never_does, URING);
 fn the_venue_stops_though_a_client_never_does(on: Transport) {
-    let mut venue = Setup::on(on).start();
+    let mut venue = Setup::on(on).real_timeouts().start();
     let mut stubborn = venue.log_on("CLIENT1");
     let bytes: Vec<u8> = (0..20_000).flat_map(|_| stubborn.message("0", "")).collect();
     let stop = std::sync::Arc::new(std::sync::atomic::AtomicBool::new(false));

@@ -46,17 +46,24 @@ fn read(line: &MulticastReceiver, mut is_last: impl FnMut(&PacketHeader, usize, 
     }
 }
 
-/// The packets that have the orders, by their window.
-fn packets_of_orders(line: &MulticastReceiver) -> BTreeMap<u64, Vec<Vec<u8>>> {
-    let (mut windows, mut orders) = (BTreeMap::<_, Vec<_>>::new(), 0);
+/// The packets that have the orders, by sequence number. While a follower lags, the leader sends
+/// line B too, so a packet may come twice. Both copies must be equal.
+fn packets_of_orders(line: &MulticastReceiver) -> BTreeMap<u64, Vec<u8>> {
+    let (mut packets, mut orders) = (BTreeMap::new(), 0);
     read(line, |header, adds, bytes| {
         if adds > 0 {
-            windows.entry(header.time.get() / (PACING_US * 1000)).or_default().push(bytes.to_vec());
+            match packets.insert(header.sequence.get(), bytes.to_vec()) {
+                Some(first) => assert!(first == bytes, "two packets have one sequence number"),
+                None => orders += adds,
+            }
         }
-        orders += adds;
         orders >= ORDERS
     });
-    windows
+    packets
+}
+
+fn window_of(packet: &[u8]) -> u64 {
+    Packet::parse(packet).unwrap().header.time.get() / (PACING_US * 1000)
 }
 
 transport_tests!(a_window_has_one_partial_packet_and_a_stop_sends_what_is_held, URING);
@@ -65,7 +72,8 @@ fn a_window_has_one_partial_packet_and_a_stop_sends_what_is_held(on: Transport) 
     let line = join(&venue, 0);
     let mut client = venue.log_on("CLIENT1");
     enter_orders(&mut client);
-    for packets in packets_of_orders(&line).values() {
+    let all: Vec<_> = packets_of_orders(&line).into_values().collect();
+    for packets in all.chunk_by(|a, b| window_of(a) == window_of(b)) {
         assert!(packets.iter().rev().skip(1).all(|packet| packet.len() > 1400));
     }
     client.order("last", "1", "1", "10");

@@ -230,6 +230,7 @@ fn a_subscriber_begins_anew_when_the_venue_has_a_new_log() {
     a.order("of the old log", "1", "4", "9");
     let id = a.expect("35=8 150=0");
     listener.wait_for_order("OrderAdd", id.get("37").unwrap());
+    drop(a);
     venue.stop();
     std::fs::remove_dir_all(venue.data()).unwrap();
     venue.launch();

@@ -154,9 +154,11 @@ fn orders_and_market_data_go_over_tls() {
         assert_eq!(binary.receive(), None);
 
         // The planned stop reaches clients over TLS, too.
+        drop((plain, subscriber));
         venue.signal("TERM");
-        let last = std::iter::from_fn(|| client.receive()).last();
-        assert!(last.expect("a Logout").has("35=5"));
+        assert!(client.receive().expect("a Logout").has("35=5"));
+        client.send("5", "");
+        assert_eq!(client.receive(), None);
     }
 }
 

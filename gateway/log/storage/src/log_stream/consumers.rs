@@ -15,6 +15,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use sys::RealDisk;
+use sys::internal::with_slack;
+use sys::internal::with_slack_ns;
 use sys::tcp::encrypted::{SharedKey, connect};
 use sys::threads::clock::utc_now_ns;
 
@@ -78,7 +80,7 @@ pub(super) struct Entry {
 
 impl Entry {
     fn is_connected(&self) -> bool {
-        !self.is_removed && utc_now_ns().abs_diff(self.updated_ns) < SILENCE_NS
+        !self.is_removed && utc_now_ns().abs_diff(self.updated_ns) < with_slack_ns(SILENCE_NS)
     }
 
     /// A position in another timeline may lie beyond the fork.
@@ -317,10 +319,10 @@ impl Acknowledgement {
 }
 
 fn call(host: &str, key: &SharedKey, request: &ConsumerRequest) -> io::Result<Receipt> {
-    let (mut sender, mut receiver) = connect(host, key, TIMEOUT)?;
+    let (mut sender, mut receiver) = connect(host, key, with_slack(TIMEOUT))?;
     sender.put(&[&[Kind::Consumers as u8], &serde_json::to_vec(request)?])?;
     sender.flush()?;
-    match receiver.receive(TIMEOUT)? {
+    match receiver.receive(with_slack(TIMEOUT))? {
         Some([kind, json @ ..]) if *kind == Kind::Consumers as u8 => {
             Ok(serde_json::from_slice(json)?)
         }

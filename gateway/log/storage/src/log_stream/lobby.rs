@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
+use sys::internal::with_slack;
 use sys::tcp::encrypted::{EncryptedListener, SharedKey, Unproven};
 use sys::threads::thread::spawn;
 
@@ -50,7 +51,7 @@ impl Drop for Lobby {
 
 fn respond(peer: Unproven, key: &SharedKey, shared: &Shared) -> io::Result<()> {
     let (mut sender, mut receiver) = peer.prove(key)?;
-    if receiver.receive(REQUEST_TIMEOUT)? == Some(&[Kind::Status as u8]) {
+    if receiver.receive(with_slack(REQUEST_TIMEOUT))? == Some(&[Kind::Status as u8]) {
         sender.put(&[&[Kind::Status as u8], &serde_json::to_vec(&shared.status())?])?;
     }
     sender.flush()

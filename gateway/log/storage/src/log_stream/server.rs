@@ -22,6 +22,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+use sys::internal::with_slack;
 use sys::tcp::encrypted::{EncryptedListener, Sender, SharedKey, Unproven};
 use sys::threads::{clock, thread};
 use sys::{Access, Blocks, Disk, DiskFile, RealDisk};
@@ -187,7 +188,7 @@ impl LogStreamServer {
             });
         }
         let since = Instant::now();
-        while !self.followers.lock().is_empty() && since.elapsed() < STOP_GRACE {
+        while !self.followers.lock().is_empty() && since.elapsed() < with_slack(STOP_GRACE) {
             std::thread::sleep(POLL);
         }
     }
@@ -207,7 +208,7 @@ fn serve(
     let role = if key.accepts(proved) { PeerRole::Member } else { PeerRole::Reader };
     let read_key = (role == PeerRole::Reader).then(|| (proved.clone(), read_keys.clone()));
     let mut to_peer = ToFollower { sender, read_key };
-    let first = receiver.receive(REQUEST_TIMEOUT)?.and_then(First::parse);
+    let first = receiver.receive(with_slack(REQUEST_TIMEOUT))?.and_then(First::parse);
     match first {
         Some(First::Request(request)) => {
             let Some(sent) = followers.enter(address, most) else {

@@ -4,6 +4,7 @@ use crate::log_stream::messages::{Begin, Kind, Message, Refusal, Request, StartA
 use crate::membership::status::Status;
 use std::io;
 use std::time::{Duration, Instant};
+use sys::internal::with_slack;
 use sys::tcp::encrypted::{Receiver, Sender, SharedKey, connect};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
@@ -129,7 +130,7 @@ pub fn status_of(host: &str, key: &SharedKey) -> io::Result<Option<Status>> {
 }
 
 pub(crate) mod internal {
-    use super::{Kind, Message, STATUS_TIMEOUT, SharedKey, Status, connect, io};
+    use super::{Kind, Message, STATUS_TIMEOUT, SharedKey, Status, connect, io, with_slack};
     use crate::membership::disks::{DiskSpace, Report};
 
     /// A host's status, and its disk if it reports one.
@@ -140,10 +141,11 @@ pub(crate) mod internal {
         host: &str,
         key: &SharedKey,
     ) -> io::Result<(Option<Status>, Option<DiskSpace>)> {
-        let (mut sender, mut receiver) = connect(host, key, STATUS_TIMEOUT)?;
+        let (mut sender, mut receiver) = connect(host, key, with_slack(STATUS_TIMEOUT))?;
         sender.put(&[&[Kind::Status as u8]])?;
         sender.flush()?;
-        let message = receiver.receive(STATUS_TIMEOUT)?.ok_or(io::ErrorKind::TimedOut)?;
+        let message =
+            receiver.receive(with_slack(STATUS_TIMEOUT))?.ok_or(io::ErrorKind::TimedOut)?;
         match Message::parse(message) {
             Some(Message::Status(status)) => Ok((status, Report::disk_in(&message[1..]))),
             _ => Err(io::ErrorKind::TimedOut.into()),
@@ -191,7 +193,8 @@ impl Subscription {
 
     fn ask(host: &str, key: &SharedKey, request: &Request) -> Result<Self, StreamError> {
         let at_host = |error| StreamError::Io { host: host.to_owned(), error };
-        let (mut sender, mut receiver) = connect(host, key, CONNECT_TIMEOUT).map_err(at_host)?;
+        let (mut sender, mut receiver) =
+            connect(host, key, with_slack(CONNECT_TIMEOUT)).map_err(at_host)?;
         let json = serde_json::to_vec(request).map_err(io::Error::from).map_err(at_host)?;
         sender.put(&[&[Kind::Request as u8], &json]).map_err(at_host)?;
         sender.flush().map_err(at_host)?;
@@ -225,7 +228,7 @@ impl Subscription {
         let (host, receiver) = (&self.host, &mut self.receiver);
         let at_host = |error| StreamError::Io { host: host.clone(), error };
         let Some(bytes) = receiver.receive(wait).map_err(at_host)? else {
-            return match self.heard.elapsed() > SILENCE_MAX.max(wait) {
+            return match self.heard.elapsed() > with_slack(SILENCE_MAX).max(wait) {
                 true => {
                     Err(at_host(io::Error::new(io::ErrorKind::TimedOut, "the venue is silent")))
                 }

@@ -14,6 +14,7 @@
 use super::noise_crypto::{AwsLcResolver, TAG_BYTES};
 use crate::interrupts::uninterrupted;
 use crate::threads::poll;
+use crate::timeouts::with_slack;
 use sha2::{Digest, Sha256};
 use snow::{Builder, HandshakeState, StatelessTransportState};
 use socket2::SockRef;
@@ -184,7 +185,7 @@ fn handshake(stream: TcpStream, key: &SharedKey, pattern: &str) -> io::Result<(S
 
 fn prepare(stream: &TcpStream) -> io::Result<()> {
     stream.set_nodelay(true)?;
-    stream.set_read_timeout(Some(HANDSHAKE_TIMEOUT))?;
+    stream.set_read_timeout(Some(with_slack(HANDSHAKE_TIMEOUT)))?;
     stream.set_write_timeout(Some(WRITE_TIMEOUT))
 }
 

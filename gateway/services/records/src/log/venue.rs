@@ -10,6 +10,7 @@ use storage::identity::Identity;
 use storage::log_stream::Source;
 use storage::log_stream::consumers::{Acknowledgement, Receipt};
 use storage::log_stream::messages::Committed;
+use sys::internal::with_slack;
 use sys::threads::clock::utc_now_ns;
 
 pub(crate) const ACKNOWLEDGE_INTERVAL: Duration = Duration::from_secs(1);
@@ -145,7 +146,7 @@ impl Venue {
         let state = lock(&self.state);
         let silence = state.heard.map_or(self.started, |(at, _)| at).elapsed();
         match &state.problem {
-            Some(problem) if silence > SILENCE_MAX => Some(problem.clone()),
+            Some(problem) if silence > with_slack(SILENCE_MAX) => Some(problem.clone()),
             None if silence > STARTUP_MAX => Some("the venue does not respond".into()),
             _ if state.is_stale(&state.followed) => {
                 Some(format!("the venue's host {} knows no leader", state.followed))
@@ -158,12 +159,13 @@ impl Venue {
 impl State {
     fn is_stale(&self, host: &str) -> bool {
         let host = self.hosts.get(host).filter(|host| host.is_fresh());
-        host.and_then(|host| host.leaderless_since).is_some_and(|at| at.elapsed() > SILENCE_MAX)
+        host.and_then(|host| host.leaderless_since)
+            .is_some_and(|at| at.elapsed() > with_slack(SILENCE_MAX))
     }
 }
 
 impl Host {
     fn is_fresh(&self) -> bool {
-        self.received.elapsed() < SILENCE_MAX + ACKNOWLEDGE_INTERVAL
+        self.received.elapsed() < with_slack(SILENCE_MAX) + ACKNOWLEDGE_INTERVAL
     }
 }

@@ -90,7 +90,7 @@ impl Recorder {
     }
 
     pub fn command(&self) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis-records"));
+        let mut command = testkit::internal::command(env!("CARGO_BIN_EXE_portcullis-records"));
         command.current_dir(&self.directory).envs(self.environment.iter().cloned());
         command
     }
@@ -112,7 +112,7 @@ impl Recorder {
 
     /// Runs a subcommand in its directory. Returns the output; `Err` if it fails.
     pub fn run(&self, words: &str) -> Result<String, String> {
-        let output = self.command().args(words.split(' ')).output().unwrap();
+        let output = testkit::internal::output(self.command().args(words.split(' ')));
         let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         if output.status.success() { Ok(text) } else { Err(text) }
     }

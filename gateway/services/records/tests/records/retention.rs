@@ -78,6 +78,9 @@ fn at_the_limit_the_venue_warns_and_goes_on_and_the_gap_is_recorded() {
     let mut recorder = stopped(&venue, &mut members);
     members.trade("missed");
     wait_until("the warning", || {
+        // A read waits for the shadow engine. Retention counts up to its snapshots, so one that
+        // lagged would let it jump past the limit.
+        venue.operate_ok("get venue");
         let consumer = consumer(&venue);
         if consumer["retainedBytes"].as_u64() <= Some(1 << 19) {
             (0..50).for_each(|_| members.ask());

@@ -24,6 +24,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use sys::internal::with_slack;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, mpsc, oneshot};
@@ -158,7 +159,7 @@ impl Entry {
         request: Request,
         tag: Option<Tag>,
     ) -> Result<impl Future<Output = Result<Answer, Unanswered>> + use<>, Unanswered> {
-        let deadline = request.until + TIMEOUT;
+        let deadline = request.until + with_slack(TIMEOUT);
         let (answer, answered) = oneshot::channel();
         self.queue.try_send(Sent { request, tag, answer }).map_err(|_| Unanswered::NotSent)?;
         Ok(async move {
@@ -263,12 +264,13 @@ impl Entry {
         connection: &mut Connection<'_>,
         Queue(requests): &mut Queue,
     ) -> io::Result<()> {
-        let mut socket = timeout(TIMEOUT, TcpStream::connect(host)).await??;
+        let mut socket = timeout(with_slack(TIMEOUT), TcpStream::connect(host)).await??;
         socket.set_nodelay(true)?;
         let mut received = Vec::new();
         connection.log_on();
         connection.flush(&mut socket).await?;
-        let logon = timeout(TIMEOUT, connection.read(&mut socket, &mut received)).await?;
+        let logon =
+            timeout(with_slack(TIMEOUT), connection.read(&mut socket, &mut received)).await?;
         if !logon.map_err(|error| io::Error::new(LOGON_REFUSED, error))?.contains(&Kind::Logon) {
             return Err(io::Error::new(LOGON_REFUSED, "refused"));
         }

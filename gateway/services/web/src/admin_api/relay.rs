@@ -5,6 +5,7 @@ use admin::{Caller, Key, Kind, Operation, Outcome, Query, Request, Response};
 use std::sync::Arc;
 use std::time::Duration;
 use storage::log_stream::Source;
+use sys::internal::with_slack;
 use sys::tcp::encrypted::SharedKey;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{sleep, timeout};
@@ -34,7 +35,7 @@ impl Relay {
     /// Waits until another call may begin.
     pub(super) async fn permit(&self, is_command: bool) -> Result<OwnedSemaphorePermit, Reply> {
         let calls = if is_command { &self.commands } else { &self.queries };
-        let permit = acquire(calls, QUEUE_TIMEOUT).await;
+        let permit = acquire(calls, with_slack(QUEUE_TIMEOUT)).await;
         permit.ok_or_else(|| Response::unavailable("too many admin requests are waiting").into())
     }
 
@@ -60,7 +61,7 @@ impl Relay {
 
     /// Tries a token with a small query. `None`: too many probes are waiting.
     pub(super) async fn probe(&self, token: &str) -> Option<Reply> {
-        let permit = acquire(&self.probes, PROBE_QUEUE_TIMEOUT).await?;
+        let permit = acquire(&self.probes, with_slack(PROBE_QUEUE_TIMEOUT)).await?;
         sleep(PROBE_INTERVAL).await;
         let query = Operation::Query(Query::Get(Key::new(Kind::Venue, "")));
         let request = Request::new(None, Caller::Token(token.into()), query);

@@ -9,6 +9,7 @@ use crate::App;
 use crate::market::past::Past;
 use std::sync::Arc;
 use std::time::Duration;
+use sys::internal::with_slack;
 use tokio::time::{Instant, sleep};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -41,7 +42,7 @@ pub(crate) async fn run(app: Arc<App>, past: Arc<Past>) {
 
 /// Waits until the tickers and candles of these instruments reflect every bust.
 pub(crate) async fn await_busts(app: &App, markets: &[usize]) -> Result<(), Unavailable> {
-    let deadline = Instant::now() + RELOAD_TIMEOUT;
+    let deadline = Instant::now() + with_slack(RELOAD_TIMEOUT);
     let is_outdated = || {
         let exchange = app.exchange();
         markets.iter().any(|at| exchange.markets()[*at].candles.is_outdated())

@@ -4,7 +4,6 @@ use crate::web::{Running, Web, setup};
 use records::facts::Value;
 use records::facts::tables::{Column, Kind, Merge, Table};
 use records::history::History;
-use std::process::Command;
 use testkit::internal::{LOG_KEY, Transport};
 use testkit::{Venue, built, wait_until};
 
@@ -68,7 +67,7 @@ impl Recorded {
 
     pub(crate) fn start_recorder(&mut self) {
         let config = self.venue.directory().join("records/records.toml");
-        let mut recorder = Command::new(built("records", "portcullis-records"));
+        let mut recorder = testkit::internal::command(built("records", "portcullis-records"));
         self.recorder = Some(Running(recorder.arg("run").arg(config).spawn().unwrap()));
     }
 

@@ -87,7 +87,7 @@ impl Web {
         // A port of its own, which it keeps when it starts again.
         let address = free_address();
         let log_file = directory.join(format!("web-{address}.log"));
-        let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis-web"));
+        let mut command = testkit::internal::command(env!("CARGO_BIN_EXE_portcullis-web"));
         command.args(["--listen", &address, "--key", LOG_KEY, "--from", streams]).args(options);
         command.stdout(Stdio::null()).stderr(File::create(&log_file).unwrap());
         let web = Self { child: command.spawn().unwrap(), address, command, log_file };
@@ -141,6 +141,7 @@ impl Web {
     }
 
     pub(crate) fn wait_for_exit(&mut self) -> std::process::ExitStatus {
+        let _deadline = testkit::internal::Deadline::of(&self.child);
         self.child.wait().unwrap()
     }
 

@@ -31,6 +31,7 @@ use storage::membership::vote_file::HostState;
 use storage::membership::{Member, Part, Shared, Status, StoredVote};
 use storage::truncation::retired_members;
 use sys::host::boot;
+use sys::internal::with_slack;
 use sys::tcp::encrypted::SharedKey;
 use sys::teardown::DeferredTeardown;
 use sys::threads::clock::utc_now_ns;
@@ -140,7 +141,7 @@ impl Host {
         }
         drop(sender);
         let mut all: Vec<_> =
-            std::iter::from_fn(|| statuses.recv_timeout(STATUS_TIMEOUT).ok()).collect();
+            std::iter::from_fn(|| statuses.recv_timeout(with_slack(STATUS_TIMEOUT)).ok()).collect();
         all.sort_by(|a, b| a.0.cmp(&b.0));
         all
     }

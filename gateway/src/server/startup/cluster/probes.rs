@@ -14,6 +14,7 @@ use storage::membership::members::Hello;
 use storage::membership::status::Fault;
 use storage::membership::{Shared, Status};
 use sys::RealDisk;
+use sys::internal::with_slack;
 use sys::tcp::encrypted::SharedKey;
 use sys::threads::clock::{monotonic_ns, utc_now_ns};
 use sys::threads::thread::spawn;
@@ -48,7 +49,7 @@ pub(super) fn start(shared: Arc<Shared>, key: SharedKey, configured: Vec<String>
             let addresses: Vec<&String> = members.chain(&configured).collect();
             running.retain(|address, (probe, since)| {
                 if !addresses.contains(&address)
-                    || !probe.is_finished() && since.elapsed() > TIMEOUT
+                    || !probe.is_finished() && since.elapsed() > with_slack(TIMEOUT)
                 {
                     shared.set_peer(address, None);
                 }

@@ -18,6 +18,7 @@ use records::history::History;
 use std::fmt::Debug;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
+use sys::internal::with_slack;
 use tokio::sync::Semaphore;
 
 #[doc(hidden)]
@@ -139,7 +140,7 @@ pub(crate) struct Reader(History);
 impl Reader {
     /// Waits a moment for the recorder. `false`: it is still before `seq`.
     fn reach(&mut self, log_id: Option<&u64>, seq: u64) -> anyhow::Result<bool> {
-        let deadline = Instant::now() + LAG_TIMEOUT;
+        let deadline = Instant::now() + with_slack(LAG_TIMEOUT);
         loop {
             // The server may have closed an idle connection; the second call opens another.
             let rows = self.select(&PROGRESS, "").or_else(|_| self.select(&PROGRESS, ""))?;
