@@ -130,6 +130,20 @@ impl Instrument {
         }
     }
 
+    /// Handles the definition in a snapshot. One that overtook the incremental channel is ignored
+    /// while that channel is followed: its phase would apply to messages from before the change.
+    pub(crate) fn define_by_snapshot(
+        &mut self,
+        begin: &md::SnapshotBegin,
+        next: u64,
+        tell: &mut impl FnMut(FeedEvent<'_>),
+    ) {
+        let is_followed = self.state == State::Live || self.is_waiting;
+        if !is_followed || self.definition.is_none() || begin.sequence.get() < next {
+            self.define(begin.sequence.get(), &definition_in(begin), tell);
+        }
+    }
+
     /// Handles the phase in message `sequence`.
     pub(crate) fn on_status(
         &mut self,
@@ -350,11 +364,39 @@ impl Instrument {
     }
 }
 
+fn definition_in(begin: &md::SnapshotBegin) -> md::InstrumentDefinition {
+    md::InstrumentDefinition {
+        instrument: begin.instrument,
+        flags: FeedFlags::EMPTY,
+        phase: begin.phase,
+        symbol: begin.symbol,
+        tick_size: begin.tick_size,
+        lot_size: begin.lot_size,
+        quantity_max: begin.quantity_max,
+        bands: begin.bands,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use sbe_schemas::header::Message;
     use sbe_schemas::types::Decimal8;
+
+    #[test]
+    fn a_snapshot_that_overtakes_the_channel_does_not_end_an_auction_early() {
+        let mut instrument = Instrument::new(1, 1, false);
+        let auction =
+            md::InstrumentDefinition { phase: Phase::VolatilityAuction.into(), ..Message::ZERO };
+        instrument.define(1, &auction, &mut |_| {});
+        let (sequence, phase) = (7.into(), Phase::Continuous.into());
+        let begin = md::SnapshotBegin { sequence, phase, ..Message::ZERO };
+        instrument.define_by_snapshot(&begin, 2, &mut |_| {});
+        assert_eq!(instrument.phase(), Some(Phase::VolatilityAuction));
+        instrument.on_loss(8, &mut |_| {});
+        instrument.define_by_snapshot(&begin, 2, &mut |_| {});
+        assert_eq!(instrument.phase(), Some(Phase::Continuous));
+    }
 
     #[test]
     fn an_older_snapshot_does_not_undo_a_change_of_the_tick() {

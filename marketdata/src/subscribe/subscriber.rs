@@ -15,7 +15,7 @@ use crate::packet::Packet;
 use crate::recovery::{Collected, Collector};
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
-use sbe_schemas::types::{FeedFlags, PacketFlags, PacketHeader, ReplayRefusal};
+use sbe_schemas::types::{PacketFlags, PacketHeader, ReplayRefusal};
 use std::collections::BTreeMap;
 
 /// Source of a packet. It is determined by the group, because packets of A and B are identical.
@@ -271,9 +271,10 @@ impl Subscriber {
         let Self { arbiter, collector, books, statistics, .. } = self;
         let fresh = {
             let mut tell = counted(statistics, listen);
-            let fresh = collector.on_packet(packet, &mut |c| books.on_collected(c, &mut tell));
             // Before the first message of the channel, no snapshot is of use.
             let next = arbiter.expected().unwrap_or(0);
+            let fresh =
+                collector.on_packet(packet, &mut |c| books.on_collected(c, next, &mut tell));
             for piece in collector.take_pieces() {
                 books.with(piece.begin.instrument.get(), &mut tell, |instrument, room, tell| {
                     instrument.on_piece(piece, next, room, tell);
@@ -297,19 +298,6 @@ fn counted<'a>(
     move |event: FeedEvent<'_>| {
         statistics.count(&event);
         listen(event);
-    }
-}
-
-fn definition_in(begin: &md::SnapshotBegin) -> md::InstrumentDefinition {
-    md::InstrumentDefinition {
-        instrument: begin.instrument,
-        flags: FeedFlags::EMPTY,
-        phase: begin.phase,
-        symbol: begin.symbol,
-        tick_size: begin.tick_size,
-        lot_size: begin.lot_size,
-        quantity_max: begin.quantity_max,
-        bands: begin.bands,
     }
 }
 
@@ -403,13 +391,23 @@ impl Books {
         }
     }
 
-    fn on_collected(&mut self, collected: Collected, tell: &mut impl FnMut(FeedEvent<'_>)) {
+    /// `next`: sequence of the next message of the incremental channel.
+    fn on_collected(
+        &mut self,
+        collected: Collected,
+        next: u64,
+        tell: &mut impl FnMut(FeedEvent<'_>),
+    ) {
         match collected {
             Collected::Begun(begin) => {
-                self.define(begin.sequence.get(), &definition_in(&begin), tell);
+                self.with(begin.instrument.get(), tell, |instrument, _, tell| {
+                    instrument.define_by_snapshot(&begin, next, tell);
+                });
             }
             Collected::Complete(begin, snapshot) => {
                 self.with(begin.instrument.get(), tell, |instrument, room, tell| {
+                    // Messages may have been lost since the snapshot began.
+                    instrument.define_by_snapshot(&begin, next, tell);
                     instrument.on_snapshot(&begin, snapshot, room, tell);
                 });
             }
