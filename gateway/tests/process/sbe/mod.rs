@@ -63,7 +63,7 @@ fn stage(on: Transport, scripts: usize) -> Setup {
 
 /// Scripts that wait for a timer of the venue.
 fn is_timed((_, text): &(String, String)) -> bool {
-    text.lines().any(|line| line.starts_with("wait "))
+    text.lines().any(|line| line.starts_with("wait ") || line.ends_with("KeepaliveLapsed"))
 }
 
 /// The scripts that need no timer.

@@ -39,6 +39,10 @@ fn traded_with(options: Options, orders: u32) -> Venue {
     a.send("D", "11=\"q\\u\"{=}~|55=BTC-USD|54=1|60=NOW|38=0.00001|40=2|44=12345.67|59=1|18=6|");
     a.expect_skipping("35=8 150=0 11=\"q\\u\"{=}~");
     drop(a);
+    // The stop then has a batch of its own at the end of the log.
+    testkit::wait_until("the disconnect is logged", || {
+        venue.operate("show sessions")["rows"][0]["connected"] == false
+    });
     venue.stop();
     venue
 }
