@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 15;
+pub const RULES_VERSION: u16 = 16;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,12 +54,12 @@ impl Rules {
 
 /// Defines a method for each `condition: first version in which it holds`.
 macro_rules! conditions {
-    ($($(#[$doc:meta])* $name:ident: $since:literal,)*) => {
+    ($visibility:vis, $($(#[$doc:meta])* $name:ident: $since:literal,)*) => {
         impl Rules {$(
             $(#[$doc])*
             #[doc = concat!("\n\nSince rules ", $since, ".")]
             #[inline(always)]
-            pub const fn $name(self) -> bool {
+            $visibility const fn $name(self) -> bool {
                 const { assert!($since <= RULES_VERSION) };
                 self.0 >= $since
             }
@@ -68,6 +68,7 @@ macro_rules! conditions {
 }
 
 conditions! {
+    pub,
     /// The state hash includes the rules version.
     hashes_rules_version: 2,
     /// An order is also found by the ClOrdIDs it had before a replace.
@@ -203,4 +204,10 @@ conditions! {
     controls_money: 15,
     /// An old ledger entry is kept only as hashes of its reference and content.
     compacts_ledger: 15,
+}
+
+conditions! {
+    pub(crate),
+    /// Under a used SBE sequence number, only the listed queries are executed.
+    repeats_only_queries: 16,
 }

@@ -84,12 +84,9 @@ impl Engine {
         orders: &[j::NewOrder],
         sink: &mut Output<'_>,
     ) -> bool {
-        orders.iter().fold(false, |any, order| {
-            let known = self.find_name(self.ids.named(session, &order.cl_ord_id));
-            let is_told = known
-                .is_some_and(|id| self.report_order_status(session, id, &order.cl_ord_id, sink));
-            any | is_told
-        })
+        orders
+            .iter()
+            .fold(false, |any, order| self.report_named(session, &order.cl_ord_id, sink) | any)
     }
 
     /// Checks the form of the list, then each order, then what they need together.

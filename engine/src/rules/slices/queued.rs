@@ -55,6 +55,9 @@ impl Engine {
             self.emit(CONTROL, &j::Postponed { seq: origin.seq.into() }, sink);
         } else if class == Class::SessionMessage {
             return false;
+        } else if is_repeated && self.rules.repeats_only_queries() {
+            // A throttle reject would invite the client to send it again under a new number.
+            self.reject_repeated(session, m, sink);
         } else {
             self.throttle(session, m, sink);
         }
@@ -109,9 +112,9 @@ impl Engine {
             let (position, queued) = self.backlog.requests.first_from(next).filter(|_| left > 0)?;
             next = position + 1;
             let (session, command) = (queued.session(), self.backlog.requests.command(&queued));
-            if self.sessions[session].serves_customers {
-                let account =
-                    head(command).and_then(customer_of).expect("it takes no other requests");
+            if self.sessions[session].serves_customers
+                && let Some(account) = head(command).and_then(customer_of)
+            {
                 self.ids.select_customer(session, account);
             }
             if let Some(hold) = self.hold_of(&queued) {
