@@ -210,4 +210,8 @@ conditions! {
     pub(crate),
     /// Under a used SBE sequence number, only the listed queries are executed.
     repeats_only_queries: 16,
+    /// A client may request a range any number of times. The gateway paces the resends.
+    allows_repeated_resends: 16,
+    /// The resend after a Logon with tag 789 includes the number of the venue's Logon.
+    fills_gap_over_logon: 16,
 }

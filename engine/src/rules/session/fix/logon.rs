@@ -93,7 +93,9 @@ impl Engine {
             s.dropped_top = s.dropped_top.max(number);
         }
         if theirs < ours {
-            let resend = j::Resend { begin_seq_no: theirs.into(), end_seq_no: (ours - 1).into() };
+            // The client has not counted the Logon, which was ahead: a gap fill takes its number.
+            let last = if self.rules.fills_gap_over_logon() { ours } else { ours - 1 };
+            let resend = j::Resend { begin_seq_no: theirs.into(), end_seq_no: last.into() };
             self.control(session, conn, &resend, sink);
         }
     }

@@ -477,7 +477,7 @@ impl Engine {
             let kind = *b"2\0\0\0\0\0\0\0";
             return self.session_reject(session, m.head, kind, VALUE_INCORRECT, Some(tag), sink);
         }
-        if s.asks_too_often(begin, end) {
+        if !self.rules.allows_repeated_resends() && s.asks_too_often(begin, end) {
             return self.log_out(session, LogoutReason::ResendRepeated, 0, 0, sink);
         }
         let end = if end == 0 { last } else { end.min(last) };

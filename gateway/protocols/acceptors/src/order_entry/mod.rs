@@ -16,6 +16,7 @@ mod inward;
 mod obligations;
 mod outward;
 mod refused_logons;
+mod resend_budget;
 pub mod resend_cursor;
 mod spare_shapes;
 pub mod stage_times;

@@ -168,7 +168,7 @@ impl Gateway {
         }
         if let Some(resend) = event.get::<j::Resend>() {
             if client.flow.ask_again(resend.begin_seq_no.get(), resend.end_seq_no.get()) {
-                client.flow.behind_since = Some(now);
+                client.flow.behind_since.get_or_insert(now);
                 self.pump(now, id);
             }
         } else if event.get::<j::ConnectionClose>().is_some() {
@@ -236,7 +236,7 @@ impl Gateway {
                 let from = asked.next_seq_no.get();
                 client.retransmit = asked.request_timestamp;
                 if client.flow.ask_again(from, from + u64::from(asked.count.get()) - 1) {
-                    client.flow.behind_since = Some(now);
+                    client.flow.behind_since.get_or_insert(now);
                     self.pump(now, conn);
                 }
             }
@@ -374,7 +374,8 @@ impl Gateway {
                     }
                 }
                 Next::Fetch { from, to } => {
-                    if client.flow.ticket.is_none() {
+                    // The tick retries a piece that must wait.
+                    if client.flow.ticket.is_none() && client.flow.may_fetch(now) {
                         self.fetch(conn, from, to);
                     }
                     return;
@@ -463,7 +464,7 @@ impl Gateway {
                     return false;
                 }
                 again.gap = None;
-                self.set_again(conn, Some(again));
+                self.set_again(now, conn, Some(again));
             }
             if !self.send(now, conn, report, Some(now)) {
                 return false;
@@ -476,7 +477,7 @@ impl Gateway {
             return false;
         }
         again.from = number + 1;
-        self.set_again(conn, (!is_last).then_some(again));
+        self.set_again(now, conn, (!is_last).then_some(again));
         true
     }
 
@@ -523,8 +524,9 @@ impl Gateway {
         true
     }
 
-    fn set_again(&mut self, conn: ConnId, again: Option<ResendRange>) {
+    fn set_again(&mut self, now: u64, conn: ConnId, again: Option<ResendRange>) {
         if let Some(client) = self.client(conn) {
+            client.flow.progressed(now);
             client.flow.again = again;
         }
     }

@@ -9,6 +9,7 @@
 //! Over FIX, new messages wait until a resend is complete. A binary client is informed where each
 //! piece begins and ends, so new messages are sent between the pieces.
 
+use super::resend_budget::ResendBudget;
 use engine::Event;
 use std::collections::VecDeque;
 use storage::derived::outbox::OutboxId;
@@ -59,6 +60,9 @@ pub struct ResendCursor {
     pub ticket: Option<u64>,
     /// Since when the cursor is behind and has not moved.
     pub behind_since: Option<u64>,
+    /// The number at which the resend in progress began.
+    again_from: u64,
+    budget: ResendBudget,
     bridge: VecDeque<Event>,
     /// Of the messages in `bridge`, and of earlier ones.
     details: VecDeque<Event>,
@@ -74,6 +78,8 @@ impl Default for ResendCursor {
             interleaves: false,
             ticket: None,
             behind_since: None,
+            again_from: 0,
+            budget: ResendBudget::default(),
             bridge: VecDeque::with_capacity(BRIDGE_MESSAGES),
             details: VecDeque::with_capacity(BRIDGE_MESSAGES),
         }
@@ -91,6 +97,7 @@ impl ResendCursor {
     pub fn reset(&mut self) {
         self.bridge.clear();
         self.details.clear();
+        self.budget = ResendBudget::default();
         (self.again, self.ticket, self.behind_since) = (None, None, None);
         (self.next, self.tail, self.interleaves) = (0, 0, false);
         self.id = OutboxId { session: 0, generation: 0 };
@@ -136,7 +143,12 @@ impl ResendCursor {
     /// `false`: nothing is left to resend.
     pub fn ask_again(&mut self, from: u64, to: u64) -> bool {
         let (mut from, mut to) = (from, to.min(self.next.saturating_sub(1)));
-        if let Some(under_way) = self.again {
+        if let Some(under_way) = &mut self.again {
+            // Some clients repeat their request for each message that arrives above the gap.
+            if from == self.again_from {
+                under_way.to = under_way.to.max(to);
+                return true;
+            }
             let begun = under_way.gap.map_or(under_way.from, |(first, _)| first);
             (from, to) = (from.min(begun), to.max(under_way.to));
         }
@@ -144,8 +156,13 @@ impl ResendCursor {
             return false;
         }
         self.again = Some(ResendRange { from, to, gap: None });
-        self.ticket = None;
+        (self.again_from, self.ticket) = (from, None);
         true
+    }
+
+    /// Whether the next piece may be fetched now. Only resends are paced.
+    pub(super) fn may_fetch(&mut self, now: u64) -> bool {
+        self.again.is_none() || self.budget.take(now, self.tail)
     }
 
     /// Whether the client has received everything.
@@ -227,6 +244,16 @@ mod tests {
         flow.again = None;
         assert!(!flow.ask_again(55, 60), "those come by themselves");
         assert_eq!(flow.next_step(), Next::Bridged);
+    }
+
+    #[test]
+    fn a_repeated_request_does_not_restart_the_resend_in_progress() {
+        let mut flow = ResendCursor::default();
+        flow.begin(OutboxId { session: 1, generation: 1 }, 500);
+        assert!(flow.ask_again(10, 300));
+        (flow.again, flow.ticket) = (Some(ResendRange { from: 74, to: 300, gap: None }), Some(7));
+        assert!(flow.ask_again(10, 310));
+        assert_eq!((flow.next_step(), flow.ticket), (Next::Fetch { from: 74, to: 310 }, Some(7)));
     }
 
     #[test]
