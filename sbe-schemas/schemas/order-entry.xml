@@ -278,7 +278,7 @@
       <validValue name="CapacityReached" description="No room for its price">12</validValue>
       <validValue name="DeadMan" description="The client was silent for as long as it had said">13</validValue>
       <validValue name="OtherOrder" description="Another order of its list has traded, was triggered or has ended">14</validValue>
-      <validValue name="NotCovered" description="When its turn came in a list, limits or balance did not permit it">15</validValue>
+      <validValue name="NotCovered" description="When it became active, in a list or without a price, limits or balance did not permit it">15</validValue>
       <validValue name="InstrumentChanged" description="Its price or quantity does not exist any more: the instrument has another tick or lot">16</validValue>
       <validValue name="TooManySlices" description="The iceberg exceeds a slice limit that the venue has introduced or lowered">17</validValue>
       <validValue name="TooManyFills" description="It has reached the venue's limit of fills on arrival, or needs more for its minimum quantity">18</validValue>

@@ -214,4 +214,6 @@ conditions! {
     allows_repeated_resends: 16,
     /// The resend after a Logon with tag 789 includes the number of the venue's Logon.
     fills_gap_over_logon: 16,
+    /// An order without a price gets its limit when it becomes active, and trades first in an uncross.
+    sets_limits_on_activation: 16,
 }

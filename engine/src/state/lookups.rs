@@ -28,6 +28,8 @@ pub(crate) enum SessionGroup {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum EndsWith {
     AnyAuction,
+    /// The same for a market order in the book.
+    AnyAuctionAsMarketOrder,
     Close,
 }
 
@@ -121,7 +123,10 @@ impl Engine {
         }
         // A market order that waits for the close is not in the book yet.
         let waits = || self.books.resting_as(slot) == Some(Kind::Waiting);
-        if order.time_in_force == TimeInForce::AtTheOpening || is_market && !waits() {
+        if is_market && !waits() {
+            let group = of(EndsWith::AnyAuctionAsMarketOrder);
+            self.lookups.auction_orders.set(group, slot.0, is_member);
+        } else if order.time_in_force == TimeInForce::AtTheOpening {
             self.lookups.auction_orders.set(of(EndsWith::AnyAuction), slot.0, is_member);
         }
     }

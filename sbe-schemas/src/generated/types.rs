@@ -148,7 +148,8 @@ sbe_enums! {
         DeadMan = 13,
         /// Another order of its list has traded, was triggered or has ended.
         OtherOrder = 14,
-        /// When its turn came in a list, limits or balance did not permit it.
+        /// When it became active, in a list or without a price, limits or balance did not permit
+        /// it.
         NotCovered = 15,
         /// Its price or quantity does not exist any more: the instrument has another tick or lot.
         InstrumentChanged = 16,

@@ -8,6 +8,7 @@ pub(crate) mod entry;
 mod fast_path;
 mod list_requests;
 pub mod lists;
+mod market_limits;
 pub(crate) mod mass_actions;
 pub(crate) mod matching;
 pub mod quotes;

@@ -5,6 +5,7 @@
 //! removed out of turn, one per step. So matching itself never meets one.
 
 use crate::log::output::Output;
+use crate::rules::market::auction_side::{AuctionSide, better};
 use crate::rules::orders::reports::outcome_of;
 use crate::state::backlog::{CancelFilter, Work};
 use crate::state::book::slot::{OrderId, Slot};
@@ -88,7 +89,10 @@ impl Engine {
     pub(crate) fn clears_uncross(&mut self, at: InstrumentIndex, sink: &mut Output<'_>) -> bool {
         self.backlog.is_active
             && [Side::Buy, Side::Sell].into_iter().any(|side| {
-                let best = self.books.best_of(at.0, side);
+                let best = AuctionSide::of(self, at, side).best().map(|(ticks, _)| ticks);
+                // Market orders take part wherever they rest.
+                let market = AuctionSide::of(self, at, opposite(side)).worst_market_price();
+                let best = best.map(|best| better(side, best, market.unwrap_or(best)));
                 let dead =
                     best.and_then(|best| self.dead_order_in(Path::up_to(at, side, Some(best))));
                 dead.map(|dead| self.remove_dead(dead, sink)).is_some()

@@ -46,7 +46,12 @@ impl Oracle {
             }
             let Some(maker) = self.next_maker(slot).filter(|_| self.order(slot).tradable() > 0)
             else {
-                return self.rest_or_cancel(slot, CancelCause::ImmediateOrCancel);
+                let order = self.order(slot);
+                let cause = match self.limit_now(order).is_some_and(|limit| limit != order.limit) {
+                    true => CancelCause::NotCovered,
+                    false => CancelCause::ImmediateOrCancel,
+                };
+                return self.rest_or_cancel(slot, cause);
             };
             let (price, class) = (self.order(maker).limit, self.order(maker).class());
             if !self.instruments[at].takes_trade(price, anchor) {

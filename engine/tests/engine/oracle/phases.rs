@@ -96,7 +96,13 @@ impl Oracle {
         let mut waiting: Vec<_> =
             self.orders.values().filter(waits).map(|o| (o.age, o.slot())).collect();
         waiting.sort_unstable();
-        waiting.into_iter().for_each(|(_, slot)| self.rest(slot));
+        let extreme = self.instruments[at].extreme(side);
+        for (_, slot) in waiting {
+            if self.order(slot).ord_type == OrdType::Market && self.covers(slot, extreme) {
+                self.order_mut(slot).limit = extreme;
+            }
+            self.rest(slot);
+        }
     }
 
     /// Cancels by the low half of the OrderID: market orders in the book; orders for the open;

@@ -2,6 +2,7 @@
 
 use super::Oracle;
 use super::order::{Order, Place, opposite};
+use super::risk::Ask;
 use super::venue::Instrument;
 use sbe_schemas::types::{Conditions, OrdType, Phase, RestateCause, Side};
 
@@ -136,8 +137,36 @@ impl Oracle {
         order.stop.map(|stop| stop * self.instruments[order.instrument].tick)
     }
 
+    /// §1: a stop without a price gets its limit when it is triggered, unless a buyer cannot pay.
+    fn renew_limit(&mut self, slot: u32) {
+        let order = self.order(slot);
+        let Some(limit) = self.limit_now(order) else { return };
+        let farthest = || self.farthest(order.account, order.instrument, limit, order.open());
+        if order.side == Side::Sell || self.covers(slot, farthest()) {
+            self.order_mut(slot).limit = limit;
+        }
+    }
+
+    /// `None`: it is no stop without a price.
+    pub(crate) fn limit_now(&self, order: &Order) -> Option<i64> {
+        matches!(order.ord_type, OrdType::Stop | OrdType::MarketIfTouched)
+            .then(|| self.instruments[order.instrument].protected(order.side, order.stop))
+    }
+
+    /// Whether an order without a price may count at this one.
+    pub(crate) fn covers(&self, slot: u32, limit: i64) -> bool {
+        let order = self.order(slot);
+        let Order { account, instrument, side, .. } = *order;
+        let ask =
+            Ask { account, instrument, side, limit, open: order.open(), instead_of: Some(slot) };
+        side == Side::Sell
+            || limit <= order.limit
+            || self.check_risk_with(ask, Some((order.maker_ppm, order.taker_ppm))).is_ok()
+    }
+
     pub(crate) fn trigger(&mut self, slot: u32) {
         self.end_other(slot);
+        self.renew_limit(slot);
         let order = self.order_mut(slot);
         (order.place, order.triggered) = (Place::Arriving, true);
         self.tell_restated(slot, RestateCause::Triggered);

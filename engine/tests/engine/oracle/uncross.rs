@@ -1,17 +1,53 @@
 //! §4, the uncross: finds the one price at which most lots trade, and makes the trades.
 
 use super::Oracle;
+use super::order::Order;
 use super::phases::Indicative;
 use super::risk::Role;
 use super::told::Told;
-use sbe_schemas::types::{OrdStatus, Side};
+use sbe_schemas::types::{CancelCause, OrdStatus, OrdType, Side};
 
 impl Oracle {
+    /// Market orders first, the shown ones before the hidden ones.
+    fn auction_queue(&self, at: usize, side: Side) -> Vec<u32> {
+        let mut queue = self.trading_queue(at, side);
+        queue.sort_by_key(|slot| match self.order(*slot) {
+            order if order.ord_type == OrdType::Market => u8::from(!order.is_public()),
+            _ => 2,
+        });
+        queue
+    }
+
+    /// Gives the market orders of one side the auction price as their limit, where it is beyond
+    /// theirs. `false`: there are none.
+    fn move_market_orders(&mut self, at: usize, side: Side, price: i64) -> bool {
+        let mut short = self.auction_queue(at, side);
+        short.retain(|slot| {
+            self.order(*slot).ord_type == OrdType::Market && !self.order(*slot).takes(price)
+        });
+        for &slot in &short {
+            if self.covers(slot, price) {
+                self.unrest(slot);
+                self.order_mut(slot).limit = price;
+                self.rest(slot);
+            } else {
+                self.end(slot, CancelCause::NotCovered);
+            }
+        }
+        !short.is_empty()
+    }
+
     /// Price, volume and surplus if the auction ended now.
     pub(crate) fn indicative(&self, at: usize) -> Indicative {
         let limits = |side: Side| -> Vec<(i64, i64)> {
-            let queue = self.trading_queue(at, side);
-            queue.iter().map(|slot| self.order(*slot)).map(|o| (o.limit, o.open())).collect()
+            let queue = self.auction_queue(at, side);
+            let orders = || queue.iter().map(|slot| self.order(*slot));
+            let is_market = |o: &Order| o.ord_type == OrdType::Market;
+            let all = orders().filter(|o| !is_market(o)).map(|o| o.limit);
+            let all = all.chain([self.instruments[at].extreme(side)]);
+            let first =
+                if side == Side::Buy { all.max() } else { all.min() }.expect("one is there");
+            orders().map(|o| (if is_market(o) { first } else { o.limit }, o.open())).collect()
         };
         let (buyers, sellers) = (limits(Side::Buy), limits(Side::Sell));
         let (Some((high, _)), Some((low, _))) = (buyers.first(), sellers.first()) else {
@@ -69,6 +105,9 @@ impl Oracle {
 
     /// Makes the trades at that price, then sends AuctionResult.
     pub(crate) fn uncross(&mut self, at: usize) {
+        while let Some(price) = self.indicative(at).price
+            && Side::ALL.into_iter().any(|side| self.move_market_orders(at, side, price))
+        {}
         let Indicative { price, lots, .. } = self.indicative(at);
         if let Some(price) = price {
             let mut left = lots;
@@ -86,8 +125,8 @@ impl Oracle {
 
     /// Trades the best buyer with the best seller, for the smaller of their two shown parts.
     fn uncross_one(&mut self, at: usize, price: i64, left: i64) -> i64 {
-        let buyer = self.trading_queue(at, Side::Buy)[0];
-        let seller = self.trading_queue(at, Side::Sell)[0];
+        let buyer = self.auction_queue(at, Side::Buy)[0];
+        let seller = self.auction_queue(at, Side::Sell)[0];
         let parts = [buyer, seller].map(|slot| self.order(slot).part);
         let slice = left.min(parts[0]).min(parts[1]);
         let whole = left.min(self.order(buyer).open()).min(self.order(seller).open());

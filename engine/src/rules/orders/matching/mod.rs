@@ -194,7 +194,10 @@ impl Engine {
         } else if may_rest(order) {
             self.enter_book(slot, sink);
         } else {
-            let cause = CancelCause::ImmediateOrCancel;
+            let cause = match order.triggered && self.has_outdated_limit(order) {
+                true => CancelCause::NotCovered,
+                false => CancelCause::ImmediateOrCancel,
+            };
             self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         }
         self.after_trades(instrument, sink);

@@ -109,6 +109,7 @@ impl Engine {
 
     pub(super) fn trigger(&mut self, slot: Slot, sink: &mut Output<'_>) {
         self.end_others([slot], sink);
+        self.renew_limit_of_stop(slot);
         let order = self.orders.get_mut(slot);
         (order.triggered, order.enters_late) = (true, true);
         self.report_restated(slot, RestateCause::Triggered, sink);

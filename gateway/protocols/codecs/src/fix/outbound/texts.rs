@@ -238,7 +238,7 @@ pub fn canceled(cause: CancelCause) -> &'static [u8] {
         CancelCause::DeadMan => b"dead-man timer (5023) expired",
         CancelCause::Operator => b"cancelled by the venue",
         CancelCause::OtherOrder => b"another order of the list has traded or ended",
-        CancelCause::NotCovered => b"limits or balance do not permit this order of the list now",
+        CancelCause::NotCovered => b"limits or balance do not permit this order now",
         CancelCause::CapacityReached => b"the venue's price level capacity is reached",
         CancelCause::TooManyFills => b"too many fills for one order: send smaller orders",
         CancelCause::TooManySlices => b"the iceberg has more slices than the venue now allows",

@@ -1,0 +1,188 @@
+//! One side of a book as an uncross sees it: with its market orders in front (docs/rulebook.md §4).
+//!
+//! A market order rests at the extreme of the time when it entered, and reserves for that price.
+//! Limit orders and the band can pass it afterwards. It moves only when the auction price is known,
+//! so a new limit order never costs a pass over the market orders. Used by `auction.rs`.
+
+use crate::state::book::Kind;
+use crate::state::book::slot::Slot;
+use crate::state::engine::Engine;
+use crate::state::indices::InstrumentIndex;
+use crate::state::lookups::EndsWith;
+use crate::state::tasks::MarketQueue;
+use crate::state::units::Ticks;
+use sbe_schemas::types::{OrdType, Side};
+
+/// A price and its open lots.
+type Level = (Ticks, i64);
+
+/// Whether an order of `side` with this limit can trade at `price`.
+pub(crate) fn reaches(side: Side, limit: Ticks, price: Ticks) -> bool {
+    match side {
+        Side::Buy => limit >= price,
+        Side::Sell => limit <= price,
+    }
+}
+
+/// Of two limits, the one that reaches the other.
+pub(crate) fn better(side: Side, a: Ticks, b: Ticks) -> Ticks {
+    if reaches(side, a, b) { a } else { b }
+}
+
+/// The other one.
+fn worse(side: Side, a: Ticks, b: Ticks) -> Ticks {
+    if reaches(side, a, b) { b } else { a }
+}
+
+/// Sums over the market orders of a side.
+#[derive(Clone, Copy)]
+struct MarketOrders {
+    lots: i64,
+    /// The range of prices at which they rest.
+    best: Ticks,
+    worst: Ticks,
+}
+
+pub(crate) struct AuctionSide<'a> {
+    engine: &'a Engine,
+    at: InstrumentIndex,
+    side: Side,
+    /// `None`: there are none, or the rules treat them as limit orders.
+    market: Option<MarketOrders>,
+}
+
+impl<'a> AuctionSide<'a> {
+    pub(crate) fn of(engine: &'a Engine, at: InstrumentIndex, side: Side) -> Self {
+        let group = (at, EndsWith::AnyAuctionAsMarketOrder);
+        let from = |slot| engine.lookups.auction_orders.member_from(group, slot);
+        let first = from(0).filter(|_| engine.rules.sets_limits_on_activation());
+        let market = std::iter::successors(first, |slot| from(slot + 1))
+            .map(|slot| engine.orders.get(Slot(slot)))
+            .filter(|order| order.side == side)
+            .map(|order| MarketOrders {
+                lots: order.open_lots(),
+                best: order.ticks,
+                worst: order.ticks,
+            })
+            .reduce(|a, b| MarketOrders {
+                lots: a.lots + b.lots,
+                best: better(side, a.best, b.best),
+                worst: worse(side, a.worst, b.worst),
+            });
+        Self { engine, at, side, market }
+    }
+
+    /// The best price. Market orders count at the extreme, or at the best limit if that is beyond it.
+    pub(crate) fn best(&self) -> Option<Level> {
+        let limit = self.limit_after(None);
+        let Some(market) = self.market else { return limit };
+        let extreme = self.engine.instruments[self.at].extreme(self.side);
+        let (ticks, lots) =
+            limit.filter(|(ticks, _)| reaches(self.side, *ticks, extreme)).unwrap_or((extreme, 0));
+        Some((ticks, lots + market.lots))
+    }
+
+    /// The next price of limit orders away from the best; `None`: the first one.
+    pub(crate) fn limit_after(&self, mut after: Option<Ticks>) -> Option<Level> {
+        loop {
+            let (ticks, lots) = self.engine.books.next_price(self.at.0, self.side, after)?;
+            match lots - self.market_lots_at(ticks) {
+                0 => after = Some(ticks),
+                lots => return Some((ticks, lots)),
+            }
+        }
+    }
+
+    /// The next price towards `best`, which is the result of [`Self::best`].
+    pub(crate) fn before(&self, ticks: Ticks, best: Level) -> Option<Level> {
+        let limit = self.limit_before(ticks).filter(|(ticks, _)| *ticks != best.0);
+        limit.or((ticks != best.0).then_some(best))
+    }
+
+    /// The worst price of limit orders.
+    pub(crate) fn worst_limit(&self) -> Option<Ticks> {
+        let worst = self.engine.books.worst_price(self.at.0, self.side)?;
+        let beyond = if self.side == Side::Buy { worst - 1 } else { worst + 1 };
+        self.limit_before(beyond).map(|(ticks, _)| ticks)
+    }
+
+    /// The worst price at which a market order rests.
+    pub(crate) fn worst_market_price(&self) -> Option<Ticks> {
+        self.market.map(|market| market.worst)
+    }
+
+    /// All market orders, in the order in which they trade.
+    pub(crate) fn market_queue(&self) -> Option<MarketQueue> {
+        self.queue_from(self.market?.best)
+    }
+
+    /// Those whose limit does not reach this price.
+    pub(crate) fn market_queue_short_of(&self, price: Ticks) -> Option<MarketQueue> {
+        self.market.filter(|market| !reaches(self.side, market.worst, price))?;
+        self.queue_from(if self.side == Side::Buy { price - 1 } else { price + 1 })
+    }
+
+    fn queue_from(&self, best: Ticks) -> Option<MarketQueue> {
+        let (engine, worst) = (self.engine, self.market?.worst);
+        let first = |kind| {
+            engine
+                .first_market_order(engine.books.walk_from(self.at.0, kind, self.side, best), worst)
+        };
+        Some(MarketQueue { next: first(Kind::Shown).or_else(|| first(Kind::Hidden))?, best, worst })
+    }
+
+    fn limit_before(&self, mut before: Ticks) -> Option<Level> {
+        loop {
+            let (ticks, lots) = self.engine.books.previous_price(self.at.0, self.side, before)?;
+            match lots - self.market_lots_at(ticks) {
+                0 => before = ticks,
+                lots => return Some((ticks, lots)),
+            }
+        }
+    }
+
+    fn market_lots_at(&self, ticks: Ticks) -> i64 {
+        let side = self.side;
+        let rests_here = |market: &MarketOrders| {
+            reaches(side, market.best, ticks) && reaches(side, ticks, market.worst)
+        };
+        match self.market.filter(rests_here) {
+            None => 0,
+            Some(market) if market.best == market.worst => market.lots,
+            Some(_) => [Kind::Shown, Kind::Hidden]
+                .into_iter()
+                .flat_map(|kind| {
+                    let slots = self.engine.books.walk_from(self.at.0, kind, side, ticks);
+                    slots
+                        .map(|slot| self.engine.orders.get(slot))
+                        .take_while(|order| order.ticks == ticks)
+                })
+                .filter(|order| order.ord_type == OrdType::Market)
+                .map(|order| order.open_lots())
+                .sum(),
+        }
+    }
+}
+
+impl Engine {
+    /// The queue without its next order, which must still rest. Shown orders precede hidden ones.
+    pub(crate) fn rest_of(&self, queue: MarketQueue) -> Option<MarketQueue> {
+        let (order, kind) = (self.orders.get(queue.next), self.books.resting_as(queue.next)?);
+        let (at, side) = (order.instrument.0, order.side);
+        let behind = self.books.walk_behind(at, kind, side, (queue.next, order.ticks));
+        let next = self.first_market_order(behind, queue.worst).or_else(|| {
+            let hidden = (kind == Kind::Shown)
+                .then(|| self.books.walk_from(at, Kind::Hidden, side, queue.best));
+            self.first_market_order(hidden?, queue.worst)
+        })?;
+        Some(MarketQueue { next, ..queue })
+    }
+
+    fn first_market_order(&self, slots: impl Iterator<Item = Slot>, worst: Ticks) -> Option<Slot> {
+        slots
+            .map(|slot| self.orders.get(slot))
+            .take_while(|order| reaches(order.side, order.ticks, worst))
+            .find(|order| order.ord_type == OrdType::Market)
+            .map(|order| order.slot())
+    }
+}
