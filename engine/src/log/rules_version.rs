@@ -208,6 +208,11 @@ conditions! {
 
 conditions! {
     pub(crate),
+    /// The fast path takes orders with Parties or for another account.
+    has_fast_path_for_all_accounts: 15,
+    /// The fast path takes orders in an instrument with a collar.
+    has_fast_path_with_collars: 11,
+
     /// Under a used SBE sequence number, only the listed queries are executed.
     repeats_only_queries: 16,
     /// A client may request a range any number of times. The gateway paces the resends.
@@ -216,4 +221,6 @@ conditions! {
     fills_gap_over_logon: 16,
     /// An order without a price gets its limit when it becomes active, and trades first in an uncross.
     sets_limits_on_activation: 16,
+    /// Both paths count a market buy at the reachable price that is farthest from 0.
+    shares_market_buy_check: 16,
 }

@@ -4,8 +4,10 @@
 //! becomes active. A buyer's limit rises only if the risk checks permit it.
 
 use crate::log::output::Output;
+use crate::state::book::Kind;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
+use crate::state::indices::InstrumentIndex;
 use crate::state::orders::table::Order;
 use crate::state::risk::exposure::{Exposure, RiskReject};
 use crate::state::units::Ticks;
@@ -35,7 +37,17 @@ impl Engine {
         let lots = order.lots.saturating_add(self.own_offers(order));
         let passes = self.rules.covers_all_or_none_below_band();
         let farthest = self.books.farthest(order.instrument, order.side, order.ticks, lots, passes);
-        Exposure { ticks: farthest.unwrap_or(0), ..*order }
+        let i = &self.instruments[InstrumentIndex(order.instrument)];
+        if i.ticks_below == 0 || !self.rules.shares_market_buy_check() {
+            return Exposure { ticks: farthest.unwrap_or(0), ..*order };
+        }
+        // Below 0, the nearest offer has the largest notional.
+        let offers = [Kind::Shown, Kind::Hidden, Kind::Whole]
+            .into_iter()
+            .filter_map(|kind| self.books.best(order.instrument, kind, Side::Sell));
+        let reached = farthest.into_iter().chain(offers.min());
+        let largest = reached.max_by_key(|ticks| i.price(*ticks).unsigned_abs());
+        Exposure { ticks: largest.unwrap_or(i.ticks_below.into()), ..*order }
     }
 
     fn own_offers(&self, order: &Exposure) -> i64 {

@@ -1,6 +1,6 @@
 //! Tests an order against the limits and the balance of its account and firm.
 //!
-//! Only [`Risk::enter`] and `enter_plain`, of the fast path, also change the state. Next:
+//! Only [`Risk::enter`] and its variants, of the fast path, also change the state. Next:
 //! `orders.rs`.
 
 use super::accounts::Party;
@@ -33,7 +33,18 @@ impl Risk {
         self.enter_plain(before, order)
     }
 
-    /// The same as part of its caller, which knows whether there is an exposure `before`.
+    /// Adds a market order to buy, if the limits permit it at the price at which it is `counted`.
+    #[inline(never)]
+    pub(crate) fn enter_market_buy(&mut self, order: &Exposure, counted: TickPrice) -> bool {
+        let counted = Exposure { ticks: counted.0, ..*order };
+        let is_entered = self.enter_plain(None, &counted);
+        if is_entered && counted != *order {
+            self.change(&counted, order);
+        }
+        is_entered
+    }
+
+    /// [`Self::enter`] as part of its caller, which knows whether there is an exposure `before`.
     #[inline(always)]
     pub(crate) fn enter_plain(&mut self, before: Option<&Exposure>, order: &Exposure) -> bool {
         let (Exposure { instrument, side, .. }, lots) = (*order, order.qty());

@@ -14,12 +14,13 @@ use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
 use crate::state::market::instrument::Instrument;
 use crate::state::orders::table::{Order, Owner};
+use crate::state::risk::exposure::Exposure;
 use crate::state::sessions::session::Session;
 use crate::state::units::TickPrice;
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
-    Boolean, Conditions, Decimal8Null, EventFlags, OrdType, SelfTrade, TimeInForce,
+    Boolean, Conditions, Decimal8Null, EventFlags, OrdType, SelfTrade, Side, TimeInForce,
 };
 
 impl Engine {
@@ -56,11 +57,17 @@ impl Engine {
         if !is_admissible {
             return None;
         }
-        let (session, owner) = (&mut self.sessions[at], self.owners.get_mut(owner_index));
-        let exposure = self.risk.new_exposure(owner.account, instrument.0, side, price, lots);
-        self.risk.enter_plain(None, &exposure).then_some(())?;
+        let account = self.owners.get(owner_index).account;
+        let exposure = self.risk.new_exposure(account, instrument.0, side, price, lots);
+        if (ord_type, side) == (OrdType::Market, Side::Buy) {
+            let counted = self.count_market_buy(at, new, &{ exposure })?;
+            self.risk.enter_market_buy(&{ exposure }, counted).then_some(())?;
+        } else {
+            self.risk.enter_plain(None, &exposure).then_some(())?;
+        }
 
         // 2. Store.
+        let (session, owner) = (&mut self.sessions[at], self.owners.get_mut(owner_index));
         count_request!(self, session, new.head);
         let id = self.books.take_id(owner_index);
         let slot = id.slot();
@@ -107,6 +114,28 @@ impl Engine {
             self.note_quotes(instrument);
         }
         Some(())
+    }
+
+    /// The price at which a market order to buy counts for the risk checks.
+    #[inline(never)]
+    fn count_market_buy(
+        &self,
+        at: SessionIndex,
+        new: &j::NewOrder,
+        order: &Exposure,
+    ) -> Option<TickPrice> {
+        if self.rules.shares_market_buy_check() {
+            return Some(self.spending_of(order).price());
+        }
+        // Earlier programs counted it at its limit, which is too little at negative prices. Their
+        // logs replay with that fault for exactly the orders that their fast path took.
+        let own = self.owners.get(self.sessions[at].own?).account;
+        let has_parties = new.party_firm.get() | new.party_user.get() != 0;
+        let has_collar = self.instruments[InstrumentIndex(order.instrument)].bands.collar_bps != 0;
+        let was_fast = (self.rules.has_fast_path_for_all_accounts()
+            || order.account == own && !has_parties)
+            && (self.rules.has_fast_path_with_collars() || !has_collar);
+        was_fast.then(|| order.price())
     }
 
     /// The owner for the order's account, if its Parties are those of the session. The first order

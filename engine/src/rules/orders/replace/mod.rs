@@ -150,8 +150,14 @@ impl Engine {
         let old = self.exposure_of(order);
         let (limit, open) = (TickPrice(ticks), Lots(lots - order.filled_lots));
         let new = self.risk.new_exposure(account, order.instrument.0, order.side, limit, open);
+        let is_market_buy = (order.ord_type, order.side) == (OrdType::Market, Side::Buy);
         let (old, new) = match order.role.has_other() {
             true => self.exposures_of_pair(order, new),
+            false
+                if is_market_buy && i.ticks_below != 0 && self.rules.shares_market_buy_check() =>
+            {
+                (old, self.spending_of(&new))
+            }
             false => (old, new),
         };
         if !is_exit {
