@@ -223,4 +223,8 @@ conditions! {
     sets_limits_on_activation: 16,
     /// Both paths count a market buy at the reachable price that is farthest from 0.
     shares_market_buy_check: 16,
+    /// The checks of a quote's bid ignore the offer that the same entry replaces.
+    ignores_replaced_offer: 16,
+    /// An order and an iceberg's slice must be worth 10^-8, and a trade pays at least that.
+    pays_for_every_trade: 16,
 }

@@ -11,6 +11,7 @@ pub mod lists;
 mod market_limits;
 pub(crate) mod mass_actions;
 pub(crate) mod matching;
+mod minimum;
 pub mod quotes;
 pub(crate) mod rejections;
 pub(crate) mod replace;

@@ -104,6 +104,12 @@ impl Risk {
         self.check_share(&exposure.with_qty(Lots::ZERO), exposure, notional)
     }
 
+    /// Whether the account or its firm has a limit of open notional.
+    pub(crate) fn limits_open_notional(&self, account: u32) -> bool {
+        let parties = [&self.accounts.get(account).party, &self.accounts.firm_of(account).party];
+        parties.iter().any(|party| party.limits.open_notional_max != i128::MAX)
+    }
+
     /// Checks the number of open orders with so many more.
     ///
     /// # Errors

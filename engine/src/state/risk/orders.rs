@@ -107,9 +107,39 @@ impl Risk {
         self.fees.add_volume(buy.account, volume);
         self.fees.add_volume(sell.account, volume);
         match &self.instruments[At(buy.instrument)].pair {
-            Some(pair) => self.money.settle_trade(pair, (buy, sell), (price, lots), roles),
+            Some(pair) => {
+                let fees = self.money.settle_trade(pair, (buy, sell), (price, lots), roles);
+                if pair.parts != 1 && pair.paid(price, lots) == 0 {
+                    return self.pay_for_dust(&{ *pair }, [buy.account, sell.account], fees);
+                }
+                fees
+            }
             None => (0, 0),
         }
+    }
+
+    /// A trade of what was left of an order is worth less than 10^-8. The seller gets 10^-8 as a
+    /// rebate, and the buyer pays it as a fee if it can. Returns the trade's new fees.
+    #[cold]
+    fn pay_for_dust(
+        &mut self,
+        pair: &Pair,
+        [buyer, seller]: [u32; 2],
+        fees: (i64, i64),
+    ) -> (i64, i64) {
+        if !self.rules.pays_for_every_trade() {
+            return fees;
+        }
+        let can_pay = !self.accounts.get(buyer).funded
+            || self.money.balance(buyer, pair.quote).available() > 0;
+        let more = [i64::from(can_pay && !pair.charges_received), -1];
+        self.money.charge(pair, [buyer, seller], more);
+        (fees.0 + more[0], fees.1 + more[1])
+    }
+
+    /// Whether the trades of an instrument move balances.
+    pub(crate) fn is_settled(&self, instrument: u32) -> bool {
+        self.instruments[At(instrument)].pair.is_some()
     }
 
     /// Whether all positions stay within [`LOTS_MAX`] without this trade.

@@ -189,7 +189,7 @@ impl Oracle {
         let is_too_small = if by_amount {
             c.order_qty.get() < i.notional_min
         } else {
-            value.is_some_and(|price| i.is_too_small(price, lots))
+            value.is_some_and(|price| i.is_too_small(price, display.unwrap_or(lots)))
         };
         if is_too_small {
             return Err(No::NotionalTooSmall);

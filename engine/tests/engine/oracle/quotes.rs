@@ -28,8 +28,23 @@ impl Oracle {
                 (Some(bid), Some(offer)) => bid >= offer,
                 _ => false,
             };
-            let bid = self.set_side(session, &c.block, entry, Side::Buy, crossed);
-            let offer = self.set_side(session, &c.block, entry, Side::Sell, crossed);
+            let set =
+                |oracle: &mut Self, side| oracle.set_side(session, &c.block, entry, side, crossed);
+            let ended = entry.offer_price.get().is_none().then(|| set(self, Side::Sell));
+            // The old offer counts for nothing while the bid is checked.
+            let old = self.quote_of(session, entry.instrument.get(), Side::Sell).map(|slot| {
+                let Order { instrument, limit, lots, filled, .. } = *self.order(slot);
+                if entry.offer_price.get() != Some(limit * self.instruments[instrument].tick) {
+                    self.unrest(slot);
+                }
+                self.order_mut(slot).lots = filled;
+                (slot, lots)
+            });
+            let bid = set(self, Side::Buy);
+            if let Some((slot, lots)) = old {
+                self.order_mut(slot).lots = lots;
+            }
+            let offer = ended.unwrap_or_else(|| set(self, Side::Sell));
             self.tell(Told::QuoteAck {
                 session: session as u32 + 1,
                 quote_id: c.block.quote_id.get(),

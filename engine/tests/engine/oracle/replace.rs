@@ -253,7 +253,7 @@ impl Oracle {
         };
         if i.is_too_small(
             if price.is_some() { limit } else { stop.or(best).unwrap_or(order.limit) },
-            lots,
+            display.unwrap_or(lots),
         ) {
             return Err(No::NotionalTooSmall);
         }

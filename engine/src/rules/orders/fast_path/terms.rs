@@ -57,11 +57,11 @@ impl Engine {
             OrdType::Limit => {
                 (!i.tick_table.is_set() || i.tick_table.check(i.wire_price(price)).is_ok())
                     && !i.is_outside_band(price.0)
-                    && !i.is_too_small(price, lots)
+                    && !self.is_too_small(instrument, price, lots, Lots::ZERO)
                     && (i.bands.collar_bps == 0
                         || !is_through_collar(i, side, Some(price.0), best()))
             }
-            _ => i.notional_min == 0,
+            _ => !self.has_minimum(instrument),
         };
         let posts = || {
             conditions == Conditions::POST_ONLY

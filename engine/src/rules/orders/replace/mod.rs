@@ -136,7 +136,7 @@ impl Engine {
             _ if order.is_market() => stop_ticks,
             _ => ticks,
         };
-        if i.is_too_small(TickPrice(value), Lots(lots)) {
+        if self.is_too_small(order.instrument, TickPrice(value), Lots(lots), Lots(display_lots)) {
             return Err(C::NotionalTooSmall);
         }
         let lower = |other| TickPrice(self.orders.get(other).ticks.min(ticks));

@@ -1,0 +1,38 @@
+//! The smallest order: the instrument's `notional_min`, and an amount that can be paid
+//! (docs/rulebook.md §7).
+
+use crate::state::engine::Engine;
+use crate::state::indices::InstrumentIndex;
+use crate::state::risk::units::DECIMAL_ONE;
+use crate::state::units::{Lots, TickPrice};
+
+impl Engine {
+    /// Whether an order in this instrument can be too small.
+    #[inline]
+    pub(super) fn has_minimum(&self, at: InstrumentIndex) -> bool {
+        self.instruments[at].notional_min != 0 || self.settles_dust(at)
+    }
+
+    /// Whether an order is too small. An iceberg counts with one slice; `slice` is 0 for others.
+    #[inline]
+    pub(super) fn is_too_small(
+        &self,
+        at: InstrumentIndex,
+        price: TickPrice,
+        lots: Lots,
+        slice: Lots,
+    ) -> bool {
+        let i = &self.instruments[at];
+        let lots =
+            if slice != Lots::ZERO && self.rules.pays_for_every_trade() { slice } else { lots };
+        i.is_too_small(price, lots)
+            || self.settles_dust(at) && i.notional(price, lots) < DECIMAL_ONE
+    }
+
+    #[inline]
+    fn settles_dust(&self, at: InstrumentIndex) -> bool {
+        self.instruments[at].has_dust
+            && self.rules.pays_for_every_trade()
+            && self.risk.is_settled(at.0)
+    }
+}
