@@ -49,7 +49,7 @@ rules! {
     a_reset_starts_a_new_generation_of_numbers
     every_verdict_counts
     a_sequence_reset_stays_within_its_bounds
-    a_resend_has_a_fixed_range_and_is_not_repeated_for_ever
+    a_resend_has_a_fixed_range_and_can_be_repeated
     silence_is_asked_once_then_ended
     a_heartbeat_answers_a_test_request_or_our_own_silence
     commands_of_a_lost_connection_are_ignored
