@@ -79,6 +79,14 @@
       <ref name="staticLow" type="Decimal8Null"/>
       <ref name="staticHigh" type="Decimal8Null"/>
     </composite>
+    <composite name="AuctionRecap" description="The last AuctionIndicative or AuctionResult of one kind of auction">
+      <type name="state" primitiveType="uint8" description="0: there is none; 1: indicative; 2: result"/>
+      <type name="imbalanceSide" primitiveType="uint8" description="1 buy, 2 sell, 0 none"/>
+      <ref name="price" type="Decimal8Null"/>
+      <ref name="qty" type="WideDecimal8"/>
+      <ref name="imbalanceQty" type="WideDecimal8"/>
+      <type name="time" primitiveType="uint64" description="Nanoseconds since 1970-01-01 UTC"/>
+    </composite>
     <enum name="View" encodingType="uint8" description="What can be had of an instrument beside its orders">
       <validValue name="Top">1</validValue>
       <validValue name="Depth">2</validValue>
@@ -249,6 +257,18 @@
     <field name="checksum" id="4" type="uint64"/>
     <field name="cycle" id="5" type="uint32" description="Counts full cycles"/>
     <field name="lastOfCycle" id="6" type="uint8" description="1: every instrument has been sent"/>
+  </sbe:message>
+  <sbe:message name="SnapshotRecap" id="43" description="What the incremental channel has published beside the book. Directly precedes the SnapshotBegin of an instrument that has traded or changed its phase">
+    <field name="instrument" id="1" type="uint32"/>
+    <field name="sequence" id="2" type="uint64" description="As in SnapshotBegin"/>
+    <field name="hasReason" id="3" type="uint8" description="0: the phase has never changed"/>
+    <field name="reason" id="4" type="PhaseReason"/>
+    <field name="tradeId" id="5" type="uint64" description="The last trade; 0: there is none, or it was busted"/>
+    <field name="tradePrice" id="6" type="Decimal8"/>
+    <field name="tradeQty" id="7" type="Decimal8"/>
+    <field name="tradeTime" id="8" type="uint64" description="Nanoseconds since 1970-01-01 UTC"/>
+    <field name="opening" id="9" type="AuctionRecap" description="Of opening and volatility auctions"/>
+    <field name="closing" id="10" type="AuctionRecap"/>
   </sbe:message>
   <sbe:message name="ReplayRequest" id="50" description="For old messages: by UDP a few packets, by TCP any number, and what comes next">
     <field name="requestId" id="1" type="uint32" description="Given back with the answer"/>

@@ -227,4 +227,6 @@ conditions! {
     ignores_replaced_offer: 16,
     /// An order and an iceberg's slice must be worth 10^-8, and a trade pays at least that.
     pays_for_every_trade: 16,
+    /// The state has each instrument's last trade and auction prices, for the snapshot channel.
+    keeps_recaps: 16,
 }

@@ -1,4 +1,4 @@
-//! What rules 10 and 12 add to a snapshot and to the state hash (docs/wire/snapshot.md).
+//! What rules 10, 12 and 16 add to a snapshot and to the state hash (docs/wire/snapshot.md).
 
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
 use crate::state::backlog::Work;
@@ -26,6 +26,17 @@ impl Engine {
                 _ => {}
             }
         }
+    }
+
+    pub(crate) fn save_market_history(&self, w: &mut Writer<'_>) {
+        self.recaps.iter().for_each(|recap| save_message(w, recap.0.as_bytes()));
+    }
+
+    pub(crate) fn load_market_history(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
+        for recap in &mut self.recaps {
+            recap.0 = load_message(r)?;
+        }
+        Ok(())
     }
 
     pub(crate) fn save_customers(&self, w: &mut Writer<'_>) {

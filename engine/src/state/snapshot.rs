@@ -9,6 +9,7 @@ use crate::snapshot::{
 use crate::state::book::Identity;
 use crate::state::engine::{Engine, Venue};
 use crate::state::market::instrument::Instrument;
+use crate::state::market::recap::Recap;
 use crate::state::market::timetable::Line;
 use crate::state::work_limits::WorkLimits;
 use sbe_schemas::header::Message;
@@ -33,6 +34,7 @@ impl Engine {
             trade_subscriptions: _,
             details: _,
             instruments,
+            recaps: _,
             books,
             orders,
             owners,
@@ -75,6 +77,9 @@ impl Engine {
         w.section(Section::Instruments, |w| {
             w.count(instruments.len());
             instruments.iter().for_each(|instrument| instrument.save(self.rules, w));
+            if self.rules.keeps_recaps() {
+                self.save_market_history(w);
+            }
         });
         risk.save(&mut w);
         w.section(Section::Sessions, |w| self.save_sessions(w));
@@ -221,8 +226,9 @@ impl Engine {
         parts.section(Section::Instruments, |r| {
             for _ in 0..r.same_count(counts.instruments)? {
                 self.instruments.push(Instrument::load(self.rules, r)?);
+                self.recaps.push(Recap::EMPTY);
             }
-            Ok(())
+            if self.rules.keeps_recaps() { self.load_market_history(r) } else { Ok(()) }
         })?;
         self.risk.load(parts, counts)?;
         for (at, i) in (0..).zip(&self.instruments) {

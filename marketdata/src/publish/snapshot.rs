@@ -52,6 +52,10 @@ impl SnapshotCycle {
             phase: i.phase.into(),
             bands: i.bands_told,
         };
+        if let Some(recap) = engine.recap(at) {
+            let md::SnapshotBegin { instrument, sequence, .. } = begin;
+            self.push(&md::SnapshotRecap { instrument, sequence, ..recap.0 }, time, send);
+        }
         self.push(&begin, time, send);
         let mut checksum = 0_u64;
         for (order, shown) in engine.resting(at) {

@@ -12,9 +12,11 @@
 //! snapshot is needed. If the subscriber has received the channel from its first message on, the
 //! book is live at once. During a recovery, messages are kept and applied after the snapshot.
 
+use super::recap::RecapTracker;
 use crate::book::{Book, BookError, BookMessage};
 use crate::feed_event::{FeedEvent, SnapshotUse, State};
 use crate::pieces::Piece;
+use engine::internal::Recap;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{BandPrices, FeedFlags, Phase, PhaseCode};
 use std::cmp::Ordering;
@@ -50,6 +52,7 @@ pub struct Instrument {
     waiting: VecDeque<(u64, BookMessage)>,
     /// During a recovery: orders of incomplete snapshots.
     piece: Option<Box<Piece>>,
+    pub(crate) recap: RecapTracker,
 }
 
 impl Instrument {
@@ -67,6 +70,7 @@ impl Instrument {
             complete_from,
             waiting: VecDeque::new(),
             piece: None,
+            recap: RecapTracker::NEW,
         }
     }
 
@@ -83,6 +87,12 @@ impl Instrument {
     /// Its price bands; `None`: not received yet.
     pub fn bands(&self) -> Option<BandPrices> {
         self.bands.map(|(_, bands)| bands)
+    }
+
+    /// Its last trade and auction prices, and whether they include what preceded this subscriber.
+    #[doc(hidden)]
+    pub fn recap(&self) -> (&Recap, bool) {
+        (self.recap.get(), self.recap.has_snapshot())
     }
 
     /// State of its book.
@@ -138,10 +148,20 @@ impl Instrument {
         next: u64,
         tell: &mut impl FnMut(FeedEvent<'_>),
     ) {
-        let is_followed = self.state == State::Live || self.is_waiting;
-        if !is_followed || self.definition.is_none() || begin.sequence.get() < next {
+        if self.definition.is_none() || !self.is_early(begin.sequence.get(), next) {
             self.define(begin.sequence.get(), &definition_in(begin), tell);
         }
+    }
+
+    /// The same for the recap in a snapshot.
+    pub(crate) fn on_recap(&mut self, recap: &md::SnapshotRecap, next: u64) {
+        if !self.is_early(recap.sequence.get(), next) {
+            self.recap.on_snapshot(recap);
+        }
+    }
+
+    fn is_early(&self, snapshot: u64, next: u64) -> bool {
+        snapshot >= next && (self.state == State::Live || self.is_waiting)
     }
 
     /// Handles the phase in message `sequence`.
@@ -152,6 +172,7 @@ impl Instrument {
         tell: &mut impl FnMut(FeedEvent<'_>),
     ) {
         self.phase = Some((sequence, status.phase));
+        self.recap.on_status(sequence, status);
         if let Some(definition) = &mut self.definition {
             definition.phase = status.phase;
         }

@@ -12,5 +12,6 @@ pub mod book;
 pub mod feed_event;
 pub mod instrument;
 pub(crate) mod pieces;
+mod recap;
 pub mod recovery;
 pub mod subscriber;

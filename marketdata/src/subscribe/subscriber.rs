@@ -5,6 +5,8 @@
 //! the epoch, finds the instrument of a message, and limits the memory. No input causes a panic,
 //! and [`SubscriberLimits`] bounds the memory. docs/wire/feed.md describes the procedure.
 
+use super::recap::{Stamp, auction_recap};
+use crate::AuctionReader;
 use crate::arbiter::{Arbiter, Arrival, Fate};
 use crate::asking::{Ask, AskLimits, Way};
 use crate::book::BookMessage;
@@ -13,9 +15,10 @@ use crate::feed_event::{FeedEvent, Statistics};
 use crate::instrument::{Instrument, Memory};
 use crate::packet::Packet;
 use crate::recovery::{Collected, Collector};
+use engine::internal::{INDICATIVE, RESULT};
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
-use sbe_schemas::types::{PacketFlags, PacketHeader, ReplayRefusal};
+use sbe_schemas::types::{AuctionRecap, PacketFlags, PacketHeader, ReplayRefusal};
 use std::collections::BTreeMap;
 
 /// Source of a packet. It is determined by the group, because packets of A and B are identical.
@@ -273,6 +276,11 @@ impl Subscriber {
             let mut tell = counted(statistics, listen);
             // Before the first message of the channel, no snapshot is of use.
             let next = arbiter.expected().unwrap_or(0);
+            for (recap, ..) in packet.messages().flat_map(md::SnapshotRecap::decode) {
+                books.with(recap.instrument.get(), &mut tell, |instrument, _, _| {
+                    instrument.on_recap(recap, next)
+                });
+            }
             let fresh =
                 collector.on_packet(packet, &mut |c| books.on_collected(c, next, &mut tell));
             for piece in collector.take_pieces() {
@@ -312,6 +320,7 @@ struct Books {
     /// More messages of the event follow.
     is_amid_event: bool,
     used: Memory,
+    auctions: AuctionReader,
 }
 
 impl Books {
@@ -324,6 +333,7 @@ impl Books {
             is_doubted: false,
             is_amid_event: false,
             used: Memory::default(),
+            auctions: AuctionReader::default(),
         }
     }
 
@@ -343,8 +353,10 @@ impl Books {
                 self.on_loss(to, tell);
             }
             Arrival::Message { sequence, time, bytes } => {
-                tell(FeedEvent::Message { sequence, time, bytes });
-                self.on_message(sequence, bytes, tell);
+                let event = FeedEvent::Message { sequence, time, bytes };
+                self.auctions.on_event(&event);
+                tell(event);
+                self.on_message(Stamp { sequence, time }, bytes, tell);
                 self.is_amid_event = !ends_event(bytes);
                 if !self.is_amid_event {
                     tell(FeedEvent::EndOfEvent { sequence });
@@ -363,9 +375,13 @@ impl Books {
         self.used.waiting = 0;
     }
 
-    fn on_message(&mut self, sequence: u64, bytes: &[u8], tell: &mut impl FnMut(FeedEvent<'_>)) {
+    fn on_message(&mut self, at: Stamp, bytes: &[u8], tell: &mut impl FnMut(FeedEvent<'_>)) {
+        let Stamp { sequence, time } = at;
         if let Some(message) = BookMessage::decode(bytes) {
             self.with(message.instrument(), tell, |instrument, room, tell| {
+                if let BookMessage::Execute(m) = &message {
+                    instrument.recap.on_trade(at, m.trade_id.get(), m.price, m.qty);
+                }
                 instrument.on_message(sequence, message, room, tell);
             });
         } else if let Ok((definition, ..)) = md::InstrumentDefinition::decode(bytes) {
@@ -381,13 +397,37 @@ impl Books {
         } else if let Ok((summary, ..)) = md::TradeSummary::decode(bytes) {
             tell(FeedEvent::Summary { summary });
         } else if let Ok((trade, ..)) = md::Trade::decode(bytes) {
+            if let Some(instrument) = self.instruments.get_mut(&trade.instrument.get()) {
+                instrument.recap.on_trade(at, trade.trade_id.get(), trade.price, trade.qty);
+            }
             tell(FeedEvent::Trade { trade });
         } else if let Ok((bust, ..)) = md::TradeBust::decode(bytes) {
+            if let Some(instrument) = self.instruments.get_mut(&bust.instrument.get()) {
+                instrument.recap.on_bust(bust.trade_id.get());
+            }
             tell(FeedEvent::Bust { bust });
         } else if let Ok((indicative, ..)) = md::AuctionIndicative::decode(bytes) {
+            let (terms, exact) = (
+                (indicative.price, indicative.imbalance_side),
+                self.auctions.indicative(indicative),
+            );
+            self.on_auction(
+                indicative.instrument.get(),
+                sequence,
+                auction_recap(INDICATIVE, terms, exact, time),
+            );
             tell(FeedEvent::Indicative { indicative });
         } else if let Ok((result, ..)) = md::AuctionResult::decode(bytes) {
+            let auction =
+                auction_recap(RESULT, (result.price, 0), self.auctions.result(result), time);
+            self.on_auction(result.instrument.get(), sequence, auction);
             tell(FeedEvent::AuctionResult { result });
+        }
+    }
+
+    fn on_auction(&mut self, number: u32, sequence: u64, auction: AuctionRecap) {
+        if let Some(instrument) = self.instruments.get_mut(&number) {
+            instrument.recap.on_auction(sequence, instrument.phase(), auction);
         }
     }
 

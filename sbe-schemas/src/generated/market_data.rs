@@ -271,6 +271,30 @@ sbe_messages! {
         last_of_cycle: u8 => lastOfCycle,
     }
 
+    /// What the incremental channel has published beside the book. Directly precedes the
+    /// SnapshotBegin of an instrument that has traded or changed its phase.
+    pub struct SnapshotRecap = 43, 146 bytes {
+        instrument: U32,
+        /// As in SnapshotBegin.
+        sequence: U64,
+        /// 0: the phase has never changed.
+        has_reason: u8 => hasReason,
+        /// Why a phase began.
+        reason: PhaseReasonCode,
+        /// The last trade; 0: there is none, or it was busted.
+        trade_id: U64 => tradeId,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        trade_price: Decimal8 => tradePrice,
+        /// A price or a quantity: mantissa x 10^-8, exact.
+        trade_qty: Decimal8 => tradeQty,
+        /// Nanoseconds since 1970-01-01 UTC.
+        trade_time: U64 => tradeTime,
+        /// Of opening and volatility auctions.
+        opening: AuctionRecap as block,
+        /// The last AuctionIndicative or AuctionResult of one kind of auction.
+        closing: AuctionRecap as block,
+    }
+
     /// For old messages: by UDP a few packets, by TCP any number, and what comes next.
     pub struct ReplayRequest = 50, 26 bytes {
         /// Given back with the answer.

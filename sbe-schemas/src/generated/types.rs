@@ -711,6 +711,9 @@ sbe_sets! {
         /// The last 24 bytes of the slot are OnBehalfOfCompID (115), NUL padded; of a Refused, see
         /// there.
         ON_BEHALF_OF = 2 => OnBehalfOf,
+        /// Since rules 16, with OnBehalfOf: the 48 bytes before those are OnBehalfOfSubID (116)
+        /// and OnBehalfOfLocationID (144).
+        ON_BEHALF_OF_ROUTE = 3 => OnBehalfOfRoute,
     }
 
     /// Conditions of an order: ExecInst (18) and venue terms.
@@ -818,6 +821,22 @@ sbe_sets! {
 }
 
 sbe_blocks! {
+    /// The last AuctionIndicative or AuctionResult of one kind of auction.
+    pub struct AuctionRecap: 50 bytes {
+        /// 0: there is none; 1: indicative; 2: result.
+        state: u8,
+        /// 1 buy, 2 sell, 0 none.
+        imbalance_side: u8 => imbalanceSide,
+        /// A price or a quantity that may be absent.
+        price: Decimal8Null,
+        /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
+        qty: WideDecimal8 as block,
+        /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
+        imbalance_qty: WideDecimal8 as block => imbalanceQty,
+        /// Nanoseconds since 1970-01-01 UTC.
+        time: U64,
+    }
+
     /// The price bands of an instrument (docs/rulebook.md, 5); absent prices: there is no such
     /// band.
     pub struct BandPrices: 32 bytes {

@@ -1,7 +1,8 @@
 //! Messages of the incremental channel for `show.rs`: their instrument, their JSON, and their
 //! trades.
 
-use marketdata::BookMessage;
+use engine::internal::RESULT;
+use marketdata::{BookMessage, Instrument};
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
@@ -44,6 +45,36 @@ impl Traded {
             None => side_or_none(self.aggressor),
         }
     }
+}
+
+/// The last trade, or the price of an auction.
+pub(super) struct RecapPrice {
+    /// Its name in JSON, and in text.
+    pub(super) key: &'static str,
+    pub(super) label: &'static str,
+    pub(super) price: Decimal8,
+    pub(super) qty: Amount,
+    pub(super) time: u64,
+}
+
+pub(super) fn recap_prices(instrument: &Instrument) -> Vec<RecapPrice> {
+    let (recap, _) = instrument.recap();
+    let last = (recap.0.trade_id.get() != 0).then(|| RecapPrice {
+        key: "lastTrade",
+        label: "last trade",
+        price: recap.0.trade_price,
+        qty: recap.0.trade_qty.into(),
+        time: recap.0.trade_time.get(),
+    });
+    let results = [("opening", "opening"), ("closing", "closing")];
+    let auctions = recap.auctions().into_iter().zip(results).filter_map(|(auction, result)| {
+        let auction = auction?;
+        let (key, label) =
+            if auction.state == RESULT { result } else { ("indicative", "indicative") };
+        let (price, qty) = (Decimal8::new(auction.price.get()?), auction.qty.into());
+        Some(RecapPrice { key, label, price, qty, time: auction.time.get() })
+    });
+    last.into_iter().chain(auctions).collect()
 }
 
 /// Instrument of a message; `None`: a definition, or a message of a later version.

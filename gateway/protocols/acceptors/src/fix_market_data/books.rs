@@ -8,6 +8,7 @@
 //! are void.
 
 use super::statistics::Figures;
+use engine::internal::{RESULT, Recap};
 use marketdata::{
     AuctionQuantities, AuctionReader, BookMessage, FeedEvent, Line, State, Subscriber,
     SubscriberLimits,
@@ -15,11 +16,14 @@ use marketdata::{
 use sbe_schemas::Amount;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::market_data as md;
-use sbe_schemas::types::{Decimal8, Phase, PhaseCode, PhaseReason, Side};
+use sbe_schemas::types::{AuctionRecap, Decimal8, Phase, PhaseCode, PhaseReason, Side};
 use std::collections::{BTreeMap, VecDeque};
 
-/// Changes kept per instrument. A client that is further behind gets a snapshot instead.
+/// Changes kept per instrument. A client that is further behind gets a snapshot instead, unless it
+/// has subscribed to trades: then the ring grows while it catches up.
 pub const CHANGES_MAX: usize = 4096;
+/// How far such a client may be behind while it reads, beside twice the largest event.
+const READER_LAG_MAX: u64 = 65_536;
 /// Snapshot cycles after which a book that is still not live is no longer waited for.
 const CYCLES_ENOUGH: u32 = 3;
 /// The packets arrive over one line only, so a missing packet is lost, not late.
@@ -136,8 +140,17 @@ pub struct Listed {
     changes: VecDeque<Change>,
     /// Number of the first entry of the ring.
     first: u64,
+    /// The oldest entry that a subscriber of trades still needs.
+    held_from: u64,
+    /// Number of the first entry with the current log sequence.
+    event_from: u64,
+    /// Most entries that one event has added.
+    largest_event: u64,
     last_trade: Option<PublishedTrade>,
-    auction: Option<AuctionOutcome>,
+    /// Of the trades in the ring.
+    newest_trade_id: u64,
+    /// The opening and the closing auction.
+    auctions: [Option<AuctionOutcome>; 2],
     /// `None`: they are not read yet.
     pub(super) figures: Option<Figures>,
     /// Log sequence of the last event received.
@@ -145,6 +158,15 @@ pub struct Listed {
     rpt_seq: u64,
     /// The levels must be rebuilt from the orders: the changes do not lead to them.
     rebuild: bool,
+}
+
+/// A subscriber of trades in one instrument.
+pub(super) struct Hold {
+    pub(super) instrument: u32,
+    /// `None`: it begins with the next change.
+    pub(super) cursor: Option<u64>,
+    /// Its connection has no room.
+    pub(super) is_blocked: bool,
 }
 
 /// The books of all instruments; see the top of this file.
@@ -217,6 +239,27 @@ impl Books {
         self.subscriber.is_between_events()
     }
 
+    /// Channel, epoch and next sequence of the incremental channel, once it is joined.
+    pub(super) fn position(&self) -> Option<((u16, u32), u64)> {
+        self.subscriber.channel().zip(self.subscriber.next_sequence())
+    }
+
+    /// Keeps the changes that these subscribers of trades have not read, instead of earlier ones.
+    pub(super) fn hold(&mut self, holds: impl Iterator<Item = Hold>) {
+        self.listed.values_mut().for_each(|listed| listed.held_from = u64::MAX);
+        for Hold { instrument, cursor, is_blocked } in holds {
+            let Some(listed) = self.listed.get_mut(&instrument) else { continue };
+            let cursor = cursor.unwrap_or(listed.end());
+            let lag_max = if is_blocked { CHANGES_MAX as u64 } else { READER_LAG_MAX };
+            if cursor >= listed.first
+                && listed.end().saturating_sub(cursor) <= lag_max + 2 * listed.largest_event
+            {
+                listed.held_from = listed.held_from.min(cursor);
+            }
+        }
+        self.listed.values_mut().for_each(Listed::trim);
+    }
+
     pub(super) fn set_figures(&mut self, of: impl Fn(u32) -> Option<Figures>) {
         for (number, listed) in &mut self.listed {
             let figures = of(*number);
@@ -262,8 +305,12 @@ impl Listed {
             levels: Default::default(),
             changes: VecDeque::new(),
             first: 0,
+            held_from: u64::MAX,
+            event_from: 0,
+            largest_event: 0,
             last_trade: None,
-            auction: None,
+            newest_trade_id: 0,
+            auctions: [None; 2],
             figures: None,
             seq: 0,
             rpt_seq: 0,
@@ -328,14 +375,21 @@ impl Listed {
         self.first + self.changes.len() as u64
     }
 
-    /// The last trade since the books were opened for their first client.
+    /// The last trade, unless it was busted.
     pub fn last_trade(&self) -> Option<PublishedTrade> {
         self.last_trade
     }
 
     /// Indicative price of the current auction, or the result of the last one.
     pub fn auction(&self) -> Option<AuctionOutcome> {
-        self.auction
+        self.auctions().last()
+    }
+
+    /// The same for the opening and the closing auction, the older one first.
+    pub(super) fn auctions(&self) -> impl Iterator<Item = AuctionOutcome> {
+        let mut auctions = self.auctions;
+        auctions.sort_by_key(|auction| auction.map(|auction| (!auction.is_result, auction.time)));
+        auctions.into_iter().flatten()
     }
 
     /// Log sequence of the last event of this instrument; 0: none since its book was taken from a
@@ -355,7 +409,11 @@ impl Listed {
     }
 
     fn push(&mut self, seq: u64, what: What) {
-        if self.changes.len() == CHANGES_MAX {
+        if self.changes.back().is_none_or(|last| last.seq != seq) {
+            self.event_from = self.end();
+        }
+        self.largest_event = self.largest_event.max(self.end() + 1 - self.event_from);
+        if self.changes.len() >= CHANGES_MAX && self.first < self.held_from {
             self.changes.pop_front();
             self.first += 1;
         }
@@ -363,11 +421,53 @@ impl Listed {
         self.changes.push_back(Change { seq, rpt_seq: self.rpt_seq, what });
     }
 
+    /// Returns the memory of changes that are no longer held.
+    fn trim(&mut self) {
+        let excess = self.changes.len().saturating_sub(CHANGES_MAX) as u64;
+        let dropped = excess.min(self.held_from.saturating_sub(self.first));
+        self.changes.drain(..dropped as usize);
+        self.first += dropped;
+        if self.changes.capacity() > 4 * self.changes.len().max(CHANGES_MAX) {
+            self.changes.shrink_to(CHANGES_MAX);
+        }
+    }
+
+    /// Takes what happened before the book was joined, or while messages were lost.
+    fn take_recap(&mut self, recap: &Recap) {
+        let m = &recap.0;
+        self.last_trade = (m.trade_id.get() != 0).then(|| PublishedTrade {
+            trade_id: m.trade_id.get(),
+            price: m.trade_price.get(),
+            qty: m.trade_qty.get(),
+            time: m.trade_time.get(),
+        });
+        self.status.reason = m.reason.known().filter(|_| m.has_reason != 0);
+        let outcome = |auction: AuctionRecap, is_closing| {
+            let [qty, imbalance_qty] = [auction.qty, auction.imbalance_qty].map(Amount::from);
+            let narrow = |qty: Amount| i64::try_from(qty.mantissa()).unwrap_or(i64::MAX);
+            AuctionOutcome {
+                is_result: auction.state == RESULT,
+                is_closing,
+                price: auction.price.get(),
+                qty: narrow(qty),
+                imbalance_side: auction.imbalance_side,
+                imbalance_qty: narrow(imbalance_qty),
+                exact: AuctionQuantities { qty: Some(qty), imbalance_qty: Some(imbalance_qty) },
+                time: auction.time.get(),
+            }
+        };
+        let [opening, closing] = recap.auctions();
+        self.auctions = [opening.map(|it| outcome(it, false)), closing.map(|it| outcome(it, true))];
+    }
+
     /// Rebuilds the levels from the orders. Every subscription starts again with a snapshot.
     fn take_over(&mut self, known: Option<&marketdata::Instrument>) {
         self.levels = Default::default();
         self.is_live = known.is_some_and(|known| known.state() == State::Live);
         self.generation += 1;
+        if let Some((recap, true)) = known.map(marketdata::Instrument::recap) {
+            self.take_recap(recap);
+        }
         let Some(book) = known.map(marketdata::Instrument::book) else { return };
         self.rpt_seq = book.rpt_seq();
         for order in book.walk() {
@@ -419,8 +519,8 @@ impl Listed {
 
     fn on_trade(&mut self, seq: u64, trade: PublishedTrade) {
         // An uncross reports each trade twice, once per order.
-        if self.last_trade.is_none_or(|last| last.trade_id < trade.trade_id) {
-            self.last_trade = Some(trade);
+        if self.newest_trade_id < trade.trade_id {
+            (self.last_trade, self.newest_trade_id) = (Some(trade), trade.trade_id);
             self.push(seq, What::Trade(trade));
         }
     }
@@ -435,26 +535,22 @@ impl Listed {
     fn on_auction(&mut self, seq: u64, auction: AuctionOutcome) {
         let is_closing = self.status.phase == Some(Phase::ClosingAuction);
         let auction = AuctionOutcome { is_closing, ..auction };
-        self.auction = Some(auction);
+        let [opening, closing] = &mut self.auctions;
+        *(if is_closing { closing } else { opening }) = Some(auction);
         self.push(seq, What::Auction(auction));
     }
 
     fn on_phase(&mut self, phase: PhaseCode, reason: Option<PhaseReason>) {
         let phase = phase.known();
-        // An indicative price ends with its auction; a result stays until the next auction begins.
-        let calls = matches!(
-            phase,
-            Some(Phase::OpeningAuction | Phase::VolatilityAuction | Phase::ClosingAuction)
-        );
-        if let Some(auction) = self.auction.filter(|auction| auction.is_result == calls) {
-            if !auction.is_result {
-                // The auction ended without a result, so its indicative price is void.
-                let exact = AuctionQuantities { qty: Some(Amount::ZERO), ..auction.exact };
-                let nothing =
-                    AuctionOutcome { is_result: true, price: None, qty: 0, exact, ..auction };
-                self.push(self.seq, What::Auction(nothing));
-            }
-            self.auction = None;
+        let ends = |auction: &mut AuctionOutcome| {
+            Recap::ends(auction.is_result, auction.is_closing, phase)
+        };
+        let ended = self.auctions.each_mut().map(|auction| auction.take_if(ends));
+        for auction in ended.into_iter().flatten().filter(|auction| !auction.is_result) {
+            // The auction ended without a result, so its indicative price is void.
+            let exact = AuctionQuantities { qty: Some(Amount::ZERO), ..auction.exact };
+            let nothing = AuctionOutcome { is_result: true, price: None, qty: 0, exact, ..auction };
+            self.push(self.seq, What::Auction(nothing));
         }
         self.status = Status { phase, reason, count: self.status.count + 1 };
     }
@@ -559,8 +655,10 @@ fn on_event(
         FeedEvent::Reset { .. } => {
             // The venue started a new log: no subscription may continue from the old books.
             for listed in listed.values_mut() {
+                listed.first = listed.end() + 1;
                 listed.changes.clear();
-                (listed.last_trade, listed.auction, listed.rebuild) = (None, None, true);
+                (listed.last_trade, listed.newest_trade_id) = (None, 0);
+                (listed.auctions, listed.rebuild) = ([None; 2], true);
             }
         }
         _ => {}

@@ -2,7 +2,7 @@
 //! connection has room.
 
 use crate::admission::{PendingLogon, Shown};
-use crate::fix_market_data::books::Books;
+use crate::fix_market_data::books::{Books, Hold};
 use crate::fix_market_data::messages::{
     self, ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, ListHead, REPLY_BYTES_MAX,
 };
@@ -128,6 +128,17 @@ impl Client {
     /// Whether the client has read nothing for `slow_ns`.
     pub(super) fn is_slow(&self, now: u64, slow_ns: u64) -> bool {
         self.blocked_since.is_some_and(|since| now.saturating_sub(since) > slow_ns)
+    }
+
+    /// What its subscriptions of trades have not read yet.
+    pub(super) fn holds(&self) -> impl Iterator<Item = Hold> {
+        let is_blocked = self.blocked_since.is_some();
+        self.desk.subscriptions.iter().flat_map(move |subscription| {
+            subscription
+                .streams
+                .iter()
+                .filter_map(move |stream| stream.hold(&subscription.wants, is_blocked))
+        })
     }
 
     /// Sends what is due while there is room. Returns the number of messages.

@@ -16,6 +16,7 @@
 
 pub mod books;
 mod clients;
+mod gaps;
 pub mod messages;
 pub mod requests;
 pub mod session;
@@ -33,6 +34,7 @@ use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{Frame, next_of};
 use codecs::fix::inbound::msg_type_of;
 use feed::tap::TapOut;
+use gaps::Gaps;
 use marketdata::{Line, SubscriberLimits};
 use messages::{ENTRY_BYTES_MAX, Entry, FRAME_BYTES_MAX, REPLY_BYTES_MAX, Replies};
 use net::{Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits};
@@ -124,6 +126,7 @@ pub struct FixFeed {
     message_log: Tap,
     statistics: Statistics,
     packets: Packets,
+    gaps: Gaps,
     books: Books,
     feed: Feed,
     clients: Vec<Option<Client>>,
@@ -133,6 +136,8 @@ pub struct FixFeed {
     replies: Replies,
     entries: Vec<Entry>,
     next_tick: u64,
+    /// A subscription may have begun in this turn.
+    has_new_requests: bool,
     /// How far the times of the turns are ahead of UTC.
     ahead_ns: i64,
     stopping: bool,
@@ -156,6 +161,7 @@ impl FixFeed {
             message_log: Tap::default(),
             statistics: Statistics::default(),
             packets,
+            gaps: Gaps::default(),
             books,
             feed: Feed::Closed,
             clients: (0..Admission::places(connections_max)).map(|_| None).collect(),
@@ -165,6 +171,7 @@ impl FixFeed {
             replies: Replies::default(),
             entries: Vec::with_capacity(streams::MESSAGE_ENTRIES_MAX),
             next_tick: 0,
+            has_new_requests: false,
             ahead_ns: 0,
             stopping: false,
         }
@@ -180,9 +187,11 @@ impl FixFeed {
         (self.settings.instruments_max, self.settings.orders_max) = (instruments_max, orders_max);
     }
 
-    /// Takes the statistics of the day from the feed history in this data directory.
+    /// Takes the statistics of the day, and messages that the tap has dropped, from the feed history
+    /// in this data directory.
     pub fn read_history_in(&mut self, data: &std::path::Path) {
         self.statistics.open(data);
+        self.gaps.open(data);
     }
 
     /// Serves until `stop` is set and every client has got its Logout. `clock` returns the time and
@@ -224,6 +233,9 @@ impl FixFeed {
         done += self.statistics.turn(now, is_wanted, &mut self.books);
         for slot in 0..self.clients.len() {
             done += self.serve(now, slot, is_tick);
+        }
+        if is_tick || std::mem::take(&mut self.has_new_requests) {
+            self.books.hold(self.clients.iter().flatten().flat_map(Client::holds));
         }
         self.make_room();
         self.transport.flush();
@@ -272,13 +284,12 @@ impl FixFeed {
     }
 
     fn take_packets(&mut self, now: u64) -> usize {
-        let Self { packets, books, .. } = self;
+        let Self { packets, gaps, books, .. } = self;
         let mut done = 0;
         while done < TURN_PACKETS_MAX
-            && let Some(packet) = packets.incremental.next_packet()
+            && let applied @ 1.. = gaps.advance(&mut packets.incremental, books, now)
         {
-            books.on_packet(Line::A, packet, now);
-            done += 1;
+            done += applied;
         }
         // Read after the incremental channel: a snapshot must not be older than the packets already
         // applied.
@@ -297,6 +308,7 @@ impl FixFeed {
             Feed::Closed if wanted => {
                 let Settings { instruments_max, orders_max, .. } = self.settings;
                 self.books = Books::new(instruments_max, orders_max);
+                self.gaps.clear();
                 self.packets.incremental.set_open(true);
                 self.feed = Feed::Open { until: now + LINGER_NS };
             }
@@ -421,6 +433,7 @@ impl FixFeed {
         }
         if action == SessionAction::Nothing && client.readable {
             (action, done) = self.read(now, slot);
+            self.has_new_requests |= done > 0;
         }
         let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else { return done };
         let rules = self::rules(&self.settings, self.ahead_ns);

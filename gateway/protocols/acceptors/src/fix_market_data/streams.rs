@@ -10,7 +10,7 @@
 //! ```
 
 use crate::fix_market_data::books::{
-    AuctionOutcome, BookChange, Change, Level, Listed, PublishedTrade, What,
+    AuctionOutcome, BookChange, Change, Hold, Level, Listed, PublishedTrade, What,
 };
 use crate::fix_market_data::messages::Entry;
 use crate::fix_market_data::statistics::{ENTRY_TYPES, Figures};
@@ -24,7 +24,7 @@ pub const SIDE_MAX: usize = 1000;
 pub const ENTRIES_MAX: usize = 128;
 /// Largest MarketDepth (264); 0 means the full book.
 pub const DEPTH_MAX: usize = 100;
-/// Most entries of a message: a snapshot with both sides, a trade and an auction, or an X whose
+/// Most entries of a message: a snapshot with both sides, a trade and two auctions, or an X whose
 /// last change had the largest number of entries.
 pub const MESSAGE_ENTRIES_MAX: usize = 2 * SIDE_MAX + 16;
 /// Shortest time between two full refreshes (265=0) of an instrument.
@@ -37,6 +37,8 @@ const SIDES: [Side; 2] = [Side::Buy, Side::Sell];
 pub struct Kinds(u16);
 
 impl Kinds {
+    const TRADES: Self = Self(4);
+
     /// The bit of an MDEntryType (269); `None`: not supported.
     pub fn of(kind: &[u8]) -> Option<Self> {
         Some(Self(match kind {
@@ -74,7 +76,7 @@ impl Kinds {
     }
 
     fn has_trades(self) -> bool {
-        self.has(4)
+        self.has(Self::TRADES.0)
     }
 }
 
@@ -182,6 +184,9 @@ impl Stream {
         let is_current = self.generation == listed.generation() && self.cursor >= listed.first();
         let has_begun = is_current && !matches!(self.sent, Sent::Nothing);
         let Some(figures) = figures(listed, wants) else { return (Due::Nothing, progress) };
+        if !is_current && let Some(due) = self.last_trades(listed, wants, entries, &mut progress) {
+            return (due, progress);
+        }
         let has_more = wants.incremental && self.has_more_to_walk() || figures != self.figures;
         if has_begun && self.cursor == listed.end() && !has_more {
             return (Due::Nothing, progress);
@@ -261,6 +266,35 @@ impl Stream {
             Sent::Full(walked) => *walked = progress.walked,
             _ => {}
         }
+    }
+
+    /// Where this stream must find every change; `None`: it may skip some.
+    pub(super) fn hold(&self, wants: &Wants, is_blocked: bool) -> Option<Hold> {
+        let cursor = (!matches!(self.sent, Sent::Nothing)).then_some(self.cursor);
+        (wants.incremental && wants.kinds.has_trades()).then_some(Hold {
+            instrument: self.instrument,
+            cursor,
+            is_blocked,
+        })
+    }
+
+    /// The unsent trades of a book that was cleared or lost. They precede its snapshot.
+    fn last_trades(
+        &self,
+        listed: &Listed,
+        wants: &Wants,
+        entries: &mut Vec<Entry>,
+        progress: &mut Progress,
+    ) -> Option<Due> {
+        self.hold(wants, false)?.cursor?;
+        let mut rest = *progress;
+        let last =
+            self.changes(listed, &Wants { kinds: Kinds::TRADES, ..*wants }, entries, &mut rest)?;
+        if entries.is_empty() {
+            return None;
+        }
+        *progress = rest;
+        Some(Due::Increment(last.seq, last.rpt_seq))
     }
 
     fn has_more_to_walk(&self) -> bool {
@@ -405,10 +439,8 @@ fn snapshot(listed: &Listed, book: &Book, wants: &Wants, entries: &mut Vec<Entry
     if let Some(trade) = listed.last_trade().filter(|_| wants.kinds.has_trades()) {
         entries.push(Entry { id: 0, ..trade_entry(&trade) });
     }
-    if let Some(auction) = listed.auction() {
-        auction_entries(&auction, wants, entries);
-        entries.retain(|entry| entry.action != 2);
-    }
+    listed.auctions().for_each(|auction| auction_entries(&auction, wants, entries));
+    entries.retain(|entry| entry.action != 2);
     walked
 }
 

@@ -25,6 +25,20 @@ impl Repacker {
         Self(PacketBuffer::new(channel, epoch, PacketFlags::RETRANSMISSION), 0)
     }
 
+    /// Sends message `from` and those after it, within `limit`. Returns how many.
+    #[doc(hidden)]
+    pub fn read<D: Disk>(
+        &mut self,
+        reader: &mut HistoryReader<D>,
+        from: u64,
+        limit: Limit,
+        send: &mut impl FnMut(&[u8]),
+    ) -> Result<u64, HistoryError> {
+        let given = reader.read(from, limit, |stored| self.push(stored, send));
+        self.close(send);
+        given
+    }
+
     fn push(&mut self, stored: Stored<'_>, send: &mut impl FnMut(&[u8])) {
         if !self.0.fits(stored.message.len()) || stored.time != self.1 {
             self.close(send);
@@ -93,7 +107,7 @@ impl Supply {
                     messages: (to - next).saturating_add(1).min((have / MESSAGE_COST) as u64),
                     bytes: have / 2,
                 };
-                match self.give_history(reader, next, limit, &mut count) {
+                match self.repacker.read(reader, next, limit, &mut count) {
                     Err(error) if next == from => return Err(error),
                     Err(_) => break,
                     Ok(given) => next += given,
@@ -125,18 +139,5 @@ impl Supply {
         }
         self.repacker.close(send);
         end.min(to.saturating_add(1))
-    }
-
-    fn give_history<D: Disk>(
-        &mut self,
-        reader: &mut HistoryReader<D>,
-        from: u64,
-        limit: Limit,
-        send: &mut impl FnMut(&[u8]),
-    ) -> Result<u64, HistoryError> {
-        let repacker = &mut self.repacker;
-        let given = reader.read(from, limit, |stored| repacker.push(stored, send));
-        repacker.close(send);
-        given
     }
 }

@@ -1,0 +1,86 @@
+//! Passes the feed's packets to the books, and reads from the history what the tap has dropped.
+//!
+//! A large auction is published faster than this thread can read it. A snapshot would restore the
+//! books, but not the trades.
+
+use super::books::Books;
+use feed::replay::source::Repacker;
+use feed::tap::TapOut;
+use marketdata::Line;
+use marketdata::packet::Packet;
+use std::path::Path;
+use storage::derived::feed_history::{HistoryReader, Limit};
+use sys::RealDisk;
+
+/// Messages read at once; they count as so many packets.
+const PIECE_MESSAGES: u64 = 1024;
+const PIECE_PACKETS: usize = 64;
+/// A longer gap is left to a snapshot.
+const GAP_MESSAGES_MAX: u64 = 1 << 26;
+/// How long the history may stand still before the gap is left to a snapshot.
+const TIMEOUT_NS: u64 = 5_000_000_000;
+
+#[derive(Default)]
+pub(super) struct Gaps {
+    history: Option<HistoryReader>,
+    /// The first packet after the gap; empty: there is no gap.
+    held: Vec<u8>,
+    deadline: u64,
+}
+
+impl Gaps {
+    pub(super) fn open(&mut self, data: &Path) {
+        self.history = Some(HistoryReader::open(RealDisk, data));
+    }
+
+    pub(super) fn clear(&mut self) {
+        self.held.clear();
+    }
+
+    /// Applies the next packet, or the next piece of a gap. Returns how many packets; 0: none is
+    /// there yet.
+    pub(super) fn advance(&mut self, tap: &mut TapOut, books: &mut Books, now: u64) -> usize {
+        if self.held.is_empty() {
+            let Some(packet) = tap.next_packet() else { return 0 };
+            if self.history.is_none() || missing_before(packet, books).is_none() {
+                books.on_packet(Line::A, packet, now);
+                return 1;
+            }
+            self.held.extend_from_slice(packet);
+            self.deadline = now + TIMEOUT_NS;
+        }
+        match self.read_piece(books, now) {
+            Some(0) if now < self.deadline => 0,
+            Some(1..) => {
+                self.deadline = now + TIMEOUT_NS;
+                PIECE_PACKETS
+            }
+            _ => {
+                books.on_packet(Line::A, &self.held, now);
+                self.held.clear();
+                1
+            }
+        }
+    }
+
+    /// Returns the number of messages; `None`: the gap is closed, or cannot be.
+    fn read_piece(&mut self, books: &mut Books, now: u64) -> Option<u64> {
+        let (missing, ((channel, epoch), next)) =
+            (missing_before(&self.held, books)?, books.position()?);
+        let limit = Limit { messages: missing.min(PIECE_MESSAGES), bytes: usize::MAX };
+        let mut apply = |packet: &[u8]| books.on_packet(Line::Tcp, packet, now);
+        Repacker::new(channel, epoch)
+            .read(self.history.as_mut()?, next, limit, &mut apply)
+            .inspect_err(|error| {
+                tracing::warn!("market data: FIX clients miss {missing} messages: {error}")
+            })
+            .ok()
+    }
+}
+
+/// The number of messages between the books and this packet, if the history can supply them.
+fn missing_before(packet: &[u8], books: &Books) -> Option<u64> {
+    let (header, ((_, epoch), next)) = (Packet::parse(packet).ok()?.header, books.position()?);
+    let missing = header.sequence.get().checked_sub(next)?;
+    (header.epoch.get() == epoch && (1..=GAP_MESSAGES_MAX).contains(&missing)).then_some(missing)
+}
