@@ -345,6 +345,7 @@
       <choice name="PossDup" description="43=Y">0</choice>
       <choice name="PossResend" description="97=Y">1</choice>
       <choice name="OnBehalfOf" description="The last 24 bytes of the slot are OnBehalfOfCompID (115), NUL padded; of a Refused, see there">2</choice>
+      <choice name="OnBehalfOfRoute" description="Since rules 16, with OnBehalfOf: the 48 bytes before those are OnBehalfOfSubID (116) and OnBehalfOfLocationID (144)">3</choice>
     </set>
     <set name="EventFlags" encodingType="uint8">
       <choice name="Admin" description="Replaced by a gap fill when resent">0</choice>
@@ -904,6 +905,10 @@
   <sbe:message name="ThirdPartyDefined" id="88" description="The directory: a CompID for whom a session sends orders">
     <field name="number" id="1" type="uint32" description="From 1. The last 4 bytes of an event's slot have that of the third party that it is for; 0: none"/>
     <field name="compId" id="2" type="CompId"/>
+  </sbe:message>
+  <sbe:message name="ThirdPartyRouted" id="94" description="Since rules 16: takes the place of ThirdPartyDefined for one with a SubID or a LocationID. Either may give a released number to another third party">
+    <field name="number" id="1" type="uint32"/>
+    <field name="route" id="2" type="Route"/>
   </sbe:message>
   <sbe:message name="LogonRefused" id="81" description="Close the connection; at most an unnumbered Logout leaves">
     <field name="reason" id="1" type="LogoutReason"/>

@@ -230,3 +230,11 @@ conditions! {
     /// The state has each instrument's last trade and auction prices, for the snapshot channel.
     keeps_recaps: 16,
 }
+
+// Gateways need these too.
+conditions! {
+    pub,
+    /// A third party has SubID and LocationID, and a session reset releases the unused ones.
+    #[doc(hidden)]
+    routes_third_parties: 16,
+}

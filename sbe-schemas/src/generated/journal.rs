@@ -850,6 +850,24 @@ sbe_messages! {
         comp_id: [u8; 24] as text => compId,
     }
 
+    /// Since rules 16: takes the place of ThirdPartyDefined for one with a SubID or a LocationID.
+    /// Either may give a released number to another third party.
+    pub struct ThirdPartyRouted = 94, 76 bytes {
+        number: U32,
+        /// A third party behind one end of a session: CompID, SubID, LocationID, NUL padded; FIX
+        /// 4.4 vol. 1, Third party routing.
+        route: Route as block,
+    }
+
+    /// The directory, since rules 16: a symbol that an instrument had before a rename.
+    pub struct FormerSymbol = 95, 28 bytes {
+        instrument: U32,
+        /// Symbol (55), NUL padded.
+        symbol: [u8; 16] as text,
+        /// Log sequence of the rename. Reports up to it have this symbol.
+        until_seq: U64 => untilSeq,
+    }
+
     /// Close the connection; at most an unnumbered Logout leaves.
     pub struct LogonRefused = 81, 1 bytes {
         /// Text (58) of a Logout; docs/fix/reasons.md lists the texts.

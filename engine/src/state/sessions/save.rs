@@ -36,7 +36,7 @@ impl Engine {
                 session.awaited.save(w);
                 session.earlier.save(w);
             }
-            self.third_parties.save(w);
+            self.third_parties.save(self.rules, w);
         }
         if self.rules.has_quote_protection() {
             self.sessions.iter().for_each(|session| session.quote_protection.save(w));
@@ -70,7 +70,7 @@ impl Engine {
             }
             // The first snapshots of rules 2 have none.
             if !r.is_empty() {
-                self.third_parties = ThirdParties::load(r, counts)?;
+                self.third_parties = ThirdParties::load(self.rules, r, counts)?;
             }
         }
         if self.rules.has_quote_protection() {

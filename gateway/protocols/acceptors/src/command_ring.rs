@@ -162,6 +162,7 @@ fn is_for_all(event: &Event) -> bool {
             template,
             j::SessionDefined::TEMPLATE_ID
                 | j::ThirdPartyDefined::TEMPLATE_ID
+                | j::ThirdPartyRouted::TEMPLATE_ID
                 | j::Opened::TEMPLATE_ID
         ),
         _ => false,

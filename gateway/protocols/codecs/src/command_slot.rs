@@ -5,7 +5,7 @@ use engine::log::command::{
     write_slot,
 };
 use sbe_schemas::header::{Message, MessageHeader};
-use sbe_schemas::types::{CommandHead, Verdict};
+use sbe_schemas::types::{CommandHead, Route, Verdict};
 use zerocopy::{FromBytes, IntoBytes};
 
 /// Longest command that a client's message can become: a list of independent orders.
@@ -97,6 +97,18 @@ impl Slot {
         const { assert!(N <= GRANULE_BYTES) };
         self.seal(N);
         self.bytes[self.length - N..self.length].copy_from_slice(&tail);
+    }
+
+    /// Puts a third party at the end of the slot, with its CompID last. `false`: there is no room.
+    pub(crate) fn put_route(&mut self, route: &Route) -> bool {
+        let tail = [route.sub_id, route.location_id, route.comp_id];
+        let tail = tail.as_flattened();
+        let has_room = self.written + tail.len() <= SLOT_BYTES_MAX;
+        if has_room {
+            self.seal(tail.len());
+            self.bytes[self.length - tail.len()..self.length].copy_from_slice(tail);
+        }
+        has_room
     }
 
     /// The bytes of the slot.

@@ -3,7 +3,7 @@
 
 use crate::trading_day::TradingDay;
 use engine::{Event, Rules};
-use sbe_schemas::journal::{RulesActive, SessionDefined, ThirdPartyDefined};
+use sbe_schemas::journal::{RulesActive, SessionDefined, ThirdPartyDefined, ThirdPartyRouted};
 use sbe_schemas::market_data::InstrumentDefinition;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -25,7 +25,8 @@ pub struct Directory {
     buckets: Vec<(Symbol, u32)>,
     comp_ids: Vec<CompId>,
     sessions: HashMap<CompId, u32>,
-    third_parties: Vec<CompId>,
+    /// CompID, SubID and LocationID.
+    third_parties: Vec<[CompId; 3]>,
     currencies: Arc<HashMap<Vec<u8>, String>>,
     trading_day: TradingDay,
     specifications: Arc<Specifications>,
@@ -125,7 +126,13 @@ impl Directory {
             put(&mut self.comp_ids, session, defined.comp_id);
             self.sessions.insert(defined.comp_id, session);
         } else if let Some(defined) = event.get::<ThirdPartyDefined>() {
-            put(&mut self.third_parties, defined.number.get(), defined.comp_id);
+            put(&mut self.third_parties, defined.number.get(), [defined.comp_id, [0; _], [0; _]]);
+        } else if let Some(ThirdPartyRouted { number, route }) = event.get() {
+            put(
+                &mut self.third_parties,
+                number.get(),
+                [route.comp_id, route.sub_id, route.location_id],
+            );
         } else if let Some(definition) = event.get::<InstrumentDefinition>() {
             let instrument = definition.instrument.get();
             let is_known = self.padded_symbol(instrument) == definition.symbol
@@ -212,7 +219,12 @@ impl Directory {
 
     /// The CompID of a third party; empty: unknown.
     pub fn third_party(&self, number: u32) -> &[u8] {
-        name(&self.third_parties, number)
+        sbe_schemas::header::text(&self.route(number)[0])
+    }
+
+    /// The same with SubID and LocationID, padded with NUL.
+    pub(crate) fn route(&self, number: u32) -> &[CompId; 3] {
+        self.third_parties.get(number as usize).unwrap_or(&[[0; 24]; 3])
     }
 }
 
@@ -225,10 +237,10 @@ fn bucket(symbol: Symbol) -> usize {
 }
 
 /// Numbers are consecutive and begin at 1.
-fn put<const N: usize>(names: &mut Vec<[u8; N]>, number: u32, value: [u8; N]) {
+fn put<T: Copy + Default>(names: &mut Vec<T>, number: u32, value: T) {
     let at = number as usize;
     if names.len() <= at {
-        names.resize(at + 1, [0; N]);
+        names.resize(at + 1, T::default());
     }
     if let Some(place) = names.get_mut(at) {
         *place = value;

@@ -151,6 +151,17 @@ impl Engine {
         (s.next_in, s.next_out) = (1, 1);
         (s.gap_top, s.dropped_top, s.fill_to) = (None, 0, 0);
         self.reorder_buffer.clear(&mut s.parked);
+        if self.rules.routes_third_parties() {
+            let (requests, jobs) =
+                (self.backlog.requests.up_to(u64::MAX), self.backlog.jobs.iter());
+            let origins = requests.map(|queued| queued.origin).chain(jobs.map(|job| job.origin));
+            let is_open = |slot| self.books.lives(slot);
+            self.third_parties.release_unused(
+                session,
+                is_open,
+                origins.map(|origin| origin.asked_for),
+            );
+        }
     }
 
     /// Unbinds the connection and starts the delay of cancel on disconnect, if the session has it.

@@ -292,11 +292,22 @@ impl Engine {
         m: Inbound<'_>,
         sink: &mut Output<'_>,
     ) -> bool {
-        let comp_id = match m.template {
-            j::Refused::TEMPLATE_ID => m.get::<j::Refused>().on_behalf_of.comp_id,
-            _ => m.bytes.last_chunk().copied().unwrap_or_default(),
+        let [sub_id, location_id, comp_id] = match m.template {
+            j::Refused::TEMPLATE_ID => {
+                let route = m.get::<j::Refused>().on_behalf_of;
+                [route.sub_id, route.location_id, route.comp_id]
+            }
+            _ => [2, 1, 0].map(|back| {
+                m.bytes.as_rchunks().1.iter().nth_back(back).copied().unwrap_or_default()
+            }),
         };
-        let Some((number, is_new)) = self.third_parties.number(session, comp_id) else {
+        let route = match m.head.flags.has(CommandFlags::ON_BEHALF_OF_ROUTE)
+            && self.rules.routes_third_parties()
+        {
+            true => [comp_id, sub_id, location_id],
+            false => [comp_id, [0; 24], [0; 24]],
+        };
+        let Some((number, is_new)) = self.third_parties.number(self.rules, session, route) else {
             let (kind, tag) = (m.msg_type(), Some(TAG_ON_BEHALF_OF));
             self.session_reject(session, m.head, kind, VALUE_INCORRECT, tag, sink);
             return false;

@@ -135,6 +135,7 @@ impl Gateway {
     fn on_control(&mut self, now: u64, event: &Event) {
         if event.get::<j::SessionDefined>().is_some()
             || event.get::<j::ThirdPartyDefined>().is_some()
+            || event.get::<j::ThirdPartyRouted>().is_some()
             || event.get::<j::RulesActive>().is_some()
         {
             return self.directory.learn(event);

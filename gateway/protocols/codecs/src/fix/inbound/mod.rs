@@ -37,6 +37,7 @@ pub(crate) use reader::NO_SYMBOL;
 use crate::command_slot::Slot;
 use crate::directory::Directory;
 use crate::fix::decimal::parse_uint;
+use crate::fix::outbound::texts::LIST_TOO_LONG;
 use engine::log::command::FOR_CUSTOMER;
 
 use crate::fix::fields::{Fields, Reason, Refusal};
@@ -158,25 +159,10 @@ pub fn command(
     if flag(tag::POSS_RESEND) {
         head.flags = head.flags.with(CommandFlags::POSS_RESEND);
     }
-    let mut third_party = third_party(fields, kind);
-    let mut named = Ok(());
-    if expected.acts_for_others
-        && let Some(comp_id) = third_party.take()
-    {
-        let session = directory.session(&comp_id);
-        head.reserved.set(session.unwrap_or(0)); // `engine::log::command::sent_for`
-        let unknown = reject(Reason::ValueIsIncorrect, tag::ON_BEHALF_OF_COMP_ID);
-        named = session.map(|_| ()).ok_or(unknown);
-    }
-    if expected.acts_for_others
-        && !is_session_message(kind)
-        && let Some(number) = fields.get(tag::ON_BEHALF_OF_COMP_ID).and_then(customer_number)
-    {
-        head.reserved.set(FOR_CUSTOMER + number);
-    }
-    if third_party.is_some() {
-        head.flags = head.flags.with(CommandFlags::ON_BEHALF_OF);
-    }
+    let is_routed =
+        ON_BEHALF_OF.iter().any(|tag| fields.seen().contains(*tag)) && !is_session_message(kind);
+    let named =
+        if is_routed { name_third_party(fields, &mut head, expected, directory) } else { Ok(()) };
     let number = fields.get(tag::MSG_SEQ_NUM).and_then(|value| parse_uint(value).ok());
     head.msg_seq_num.set(number.unwrap_or(0));
     let checked = check_session(fields, kind, number, expected)
@@ -184,10 +170,15 @@ pub fn command(
         .and_then(|()| own_tags_once(fields))
         .and(named)
         .and_then(|()| check_rate(kind, expected));
-    match (checked.and_then(|()| translate(fields, kind, head, directory, slot)), third_party) {
-        (Err(bad), _) => refused(fields, kind, head, bad, slot),
-        (Ok(()), Some(comp_id)) => slot.put_tail(comp_id),
-        (Ok(()), None) => {}
+    match checked.and_then(|()| translate(fields, kind, head, directory, slot)) {
+        Err(bad) => refused(fields, kind, head, bad, slot),
+        Ok(()) if !head.flags.has(CommandFlags::ON_BEHALF_OF) => {}
+        Ok(()) if head.flags.has(CommandFlags::ON_BEHALF_OF_ROUTE) => {
+            if !slot.put_route(&route(fields, ON_BEHALF_OF)) {
+                refused(fields, kind, head, business(Verdict::BusinessReject, LIST_TOO_LONG), slot);
+            }
+        }
+        Ok(()) => slot.put_tail(route(fields, ON_BEHALF_OF).comp_id),
     }
 }
 
@@ -200,13 +191,41 @@ pub fn customer_number(name: &[u8]) -> Option<u32> {
     u32::try_from(number).ok().filter(|number| (1..FOR_CUSTOMER).contains(number))
 }
 
-/// OnBehalfOfCompID (115) of an application message.
-fn third_party(fields: &Fields<'_>, kind: &[u8]) -> Option<[u8; 24]> {
-    if !fields.seen().contains(tag::ON_BEHALF_OF_COMP_ID) || is_session_message(kind) {
-        return None;
+/// Marks in `head` for whom an application message is: another session, a customer, or a third party
+/// whose route the responses must return.
+#[cold]
+fn name_third_party(
+    fields: &Fields<'_>,
+    head: &mut CommandHead,
+    expected: &Expected<'_>,
+    directory: &Directory,
+) -> Result<(), Bad> {
+    let Route { comp_id, sub_id, location_id } = route(fields, ON_BEHALF_OF);
+    let is_given = |tag| fields.get(tag).is_some_and(|value| !value.is_empty());
+    if expected.acts_for_others {
+        let customer = customer_number(sbe_schemas::header::text(&comp_id))
+            .map(|number| FOR_CUSTOMER + number);
+        let named = customer.or_else(|| directory.session(&comp_id));
+        head.reserved.set(named.unwrap_or(0)); // `engine::log::command::sent_for`
+        let is_unknown = named.is_none() && is_given(tag::ON_BEHALF_OF_COMP_ID);
+        return if is_unknown {
+            Err(reject(Reason::ValueIsIncorrect, tag::ON_BEHALF_OF_COMP_ID))
+        } else {
+            Ok(())
+        };
     }
-    let is_name = |value: &&[u8]| !value.is_empty() && value.iter().all(u8::is_ascii_graphic);
-    fields.get(tag::ON_BEHALF_OF_COMP_ID).filter(is_name).and_then(fill_text)
+    let mut parts = ON_BEHALF_OF.into_iter().zip([comp_id, sub_id, location_id]);
+    if let Some((tag, _)) = parts.find(|(tag, stored)| is_given(*tag) && stored[0] == 0) {
+        return Err(reject(Reason::ValueIsIncorrect, tag));
+    }
+    let has_more = sub_id[0] | location_id[0] != 0 && directory.rules().routes_third_parties();
+    if comp_id[0] != 0 || has_more {
+        head.flags = head.flags.with(CommandFlags::ON_BEHALF_OF);
+    }
+    if has_more {
+        head.flags = head.flags.with(CommandFlags::ON_BEHALF_OF_ROUTE);
+    }
+    Ok(())
 }
 
 #[cold]

@@ -251,8 +251,7 @@ fn begin<'b>(
         let on_behalf_of = [comp_id, [0; 24], [0; 24]];
         parties = Some(ThirdParties { on_behalf_of, ..ThirdParties::default() });
     } else if event.third_party() != 0 {
-        let comp_id = fill_text(directory.third_party(event.third_party())).unwrap_or_default();
-        let deliver_to = [comp_id, [0; 24], [0; 24]];
+        let deliver_to = *directory.route(event.third_party());
         parties = Some(ThirdParties { deliver_to, ..ThirdParties::default() });
     }
     let (number, time) = (event.head.number.get(), event.head.time.get());

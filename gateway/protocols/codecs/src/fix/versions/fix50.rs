@@ -27,6 +27,18 @@ const PHASES: [(Phase, &[u8]); 7] = [
     (Phase::Halted, b"7"),
 ];
 
+/// Fields of FIXT's session messages that only inform.
+pub(super) fn is_note(kind: &[u8], tag: u16) -> bool {
+    match kind {
+        // 1600 to 1605: name, version and vendor of the FIX engine and of the application.
+        msg_type::LOGON => {
+            matches!(tag, tag::TEXT | tag::ENCODED_TEXT_LEN | tag::ENCODED_TEXT | 1600..=1605)
+        }
+        msg_type::LOGOUT => tag == tag::NEXT_EXPECTED_MSG_SEQ_NUM,
+        _ => false,
+    }
+}
+
 pub(super) fn foreign(kind: &[u8], tag: u16, value: &[u8]) -> Foreign {
     match (tag, value) {
         (TAG_DISPLAY_QTY, _) => Foreign::Becomes(tag::MAX_FLOOR),

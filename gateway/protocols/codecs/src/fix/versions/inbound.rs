@@ -49,6 +49,9 @@ pub(crate) fn to_fix44(version: FixVersion, body: &[u8], out: &mut Vec<u8>) -> F
         if (kind, tag) == (msg_type::NEW_ORDER_LIST, CL_ORD_ID) {
             synonyms = [None; 2];
         }
+        if is_fixt && fix50::is_note(kind, tag) {
+            continue;
+        }
         // An order may have both tags of a pair if their values are equal.
         if is_fixt
             && let Some((_, seen)) =

@@ -140,7 +140,10 @@ fn header(
         sent = c.timestamp::<{ tag::ORIG_SENDING_TIME }>(utc(time));
     }
     if event.third_party() != 0 && r.echo.copy_of.is_none() {
-        c.text::<{ tag::DELIVER_TO_COMP_ID }>(directory.third_party(event.third_party()));
+        let [comp_id, sub_id, location_id] = directory.route(event.third_party());
+        c.padded::<{ tag::DELIVER_TO_COMP_ID }, _>(comp_id);
+        c.padded::<{ tag::DELIVER_TO_SUB_ID }, _>(sub_id);
+        c.padded::<{ tag::DELIVER_TO_LOCATION_ID }, _>(location_id);
     }
     sent
 }
