@@ -910,6 +910,11 @@
     <field name="number" id="1" type="uint32"/>
     <field name="route" id="2" type="Route"/>
   </sbe:message>
+  <sbe:message name="FormerSymbol" id="95" description="The directory, since rules 16: a symbol that an instrument had before a rename">
+    <field name="instrument" id="1" type="uint32"/>
+    <field name="symbol" id="2" type="Symbol"/>
+    <field name="untilSeq" id="3" type="uint64" description="Log sequence of the rename. Reports up to it have this symbol"/>
+  </sbe:message>
   <sbe:message name="LogonRefused" id="81" description="Close the connection; at most an unnumbered Logout leaves">
     <field name="reason" id="1" type="LogoutReason"/>
   </sbe:message>

@@ -229,6 +229,8 @@ conditions! {
     pays_for_every_trade: 16,
     /// The state has each instrument's last trade and auction prices, for the snapshot channel.
     keeps_recaps: 16,
+    /// A rename restates open orders, and the former symbol still names them.
+    keeps_former_symbols: 16,
 }
 
 // Gateways need these too.

@@ -6,6 +6,7 @@ use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::saved_messages::{load_message, save_message};
 use crate::state::tasks::{Listing, QuoteCancel};
+use sbe_schemas::journal::FormerSymbol;
 use sbe_schemas::types::FixVersionCode;
 use zerocopy::IntoBytes;
 
@@ -30,11 +31,18 @@ impl Engine {
 
     pub(crate) fn save_market_history(&self, w: &mut Writer<'_>) {
         self.recaps.iter().for_each(|recap| save_message(w, recap.0.as_bytes()));
+        w.count(self.former_symbols.len());
+        self.former_symbols.iter().for_each(|former| save_message(w, former.as_bytes()));
     }
 
     pub(crate) fn load_market_history(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
         for recap in &mut self.recaps {
             recap.0 = load_message(r)?;
+        }
+        for _ in 0..r.u32()? {
+            let former: FormerSymbol = load_message(r)?;
+            r.index(former.instrument.get().wrapping_sub(1), self.instruments.len())?;
+            self.former_symbols.push(former);
         }
         Ok(())
     }

@@ -35,6 +35,7 @@ impl Engine {
             details: _,
             instruments,
             recaps: _,
+            former_symbols: _,
             books,
             orders,
             owners,

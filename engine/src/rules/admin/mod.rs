@@ -13,7 +13,7 @@ mod cancel;
 pub(crate) mod gate;
 mod ledger;
 mod preview;
-mod rename;
+pub(crate) mod rename;
 mod reversals;
 mod sessions;
 mod status;

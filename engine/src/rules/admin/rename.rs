@@ -1,9 +1,21 @@
 //! Gives an instrument another symbol. Orders, positions and trades refer to its index, and stay.
+//!
+//! FIX clients know an order by its symbol. So their open orders are restated with the new one, and
+//! the former symbol is kept: for their cancels, and for resends of earlier reports.
 
+use crate::limits::SCAN_MAX;
+use crate::log::event::CONTROL;
 use crate::log::output::Output;
+use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
+use crate::state::indices::InstrumentIndex;
+use crate::state::tasks::Sweep;
 use sbe_schemas::journal as j;
-use sbe_schemas::types::AdminResult;
+use sbe_schemas::types::{AdminResult, RestateCauseCode};
+
+/// The cause of a rename's ExecutionReportRestated. SBE names instruments by number, so its clients
+/// get none, and its schema has no such value.
+pub const RENAMED: RestateCauseCode = RestateCauseCode(128);
 
 impl Engine {
     pub(super) fn on_rename(
@@ -21,7 +33,60 @@ impl Engine {
         let old = std::mem::replace(&mut self.instruments[at].symbol, rename.symbol);
         self.lookups.symbols.remove(old);
         self.lookups.symbols.insert(rename.symbol, at);
+        if self.rules.keeps_former_symbols() {
+            let former = j::FormerSymbol {
+                instrument: rename.instrument,
+                symbol: old,
+                until_seq: self.seq.into(),
+            };
+            self.former_symbols.push(former);
+            self.emit(CONTROL, &former, sink);
+            self.tasks_mut().sweep = Some(Sweep::Renamed(at, 0));
+        }
         self.announce_instrument(at, sink);
         Ok(())
+    }
+
+    /// Checks a bounded number of slots, and restates the first order of this instrument.
+    #[cold]
+    pub(crate) fn restate_next_renamed(
+        &mut self,
+        at: InstrumentIndex,
+        from: u32,
+        sink: &mut Output<'_>,
+    ) {
+        let used = self.books.used_slots();
+        let end = used.min(from + SCAN_MAX);
+        let found = (from..end)
+            .map(Slot)
+            .find(|slot| self.books.lives(*slot) && self.orders.get(*slot).instrument == at);
+        let next = found.map_or(end, |slot| slot.0 + 1);
+        self.tasks_mut().sweep = (next < used).then_some(Sweep::Renamed(at, next));
+        if let Some(slot) = found {
+            self.report_renamed(slot, sink);
+        }
+    }
+
+    /// Whether a FIX client's symbol, which its gateway has resolved to `named`, may be a former
+    /// symbol of `at` that another instrument has taken since.
+    #[cold]
+    pub(crate) fn shares_symbol(&self, at: InstrumentIndex, named: u32) -> bool {
+        let former = |number: u32| {
+            self.former_symbols
+                .iter()
+                .filter(move |former| former.instrument.get() == number)
+                .map(|former| former.symbol)
+        };
+        let current = self.instruments.get(named.wrapping_sub(1) as usize).map(|i| i.symbol);
+        current
+            .into_iter()
+            .chain(former(named))
+            .any(|symbol| former(at.number()).any(|own| own == symbol))
+    }
+
+    /// The symbols that instruments have had, oldest first.
+    #[doc(hidden)]
+    pub fn former_symbols(&self) -> &[j::FormerSymbol] {
+        &self.former_symbols
     }
 }

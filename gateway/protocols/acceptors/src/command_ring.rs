@@ -163,6 +163,7 @@ fn is_for_all(event: &Event) -> bool {
             j::SessionDefined::TEMPLATE_ID
                 | j::ThirdPartyDefined::TEMPLATE_ID
                 | j::ThirdPartyRouted::TEMPLATE_ID
+                | j::FormerSymbol::TEMPLATE_ID
                 | j::Opened::TEMPLATE_ID
         ),
         _ => false,

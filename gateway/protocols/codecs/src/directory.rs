@@ -1,6 +1,7 @@
 //! Directory of a gateway: symbols with their instruments, CompIDs with their sessions. The gateway
 //! learns both from events of the engine and stores neither.
 
+use crate::former_symbols::FormerSymbols;
 use crate::trading_day::TradingDay;
 use engine::{Event, Rules};
 use sbe_schemas::journal::{RulesActive, SessionDefined, ThirdPartyDefined, ThirdPartyRouted};
@@ -23,6 +24,7 @@ pub struct Directory {
     instruments: Vec<(u128, u32)>,
     /// By [`bucket`]: the instrument that was defined last. Any other needs the search.
     buckets: Vec<(Symbol, u32)>,
+    pub(crate) former_symbols: FormerSymbols,
     comp_ids: Vec<CompId>,
     sessions: HashMap<CompId, u32>,
     /// CompID, SubID and LocationID.
@@ -148,6 +150,9 @@ impl Directory {
                 Ok(at) => self.instruments[at].1 = instrument,
                 Err(at) => self.instruments.insert(at, (key, instrument)),
             }
+        } else if let Some(former) = event.get() {
+            self.former_symbols.learn(former);
+            self.revision += 1;
         } else if let Some(active) = event.get::<RulesActive>() {
             self.assume_rules(Rules::new(active.rules.get()));
         }
@@ -182,6 +187,30 @@ impl Directory {
             Some((known, instrument)) if *known == symbol && *instrument != 0 => *instrument,
             _ => self.search(symbol),
         }
+    }
+
+    /// The same for a request about existing orders, which may have a former symbol.
+    #[inline(always)]
+    pub(crate) fn instrument_of_order(&self, symbol: Symbol) -> u32 {
+        match self.buckets.get(bucket(symbol)) {
+            Some((known, instrument)) if *known == symbol && *instrument != 0 => *instrument,
+            _ => self.search_with_former(symbol),
+        }
+    }
+
+    #[inline(never)]
+    fn search_with_former(&self, symbol: Symbol) -> u32 {
+        match self.search(symbol) {
+            0 => self.former_symbols.instrument(symbol),
+            instrument => instrument,
+        }
+    }
+
+    /// The symbol that an instrument had at this log sequence.
+    pub(crate) fn symbol_at(&self, instrument: u32, seq: u64) -> &Symbol {
+        let former =
+            self.former_symbols.may_apply_to(seq).then(|| self.former_symbols.at(instrument, seq));
+        former.flatten().unwrap_or(self.stored_symbol(instrument))
     }
 
     #[inline(never)]

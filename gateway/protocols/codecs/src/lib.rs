@@ -4,5 +4,6 @@
 pub mod command_slot;
 pub mod directory;
 pub mod fix;
+mod former_symbols;
 pub mod sbe;
 pub mod trading_day;

@@ -136,6 +136,7 @@ impl Gateway {
         if event.get::<j::SessionDefined>().is_some()
             || event.get::<j::ThirdPartyDefined>().is_some()
             || event.get::<j::ThirdPartyRouted>().is_some()
+            || event.get::<j::FormerSymbol>().is_some()
             || event.get::<j::RulesActive>().is_some()
         {
             return self.directory.learn(event);

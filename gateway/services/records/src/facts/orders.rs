@@ -4,6 +4,7 @@ use crate::facts::lists::{NewLists, OpenLists};
 use crate::facts::money::{Moment, number_of};
 use crate::facts::tables::{Execution, Order};
 use crate::facts::{Changes, text_of};
+use engine::internal::RENAMED;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::{Order as EngineOrder, Slot};
 use engine::{Engine, Event};
@@ -134,7 +135,8 @@ fn execution(engine: &Engine, event: &Event) -> Option<Execution> {
     } else if let Some(m) = event.get::<oe::ExecutionReportExpired>() {
         Execution { reason: Some(word!(m.cause)), ..of_change!(m, "expired") }
     } else if let Some(m) = event.get::<oe::ExecutionReportRestated>() {
-        Execution { reason: Some(word!(m.cause)), ..of_change!(m, "restated") }
+        let reason = if m.cause == RENAMED { "Renamed".to_owned() } else { word!(m.cause) };
+        Execution { reason: Some(reason), ..of_change!(m, "restated") }
     } else if let Some(m) = event.get::<oe::ExecutionReportRejected>() {
         Execution {
             instrument: engine.find_instrument(&m.symbol).map(|at| at.number()),

@@ -261,6 +261,15 @@ impl Exchange {
         self.names.find(name)
     }
 
+    /// The same for a request about existing orders, which may have a name from before a rename.
+    pub(crate) fn find_for_orders(&self, name: &str) -> Option<usize> {
+        self.find(name).or_else(|| {
+            let mut former = self.engine.as_ref()?.former_symbols().iter().rev();
+            let former = former.find(|former| names::may_name(name, text(&former.symbol)))?;
+            Some(former.instrument.get() as usize - 1)
+        })
+    }
+
     /// Books and last prices as the engine has them at the beginning.
     fn read_books(&mut self) {
         self.add_markets();

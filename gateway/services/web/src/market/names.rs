@@ -36,8 +36,7 @@ impl Names {
     pub(super) fn add(&mut self, symbol: &[u8], assets: &str) -> Vec<usize> {
         let at = self.instruments.len();
         let escaped = escape(symbol);
-        let short: String =
-            assets.to_uppercase().chars().filter(char::is_ascii_alphanumeric).collect();
+        let short = shorten(assets);
         let claim = if short == assets { Claim::Assets } else { Claim::Normalised };
         let renamed = [self.claim(&escaped, at, Claim::Symbol), self.claim(&short, at, claim)];
         self.instruments.push(Candidates { short, escaped });
@@ -67,6 +66,15 @@ impl Names {
         }
         self.owners.insert(name.to_owned(), (at, claim)).map(|(displaced, _)| displaced)
     }
+}
+
+/// Whether an instrument with this symbol can have had this name.
+pub(super) fn may_name(name: &str, symbol: &[u8]) -> bool {
+    name == escape(symbol) || name == shorten(&String::from_utf8_lossy(symbol))
+}
+
+fn shorten(assets: &str) -> String {
+    assets.to_uppercase().chars().filter(char::is_ascii_alphanumeric).collect()
 }
 
 /// Whether a name may contain this byte. None of these needs encoding in a URL.

@@ -276,6 +276,11 @@ impl Symbol {
     pub(crate) fn find(&self, exchange: &Exchange) -> Result<usize, ApiError> {
         exchange.find(&self.0).ok_or_else(ApiError::symbol)
     }
+
+    /// The same for a request about existing orders.
+    pub(crate) fn find_for_orders(&self, exchange: &Exchange) -> Result<usize, ApiError> {
+        exchange.find_for_orders(&self.0).ok_or_else(ApiError::symbol)
+    }
 }
 
 impl Scalar for Symbol {

@@ -33,7 +33,7 @@ pub(super) fn cancel_order(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> 
     r.copy(tag::ORIG_CL_ORD_ID, &mut cancel.orig_cl_ord_id);
     cancel.order_id = r.id(tag::ORDER_ID).into();
     cancel.instrument = r
-        .instrument(m.directory, &mut [0; 16])
+        .instrument_of_order(m.directory, &mut [0; 16])
         .ok_or(objection(tag::SYMBOL, FieldFault::Missing))?
         .into();
     cancel.side = side(r.get(tag::SIDE));
@@ -52,6 +52,9 @@ pub(super) fn replace_order(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad>
     let further =
         (!read_usual(r, m.directory, true, &mut order)).then(|| read_single(r, m, &mut order));
     (replace.cl_ord_id, replace.instrument) = (order.cl_ord_id, order.instrument);
+    if order.instrument.get() == 0 {
+        replace.instrument = m.directory.former_symbols.instrument(order.symbol).into();
+    }
     (replace.side, replace.ord_type, replace.time_in_force) =
         (order.side, order.ord_type, order.time_in_force);
     (replace.price, replace.order_qty, replace.display_qty) =

@@ -23,7 +23,7 @@ pub const TAG_MASS_CANCEL_ACCOUNT: u16 = 5021;
 pub(super) fn order_status(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
     let (mut r, mut symbol) = (Reader::new(m.fields), [0; 16]);
     let instrument =
-        r.instrument(m.directory, &mut symbol).ok_or(objection(tag::SYMBOL, Missing))?;
+        r.instrument_of_order(m.directory, &mut symbol).ok_or(objection(tag::SYMBOL, Missing))?;
     slot.set(&j::OrderStatusRequest {
         head: *m.head,
         cl_ord_id: r.text(tag::CL_ORD_ID),

@@ -136,7 +136,7 @@ pub(super) fn cancel(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
         (Some(b"1"), None, _) => r.object(tag::SYMBOL, Missing),
         (Some(b"1"), Some(entry), None) => {
             let mut entry = Reader::new(InMessage(entry, m.fields));
-            instrument = entry.instrument(m.directory, &mut [0; 16]).unwrap_or(0);
+            instrument = entry.instrument_of_order(m.directory, &mut [0; 16]).unwrap_or(0);
             if instrument == 0 {
                 r.object(tag::SYMBOL, Unknown);
             }

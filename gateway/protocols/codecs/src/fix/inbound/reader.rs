@@ -210,6 +210,19 @@ impl<'a, S: Source<'a>> Reader<S> {
         Some(directory.instrument(name))
     }
 
+    /// The same for a request about existing orders, which may have a former symbol.
+    #[inline(always)]
+    pub(super) fn instrument_of_order(
+        &mut self,
+        directory: &Directory,
+        symbol: &mut Symbol,
+    ) -> Option<u32> {
+        match self.instrument(directory, symbol)? {
+            0 => Some(directory.former_symbols.instrument(*symbol)),
+            instrument => Some(instrument),
+        }
+    }
+
     /// SecurityID (48) is a symbol. Without a source, or from the exchange (22=8), it can also be
     /// the number of an instrument.
     #[cold]
@@ -234,7 +247,7 @@ impl<'a, S: Source<'a>> Reader<S> {
     pub(super) fn instrument_filter(&mut self, directory: &Directory) -> Option<u32> {
         let is_none =
             self.get(tag::SYMBOL) == Some(NO_SYMBOL) && self.peek(tag::SECURITY_ID).is_none();
-        self.instrument(directory, &mut [0; 16])
+        self.instrument_of_order(directory, &mut [0; 16])
             .filter(|_| !is_none)
             .map(|number| if number == 0 { u32::MAX } else { number })
     }

@@ -101,7 +101,7 @@ pub(super) fn position(w: &mut Writer<'_>, m: &oe::PositionReport, event: &Event
     w.uint(tag::POS_REQ_TYPE, 0);
     let stamp = Stamp::new(event.head.time.get(), Precision::Millis);
     w.text(tag::CLEARING_BUSINESS_DATE, stamp.as_bytes().get(..8).unwrap_or_default());
-    w.text(tag::SYMBOL, c.directory.symbol(m.instrument.get()));
+    w.text(tag::SYMBOL, c.symbol(m.instrument.get()));
     w.decimal(tag::SETTL_PRICE, m.last_px.get());
     w.uint(tag::SETTL_PRICE_TYPE, THEORETICAL);
     w.decimal(tag::PRIOR_SETTL_PRICE, m.last_px.get());
@@ -192,7 +192,7 @@ pub(super) fn trade(w: &mut Writer<'_>, m: &oe::TradeReport, event: &Event, c: &
         w.bool(tag::LAST_RPT_REQUESTED, m.is_last == Boolean::True.into());
     }
     w.uint(tag::EXEC_ID, m.exec_id.get());
-    w.text(tag::SYMBOL, c.directory.symbol(m.instrument.get()));
+    w.text(tag::SYMBOL, c.symbol(m.instrument.get()));
     w.decimal(tag::LAST_QTY, m.last_qty.get());
     w.decimal(tag::LAST_PX, m.last_px.get());
     let stamp = Stamp::new(m.time.get(), Precision::Millis);

@@ -32,6 +32,7 @@ use crate::fix::tables::{msg_type, tag};
 use crate::fix::versions::{FixVersion, from_fix44};
 use crate::fix::write::{Full, Writer};
 use engine::Event;
+use engine::internal::RENAMED;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
@@ -79,10 +80,20 @@ struct Context<'a> {
     directory: &'a Directory,
     details: Option<&'a Event>,
     time: u64,
+    /// The log sequence for which symbols are looked up, so that a resend equals its original.
+    symbols_at: u64,
     version: FixVersion,
 }
 
 impl<'a> Context<'a> {
+    fn padded_symbol(&self, instrument: u32) -> &'a [u8; 16] {
+        self.directory.symbol_at(instrument, self.symbols_at)
+    }
+
+    fn symbol(&self, instrument: u32) -> &'a [u8] {
+        text(self.padded_symbol(instrument))
+    }
+
     #[inline]
     fn get<M: Message>(&self) -> Option<&'a M> {
         self.details?.get()
@@ -144,7 +155,9 @@ fn general<'b>(
     directory: &Directory,
     buffer: &'b mut [u8],
 ) -> Result<Option<&'b [u8]>, Full> {
-    let context = Context { directory, details, time: event.head.time.get(), version };
+    let is_renamed = event.get::<oe::ExecutionReportRestated>().is_some_and(|m| m.cause == RENAMED);
+    let symbols_at = event.head.seq.get().saturating_add(is_renamed.into());
+    let context = Context { directory, details, time: event.head.time.get(), symbols_at, version };
     if version == FixVersion::Fix44 {
         write(event, &context, envelope, buffer)
     } else {

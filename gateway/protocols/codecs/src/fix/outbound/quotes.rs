@@ -30,9 +30,8 @@ pub(super) fn acknowledgement(w: &mut Writer<'_>, m: &QuoteAck, c: &Context<'_>)
         .into_iter()
         .filter(|code| *code != 0)
         .find_map(|code| OrdRejReasonCode(code).known());
-    let symbol = Some(c.directory.symbol(m.instrument.get()))
-        .filter(|symbol| !symbol.is_empty())
-        .unwrap_or(NO_SYMBOL);
+    let symbol =
+        Some(c.symbol(m.instrument.get())).filter(|symbol| !symbol.is_empty()).unwrap_or(NO_SYMBOL);
     let status = match kind {
         _ if c.details.is_none() => CANCELED_ALL, // By the quote protection.
         _ if reason.is_some() => REJECTED,

@@ -32,7 +32,7 @@ pub(super) fn rejected(w: &mut Writer<'_>, m: &oe::ExecutionReportRejected, c: &
     let (details, order) = (c.order(), c.get().unwrap_or(&none));
     let symbol = match order.instrument.get() {
         0 => text(&m.symbol),
-        number => c.directory.symbol(number),
+        number => c.symbol(number),
     };
     let (cl_ord_id, objection) = name_and_objection(&m.cl_ord_id, c);
     order_id(w, order.order_id.get());

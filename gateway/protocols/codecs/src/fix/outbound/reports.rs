@@ -3,7 +3,6 @@
 //!
 //! `template/` writes the same bytes for the usual reports, and must follow every change here.
 
-use crate::directory::Directory;
 use crate::fix::inbound::PARTY_ROLES;
 use crate::fix::outbound::attributes::{self, terms};
 use crate::fix::outbound::{Context, accounts, instruments, quotes, rejections, session, texts};
@@ -11,6 +10,7 @@ use crate::fix::tables::tag;
 use crate::fix::time::Precision;
 use crate::fix::write::Writer;
 use engine::Event;
+use engine::internal::RENAMED;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal::OrderDetails;
 use sbe_schemas::order_entry as oe;
@@ -23,6 +23,7 @@ use sbe_schemas::types::{
 const RESTATED: u8 = b'D';
 /// ExecRestatementReason (378): partial decline of OrderQty.
 const PARTIAL_DECLINE: u64 = 5;
+const CORPORATE_ACTION: u64 = 0;
 /// ExecRestatementReason (378): other; a stop was triggered. FIX 4.4 has no 150=L yet.
 const OTHER: u64 = 99;
 /// CommType (13): Commission (12) is an amount.
@@ -65,7 +66,7 @@ pub(super) fn report(
     } else if let Some(m) = event.get::<oe::CancelReject>() {
         rejections::cancel_reject(w, m, c);
     } else if let Some(m) = event.get::<oe::MassActionReport>() {
-        mass_cancel(w, m, d, event.head.seq.get(), time);
+        mass_cancel(w, m, c, event.head.seq.get(), time);
     } else if let Some(m) = event.read::<oe::PositionReport>() {
         return accounts::position(w, &m, event, c);
     } else if let Some(m) = event.get::<oe::TradeReport>() {
@@ -187,7 +188,7 @@ macro_rules! common_of {
             order_id: $m.order_id.get(),
             cl_ord_id: &$m.cl_ord_id,
             account: &$m.account,
-            symbol: $c.directory.padded_symbol($m.instrument.get()),
+            symbol: *$c.padded_symbol($m.instrument.get()),
             side: $m.side.0,
             ord_type: $m.ord_type,
             time_in_force: $m.time_in_force.0,
@@ -296,13 +297,15 @@ fn restated(w: &mut Writer<'_>, m: &oe::ExecutionReportRestated, c: &Context<'_>
     common(w, &common_of!(m, RESTATED, c));
     let reason = match cause {
         Some(RestateCause::SelfTradeDecrement) => PARTIAL_DECLINE,
+        _ if m.cause == RENAMED => CORPORATE_ACTION,
         _ => OTHER,
     };
     if cause == Some(RestateCause::Triggered) && c.details.is_none() {
         w.bool(tag::WORKING_INDICATOR, true);
     }
     w.uint(tag::EXEC_RESTATEMENT_REASON, reason);
-    w.text(tag::TEXT, cause.map_or(b"", texts::restated));
+    let unnamed = if m.cause == RENAMED { texts::RENAMED } else { b"" };
+    w.text(tag::TEXT, cause.map_or(unnamed, texts::restated));
 }
 
 fn canceled(w: &mut Writer<'_>, m: &oe::ExecutionReportCanceled, c: &Context<'_>) {
@@ -375,7 +378,7 @@ pub(super) fn status_request(
 
 /// OrderMassCancelReport: 531 repeats 530, or is 0 for "refused". The required OrderID (37) is the
 /// log sequence of the request.
-fn mass_cancel(w: &mut Writer<'_>, m: &oe::MassActionReport, d: &Directory, seq: u64, time: u64) {
+fn mass_cancel(w: &mut Writer<'_>, m: &oe::MassActionReport, c: &Context<'_>, seq: u64, time: u64) {
     let request = if m.instrument.get() == 0 { b'7' } else { b'1' };
     let refused = m.reason.known() != Some(MassRejReason::None);
     w.text(tag::CL_ORD_ID, text(&m.cl_ord_id));
@@ -390,7 +393,7 @@ fn mass_cancel(w: &mut Writer<'_>, m: &oe::MassActionReport, d: &Directory, seq:
         );
     }
     w.uint(tag::TOTAL_AFFECTED_ORDERS, m.affected.get().into());
-    w.text(tag::SYMBOL, d.symbol(m.instrument.get()));
+    w.text(tag::SYMBOL, c.symbol(m.instrument.get()));
     if m.side != 0 {
         w.char(tag::SIDE, char_of(m.side));
     }

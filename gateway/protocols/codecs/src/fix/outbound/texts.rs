@@ -248,6 +248,9 @@ pub fn canceled(cause: CancelCause) -> &'static [u8] {
     }
 }
 
+/// Why an order is restated after a rename.
+pub(super) const RENAMED: &[u8] = b"the instrument has a new symbol";
+
 /// Text (58) of an order that the venue changed (150=D).
 pub fn restated(cause: RestateCause) -> &'static [u8] {
     match cause {

@@ -173,7 +173,7 @@ pub(crate) async fn cancel_all(
 ) -> Result<Vec<Canceled>, ApiError> {
     asked.turn.await_earlier().await;
     let outcome = asked.execute(Step::only(msg_type::ORDER_MASS_CANCEL_REQUEST), |exchange| {
-        let at = request.symbol.find(exchange)?;
+        let at = request.symbol.find_for_orders(exchange)?;
         if !exchange.history_of(asked.client).orders().any(|it| it.market == at && it.is_open()) {
             return Err(ApiError::unknown_order());
         }
@@ -202,7 +202,7 @@ pub(crate) async fn cancel_list(
 ) -> Result<ListResponse, ApiError> {
     asked.turn.await_earlier().await;
     let find = |exchange: &Exchange| {
-        let market = request.symbol.find(exchange)?;
+        let market = request.symbol.find_for_orders(exchange)?;
         let list = list_key(exchange, request.id, request.list_name)?.find(exchange, asked.client);
         list.filter(|list| list.market == market).cloned().ok_or_else(ApiError::unknown_order)
     };

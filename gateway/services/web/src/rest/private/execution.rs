@@ -225,7 +225,7 @@ impl Asked<'_> {
     ) -> Result<OrderKey, ApiError> {
         let exchange = self.app.exchange();
         let (market, id) =
-            (symbol.find(&exchange)?, id.map(|number| exchange.numbers().id(number)));
+            (symbol.find_for_orders(&exchange)?, id.map(|number| exchange.numbers().id(number)));
         if id.is_none() && name.is_none() {
             return Err(ApiError::missing(parameter));
         }

@@ -151,7 +151,7 @@ impl Shape {
         self.write_target(values, &mut cancel.orig_cl_ord_id, &mut cancel.order_id);
         self.write_side(values, &mut cancel.side);
         if self.writes(Variable::Symbol) {
-            cancel.instrument = directory.instrument_of(values.symbol).into();
+            cancel.instrument = directory.instrument_of_order(values.symbol).into();
         }
     }
 
@@ -176,7 +176,7 @@ impl Shape {
         self.write_terms(values, &mut order.order_qty, &mut order.price, &mut order.time_in_force);
         self.write_side(values, &mut order.side);
         if self.writes(Variable::Symbol) {
-            order.instrument = directory.instrument_of(values.symbol).into();
+            order.instrument = directory.instrument_of_order(values.symbol).into();
         }
     }
 

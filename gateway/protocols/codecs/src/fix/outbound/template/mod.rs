@@ -68,6 +68,9 @@ fn write_one<const TEMPLATE_ID: u16>(
     buffer: &mut [u8],
 ) -> Option<usize> {
     let r = &Report::of::<TEMPLATE_ID>(event, details)?;
+    if directory.former_symbols.may_apply_to(event.head.seq.get()) {
+        return None;
+    }
     let mut cursor = Cursor::begin(version, buffer)?;
     let c = &mut cursor;
     let first_sent = header(c, event, r, envelope, directory);
