@@ -113,8 +113,9 @@ impl<F: DiskFile> Messages<F> {
     pub fn has_more_behind(&mut self) -> io::Result<bool> {
         let block = self.next / BLOCK_MESSAGES;
         let behind = match self.enter(block)? {
-            Place::Packed(..) => self.segment.offset_of(block + 1),
-            Place::Slots => self.segment.offset_of_slot(self.next + 1),
+            None => return Ok(false),
+            Some(Place::Packed(..)) => self.segment.offset_of(block + 1),
+            Some(Place::Slots) => self.segment.offset_of_slot(self.next + 1),
         };
         Ok(self.file.bytes()? > behind)
     }
@@ -130,7 +131,8 @@ impl<F: DiskFile> Messages<F> {
     /// In a file with gaps: the place behind the readable messages before the next one, if its block
     /// was begun.
     pub(super) fn place_after_earlier(mut self) -> io::Result<Option<(u64, Packed)>> {
-        let Place::Packed(mut at, mut packed) = self.enter(self.next / BLOCK_MESSAGES)? else {
+        let Some(Place::Packed(mut at, mut packed)) = self.enter(self.next / BLOCK_MESSAGES)?
+        else {
             return Ok(None);
         };
         loop {
@@ -153,7 +155,10 @@ impl<F: DiskFile> Messages<F> {
         let block = self.next / BLOCK_MESSAGES;
         let mut place = match self.place.take() {
             Some(place) if !self.next.is_multiple_of(BLOCK_MESSAGES) => place,
-            _ => self.enter(block)?,
+            _ => match self.enter(block)? {
+                Some(place) => place,
+                None => return Ok(Found::Nothing),
+            },
         };
         let found = match &mut place {
             Place::Packed(at, packed) => self.unpack(at, packed, event)?,
@@ -163,16 +168,20 @@ impl<F: DiskFile> Messages<F> {
         Ok(found)
     }
 
-    /// The start of a block.
-    fn enter(&mut self, block: u64) -> io::Result<Place> {
+    /// The start of a block. `None`: it is not written yet, so its format is unknown.
+    fn enter(&mut self, block: u64) -> io::Result<Option<Place>> {
         let start = self.segment.offset_of(block);
-        if !self.bytes(start)?.starts_with(&BLOCK_HEAD) {
-            return Ok(Place::Slots);
+        let bytes = self.bytes(start)?;
+        if bytes.len() < BLOCK_HEAD.len() {
+            return Ok(None);
         }
-        Ok(Place::Packed(
+        if !bytes.starts_with(&BLOCK_HEAD) {
+            return Ok(Some(Place::Slots));
+        }
+        Ok(Some(Place::Packed(
             start + BLOCK_HEAD.len() as u64,
             Box::new(Packed::begin(self.segment.id, block)),
-        ))
+        )))
     }
 
     /// The next message of a packed block, after those before it.
