@@ -230,7 +230,7 @@ fn balance(rig: &Rig, account: u32) -> (i128, i128) {
     (balance.total, balance.reserved)
 }
 
-fn step<M: Message>(command: &M) -> Change {
+pub(crate) fn step<M: Message>(command: &M) -> Change {
     let mut step = Change::default();
     step.push(command);
     step
@@ -242,7 +242,7 @@ fn runs(id: &str, digest: u64, steps: &[Change]) -> Vec<Vec<u8>> {
 }
 
 /// The result, and whether it is that of an earlier request.
-fn request(rig: &mut Rig, id: &str, digest: u64, steps: &[Change]) -> (R, bool) {
+pub(crate) fn request(rig: &mut Rig, id: &str, digest: u64, steps: &[Change]) -> (R, bool) {
     let [finished] = send(rig, &runs(id, digest, steps))[..] else {
         panic!("a request has one result")
     };

@@ -68,6 +68,10 @@ rules! {
     an_order_by_amount_is_checked_at_its_exact_notional
     a_market_to_limit_order_rests_at_the_best_opposite_price
     a_stop_is_triggered_by_a_trade
+    a_stop_gets_its_limit_when_it_is_triggered
+    market_orders_come_first_in_an_uncross
+    a_quote_never_meets_the_side_that_it_replaces
+    no_trade_settles_for_nothing
     a_stop_may_wait_for_the_best_opposite_price
     a_trailing_stop_follows_the_market
     an_order_if_touched_is_a_stop_in_the_other_direction

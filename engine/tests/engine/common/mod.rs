@@ -159,11 +159,20 @@ pub(crate) struct Rig {
 impl Rig {
     /// The venue above with these sessions. Nobody is logged on.
     pub(crate) fn new(limits: Limits, sessions: &[j::SessionDefine]) -> Self {
+        Self::under(&newest_rules(), limits, sessions)
+    }
+
+    /// The same under these rules.
+    pub(crate) fn under(
+        rules: &j::RulesBegin,
+        limits: Limits,
+        sessions: &[j::SessionDefine],
+    ) -> Self {
         let watch = Watch::default();
         let mut rig =
             Self { engine: Engine::new(limits), now: MORNING, limits, log: Vec::new(), watch };
         rig.send(&j::TermStarted { term: 1.into(), ..j::TermStarted::ZERO });
-        rig.send(&newest_rules());
+        rig.send(rules);
         rig.send(&venue());
         for instrument in instruments() {
             rig.send(&instrument);

@@ -48,6 +48,41 @@ fn orders_and_references_follow_and_the_old_symbol_can_be_reused() {
 }
 
 #[test]
+fn owners_are_told_and_the_former_symbol_still_names_their_orders() {
+    let mut venue = start();
+    done(&venue, &format!("create {WIDGET}"));
+    let mut client = venue.log_on("CLIENT1");
+    for name in ["a", "b", "c", "d"] {
+        client.send("D", &format!("11={name}|55=WIDGET|54=1|60=NOW|38=1|40=2|44=1|59=1|"));
+        client.expect("35=8 150=0 55=WIDGET");
+    }
+    for (old, new) in [("WIDGET", "GADGET"), ("GADGET", "GIZMO")] {
+        done(&venue, &format!("set instrument {old} symbol={new}"));
+        for name in ["a", "b", "c", "d"] {
+            client.expect(&format!("35=8 150=D 378=0 39=0 11={name} 55={new}"));
+        }
+    }
+    venue.stop();
+    venue.launch();
+    let mut client = venue.reconnect(&client);
+    client.send("2", "7=5|16=10|");
+    for symbol in ["WIDGET", "GADGET", "GADGET", "GADGET", "GADGET", "GIZMO"] {
+        client.expect(&format!("35=8 43=Y 55={symbol}"));
+    }
+    client.send("F", "11=a2|41=a|55=WIDGET|54=1|60=NOW|");
+    client.expect("35=8 150=4 41=a 55=GIZMO");
+    client.send("G", "11=b2|41=b|55=GADGET|54=1|60=NOW|38=2|40=2|44=1|");
+    client.expect("35=8 150=5 41=b 55=GIZMO");
+    done(&venue, &format!("create {WIDGET}"));
+    client.send("F", "11=c2|41=c|55=ACME|54=1|60=NOW|");
+    client.expect("35=9 41=c");
+    client.send("F", "11=c3|41=c|55=WIDGET|54=1|60=NOW|");
+    client.expect("35=8 150=4 41=c 55=GIZMO");
+    client.send("q", "11=all|530=1|55=GADGET|60=NOW|");
+    client.expect_skipping("35=r 533=2");
+}
+
+#[test]
 fn a_file_may_keep_the_old_symbol_or_take_the_new_one() {
     let mut venue = start();
     let mut expected = symbols(&venue);

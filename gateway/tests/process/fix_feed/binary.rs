@@ -64,6 +64,77 @@ fn a_venue_that_was_killed_tells_the_same_book() {
     assert!(told.last().unwrap().contains("|269=0|270=10|271=5|37="), "{told:?}");
 }
 
+/// Enters so many orders of one share at 20.
+fn enter_many(venue: &Venue, comp_id: &str, side: u8, count: usize) {
+    let mut client = venue.log_on(comp_id);
+    let order =
+        |n| client.message("D", &format!("11={n}|55=ACME|54={side}|60=NOW|38=1|40=2|44=20|59=1|"));
+    let mut bytes: Vec<u8> = (0..count).flat_map(order).collect();
+    bytes.extend(client.message("1", "112=end|"));
+    let reader = client.read_in_background("end");
+    client.send_bytes(&bytes);
+    reader.join().unwrap();
+}
+
+/// Returns the number of trades that a subscriber of an auction gets in updates.
+fn trades_of_an_auction(count: usize, pause: bool) -> usize {
+    let setup = setup(MIO_SPLIT).set("limits.orders_max", 2 * count + 100);
+    let venue = setup.start();
+    venue.operate_ok("phase ACME opening-auction");
+    enter_many(&venue, "CLIENT1", 1, count);
+    enter_many(&venue, "CLIENT2", 2, count);
+    let mut data = market_data(&venue, "CLIENT3");
+    data.send("V", "262=r|263=1|264=0|265=1|267=2|269=2|269=4|146=1|55=ACME|");
+    data.expect("35=W 262=r");
+    venue.operate_ok("phase ACME continuous");
+    if pause {
+        std::thread::sleep(Duration::from_millis(300));
+    }
+    let updates = data.collect_until("35=X 286=1");
+    updates.iter().map(|update| update.to_string().matches("|269=2|").count()).sum()
+}
+
+#[test]
+fn a_subscriber_gets_every_trade_of_an_auction_that_exceeds_the_ring() {
+    assert_eq!(trades_of_an_auction(3000, false), 3000);
+}
+
+#[test]
+#[ignore = "full tier: 300 000 orders"]
+fn a_subscriber_gets_every_trade_of_an_auction_that_exceeds_the_tap_and_its_socket() {
+    assert_eq!(trades_of_an_auction(150_000, true), 150_000);
+}
+
+#[test]
+fn the_first_client_after_a_restart_gets_the_last_trade_and_both_auction_prices() {
+    let mut venue = setup(MIO).start();
+    let mut orders = venue.log_on("CLIENT2");
+    for (auction, price, next) in [("opening", "10", "continuous"), ("closing", "10.5", "closed")] {
+        venue.operate_ok(&format!("phase ACME {auction}-auction"));
+        for side in ["1", "2"] {
+            orders.order(&format!("{auction}{side}"), side, "5", price);
+            orders.expect_skipping("35=8 150=0");
+        }
+        venue.operate_ok(&format!("phase ACME {next}"));
+    }
+    drop(orders);
+    venue.stop();
+    venue.launch();
+    let mut data = market_data(&venue, "CLIENT1");
+    data.send("V", "262=r|263=0|264=1|267=3|269=2|269=4|269=5|146=1|55=ACME|");
+    data.expect("35=W 268=3 269=2 270=10.5 271=5 269=4 270=10 286=1 269=5 270=10.5 286=1");
+    data.send("e", "324=s|263=0|55=ACME|");
+    assert!(data.expect("35=f 324=s").contains("operator"));
+
+    let mut listener = venue.listen(&[]);
+    listener.wait_until_live("ACME");
+    let lines = listener.finish();
+    let book =
+        lines.iter().rfind(|line| line["type"] == "book" && line["symbol"] == "ACME").unwrap();
+    let prices = ["lastTrade", "opening", "closing"].map(|key| book[key]["price"].clone());
+    assert_eq!(prices, ["10.5", "10", "10.5"]);
+}
+
 /// One client floods, one sends garbage and one never reads. An order session and another market
 /// data client are not affected, and the client that never reads is disconnected.
 #[test]
