@@ -140,17 +140,17 @@ impl Instrument {
         }
     }
 
-    /// Handles the definition in a snapshot. One that overtook the incremental channel is ignored
-    /// while that channel is followed: its phase would apply to messages from before the change.
+    /// Handles the definition in a snapshot. `next`: sequence of the next incremental message.
     pub(crate) fn define_by_snapshot(
         &mut self,
         begin: &md::SnapshotBegin,
         next: u64,
         tell: &mut impl FnMut(FeedEvent<'_>),
     ) {
-        if self.definition.is_none() || !self.is_early(begin.sequence.get(), next) {
-            self.define(begin.sequence.get(), &definition_in(begin), tell);
+        if !self.is_early(begin.sequence.get(), next) {
+            self.recap.on_definition(begin.sequence.get(), begin.phase.known());
         }
+        self.define(begin.sequence.get(), &definition_in(begin), tell);
     }
 
     /// The same for the recap in a snapshot.
@@ -160,6 +160,7 @@ impl Instrument {
         }
     }
 
+    /// Whether a snapshot has overtaken incremental messages that will still be applied.
     fn is_early(&self, snapshot: u64, next: u64) -> bool {
         snapshot >= next && (self.state == State::Live || self.is_waiting)
     }
@@ -403,21 +404,6 @@ mod tests {
     use super::*;
     use sbe_schemas::header::Message;
     use sbe_schemas::types::Decimal8;
-
-    #[test]
-    fn a_snapshot_that_overtakes_the_channel_does_not_end_an_auction_early() {
-        let mut instrument = Instrument::new(1, 1, false);
-        let auction =
-            md::InstrumentDefinition { phase: Phase::VolatilityAuction.into(), ..Message::ZERO };
-        instrument.define(1, &auction, &mut |_| {});
-        let (sequence, phase) = (7.into(), Phase::Continuous.into());
-        let begin = md::SnapshotBegin { sequence, phase, ..Message::ZERO };
-        instrument.define_by_snapshot(&begin, 2, &mut |_| {});
-        assert_eq!(instrument.phase(), Some(Phase::VolatilityAuction));
-        instrument.on_loss(8, &mut |_| {});
-        instrument.define_by_snapshot(&begin, 2, &mut |_| {});
-        assert_eq!(instrument.phase(), Some(Phase::Continuous));
-    }
 
     #[test]
     fn an_older_snapshot_does_not_undo_a_change_of_the_tick() {

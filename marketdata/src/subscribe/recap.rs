@@ -20,7 +20,9 @@ pub(crate) struct RecapTracker {
     recap: Recap,
     /// Sequence of the last snapshot; `None`: earlier events are unknown.
     snapshot_at: Option<u64>,
-    status: Option<(u64, Option<Phase>)>,
+    /// The phase in which the next message is published, with its sequence.
+    phase: (u64, Option<Phase>),
+    status_at: u64,
     trade_at: u64,
     /// Of the opening and the closing auction.
     auctions_at: [u64; 2],
@@ -31,7 +33,8 @@ impl RecapTracker {
     pub(crate) const NEW: Self = Self {
         recap: Recap::EMPTY,
         snapshot_at: None,
-        status: None,
+        phase: (0, None),
+        status_at: 0,
         trade_at: 0,
         auctions_at: [0; 2],
         last_bust: None,
@@ -55,17 +58,19 @@ impl RecapTracker {
         self.last_bust = Some(id);
     }
 
-    pub(crate) fn on_status(&mut self, sequence: u64, status: &md::TradingStatus) {
-        self.recap.on_phase(status.phase.known(), status.reason);
-        self.status = Some((sequence, status.phase.known()));
+    pub(crate) fn on_definition(&mut self, sequence: u64, phase: Option<Phase>) {
+        if sequence >= self.phase.0 {
+            self.phase = (sequence, phase);
+        }
     }
 
-    pub(crate) fn on_auction(
-        &mut self,
-        sequence: u64,
-        phase: Option<Phase>,
-        auction: AuctionRecap,
-    ) {
+    pub(crate) fn on_status(&mut self, sequence: u64, status: &md::TradingStatus) {
+        self.recap.on_phase(status.phase.known(), status.reason);
+        (self.phase, self.status_at) = ((sequence, status.phase.known()), sequence);
+    }
+
+    pub(crate) fn on_auction(&mut self, sequence: u64, auction: AuctionRecap) {
+        let (_, phase) = self.phase;
         self.recap.on_auction(phase, auction);
         self.auctions_at[usize::from(phase == Some(Phase::ClosingAuction))] = sequence;
     }
@@ -77,8 +82,8 @@ impl RecapTracker {
             return;
         }
         let mut merged = Recap(*snapshot);
-        if let Some((_, phase)) = self.status.filter(|(sequence, _)| *sequence > at) {
-            merged.on_phase(phase, own.reason);
+        if self.status_at > at {
+            merged.on_phase(self.phase.1, own.reason);
         }
         if self.trade_at > at {
             merged.on_trade(

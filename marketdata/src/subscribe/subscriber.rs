@@ -427,7 +427,7 @@ impl Books {
 
     fn on_auction(&mut self, number: u32, sequence: u64, auction: AuctionRecap) {
         if let Some(instrument) = self.instruments.get_mut(&number) {
-            instrument.recap.on_auction(sequence, instrument.phase(), auction);
+            instrument.recap.on_auction(sequence, auction);
         }
     }
 
@@ -446,8 +446,6 @@ impl Books {
             }
             Collected::Complete(begin, snapshot) => {
                 self.with(begin.instrument.get(), tell, |instrument, room, tell| {
-                    // Messages may have been lost since the snapshot began.
-                    instrument.define_by_snapshot(&begin, next, tell);
                     instrument.on_snapshot(&begin, snapshot, room, tell);
                 });
             }
@@ -468,6 +466,7 @@ impl Books {
         tell: &mut impl FnMut(FeedEvent<'_>),
     ) {
         self.with(definition.instrument.get(), tell, |instrument, _, tell| {
+            instrument.recap.on_definition(sequence, definition.phase.known());
             instrument.define(sequence, definition, tell);
         });
     }

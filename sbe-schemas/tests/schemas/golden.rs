@@ -83,7 +83,7 @@ fn every_block() -> Vec<Known> {
             Heartbeat TestRequest ResendRequest SequenceReset Logout PeerReject Refused LogoutAll
             NewOrder CancelOrder ReplaceOrder OrderStatusRequest LogonAccepted LogoutSent
             HeartbeatSent TestRequestSent ResendRequestSent SessionRejectSent SessionDefined
-            ThirdPartyDefined LogonRefused ConnectionClose Resend BatchEnd Opened LeadLost
+            ThirdPartyDefined ThirdPartyRouted FormerSymbol LogonRefused ConnectionClose Resend BatchEnd Opened LeadLost
             AccountDefine AdminAnswer FeesDefine FirmDefine MassAction OrderMassStatusRequest
             PhaseSet ReferencePriceSet
             ScheduleDefine Transfer PermissionsDefine SessionWindow
@@ -107,7 +107,7 @@ fn every_block() -> Vec<Known> {
             AccountRequest PositionReport BalanceReport TradeReport;
         "market-data" market_data:
             InstrumentDefinition AuctionIndicative AuctionResult AuctionTotals Trade TradeBust TradeSummary BookClear PriceBands TradingStatus OrderAdd OrderReduce OrderDelete OrderExecute BookChecksum
-            SnapshotBegin SnapshotOrder SnapshotEnd
+            SnapshotBegin SnapshotOrder SnapshotEnd SnapshotRecap
             ReplayRequest ReplayReject ReplayBegin ReplayEnd SlowConsumer
             LeaseRequest Lease ViewRequest TopOfBook BookDepth Statistics ExactTotal;
     }

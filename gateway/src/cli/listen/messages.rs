@@ -1,7 +1,7 @@
 //! Messages of the incremental channel for `show.rs`: their instrument, their JSON, and their
 //! trades.
 
-use engine::internal::RESULT;
+use marketdata::internal::RESULT;
 use marketdata::{BookMessage, Instrument};
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;

@@ -79,7 +79,7 @@ fn enter_many(venue: &Venue, comp_id: &str, side: u8, count: usize) {
 /// Returns the number of trades that a subscriber of an auction gets in updates.
 fn trades_of_an_auction(count: usize, pause: bool) -> usize {
     let setup = setup(MIO_SPLIT).set("limits.orders_max", 2 * count + 100);
-    let venue = setup.start();
+    let venue = setup.set("fix.rate_soft", 100_000_000).set("fix.rate_hard", 100_000_000).start();
     venue.operate_ok("phase ACME opening-auction");
     enter_many(&venue, "CLIENT1", 1, count);
     enter_many(&venue, "CLIENT2", 2, count);
@@ -126,7 +126,7 @@ fn the_first_client_after_a_restart_gets_the_last_trade_and_both_auction_prices(
     data.send("e", "324=s|263=0|55=ACME|");
     assert!(data.expect("35=f 324=s").contains("operator"));
 
-    let mut listener = venue.listen(&[]);
+    let mut listener = venue.listen(&["--book"]);
     listener.wait_until_live("ACME");
     let lines = listener.finish();
     let book =

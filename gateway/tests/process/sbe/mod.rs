@@ -61,6 +61,9 @@ fn stage(on: Transport, scripts: usize) -> Setup {
     Setup::on(on).set("limits.sessions_max", 512).set("limits.accounts_max", 1024).merge(&text)
 }
 
+/// Scripts with messages or values of later versions.
+const AFTER_VERSION_1: [&str; 3] = ["accounts", "iceberg_slices", "repeated_requests"];
+
 /// Scripts that wait for a timer of the venue.
 fn is_timed((_, text): &(String, String)) -> bool {
     text.lines().any(|line| line.starts_with("wait ") || line.ends_with("KeepaliveLapsed"))
@@ -121,7 +124,7 @@ fn play_as(xml: &str, scripts: &[(String, String)], on: Transport, wide: bool) -
 #[test]
 fn rules_hold_for_a_client_of_an_earlier_version() {
     let mut scripts = scripts();
-    scripts.retain(|(name, _)| name != "accounts" && name != "iceberg_slices");
+    scripts.retain(|(name, _)| !AFTER_VERSION_1.contains(&name.as_str()));
     let scripts: Vec<_> = scripts
         .into_iter()
         .map(|(name, text)| (name, text.replace(" priceMin=0.01", "")))
@@ -133,7 +136,7 @@ fn rules_hold_for_a_client_of_an_earlier_version() {
 #[test]
 fn rules_hold_for_a_client_of_the_first_version() {
     let mut scripts = scripts();
-    scripts.retain(|(name, _)| name != "quotes" && name != "accounts" && name != "iceberg_slices");
+    scripts.retain(|(name, _)| name != "quotes" && !AFTER_VERSION_1.contains(&name.as_str()));
     let scripts: Vec<_> = scripts.into_iter().map(|(name, text)| (name, without(&text))).collect();
     play_as(XML_0, &scripts, URING, false);
 }

@@ -8,7 +8,7 @@
 //! are void.
 
 use super::statistics::Figures;
-use engine::internal::{RESULT, Recap};
+use marketdata::internal::{RESULT, Recap};
 use marketdata::{
     AuctionQuantities, AuctionReader, BookMessage, FeedEvent, Line, State, Subscriber,
     SubscriberLimits,

@@ -35,7 +35,7 @@ pub(super) enum Place {
 
 /// Reads from a file; see the top of this file.
 pub struct Messages<F> {
-    file: F,
+    pub(super) file: F,
     segment: Segment,
     next: u64,
     /// `None`: not known yet.

@@ -274,3 +274,51 @@ fn all_segments_of_all_old_generations_are_deleted() {
     outboxes.forget_old(ids[3]).unwrap();
     assert_eq!(ids.map(|id| outboxes.has(id, 9).unwrap()), [false, false, true, true]);
 }
+
+/// A file whose bytes appear after its first read.
+struct Late<F> {
+    file: F,
+    is_written: std::cell::Cell<bool>,
+}
+
+impl<F: DiskFile> DiskFile for Late<F> {
+    fn bytes(&self) -> io::Result<u64> {
+        self.file.bytes()
+    }
+
+    fn read_at(&self, bytes: &mut [u8], offset: u64) -> io::Result<usize> {
+        if self.is_written.replace(true) { self.file.read_at(bytes, offset) } else { Ok(0) }
+    }
+
+    fn write_at(&self, _: &[u8], _: u64) -> io::Result<()> {
+        unreachable!("it is only read")
+    }
+
+    fn write_durable_at(&self, _: &[u8], _: u64) -> io::Result<()> {
+        unreachable!("it is only read")
+    }
+
+    fn sync(&self) -> io::Result<()> {
+        Ok(())
+    }
+
+    fn is_direct(&self) -> bool {
+        false
+    }
+}
+
+#[test]
+fn a_block_that_is_written_between_two_reads_is_not_damaged() {
+    let mut outboxes = on(&SimDisk::new(1));
+    put(&mut outboxes, ID, 1..=2 * BLOCK_MESSAGES + 20);
+    outboxes.flush().unwrap();
+    let number = 2 * BLOCK_MESSAGES;
+    let file = outboxes.messages(ID, number).unwrap().unwrap().file;
+    let mut messages = Messages::new(Late { file, is_written: false.into() }, ID, number);
+    let mut event = Event::new_zeroed();
+    assert_eq!(
+        [(); 2].map(|()| messages.read(&mut event).unwrap()),
+        [Found::Nothing, Found::Message]
+    );
+    assert_eq!(event.as_bytes(), message(ID, number).as_bytes());
+}
