@@ -4,6 +4,8 @@ use super::*;
 use engine::EVENT_BYTES;
 use sbe_schemas::journal::SequenceSkipped;
 use sbe_schemas::types::EventHead;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use sys::fs::sim_disk::SimDisk;
 
 const ID: OutboxId = OutboxId { session: 1, generation: 1 };
@@ -276,9 +278,10 @@ fn all_segments_of_all_old_generations_are_deleted() {
 }
 
 /// A file whose bytes appear after its first read.
+#[derive(Clone)]
 struct Late<F> {
     file: F,
-    is_written: std::cell::Cell<bool>,
+    is_written: Arc<AtomicBool>,
 }
 
 impl<F: DiskFile> DiskFile for Late<F> {
@@ -287,7 +290,11 @@ impl<F: DiskFile> DiskFile for Late<F> {
     }
 
     fn read_at(&self, bytes: &mut [u8], offset: u64) -> io::Result<usize> {
-        if self.is_written.replace(true) { self.file.read_at(bytes, offset) } else { Ok(0) }
+        if self.is_written.swap(true, Ordering::Relaxed) {
+            self.file.read_at(bytes, offset)
+        } else {
+            Ok(0)
+        }
     }
 
     fn write_at(&self, _: &[u8], _: u64) -> io::Result<()> {
@@ -314,7 +321,7 @@ fn a_block_that_is_written_between_two_reads_is_not_damaged() {
     outboxes.flush().unwrap();
     let number = 2 * BLOCK_MESSAGES;
     let file = outboxes.messages(ID, number).unwrap().unwrap().file;
-    let mut messages = Messages::new(Late { file, is_written: false.into() }, ID, number);
+    let mut messages = Messages::new(Late { file, is_written: Arc::default() }, ID, number);
     let mut event = Event::new_zeroed();
     assert_eq!(
         [(); 2].map(|()| messages.read(&mut event).unwrap()),
