@@ -99,6 +99,11 @@ impl<'a> AuctionSide<'a> {
         limit.or((ticks != best.0).then_some(best))
     }
 
+    /// Whether it has market orders and no others.
+    pub(crate) fn has_only_market_orders(&self) -> bool {
+        self.market.is_some() && self.limit_after(None).is_none()
+    }
+
     /// The worst price of limit orders.
     pub(crate) fn worst_limit(&self) -> Option<Ticks> {
         let worst = self.engine.books.worst_price(self.at.0, self.side)?;

@@ -91,7 +91,11 @@ impl Oracle {
             _ => best,
         };
         let (lowest, highest) = (best[0].0, best[best.len() - 1].0);
-        let price = if best.iter().all(|(_, d, s)| d > s) {
+        let mut all = Side::ALL.into_iter().flat_map(|side| self.trading_queue(at, side));
+        let price = if all.all(|slot| self.order(slot).ord_type == OrdType::Market) {
+            let Some(near) = i.reference.or(i.last_trade) else { return Indicative::default() };
+            near.clamp(lowest, highest)
+        } else if best.iter().all(|(_, d, s)| d > s) {
             highest
         } else if best.iter().all(|(_, d, s)| d < s) {
             lowest

@@ -98,7 +98,7 @@ fn sides<'a>(
     [bid_size, offer_size]: [Option<i64>; 2],
 ) -> j::MassQuoteQuotes {
     let mut symbol = [0; 16];
-    let instrument = r.instrument(directory, &mut symbol);
+    let instrument = r.instrument_of_order(directory, &mut symbol);
     if instrument.is_none() {
         r.object(tag::SYMBOL, Missing);
     }
