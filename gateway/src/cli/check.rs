@@ -4,6 +4,7 @@ use crate::cli::end_with_reader;
 use crate::server::config::{Change, ConfigError};
 use crate::server::startup::placement::describe_plan;
 use config::ConfigFile;
+use config::partitions::PartitionedFile;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -34,13 +35,20 @@ pub struct CheckArgs {
 /// None: mistakes in the file are printed.
 pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     end_with_reader();
-    match ConfigFile::check(&args.config) {
-        Ok(file) => {
-            let changes = match args.calendar {
-                true => Some(file.config.phase_changes(utc_now_ns(), DAYS)?),
-                false => None,
-            };
-            print_valid(&file, changes.as_deref(), args.json);
+    let checked = match PartitionedFile::read(&args.config) {
+        Ok(Some(file)) => file.check(),
+        Ok(None) => ConfigFile::check(&args.config).map(|file| vec![file]),
+        Err(error) => Err(vec![error]),
+    };
+    match checked {
+        Ok(files) => {
+            for file in &files {
+                let changes = match args.calendar {
+                    true => Some(file.config.phase_changes(utc_now_ns(), DAYS)?),
+                    false => None,
+                };
+                print_valid(file, files.len() > 1, changes.as_deref(), args.json);
+            }
             Ok(ExitCode::SUCCESS)
         }
         Err(mistakes) => {
@@ -50,7 +58,7 @@ pub fn run(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     }
 }
 
-fn print_valid(file: &ConfigFile, changes: Option<&[Change]>, as_json: bool) {
+fn print_valid(file: &ConfigFile, has_siblings: bool, changes: Option<&[Change]>, as_json: bool) {
     let config = &file.config;
     let (instruments, sessions) = (config.instrument.len(), config.session.len());
     let mut warnings = config.warnings();
@@ -58,11 +66,19 @@ fn print_valid(file: &ConfigFile, changes: Option<&[Change]>, as_json: bool) {
     let warn = |ConfigError { key, problem, fix, .. }| {
         warnings.push(format!("{key}: the venue would not start on this host: {problem}; {fix}"));
     };
-    let plan = describe_plan(config, file.gateways).map_err(warn).ok().flatten();
+    // A partition plans within its share of the cores, which it gets when it starts.
+    let plan = (!has_siblings)
+        .then(|| describe_plan(config, file.gateways).map_err(warn).ok())
+        .flatten()
+        .flatten();
+    let partition = has_siblings.then_some(config.venue.partition);
     if as_json {
         let file = &config.file;
         let mut told =
             json!({"ok": true, "file": file, "instruments": instruments, "sessions": sessions});
+        if let Some(partition) = partition {
+            told["partition"] = json!(partition);
+        }
         if !warnings.is_empty() {
             told["warnings"] = json!(warnings);
         }
@@ -76,7 +92,8 @@ fn print_valid(file: &ConfigFile, changes: Option<&[Change]>, as_json: bool) {
         return;
     }
     warnings.iter().for_each(|warning| eprintln!("{}: warning: {warning}", config.file));
-    println!("{}: valid: {instruments} instruments, {sessions} sessions", config.file);
+    let partition = partition.map(|number| format!(" partition {number}:")).unwrap_or_default();
+    println!("{}:{partition} valid: {instruments} instruments, {sessions} sessions", config.file);
     if let Some(plan) = plan {
         println!("CPUs on this host: {plan}");
     }

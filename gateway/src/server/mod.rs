@@ -5,6 +5,8 @@ pub mod monitoring;
 pub mod operator;
 mod simulation;
 pub mod startup;
+#[doc(hidden)]
+pub mod supervisor;
 pub mod threads;
 
 #[doc(hidden)]

@@ -16,6 +16,7 @@ mod fix_rules;
 mod kill;
 mod log_stream;
 mod namespaces;
+mod partitions;
 mod reconfiguration;
 mod replay;
 mod runbook;

@@ -53,6 +53,7 @@ mod config_file;
 mod host;
 mod hours;
 mod index;
+pub mod partitions;
 mod permissions;
 pub mod planning;
 mod reference_data;
@@ -151,7 +152,11 @@ impl Config {
     /// As [`Self::read`]. The built-in demo venue has no file.
     pub fn read_again(&self) -> Result<Self, ConfigError> {
         let host = self.cluster.as_ref().map(|cluster| cluster.name.as_str());
-        Self::read_for(Path::new(&self.file), host)
+        let path = Path::new(&self.file);
+        match partitions::PartitionedFile::read(path)? {
+            Some(file) => file.parse_again(self, host),
+            None => Self::read_for(path, host),
+        }
     }
 
     /// The demo venue.

@@ -6,6 +6,7 @@ mod print;
 
 use crate::cli::end_with_reader;
 use admin::{Caller, Request, Response};
+use config::partitions::{PARTITIONS_MAX, directory_of};
 use sbe_schemas::types::AdminResult;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -24,6 +25,9 @@ pub struct OperateArgs {
     /// Data directory of any running host of the venue.
     #[arg(long, value_name = "DIR", default_value = "portcullis-data")]
     pub(crate) data: PathBuf,
+    /// The partition to administer, if it has its default directory below DIR.
+    #[arg(long, value_name = "NUMBER", default_value = "1", value_parser = clap::value_parser!(u16).range(1..=i64::from(PARTITIONS_MAX)))]
+    pub(crate) partition: u16,
     /// Print the response as JSON.
     #[arg(long)]
     pub(crate) json: bool,
@@ -43,6 +47,7 @@ pub struct OperateArgs {
 /// # Errors
 /// The response cannot be printed.
 pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
+    let args = &OperateArgs { data: directory_of(&args.data, args.partition), ..args.clone() };
     let words: Vec<&str> = match &args.words[..] {
         [line] => line.split_whitespace().collect(),
         words => words.iter().map(String::as_str).collect(),

@@ -23,10 +23,15 @@ impl VenueOutput {
 pub(crate) const FOUNDING: &str =
     "ready to found the cluster with a majority of the following hosts: ";
 
+/// Whether a venue that prints this line has started.
+pub(crate) fn has_started(line: &str) -> bool {
+    line == "ready" || line.starts_with("following ") || line.starts_with(FOUNDING)
+}
+
 /// What a line means for a service manager.
 fn state_after(line: &str) -> Vec<NotifyState<'_>> {
     let mut state = vec![NotifyState::Status(line)];
-    if line == "ready" || line.starts_with("following ") || line.starts_with(FOUNDING) {
+    if has_started(line) {
         state.push(NotifyState::Ready);
     }
     state

@@ -3,6 +3,7 @@
 use super::banner::{Started, announce};
 use super::fix_market_data::{Opened, open_following as open_market_data};
 use super::gateways::{Ends, listen, open_gateways, spawn_gateways, time_stages};
+use super::lock_memory;
 use super::open_feed::{OpenFeed, open_feed};
 use super::placement::pin;
 use super::process::Process;
@@ -10,7 +11,6 @@ use super::replay::Elected;
 use super::replay_service::{Service, open_replay, spawn_service};
 use super::shadow_thread::SnapshotFeed;
 use super::standby::{EdgeEnds, Host, Standby};
-use super::{CHANNEL_INCREMENTAL, CHANNEL_SNAPSHOT, lock_memory};
 use crate::server::administration::Admin;
 use crate::server::config::{Config, Placement};
 use crate::server::monitoring::metrics::Metrics;
@@ -71,7 +71,7 @@ impl Leader {
         let (back_end, on_ring) = (host.transports[0].name(), host.writes_journal());
         let (entry, feed_events) = OrderEntry::open(process, config, &mut host, edge, &admin)?;
         let evicted = entry.gateways.iter().map(Gateway::evicted).collect();
-        let mut feed = Feed::open(config, &admin.reference, feed_events, evicted)?;
+        let mut feed = Feed::open(config, process.channel, &admin.reference, feed_events, evicted)?;
         feed.publisher.lines().only_a = cluster.as_ref().map(|shared| shared.line_b_elsewhere());
         feed.publisher.send_again(engine.partition.recent_events().events(), PACKETS_SENT_AGAIN);
 
@@ -90,7 +90,7 @@ impl Leader {
         };
         let mut monitor = Monitor::new(config, health, feed.unsent, feed.evicted, cluster.clone());
         monitor.look(); // Before the first client.
-        let cycle = SnapshotCycle::new(CHANNEL_SNAPSHOT, config.feed.epoch);
+        let cycle = SnapshotCycle::new(process.channel + 1, config.feed.epoch);
         // Its thread ends the process if it fails.
         let _ = shadow.feed.send(SnapshotFeed {
             cycle,
@@ -249,6 +249,7 @@ struct Feed {
 impl Feed {
     fn open(
         config: &Config,
+        channel: u16,
         reference: &Arc<Reference>,
         events: EventReader<Event>,
         evicted: Vec<Arc<AtomicU64>>,
@@ -264,8 +265,8 @@ impl Feed {
                 evicted.add(opened.evicted());
                 opened
             });
-        let replay = open_replay(config, reference, &mut lines, &mut snapshots)?;
-        let packer = allocations_of(|| Packer::new(CHANNEL_INCREMENTAL, config.feed.epoch))
+        let replay = open_replay(config, channel, reference, &mut lines, &mut snapshots)?;
+        let packer = allocations_of(|| Packer::new(channel, config.feed.epoch))
             .paced(config.feed.pacing_us != 0);
         let publisher = Publisher::new(events, packer, lines, config.feed.heartbeat_ms * 1_000_000);
         Ok(Self { publisher, snapshots, over_fix, replay, sent_by, fallback, unsent, evicted })

@@ -2,7 +2,6 @@
 //! because they are a function of the log.
 
 use crate::server::config::Config;
-use crate::server::startup::CHANNEL_INCREMENTAL;
 use crate::server::startup::open_feed::open_line_b;
 use cluster::venue_log::VenueLog;
 use engine::Partition;
@@ -20,6 +19,7 @@ const HELD_NS_MAX: u64 = 1_000_000_000;
 pub(super) struct LineB {
     line: OutLines,
     elsewhere: Arc<AtomicBool>,
+    channel: u16,
     epoch: u32,
     is_paced: bool,
     /// The end of the window that is held, and since when by this host's clock.
@@ -36,10 +36,11 @@ impl LineB {
     ///
     /// # Errors
     /// The group cannot be sent to.
-    pub(super) fn open(config: &Config, shared: &Shared) -> anyhow::Result<Self> {
+    pub(super) fn open(config: &Config, channel: u16, shared: &Shared) -> anyhow::Result<Self> {
         Ok(Self {
             line: open_line_b(config)?,
             elsewhere: shared.line_b_elsewhere(),
+            channel,
             epoch: config.feed.epoch,
             is_paced: config.feed.pacing_us != 0,
             held: (None, 0),
@@ -65,11 +66,19 @@ impl LineB {
             return;
         }
         let Self {
-            line, packer, next_heartbeat, heartbeat_ns, epoch, is_paced, has_warned, ..
+            line,
+            packer,
+            next_heartbeat,
+            heartbeat_ns,
+            channel,
+            epoch,
+            is_paced,
+            has_warned,
+            ..
         } = self;
         let packer = packer.get_or_insert_with(|| {
             // Others have sent these. The packer learns the next sequence from them.
-            let mut packer = Packer::new(CHANNEL_INCREMENTAL, *epoch).paced(*is_paced);
+            let mut packer = Packer::new(*channel, *epoch).paced(*is_paced);
             events.events().for_each(|event| packer.on_event(event, |_| {}));
             packer
         });

@@ -39,10 +39,6 @@ use standby::Standby;
 use std::io::Write;
 use std::sync::atomic::Ordering;
 
-/// Channel numbers of the feed.
-const CHANNEL_INCREMENTAL: u16 = 1;
-const CHANNEL_SNAPSHOT: u16 = 2;
-
 /// Runs the venue until SIGTERM or SIGINT, then stops it in good order.
 ///
 /// # Errors
@@ -57,7 +53,7 @@ pub fn serve(config: &Config, out: &mut impl Write) -> anyhow::Result<()> {
 /// See [`serve`].
 pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyhow::Result<()> {
     let gateways = config::compat::gateway_count(&config.host);
-    serve_on(config, Start { is_first, gateways, simulated: None }, out)
+    serve_on(config, Start { is_first, gateways, simulated: None, position: 0 }, out)
 }
 
 /// Runs a sandbox's venue on the clock of its driver, until that one has gone.
@@ -65,7 +61,8 @@ pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyh
 /// # Errors
 /// See [`serve`].
 pub(crate) fn serve_simulated(config: &Config, clock: Clock) -> anyhow::Result<()> {
-    let start = Start { is_first: false, gateways: GatewayCount::Set, simulated: Some(clock) };
+    let start =
+        Start { is_first: false, gateways: GatewayCount::Set, simulated: Some(clock), position: 0 };
     serve_on(config, start, &mut std::io::sink())
 }
 
@@ -83,6 +80,8 @@ pub mod internal {
         pub gateways: GatewayCount,
         /// The clock of a sandbox.
         pub simulated: Option<Clock>,
+        /// Among the partitions of one file, from 0. It decides the channels of the feed.
+        pub position: u16,
     }
 
     /// See [`serve`](super::serve).
@@ -95,8 +94,8 @@ pub mod internal {
 }
 
 fn serve_on(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Result<()> {
-    let (Start { is_first, gateways, simulated }, out) = (start, &mut out);
-    let (mut process, loaded) = Process::start(config, gateways)?;
+    let (Start { is_first, gateways, simulated, position }, out) = (start, &mut out);
+    let (mut process, loaded) = Process::start(config, gateways, 2 * position + 1)?;
     let (data, stop) = (process.data.path(), &process.flags.stop);
     let cluster = match cluster::Host::prepare(config, data, is_first, stop, out) {
         Err(error) if stop.load(Ordering::Relaxed) => return Ok(writeln!(out, "{error:#}")?),

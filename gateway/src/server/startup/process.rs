@@ -29,6 +29,8 @@ use sys::threads::thread::spawn;
 pub(super) struct Process {
     pub(super) begun: Instant,
     pub(super) layout: Layout,
+    /// The feed's incremental channel. The snapshot channel has the next number.
+    pub(super) channel: u16,
     pub(super) flags: Arc<Flags>,
     pub(super) health: Arc<Health>,
     /// Monitoring runs from the start, and learns of each later stage through this.
@@ -40,7 +42,11 @@ pub(super) struct Process {
 }
 
 impl Process {
-    pub(super) fn start(config: &Config, gateways: GatewayCount) -> anyhow::Result<(Self, Loaded)> {
+    pub(super) fn start(
+        config: &Config,
+        gateways: GatewayCount,
+        channel: u16,
+    ) -> anyhow::Result<(Self, Loaded)> {
         let begun = Instant::now();
         keep_files_private();
         let layout = Layout::reserve(config, gateways)?;
@@ -70,7 +76,8 @@ impl Process {
             config.unusable_addresses().iter().for_each(|problem| tracing::warn!("{problem}"));
         }
         let (health, known, cold) = Default::default();
-        let mut process = Self { begun, layout, flags, health, known, cold, data, _teardown };
+        let mut process =
+            Self { begun, layout, channel, flags, health, known, cold, data, _teardown };
         process.start_monitoring(config)?;
         Ok((process, loaded))
     }

@@ -85,6 +85,8 @@ fn turn(
 
 /// A host of a cluster that does not lead.
 pub(super) struct Follower<'a> {
+    /// The feed's incremental channel.
+    pub(super) channel: u16,
     pub(super) data: &'a Path,
     pub(super) shared: &'a Arc<Shared>,
     pub(super) stop: &'a AtomicBool,
@@ -106,7 +108,7 @@ impl Follower<'_> {
         out: &mut impl Write,
     ) -> anyhow::Result<Option<Elected>> {
         let mut elected = Elected::default();
-        let mut line_b = LineB::open(config, self.shared)?;
+        let mut line_b = LineB::open(config, self.channel, self.shared)?;
         let (mut known_leader, mut ahead_ns) = (0, 0);
         // It stays awake a little: the sender of a message would pay for waking this processor.
         let mut idle = Idle::new(self.waiting.of_follower());

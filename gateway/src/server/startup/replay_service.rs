@@ -2,7 +2,6 @@
 //! TCP. It reads the feed history and taps on the channels.
 
 use crate::server::config::Config;
-use crate::server::startup::CHANNEL_INCREMENTAL;
 use acceptors::reference::Reference;
 use anyhow::anyhow;
 use feed::channels::{FeedTransport, OutLines};
@@ -46,6 +45,7 @@ pub(super) type Service = FeedService<RealDisk, UnicastPort>;
 /// The address cannot be used.
 pub(super) fn open_replay(
     config: &Config,
+    channel: u16,
     reference: &Arc<Reference>,
     lines: &mut OutLines,
     snapshot_lines: &mut OutLines,
@@ -87,7 +87,7 @@ pub(super) fn open_replay(
         }
     }
     let settings = tcp::Settings {
-        channel: CHANNEL_INCREMENTAL,
+        channel,
         epoch: feed.epoch,
         per_address_max: usize::from(feed.replay_connections_max).div_ceil(2),
         bytes_per_s: u64::from(feed.replay_mib_s) << 20,
@@ -99,10 +99,10 @@ pub(super) fn open_replay(
     packets.set_open(true);
     lines.taps.push(tap_in);
     let (data, now) = (config.host.data.clone(), clock::monotonic_ns());
-    let udp = UdpReplay::new(CHANNEL_INCREMENTAL, feed.epoch, datagrams, RealDisk, &data, now);
+    let udp = UdpReplay::new(channel, feed.epoch, datagrams, RealDisk, &data, now);
     let connections = feed.replay_connections_max;
     let tcp = tcp::TcpReplay::new(settings, transport, connections, RealDisk, data);
-    let supply = Supply::new(CHANNEL_INCREMENTAL, feed.epoch, WINDOW_PACKETS);
+    let supply = Supply::new(channel, feed.epoch, WINDOW_PACKETS);
     let trading_day = reference.trading_day().map_or_else(|| config.trading_day(), Ok)?;
     let views = SubscriberLimits {
         waiting_max: config.limits.orders_max as usize,

@@ -166,7 +166,8 @@ impl Standby {
         }
         pin(placement::follower_core(config, host.placement))?;
         let (data, stop) = (process.data.path(), &flags.stop);
-        let follower = Follower { data, shared, stop, waiting: *waiting, admin };
+        let follower =
+            Follower { channel: process.channel, data, shared, stop, waiting: *waiting, admin };
         let elected = follower.follow(engine, ring, &host.engine_sleeper, config, out)?;
         if elected.is_some() {
             let _ = flags.cluster.set(Arc::clone(shared));

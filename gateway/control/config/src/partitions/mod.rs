@@ -1,0 +1,106 @@
+//! A file with `[[partition]]` tables: one venue on several engine threads (docs/partitions.md).
+//!
+//! Each partition is a process with an ordinary [`Config`]. `overlay.rs` derives its text from the
+//! file, and `conflicts.rs` finds what two partitions would share.
+
+mod conflicts;
+mod demo;
+mod overlay;
+#[cfg(test)]
+mod tests;
+
+use crate::checks::first;
+use crate::{Config, ConfigError, ConfigFile, GatewayCount, text_of};
+pub use demo::demo_with_partitions;
+use std::path::{Path, PathBuf};
+
+/// Most partitions of a venue.
+pub const PARTITIONS_MAX: u16 = 16;
+
+/// The default data directory of a partition, given that of the first.
+pub fn directory_of(data: &Path, number: u16) -> PathBuf {
+    if number == 1 { data.into() } else { data.join(format!("partition-{number}")) }
+}
+
+/// The text of a file that has `[[partition]]` tables.
+#[derive(Clone, Debug)]
+pub struct PartitionedFile {
+    file: String,
+    text: String,
+}
+
+impl PartitionedFile {
+    /// `None`: the text describes a single partition.
+    pub fn of(text: String, file: String) -> Option<Self> {
+        let header = |line: &str| {
+            Some(line.trim_start().strip_prefix("[[")?.split_once("]]")?.0.trim() == "partition")
+        };
+        text.lines().any(|line| header(line) == Some(true)).then_some(Self { file, text })
+    }
+
+    /// The same for a file.
+    ///
+    /// # Errors
+    /// It cannot be read.
+    pub fn read(path: &Path) -> Result<Option<Self>, ConfigError> {
+        text_of(path).map(|(file, text)| Self::of(text, file))
+    }
+
+    /// All partitions, in the order of their numbers. `host` replaces `cluster.name`, and `data` the
+    /// first partition's `host.data`.
+    ///
+    /// # Errors
+    /// The first error in the file.
+    pub fn parse(
+        &self,
+        host: Option<&str>,
+        data: Option<&Path>,
+    ) -> Result<Vec<ConfigFile>, ConfigError> {
+        self.each(data, |text| Config::parse_for(text, &self.file, host)).map_err(first)
+    }
+
+    /// The same with the checks of [`Config::check`].
+    ///
+    /// # Errors
+    /// All errors of the first partition that has any, or all conflicts.
+    pub fn check(&self) -> Result<Vec<ConfigFile>, Vec<ConfigError>> {
+        self.each(None, |text| Config::check_text(text, &self.file))
+    }
+
+    fn each(
+        &self,
+        data: Option<&Path>,
+        parse: impl Fn(&str) -> Result<Config, Vec<ConfigError>>,
+    ) -> Result<Vec<ConfigFile>, Vec<ConfigError>> {
+        let texts = overlay::texts(&self.text, data).map_err(|(key, problem, fix)| {
+            vec![ConfigError { file: self.file.clone(), line: None, key, problem, fix: fix.into() }]
+        })?;
+        let mut all = Vec::new();
+        for (number, text) in (1..).zip(&texts) {
+            // Lines are those of the derived text.
+            let name = |error: ConfigError| ConfigError {
+                line: None,
+                problem: format!("in partition {number}: {}", error.problem),
+                ..error
+            };
+            let config =
+                parse(text).map_err(|errors| Vec::from_iter(errors.into_iter().map(name)))?;
+            all.push(ConfigFile { config, gateways: GatewayCount::of(text) });
+        }
+        let conflicts = conflicts::between(&all);
+        if conflicts.is_empty() { Ok(all) } else { Err(conflicts) }
+    }
+
+    /// The current configuration of the partition that runs with `config`.
+    pub(crate) fn parse_again(
+        &self,
+        config: &Config,
+        host: Option<&str>,
+    ) -> Result<Config, ConfigError> {
+        let mut all = self.parse(host, None)?.into_iter().map(|file| file.config);
+        let number = config.venue.partition;
+        all.find(|other| other.venue.partition == number).ok_or_else(|| {
+            config.error("partition", format!("partition {number} is gone"), "restore its table")
+        })
+    }
+}

@@ -1,0 +1,175 @@
+//! `portcullis serve` for a venue of several partitions: runs one process for each.
+//!
+//! The supervisor has no state. It restarts a partition that ends, and prefixes their output. A
+//! partition cannot be a thread: a deposed leader restarts its whole process.
+
+mod cores;
+
+use crate::server::config::Config;
+use crate::server::monitoring::systemd::has_started;
+use anyhow::{Context, bail, ensure};
+use cores::Mask;
+pub use cores::pin_to_own_cores;
+use rustix::process::{Pid, Signal, getppid, kill_process, set_parent_process_death_signal};
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Child, Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Sender, channel};
+use std::time::{Duration, Instant};
+
+/// How often signals and the partitions' processes are checked.
+const POLL: Duration = Duration::from_millis(20);
+/// The delay of a restart doubles between these while a partition ends before it has started.
+const DELAY_MIN: Duration = Duration::from_millis(100);
+const DELAY_MAX: Duration = Duration::from_secs(10);
+
+/// A line of the standard output of the partition at this position.
+type Line = (usize, String);
+
+struct Partition {
+    at: usize,
+    mask: Mask,
+    process: Option<Child>,
+    start_at: Instant,
+    delay: Duration,
+    /// Whether any of its processes has started.
+    has_started: bool,
+}
+
+/// Runs the partitions until SIGTERM or SIGINT. Each is this program with its current arguments and
+/// `--only`. `is_demo`: they divide the cores and pin their threads.
+///
+/// # Errors
+/// A partition cannot start at first, or does not stop in good order. All others are stopped.
+pub fn supervise(configs: &[Config], is_demo: bool, out: &mut impl Write) -> anyhow::Result<()> {
+    let stop = Arc::new(AtomicBool::new(false));
+    for signal in [signal_hook::consts::SIGTERM, signal_hook::consts::SIGINT] {
+        signal_hook::flag::register(signal, Arc::clone(&stop)).context("cannot catch signals")?;
+    }
+    let masks = cores::masks(configs, is_demo)?.into_iter().enumerate();
+    let mut partitions: Vec<_> = masks.map(Partition::new).collect();
+    let (sender, lines) = channel();
+    let (mut is_ready, mut next_ping) = (false, Instant::now());
+    let mut result = Ok(());
+    while result.is_ok() && !stop.load(Ordering::Relaxed) {
+        result =
+            partitions.iter_mut().try_for_each(|partition| partition.keep_running(&sender, &stop));
+        if let Ok((at, line)) = lines.recv_timeout(POLL) {
+            writeln!(out, "partition {}: {line}", at + 1)?;
+            if has_started(&line) {
+                (partitions[at].has_started, partitions[at].delay) = (true, DELAY_MIN);
+            }
+        }
+        if Instant::now() >= next_ping {
+            next_ping = Instant::now() + Duration::from_secs(1);
+            // Does nothing without systemd.
+            let _ = sd_notify::notify(&[sd_notify::NotifyState::Watchdog]);
+        }
+        if !is_ready && partitions.iter().all(|partition| partition.has_started) {
+            is_ready = true;
+            writeln!(out, "ready")?;
+        }
+    }
+    let stopped = stop_all(partitions);
+    drop(sender);
+    for (at, line) in lines {
+        writeln!(out, "partition {}: {line}", at + 1)?;
+    }
+    result.and(stopped)
+}
+
+/// Makes this partition stop when its supervisor ends, however that happens.
+///
+/// # Errors
+/// It has ended already.
+pub fn stop_with(supervisor: i32) -> anyhow::Result<()> {
+    set_parent_process_death_signal(Some(Signal::TERM)).context("cannot follow the supervisor")?;
+    ensure!(getppid() == Pid::from_raw(supervisor), "the supervisor has ended");
+    Ok(())
+}
+
+impl Partition {
+    fn new((at, mask): (usize, Mask)) -> Self {
+        Self {
+            at,
+            mask,
+            process: None,
+            start_at: Instant::now(),
+            delay: DELAY_MIN,
+            has_started: false,
+        }
+    }
+
+    fn keep_running(&mut self, lines: &Sender<Line>, stop: &AtomicBool) -> anyhow::Result<()> {
+        let number = self.at + 1;
+        let Some(process) = &mut self.process else {
+            if Instant::now() >= self.start_at {
+                self.process = Some(
+                    self.spawn(lines).with_context(|| format!("cannot run partition {number}"))?,
+                );
+            }
+            return Ok(());
+        };
+        // Ctrl-C also reaches the partitions directly.
+        let Some(status) = process.try_wait()?.filter(|_| !stop.load(Ordering::Relaxed)) else {
+            return Ok(());
+        };
+        self.process = None;
+        if !self.has_started {
+            bail!("partition {number} did not start ({status})");
+        }
+        tracing::warn!(
+            "partition {number} has ended ({status}); restarting it in {:?}",
+            self.delay
+        );
+        (self.start_at, self.delay) = (Instant::now() + self.delay, DELAY_MAX.min(2 * self.delay));
+        Ok(())
+    }
+
+    /// Only the main thread may call this: a partition stops when the thread that started it ends.
+    fn spawn(&self, lines: &Sender<Line>) -> anyhow::Result<Child> {
+        // An upgrade may have replaced the file of the running program.
+        let program = std::env::current_exe().ok().filter(|path| path.exists());
+        let mut command = Command::new(program.unwrap_or_else(|| "/proc/self/exe".into()));
+        command.args(std::env::args_os().skip(1)).arg(format!("--only={}", self.at + 1));
+        command
+            .arg(format!("--supervisor={}", std::process::id()))
+            .args(self.mask.pins.then_some("--pin"));
+        command
+            .env_remove("NOTIFY_SOCKET")
+            .env_remove("WATCHDOG_USEC")
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped());
+        let mut process = self.mask.apply_during(|| command.spawn())?;
+        let (at, lines, output) =
+            (self.at, lines.clone(), process.stdout.take().context("no pipe")?);
+        let _ = sys::threads::thread::spawn("output", move || {
+            for line in BufReader::new(output).split(b'\n').map_while(Result::ok) {
+                let _ = lines.send((at, String::from_utf8_lossy(&line).into_owned()));
+            }
+        });
+        Ok(process)
+    }
+}
+
+fn stop_all(partitions: Vec<Partition>) -> anyhow::Result<()> {
+    let mut running = Vec::new();
+    for Partition { at, process, has_started, .. } in partitions {
+        let Some(mut process) = process else { continue };
+        if process.try_wait()?.is_none() {
+            kill_process(Pid::from_child(&process), Signal::TERM)?;
+        }
+        running.push((at + 1, has_started, process));
+    }
+    let mut failures = Vec::new();
+    for (number, has_started, mut process) in running {
+        let status = process.wait()?;
+        // One that is still starting may not catch signals yet.
+        if has_started && !status.success() {
+            failures.push(format!("partition {number} did not stop in good order ({status})"));
+        }
+    }
+    ensure!(failures.is_empty(), "{}", failures.join("; "));
+    Ok(())
+}

@@ -1,0 +1,131 @@
+//! A venue of two partitions from one file: real processes under their supervisor.
+
+use serde_json::json;
+use std::path::Path;
+use testkit::internal::{MIO, Setup, command};
+use testkit::{FixClient, Listener, Venue, free_address, program, wait_until};
+
+/// The second partition, which has ACME.
+struct Second {
+    address: String,
+    /// Lines A and B, and the snapshots.
+    groups: [String; 3],
+    /// Reserves the groups.
+    _owner: Venue,
+}
+
+/// A venue that has not started, and the FIX address of its first partition.
+fn prepare() -> (Venue, String, Second) {
+    let (first, address, _owner) =
+        (free_address().to_string(), free_address().to_string(), Setup::on(MIO).prepare());
+    let groups = [0, 1, 2].map(|line| _owner.group(line).to_string());
+    let venue = Setup::on(MIO).set("fix.listen", &first).set("feed.snapshot_ms", 50).prepare();
+    let [a, b, snapshot] = &groups;
+    let mut file: toml::Table =
+        std::fs::read_to_string(venue.config_file()).unwrap().parse().unwrap();
+    file["instrument"][2].as_table_mut().unwrap().insert("partition".into(), 2.into());
+    let second = format!(
+        "number = 2\nfix.listen = '{address}'\nfeed = {{ a = '{a}', b = '{b}', snapshot = '{snapshot}' }}"
+    );
+    std::fs::write(venue.config_file(), format!("{file}\n[[partition]]\n{second}\n")).unwrap();
+    (venue, first, Second { address, groups, _owner })
+}
+
+/// The process id of each running partition, in the order of their start.
+fn children(venue: &Venue) -> Vec<u32> {
+    let is_child = |pid: &u32| {
+        let status = std::fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
+        status.contains(&format!("\nPPid:\t{}\n", venue.pid()))
+    };
+    let pids = std::fs::read_dir("/proc")
+        .unwrap()
+        .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
+    pids.filter(is_child).collect()
+}
+
+fn is_running(pid: u32) -> bool {
+    std::fs::read_to_string(format!("/proc/{pid}/status"))
+        .is_ok_and(|status| !status.contains("State:\tZ"))
+}
+
+fn is_partition(pid: u32, number: u32) -> bool {
+    std::fs::read_to_string(format!("/proc/{pid}/cmdline"))
+        .unwrap()
+        .contains(&format!("--only={number}\0"))
+}
+
+fn log_on(address: &str) -> FixClient {
+    let mut client = FixClient::connect(address, "CLIENT1");
+    client.log_on_with("141=Y|");
+    client
+}
+
+fn bid(client: &mut FixClient, name: &str, symbol: &str, expected: &str) {
+    client.send("D", &format!("11={name}|55={symbol}|54=1|60=NOW|38=1|40=2|44=10|59=1|"));
+    client.expect(&format!("35=8 11={name} {expected}"));
+}
+
+#[test]
+fn each_partition_trades_its_instruments_and_comes_back_alone() {
+    let (mut venue, first, second) = prepare();
+    assert!(venue.run("check venue.toml").status.success());
+    venue.launch();
+    let [a, b, snapshot] = &second.groups;
+    let mut feed = Listener::start(command(program()).args([
+        "listen",
+        "--json",
+        "--print",
+        "--a",
+        a,
+        "--b",
+        b,
+        "--snapshot",
+        snapshot,
+    ]));
+    feed.wait_until_live("ACME");
+    let (mut one, mut two) = (log_on(&first), log_on(&second.address));
+    bid(&mut one, "a", "BTC-USD", "150=0");
+    bid(&mut one, "b", "ACME", "150=8 103=1");
+    bid(&mut two, "c", "ACME", "150=0");
+    feed.wait_for("the order", |line| line["type"] == "OrderAdd");
+    assert!(!feed.has(|line| line["symbol"] == "BTC-USD"));
+    let balances = |partition| {
+        venue.operate_ok(&format!("--partition {partition} show balances 1/CLIENT1"))["rows"]
+            .to_string()
+    };
+    assert!(balances(1).contains("100000000") && !balances(2).contains("100000000"));
+
+    let pid = children(&venue).into_iter().find(|pid| is_partition(*pid, 2)).unwrap();
+    let pid = rustix::process::Pid::from_raw(pid as i32).unwrap();
+    rustix::process::kill_process(pid, rustix::process::Signal::KILL).unwrap();
+    two.read_until_end();
+    bid(&mut one, "d", "BTC-USD", "150=0");
+    wait_until("partition 2 is back", || {
+        venue.operate("--partition 2 phase ACME continuous")["ok"] == true
+    });
+    assert_eq!(venue.operate_ok("--partition 2 cancel everyone")["affected"], json!(1));
+    venue.operate_ok("--partition 2 add-instruments");
+    drop(one);
+    venue.stop();
+    assert!(Path::new(&venue.data()).join("partition-2/journal").is_dir());
+}
+
+#[test]
+fn no_partition_outlives_its_supervisor() {
+    let (mut venue, _, _second) = prepare();
+    venue.launch();
+    let partitions = children(&venue);
+    assert_eq!(partitions.len(), 2);
+    venue.kill_9();
+    wait_until("both have stopped", || !partitions.iter().any(|pid| is_running(*pid)));
+}
+
+#[test]
+fn a_partition_that_cannot_start_stops_the_venue() {
+    let (mut venue, _, second) = prepare();
+    let _taken = std::net::TcpListener::bind(&second.address).unwrap();
+    venue.spawn();
+    assert!(!venue.await_ready());
+    assert_eq!(venue.wait_for_exit(), Some(1));
+    assert!(venue.stderr().contains("partition 2 did not start"), "{}", venue.stderr());
+}
