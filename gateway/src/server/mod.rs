@@ -5,12 +5,17 @@ pub mod monitoring;
 pub mod operator;
 mod simulation;
 pub mod startup;
-#[doc(hidden)]
-pub mod supervisor;
+mod supervisor;
 pub mod threads;
 
 #[doc(hidden)]
 pub use startup::{fix_market_data, open_feed};
+
+/// For the `portcullis` program. Not supported.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::supervisor::{pin_to_own_cores, stop_with, supervise};
+}
 
 /// The configuration: this host, and the exchange's reference data.
 pub mod config {

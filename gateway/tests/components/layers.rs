@@ -133,10 +133,10 @@ fn market_data_over_fix_is_given_what_it_knows() {
         "f64",
     ];
     must_not_say("gateway/protocols/acceptors/src/fix_market_data", &[], &words);
-    // The statistics of the day come from the feed history.
+    // The statistics of the day, and what the tap has dropped, come from the feed history.
     must_not_say(
         "gateway/protocols/acceptors/src/fix_market_data",
-        &["statistics.rs"],
+        &["statistics.rs", "gaps.rs"],
         &["storage::"],
     );
 }

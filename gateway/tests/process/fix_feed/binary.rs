@@ -78,7 +78,7 @@ fn enter_many(venue: &Venue, comp_id: &str, side: u8, count: usize) {
 
 /// Returns the number of trades that a subscriber of an auction gets in updates.
 fn trades_of_an_auction(count: usize, pause: bool) -> usize {
-    let setup = setup(MIO_SPLIT).set("limits.orders_max", 2 * count + 100);
+    let setup = setup(MIO_SPLIT).set("limits.orders_max", 3 * count);
     let venue = setup.set("fix.rate_soft", 100_000_000).set("fix.rate_hard", 100_000_000).start();
     venue.operate_ok("phase ACME opening-auction");
     enter_many(&venue, "CLIENT1", 1, count);
@@ -91,7 +91,11 @@ fn trades_of_an_auction(count: usize, pause: bool) -> usize {
         std::thread::sleep(Duration::from_millis(300));
     }
     let updates = data.collect_until("35=X 286=1");
-    updates.iter().map(|update| update.to_string().matches("|269=2|").count()).sum()
+    updates
+        .iter()
+        .filter(|update| update.has("35=X"))
+        .map(|update| update.to_string().matches("|269=2|").count())
+        .sum()
 }
 
 #[test]

@@ -167,7 +167,9 @@ fn an_address_that_connects_without_end_loses_only_its_own_connections() {
 #[ignore = "full tier: a race with the password checks"]
 fn guessing_passwords_delays_only_the_address_that_guesses() {
     const GUESSES: usize = 60;
-    let venue = Setup::on(URING).start();
+    let slow_hash = "session[CLIENT2].password_hash";
+    let venue =
+        Setup::on(URING).set(slow_hash, testkit::internal::Config::demo().text(slow_hash)).start();
     let logon = Route::new("CLIENT2", "PORTCULLIS");
     let logon = logon.message("A", 1, now_ns(), "98=0|108=30|553=CLIENT2|554=guess|");
     let guess = |_| {

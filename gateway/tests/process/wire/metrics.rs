@@ -37,6 +37,8 @@ fn trade_and_scrape() -> (Venue, String) {
     let response = http::get(&ready, "/ready");
     assert_eq!((response.status, response.body.as_str()), (200, "ready\n"));
     assert_eq!(http::get(&ready, "/live").body, "live\n");
+    // The gateway forgets its shapes when the admin service has read the new log, which this awaits.
+    venue.operate_ok("--dry-run set instrument ACME indicative_ms=500");
     let (mut a, mut b) = (venue.log_on("CLIENT1"), venue.log_on("CLIENT2"));
     a.order("a1", "1", "10", "5");
     a.expect("35=8 150=0");

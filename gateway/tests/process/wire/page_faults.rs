@@ -47,7 +47,10 @@ fn enter(venue: &Venue, client: &mut FixClient, bursts: std::ops::Range<usize>) 
 #[test]
 #[ignore = "full tier: a long load"]
 fn the_hot_thread_takes_no_page_faults_while_the_book_grows() {
-    let venue = super::unthrottled(URING).start();
+    let venue = super::unthrottled(URING)
+        .set("limits.orders_max", 1_000_000)
+        .remove("host.segment_kib")
+        .start();
     let mut client = venue.log_on("CLIENT1");
     enter(&venue, &mut client, 0..1);
     let before = faults(&venue);

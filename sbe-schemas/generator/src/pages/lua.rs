@@ -43,17 +43,7 @@ fn one(out: &mut String, schema: &Schema, message: &Message) {
     if let Some(Shape::Composite { fields }) = head.map(|def| &def.shape) {
         fields.iter().for_each(|field| row(out, field, 0, &field.name));
     }
-    for field in &level.fields {
-        let at = usize::from(level.head_length);
-        match &field.def.shape {
-            Shape::Composite { fields }
-                if fields.iter().filter(|f| !f.is_constant()).count() > 1 =>
-            {
-                fields.iter().for_each(|part| row(out, part, at + field.offset, &part.name));
-            }
-            _ => row(out, field, at, &field.name),
-        }
-    }
+    level.fields.iter().for_each(|field| rows(out, field, level.head_length.into()));
     line!(out, "    }}, groups = {{");
     for Group { name, widths: (length, count), level, .. } in &level.groups {
         line!(
@@ -65,6 +55,16 @@ fn one(out: &mut String, schema: &Schema, message: &Message) {
         line!(out, "      }} }},");
     }
     line!(out, "    }} }},");
+}
+
+/// A row for the field, or for each of its parts.
+fn rows(out: &mut String, field: &Field, from: usize) {
+    match &field.def.shape {
+        Shape::Composite { fields } if fields.iter().filter(|f| !f.is_constant()).count() > 1 => {
+            fields.iter().for_each(|part| rows(out, part, from + field.offset));
+        }
+        _ => row(out, field, from, &field.name),
+    }
 }
 
 fn row(out: &mut String, field: &Field, from: usize, name: &str) {

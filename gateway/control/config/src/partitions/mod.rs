@@ -77,12 +77,7 @@ impl PartitionedFile {
         })?;
         let mut all = Vec::new();
         for (number, text) in (1..).zip(&texts) {
-            // Lines are those of the derived text.
-            let name = |error: ConfigError| ConfigError {
-                line: None,
-                problem: format!("in partition {number}: {}", error.problem),
-                ..error
-            };
+            let name = |error| in_partition(error, number);
             let config =
                 parse(text).map_err(|errors| Vec::from_iter(errors.into_iter().map(name)))?;
             all.push(ConfigFile { config, gateways: GatewayCount::of(text) });
@@ -102,5 +97,17 @@ impl PartitionedFile {
         all.find(|other| other.venue.partition == number).ok_or_else(|| {
             config.error("partition", format!("partition {number} is gone"), "restore its table")
         })
+    }
+}
+
+/// Names the partition instead of the line, which is one of its derived text.
+fn in_partition(error: ConfigError, number: u16) -> ConfigError {
+    let quoted = error.key.strip_prefix("line ").and_then(|rest| rest.split_once(": "));
+    let key = quoted.map_or(error.key.as_str(), |(_, words)| words).to_owned();
+    ConfigError {
+        line: None,
+        key,
+        problem: format!("in partition {number}: {}", error.problem),
+        ..error
     }
 }

@@ -48,7 +48,8 @@ pub(super) fn texts(text: &str, data: Option<&Path>) -> Result<Vec<String>, Mist
         merge(&mut own, overlay);
         all.push(own);
     }
-    let addresses: Vec<_> = all.iter().map(|own| get(own, "fix", "listen").cloned()).collect();
+    let addresses: Vec<_> =
+        all.iter().map(|own| get(own, "fix", "listen").filter(|it| it.is_str()).cloned()).collect();
     for (at, own) in all.iter_mut().enumerate() {
         let foreign = keep_own_instruments(own, homes.iter().map(|home| *home == at));
         declare_assets(own, &foreign);

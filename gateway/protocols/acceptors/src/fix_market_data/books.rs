@@ -216,9 +216,13 @@ impl Books {
                 instrument.take_over(subscriber.instrument(*number));
             }
         }
-        if line == Line::Snapshot && ends_a_cycle(packet) {
+        if line == Line::Snapshot
+            && let Some(instruments) = end_of_cycle(packet)
+        {
             self.cycles += 1;
-            let all_live = self.listed.values().all(Listed::is_live);
+            // The tap may have opened within the last book of the cycle.
+            let all_live =
+                self.listed.len() >= instruments && self.listed.values().all(Listed::is_live);
             self.is_complete |= all_live || self.cycles >= CYCLES_ENOUGH;
         }
     }
@@ -680,12 +684,14 @@ fn is_another_book(event: &FeedEvent<'_>) -> bool {
     }
 }
 
-/// Whether the packet ends a snapshot cycle.
-fn ends_a_cycle(packet: &[u8]) -> bool {
-    let Ok(packet) = marketdata::packet::Packet::parse(packet) else { return false };
-    let ends =
-        |bytes: &[u8]| md::SnapshotEnd::decode(bytes).is_ok_and(|(end, ..)| end.last_of_cycle == 1);
-    packet.messages().any(ends)
+/// The number of instruments, if the packet ends a snapshot cycle.
+fn end_of_cycle(packet: &[u8]) -> Option<usize> {
+    let packet = marketdata::packet::Packet::parse(packet).ok()?;
+    let (end, ..) = packet
+        .messages()
+        .flat_map(md::SnapshotEnd::decode)
+        .find(|(end, ..)| end.last_of_cycle == 1)?;
+    Some(end.instrument.get() as usize)
 }
 
 /// Rank of a price: lower is better, on both sides.

@@ -1,7 +1,7 @@
 //! A batch with more rows than one write holds: bounded memory, and still all or nothing.
 
-use crate::load::{crossed_auction, peak_rss_mib, set_phase};
-use crate::recorder::{Recorder, venue};
+use crate::load::{crossed_auction, peak_rss_mib, set_phase, setup};
+use crate::recorder::Recorder;
 use testkit::internal::Transport;
 use testkit::wait_until;
 
@@ -15,7 +15,7 @@ pub fn check_uncross(
     ask: impl Fn(&Recorder, &str) -> Option<i64>,
     written: impl Fn(&Recorder) -> i64,
 ) {
-    let venue = venue(transport);
+    let venue = setup(transport).set("limits.orders_max", 3 * TRADES).start();
     let mut recorder = Recorder::new(&venue, store);
     recorder.start();
     let _members = crossed_auction(&venue, TRADES as usize);

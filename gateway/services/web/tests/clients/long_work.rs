@@ -3,7 +3,7 @@
 use crate::load::{crossed_auction, peak_rss_mib, rest_orders, set_phase};
 use crate::recorded::Recorded;
 use crate::socket::{next, subscribe};
-use crate::web::{Web, venue};
+use crate::web::{Web, setup, venue};
 use records::facts::tables::ORDERS;
 use records::history::History;
 use serde_json::json;
@@ -62,7 +62,7 @@ fn a_sweep_that_is_published_in_parts_is_one_aggregate_trade() {
 #[test]
 #[ignore = "full tier: 60 000 orders"]
 fn a_large_uncross_is_applied_atomically_in_bounded_memory() {
-    let venue = venue(URING);
+    let venue = setup(URING).set("limits.orders_max", 100_000).start();
     let web = Web::start(&venue);
     let _members = crossed_auction(&venue, 30_000);
     wait_for_order(&web, "CLIENT2", "o30000");
