@@ -4,6 +4,7 @@ use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
 use crate::state::backlog::Work;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::market::recap::Recap;
 use crate::state::saved_messages::{load_message, save_message};
 use crate::state::tasks::{Listing, QuoteCancel};
 use sbe_schemas::journal::FormerSymbol;
@@ -30,7 +31,9 @@ impl Engine {
     }
 
     pub(crate) fn save_market_history(&self, w: &mut Writer<'_>) {
-        self.recaps.iter().for_each(|recap| save_message(w, recap.0.as_bytes()));
+        for at in 0..self.instruments.len() {
+            save_message(w, self.recap(at).unwrap_or(Recap::EMPTY).0.as_bytes());
+        }
         w.count(self.former_symbols.len());
         self.former_symbols.iter().for_each(|former| save_message(w, former.as_bytes()));
     }

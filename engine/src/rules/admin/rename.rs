@@ -3,12 +3,12 @@
 //! FIX clients know an order by its symbol. So their open orders are restated with the new one, and
 //! the former symbol is kept: for their cancels, and for resends of earlier reports.
 
-use crate::limits::SCAN_MAX;
 use crate::log::event::CONTROL;
 use crate::log::output::Output;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
+use crate::state::orders::table::Order;
 use crate::state::tasks::Sweep;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, RestateCauseCode};
@@ -41,29 +41,30 @@ impl Engine {
             };
             self.former_symbols.push(former);
             self.emit(CONTROL, &former, sink);
-            self.tasks_mut().sweep = Some(Sweep::Renamed(at, 0));
+            self.tasks_mut().sweep = self.first_fix_order(at, 0).map(Sweep::Renamed);
         }
         self.announce_instrument(at, sink);
         Ok(())
     }
 
-    /// Checks a bounded number of slots, and restates the first order of this instrument.
+    /// Restates this order, and finds the next one of its instrument.
     #[cold]
-    pub(crate) fn restate_next_renamed(
-        &mut self,
-        at: InstrumentIndex,
-        from: u32,
-        sink: &mut Output<'_>,
-    ) {
-        let used = self.books.used_slots();
-        let end = used.min(from + SCAN_MAX);
-        let found = (from..end)
-            .map(Slot)
-            .find(|slot| self.books.lives(*slot) && self.orders.get(*slot).instrument == at);
-        let next = found.map_or(end, |slot| slot.0 + 1);
-        self.tasks_mut().sweep = (next < used).then_some(Sweep::Renamed(at, next));
-        if let Some(slot) = found {
-            self.report_renamed(slot, sink);
+    pub(crate) fn restate_renamed(&mut self, slot: Slot, sink: &mut Output<'_>) {
+        let Order { instrument, owner, .. } = *self.orders.get(slot);
+        let next = self.order_after(slot, Some(instrument));
+        self.tasks_mut().sweep =
+            next.or_else(|| self.first_fix_order(instrument, owner + 1)).map(Sweep::Renamed);
+        self.report_renamed(slot, sink);
+    }
+
+    /// The first order in an instrument of a FIX session, from this owner on.
+    fn first_fix_order(&mut self, at: InstrumentIndex, mut from: u32) -> Option<Slot> {
+        loop {
+            let owner = self.lookups.orders.owner_from(at, from)?;
+            if !self.is_binary(self.owners.get(owner).session) {
+                return self.lookups.orders.first(owner, at);
+            }
+            from = owner + 1;
         }
     }
 

@@ -77,6 +77,7 @@ impl Engine {
         for slot in &all {
             self.risk.release(&self.exposure_of(self.orders.get(*slot)));
         }
+        self.complete_recap(at);
         self.instruments[at] = steps.to;
         let lots = |lots| steps.qty(lots);
         self.risk.restep(at.0, &money_of(define), steps.to.ticks_below, lots);

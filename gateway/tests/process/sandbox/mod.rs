@@ -39,7 +39,8 @@ fn sandboxes_are_small_share_nothing_and_leave_nothing() {
 #[ignore = "full tier: a long load"]
 fn a_new_log_is_small_and_grows_without_losing_an_order() {
     for durability in ["disk", "process"] {
-        let mut venue = Setup::on(URING).remove("host.segment_kib").set("host.durability", durability).start();
+        let mut venue =
+            Setup::on(URING).remove("host.segment_kib").set("host.durability", durability).start();
         let journal = venue.data().join("journal");
         assert!(disk_bytes(&journal) < 9 << 20, "{}", disk_bytes(&journal));
         let mut client = venue.log_on("CLIENT1");

@@ -339,7 +339,8 @@ fn a_hundred_thousand_orders_are_cancelled_at_once_through_64_slots() {
 }
 
 fn cancel_through_64_slots(on: Transport, orders: u64) {
-    let venue = unthrottled(on).set("limits.event_slots", 64).set("limits.orders_max", 2 * orders).start();
+    let venue =
+        unthrottled(on).set("limits.event_slots", 64).set("limits.orders_max", 2 * orders).start();
     let mut many = venue.connect("CLIENT1");
     many.log_on_with("8013=Y|");
     let mut bytes = Vec::new();

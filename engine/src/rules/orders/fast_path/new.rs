@@ -31,6 +31,30 @@ impl Engine {
         prepared: &Prepared<'_>,
         sink: &mut Output<'_>,
     ) -> Option<()> {
+        match new.price.get() {
+            Some(_) => self.enter::<false>(new, prepared, sink),
+            None => self.enter_market_order(new, prepared, sink),
+        }
+    }
+
+    /// A copy of its own, so that limit orders do not pay for its checks.
+    #[inline(never)]
+    fn enter_market_order(
+        &mut self,
+        new: &j::NewOrder,
+        prepared: &Prepared<'_>,
+        sink: &mut Output<'_>,
+    ) -> Option<()> {
+        self.enter::<true>(new, prepared, sink)
+    }
+
+    #[inline(always)]
+    fn enter<const IS_MARKET: bool>(
+        &mut self,
+        new: &j::NewOrder,
+        prepared: &Prepared<'_>,
+        sink: &mut Output<'_>,
+    ) -> Option<()> {
         // 1. Check.
         let at = sender(&new.head);
         let session = self.sessions.get(at.place())?;
@@ -48,7 +72,7 @@ impl Engine {
         };
         let instrument = InstrumentIndex(new.instrument.get().wrapping_sub(1));
         let i = self.instruments.get(instrument.place())?;
-        let placement = placement(&self.books, instrument, i, new)?;
+        let placement = placement::<IS_MARKET>(&self.books, instrument, i, new)?;
         let Placement { side, ord_type, time_in_force, conditions, price, lots, .. } = placement;
         let is_admissible = (!has_special_checks(session, i, conditions)
             || self.passes_special_checks(at, &{ placement }))
@@ -59,9 +83,9 @@ impl Engine {
         }
         let account = self.owners.get(owner_index).account;
         let exposure = self.risk.new_exposure(account, instrument.0, side, price, lots);
-        if (ord_type, side) == (OrdType::Market, Side::Buy) {
-            let counted = self.count_market_buy(at, new, &{ exposure })?;
-            self.risk.enter_market_buy(&{ exposure }, counted).then_some(())?;
+        if IS_MARKET && side == Side::Buy {
+            let counted = self.count_market_buy(at, new, &exposure)?;
+            self.risk.enter_market_buy(&exposure, counted).then_some(())?;
         } else {
             self.risk.enter_plain(None, &exposure).then_some(())?;
         }
@@ -169,7 +193,7 @@ impl Engine {
 }
 
 #[inline(always)]
-fn placement(
+fn placement<const IS_MARKET: bool>(
     books: &Books,
     instrument: InstrumentIndex,
     i: &Instrument,
@@ -180,10 +204,10 @@ fn placement(
     let (time_in_force, side) = (new.time_in_force.known().filter(is_plain)?, new.side.known()?);
     let lots = tradable_lots(i, new.order_qty.get())?;
     let (ord_type, price) = match new.price.get() {
-        Some(price) if new.ord_type == OrdType::Limit.into() => {
+        Some(price) if !IS_MARKET && new.ord_type == OrdType::Limit.into() => {
             (OrdType::Limit, limit_price(i, price)?)
         }
-        None if new.ord_type == OrdType::Market.into() => {
+        None if IS_MARKET && new.ord_type == OrdType::Market.into() => {
             let best = books.best_of(instrument.0, opposite(side));
             (OrdType::Market, TickPrice(i.protected(side, best)))
         }

@@ -19,14 +19,15 @@ use crate::state::book::{Kind, Left, Match, NextMatch, Taker};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::instrument::NOT_TRADED;
+use crate::state::market::recap::NewestTrade;
 use crate::state::orders::table::Order;
 use crate::state::risk::exposure::Role;
 pub(crate) use crate::state::tasks::{Summary, Working};
 use crate::state::units::{Lots, TickPrice, Ticks};
 use enough::Shortfall;
 use sbe_schemas::types::{
-    BandAction, CancelCause, Conditions, Decimal8, FeedFlags, OrdStatus, Phase, PhaseReason,
-    RestateCause, SelfTrade, Side, TimeInForce,
+    BandAction, CancelCause, Conditions, FeedFlags, OrdStatus, Phase, PhaseReason, RestateCause,
+    SelfTrade, Side, TimeInForce,
 };
 use std::ops::ControlFlow;
 
@@ -250,8 +251,7 @@ impl Engine {
         let has_quote = maker.order.is_quote | taker.order.is_quote;
         let i = &mut self.instruments[instrument];
         i.note_trade(ticks);
-        let [last_px, last_qty] = [i.price(ticks), i.qty(lots)].map(Decimal8::new);
-        self.recaps[instrument.place()].on_trade(self.trade_id, last_px, last_qty, self.now);
+        i.newest_trade = NewestTrade { id: self.trade_id, lots, time: self.now };
 
         let (price, qty) = (TickPrice(ticks), Lots(lots));
         let (maker_fee, taker_fee) = match taker_side {

@@ -69,7 +69,7 @@ fn write_one<const TEMPLATE_ID: u16>(
 ) -> Option<usize> {
     let r = &Report::of::<TEMPLATE_ID>(event, details)?;
     if directory.former_symbols.may_apply_to(event.head.seq.get()) {
-        return None;
+        return decline();
     }
     let mut cursor = Cursor::begin(version, buffer)?;
     let c = &mut cursor;
@@ -110,6 +110,12 @@ fn write_one<const TEMPLATE_ID: u16>(
         Fix50Sp2 => fix50_fields(c, r, max_floor, trade_id),
     }
     cursor.finish(version)
+}
+
+/// Without `cold`, the compiler takes the rest of the caller for rare, and inlines less of it.
+#[cold]
+fn decline() -> Option<usize> {
+    None
 }
 
 /// Returns the time at which the report was first sent.
