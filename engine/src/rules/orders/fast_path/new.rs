@@ -83,11 +83,13 @@ impl Engine {
         }
         let account = self.owners.get(owner_index).account;
         let exposure = self.risk.new_exposure(account, instrument.0, side, price, lots);
-        if IS_MARKET && side == Side::Buy {
-            let counted = self.count_market_buy(at, new, &exposure)?;
-            self.risk.enter_market_buy(&exposure, counted).then_some(())?;
-        } else {
-            self.risk.enter_plain(None, &exposure).then_some(())?;
+        // A market buy counts at a price up to its limit. Unless that can be negative, passing at the
+        // limit saves the walk through the book.
+        let is_market_buy = IS_MARKET && side == Side::Buy;
+        if is_market_buy && i.ticks_below != 0 || !self.risk.enter_plain(None, &exposure) {
+            is_market_buy.then_some(())?;
+            let counted = self.count_market_buy(at, new, &{ exposure })?;
+            self.risk.enter_market_buy(&{ exposure }, counted).then_some(())?;
         }
 
         // 2. Store.
