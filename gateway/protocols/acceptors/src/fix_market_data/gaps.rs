@@ -17,8 +17,11 @@ const PIECE_MESSAGES: u64 = 1024;
 const PIECE_PACKETS: usize = 64;
 /// A longer gap is left to a snapshot.
 const GAP_MESSAGES_MAX: u64 = 1 << 26;
-/// How long the history may stand still before the gap is left to a snapshot.
-const TIMEOUT_NS: u64 = 5_000_000_000;
+/// How long the history may stand still before the gap is left to a snapshot. Its writer also stores
+/// every report of the auction.
+const TIMEOUT_NS: u64 = 60_000_000_000;
+/// Pause at the end of the history.
+const POLL_NS: u64 = 20_000_000;
 
 #[derive(Default)]
 pub(super) struct Gaps {
@@ -26,6 +29,7 @@ pub(super) struct Gaps {
     /// The first packet after the gap; empty: there is no gap.
     held: Vec<u8>,
     deadline: u64,
+    next_poll: u64,
 }
 
 impl Gaps {
@@ -49,8 +53,14 @@ impl Gaps {
             self.held.extend_from_slice(packet);
             self.deadline = now + TIMEOUT_NS;
         }
+        if now < self.next_poll {
+            return 0;
+        }
         match self.read_piece(books, now) {
-            Some(0) if now < self.deadline => 0,
+            Some(0) if now < self.deadline => {
+                self.next_poll = now + POLL_NS;
+                0
+            }
             Some(1..) => {
                 self.deadline = now + TIMEOUT_NS;
                 PIECE_PACKETS
