@@ -1,3 +1,5 @@
+//! Files with partitions: what each one gets, and what is rejected.
+
 use super::*;
 
 fn check(text: String) -> Result<Vec<Config>, Vec<String>> {
