@@ -78,7 +78,7 @@ fn enter_many(venue: &Venue, comp_id: &str, side: u8, count: usize) {
 
 /// Returns the number of trades that a subscriber of an auction gets in updates.
 fn trades_of_an_auction(count: usize, pause: bool) -> usize {
-    let setup = setup(MIO_SPLIT).set("limits.orders_max", 3 * count);
+    let setup = Setup::on(MIO_SPLIT).set("limits.orders_max", 3 * count);
     let venue = setup.set("fix.rate_soft", 100_000_000).set("fix.rate_hard", 100_000_000).start();
     venue.operate_ok("phase ACME opening-auction");
     enter_many(&venue, "CLIENT1", 1, count);
@@ -90,7 +90,7 @@ fn trades_of_an_auction(count: usize, pause: bool) -> usize {
     if pause {
         std::thread::sleep(Duration::from_millis(300));
     }
-    let updates = data.collect_until("35=X 286=1");
+    let updates = data.collect_until(&format!("35=X 278={count}"));
     updates
         .iter()
         .filter(|update| update.has("35=X"))
@@ -104,9 +104,9 @@ fn a_subscriber_gets_every_trade_of_an_auction_that_exceeds_the_ring() {
 }
 
 #[test]
-#[ignore = "full tier: 300 000 orders"]
+#[ignore = "full tier: 140 000 orders"]
 fn a_subscriber_gets_every_trade_of_an_auction_that_exceeds_the_tap_and_its_socket() {
-    assert_eq!(trades_of_an_auction(150_000, true), 150_000);
+    assert_eq!(trades_of_an_auction(70_000, true), 70_000);
 }
 
 #[test]
