@@ -494,7 +494,8 @@ fn a_flood_from_one_client_does_not_hold_up_another() {
         let writer = flood.write_in_background(bytes);
         let reader = flood.read_in_background(&format!("f{}", REQUESTS - 1));
         let mut answered = 0;
-        while !reader.is_finished() {
+        // The orders rest, and on a busy host the flood outlasts the venue's room for them.
+        while answered < 1000 && !reader.is_finished() {
             honest.order(&format!("h{answered}"), "1", "1", "1");
             honest.expect("35=8 150=0");
             answered += 1;
