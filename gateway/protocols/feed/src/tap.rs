@@ -68,6 +68,13 @@ impl Lines for TapIn {
 }
 
 impl TapIn {
+    /// Whether so many packets of any size can be sent now without a loss.
+    #[doc(hidden)]
+    pub fn has_room(&self, packets: usize) -> bool {
+        let is_read = self.shared.is_open.load(Ordering::Acquire) && !self.ring.is_abandoned();
+        !is_read || self.ring.slots() >= packets * GRANULES_MAX
+    }
+
     fn push(&mut self, packet: &[u8]) {
         let granules = (LENGTH_BYTES + packet.len()).div_ceil(GRANULE_BYTES);
         let bytes = self.scratch.as_flattened_mut();
@@ -131,6 +138,20 @@ mod tests {
             assert!(out.next_packet().is_none());
         }
         assert_eq!(out.dropped(), 0);
+    }
+
+    #[test]
+    fn only_a_tap_that_is_read_can_lack_room() {
+        let (mut into, mut out) = tap(2);
+        out.set_open(true);
+        into.send(&[1; 10]);
+        assert!(into.has_room(1) && !into.has_room(2));
+        out.set_open(false);
+        assert!(into.has_room(3));
+        out.set_open(true);
+        assert!(!into.has_room(3));
+        drop(out);
+        assert!(into.has_room(3));
     }
 
     #[test]

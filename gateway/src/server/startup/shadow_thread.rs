@@ -102,8 +102,11 @@ pub(super) fn spawn_shadow_engine(
                         pause_point();
                     });
                 }
-                for packet in packets.drain(..packets.len().min(SNAPSHOT_BURST)) {
-                    feed.lines.send(&packet);
+                // A book that is larger than a tap would lose packets in every cycle.
+                if feed.lines.taps.iter().all(|tap| tap.has_room(SNAPSHOT_BURST)) {
+                    for packet in packets.drain(..packets.len().min(SNAPSHOT_BURST)) {
+                        feed.lines.send(&packet);
+                    }
                 }
                 feed.lines.flush();
             }

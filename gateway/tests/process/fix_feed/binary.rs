@@ -85,12 +85,12 @@ fn trades_of_an_auction(count: usize, pause: bool) -> usize {
     enter_many(&venue, "CLIENT2", 2, count);
     let mut data = market_data(&venue, "CLIENT3");
     data.send("V", "262=r|263=1|264=0|265=1|267=2|269=2|269=4|146=1|55=ACME|");
-    data.expect("35=W 262=r");
+    while data.expect_skipping("35=W 262=r").has("5024=2") {}
     venue.operate_ok("phase ACME continuous");
     if pause {
-        std::thread::sleep(Duration::from_millis(300));
+        std::thread::sleep(Duration::from_millis(300)); // A slow reader; nothing is awaited.
     }
-    let updates = data.collect_until(&format!("35=X 278={count}"));
+    let updates = data.collect_until("35=X 286=1");
     updates
         .iter()
         .filter(|update| update.has("35=X"))
@@ -104,9 +104,9 @@ fn a_subscriber_gets_every_trade_of_an_auction_that_exceeds_the_ring() {
 }
 
 #[test]
-#[ignore = "full tier: 140 000 orders"]
+#[ignore = "full tier: 200 000 orders"]
 fn a_subscriber_gets_every_trade_of_an_auction_that_exceeds_the_tap_and_its_socket() {
-    assert_eq!(trades_of_an_auction(70_000, true), 70_000);
+    assert_eq!(trades_of_an_auction(100_000, true), 100_000);
 }
 
 #[test]
