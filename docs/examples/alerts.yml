@@ -17,7 +17,7 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
+          summary: "{{ $labels.instance }} does not respond."
       - alert: JournalStalled
         expr: portcullis_journal_stalled == 1
         labels: { severity: page }
@@ -197,7 +197,7 @@ groups:
         expr: portcullis_records_dead_letters > 0
         labels: { severity: page }
         annotations:
-          summary: "Store {{ $labels.store }} has refused rows."
+          summary: "Store {{ $labels.store }} has rejected rows."
   - name: portcullis-web
     rules:
       - alert: WebIsDown

@@ -43,7 +43,7 @@ tests:
         eval_time: 4m
         exp_alerts:
           - exp_labels: { severity: page, job: portcullis, instance: a }
-            exp_annotations: { summary: a does not answer. }
+            exp_annotations: { summary: a does not respond. }
       - alertname: DiskLow
         eval_time: 4m
         exp_alerts:
@@ -393,7 +393,7 @@ tests:
         eval_time: 1m
         exp_alerts:
           - exp_labels: { severity: page, store: pg }
-            exp_annotations: { summary: "Store pg has refused rows." }
+            exp_annotations: { summary: "Store pg has rejected rows." }
   - interval: 1m
     input_series:
       - series: portcullis_web_requests_total{instance="a",api="rest",status="200"}

@@ -269,7 +269,7 @@ def replay(schema, address, first, last):
     """All messages that the venue keeps, by TCP, up to `last` or the newest; bytes by sequence."""
     host, port = address.split(":")
     with socket.create_connection((host, int(port)), timeout=10) as sock:
-        def ask(start, end):
+        def request_range(start, end):
             request = schema.encode("ReplayRequest", 1, 0, 1, start, end)
             framed = struct.pack("<HH", len(request) + 4, ENCODING) + request
             head = struct.pack(HEADER, 1, IS_CONTROL, 0, 1, 32, 1, 0, 0, 0)
@@ -286,7 +286,7 @@ def replay(schema, address, first, last):
                 yield data[4:length]
                 data = data[length:]
 
-        ask(first, EVERY)
+        request_range(first, EVERY)
         found = {}
         for packet in packets():
             flags, sequence, messages = messages_of(packet)

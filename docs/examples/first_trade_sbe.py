@@ -102,7 +102,7 @@ class Client:
     def say(self, message):
         self.socket.sendall(struct.pack("<HH", len(message) + 4, ENCODING) + message)
 
-    def ask(self, message, **values):
+    def request(self, message, **values):
         self.number += 1
         self.say(self.schema.encode(message, msgSeqNum=self.number, **values))
 
@@ -132,14 +132,14 @@ class Client:
 def main():
     schema = Schema(SCHEMA)
     seller, buyer = Client(schema, "BINARY1", "binary1"), Client(schema, "BINARY2", "binary2")
-    buyer.ask("InstrumentListRequest", requestId=1)
+    buyer.request("InstrumentListRequest", requestId=1)
     while (info := buyer.expect("InstrumentInfo"))["symbol"] != "ACME":
         pass
     name = f"{time.time_ns():x}"
     order = dict(instrument=info["instrument"], ordType="Limit", timeInForce="Day", price=100 * ONE, orderQty=ONE)
-    seller.ask("NewOrder", clOrdId=f"{name}-s", side="Sell", **order)
+    seller.request("NewOrder", clOrdId=f"{name}-s", side="Sell", **order)
     print("accepted:", seller.expect("ExecutionReportNew")["orderId"])
-    buyer.ask("NewOrder", clOrdId=f"{name}-b", side="Buy", **order)
+    buyer.request("NewOrder", clOrdId=f"{name}-b", side="Buy", **order)
     trades = [client.expect("ExecutionReportTrade") for client in (seller, buyer)]
     assert trades[0]["tradeId"] == trades[1]["tradeId"]
     for client in (seller, buyer):

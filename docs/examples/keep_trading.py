@@ -4,7 +4,7 @@
     python3 docs/examples/keep_trading.py [--seconds N] [HOST:PORT | PORT]...
 
 It sends an order a tenth of a second and prints every change of the host; Ctrl-C ends it. Needs nothing but Python.
-The session continues with its next number; the order that had no answer is sent again with PossResend (97=Y), which
+The session continues with its next number; the order that had no response is sent again with PossResend (97=Y), which
 the venue never executes twice.
 """
 
@@ -23,7 +23,7 @@ end = time.monotonic() + options.seconds
 
 
 def stop(*_: object) -> None:
-    """Ends after the answer to the current order."""
+    """Ends after the response to the current order."""
     global end
     end = 0
 
@@ -69,7 +69,7 @@ class Client:
             if fields["35"] == "1":
                 self.send("0", [(112, fields["112"])])
             elif fields["35"] == "2":
-                # The venue misses messages. The order without an answer is sent again by `trade`.
+                # The venue misses messages. The order without a response is sent again by `trade`.
                 self.send("4", [(43, "Y"), (122, now()), (123, "Y"), (36, self.number)], int(fields["7"]))
             elif fields["35"] == "5":
                 raise ConnectionError(fields.get("58", "logged out"))
@@ -77,7 +77,7 @@ class Client:
                 return fields
 
     def connect(self) -> None:
-        """Logs on at the first host that answers."""
+        """Logs on at the first host that responds."""
         while self.socket is None:
             place = options.hosts[self.host % len(options.hosts)]
             host, port = place.rsplit(":", 1) if ":" in place else ("127.0.0.1", place)
@@ -99,7 +99,7 @@ class Client:
         self.socket, self.host = None, self.host + 1
 
     def trade(self, name: str) -> float:
-        """Sends an order until it has an answer. Returns how long that took."""
+        """Sends an order until it has a response. Returns how long that took."""
         begun, again = time.monotonic(), []
         while True:
             self.connect()
