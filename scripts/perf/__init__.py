@@ -1,22 +1,31 @@
-"""The benchmarks behind scripts/perf-rival, scripts/perf-docs and scripts/perf-hosts.
+"""The code of scripts/benchmark.
 
+commands/         the subcommands and their options
 bench.py          options, scratch directory and load generator of one run
 open_loop.py      options and table columns of the open-loop benchmarks
 floor.py          repeats and rejects rounds whose floor is disturbed
 shadow.py         whether the shadow engine kept up with a load
 waiting.py        the same idle strategy and cores for all servers of a comparison
 processes.py      child processes, errors and progress
+demo.py           the demo venue and a recorder; postgres.py starts its database
 tables.py         Markdown tables and their figures
+page.py           the generated blocks of a Markdown page
 rivals.py         builds the programs in perf/rival; JVM options and warm-up
 
-sustained.py      a minute of open-loop load, beside its floor
+sustained.py      long open-loop runs, beside their floor
 disk.py           open-loop latency with durability `disk`
 curves.py         open-loop latency against rate; uses xdp.py and plot.py
 throughput.py     closed-loop throughput
+latency.py        one order in flight, beside its baseline
+components.py     partitions, failover, engine, worst cases and recovery
+instructions.py   the recorded instruction counts
+accounts.py       memory and time as accounts and instruments grow
+web.py            the web gateway; uses http_loop.py
+records.py        the recorder with PostgreSQL
 fix_open_loop.py  portcullis beside Philadelphia and Artio in an open loop
 fix_servers.py    portcullis beside other FIX servers in a closed loop
 engines.py        the engine beside exchange-core
 cluster.py        three nodes beside Aeron Cluster
-page.py           the generated blocks of a Markdown page
+readme.py         the README's figures, copied from the page
 hosts/            the curves and the feed across hosts
 """

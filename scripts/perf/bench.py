@@ -2,6 +2,7 @@
 
 import argparse
 import json
+import math
 import os
 import signal
 import sys
@@ -19,6 +20,14 @@ TARGET = (ROOT / os.environ.get("CARGO_TARGET_DIR", "target")).resolve()
 INSTALL = ROOT / "scripts/tools/install"
 # Precedes every measurement, of every server. JVMs are warmed up beforehand, in rivals.py.
 WARM_UP_S = 0.5
+# The Cargo package of each program.
+PACKAGES = {
+    "portcullis": "gateway",
+    "portcullis-perf": "perf",
+    "portcullis-web": "web",
+    "portcullis-records": "records",
+}
+BASIC_PROGRAMS = ("portcullis", "portcullis-perf")
 
 # The output of `portcullis-perf load --json`.
 Result = dict[str, Any]
@@ -47,6 +56,12 @@ class Bench:
     # Command prefix that confines clients and servers to the chosen cores, and those cores.
     taskset: Command
     allowed_cores: Sequence[int]
+    # Divides the workloads that have a size instead of a duration.
+    scale_down: int = 1
+    # A time of `time.monotonic`, after which no round is repeated.
+    repeat_until: float = math.inf
+    # Collects the floors that stay disturbed, which are then left out of the results. None: they end the script.
+    omitted_floors: list[str] | None = None
 
     @property
     def cores(self) -> int:
@@ -71,6 +86,20 @@ class Bench:
             yield number
         progress("")
 
+    def scaled(self, size: int, least: int = 1) -> int:
+        return max(size // self.scale_down, least)
+
+    def measure(self, *words: str | Path) -> Result:
+        """The JSON output of a command of portcullis-perf."""
+        result: Result = json.loads(run([self.perf, *words, "--json"]))
+        return result
+
+    def flow(self, options: str, operations: int) -> Path:
+        """Generates a workload for the engine, and overwrites the previous one."""
+        file = self.scratch / "orders.flow"
+        run([self.perf, "flow", file, *options.split(), "--ops", str(operations)])
+        return file
+
     def load(self, options: Command, *, seconds: float | None = None, prefix: Command = ()) -> Result:
         """One run of the load generator. `seconds` overrides the duration."""
         timing = ["--warmup", str(WARM_UP_S), "--seconds", str(seconds or self.seconds)]
@@ -87,53 +116,69 @@ class Bench:
         return ["--start", "--data", self.scratch, "--durability", durability]
 
     def method(self) -> str:
-        return f"Medians and ranges of {self.rounds} alternating rounds" if self.rounds > 1 else "One round"
+        return f"Medians and ranges of {self.rounds} rounds" if self.rounds > 1 else "One round"
 
 
 @contextmanager
-def open_bench(args: argparse.Namespace, cores: str | None = None) -> Iterator[Bench]:
+def open_bench(
+    args: argparse.Namespace, cores: str | None = None, needed: Collection[str] = BASIC_PROGRAMS
+) -> Iterator[Bench]:
     """Builds the programs unless --bin names them. Cleans up on errors and signals too."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda received, _: sys.exit(128 + received))
-    programs = args.bin.resolve() if args.bin else build()
-    for name in ("portcullis", "portcullis-perf"):
+    programs = args.bin.resolve() if args.bin else build(needed)
+    for name in needed:
         if not os.access(programs / name, os.X_OK):
-            fail(f"{programs} has no program {name}", "give --bin a directory with portcullis and portcullis-perf")
+            fail(f"{programs} has no program {name}", f"name a directory with {', '.join(needed)}")
     taskset = ["taskset", "-c", cores] if cores else []
     allowed = json.loads(run([*taskset, sys.executable, "-c", "import os; print(sorted(os.sched_getaffinity(0)))"]))
-    with tempfile.TemporaryDirectory(prefix="portcullis-bench-") as scratch:
+    with tempfile.TemporaryDirectory(prefix="portcullis-bench-", dir=args.data) as scratch:
         yield Bench(programs, Path(scratch), args.rounds, args.seconds, args.attempts, taskset, allowed)
 
 
-def build() -> Path:
+def build(programs: Collection[str]) -> Path:
     cargo: Command = ["env", "-C", ROOT, "cargo", "build", "--release", "--target-dir", TARGET]
-    run([*cargo, "-q", "-p", "gateway", "-p", "perf"])
+    run([*cargo, "-q", *(f"--package={PACKAGES[name]}" for name in programs)])
     return TARGET / "release"
 
 
-def new_parser(description: str | None, seconds: float, *, has_attempts: bool = True) -> argparse.ArgumentParser:
-    """A parser with the options that `open_bench` reads."""
+def plain_parser(description: str | None) -> argparse.ArgumentParser:
+    """A parser without options, and with defaults for all that `open_bench` reads."""
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.set_defaults(rounds=3, seconds=2, attempts=1, bin=None, data=None)
+    return parser
+
+
+def add_rounds(parser: argparse.ArgumentParser, *names: str) -> None:
+    kind = within(int, 1, 1000)
+    parser.add_argument(*names, "--rounds", dest="rounds", metavar="N", type=kind, help="default: %(default)s")
+
+
+def add_bin(parser: argparse.ArgumentParser, *names: str) -> None:
+    text = "use the programs in DIR instead of running cargo"
+    parser.add_argument(*names, "--bin", dest="bin", metavar="DIR", type=Path, help=text)
+
+
+def add_data(parser: argparse.ArgumentParser) -> None:
+    def directory(text: str) -> Path:
+        if not Path(text).is_dir():
+            raise argparse.ArgumentTypeError(f"{text} is not a directory")
+        return Path(text).resolve()
+
+    parser.add_argument("--data", metavar="DIR", type=directory, help="where `disk` writes (default: $TMPDIR)")
+
+
+def new_parser(description: str | None, seconds: float, *, has_attempts: bool = True) -> argparse.ArgumentParser:
+    """A parser with the options of the timed loads."""
+    parser = plain_parser(description)
     add = parser.add_argument
-    add("--rounds", metavar="N", type=within(int, 1, 1000), default=3, help="alternating rounds (default: 3)")
-    add(
-        "--seconds",
-        metavar="S",
-        type=within(float, 0.1, 600),
-        default=seconds,
-        help=f"duration of each load; the engines replay flows of a fixed length (default: {seconds})",
-    )
+    add_rounds(parser)
+    text = "duration of each load; the engines replay flows of a fixed length (default: %(default)s)"
+    add("--seconds", metavar="S", type=within(float, 0.1, 600), default=seconds, help=text)
     if has_attempts:
-        add(
-            "--attempts",
-            metavar="N",
-            type=within(int, 1, 100),
-            default=5,
-            help="of a round whose floor is disturbed, before the run is rejected (default: 5)",
-        )
-    else:
-        parser.set_defaults(attempts=1)
-    add("--bin", metavar="DIR", type=Path, help="use portcullis and portcullis-perf in DIR instead of running cargo")
+        text = "of a round whose floor is disturbed (default: %(default)s)"
+        add("--attempts", metavar="N", type=within(int, 1, 100), default=5, help=text)
+    add_bin(parser)
     return parser
 
 

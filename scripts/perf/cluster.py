@@ -33,7 +33,8 @@ def measure(bench: Bench, depth: int = DEPTH) -> Results:
     options = [*bench.new_venue("process"), "--hosts", str(MEMBERS), "--protocol", "sbe", "--depth", str(depth)]
     results: Results = {}
     for _ in bench.each_round("clusters"):
-        for name, result in ({"portcullis": bench.load(options)} | measure_aeron(bench, depth)).items():
+        own = {"portcullis": bench.load(options)}
+        for name, result in (own | (measure_aeron(bench, depth) if rivals.has_java() else {})).items():
             results.setdefault(name, []).append(result)
     return results
 
@@ -104,9 +105,8 @@ def report(bench: Bench, results: Results, depth: int = DEPTH) -> str:
         f"{bench.method()} of {bench.seconds:g} s, with {depth} requests in flight.",
         f"Requests have {order} and {cancel} bytes, responses {acknowledgement} and {confirmation}.",
         f"The idle strategy of portcullis's leader is `{waiting.of_venue(results['portcullis'][0])}`.",
-        f"Aeron {rivals.version('aeron')} cannot block, and runs with two idle strategies.",
+        f"Aeron {rivals.version('aeron')} cannot block, and runs with two idle strategies." if len(results) > 1 else "",
         "Threads are counted on the leader.",
-        tables.BUSY_DEFINITION,
         tables.oversubscription_note(table, bench.cores),
     )
     return f"{table}\n\n{notes}"

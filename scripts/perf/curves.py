@@ -1,6 +1,7 @@
 """Open-loop latency against rate for each transport, up to the first rate that it cannot sustain."""
 
 import json
+from collections.abc import Sequence
 from contextlib import nullcontext
 from pathlib import Path
 
@@ -10,50 +11,50 @@ from .open_loop import OpenLoop, Point, checked
 from .processes import run, warn
 
 RATES = [1000 * thousands for thousands in (10, 50, 100, 200, 300, 450, 650, 1000, 1500, 2200, 3300, 5000)]
+PAGE_RATES = [10_000, 100_000, 200_000]
 IMAGE = "images/latency-by-rate.svg"
 FLOOR = "floor"
+PANELS = ("p50", "p99", "p99.9", "maximum")
 
 Curves = dict[str, list[Point]]
+
+
+def install_matplotlib() -> Path:
+    """Returns a Python that has it."""
+    return Path(run([INSTALL, "python", "matplotlib"]).strip()) / "bin/python"
 
 
 def generate(bench: Bench, loop: OpenLoop, page: Path) -> str:
     """Measures, and writes the plot relative to `page`."""
     waiting.require_separate(loop.cores)
-    python = Path(run([INSTALL, "python", "matplotlib"]).strip()) / "bin/python"
+    python = install_matplotlib()
     if obstacle := xdp.obstacle():
         warn(f"not measured: xdp, because {obstacle}")
     with nullcontext(xdp.LOOPBACK) if obstacle else xdp.veth() as network:
         curves = sweep(bench, loop, network, ["uring", "mio"] if obstacle else ["uring", "mio", "xdp"])
-    plot(python, curves, page.parent / IMAGE)
+    plot(python, curves, page.parent / IMAGE, PANELS[:2])
+    rows = ([name, *point.brief_cells()] for name, curve in curves.items() for point in curve)
     notes = tables.paragraph(
         f"{bench.method()} of {bench.seconds:g} s, all on {network.name}.",
-        "The plot shows end-to-end latency; its maximum is that of all rounds, and hollow markers are saturated.",
-        "It leaves out the rates at which a round of the floor was disturbed.",
-        open_loop.SATURATION_DEFINITION,
-        f"`xdp` was not measured, because {obstacle}." if obstacle else "",
+        "The plot shows end-to-end latency; hollow markers are saturated.",
         loop.note(),
     )
     image = f"![Latency percentiles against the offered rate, for each transport]({IMAGE})"
-    return f"{image}\n\n{table(curves)}\n\n{notes}"
+    return f"{image}\n\n{tables.table(['transport', *open_loop.BRIEF_HEADER], rows)}\n\n{notes}"
 
 
 def sweep(bench: Bench, loop: OpenLoop, network: xdp.Network, transports: list[str]) -> Curves:
-    """The commands for the transports differ only in `--transport`. The last of a round also runs the floor."""
-    curves: Curves = {name: [] for name in [*transports, FLOOR]}
-    for rate in loop.rates or RATES:
+    """The commands for the transports differ only in `--transport`."""
+    curves: Curves = {name: [] for name in transports}
+    for rate in loop.rates or PAGE_RATES:
         transports = [name for name in transports if all(point.is_sustained for point in curves[name])]
-        if not transports:
-            break
-        for name in [*transports, FLOOR]:
+        for name in transports:
             curves[name].append(Point(rate, []))
         options = [*loop.new_venue(bench), *network.options, *loop.options(rate), "--mix", "market", "--funded"]
         for _ in bench.each_round(f"curves, {rate} requests/s"):
             for name in transports:
-                floor = ["--with-floor"] if name == transports[-1] else []
-                result = bench.load([*options, "--transport", name, *floor], prefix=network.prefix)
+                result = bench.load([*options, "--transport", name], prefix=network.prefix)
                 curves[name][-1].rounds.append(checked(result))
-                if floor:
-                    curves[FLOOR][-1].rounds.append(checked(result["floor"]))
     return curves
 
 
@@ -63,7 +64,7 @@ def is_disturbed(name: str, point: Point) -> bool:
     return name == FLOOR and any(floor.evidence(run, floor.latency_flaws(run, [], rounds, "wire")) for run in rounds)
 
 
-def plot(python: Path, curves: Curves, image: Path) -> None:
+def plot(python: Path, curves: Curves, image: Path, panels: Sequence[str] = PANELS) -> None:
     def figures(point: Point) -> dict[str, float]:
         return {
             "rate": point.rate,
@@ -76,10 +77,13 @@ def plot(python: Path, curves: Curves, image: Path) -> None:
 
     data = {name: [figures(at) for at in curve if not is_disturbed(name, at)] for name, curve in curves.items()}
     image.parent.mkdir(exist_ok=True)
-    run([python, "-I", Path(__file__).with_name("plot.py"), image], stdin=json.dumps(data))
+    script = Path(__file__).with_name("plot.py")
+    run([python, "-I", script, image], stdin=json.dumps({"panels": panels, "curves": data}))
 
 
 def table(curves: Curves) -> str:
+    """With every column, for the report across hosts."""
+
     def row(name: str, point: Point) -> list[str]:
         lags = [result["background"]["shadow_lag_commands_max"] for result in point.rounds if name != FLOOR]
         label = f"{name} (disturbed)" if is_disturbed(name, point) else name

@@ -16,9 +16,5 @@ def generate(bench: Bench, loop: OpenLoop) -> str:
     for _ in bench.each_round("disk"):
         for point in points:
             point.rounds.append(checked(bench.load([*venue, *loop.options(point.rate), "--mix", "market", "--funded"])))
-    notes = tables.paragraph(
-        f"{bench.method()} of {bench.seconds:g} s.",
-        "" if all(point.is_sustained for point in points) else open_loop.SATURATION_DEFINITION,
-        loop.note(),
-    )
-    return f"{tables.table(open_loop.HEADER, (point.cells() for point in points))}\n\n{notes}"
+    table = tables.table(open_loop.BRIEF_HEADER, (point.brief_cells() for point in points))
+    return f"{table}\n\n{tables.paragraph(f'{bench.method()} of {bench.seconds:g} s.', loop.note())}"

@@ -1,11 +1,12 @@
 """The engine beside exchange-core, on the same flows of orders and with balances on both sides."""
 
-import json
 import os
+from collections.abc import Iterable
+from contextlib import ExitStack
 
 from . import rivals, tables
 from .bench import Bench
-from .processes import Child, fail, run, spawn
+from .processes import Child, fail, spawn
 
 # Nanoseconds per operation in each round: by flow, then by engine.
 Results = dict[str, dict[str, list[float]]]
@@ -16,6 +17,7 @@ FLOWS = {
     "1 000 000 orders": "--seed 2 --live 1000000 --depth 200",
     "100 000 orders, 100 symbols": "--seed 3 --live 100000 --depth 20 --symbols 100",
 }
+PAGE_FLOWS = list(FLOWS)[:2]
 OPERATIONS = 2_000_000
 # Minimal engines; see perf/src/matching/floor_layer.rs.
 FLOORS = ("sessions", "limits", "names", "floor")
@@ -26,25 +28,26 @@ BOOK = {"rival book": "book"}
 PIPELINE_THREADS = 4
 
 
-def measure(bench: Bench, *, parts: bool) -> Results:
+def measure(bench: Bench, flows: Iterable[str] = FLOWS, *, parts: bool) -> Results:
     """With `parts`, also both order books and the floors, none of which has balances."""
     layers = ["engine", *(["book", *FLOORS] if parts else [])]
-    modes = PIPELINES | (BOOK if parts else {})
-    flow = bench.scratch / "orders.flow"
+    modes = PIPELINES | (BOOK if parts else {}) if rivals.has_java() else {}
     results: Results = {}
-    for name, options in FLOWS.items():
-        run([bench.perf, "flow", flow, *options.split(), "--ops", str(OPERATIONS)])
+    for name in flows:
+        flow = bench.flow(FLOWS[name], bench.scaled(OPERATIONS))
         times = results[name] = {key: [] for key in [*layers, *modes]}
         checksums = set()
-        with spawn("exchange-core", [*rivals.java("exchange-core", "6g"), "Rival", flow]) as rival:
-            # The pipelines share their code, so each replays the whole flow once to warm up the JIT.
-            for mode in [*modes.values(), *(BOOK.values() if parts else [])]:
-                replay(rival, mode)
+        with ExitStack() as stack:
+            if modes:
+                command = [*rivals.java("exchange-core", "6g"), "Rival", str(flow)]
+                rival = stack.enter_context(spawn("exchange-core", command))
+                # The pipelines share their code, so each replays the whole flow once to warm up the JIT.
+                for mode in [*modes.values(), *(BOOK.values() if parts else [])]:
+                    replay(rival, mode)
             for _ in bench.each_round(f"engines, {name}"):
                 for layer in layers:
                     funded = ["--funded"] if layer == "engine" else []
-                    command = [str(bench.perf), "match", str(flow), "--layer", layer, *funded, "--reps", "1", "--json"]
-                    ours = json.loads(run(command))
+                    ours = bench.measure("match", flow, "--layer", layer, *funded, "--reps", "1")
                     times[layer].append(ours["ns_per_op_median"])
                     checksums.add((ours["tape"], ours["book"]))
                 for key, mode in modes.items():
@@ -66,6 +69,9 @@ def replay(rival: Child, mode: str) -> tuple[float, tuple[str, str]]:
 
 
 def report(bench: Bench, results: Results) -> str:
+    if not all(PIPELINES.keys() <= times.keys() for times in results.values()):
+        rows = ([name, tables.with_range(times["engine"])] for name, times in results.items())
+        return f"{tables.table(['flow', 'portcullis, ns/op'], rows)}\n\n{bench.method()}, with balances."
     cores = len(os.sched_getaffinity(0))  # --cores does not apply to the engines.
     threads = f"1 / {PIPELINE_THREADS}{tables.oversubscription_mark(PIPELINE_THREADS, cores)}"
 
@@ -78,7 +84,7 @@ def report(bench: Bench, results: Results) -> str:
     header += [*(f"exchange-core {mode}, ns/op" for mode in PIPELINES.values()), "throughput ratio"]
     table = tables.table(header, map(row, results))
     notes = tables.paragraph(
-        f"{bench.method()} of {tables.figure(OPERATIONS)} operations, with balances on both sides.",
+        f"{bench.method()} of {tables.figure(bench.scaled(OPERATIONS))} operations, with balances on both sides.",
         "In each round, the ratio compares portcullis with the faster wait strategy of",
         f"exchange-core {rivals.version('exchange-core')}.",
         tables.oversubscription_note(table, cores),
@@ -89,6 +95,9 @@ def report(bench: Bench, results: Results) -> str:
 def report_parts(results: Results) -> str:
     # Our layer `book` is left out: it resolves order IDs outside the timer, exchange-core's book inside it.
     keys = [*BOOK, *FLOORS]
-    rows = ([name, *(tables.with_range(times[key]) for key in keys)] for name, times in results.items())
+    rows = (
+        [name, *(tables.with_range(times[key]) if key in times else "" for key in keys)]
+        for name, times in results.items()
+    )
     table = tables.table(["flow", "exchange-core's book", *FLOORS], rows)
     return f"{table}\n\nNanoseconds per operation, on one thread and without balances."

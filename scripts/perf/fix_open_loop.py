@@ -7,41 +7,36 @@ of its own.
 
 from collections.abc import Sequence
 
-from . import fix_servers, floor, open_loop, rivals, tables, waiting
+from . import fix_servers, floor, open_loop, tables, waiting
 from .bench import Bench, Result
 from .fix_servers import Server
 from .open_loop import OpenLoop, Point, checked
 from .processes import Command, progress
 
 RATES = [10_000, 50_000]
-SERVERS = [fix_servers.SERVERS[key] for key in ("portcullis", "philadelphia", "artio", "artio-log", "floor")]
+SERVERS = [fix_servers.SERVERS[key] for key in ("portcullis", "philadelphia", "artio-log", "floor")]
 VENUE, FLOOR = SERVERS[0], SERVERS[-1]
 WARM_UP_STEP_S = 0.3
 
 
 def generate(bench: Bench, loop: OpenLoop) -> str:
     waiting.require_separate(loop.cores)
-    rates = loop.rates or RATES
-    points = {(rate, server.name): Point(rate, []) for rate in rates for server in SERVERS}
+    rates, servers = loop.rates or RATES, fix_servers.installed(SERVERS)
+    points = {(rate, server.name): Point(rate, []) for rate in rates for server in servers}
     for number in bench.each_round("FIX servers, open loop"):
-        for server in SERVERS:
+        for server in servers:
             progress(f"FIX servers, open loop: round {number + 1} of {bench.rounds}, {server.name}")
             for rate, result in zip(rates, measure(bench, loop, server, rates), strict=True):
                 points[rate, server.name].rounds.append(result)
     for rate in rates:
-        settle_floor(bench, loop, points[rate, FLOOR.name], points[rate, VENUE.name])
-    rows = ([name, *point.cells()] for (_, name), point in points.items())
-    notes = tables.paragraph(
-        f"{bench.method()} of {bench.seconds:g} s.",
-        f"Versions: Philadelphia {rivals.version('philadelphia')}, Artio {rivals.version('artio')}.",
-        "" if all(point.is_sustained for point in points.values()) else open_loop.SATURATION_DEFINITION,
-        f"All servers use {waiting.POLLING}.",
-        loop.note(waiting.POLL_SETTING),
-    )
-    return f"{tables.table(['server', *open_loop.HEADER], rows)}\n\n{notes}"
+        if not settle_floor(bench, loop, points[rate, FLOOR.name], points[rate, VENUE.name]):
+            del points[rate, FLOOR.name]
+    rows = ([name, *point.brief_cells()] for (_, name), point in points.items())
+    notes = tables.paragraph(f"{bench.method()} of {bench.seconds:g} s.", fix_servers.versions(servers), loop.note())
+    return f"{tables.table(['server', *open_loop.BRIEF_HEADER], rows)}\n\n{notes}"
 
 
-def settle_floor(bench: Bench, loop: OpenLoop, point: Point, venue: Point) -> None:
+def settle_floor(bench: Bench, loop: OpenLoop, point: Point, venue: Point) -> bool:
     """Repeats only the floor, which cannot favour the venue."""
 
     def judge(index: int, result: Result, seen: Sequence[Result]) -> str:
@@ -50,7 +45,7 @@ def settle_floor(bench: Bench, loop: OpenLoop, point: Point, venue: Point) -> No
     def repeat() -> Result:
         return measure(bench, loop, FLOOR, [point.rate])[0]
 
-    floor.settle(f"FIX servers at {point.rate} requests/s", point.rounds, bench.attempts, judge, repeat)
+    return floor.settle(f"FIX servers at {point.rate} requests/s", point.rounds, bench, judge, repeat)
 
 
 def measure(bench: Bench, loop: OpenLoop, server: Server, rates: Sequence[int]) -> list[Result]:

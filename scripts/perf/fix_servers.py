@@ -1,8 +1,7 @@
 """portcullis beside other FIX servers, with the same client and the same orders and cancels."""
 
 import json
-import socket
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
@@ -10,7 +9,7 @@ from tempfile import TemporaryDirectory
 
 from . import floor, rivals, shadow, tables, waiting
 from .bench import Bench, Cores, Result
-from .processes import Command, fail, free_ports, progress, run, spawn, warn
+from .processes import Command, fail, free_port, progress, run, spawn, warn
 
 # The result at each depth.
 Round = dict[int, Result]
@@ -18,7 +17,7 @@ Round = dict[int, Result]
 Results = dict[str, list[Round]]
 
 DEPTH = 256
-QUICKFIX_FIX = "apt-get install g++ libquickfix-dev"
+QUICKFIX_PACKAGES = "g++ libquickfix-dev"
 BLOCKING_NOTE = (
     "A server that can only block is not pinned. Its latency with 1 in flight is left out, because it includes waking "
     "a CPU, which the others avoid."
@@ -83,27 +82,52 @@ SERVERS = {
     "floor": Server("floor", "nothing", command=lambda at: [at.bench.perf, "answers", at.port, "--spin"]),
 }
 FLOOR = SERVERS["floor"]
-NEED_QUICKFIX = {"quickfix", "quickfix-files"}
+# For the page: each rival once, with the durability that is closest to `process`.
+PAGE_SERVERS = "portcullis portcullis-disk philadelphia artio-log quickfixj-files quickfix-files floor".split()
+
+
+def missing_packages(server: Server) -> str:
+    if server.java:
+        return "" if rivals.has_java() else rivals.JAVA_PACKAGES
+    return QUICKFIX_PACKAGES if server.name.startswith("QuickFIX C++") and not rivals.QUICKFIX_HEADER.exists() else ""
+
+
+def installed(servers: Iterable[Server]) -> list[Server]:
+    """Those that can be built here."""
+    found = []
+    for server in servers:
+        if packages := missing_packages(server):
+            warn(f"not measured: {server.name} (apt-get install {packages})")
+        else:
+            found.append(server)
+    return found
 
 
 def select(keys: Sequence[str] | None) -> list[Server]:
     """The named servers, or all that can be built here."""
-    chosen = list(keys or SERVERS)
-    if NEED_QUICKFIX.intersection(chosen) and not rivals.QUICKFIX_HEADER.exists():
-        if keys:
-            fail("QuickFIX C++ is not installed", QUICKFIX_FIX)
-        warn(f"not measured: QuickFIX C++, which is not installed ({QUICKFIX_FIX})")
-        chosen = [key for key in chosen if key not in NEED_QUICKFIX]
-    return [SERVERS[key] for key in chosen]
+    for key in keys or ():
+        if packages := missing_packages(SERVERS[key]):
+            fail(f"{SERVERS[key].name} is not installed", f"apt-get install {packages}")
+    return installed(SERVERS[key] for key in keys or SERVERS)
 
 
-def measure(bench: Bench, cores: Cores, servers: Sequence[Server], depth: int = DEPTH) -> Results:
+def generate(bench: Bench, cores: Cores) -> str:
+    """Throughput only: the page has latency in fix_open_loop.py and latency.py."""
+    servers = installed(SERVERS[key] for key in PAGE_SERVERS)
+    results = measure(bench, cores, servers, with_latency=False)
+    measured = [server for server in servers if server.name in results]
+    return report(bench, measured, results)
+
+
+def measure(
+    bench: Bench, cores: Cores, servers: Sequence[Server], depth: int = DEPTH, *, with_latency: bool = True
+) -> Results:
     waiting.require_separate(cores)
     results: Results = {server.name: [] for server in servers}
     for number in bench.each_round("FIX servers"):
         for server in servers:
             progress(f"FIX servers: round {number + 1} of {bench.rounds}, {server.name}")
-            results[server.name].append(measure_round(bench, cores, server, depth))
+            results[server.name].append(measure_round(bench, cores, server, depth, with_latency))
     if FLOOR in servers:
         venues = [results[server.name] for server in servers if server.durability]
 
@@ -111,8 +135,9 @@ def measure(bench: Bench, cores: Cores, servers: Sequence[Server], depth: int = 
             return disturbance(runs, [rounds[index] for rounds in venues], seen, depth)
 
         # Repeats only the floor, which cannot favour the venue.
-        repeat = partial(measure_round, bench, cores, FLOOR, depth)
-        floor.settle("FIX servers", results[FLOOR.name], bench.attempts, judge, repeat)
+        repeat = partial(measure_round, bench, cores, FLOOR, depth, with_latency)
+        if not floor.settle("FIX servers", results[FLOOR.name], bench, judge, repeat):
+            del results[FLOOR.name]
     return results
 
 
@@ -122,14 +147,15 @@ def disturbance(runs: Round, venues: Sequence[Round], seen: Sequence[Round], dep
     def at(in_flight: int) -> tuple[Result, list[Result], list[Result]]:
         return runs[in_flight], [each[in_flight] for each in venues], [each[in_flight] for each in seen]
 
-    found = [(1, floor.latency_flaws(*at(1), "latency")), (depth, floor.throughput_flaws(*at(depth)))]
+    found = [(1, floor.latency_flaws(*at(1), "latency"))] if 1 in runs else []
+    found.append((depth, floor.throughput_flaws(*at(depth))))
     texts = [(in_flight, floor.evidence(runs[in_flight], flaws)) for in_flight, flaws in found]
     return "; ".join(f"with {in_flight} in flight, {text}" for in_flight, text in texts if text)
 
 
-def measure_round(bench: Bench, cores: Cores, server: Server, depth: int) -> Round:
-    """Starts a server anew, and runs it with 1, 64 and `depth` requests in flight."""
-    seconds = {1: bench.seconds / 2, 64: bench.seconds / 2} | {depth: bench.seconds}
+def measure_round(bench: Bench, cores: Cores, server: Server, depth: int, with_latency: bool) -> Round:
+    """Starts a server anew, and runs it with `depth` requests in flight; for latency, also with 1 and 64."""
+    seconds = dict.fromkeys((1, 64) if with_latency else (), bench.seconds / 2) | {depth: bench.seconds}
     pinning = cores.options if server.polls else []
 
     def load(target: Command, in_flight: int, duration_s: float) -> Result:
@@ -137,7 +163,8 @@ def measure_round(bench: Bench, cores: Cores, server: Server, depth: int) -> Rou
 
     def warm_up(target: Command) -> None:
         load(target, depth, 0.3)
-        load(target, 1, 0.05)
+        if with_latency:
+            load(target, 1, 0.05)
 
     if server.command is None:
         venue = [*bench.new_venue(server.durability), "--set", waiting.POLL_SETTING, "--watch"]
@@ -152,7 +179,7 @@ def measure_round(bench: Bench, cores: Cores, server: Server, depth: int) -> Rou
 def running(bench: Bench, cores: Cores, server: Server, warm_up: Callable[[Command], None]) -> Iterator[Command]:
     """Starts, warms up and pins a server that has a command. Yields the load generator's options for it."""
     assert server.command
-    [port] = free_ports(1, socket.SOCK_STREAM)
+    port = free_port()
     with TemporaryDirectory(dir=bench.scratch) as data, rivals.aeron_directory() as shared_memory:
         command = server.command(Launch(bench, str(port), data, shared_memory))
         with spawn(server.name, [*bench.taskset, *command]) as child:
@@ -166,46 +193,54 @@ def running(bench: Bench, cores: Cores, server: Server, warm_up: Callable[[Comma
 
 
 def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int = DEPTH) -> str:
+    has_latency = all(1 in runs for rounds in results.values() for runs in rounds)
+
+    def at(server: Server, in_flight: int) -> list[Result]:
+        return [runs[in_flight] for runs in results[server.name]]
+
+    def latencies(server: Server) -> list[str]:
+        single = (tables.with_range(tables.latencies_us(at(server, 1), each)) for each in ("p50", "p99"))
+        pipelined = tables.with_range(tables.latencies_us(at(server, 64), "p99"))
+        return [*(single if server.polls else ("", "")), pipelined]
+
     def row(server: Server) -> list[str]:
-        single, pipelined, full = ([runs[each] for runs in results[server.name]] for each in (1, 64, depth))
+        full = at(server, depth)
         threads = tables.busy_threads(full)
         return [
             server.name,
             server.survives,
             waiting.POLLING if server.polls else waiting.BLOCKING,
             f"{threads}{tables.oversubscription_mark(threads, bench.cores)}",
-            *(tables.with_range(tables.latencies_us(single, at)) if server.polls else "" for at in ("p50", "p99")),
-            tables.with_range(tables.latencies_us(pipelined, "p99")),
+            *(latencies(server) if has_latency else ()),
             tables.with_range(tables.rates(full)) + (" ‡" if any(map(shadow.is_behind, full)) else ""),
             tables.cpu_us(full),
         ]
 
-    header = ["server", "survives", "idle strategy", "busy threads", "p50 µs, 1 in flight", "p99 µs, 1 in flight"]
-    header += ["p99 µs, 64 in flight", f"requests/s, {depth} in flight", "CPU µs per request"]
-    table = tables.table(header, map(row, servers))
-    titles = {"philadelphia": "Philadelphia", "artio": "Artio", "quickfixj": "QuickFIX/J"}
-    measured = {server.java for server in servers}
-    versions = ", ".join(f"{title} {rivals.version(name)}" for name, title in titles.items() if name in measured)
+    def against_floor(venue: Server) -> str:
+        rate = tables.ratio_range(*(tables.rates(at(side, depth)) for side in (venue, FLOOR)))
+        p50 = tables.ratio_range(*(tables.latencies_us(at(side, 1), "p50") for side in (venue, FLOOR)))
+        return f"With `{venue.durability}`, the ratio to the floor is {rate} for throughput and {p50} for p50."
+
+    header = ["server", "survives", "idle strategy", "busy threads"]
+    header += ["p50 µs, 1 in flight", "p99 µs, 1 in flight", "p99 µs, 64 in flight"] if has_latency else []
+    table = tables.table([*header, f"requests/s, {depth} in flight", "CPU µs per request"], map(row, servers))
     notes = tables.paragraph(
-        f"{bench.method()} of {bench.seconds:g} s for throughput and {bench.seconds / 2:g} s for latency.",
-        *(against_floor(server, results, depth) for server in servers if server.durability and FLOOR in servers),
-        versions and f"Versions: {versions}.",
-        "" if rivals.QUICKFIX_HEADER.exists() else "QuickFIX C++ was not measured, because it was not installed.",
-        "A server that polls has a core for its hot thread, and its CPU time includes the polling.",
-        "The client blocks with every server.",
-        "" if all(server.polls for server in servers) else BLOCKING_NOTE,
-        tables.BUSY_DEFINITION,
+        f"{bench.method()} of {bench.seconds:g} s{', and half as long for latency' if has_latency else ''}.",
+        *(against_floor(server) for server in servers if server.durability and FLOOR in servers and has_latency),
+        versions(servers),
+        "The CPU time of a server that polls includes the polling.",
+        BLOCKING_NOTE if has_latency and not all(server.polls for server in servers) else "",
         tables.oversubscription_note(table, bench.cores),
         "‡ The shadow engine fell behind, so the venue cannot sustain this rate." if "‡" in table else "",
     )
     return f"{table}\n\n{notes}"
 
 
-def against_floor(venue: Server, results: Results, depth: int) -> str:
-    sides = [results[venue.name], results[FLOOR.name]]
-    rate = tables.ratio_range(*(tables.rates([runs[depth] for runs in side]) for side in sides))
-    p50 = tables.ratio_range(*(tables.latencies_us([runs[1] for runs in side], "p50") for side in sides))
-    return f"With `{venue.durability}`, the ratio to the floor is {rate} for throughput and {p50} for p50."
+def versions(servers: Sequence[Server]) -> str:
+    titles = {"philadelphia": "Philadelphia", "artio": "Artio", "quickfixj": "QuickFIX/J"}
+    measured = {server.java for server in servers}
+    listed = ", ".join(f"{title} {rivals.version(name)}" for name, title in titles.items() if name in measured)
+    return listed and f"Versions: {listed}."
 
 
 def compare_codecs(bench: Bench) -> str:
@@ -213,7 +248,7 @@ def compare_codecs(bench: Bench) -> str:
     codec = rivals.build_quickfix("codec")
     ours, theirs = [], []
     for _ in bench.each_round("codecs"):
-        ours.append(json.loads(run([bench.perf, "codec", "--json"])))
+        ours.append(bench.measure("codec"))
         theirs.append(json.loads(run([codec, rivals.DICTIONARY])))
     times = {
         "portcullis": [[result[part]["median_ns"] for result in ours] for part in ("decode", "encode")],

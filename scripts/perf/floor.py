@@ -4,10 +4,11 @@ The floor does no work, so its tail is the machine's. Each rule compares it with
 round or with the elapsed time, and none has a constant of the machine.
 """
 
+import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
-from .bench import Result
+from .bench import Bench, Result
 from .processes import fail, warn
 from .tables import figure
 
@@ -19,11 +20,13 @@ BEST_RATE_SHARE_MIN = 0.8
 CORE_SHARE_MIN = 0.85
 FIX = "stop other work on these cores, use a host without steal time, or raise --attempts"
 
+OMITTED = "The floor is left out, because it was disturbed."
+
 Round = TypeVar("Round")
 
 
-def has_long_tail(times: Result, percentile: str = "p99") -> bool:
-    return bool(times[f"{percentile}_ns"] > TAIL_FACTOR_MAX * times["p50_ns"])
+def has_long_tail(times: Result) -> bool:
+    return bool(times["p99_ns"] > TAIL_FACTOR_MAX * times["p50_ns"])
 
 
 def best_p99_ns(floors: Sequence[Result], measure: str) -> float:
@@ -96,23 +99,32 @@ def evidence(floor: Result, flaws: Iterator[str]) -> str:
 def settle(
     title: str,
     rounds: list[Round],
-    attempts: int,
+    bench: Bench,
     judge: Callable[[int, Round, Sequence[Round]], str],
     repeat: Callable[[], Round],
-) -> None:
-    """Replaces the rounds that have a disturbed floor, and ends the script if one remains after `attempts`.
+) -> bool:
+    """Replaces the rounds that have a disturbed floor. Returns whether the floor may be published.
+
+    If one remains after the last attempt, the script ends, unless `bench` collects such floors.
 
     `judge` gets a round's index, the round and all that were measured, and returns the evidence of a disturbance.
     """
     seen = list(rounds)
-    for attempt in range(1, attempts + 1):
+    for attempt in range(1, bench.attempts + 1):
         verdicts = {index: found for index, each in enumerate(rounds) if (found := judge(index, each, seen))}
         if not verdicts:
-            return
+            return True
         listed = "".join(f"\n  round {index + 1}: {found}" for index, found in verdicts.items())
-        if attempt == attempts:
-            fail(f"{title}: rejected, because the floor is disturbed in attempt {attempt} of {attempts}:{listed}", FIX)
-        warn(f"{title}: repeating, because the floor is disturbed in attempt {attempt} of {attempts}:{listed}")
+        cause = f"because the floor is disturbed in attempt {attempt} of {bench.attempts}:{listed}"
+        if attempt == bench.attempts or time.monotonic() > bench.repeat_until:
+            break
+        warn(f"{title}: repeating, {cause}")
         for index in verdicts:
-            rounds[index] = repeat()
-            seen.append(rounds[index])
+            if time.monotonic() <= bench.repeat_until:
+                rounds[index] = repeat()
+                seen.append(rounds[index])
+    if bench.omitted_floors is None:
+        fail(f"{title}: rejected, {cause}", FIX)
+    warn(f"{title}: no floor and no ratio, {cause}")
+    bench.omitted_floors.append(title)
+    return False

@@ -28,6 +28,8 @@ HEADER = [
     "generator late, p99 µs",
     "steal ms, each round",
 ]
+# Without the columns that vary too much between runs on a shared machine.
+BRIEF_HEADER = ["requests/s", "wire p50 µs", "wire p99 µs", "end-to-end p50 µs", "end-to-end p99 µs"]
 
 
 @dataclass(frozen=True)
@@ -83,6 +85,12 @@ class Point:
     @property
     def is_sustained(self) -> bool:
         return not self.saturation
+
+    def brief_cells(self) -> list[str]:
+        """For BRIEF_HEADER."""
+        rate = tables.figure(self.rate) + (f" ({self.saturation})" if self.saturation else "")
+        times = [tables.latencies_us(self.rounds, at, each) for each in ("wire", "latency") for at in ("p50", "p99")]
+        return [rate, *map(tables.with_range, times)]
 
     def cells(self) -> list[str]:
         """For HEADER."""

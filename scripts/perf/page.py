@@ -22,6 +22,17 @@ def replace(page: Path, name: str, content: str) -> None:
     page.write_text(f"{text[:start]}\n\n{content}\n\n{text[end:]}", encoding="utf-8")
 
 
+def rows(page: Path, name: str) -> list[dict[str, str]]:
+    """The rows of a block's table, by column heading."""
+    text = read(page)
+    start, end = locate(page, text, name)
+    lines = [line for line in text[start:end].splitlines() if line.startswith("|")]
+    if not lines:
+        fail(f"the block `{name}` of {page} has no table", f"measure it with --only {name}")
+    header, _, *body = ([cell.strip() for cell in line.split("|")[1:-1]] for line in lines)
+    return [dict(zip(header, row, strict=True)) for row in body]
+
+
 def read(page: Path) -> str:
     try:
         return page.read_text(encoding="utf-8")

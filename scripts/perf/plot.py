@@ -13,7 +13,6 @@ from matplotlib import pyplot, ticker  # type: ignore[import-not-found]
 INK = "#7a828c"
 COLOURS = ("#2f81f7", "#d1720b", "#1f9e77", INK)
 MARKERS = ("o", "s", "^", "D")
-PANELS = ("p50", "p99", "p99.9", "maximum")
 STYLE = {
     "axes.edgecolor": INK,
     "axes.grid": True,
@@ -57,11 +56,14 @@ def draw(axes: Any, panel: str, curves: dict[str, list[dict[str, float]]]) -> No
 
 
 def main() -> None:
-    curves = json.load(sys.stdin)
+    given = json.load(sys.stdin)
+    panels, curves = given["panels"], given["curves"]
     pyplot.switch_backend("svg")
     pyplot.rcParams.update(STYLE)
-    figure, grid = pyplot.subplots(2, 2, figsize=(8.5, 5.5), sharex=True, sharey=True, layout="constrained")
-    for axes, panel in zip(grid.flat, PANELS, strict=True):
+    rows = len(panels) // 2
+    size = (8.5, 1.1 + 2.2 * rows)
+    figure, grid = pyplot.subplots(rows, 2, figsize=size, sharex=True, sharey=True, squeeze=False, layout="constrained")
+    for axes, panel in zip(grid.flat, panels, strict=True):
         draw(axes, panel, curves)
     grid[0, 0].set_xlim(left=0)
     figure.supxlabel("offered rate, thousand requests/s", fontsize=11)

@@ -7,8 +7,11 @@ import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import threading
-from collections.abc import Iterator, Sequence
+import time
+import urllib.request
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import NoReturn
@@ -16,6 +19,7 @@ from typing import NoReturn
 Command = Sequence[str | Path]
 
 RESPONSE_TIMEOUT_S = 180
+WAIT_TIMEOUT_S = 900
 
 
 def warn(text: str) -> None:
@@ -100,6 +104,87 @@ def run(command: Command, stdin: str = "") -> str:
         print(output, end="", file=sys.stderr)
         fail(f"exit status {status} from {shlex.join(map(str, command))}", "see its messages above")
     return output
+
+
+class Process:
+    """A server that runs in `directory`, and appends its output to output.log there."""
+
+    def __init__(self, directory: Path, *command: str | Path) -> None:
+        self.directory, self.command = directory, command
+        self.start()
+
+    def start(self) -> None:
+        with (self.directory / "output.log").open("a") as log:
+            self.child = subprocess.Popen(self.command, cwd=self.directory, stdout=log, stderr=log)
+
+    def kill(self) -> None:
+        self.child.kill()
+        self.child.wait()
+
+    def peak_mib(self) -> int:
+        return self.status_mib("VmHWM")
+
+    def resident_mib(self) -> int:
+        return self.status_mib("VmRSS")
+
+    def status_mib(self, key: str) -> int:
+        return int(Path(f"/proc/{self.child.pid}/status").read_text().split(f"{key}:")[1].split()[0]) // 1024
+
+    def cpu_s(self, *, of_ended_children: bool = False) -> float:
+        fields = Path(f"/proc/{self.child.pid}/stat").read_text().rsplit(")", 1)[1].split()
+        return sum(map(int, fields[13:15] if of_ended_children else fields[11:13])) / os.sysconf("SC_CLK_TCK")
+
+    def hot_cpu_s(self) -> float:
+        """Of the main thread, which runs the engine and the gateway."""
+        return int(Path(f"/proc/{self.child.pid}/schedstat").read_text().split()[0]) / 1e9
+
+
+class Servers(ExitStack):
+    """A temporary directory and the servers that run in it. An error prints the end of their output."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="portcullis-bench-")))
+        self.directory.chmod(0o755)  # PostgreSQL runs as another user.
+        self.push(self.print_output)
+
+    def print_output(self, error: type[BaseException] | None, *_: object) -> None:
+        if error:
+            print(self.output()[-3000:], file=sys.stderr)
+
+    def output(self) -> str:
+        log = self.directory / "output.log"
+        return log.read_text(errors="replace") if log.exists() else ""
+
+    def start(self, *command: str | Path) -> Process:
+        process = Process(self.directory, *command)
+        self.callback(process.kill)
+        return process
+
+
+def wait_for(attempt: Callable[[], object], *needed: Process) -> None:
+    """Repeats `attempt` until it returns a true value without an OSError. Fails if a `needed` process exits."""
+    deadline = time.monotonic() + WAIT_TIMEOUT_S
+    while time.monotonic() < deadline:
+        with suppress(OSError):
+            if attempt():
+                return
+        for process in needed:
+            if process.child.poll() is not None:
+                fail(f"{process.command[0]} has exited", "see its messages below")
+        time.sleep(0.002)
+    fail(f"a server was not ready within {WAIT_TIMEOUT_S} s", "see its messages below")
+
+
+def http_get(port: int, path: str) -> bytes:
+    """The body of a response from loopback, never through a proxy. An error status raises OSError."""
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    with opener.open(f"http://127.0.0.1:{port}{path}") as response:
+        return bytes(response.read())
+
+
+def free_port() -> int:
+    return free_ports(1, socket.SOCK_STREAM)[0]
 
 
 def free_ports(count: int, kind: socket.SocketKind) -> list[int]:

@@ -16,6 +16,7 @@ SOURCES = ROOT / "perf/rival"
 BUILT = TARGET / "rival"
 DICTIONARY = ROOT / "docs/fix/portcullis-orders.xml"
 QUICKFIX_HEADER = Path("/usr/include/quickfix/Application.h")
+JAVA_PACKAGES = "default-jdk-headless maven"
 
 JVM_OPTIONS = [
     # Aeron, Artio and exchange-core use internals that Java hides since version 16.
@@ -40,6 +41,10 @@ JVM_OPTIONS = [
 COMPILER_SHARE_MAX = 0.1
 QUIET_S = 2.5
 WARM_UP_S_MAX = 30
+
+
+def has_java() -> bool:
+    return all(map(shutil.which, ("mvn", "javac")))
 
 
 def java(name: str, heap: str) -> Command:
@@ -86,7 +91,7 @@ def warm_up(name: str, pids: Sequence[int], load: Callable[[], object]) -> float
 def build_java(name: str) -> str:
     """Fetches a rival's libraries, and compiles it if its sources have changed. Returns its class path."""
     for program in ("mvn", "javac"):
-        require(program, "default-jdk-headless maven")
+        require(program, JAVA_PACKAGES)
     progress(f"building {name}")
     source, built = SOURCES / name, BUILT / name
     class_path = f"{built}:{run([INSTALL, 'maven', source]).strip()}/*"

@@ -1,41 +1,41 @@
-"""One long open-loop run beside its floor, which must include a snapshot and a reused log segment."""
+"""Long open-loop runs beside their floor. Each must include a snapshot and a reused log segment."""
 
 from collections.abc import Sequence
 
 from . import floor, tables, waiting
 from .bench import Bench, Result
 from .open_loop import OpenLoop, Point, checked
-from .processes import fail, progress
+from .processes import fail
 
 RATE = 50_000
-# Segments are recycled after the second snapshot, and written three segments later. With the default
-# interval, a minute is barely enough for that.
-SNAPSHOT_INTERVAL = "host.snapshot_commands=500000"
-PERCENTILES = {"p50": "p50", "p99": "p99", "p99.9": "p99_9", "maximum": "max"}
-MEASURES = {"wire": "wire", "end-to-end": "latency"}
+SECONDS = 20
+# Segments are recycled after the second snapshot, and written three segments later. With the defaults, that takes a
+# minute.
+SETTINGS = ("host.snapshot_commands=300000", "host.segment_kib=16384")
+PERCENTILES = {"p50": "p50", "p99": "p99", "p99.9": "p99_9"}
 
 
 def generate(bench: Bench, loop: OpenLoop, seconds: float) -> str:
     waiting.require_separate(loop.cores)
     rate = loop.rates[0] if loop.rates else RATE
-    options = [*loop.new_venue(bench, SNAPSHOT_INTERVAL), *loop.options(rate), "--mix", "market", "--funded"]
-
-    def text(result: Result) -> str:
-        return f"{table(result)}\n\n{notes(result, loop, seconds)}"
+    options = [*loop.new_venue(bench, *SETTINGS), *loop.options(rate), "--mix", "market", "--funded"]
 
     def measure() -> Result:
-        progress(f"sustained load: {seconds:g} s, and as long for the floor")
         result = checked(bench.load([*options, "--with-floor"], seconds=seconds))
         checked(result["floor"])
-        progress("")
         if flaw := find_flaw(result):
             cause, fix = flaw
-            fail(f"the run is not published, because {cause}:\n\n{text(result)}\n", fix)
+            fail(f"the run is not published, because {cause}:\n\n{table([result], has_floor=True)}\n", fix)
         return result
 
-    runs = [measure()]
-    floor.settle("sustained load", runs, bench.attempts, disturbance, measure)
-    return text(runs[0])
+    runs = [measure() for _ in bench.each_round("sustained load")]
+    has_floor = floor.settle("sustained load", runs, bench, disturbance, measure)
+    notes = tables.paragraph(
+        f"{bench.method()} of {seconds:g} s at {tables.whole(rate)} requests/s.",
+        "" if has_floor else floor.OMITTED,
+        loop.note(*SETTINGS),
+    )
+    return f"{table(runs, has_floor=has_floor)}\n\n{notes}"
 
 
 def disturbance(_index: int, result: Result, seen: Sequence[Result]) -> str:
@@ -54,43 +54,15 @@ def find_flaw(result: Result) -> tuple[str, str] | None:
     return None
 
 
-def ratio(result: Result, measure: str, percentile: str) -> str:
-    """The run is judged by its wire p99. The floor may still be disturbed further out, or by a late generator."""
-    is_disturbed = floor.has_long_tail(result["floor"][measure], percentile)
-    if percentile != "p50":
-        is_disturbed |= any(floor.latency_flaws(result["floor"], [result], [], measure))
-    return "floor disturbed" if is_disturbed else f"{result['ratio'][measure][percentile]:.1f}"
+def table(runs: Sequence[Result], *, has_floor: bool) -> str:
+    def times(measure: str) -> list[str]:
+        return [tables.with_range(tables.latencies_us(runs, at, measure)) for at in PERCENTILES.values()]
 
-
-def table(result: Result) -> str:
-    def times(name: str, run: Result, key: str) -> list[str]:
-        cells = [tables.figure(run[key][f"{at}_ns"] / 1000) for at in PERCENTILES.values()]
-        spread = run["spread"].get(f"{key}_p99")
-        windows = [tables.figure(spread[f"{at}_ns"] / 1000) for at in ("min", "median", "max")] if spread else []
-        return [f"{name}, µs", *cells, " / ".join(windows)]
-
-    rows = []
-    for name, key in MEASURES.items():
-        ratios = [ratio(result, key, at) if at != "max" else "" for at in PERCENTILES.values()]
-        rows += [times(f"{name}: portcullis", result, key), times(f"{name}: floor", result["floor"], key)]
-        rows.append([f"{name}: ratio", *ratios, ""])
-    rows.append(times("generator late: portcullis", result, "client_late"))
-    rows.append(times("generator late: floor", result["floor"], "client_late"))
-    spread = f"p99 of each {result['spread']['window_s']} s: lowest / median / highest"
-    return tables.table(["measure", *PERCENTILES, spread], rows)
-
-
-def notes(result: Result, loop: OpenLoop, seconds: float) -> str:
-    background, work = result["background"], result["verified"]
-    whole = tables.whole
-    return tables.paragraph(
-        f"One run of {seconds:g} s at {whole(result['rate'])} requests/s.",
-        f"Snapshots: {background['snapshots']}. Reused log segments: {background['segments_reused']}.",
-        work and f"Trades between different sessions: {whole(work['trades'])} ({work['trades_skipped']} skipped).",
-        work and f"Open orders: {whole(work['open_orders_min'])} to {whole(work['open_orders_max'])}.",
-        f"The shadow engine's lag was {whole(background['shadow_lag_commands_p50'])} commands at the median,",
-        f"and at most {whole(background['shadow_lag_commands_max'])}.",
-        f"The generator was busy for {result['client_busy_ns_per_request'] / 1000:.1f} µs per request.",
-        f"Steal time was {result['steal_ms']} ms for portcullis and {result['floor']['steal_ms']} ms for the floor.",
-        loop.note(SNAPSHOT_INTERVAL),
-    )
+    rows = [["wire, µs", *times("wire")], ["end-to-end, µs", *times("latency")]]
+    if has_floor:
+        # The floor is judged only by its wire times, and only up to p99.
+        floors, judged = [run["floor"] for run in runs], ("p50", "p99")
+        ratios = ([run["ratio"]["wire"][at] for at in judged] for run in runs)
+        floor_us = (tables.with_range(tables.latencies_us(floors, at, "wire")) for at in judged)
+        rows += [["wire of the floor, µs", *floor_us, ""], ["ratio", *tables.columns(ratios, tables.tenths), ""]]
+    return tables.table(["measure", *PERCENTILES], rows)

@@ -9,7 +9,6 @@ from .rivals import is_jit_compiler
 
 # A thread counts as busy if it uses this share of its process's CPU time.
 BUSY_SHARE = 0.05
-BUSY_DEFINITION = f"A thread counts as busy if it uses at least {BUSY_SHARE * 100:.0f} % of its process's CPU time."
 
 
 def table(header: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
@@ -29,6 +28,15 @@ def whole(value: float) -> str:
     return f"{value:,.0f}".replace(",", " ") if value >= 10_000 else f"{value:.0f}"
 
 
+def tenths(value: float) -> str:
+    """One decimal below 10, where a whole number would be too coarse."""
+    return f"{value:.1f}" if value < 9.95 else figure(value)
+
+
+def hundredths(value: float) -> str:
+    return f"{value:.2f}"
+
+
 def with_range(values: Iterable[float], text: Callable[[float], str] = figure) -> str:
     """The median of the rounds, then the lowest and the highest."""
     ordered = sorted(values)
@@ -36,9 +44,14 @@ def with_range(values: Iterable[float], text: Callable[[float], str] = figure) -
     return f"{median} ({text(ordered[0])} to {text(ordered[-1])})" if len(ordered) > 1 else median
 
 
+def columns(rounds: Iterable[Sequence[float]], text: Callable[[float], str] = figure) -> list[str]:
+    """One cell for each of the values that every round has."""
+    return [with_range(values, text) for values in zip(*rounds, strict=True)]
+
+
 def ratio_range(numerators: Iterable[float], denominators: Iterable[float]) -> str:
     """Divides within each round, so that a slow phase of the machine affects both sides."""
-    return with_range((above / below for above, below in zip(numerators, denominators, strict=True)), "{:.2f}".format)
+    return with_range((above / below for above, below in zip(numerators, denominators, strict=True)), hundredths)
 
 
 def rates(rounds: Sequence[Result]) -> list[float]:
@@ -63,7 +76,7 @@ def rate_and_latency(rounds: Sequence[Result]) -> list[str]:
 
 
 def cpu_us(rounds: Sequence[Result]) -> str:
-    return f"{statistics.median(result['venue_cpu_ns_per_request'] for result in rounds) / 1000:.1f}"
+    return with_range((result["venue_cpu_ns_per_request"] / 1000 for result in rounds), tenths)
 
 
 def busy_threads(rounds: Sequence[Result]) -> int:

@@ -4,16 +4,20 @@ Run by `scripts/test benchmark-rules`. The load generator is replaced by prepare
 """
 
 import io
+import sys
+import tempfile
 import unittest
 from collections.abc import Callable
-from contextlib import nullcontext, redirect_stderr
+from contextlib import nullcontext, redirect_stderr, redirect_stdout
 from dataclasses import replace
 from pathlib import Path
 from unittest.mock import patch
 
-from . import cluster, curves, disk, engines, fix_open_loop, fix_servers, floor, sustained, tables, waiting
-from .bench import Bench, Cores, Result
+from . import cluster, curves, disk, engines, fix_open_loop, fix_servers, floor, page, sustained, tables, waiting
+from .bench import ROOT, Bench, Cores, Result
+from .commands import docs
 from .open_loop import OpenLoop, Point
+from .processes import fail
 
 CORES = Cores(client=1, server=0)
 BENCH = Bench(Path("bin"), Path("scratch"), rounds=1, seconds=2, attempts=2, taskset=[], allowed_cores=[0, 1])
@@ -81,7 +85,7 @@ class DisturbedFloor(Planted):
 
     def test_a_quiet_floor_gives_all_ratios_at_the_first_attempt(self) -> None:
         self.plant(beside(responder()))
-        self.assertIn("| wire: ratio | 3.3 | 15.8 | 7.7 |", self.sustained())
+        self.assertIn("| ratio | 3.3 | 16 |  |", self.sustained())
 
     def test_a_long_tail_is_rejected_after_the_last_attempt(self) -> None:
         self.plant(*[beside(responder(14, 685))] * 2)
@@ -90,7 +94,7 @@ class DisturbedFloor(Planted):
 
     def test_a_quiet_repeat_replaces_the_disturbed_run(self) -> None:
         self.plant(beside(responder(14, 685)), beside(responder()))
-        self.assertIn("| wire: floor, µs | 12 | 57 |", self.sustained())
+        self.assertIn("| wire of the floor, µs | 12 | 57 |", self.sustained())
 
     def test_a_floor_far_above_its_quiet_seconds_is_rejected(self) -> None:
         run = responder(14, 130)
@@ -103,13 +107,17 @@ class DisturbedFloor(Planted):
         self.plant(*[beside(responder(35, 300) | {"venue_cpu_ns_per_request": 10_000})] * 2)
         self.assert_rejected(self.sustained, "round 1: it had 50 % of its core")
 
-    def test_a_ratio_is_withheld_where_only_its_own_denominator_is_disturbed(self) -> None:
-        run = responder() | {"latency": times(24, 2460)}
-        run["wire"]["p99_9_ns"] = 6_280_000
-        self.plant(beside(run))
-        text = self.sustained()
-        self.assertIn("| wire: ratio | 3.3 | 15.8 | floor disturbed |", text)
-        self.assertIn("| end-to-end: ratio | 3.3 | floor disturbed | floor disturbed |", text)
+    def test_the_page_gets_neither_a_disturbed_floor_nor_a_ratio_to_it(self) -> None:
+        self.plant(*[beside(responder(14, 685))] * 2)
+        bench = replace(BENCH, omitted_floors=[])
+        text = sustained.generate(bench, LOOP, 60)
+        self.assertEqual(bench.omitted_floors, ["sustained load"])
+        for row in ("| ratio", "| wire of the floor"):
+            self.assertNotIn(row, text)
+
+    def test_no_round_is_repeated_when_the_time_is_up(self) -> None:
+        self.plant(beside(responder(14, 685)))
+        self.assert_rejected(lambda: sustained.generate(replace(BENCH, repeat_until=0), LOOP, 60), "attempt 1 of 2")
 
     def open_loop(self, rounds: int = 1, attempts: int = 2) -> str:
         with patch.object(fix_open_loop, "SERVERS", PAIR):
@@ -218,6 +226,7 @@ class Ranges(Planted):
             fix_servers.report(BENCH, PAIR[:1], {PAIR[0].name: runs}),
             cluster.report(BENCH, {"portcullis": rounds}),
             " ".join(Point(50_000, rounds).cells()),
+            " ".join(Point(50_000, rounds).brief_cells()),
         ):
             self.assertIn("40 (38 to 95)", text)
 
@@ -229,8 +238,28 @@ class Disk(Planted):
 
     def test_the_venue_waits_for_the_device(self) -> None:
         self.plant(venue())
-        self.assertIn("| 50 000 | 50 000 | 40 | 900 |", self.generate("xfs"))
+        self.assertIn("| 50 000 | 40 | 900 |", self.generate("xfs"))
         self.assertIn("disk", self.load.call_args.args[0])
 
     def test_a_directory_in_memory_is_rejected(self) -> None:
         self.assert_rejected(lambda: self.generate("tmpfs"), "is in memory")
+
+
+class Page(Planted):
+    def test_the_page_has_every_block(self) -> None:
+        page.check(ROOT / "docs/performance.md", docs.BLOCKS)
+
+    def test_a_failed_block_is_listed_and_does_not_stop_the_next(self) -> None:
+        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
+        blocks = {
+            "rejected": docs.Block(1, lambda *_: fail("a cause", "a fix")),
+            "broken": docs.Block(1, lambda *_: str(1 / 0)),
+            "good": docs.Block(1, lambda *_: "new"),
+        }
+        file.write_text("".join(f"<!-- generated: {name} -->\nold\n{page.END}\n" for name in blocks))
+        self.enterContext(patch.object(docs, "BLOCKS", blocks))
+        self.enterContext(patch.object(docs, "open_bench", lambda *_, **__: nullcontext(BENCH)))
+        self.enterContext(patch.object(sys, "argv", ["docs", f"--page={file}", "--only=rejected,broken,good"]))
+        with redirect_stdout(io.StringIO()):
+            self.assert_rejected(docs.main, "--only rejected,broken")
+        self.assertEqual([file.read_text().count(word) for word in ("old", "new")], [2, 1])

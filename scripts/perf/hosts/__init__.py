@@ -1,4 +1,4 @@
-"""The benchmark behind scripts/perf-hosts: a venue on one or three hosts, and its client on another.
+"""The benchmark behind `scripts/benchmark hosts`: a venue on one or three hosts, and its client on another.
 
 host.py      a connection to a host, and the programs that it runs
 agent.py     the other end of that connection; cleans up when it closes

@@ -8,6 +8,8 @@ import time
 from collections import defaultdict
 from collections.abc import Callable
 
+from .processes import fail
+
 # Its kind, and its bytes.
 Request = tuple[str, bytes]
 
@@ -43,7 +45,7 @@ def run_open_loop(
                 received = connection.recv(1 << 20)
                 response += received
                 if not response.startswith(b"HTTP/1.1 200") or not received:
-                    raise SystemExit(f"unexpected response to a request of the kind {kind}: {response!r}")
+                    fail(f"unexpected response to a request of the kind {kind}: {response!r}", "see the messages below")
                 if is_complete(response):
                     times[kind].append(time.perf_counter() - due)
                     selector.unregister(connection)

@@ -1,19 +1,20 @@
 """A PostgreSQL server for measurements."""
 
-import contextlib
 import os
 import shutil
 import subprocess
 from pathlib import Path
 
-from tools.growth_accounts import Process, free_port, wait_for
+from .processes import Process, Servers, fail, free_port, wait_for
 
 
 class Postgres:
     """A server with default settings. It does not run as root."""
 
-    def __init__(self, directory: Path, stack: contextlib.ExitStack) -> None:
-        self.programs, self.port = max(Path("/usr/lib/postgresql").glob("*/bin")), free_port()
+    def __init__(self, servers: Servers) -> None:
+        if not (versions := list(Path("/usr/lib/postgresql").glob("*/bin/initdb"))):
+            fail("PostgreSQL is not installed", "apt-get install postgresql")
+        self.programs, self.port, directory = max(versions).parent, free_port(), servers.directory
         data = directory / "postgres"
         data.mkdir()
         user = []
@@ -24,9 +25,9 @@ class Postgres:
         subprocess.run(initdb, cwd=directory, check=True, stdout=subprocess.DEVNULL)
         options = ["-p", str(self.port), "-h", "127.0.0.1", "-k", ""]
         self.server = Process(directory, *user, self.programs / "postgres", "-D", data, *options)
-        stack.callback(self.server.child.wait)
-        stack.callback(self.server.child.terminate)
-        wait_for(lambda: self.ask("SELECT 1"))
+        servers.callback(self.server.child.wait)
+        servers.callback(self.server.child.terminate)
+        wait_for(lambda: self.ask("SELECT 1"), self.server)
 
     def url(self, database: str = "postgres") -> str:
         return f"postgres://postgres@127.0.0.1:{self.port}/{database}"
@@ -38,5 +39,4 @@ class Postgres:
 
     def cpu_s(self) -> float:
         """Of the server processes that have ended."""
-        fields = Path(f"/proc/{self.server.child.pid}/stat").read_text().rsplit(")", 1)[1].split()
-        return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
+        return self.server.cpu_s(of_ended_children=True)

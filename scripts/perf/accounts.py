@@ -1,76 +1,39 @@
-"""Memory and time of real processes as accounts and instruments grow. `scripts/perf-growth` runs it."""
+"""Memory and time of real processes as accounts and instruments grow."""
 
 import contextlib
 import json
-import os
 import random
 import socket
 import sqlite3
 import subprocess
-import tempfile
 import threading
 import time
-import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-PAIRS, BASES, ORDERS = 1248, 416, 200_000
-KEY = "text:only for this measurement, on loopback"
+from . import tables
+from .bench import Bench
+from .demo import KEY, start_recorder
+from .processes import Servers, fail, free_port, http_get, wait_for
+
+PAIRS, BASES, ORDERS = 1248, 416, 100_000
+# The sizes on the page. A million accounts take minutes in each round.
+SIZES = (1000, 100_000)
 TIMEOUT_S = 900
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return int(listener.getsockname()[1])
-
-
-def wait_for(attempt: Callable[[], object]) -> None:
-    deadline = time.monotonic() + TIMEOUT_S
-    while time.monotonic() < deadline:
-        with contextlib.suppress(OSError, sqlite3.Error):
-            if attempt():
-                return
-        time.sleep(0.002)
-    raise TimeoutError
-
-
-class Process:
-    def __init__(self, directory: Path, *command: str | Path) -> None:
-        self.directory, self.command = directory, command
-        self.start()
-
-    def start(self) -> None:
-        with (self.directory / "output.log").open("a") as log:
-            self.child = subprocess.Popen(self.command, cwd=self.directory, stdout=log, stderr=log)
-
-    def kill(self) -> None:
-        self.child.kill()
-        self.child.wait()
-
-    def peak_mib(self) -> int:
-        return int(Path(f"/proc/{self.child.pid}/status").read_text().split("VmHWM:")[1].split()[0]) // 1024
-
-    def cpu_s(self) -> float:
-        fields = Path(f"/proc/{self.child.pid}/stat").read_text().rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-    def hot_cpu_s(self) -> float:
-        """Of the main thread, which runs the engine and the gateway."""
-        return int(Path(f"/proc/{self.child.pid}/schedstat").read_text().split()[0]) / 1e9
 
 
 class Venue:
     """One host, or a cluster. Its FIX session `S` can trade for every account."""
 
-    def __init__(self, program: Path, directory: Path, stack: contextlib.ExitStack, hosts: int) -> None:
-        self.program, self.directory, self.stack = program, directory, stack
+    def __init__(self, program: Path, servers: Servers, hosts: int = 1) -> None:
+        self.program, self.directory, self.servers = program, servers.directory, servers
         self.fix, self.streams = [free_port() for _ in range(hosts)], [free_port() for _ in range(hosts)]
         hashed = subprocess.run([program, "hash-password"], input=b"secret", capture_output=True, check=True)
         members = ", ".join(f'h{n} = "127.0.0.1:{port}"' for n, port in enumerate(self.streams))
         self.hosts = []
         for n in range(hosts):
             feed = "\n".join(f'{line} = "239.255.43.2:{free_port()}"' for line in ("a", "b", "snapshot"))
-            (directory / f"h{n}.toml").write_text(
+            (self.directory / f"h{n}.toml").write_text(
                 f"""
                 host = {{ data = "h{n}", durability = "process", transport = "auto", placement = "fused" }}
                 log_stream = {{ listen = "127.0.0.1:{self.streams[n]}", key = "{KEY}" }}
@@ -101,13 +64,8 @@ class Venue:
                 """
             )
             first = ["--first-host"] if hosts > 1 and n == 0 else []
-            self.hosts.append(self.run(program, "serve", f"h{n}.toml", *first))
-        wait_for(lambda: self.operate("get", "firm", "1")["ok"])
-
-    def run(self, *command: str | Path) -> Process:
-        process = Process(self.directory, *command)
-        self.stack.callback(process.kill)
-        return process
+            self.hosts.append(servers.start(program, "serve", f"h{n}.toml", *first))
+        wait_for(lambda: self.operate("get", "firm", "1")["ok"], *self.hosts)
 
     def operate(self, *words: str | Path, host: int = 0) -> dict[str, object]:
         command: list[str | Path] = [self.program, "operate", "--json", "--data", f"h{host}", *words]
@@ -120,7 +78,7 @@ class Venue:
         begun = time.monotonic()
         response = self.operate("import", kind, "list.csv", *options)
         if not response["ok"]:
-            raise RuntimeError(str(response)[:2000])
+            fail(f"the import of {kind} has failed: {str(response)[:2000]}", "see the messages below")
         return time.monotonic() - begun
 
     def load_exchange(self, accounts: int) -> float:
@@ -140,7 +98,7 @@ class Venue:
         connection.close()
         return None
 
-    def order_cpu_us(self, accounts: int) -> float:
+    def order_cpu_us(self, accounts: int, count: int) -> float:
         """CPU time of the hot thread for each order. Random accounts send them, and every second one trades.
 
         Each call picks the same accounts, so the first one also pays for their first positions.
@@ -151,44 +109,42 @@ class Venue:
         terms = "55=A0USDT|60=NOW|38=0.01|40=2|44=10|59=1|"
         orders = b"".join(
             message("D", n + 2, f"11={run}-{n}|1=C{choice.randrange(accounts)}|54={n % 2 + 1}|{terms}")
-            for n in range(ORDERS)
+            for n in range(count)
         )
         before, fills, tail = self.hosts[0].hot_cpu_s(), 0, b""
         threading.Thread(target=connection.sendall, args=(orders,), daemon=True).start()
         connection.settimeout(TIMEOUT_S)
-        while fills < ORDERS:
+        while fills < count:
             received = tail + connection.recv(1 << 20)
             if received == tail or b"\x01150=8" in received:
-                raise RuntimeError(f"disconnected or rejected: {received[-500:]!r}")
+                fail(f"disconnected or rejected: {received[-500:]!r}", "see the messages below")
             fills, tail = fills + received.count(b"\x01150=F"), received[-5:]
         connection.close()
-        return (self.hosts[0].hot_cpu_s() - before) / ORDERS * 1e6
+        return (self.hosts[0].hot_cpu_s() - before) / count * 1e6
 
     def restart_s(self) -> float:
         self.hosts[0].kill()
         begun = time.monotonic()
         self.hosts[0].start()
-        wait_for(lambda: self.log_on(0))
+        wait_for(lambda: self.log_on(0), self.hosts[0])
         return time.monotonic() - begun
 
     def consumers_mib(self) -> tuple[int, int]:
         """Peak memory of the web gateway and the recorder, once they have caught up."""
         stream, port = f"127.0.0.1:{self.streams[0]}", free_port()
-        (self.directory / "records.toml").write_text(
-            f'data = "records"\nvenue = {{ hosts = ["{stream}"], key = "{KEY}" }}\n'
-            'store = [{ name = "sqlite", sqlite = "records.db" }]\n'
-        )
-        web = self.run(f"{self.program}-web", "--listen", f"127.0.0.1:{port}", "--from", stream, "--key", KEY)
-        recorder = self.run(f"{self.program}-records", "run", "records.toml")
+        web = self.servers.start(f"{self.program}-web", "--listen", f"127.0.0.1:{port}", "--from", stream, "--key", KEY)
+        recorder, _ = start_recorder(self.program.parent, self.servers, self.streams[0], 'sqlite = "records.db"')
         self.operate("create", "instrument", "LAST", "tick=1", "lot=1", "quantity_max=1")
 
         def is_recorded() -> bool:
             time.sleep(0.2)
-            with contextlib.closing(sqlite3.connect(f"file:{self.directory}/records.db?mode=ro", uri=True)) as records:
+            uri = f"file:{self.directory}/records.db?mode=ro"
+            with contextlib.suppress(sqlite3.Error), contextlib.closing(sqlite3.connect(uri, uri=True)) as records:
                 return bool(records.execute("SELECT 1 FROM instruments WHERE symbol = 'LAST'").fetchall())
+            return False
 
-        wait_for(is_recorded)
-        wait_for(lambda: urllib.request.urlopen(f"http://127.0.0.1:{port}/api/v3/exchangeInfo?symbol=LAST"))
+        wait_for(is_recorded, recorder)
+        wait_for(lambda: http_get(port, "/api/v3/exchangeInfo?symbol=LAST"), web)
         peaks = web.peak_mib(), recorder.peak_mib()
         web.kill()
         recorder.kill()
@@ -224,52 +180,50 @@ def message(kind: str, number: int, fields: str) -> bytes:
     return framed + b"10=%03d\x01" % (sum(framed) % 256)
 
 
-@contextlib.contextmanager
-def started(program: Path, hosts: int = 1) -> Iterator[Venue]:
-    with contextlib.ExitStack() as stack:
-        directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        try:
-            yield Venue(program, directory, stack, hosts)
-        except BaseException:
-            print((directory / "output.log").read_text()[-3000:])
-            raise
+def generate(bench: Bench, sizes: Sequence[int] = SIZES) -> str:
+    """Memory is the peak resident size."""
 
-
-def row(*cells: object) -> None:
-    print("|", " | ".join(f"{cell:.1f}" if isinstance(cell, float) else str(cell) for cell in cells), "|", flush=True)
-
-
-def head(*names: str) -> None:
-    print()
-    row(*names)
-    row(*["---"] * len(names))
-
-
-def measure(program: Path, most: int) -> None:
-    """Prints three tables, for up to `most` accounts. Memory is the peak resident size."""
-    head(
-        "accounts", "import, s", "venue, MiB", "web, MiB", "recorder, MiB", "restart, s", "first order, µs", "order, µs"
-    )
-    for accounts in (most // 1000, most // 10, most):
-        with started(program) as venue:
-            seconds, before, restart_s = venue.load_exchange(accounts), venue.hosts[0].peak_mib(), venue.restart_s()
+    def measure(accounts: int) -> list[float]:
+        with Servers() as servers:
+            venue = Venue(bench.portcullis, servers)
+            import_s, before, restart_s = venue.load_exchange(accounts), venue.hosts[0].peak_mib(), venue.restart_s()
             memory = max(before, venue.hosts[0].peak_mib()), *venue.consumers_mib()
-            row(accounts, seconds, *memory, restart_s, venue.order_cpu_us(accounts), venue.order_cpu_us(accounts))
-    head("symbols", "firms", "import, s", "venue, MiB", "restart, s")
+            first_us, later_us = (venue.order_cpu_us(accounts, 2 * bench.scaled(ORDERS // 2)) for _ in range(2))
+            return [import_s, restart_s, *memory, first_us, later_us]
+
+    results: dict[int, list[list[float]]] = {bench.scaled(size): [] for size in sizes}
+    for _ in bench.each_round("accounts"):
+        for accounts, rounds in results.items():
+            rounds.append(measure(accounts))
+    header = ["accounts", "import, s", "restart, s", "venue, MiB", "web, MiB", "recorder, MiB"]
+    rows = ([tables.whole(size), *tables.columns(rounds, tables.tenths)] for size, rounds in results.items())
+    return f"{tables.table([*header, 'first order, µs', 'order, µs'], rows)}\n\n{bench.method()}."
+
+
+def equities(bench: Bench) -> str:
+    """Many symbols, and firms that each have an account and a session."""
+    rows = []
     for symbols, firms in ((1113, 200), (11_132, 2000)):
-        with started(program) as venue:
+        with Servers() as servers:
+            venue = Venue(bench.portcullis, servers)
             steps = ("tick=0.0001", "tick_table=us-equities", "lot=1", "quantity_max=1000000", "quote=USD")
-            seconds = venue.load(
-                "instruments", iter(["symbol", *(f"S{n}" for n in range(symbols))]), "base=@symbol", *steps
-            )
+            names = ["symbol", *(f"S{n}" for n in range(symbols))]
+            seconds = venue.load("instruments", iter(names), "base=@symbol", *steps)
             numbers = [str(n + 2) for n in range(firms)]
             seconds += venue.load("firms", iter(["number", *numbers]))
             seconds += venue.load("accounts", iter(["firm,name", *(f"{n},MAIN" for n in numbers)]))
             seconds += venue.load("sessions", iter(["comp_id,firm", *(f"F{n},{n}" for n in numbers)]), "account=MAIN")
             before, restart_s = venue.hosts[0].peak_mib(), venue.restart_s()
-            row(symbols, firms, seconds, max(before, venue.hosts[0].peak_mib()), restart_s)
-    head("accounts", "failover, ms")
-    for accounts in (10, most):
-        with started(program, hosts=3) as venue:
+            figures = seconds, max(before, venue.hosts[0].peak_mib()), restart_s
+            rows.append([tables.whole(symbols), tables.whole(firms), *map(tables.tenths, figures)])
+    return tables.table(["symbols", "firms", "import, s", "venue, MiB", "restart, s"], rows)
+
+
+def failover(bench: Bench, sizes: Sequence[int]) -> str:
+    rows = []
+    for accounts in sizes:
+        with Servers() as servers:
+            venue = Venue(bench.portcullis, servers, hosts=3)
             venue.load_exchange(accounts)
-            row(accounts, venue.failover_ms())
+            rows.append([tables.whole(accounts), tables.figure(venue.failover_ms())])
+    return tables.table(["accounts", "failover, ms"], rows)

@@ -1,0 +1,27 @@
+"""The subcommands of scripts/benchmark. Each module has a `main`, and its docstring is its help."""
+
+import argparse
+import importlib
+import sys
+
+COMMANDS = {
+    "docs": "regenerate the figures of docs/performance.md and the README",
+    "full": "run most measurements once, and keep their results in a directory",
+    "growth": "the engine and whole processes, as orders, instruments and accounts grow",
+    "hosts": "open loops from a client host against one venue host or three",
+    "quick": "latency and throughput against their goals, in about two minutes",
+    "records": "the recorder with PostgreSQL; compares releases",
+    "rival": "other FIX servers, exchange-core and Aeron Cluster",
+    "web": "the web gateway",
+}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description="The benchmarks of portcullis. `COMMAND --help` describes each.")
+    commands = parser.add_subparsers(dest="command", metavar="COMMAND", required=True)
+    for name, summary in COMMANDS.items():
+        commands.add_parser(name, help=summary)
+    name = parser.parse_args(sys.argv[1:2]).command
+    # The subcommand takes its name for usage and errors from here.
+    sys.argv[:2] = [f"{parser.prog} {name}"]
+    importlib.import_module(f".{name}", __name__).main()

@@ -1,0 +1,188 @@
+"""Measures, and rewrites the generated blocks of docs/performance.md and the README.
+
+A block lies between the lines `<!-- generated: NAME -->` and `<!-- end -->`, and is written as soon as it is measured.
+One that fails keeps its content. One whose floor stays disturbed is written without the floor and the ratios to it.
+The run continues in both cases, lists these blocks at its end, and exits with status 1.
+
+`readme` copies the README's figures from the page, and also runs whenever one of its sources is measured.
+The plot goes to images/ beside the page. Its veth pair needs root, ip and ethtool; without them, the curves use
+loopback and leave out xdp. `records` needs PostgreSQL, and `benchmark rival --help` lists what the comparisons need.
+"""
+
+import math
+import platform
+import re
+import signal
+import time
+import traceback
+from argparse import Namespace
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from .. import (
+    accounts,
+    cluster,
+    components,
+    curves,
+    disk,
+    engines,
+    fix_open_loop,
+    fix_servers,
+    instructions,
+    latency,
+    page,
+    readme,
+    records,
+    sustained,
+    tables,
+    throughput,
+    web,
+)
+from ..bench import (
+    BASIC_PROGRAMS,
+    PACKAGES,
+    ROOT,
+    Bench,
+    Cores,
+    core_pair,
+    new_parser,
+    open_bench,
+    rates,
+    subset_of,
+    within,
+)
+from ..open_loop import OpenLoop
+from ..processes import fail, run, warn
+
+README = "readme"
+# With --minutes, a block may take this many times its estimate: with repeated rounds, and at most.
+REPEAT_FACTOR, TIMEOUT_FACTOR = 2, 4
+# Repeated rounds leave this much of --minutes to blocks that take longer than their estimates.
+RESERVE_S = 60
+
+
+@dataclass(frozen=True)
+class Block:
+    # With the default options on two cores, without repeated rounds.
+    estimate_s: int
+    generate: Callable[[Bench, Namespace], str]
+
+
+def machine(bench: Bench) -> str:
+    model = re.search(r"^Model name:\s*(.+)", run(["env", "LC_ALL=C", "lscpu"]), re.MULTILINE)
+    cpu = f"{model[1]} ({platform.machine()})" if model else platform.machine()
+    version = " ".join(run([bench.portcullis, "--version"]).split()[:2])
+    row = [cpu, str(bench.cores), f"{platform.system()} {platform.release()}", version]
+    return tables.table(["CPU", "cores", "kernel", "version"], [row])
+
+
+def cores(bench: Bench, args: Namespace) -> Cores:
+    return args.cores or bench.default_cores
+
+
+def loop(bench: Bench, args: Namespace) -> OpenLoop:
+    return OpenLoop(cores(bench, args), args.rates, args.set)
+
+
+# In the order of a run. The README's sources come first, in case the time runs out.
+BLOCKS = {
+    "machine": Block(0, lambda bench, _: machine(bench)),
+    "instructions": Block(0, lambda *_: instructions.generate()),
+    "disk": Block(20, lambda bench, args: disk.generate(bench, loop(bench, args))),
+    "failover": Block(35, lambda bench, _: components.failover(bench)),
+    "fix-servers": Block(190, lambda bench, args: fix_servers.generate(bench, cores(bench, args))),
+    "engines": Block(75, lambda it, _: engines.report(it, engines.measure(it, engines.PAGE_FLOWS, parts=False))),
+    "cluster": Block(115, lambda bench, _: cluster.report(bench, cluster.measure(bench))),
+    "throughput": Block(30, lambda bench, _: throughput.generate(bench)),
+    "latency": Block(45, lambda bench, args: latency.generate(bench, cores(bench, args))),
+    "fix-open-loop": Block(150, lambda bench, args: fix_open_loop.generate(bench, loop(bench, args))),
+    "curves": Block(75, lambda bench, args: curves.generate(bench, loop(bench, args), args.page)),
+    "sustained": Block(130, lambda bench, args: sustained.generate(bench, loop(bench, args), args.sustained_seconds)),
+    "partitions": Block(25, lambda bench, _: components.partitions(bench)),
+    "engine": Block(35, lambda bench, _: components.engine(bench)),
+    "worst-cases": Block(45, lambda bench, _: components.worst_cases(bench)),
+    "recovery": Block(35, lambda bench, _: components.recovery(bench)),
+    "web": Block(50, lambda bench, _: web.generate(bench)),
+    "records": Block(45, lambda bench, _: records.generate(bench, max(4 / bench.scale_down, 0.1))),
+    "accounts": Block(60, lambda bench, _: accounts.generate(bench)),
+}
+NEED_SERVICES = {"web", "records", "accounts"}
+
+
+def parse() -> Namespace:
+    parser = new_parser(__doc__, seconds=1.5)
+    listed = "".join(f"\n  {name:15}{block.estimate_s:4} s" for name, block in BLOCKS.items())
+    parser.epilog = f"blocks, with their approximate durations on two cores:{listed}\n  {README:15}   0 s"
+    add, names = parser.add_argument, [*BLOCKS, README]
+    add("--only", metavar="BLOCK,...", type=subset_of(names), default=names, help="default: all")
+    add("--page", metavar="FILE", type=Path, default=ROOT / "docs/performance.md", help="default: docs/performance.md")
+    add("--cores", metavar="CLIENT,SERVER", type=core_pair, help="of the generator and the hot thread (default: 1,0)")
+    add("--minutes", metavar="M", type=within(float, 0.01, 1440), help="a limit; blocks that do not fit in it fail")
+    add("--scale-down", metavar="N", type=within(int, 1, 1000), default=1, help="divide fixed sizes by N, for a trial")
+    add = parser.add_argument_group("open loops").add_argument
+    add("--rates", metavar="R,...", type=rates, help="requests/s instead of each block's own; sustained uses the first")
+    add("--set", metavar="KEY=VALUE", action="append", default=[], help="a configuration key of portcullis; repeatable")
+    seconds = within(float, 1, 3600)
+    add("--sustained-seconds", metavar="S", type=seconds, default=sustained.SECONDS, help="default: %(default)s")
+    return parser.parse_args()
+
+
+def cpu_ticks() -> list[int]:
+    """The first eight counters of /proc/stat, which add up to all CPU time. The last is steal time."""
+    return [int(field) for field in Path("/proc/stat").read_text().split()[1:9]]
+
+
+@contextmanager
+def isolated(name: str, problems: dict[str, str], timeout_s: float = math.inf) -> Iterator[None]:
+    """Records a failure in `problems` instead of ending the script. A signal still ends it."""
+    signal.signal(signal.SIGALRM, lambda *_: fail(f"{name}: out of time", "raise --minutes, or leave it out"))
+    start, ticks = time.monotonic(), cpu_ticks()
+    try:
+        signal.alarm(math.ceil(timeout_s) if math.isfinite(timeout_s) else 0)
+        yield
+    except SystemExit as ended:
+        if ended.code != 1:
+            raise
+        problems[name] = "failed"
+    except Exception:
+        warn(f"{name}: {traceback.format_exc()}")
+        problems[name] = "failed"
+    finally:
+        signal.alarm(0)
+    elapsed = [now - then for now, then in zip(cpu_ticks(), ticks, strict=True)]
+    steal = f"steal time {100 * elapsed[-1] / max(sum(elapsed), 1):.0f} %"
+    print(f"{name}: {problems.get(name, 'written')} after {time.monotonic() - start:.0f} s; {steal}", flush=True)
+
+
+def main() -> None:
+    args = parse()
+    names = [name for name in args.only if name != README]
+    page.check(args.page, names)
+    readme_file = args.page.resolve().parent.parent / "README.md"
+    has_readme = readme_file.exists() and (README in args.only or not readme.SOURCES.isdisjoint(names))
+    if has_readme:
+        page.check(readme_file, readme.BLOCKS)
+    problems: dict[str, str] = {}
+    with open_bench(args, needed=PACKAGES if NEED_SERVICES.intersection(names) else BASIC_PROGRAMS) as opened:
+        deadline = time.monotonic() + 60 * (args.minutes or math.inf)
+        for index, name in enumerate(names):
+            now, block = time.monotonic(), BLOCKS[name]
+            if now >= deadline:
+                problems[name] = "not started"
+                continue
+            allowed_s = max(block.estimate_s, 30) if args.minutes else math.inf
+            later_s = RESERVE_S + sum(BLOCKS[later].estimate_s for later in names[index + 1 :])
+            repeat_until = min(now + REPEAT_FACTOR * allowed_s, deadline - later_s)
+            bench = replace(opened, scale_down=args.scale_down, repeat_until=repeat_until, omitted_floors=[])
+            with isolated(name, problems, min(TIMEOUT_FACTOR * allowed_s, deadline - now)):
+                page.replace(args.page, name, block.generate(bench, args))
+                if bench.omitted_floors:
+                    problems[name] = "written without its disturbed floor"
+    if has_readme:
+        with isolated(README, problems):
+            readme.write(readme_file, args.page)
+    if problems:
+        listed = "".join(f"\n  {name}: {problem}" for name, problem in problems.items())
+        fail(f"incomplete blocks:{listed}", f"see the messages above, and repeat with --only {','.join(problems)}")

@@ -1,0 +1,85 @@
+"""Runs most measurements once, in about half an hour, and keeps the results in a directory.
+
+They are those of `quick` with more rounds; 1 to 1000 sessions; the highest rate; feed latency; recovery; the codec,
+the engine and the feed in isolation; and the comparisons of `rival`. told.txt has all output.
+"""
+
+import json
+import subprocess
+import time
+from contextlib import redirect_stdout
+from io import StringIO
+from pathlib import Path
+
+from .. import components, rivals, tables
+from ..bench import ROOT, Bench, add_bin, add_data, open_bench, plain_parser
+from ..processes import run
+from . import quick
+
+
+def sessions(bench: Bench, out: Path) -> str:
+    rows = []
+    for count in (1, 10, 100, 1000):
+        options = f"--sessions {count} --rate 20000 --mix trade"
+        result = bench.measure("load", *bench.new_venue("process"), *options.split())
+        (out / f"sessions-{count}.json").write_text(json.dumps(result))
+        session_bytes = (result["memory"] or {}).get("session_bytes") or ""
+        rows.append([str(count), *quick.times_us(result["latency"]), tables.cpu_us([result]), str(session_bytes)])
+    return tables.table(["sessions", "p50 µs", "p99 µs", "CPU µs per request", "bytes per session"], rows)
+
+
+def measure(bench: Bench, out: Path) -> list[str]:
+    """Returns the cases whose floors stayed disturbed."""
+
+    def show(title: str, text: str) -> None:
+        section = f"== {title}\n{text.rstrip()}\n"
+        print(section, flush=True)
+        with (out / "told.txt").open("a") as file:
+            print(section, file=file)
+
+    def end_to_end(title: str, durability: str, command: str) -> None:
+        show(title, run([bench.perf, *command.split(), *bench.new_venue(durability)]))
+
+    (out / "told.txt").write_text("")
+    # Its status is 1 if it has advice.
+    doctor = subprocess.run([bench.portcullis, "doctor"], stdout=subprocess.PIPE, text=True, check=False)
+    show(f"host, at {time.strftime('%F %T UTC', time.gmtime())}", doctor.stdout)
+    with redirect_stdout(StringIO()) as printed:
+        disturbed = quick.report(bench, bench.default_cores, out)
+    show("latency and throughput", printed.getvalue())
+    show("sessions, in an open loop of 20 000 requests/s", sessions(bench, out))
+    end_to_end("500 requests/s with disk", "disk", "load --mix order-cancel --rate 500 --seconds 10")
+    end_to_end("the workload of AWS's trading-latency-benchmark", "disk", "load --mix limit-cancel --depth 1")
+    for durability in ("process", "disk"):
+        search = "load --sessions 8 --mix order-cancel --find-max --p99-us 1000 --seconds 2"
+        end_to_end(f"the highest rate with a p99 of 1 ms, {durability}", durability, search)
+    for protocol in ("fix", "sbe"):
+        feed = f"latency --feed --protocol {protocol} --cores 1,0 --with-floor"
+        end_to_end(f"order to feed and tick to trade, {protocol}", "process", feed)
+    show("recovery", components.recovery(bench))
+    show("codec", run([bench.perf, "codec"]))
+    flow = bench.flow("--seed 2 --live 100000", 2_000_000)
+    for layer in ("book", "engine"):
+        show(layer, run([bench.perf, "match", flow, "--layer", layer]))
+    show("feed", run([bench.perf, "feed"]))
+    if rivals.has_java():
+        script = ROOT / "scripts/benchmark"
+        show("comparisons", run([script, "rival", "--bin", bench.programs, "--json", out / "rival.json"]))
+    else:
+        show("comparisons", f"not measured (apt-get install {rivals.JAVA_PACKAGES})")
+    return disturbed
+
+
+def main() -> None:
+    parser = plain_parser(__doc__)
+    parser.set_defaults(rounds=5)
+    default = ROOT / time.strftime("perf-%Y%m%d-%H%M", time.gmtime())
+    parser.add_argument("--out", metavar="DIR", type=Path, default=default, help="default: perf-DATE-TIME")
+    add_data(parser)
+    add_bin(parser)
+    args = parser.parse_args()
+    args.out.mkdir(parents=True, exist_ok=True)
+    with open_bench(args) as bench:
+        disturbed = measure(bench, args.out)
+    print(f"kept in {args.out}")
+    quick.require_quiet(disturbed)

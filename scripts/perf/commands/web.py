@@ -1,0 +1,24 @@
+"""Measures portcullis-web beside a venue on this machine: orders, subscribers, instruments and mixed requests.
+
+--rounds applies to the first two. `mixed` needs PostgreSQL.
+"""
+
+from .. import web
+from ..bench import PACKAGES, add_bin, add_rounds, open_bench, plain_parser
+
+PARTS = {"orders": web.orders, "subscribers": web.subscribers, "instruments": web.instruments, "mixed": web.mixed}
+
+
+def main() -> None:
+    parser = plain_parser(__doc__)
+    parser.set_defaults(rounds=1)
+    parser.add_argument("durability", nargs="?", default="process", help="process (default) or disk")
+    parser.add_argument("--only", choices=PARTS, help="run one measurement")
+    add_rounds(parser)
+    add_bin(parser, "--programs")
+    args = parser.parse_args()
+    names = [args.only] if args.only else list(PARTS)
+    unused = {"portcullis-perf"} if "mixed" in names else {"portcullis-perf", "portcullis-records"}
+    with open_bench(args, needed=[name for name in PACKAGES if name not in unused]) as bench:
+        for name in names:
+            print(PARTS[name](bench, args.durability), end="\n\n", flush=True)

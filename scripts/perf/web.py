@@ -1,0 +1,219 @@
+"""portcullis-web beside a venue on this machine: orders, subscribers, instruments and mixed requests."""
+
+import contextlib
+import hmac
+import itertools
+import json
+import resource
+import selectors
+import socket
+import statistics
+import threading
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import NoReturn
+
+from . import demo, tables
+from .bench import ROOT, Bench
+from .http_loop import Request, run_open_loop
+from .postgres import Postgres
+from .processes import Process, Servers, fail, free_port, http_get, wait_for
+
+ORDER = "symbol=BTCUSD&side=BUY&type=LIMIT&quantity=0.001&newOrderRespType=ACK&recvWindow=60000"
+ORDERS = 10_000
+SUBSCRIBERS, UPDATES = 10_000, 40
+MIXED_PER_S, MIXED_SECONDS = 500, 20
+serials = itertools.count()
+
+
+@dataclass
+class Web:
+    """A running instance."""
+
+    process: Process
+    port: int
+
+    def connect(self) -> socket.socket:
+        connection = socket.create_connection(("127.0.0.1", self.port))
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        return connection
+
+    def upgrade(self, path: str) -> socket.socket:
+        connection = self.connect()
+        connection.sendall(
+            f"GET {path} HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+            "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n".encode()
+        )
+        expect(connection, b" 101 ")
+        return connection
+
+    def cpu_us(self) -> float:
+        return self.process.cpu_s() * 1e6
+
+
+def reject(response: bytes) -> NoReturn:
+    fail(f"unexpected response: {response!r}", "see the messages below")
+
+
+def expect(connection: socket.socket, text: bytes) -> None:
+    response = connection.recv(4096)
+    if text not in response:
+        reject(response)
+
+
+@contextlib.contextmanager
+def started(bench: Bench, durability: str, instruments: int = 0, has_records: bool = False) -> Iterator[Web]:
+    """The demo venue with further instruments, and a web gateway."""
+    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+    with Servers() as servers:
+        fix, stream = demo.start_venue(bench.programs, servers, {"durability": f'"{durability}"'}, instruments)
+        keys = (ROOT / "docs/examples/web-accounts.toml").read_text()
+        (servers.directory / "keys.toml").write_text(keys.replace("127.0.0.1:9001", f"127.0.0.1:{fix}"))
+        options = [f"--from=127.0.0.1:{stream}", f"--key={demo.KEY}", "--accounts=keys.toml"]
+        needed = []
+        if has_records:
+            url = Postgres(servers).url()
+            options += [f"--records={url}", "--weight-limit=1000000000", "--history-orders=100"]
+            needed.append(demo.start_recorder(bench.programs, servers, stream, f'postgres = "{url}"')[0])
+        port = free_port()
+        process = servers.start(bench.programs / "portcullis-web", f"--listen=127.0.0.1:{port}", *options)
+        wait_for(lambda: http_get(port, "/ready") is not None, process, *needed)
+        yield Web(process, port)
+
+
+def sign(text: str) -> str:
+    return hmac.new(b"client1", text.encode(), "sha256").hexdigest()
+
+
+def order(time_in_force: str = "IOC") -> bytes:
+    """A signed request that differs from all others."""
+    query = f"{ORDER}&timeInForce={time_in_force}&price=50000&newClientOrderId=o{next(serials)}"
+    query += f"&timestamp={time.time_ns() // 10**6}"
+    return f"POST /api/v3/order?{query}&signature={sign(query)} HTTP/1.1\r\nX-MBX-APIKEY: CLIENT1\r\n\r\n".encode()
+
+
+def round_trips(web: Web, connections: int, count: int) -> tuple[float, list[float]]:
+    """Orders a second, and their round trips in microseconds. Each connection has one in flight."""
+    requests, times = [order() for _ in range(count)], list[float]()
+    with selectors.DefaultSelector() as selector, contextlib.ExitStack() as sockets:
+        all_sockets = [sockets.enter_context(web.connect()) for _ in range(connections)]
+        sent, begun = dict[int, float](), time.perf_counter()
+
+        def send(at: int) -> None:
+            sent[at] = time.perf_counter()
+            all_sockets[at].sendall(requests.pop())
+
+        for at, connection in enumerate(all_sockets):
+            selector.register(connection, selectors.EVENT_READ, at)
+            send(at)
+        while len(times) < count:
+            for ready, _ in selector.select():
+                expect(all_sockets[ready.data], b" 200 ")
+                times.append((time.perf_counter() - sent[ready.data]) * 1e6)
+                if requests:
+                    send(ready.data)
+        return count / (time.perf_counter() - begun), times
+
+
+def p50_and_p99(values: list[float]) -> list[float]:
+    percentiles = statistics.quantiles(values, n=100)
+    return [percentiles[49], percentiles[98]]
+
+
+def orders(bench: Bench, durability: str) -> str:
+    results: dict[int, list[list[float]]] = {1: [], 16: [], 32: []}
+    for _ in bench.each_round("web orders"):
+        with started(bench, durability) as web:
+            for connections, rounds in results.items():
+                rate, times = round_trips(web, connections, bench.scaled(ORDERS, 100))
+                rounds.append([rate, *p50_and_p99(times)])
+    rows = ([str(connections), *tables.columns(rounds)] for connections, rounds in results.items())
+    return tables.table(["connections", "orders/s", "p50 µs", "p99 µs"], rows)
+
+
+def subscribers(bench: Bench, durability: str) -> str:
+    """The subscribers read only at the end, so they take no CPU time from the instance."""
+    count, rounds = bench.scaled(SUBSCRIBERS), []
+    for _ in bench.each_round("web subscribers"):
+        with started(bench, durability) as web, contextlib.ExitStack() as sockets:
+            streams = [sockets.enter_context(web.upgrade("/ws/btcusd@depth@100ms")) for _ in range(count)]
+            trader = sockets.enter_context(web.connect())
+            time.sleep(1)
+            before = web.cpu_us()
+            for _ in range(bench.scaled(UPDATES, 3)):
+                trader.sendall(order("GTC"))
+                expect(trader, b" 200 ")
+                time.sleep(0.1)
+            time.sleep(1)
+            cpu_us, memory = web.cpu_us() - before, web.process.resident_mib()
+            messages = sum(stream.recv(1 << 20).count(b"depthUpdate") for stream in streams)
+            rounds.append([memory, cpu_us / messages])
+    row = [tables.whole(count), *tables.columns(rounds, tables.tenths)]
+    return tables.table(["subscribers", "resident MiB", "CPU µs per message"], [row])
+
+
+def generate(bench: Bench) -> str:
+    return f"{orders(bench, 'process')}\n\n{subscribers(bench, 'process')}\n\n{bench.method()}."
+
+
+def read_all(connection: socket.socket) -> None:
+    with contextlib.suppress(OSError):
+        while connection.recv(1 << 20):
+            pass
+
+
+def instruments(bench: Bench, durability: str) -> str:
+    rows = []
+    for further in [0, 10_000]:
+        with started(bench, durability, further) as web, web.upgrade("/ws-api/v3") as stream:
+            now = time.time_ns() // 10**6
+            params = {"apiKey": "CLIENT1", "timestamp": now, "signature": sign(f"apiKey=CLIENT1&timestamp={now}")}
+            request = json.dumps({"id": 1, "method": "userDataStream.subscribe.signature", "params": params})
+            stream.sendall(b"\x81\xfe" + len(request).to_bytes(2) + bytes(4) + request.encode())
+            while b"subscriptionId" not in (response := stream.recv(4096)):
+                if not response or b"error" in response:
+                    reject(response)
+            threading.Thread(target=read_all, args=[stream], daemon=True).start()
+            before = web.cpu_us()
+            round_trips(web, 16, ORDERS)
+            rows.append([tables.whole(further), tables.figure((web.cpu_us() - before) / ORDERS)])
+    return tables.table(["further instruments", "CPU µs per order"], rows)
+
+
+def signed(method: str, path: str, query: str, key: str = "CLIENT1") -> bytes:
+    query += f"&recvWindow=60000&timestamp={time.time_ns() // 1000}"
+    signature = hmac.new(key.lower().encode(), query.encode(), "sha256").hexdigest()
+    return f"{method} /api/v3/{path}?{query}&signature={signature} HTTP/1.1\r\nX-MBX-APIKEY: {key}\r\n\r\n".encode()
+
+
+def mixed_request(number: int) -> Request:
+    """Of twenty requests, eight are orders, two cancels, six queries of a member and four public ones."""
+    turn, step = divmod(number, 20)
+    limit = "symbol=BTCUSD&type=LIMIT&timeInForce=GTC&quantity=0.001"
+    if step in (0, 10):
+        return "order", signed("POST", "order", f"{limit}&side=BUY&price=40000&newClientOrderId=r{turn}-{step}")
+    if step in (1, 11) and turn >= 50:
+        return "cancel", signed("DELETE", "order", f"symbol=BTCUSD&origClientOrderId=r{turn - 50}-{step - 1}")
+    if step % 10 in (2, 5, 8):
+        side, key = ("BUY", "CLIENT1") if step < 10 else ("SELL", "CLIENT2")
+        return "order", signed("POST", "order", f"{limit}&side={side}&price=50000&newClientOrderId=t{number}", key)
+    private = {3: "account", 13: "account", 6: "openOrders", 16: "openOrders", 9: "myTrades", 19: "allOrders"}
+    if step in private:
+        query = {"account": "omitZeroBalances=false", "openOrders": "symbol=BTCUSD"}
+        kind = "member" if private[step] in query else "history"
+        return kind, signed("GET", private[step], query.get(private[step], "symbol=BTCUSD&limit=500"))
+    public = {4: "depth?limit=20", 14: "klines?interval=1m", 7: "trades?limit=100"}.get(step, "ticker/24hr?type=FULL")
+    return "public", f"GET /api/v3/{public}&symbol=BTCUSD HTTP/1.1\r\n\r\n".encode()
+
+
+def mixed(bench: Bench, durability: str) -> str:
+    """With PostgreSQL. Memory keeps 100 orders, so the history comes from the database."""
+    with started(bench, durability, has_records=True) as web:
+        times = run_open_loop(web.connect, mixed_request, MIXED_PER_S, MIXED_PER_S * MIXED_SECONDS)
+    rows = (
+        [kind, str(len(values)), *(tables.tenths(seconds * 1000) for seconds in p50_and_p99(values))]
+        for kind, values in [("all", [it for of_kind in times.values() for it in of_kind]), *sorted(times.items())]
+    )
+    return tables.table(["requests", "count", "p50 ms", "p99 ms"], rows)
