@@ -1,8 +1,8 @@
-"""Sends earlier requests again. They must return their first result and change nothing."""
+"""Sends earlier requests again. They must change nothing, and return their first result or what became of it."""
 
 from actions.registry import action
-from clients.commands import change
-from expect import require, same
+from clients.commands import Command, change
+from expect import Json, require, same
 from world import World, is_applied_everywhere
 
 # Their content is whatever the hosts' files say at the time.
@@ -10,13 +10,12 @@ FROM_FILES = {"reload-secrets", "add-instruments"}
 
 
 def retry(world: World, request_id: str) -> None:
-    first, again = world.model.requests[request_id].response, world.admin.send(world.commands[request_id], request_id)
+    command, first = world.commands[request_id], world.model.requests[request_id].response
+    again = world.admin.send(command, request_id)
     require(again.get("repeated"), f"{request_id} was executed again: {again}")
-    if "warnings" in first:  # Those of the dry run in another partition are not stored, so a retry lacks them.
-        stored = [warning for warning in first["warnings"] if not warning.startswith("in partition ")]
-        first = {key: first[key] for key in first.keys() - {"warnings"}} | ({"warnings": stored} if stored else {})
-    if not (is_applied_everywhere(first) and is_applied_everywhere(again)):  # These tell the state of the moment.
-        first, again = ({key: it[key] for key in it.keys() - {"partitions", "warnings"}} for it in (first, again))
+    first = _with_later_events(world, command, _without_plan_warnings(command, first), again)
+    if not (is_applied_everywhere(first) and is_applied_everywhere(again)):  # These report the state of the moment.
+        first, again = (_without(it, "partitions", "warnings") for it in (first, again))
     same(f"the response to a retry of {request_id}", again, first | {"repeated": True})
 
 
@@ -34,3 +33,44 @@ def retry_requests(world: World) -> None:
     same("the result of another command under a used id", response["result"], "RequestIdReused")
     stored = world.admin.query(f"get request {request_id}", f"requests/{request_id}")
     same(f"the stored result of {request_id}", stored["result"], world.model.requests[request_id].response["result"])
+
+
+def _without(response: Json, *fields: str) -> Json:
+    return {key: value for key, value in response.items() if key not in fields}
+
+
+def _without_plan_warnings(command: Command, first: Json) -> Json:
+    """Those of a remaining halt, a waiting part and another partition's dry run are not stored in the log."""
+    if command.label == "resume" or "approvals" in first.get("data", {}):
+        return _without(first, "warnings")
+    stored = [warning for warning in first.get("warnings", []) if not warning.startswith("in partition ")]
+    return _without(first, "warnings") | ({"warnings": stored} if stored else {})
+
+
+def _with_later_events(world: World, command: Command, first: Json, again: Json) -> Json:
+    """A retry reports the reversal of its entry, and the decision about its approval (docs/administration.md)."""
+
+    def naming(fact: str, texts: list[str]) -> list[str]:
+        require(len(texts) == 1 and fact in texts[0], f"the retry of {command.words} must name {fact}: {again}")
+        return texts
+
+    approvals = first["data"]["approvals"] if first["result"] == "ApprovalPending" else []
+    for request_id, later in world.commands.items():
+        request = world.model.requests[request_id]
+        if request.response["result"] != "Done" or later.partition != command.partition:
+            continue
+        is_decision = (later.body or {}).get("approval") in approvals
+        if first["ok"] and later.reversal and later.reversal == command.booking:
+            reference = later.reversal["reference"]
+            query = Command("get", ["get", "ledger", reference], f"GET ledger/{reference}", partition=later.partition)
+            sequence = world.admin.send(query)["data"]["reversal_sequence"]
+            return first | {"warnings": naming(str(sequence), again.get("warnings", []))}
+        if is_decision and later.label == "approve":
+            fields = {"ok", "outcome", "result", "sequence", "partitions"} & request.response.keys()
+            done = {field: request.response[field] for field in fields}
+            warnings = naming(request.author_prefix, again.get("warnings", []))
+            return _without(first, "error") | done | {"warnings": warnings}
+        if is_decision and later.label == "reject":
+            (error,) = naming(request.author_prefix, [again.get("error", "")])
+            return first | {"result": "ApprovalRejected", "error": error}
+    return first
