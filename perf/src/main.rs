@@ -63,7 +63,7 @@ enum Command {
     /// --with-floor`.
     #[command(hide = true)]
     Skeleton(skeleton::SkeletonArgs),
-    /// Run a minimal FIX responder. Used by `load --with-floor` and `scripts/perf-rival`.
+    /// Run a minimal FIX responder. Used by `load --with-floor` and `scripts/benchmark rival`.
     #[command(hide = true)]
     Answers(responder::ResponderArgs),
     /// Generate a deterministic workload file for `match` and `recover`.
@@ -137,8 +137,8 @@ mod tests {
 
     #[test]
     fn a_load_that_measures_nothing_is_rejected() {
-        for words in ["floor --orders 0", "floor --depth 0", "latency --depth 257"] {
-            assert_eq!(rejection(words), ErrorKind::ValueValidation, "{words}");
+        for arguments in ["floor --orders 0", "floor --depth 0", "latency --depth 257"] {
+            assert_eq!(rejection(arguments), ErrorKind::ValueValidation, "{arguments}");
         }
         assert_eq!(rejection("floor --orders -1"), ErrorKind::UnknownArgument);
         assert_eq!(rejection("latency --orders many"), ErrorKind::ValueValidation);
@@ -146,7 +146,7 @@ mod tests {
 
     #[test]
     fn a_flow_that_nobody_can_draw_or_replay_is_rejected() {
-        for words in [
+        for arguments in [
             "flow x --symbols 0",
             "flow x --symbols 65537",
             "flow x --live 50000001",
@@ -155,7 +155,7 @@ mod tests {
             "match x --reps 0",
             "match x --ops 0",
         ] {
-            assert_eq!(rejection(words), ErrorKind::ValueValidation, "{words}");
+            assert_eq!(rejection(arguments), ErrorKind::ValueValidation, "{arguments}");
         }
         assert_eq!(rejection("match x --layer wire"), ErrorKind::InvalidValue);
         assert_eq!(rejection("match"), ErrorKind::MissingRequiredArgument);

@@ -20,6 +20,13 @@ pub mod tail;
 pub use amount::{Amount, AmountError};
 pub use generated::{journal, market_data, order_entry, types};
 
+/// For the other crates of portcullis; not a stable interface.
+#[doc(hidden)]
+pub mod internal {
+    /// The mantissa of 1: prices, quantities and amounts count 10⁻⁸.
+    pub const ONE: i64 = 100_000_000;
+}
+
 /// The report of an expired order has the same fields as that of a cancelled one.
 impl From<order_entry::ExecutionReportExpired> for order_entry::ExecutionReportCanceled {
     fn from(expired: order_entry::ExecutionReportExpired) -> Self {

@@ -1,4 +1,4 @@
-//! Tells where the tables are in memory and how much of each is in use.
+//! Reports where the tables are in memory and how much of each is in use.
 //!
 //! `partition/residency.rs` has the memory after that populated before the engine reaches it. A new
 //! table belongs in the [`Tables`] implementation of its owner. No state depends on an address.

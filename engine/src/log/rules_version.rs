@@ -77,11 +77,11 @@ conditions! {
     rejects_unverifiable_resends: 2,
     /// A ClOrdID can be used again on the next trading day.
     frees_cl_ord_ids_daily: 2,
-    /// A status request by OrderID alone is answered with the order's ClOrdID.
+    /// A status request by OrderID alone gets the order's ClOrdID.
     reports_cl_ord_id_in_status: 2,
     /// A client must fill a gap in time, and respond when a second connection logs on.
     has_session_timeouts: 2,
-    /// An authenticated Logon with an invalid field is answered with a Logout.
+    /// An authenticated Logon with an invalid field gets a Logout.
     answers_invalid_logons: 2,
     /// An SBE client can read the reports of its previous session version.
     keeps_previous_fixp_version: 2,

@@ -146,7 +146,7 @@ impl Carrier {
         self.connection.as_ref().is_some_and(|connection| connection.is_up)
     }
 
-    /// Tells the peer whether this partition takes no new orders.
+    /// Notifies the peer whether this partition takes no new orders.
     pub fn set_suspended(&mut self, is_suspended: bool) {
         self.is_suspended = is_suspended;
     }

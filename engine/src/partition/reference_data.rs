@@ -144,15 +144,7 @@ impl ReferenceData {
             }
             append_slot(wanted, &mut slots);
         }
-        let mut restricted = engine.permissions().used();
-        for wanted in &self.permissions {
-            let known = holder_of(engine, wanted).is_some_and(|h| engine.permissions().has(h));
-            if is_free(wanted) && !known {
-                continue; // Unrestricted before and now, like most.
-            }
-            restricted += usize::from(wanted.page.get() == 0 && !known);
-            append_slot(wanted, &mut slots);
-        }
+        let restricted = self.append_permissions(engine, &mut slots);
         if rules.has_quote_protection() {
             self.append_protections(engine, &mut slots);
         }
@@ -189,6 +181,20 @@ impl ReferenceData {
             return Err(ReferenceDataError::TooManyPermissions { max: 2 * sessions_max });
         }
         Ok(slots)
+    }
+
+    /// Returns how many holders have restrictions afterwards.
+    fn append_permissions(&self, engine: &Engine, slots: &mut Vec<u8>) -> usize {
+        let mut restricted = engine.permissions().used();
+        for wanted in &self.permissions {
+            let known = holder_of(engine, wanted).is_some_and(|h| engine.permissions().has(h));
+            if is_free(wanted) && !known {
+                continue; // Unrestricted before and now, like most.
+            }
+            restricted += usize::from(wanted.page.get() == 0 && !known);
+            append_slot(wanted, slots);
+        }
+        restricted
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A page fault on the engine's thread can take milliseconds, but making all of `Limits` resident
 //! would take gigabytes. So each table is populated a margin beyond its use. This file only
-//! computes ranges; another thread asks the kernel (`gateway/platform/sys/src/populate.rs`).
+//! computes ranges; another thread calls the kernel (`gateway/platform/sys/src/populate.rs`).
 
 use crate::Engine;
 use crate::collections::extent::Extent;

@@ -1,8 +1,8 @@
-//! Answers a client's questions about an account of its firm: positions, balances, trades of the day
+//! Responds to a client's questions about an account of its firm: positions, balances, trades of the day
 //! (docs/rulebook.md §9).
 //!
 //! One report for each instrument or asset, a few per step, because there can be thousands. Whoever
-//! subscribes is told again what a command has changed, once the command is done.
+//! subscribes is sent again what a command has changed, once the command is done.
 
 use crate::limits::{NS_PER_DAY, SCAN_MAX};
 use crate::log::event::Event;
@@ -31,7 +31,7 @@ const TAG_TRADE_REQUEST_ID: u16 = 568;
 const WIDE_POSITION_AT: usize = std::mem::offset_of!(oe::PositionReport, wide_position);
 const WIDE_BALANCE_AT: usize = std::mem::offset_of!(oe::BalanceReport, wide_balance);
 
-/// SubscriptionRequestType (263): whether the client is also told of changes.
+/// SubscriptionRequestType (263): whether the client is also notified of changes.
 enum Subscribing {
     Once,
     Subscribe,
@@ -54,7 +54,8 @@ impl Engine {
         let Some(account) = self.account_of(session, &requested.account) else {
             return self.report_none(
                 session,
-                (&requested, &details),
+                &requested,
+                &details,
                 part,
                 AccountResult::UnknownAccount,
                 sink,
@@ -100,7 +101,7 @@ impl Engine {
             _ => None,
         };
         if let Some(result) = final_result {
-            return self.report_none(session, (&requested, &details), part, result, sink);
+            return self.report_none(session, &requested, &details, part, result, sink);
         }
         let mut response = AccountResponse {
             session,
@@ -154,7 +155,7 @@ impl Engine {
         }
     }
 
-    /// Tells the subscribers of the next position or balance that the command has changed.
+    /// Notifies the subscribers of the next position or balance that the command has changed.
     pub(crate) fn report_change(&mut self, sink: &mut Output<'_>) {
         let Some((account, before)) = self.risk.next_change() else { return };
         let (part, at) = match before {
@@ -181,7 +182,7 @@ impl Engine {
         self.part = current_part;
     }
 
-    /// Reports the next row of the answer.
+    /// Reports the next row of the response.
     pub(crate) fn report_some_of_account(
         &mut self,
         mut response: AccountResponse,
@@ -260,7 +261,8 @@ impl Engine {
         let request = j::AccountRequest { request_id, account, ..j::AccountRequest::ZERO };
         self.report_none(
             response.session,
-            (&request, &response.details),
+            &request,
+            &response.details,
             response.part,
             if is_incomplete { AccountResult::Incomplete } else { AccountResult::Nothing },
             sink,
@@ -291,7 +293,8 @@ impl Engine {
             Part::Trades => self.side_of_trade(response, at).is_some_and(|(kept, side)| {
                 kept.time >= self.day_began()
                     && self.is_captured(
-                        (kept, side),
+                        kept,
+                        side,
                         response.session,
                         (!response.is_of_firm).then_some(account),
                         &response.details,
@@ -347,7 +350,8 @@ impl Engine {
                 };
                 self.reply_amounts(
                     session,
-                    (Event::of(&report), Some(WIDE_POSITION_AT)),
+                    Event::of(&report),
+                    Some(WIDE_POSITION_AT),
                     flags,
                     sink,
                 );
@@ -377,29 +381,31 @@ impl Engine {
                 };
                 self.reply_amounts(
                     session,
-                    (Event::of(&report), Some(WIDE_BALANCE_AT)),
+                    Event::of(&report),
+                    Some(WIDE_BALANCE_AT),
                     EventFlags::EMPTY,
                     sink,
                 );
             }
             Part::Trades => {
-                let trade = self.side_of_trade(response, at).expect("it was found before");
-                let flags = trade.0.flags(trade.1);
+                let (kept, side) = self.side_of_trade(response, at).expect("it was found before");
+                let flags = kept.flags(side);
                 let report = oe::TradeReport {
                     result: result.into(),
                     is_last: is_last.into(),
-                    ..self.trade_report(trade, session, request)
+                    ..self.trade_report(kept, side, session, request)
                 };
                 self.reply(session, &report, flags, sink);
             }
         }
     }
 
-    /// The only answer to a request that finds nothing.
+    /// The only response to a request that finds nothing.
     fn report_none(
         &mut self,
         session: SessionIndex,
-        (request, details): (&j::AccountRequest, &j::RequestDetails),
+        request: &j::AccountRequest,
+        details: &j::RequestDetails,
         part: Part,
         result: AccountResult,
         sink: &mut Output<'_>,
@@ -410,7 +416,7 @@ impl Engine {
             Part::Balances => Some(WIDE_BALANCE_AT),
             Part::Trades => None,
         };
-        self.reply_amounts(session, (no_rows(request, part, result), wide_at), flags, sink);
+        self.reply_amounts(session, no_rows(request, part, result), wide_at, flags, sink);
     }
 
     /// An amount for a 64-bit field. Earlier rules clamped one that does not fit.

@@ -102,7 +102,7 @@ impl Engine {
         sink.publish();
     }
 
-    /// As [`Engine::report`], in answer to the current command: for the third party that it names.
+    /// As [`Engine::report`], in response to the current command: for the third party that it names.
     pub(crate) fn reply<M: Message>(
         &mut self,
         session: SessionIndex,
@@ -117,7 +117,7 @@ impl Engine {
         self.report(session, message, flags, sink);
     }
 
-    /// Answers with the state of an order. Under earlier rules the report ends before the order's
+    /// Responds with the state of an order. Under earlier rules the report ends before the order's
     /// terms.
     pub(crate) fn reply_status(
         &mut self,
@@ -165,11 +165,12 @@ impl Engine {
         sink.publish();
     }
 
-    /// Answers with a report of an account. Under earlier rules it ends at `wide_at`.
+    /// Responds with a report of an account. Under earlier rules it ends at `wide_at`.
     pub(crate) fn reply_amounts(
         &mut self,
         session: SessionIndex,
-        (report, wide_at): (Event, Option<usize>),
+        report: Event,
+        wide_at: Option<usize>,
         flags: EventFlags,
         sink: &mut Output<'_>,
     ) {

@@ -14,7 +14,8 @@ impl Engine {
     /// Whether one side of a trade passes a session's filters. `account` `None`: its whole firm.
     pub(super) fn is_captured(
         &self,
-        (kept, side): (&Kept, usize),
+        kept: &Kept,
+        side: usize,
         session: SessionIndex,
         account: Option<u32>,
         filter: &j::RequestDetails,
@@ -33,7 +34,8 @@ impl Engine {
     /// The report of one side of a trade, as a subscriber gets it.
     pub(super) fn trade_report(
         &self,
-        (kept, side): (&Kept, usize),
+        kept: &Kept,
+        side: usize,
         session: SessionIndex,
         request_id: ClOrdId,
     ) -> oe::TradeReport {
@@ -63,12 +65,13 @@ impl Engine {
         }
     }
 
-    /// Tells subscribers of this order's side of the newest trade.
+    /// Notifies subscribers of this order's side of the newest trade.
     #[cold]
     pub(crate) fn capture_last_trade(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let kept = *self.trades.get(self.trade_id).expect("it was just kept");
         self.capture(
-            (&kept, usize::from(self.orders.get(slot).side == Side::Sell)),
+            &kept,
+            usize::from(self.orders.get(slot).side == Side::Sell),
             EventFlags::EMPTY,
             sink,
         );
@@ -76,7 +79,8 @@ impl Engine {
 
     pub(crate) fn capture(
         &mut self,
-        trade @ (kept, side): (&Kept, usize),
+        kept: &Kept,
+        side: usize,
         flags: EventFlags,
         sink: &mut Output<'_>,
     ) {
@@ -84,11 +88,11 @@ impl Engine {
         for at in 0..self.trade_subscriptions.of_firm(firm).len() {
             let s = self.trade_subscriptions.of_firm(firm)[at];
             if self.sessions[s.session].firm == firm
-                && self.is_captured(trade, s.session, s.account, &s.request)
+                && self.is_captured(kept, side, s.session, s.account, &s.request)
             {
                 self.report(
                     s.session,
-                    &self.trade_report(trade, s.session, s.request.request_id),
+                    &self.trade_report(kept, side, s.session, s.request.request_id),
                     flags.with(kept.flags(side)),
                     sink,
                 );

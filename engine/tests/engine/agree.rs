@@ -8,11 +8,11 @@
 
 use crate::common::ledger::Ledger;
 use crate::oracle::commands::Generator;
+use crate::oracle::output::Text;
 use crate::oracle::setup::MORNING;
 use crate::oracle::shifted::{higher, lower, plain};
 use crate::oracle::state::{Book, Money, Resting, State};
-use crate::oracle::told::Text;
-use crate::oracle::{Command, Oracle, Told};
+use crate::oracle::{Command, Oracle, Output};
 use engine::state::book::Kind;
 use engine::state::orders::table::Slot;
 use engine::{Commands, Engine, Event, Limits, NoSink, SINK_FREE_MIN, Sink, Step};
@@ -98,9 +98,9 @@ fn the_short_way_says_and_knows_the_same_as_the_long_one() {
                 }
                 _ => command,
             };
-            let [told, same] =
+            let [outputs, same] =
                 [&mut short, &mut long].map(|engine| events_of(engine, time, command));
-            assert_eq!(told.as_bytes(), same.as_bytes(), "seed {seed}: {command:?}");
+            assert_eq!(outputs.as_bytes(), same.as_bytes(), "seed {seed}: {command:?}");
             assert_eq!(short.event_hash(), long.event_hash(), "seed {seed}: {command:?}");
             if short.seq().is_multiple_of(50) {
                 assert_eq!(short.state_hash(), long.state_hash(), "seed {seed}: {command:?}");
@@ -198,13 +198,13 @@ fn low_prices_are_like_high_ones() {
         let mut play = |oracle: &mut Oracle, time: u64, command: &Command| {
             let command = plain(command);
             oracle.apply(time, &command);
-            let told = apply(&mut high, time, &command);
+            let outputs = apply(&mut high, time, &command);
             let same = apply(&mut low, time, &lower(&command));
-            let known = told.into_iter().map(|told| match told {
-                Told::Rejected { .. } | Told::Status { .. } => higher(told),
-                told => told,
+            let known = outputs.into_iter().map(|outputs| match outputs {
+                Output::Rejected { .. } | Output::Status { .. } => higher(outputs),
+                outputs => outputs,
             });
-            let same: Vec<Told> = same.into_iter().map(higher).collect();
+            let same: Vec<Output> = same.into_iter().map(higher).collect();
             assert_eq!(known.collect::<Vec<_>>(), same, "seed {seed}: {command:?}");
         };
         for command in definitions {
@@ -306,11 +306,11 @@ impl Play {
             self.last.pop_front();
         }
         let expected = self.oracle.apply(time, &command);
-        expected.iter().for_each(|told| *met.entry(told.mark()).or_default() += 1);
+        expected.iter().for_each(|outputs| *met.entry(outputs.mark()).or_default() += 1);
         let state = self.oracle.state();
         self.oracle.check(&state);
         let Some(engine) = &mut self.engine else { return };
-        let told = apply_and_book(engine, &mut self.ledger, time, &command);
+        let outputs = apply_and_book(engine, &mut self.ledger, time, &command);
         if self.count.is_multiple_of(RESTART) {
             if let Some(difference) = self.ledger.difference(engine) {
                 self.fail(&format!("by the reports {difference}"));
@@ -321,20 +321,20 @@ impl Play {
             *engine = Engine::restore(limits(), &snapshot).unwrap();
         }
         let now = engine_state(engine);
-        self.compare_told(answers_last(expected), answers_last(told));
+        self.compare_told(answers_last(expected), answers_last(outputs));
         self.compare_states(&state, &now);
     }
 
-    fn compare_told(&self, expected: Vec<Told>, told: Vec<Told>) {
-        if expected == told {
+    fn compare_told(&self, expected: Vec<Output>, outputs: Vec<Output>) {
+        if expected == outputs {
             return;
         }
-        let at = expected.iter().zip(&told).position(|(e, t)| e != t);
-        let at = at.unwrap_or(expected.len().min(told.len()));
-        let context = &told[at.saturating_sub(3)..at];
-        let (expected, told) = (expected.get(at), told.get(at));
+        let at = expected.iter().zip(&outputs).position(|(e, t)| e != t);
+        let at = at.unwrap_or(expected.len().min(outputs.len()));
+        let context = &outputs[at.saturating_sub(3)..at];
+        let (expected, outputs) = (expected.get(at), outputs.get(at));
         self.fail(&format!(
-            "message {at}, after {context:#?}\noracle: {expected:#?}\nengine: {told:#?}"
+            "message {at}, after {context:#?}\noracle: {expected:#?}\nengine: {outputs:#?}"
         ));
     }
 
@@ -370,9 +370,9 @@ fn change_steps(engine: &mut Engine, time: u64, instruments: &[j::InstrumentDefi
         ..*define
     };
     for define in instruments.iter().map(finer).chain(instruments.iter().copied()) {
-        let told = apply(engine, time, &Command::Instrument(define));
-        let is_quiet = told.iter().all(|told| matches!(told, Told::PriceBands { .. }));
-        assert!(is_quiet, "{told:#?}");
+        let outputs = apply(engine, time, &Command::Instrument(define));
+        let is_quiet = outputs.iter().all(|outputs| matches!(outputs, Output::PriceBands { .. }));
+        assert!(is_quiet, "{outputs:#?}");
         let known = engine.instruments().iter().find(|i| i.symbol == define.symbol).unwrap();
         assert_eq!(known.lot_size, define.lot_size.get(), "it has changed");
     }
@@ -384,7 +384,7 @@ fn apply_and_book(
     ledger: &mut Ledger,
     time: u64,
     command: &Command,
-) -> Vec<Told> {
+) -> Vec<Output> {
     let paid_in = |engine: &Engine, transfer: &j::Transfer| {
         let money = engine.risk().money();
         money.find_asset(&transfer.asset).map_or(0, |asset| money.deposited(asset))
@@ -394,18 +394,18 @@ fn apply_and_book(
         _ => None,
     };
     let events = events_of(engine, time, command);
-    events.iter().for_each(|event| ledger.hear(engine, event));
+    events.iter().for_each(|event| ledger.observe(engine, event));
     if let Some((transfer, before)) = transfer
         && let Some(account) = engine.risk().find_account(transfer.firm.get(), &transfer.account)
     {
         ledger.pay(account, transfer.asset, paid_in(engine, transfer) - before);
     }
-    events.iter().filter_map(Told::of).collect()
+    events.iter().filter_map(Output::of).collect()
 }
 
 /// Applies a batch of one command.
-fn apply(engine: &mut Engine, time: u64, command: &Command) -> Vec<Told> {
-    events_of(engine, time, command).iter().filter_map(Told::of).collect()
+fn apply(engine: &mut Engine, time: u64, command: &Command) -> Vec<Output> {
+    events_of(engine, time, command).iter().filter_map(Output::of).collect()
 }
 
 fn events_of(engine: &mut Engine, time: u64, command: &Command) -> Vec<Event> {
@@ -453,10 +453,10 @@ fn apply_narrow(engine: &mut Engine, time: u64, command: &Command) {
     engine.end_batch(1, &mut Narrow::new());
 }
 
-/// Moves the operator's answer to the end: the rulebook does not fix its place among the reports.
-pub(crate) fn answers_last(mut told: Vec<Told>) -> Vec<Told> {
-    told.sort_by_key(|told| matches!(told, Told::AdminAnswer { .. }));
-    told
+/// Moves the operator's response to the end: the rulebook does not fix its place among the reports.
+pub(crate) fn answers_last(mut outputs: Vec<Output>) -> Vec<Output> {
+    outputs.sort_by_key(|outputs| matches!(outputs, Output::AdminAnswer { .. }));
+    outputs
 }
 
 /// The engine's state in the form of [`Oracle::state`], for the comparison.

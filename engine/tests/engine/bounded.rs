@@ -6,8 +6,8 @@
 //! sink.
 
 use crate::common::commands::{conn, disconnected, head, logon, order, slot_of};
+use crate::common::event_text::string;
 use crate::common::watch::follows_a_summary;
-use crate::common::words::string;
 use crate::common::{DAY_END_NS, MORNING, NS_PER_S, Narrow, Queue, reference_data, session};
 use engine::log::simulated::{FakeLog, Faults};
 use engine::{Event, Limits, Partition, SINK_FREE_MIN};

@@ -2,7 +2,7 @@
 //! auction, and tables that are full.
 
 use crate::common::commands::{conn, head, logon, name, order, slot_of};
-use crate::common::words::mantissa;
+use crate::common::event_text::mantissa;
 use crate::common::{MORNING, NS_PER_S, Narrow, limits, session, venue};
 use engine::log::simulated::{FakeLog, Faults};
 use engine::{CommandBuffer, Inputs, Partition, ReferenceData};
@@ -106,7 +106,7 @@ fn indicative_prices_can_be_turned_off_in_an_auction() {
         play.send(&j::Tick::ZERO);
         done.send(()).unwrap();
     });
-    wait.recv_timeout(testkit::PATIENCE).expect("the step ends");
+    wait.recv_timeout(testkit::WAIT_TIMEOUT).expect("the step ends");
 }
 
 /// Sessions without a user number must not count as one user: a mass cancel of one member's user

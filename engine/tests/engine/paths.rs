@@ -3,7 +3,7 @@
 
 use crate::admin::{request, step};
 use crate::common::commands::{cancel, conn, head, logon, order, replace, slot_of};
-use crate::common::words::{mantissa, words};
+use crate::common::event_text::{lines_of, mantissa};
 use crate::common::{Rig, limits, session};
 use engine::Engine;
 use engine::log::simulated::Dice;
@@ -227,7 +227,7 @@ fn passes_the_limit(rules: u16, offers: [i64; 2], has_parties: bool) -> bool {
         (buy.party_firm, buy.parties) = (1.into(), PartyRoles::EXECUTING_FIRM);
     }
     let events = rig.send(&buy);
-    let first = &words(&events)[0].0;
+    let first = &lines_of(&events)[0].0;
     assert!(["ok C", "rejected C NotionalTooLarge"].contains(&first.as_str()), "{first}");
     first == "ok C"
 }

@@ -45,7 +45,7 @@ fn a_crash_after_any_command_loses_nothing_and_changes_nothing() {
         }
         assert!(play.partition.engine().seq() > 200, "seed {seed}: nothing happened");
         play.check_told();
-        kinds.extend(play.told.iter().map(Event::template));
+        kinds.extend(play.output.iter().map(Event::template));
     }
     if !testkit::tier::is_full() {
         return; // A tenth of the seeds misses the rarest events.
@@ -211,7 +211,7 @@ struct Play {
     now: u64,
     /// The first term of this process, and the events that it sent.
     first_term: u64,
-    told: Vec<Event>,
+    output: Vec<Event>,
     sent: u64,
     leads_lost: u64,
 }
@@ -230,7 +230,7 @@ impl Play {
             chaos,
             now,
             first_term,
-            told: reported,
+            output: reported,
             sent,
             leads_lost,
         };
@@ -254,15 +254,15 @@ impl Play {
     }
 
     fn turn(&mut self) {
-        let before = self.told.len();
+        let before = self.output.len();
         if self.seed.is_multiple_of(2) {
             let mut sink = Narrow::new();
             self.partition.turn(self.now, &mut self.queue, &mut sink);
-            self.told.append(&mut sink.events);
+            self.output.append(&mut sink.events);
         } else {
-            self.partition.turn(self.now, &mut self.queue, &mut self.told);
+            self.partition.turn(self.now, &mut self.queue, &mut self.output);
         }
-        let fresh = &self.told[before..];
+        let fresh = &self.output[before..];
         self.leads_lost += fresh.iter().filter(|e| e.get::<j::LeadLost>().is_some()).count() as u64;
     }
 
@@ -310,7 +310,7 @@ impl Play {
                 wanted.append(&mut events);
             }
         }
-        let reported = self.told.iter().filter(|event| event.get::<j::LeadLost>().is_none());
+        let reported = self.output.iter().filter(|event| event.get::<j::LeadLost>().is_none());
         let reported: Vec<_> = reported.map(IntoBytes::as_bytes).collect();
         let wanted: Vec<_> = wanted.iter().map(IntoBytes::as_bytes).collect();
         assert!(
@@ -332,7 +332,7 @@ impl Play {
         let last = batches(&disk).last().map_or(0, |batch| batch.header.term.get());
         self.first_term = last + 1;
         self.partition = process(disk, self.faults, seed);
-        self.told.clear();
+        self.output.clear();
         self.queue.0.clear();
         // The clock of the next host is behind. The time in the log must not go back.
         self.now -= self.chaos.dice.below(10 * NS_PER_S);

@@ -5,7 +5,7 @@
 //! reports of that program, and the hashes are those that it printed.
 
 use crate::common::commands::{cancel, conn, head, logon, order, slot_of};
-use crate::common::words::{mantissa, words};
+use crate::common::event_text::{lines_of, mantissa};
 use crate::common::{
     MORNING, NS_PER_S, Queue, limits, newest_rules, reference_data, session, venue,
 };
@@ -83,7 +83,7 @@ fn apply(engine: &mut Engine, batch: &BatchRef<'_>) -> Vec<String> {
         assert_eq!(engine.apply(seq, command, &mut events), Step::Done);
     }
     engine.end_batch(batch.header.count.get(), &mut events);
-    words(&events).into_iter().map(|(printed, _)| printed).collect()
+    lines_of(&events).into_iter().map(|(printed, _)| printed).collect()
 }
 
 fn send<M: Message>(engine: &mut Engine, message: &M) -> Vec<String> {
@@ -93,7 +93,7 @@ fn send<M: Message>(engine: &mut Engine, message: &M) -> Vec<String> {
     assert_eq!(engine.step(&mut events), Step::Done);
     assert_eq!(engine.apply(seq, &slot_of(message), &mut events), Step::Done);
     engine.end_batch(1, &mut events);
-    words(&events).into_iter().map(|(printed, _)| printed).collect()
+    lines_of(&events).into_iter().map(|(printed, _)| printed).collect()
 }
 
 fn saved(engine: &Engine) -> Vec<u8> {
@@ -315,7 +315,7 @@ fn the_slice_limit_takes_effect_when_the_last_host_is_upgraded() {
         for _ in 0..20 {
             partition.turn(MORNING, &mut queue, &mut events);
         }
-        words(&events).into_iter().map(|(printed, _)| printed).collect::<Vec<_>>()
+        lines_of(&events).into_iter().map(|(printed, _)| printed).collect::<Vec<_>>()
     };
     let from = |number| head(1, conn(1, 1), number);
     let iceberg = |number, name| {

@@ -15,10 +15,10 @@
 //! > ok o5 #6                           all events caused by the line, with their MsgSeqNum
 //! > b: rejected AlreadyLoggedOn         sent to connection `b`; `nobody:` if there is none
 //! ```
-//! The events are written as in `common/words.rs`.
+//! The events are written as in `common/event_text.rs`.
 
 use crate::common::commands::{conn, disconnected, due, head, logon, order};
-use crate::common::words::words;
+use crate::common::event_text::lines_of;
 use crate::common::{NS_PER_S, Rig, limits, session};
 use engine::{Conn, Event};
 use sbe_schemas::header::{Message, fill_text};
@@ -68,11 +68,11 @@ fn an_overflow_of_waiting_messages_is_asked_for_again() {
     assert_eq!(play.line("< order 3"), ["resendrequest 2-0 #2"]);
     assert_eq!(play.line("< order 4..70"), [""; 0]);
     // Parked: 3 to 66. Dropped: 67 to 70.
-    let told = play.line("< order 2");
-    assert_eq!((told.len(), told[0].as_str()), (66, "ok o2 #3"));
-    assert_eq!(told[64..], ["ok o66 #67", "resendrequest 67-0 #68"]);
-    let told = play.line("< order 67..70 dup");
-    assert_eq!(told, ["ok o67 #69", "ok o68 #70", "ok o69 #71", "ok o70 #72"]);
+    let output = play.line("< order 2");
+    assert_eq!((output.len(), output[0].as_str()), (66, "ok o2 #3"));
+    assert_eq!(output[64..], ["ok o66 #67", "resendrequest 67-0 #68"]);
+    let output = play.line("< order 67..70 dup");
+    assert_eq!(output, ["ok o67 #69", "ok o68 #70", "ok o69 #71", "ok o70 #72"]);
     assert_eq!(play.line("< order 71"), ["ok o71 #73"]);
     play.rig.check_replay();
 }
@@ -87,44 +87,44 @@ fn the_pool_of_waiting_messages_is_shared() {
     play.line("< order 3..70");
     assert_eq!(play.line("< c: order 3..42"), ["c: resendrequest 2-0 #2"]);
     // 36 places are left for the second session: 3 to 38.
-    let told = play.line("< c: order 2");
-    assert_eq!(told.len(), 38);
-    assert_eq!(told[36..], ["c: ok o38 #39", "c: resendrequest 39-0 #40"]);
+    let output = play.line("< c: order 2");
+    assert_eq!(output.len(), 38);
+    assert_eq!(output[36..], ["c: ok o38 #39", "c: resendrequest 39-0 #40"]);
     // The end of a connection frees its places.
     assert_eq!(play.line("< disconnect"), ["close PeerGone"]);
     assert_eq!(play.line("< c: order 40..103"), [""; 0]);
-    let told = play.line("< c: order 39");
-    assert_eq!((told.len(), told[64].as_str()), (65, "c: ok o103 #105"));
+    let output = play.line("< c: order 39");
+    assert_eq!((output.len(), output[64].as_str()), (65, "c: ok o103 #105"));
     play.rig.check_replay();
 }
 
 #[test]
 fn a_venue_without_sessions_can_stop() {
     let mut rig = Rig::new(limits(), &[]);
-    assert!(words(&rig.send(&j::LogoutAll::ZERO)).is_empty());
+    assert!(lines_of(&rig.send(&j::LogoutAll::ZERO)).is_empty());
 }
 
 fn check(script: &str) {
     let mut play = Play::new("");
-    let mut told: Vec<String> = Vec::new();
+    let mut output: Vec<String> = Vec::new();
     for (at, line) in script.lines().enumerate() {
         if line.is_empty() || line.starts_with("# ") {
             continue;
         }
         if let Some(wanted) = line.strip_prefix("> ") {
-            assert!(!told.is_empty(), "line {}: nothing for {line}", at + 1);
-            assert_eq!(told.remove(0), wanted, "line {}", at + 1);
+            assert!(!output.is_empty(), "line {}: nothing for {line}", at + 1);
+            assert_eq!(output.remove(0), wanted, "line {}", at + 1);
             continue;
         }
-        assert!(told.is_empty(), "before line {}: {told:?}", at + 1);
+        assert!(output.is_empty(), "before line {}: {output:?}", at + 1);
         if let Some(options) = line.strip_prefix("venue") {
             play.rig.check_replay();
             play = Play::new(options);
         } else {
-            told = play.line(line);
+            output = play.line(line);
         }
     }
-    assert!(told.is_empty(), "at the end: {told:?}");
+    assert!(output.is_empty(), "at the end: {output:?}");
     play.rig.check_replay();
 }
 
@@ -186,7 +186,7 @@ impl Play {
             ("!", ["tick"]) => self.rig.send(&j::Tick::ZERO),
             _ => panic!("{line}"),
         };
-        told(&events)
+        output(&events)
     }
 
     fn due(&mut self, subject: DueWhat) -> Vec<Event> {
@@ -194,26 +194,26 @@ impl Play {
     }
 
     /// A message of a client: `order 5..7 dup`, `resend 1-0 at 7`, `logon 1 hb=30 reset`, …
-    fn message(&mut self, who: &str, words: &[&str]) -> Vec<Event> {
+    fn message(&mut self, who: &str, text: &[&str]) -> Vec<Event> {
         let client = if who == "c" { 2 } else { 1 };
-        let option = |key: &str| words.iter().find_map(|word| word.strip_prefix(key));
-        let at = words.iter().position(|word| *word == "at");
-        let numbers = at.map(|at| words[at + 1]).or_else(|| words.get(1).copied()).unwrap_or("0");
+        let option = |key: &str| text.iter().find_map(|word| word.strip_prefix(key));
+        let at = text.iter().position(|word| *word == "at");
+        let numbers = at.map(|at| text[at + 1]).or_else(|| text.get(1).copied()).unwrap_or("0");
         let (first, last) = numbers.split_once("..").unwrap_or((numbers, numbers));
         let (first, last): (u64, u64) = (first.parse().unwrap(), last.parse().unwrap());
 
         let mut events = Vec::new();
         for number in first..=last {
             let mut head = head(client, connection(who), number);
-            if words.contains(&"dup") {
+            if text.contains(&"dup") {
                 head.flags = CommandFlags::POSS_DUP;
             }
-            events.extend(match words[0] {
+            events.extend(match text[0] {
                 "logon" => {
                     let heartbeat_s = option("hb=").map_or(30, |hb| hb.parse().unwrap());
                     let mut logon = logon(head, heartbeat_s);
-                    logon.reset_seq_num = flag(words.contains(&"reset")).into();
-                    logon.cancel_on_disconnect = flag(words.contains(&"cod")).into();
+                    logon.reset_seq_num = flag(text.contains(&"reset")).into();
+                    logon.cancel_on_disconnect = flag(text.contains(&"cod")).into();
                     let next = option("next=").map_or(0, |next| next.parse().unwrap());
                     logon.next_expected = u64::into(next);
                     self.rig.send(&logon)
@@ -223,18 +223,18 @@ impl Play {
                     self.rig.send(&order(head, &name, Side::Buy, "1", "100"))
                 }
                 "resend" => {
-                    let (begin, end) = words[1].split_once('-').unwrap();
+                    let (begin, end) = text[1].split_once('-').unwrap();
                     let (begin, end): (u64, u64) = (begin.parse().unwrap(), end.parse().unwrap());
                     let (begin_seq_no, end_seq_no) = (begin.into(), end.into());
                     self.rig.send(&j::ResendRequest { head, begin_seq_no, end_seq_no })
                 }
                 kind @ ("fill" | "reset") => {
-                    let new_seq_no = words[1].parse::<u64>().unwrap().into();
+                    let new_seq_no = text[1].parse::<u64>().unwrap().into();
                     let gap_fill = flag(kind == "fill").into();
                     self.rig.send(&j::SequenceReset { head, new_seq_no, gap_fill })
                 }
                 "test" => {
-                    let test_req_id = fill_text(words[1].as_bytes()).unwrap();
+                    let test_req_id = fill_text(text[1].as_bytes()).unwrap();
                     self.rig.send(&j::TestRequest { head, test_req_id })
                 }
                 "refused" => {
@@ -242,7 +242,7 @@ impl Play {
                     let reason = option("reason=").map_or(0, |reason| reason.parse().unwrap());
                     let kind = option("type=").unwrap_or("D");
                     let ref_msg_type = fill_text(kind.as_bytes()).unwrap();
-                    let refused = refused(head, words[1], tag, reason);
+                    let refused = refused(head, text[1], tag, reason);
                     self.rig.send(&j::Refused { ref_msg_type, ..refused })
                 }
                 "heartbeat" => self.rig.send(&j::Heartbeat { head }),
@@ -276,8 +276,8 @@ fn refused(head: CommandHead, verdict: &str, tag: u16, reason: u8) -> j::Refused
 }
 
 /// Events as words, with the connection if it is not `a`, and the sequence number if there is one.
-fn told(events: &[Event]) -> Vec<String> {
-    let one = |(words, event): (String, &Event)| {
+fn output(events: &[Event]) -> Vec<String> {
+    let one = |(text, event): (String, &Event)| {
         let to = match event.conn() {
             None => "nobody: ",
             Some(c) if c == connection("a") => "",
@@ -288,9 +288,9 @@ fn told(events: &[Event]) -> Vec<String> {
             }
         };
         let number = event.head.number.get();
-        if number == 0 { format!("{to}{words}") } else { format!("{to}{words} #{number}") }
+        if number == 0 { format!("{to}{text}") } else { format!("{to}{text} #{number}") }
     };
-    words(events).into_iter().map(one).collect()
+    lines_of(events).into_iter().map(one).collect()
 }
 
 fn connection(who: &str) -> Conn {

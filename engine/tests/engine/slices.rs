@@ -7,7 +7,7 @@ use crate::common::{Narrow, Rig, limits, session};
 use crate::oracle::commands::Generator;
 use crate::oracle::random::Random;
 use crate::oracle::setup::MORNING;
-use crate::oracle::{Command, Oracle, Told};
+use crate::oracle::{Command, Oracle, Output};
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::Slot;
 use engine::{Engine, Event, Limits, Sink, Step};
@@ -82,7 +82,7 @@ fn work_in_slices_agrees_with_the_oracle() {
                 while engine.has_backlog() {
                     apply(&mut engine, time, &tick.slot(), &mut events, |_| {});
                 }
-                let reported = answers_last(events.iter().filter_map(Told::of).collect());
+                let reported = answers_last(events.iter().filter_map(Output::of).collect());
                 let expected = answers_last(oracle.apply(time, &command));
                 assert_eq!(reported, expected, "seed {seed}: {command:?}");
                 assert!(!is_sliced || engine_state(&engine) == oracle.state(), "seed {seed}");

@@ -196,6 +196,7 @@ fn deposit() -> j::Transfer {
 }
 
 /// Session 1 has gaps, resends and every other session problem. Session 2 trades with it.
+#[expect(clippy::too_many_lines, reason = "one scenario")]
 fn session_commands() -> Vec<(u64, Vec<u8>)> {
     let mut slots: Vec<Vec<u8>> = Vec::new();
     slots.push(slot_of(&j::TermStarted { term: 7.into(), ..j::TermStarted::ZERO }));

@@ -75,7 +75,7 @@ pub fn run(args: &FollowArgs) -> anyhow::Result<ExitCode> {
             // A wrong address or key shows at once; later the venue may only be restarting.
             Err(error) if fails_fast || !StreamError::is_passing(&error) => return Err(error),
             Err(error) => {
-                eprintln!("portcullis: {error:#}. Trying again");
+                eprintln!("portcullis: {error:#}. Retrying");
                 let until = Instant::now() + RETRY;
                 while Instant::now() < until && !stop.load(Ordering::Relaxed) {
                     std::thread::sleep(WAIT);

@@ -31,7 +31,7 @@ use sys::{Disk, RealDisk};
 Exit codes: 0 success, 1 corruption, 2 usage error. Docs: docs/troubleshooting.md, docs/wire/snapshot.md.")]
 pub struct SnapshotArgs {
     #[command(subcommand)]
-    what: SnapshotCommand,
+    command: SnapshotCommand,
 }
 
 #[derive(Clone, Debug, clap::Subcommand)]
@@ -85,7 +85,7 @@ pub fn run(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn report(args: &SnapshotArgs, out: &mut impl Write) -> anyhow::Result<ExitCode> {
-    let (args, verify) = match &args.what {
+    let (args, verify) = match &args.command {
         SnapshotCommand::List(args) => (args, false),
         SnapshotCommand::Verify(args) => (args, true),
     };

@@ -1,6 +1,6 @@
 //! `portcullis top`: one screen about a running venue, drawn again every second.
 //!
-//! It asks the operator's socket, as `portcullis operate` does. Times and rates are those of the
+//! It queries the operator's socket, as `portcullis operate` does. Times and rates are those of the
 //! last interval.
 
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
@@ -128,7 +128,7 @@ fn health(status: &Value) -> String {
     let ahead = status["logAheadOfClockSeconds"].as_i64().unwrap_or(0);
     let troubles = [
         (status["diskIsLow"] == true)
-            .then(|| "the disk is nearly full: new orders are refused".into()),
+            .then(|| "the disk is nearly full: new orders are rejected".into()),
         (status["journalIsStalled"] == true).then(|| "the log commits nothing".into()),
         (ahead != 0)
             .then(|| format!("the clock of the host was set: {ahead} s from the log's time")),

@@ -94,12 +94,13 @@ impl Operator {
 
     fn execute(&mut self, line: &str) -> anyhow::Result<Value> {
         Ok(match line.split_once(' ').unwrap_or((line, "")) {
-            ("cluster", words) => cluster_command(words, self.cluster.as_ref()),
+            ("cluster", arguments) => cluster_command(arguments, self.cluster.as_ref()),
             ("status", "") => HealthRow::of(&self.health).table(),
             ("timings", "") => HostReply::Timings(self.stages.json()).into_json(),
             ("log-level", level) => host::done(set_level(level)).into_json(),
-            ("show", words) => {
-                let of = admin::internal::StateTable::parse(words).map_err(anyhow::Error::msg)?;
+            ("show", arguments) => {
+                let of =
+                    admin::internal::StateTable::parse(arguments).map_err(anyhow::Error::msg)?;
                 let table = self.asker.with(COMMAND_TIMEOUT, move |e| {
                     show::table(&of, e, show::Cursor::default(), show::ROWS_MAX)
                 })?;
@@ -170,8 +171,8 @@ impl Operator {
     }
 }
 
-fn cluster_command(words: &str, shared: Option<&Arc<Shared>>) -> Value {
-    let command = ClusterCommand::parse(&words.split_whitespace().collect::<Vec<_>>());
+fn cluster_command(arguments: &str, shared: Option<&Arc<Shared>>) -> Value {
+    let command = ClusterCommand::parse(&arguments.split_whitespace().collect::<Vec<_>>());
     delaying_restart(shared.filter(|_| matches!(command, ClusterCommand::Change(_))), || {
         let change = match cluster::begin(&command, shared.map(Arc::as_ref)) {
             Begun::Rejected(response) => return json!(response),
@@ -201,7 +202,7 @@ impl FollowerDesk {
     pub fn open(data: &Path, shared: Arc<Shared>) -> anyhow::Result<Self> {
         let (listener, stop) = (socket::listen(data)?, Arc::<AtomicBool>::default());
         let respond = move |line: &str| match line.trim().strip_prefix("cluster") {
-            Some(words) => cluster_command(words, Some(&shared)),
+            Some(arguments) => cluster_command(arguments, Some(&shared)),
             None => json!({"ok": false, "error": "this host does not lead"}),
         };
         Ok(Self(

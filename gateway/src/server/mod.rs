@@ -3,7 +3,7 @@
 pub mod administration;
 pub mod monitoring;
 pub mod operator;
-mod simulation;
+mod sandbox_loop;
 pub mod startup;
 mod supervisor;
 pub mod threads;

@@ -24,7 +24,7 @@ enum Job {
 }
 
 impl Question {
-    /// Answers it from the state of `engine`.
+    /// Responds to it from the state of `engine`.
     pub fn respond(self, engine: &Engine) {
         match self.0 {
             Job::Read(read) => read(engine),
@@ -32,7 +32,7 @@ impl Question {
         }
     }
 
-    /// Answers it if it needs no engine, or else returns it.
+    /// Responds to it if it needs no engine, or else returns it.
     pub(crate) fn respond_without_engine(self) -> Option<Self> {
         let Job::Aside(job) = self.0 else { return Some(self) };
         job();
@@ -40,7 +40,7 @@ impl Question {
     }
 }
 
-/// The asking end.
+/// The requesting end.
 #[derive(Clone)]
 pub struct QuerySender(Sender<Question>, Option<Doorbell>);
 

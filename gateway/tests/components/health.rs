@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 const READY: &str = "GET /ready HTTP/1.1\r\n\r\n";
 
-/// A server on which only `/ready` is answered immediately.
+/// A server on which only `/ready` gets its response immediately.
 fn server() -> (HealthListener, SocketAddr) {
     let ready = |path: &str| {
         (path == "/ready").then(|| HealthResponse { is_ok: true, text: "ready\n".into() })
@@ -17,7 +17,7 @@ fn server() -> (HealthListener, SocketAddr) {
 
 fn send(address: SocketAddr, request: &str) -> TcpStream {
     let mut stream = TcpStream::connect(address).unwrap();
-    stream.set_read_timeout(Some(testkit::PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(testkit::WAIT_TIMEOUT)).unwrap();
     stream.write_all(request.as_bytes()).unwrap();
     stream
 }

@@ -166,7 +166,7 @@ fn files_and_sockets_are_opened_in_sys_and_net() {
     let words =
         ["std::fs", "File::open", "TcpListener", "TcpStream::connect", "UdpSocket", "Socket::new"];
     for folder in &GATEWAY_SOURCES[2..] {
-        must_not_say(folder, &["app/src/health/server.rs", "cli/doctor/facts.rs"], &words);
+        must_not_say(folder, &["app/src/http/", "cli/doctor/facts.rs"], &words);
     }
 }
 
@@ -285,6 +285,7 @@ fn folders_import_only_from_below() {
     let engine = ["partition", "rules", "state", "snapshot", "log", "collections", "limits"];
     imports_point_down("engine/src", &engine);
     imports_point_down("gateway/src", &["cli", "server"]);
+    imports_point_down("gateway/services/web/src", &["history", "market", "accounts"]);
 }
 
 /// Files that a file imports, by its paths after `crate::`.

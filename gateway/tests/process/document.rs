@@ -1,11 +1,11 @@
 //! Runs the examples of order entry in docs/fix: a client sends the lines with `>`,
-//! and the venue must answer with the lines with `<`.
+//! and the venue must respond with the lines with `<`.
 //!
 //! Each block runs alone, with CLIENT1 and a new demo venue. CLIENT1 is logged on unless the block
 //! begins with a Logon, whose BeginString selects the version. Header fields that a line leaves out
 //! are filled in, and `…` is the current time in a sent message.
 //!
-//! An answer must have every field of the example, with its value and in this order. Times, log
+//! A response must have every field of the example, with its value and in this order. Times, log
 //! sequences, BodyLength and CheckSum may differ. `…` as a value matches any value, and `…` alone
 //! stands for other fields. A whole message on the page, from 8 to 10, must also have the right
 //! BodyLength and CheckSum. `# CLIENT2 buys|sells N at this price` trades against the last order.

@@ -169,7 +169,7 @@ impl Arbiter {
         }
     }
 
-    /// The service asked by `way` does not have the messages. `is_kept`: another one may.
+    /// The service requested by `way` does not have the messages. `is_kept`: another one may.
     pub fn on_rejected(&mut self, way: Way, is_kept: bool) {
         self.recovery.rejected(way, is_kept);
     }

@@ -1,12 +1,12 @@
-//! Recovers a gap: decides which service to ask for missing messages, how often, and when to give
+//! Recovers a gap: decides which service to request missing messages, how often, and when to give
 //! up.
 //!
 //! ```text
-//! gap ──late──► UDP requests ──no answer──► TCP request ──no answer──► lost: wait for a snapshot
+//! gap ──late──► UDP requests ──no response──► TCP request ──no response──► lost: wait for a snapshot
 //!               └─ large gap ───────────────────┘
 //! ```
 //! Without a service, a gap is lost when it has been open for as long as a packet may be late. This
-//! module owns no socket: it returns requests, the driver sends them, and the answers are ordinary
+//! module owns no socket: it returns requests, the driver sends them, and the responses are ordinary
 //! packets.
 
 /// Protocol of a request.
@@ -38,15 +38,15 @@ pub struct GapRequestLimits {
     pub tcp: bool,
     /// Age of a gap at which it is requested.
     pub late_ns: u64,
-    /// Timeout of a UDP answer, after which the request is repeated.
+    /// Timeout of a UDP response, after which the request is repeated.
     pub udp_answer_ns: u64,
-    /// Number of UDP requests without an answer.
+    /// Number of UDP requests without a response.
     pub udp_tries: u32,
     /// Larger gaps are requested by TCP at once, if available.
     pub udp_messages_max: u64,
-    /// Timeout of a TCP answer, after which the gap is given up.
+    /// Timeout of a TCP response, after which the gap is given up.
     pub tcp_answer_ns: u64,
-    /// Time for which a service that did not answer is not asked again.
+    /// Time for which a service that did not respond is not used again.
     pub again_ns: u64,
 }
 
@@ -81,7 +81,7 @@ pub(crate) enum Verdict {
 enum Stage {
     /// The other line may still deliver the messages.
     Late,
-    /// Requested by UDP, `tries` times without an answer; 0: not yet.
+    /// Requested by UDP, `tries` times without a response; 0: not yet.
     Udp { tries: u32 },
     /// Requested by TCP.
     Tcp,
@@ -119,7 +119,7 @@ impl GapRecovery {
         }
     }
 
-    /// A gap was detected. An answer that is on its way may fill it, too.
+    /// A gap was detected. A response that is on its way may fill it, too.
     pub(crate) fn begin(&mut self, from: u64, now: u64) {
         let is_requested = matches!(self.stage, Stage::Udp { .. } | Stage::Tcp);
         if is_requested && from <= self.requested_to {
@@ -146,7 +146,7 @@ impl GapRecovery {
         match self.stage {
             Stage::Late if !somebody && waited >= self.wait_ns => Verdict::GiveUp,
             Stage::Late if somebody && waited >= late_ns => self.request_first(to, now),
-            // The answer may not have reached the end of the gap: the rest is requested when no
+            // The response may not have reached the end of the gap: the rest is requested when no
             // more packets arrive.
             Stage::Udp { .. } if has_response => {
                 self.stage = Stage::Udp { tries: 0 };
@@ -171,7 +171,7 @@ impl GapRecovery {
         }
     }
 
-    /// The service asked by `way` does not have the messages, or rejects to send them. Ignored if
+    /// The service requested by `way` does not have the messages, or rejects to send them. Ignored if
     /// the gap was filled meanwhile.
     pub(crate) fn rejected(&mut self, way: Way, is_kept: bool) {
         self.stage = match (way, self.stage) {

@@ -108,7 +108,8 @@ impl RecapTracker {
 /// An indicative price or a result. A quantity that is not known exactly stays at its field's limit.
 pub(crate) fn auction_recap(
     state: u8,
-    (price, imbalance_side): (Decimal8Null, u8),
+    price: Decimal8Null,
+    imbalance_side: u8,
     exact: AuctionQuantities,
     time: u64,
 ) -> AuctionRecap {

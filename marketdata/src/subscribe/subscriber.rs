@@ -31,9 +31,9 @@ pub enum Line {
     B,
     /// Snapshot channel.
     Snapshot,
-    /// Answers to UDP requests.
+    /// Responses to UDP requests.
     Udp,
-    /// Answers to TCP requests, or the live feed over TCP: packets without their frames.
+    /// Responses to TCP requests, or the live feed over TCP: packets without their frames.
     Tcp,
 }
 
@@ -156,7 +156,7 @@ impl Subscriber {
     }
 
     /// Messages that the driver must request now. Each request is returned once, and again if no
-    /// answer arrives. Only with [`SubscriberLimits::ask`]. Call it after every packet and tick.
+    /// response arrives. Only with [`SubscriberLimits::ask`]. Call it after every packet and tick.
     pub fn take_gap_request(&mut self) -> Option<GapRequest> {
         self.gap_request.take()
     }
@@ -171,7 +171,7 @@ impl Subscriber {
         self.arbiter.on_rejected(way, true);
     }
 
-    /// Handles an answer without messages.
+    /// Handles a response without messages.
     fn on_control(&mut self, line: Line, packet: &Packet<'_>) {
         let way = match line {
             Line::Udp => Way::Udp,
@@ -415,19 +415,13 @@ impl Books {
             }
             report(FeedEvent::Bust { bust });
         } else if let Ok((indicative, ..)) = md::AuctionIndicative::decode(bytes) {
-            let (terms, exact) = (
-                (indicative.price, indicative.imbalance_side),
-                self.auctions.indicative(indicative),
-            );
-            self.on_auction(
-                indicative.instrument.get(),
-                sequence,
-                auction_recap(INDICATIVE, terms, exact, time),
-            );
+            let (price, exact) = (indicative.price, self.auctions.indicative(indicative));
+            let auction = auction_recap(INDICATIVE, price, indicative.imbalance_side, exact, time);
+            self.on_auction(indicative.instrument.get(), sequence, auction);
             report(FeedEvent::Indicative { indicative });
         } else if let Ok((result, ..)) = md::AuctionResult::decode(bytes) {
             let auction =
-                auction_recap(RESULT, (result.price, 0), self.auctions.result(result), time);
+                auction_recap(RESULT, result.price, 0, self.auctions.result(result), time);
             self.on_auction(result.instrument.get(), sequence, auction);
             report(FeedEvent::AuctionResult { result });
         } else if let Some(part) = Part::decode(bytes) {

@@ -27,7 +27,7 @@ impl Faults {
 #[derive(Clone, Copy)]
 pub(crate) struct Servers {
     pub(crate) ask: GapRequestLimits,
-    /// Requests by UDP, or their answers, that are lost, in thousandths.
+    /// Requests by UDP, or their responses, that are lost, in thousandths.
     pub(crate) lose_asks: u64,
     /// No server answers, although the listener expects it.
     pub(crate) is_dead: bool,

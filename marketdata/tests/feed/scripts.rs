@@ -8,33 +8,33 @@ use sbe_schemas::market_data as md;
 use sbe_schemas::types::{BandPrices, PacketFlags, Phase, Side};
 
 /// A subscriber, and its important events as text.
-struct Desk {
+struct Observer {
     subscriber: Subscriber,
-    told: Vec<String>,
+    events: Vec<String>,
     now: u64,
 }
 
-impl Desk {
+impl Observer {
     fn new(limits: SubscriberLimits) -> Self {
-        Self { subscriber: Subscriber::new(limits), told: Vec::new(), now: 0 }
+        Self { subscriber: Subscriber::new(limits), events: Vec::new(), now: 0 }
     }
 
-    fn hear<'a>(&mut self, line: Line, packets: impl IntoIterator<Item = &'a Vec<u8>>) {
+    fn receive<'a>(&mut self, line: Line, packets: impl IntoIterator<Item = &'a Vec<u8>>) {
         for packet in packets {
             self.now += 1;
-            let reported = &mut self.told;
+            let reported = &mut self.events;
             self.subscriber.on_packet(line, packet, self.now, &mut |e| reported.extend(name(&e)));
         }
     }
 
     fn wait(&mut self, ns: u64) {
         self.now += ns;
-        let reported = &mut self.told;
+        let reported = &mut self.events;
         self.subscriber.on_tick(self.now, &mut |e| reported.extend(name(&e)));
     }
 
-    fn told(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.told)
+    fn events(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.events)
     }
 
     fn state(&self) -> Option<State> {
@@ -92,143 +92,143 @@ fn one(venue: &mut Venue) -> Vec<Vec<u8>> {
 #[test]
 fn an_auction_is_told_from_its_phase_to_its_result() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
     venue.phase(1, Phase::OpeningAuction);
-    subscriptions.hear(Line::A, &venue.commit());
+    observer.receive(Line::A, &venue.commit());
     assert_eq!(
-        subscriptions.told(),
+        observer.events(),
         ["live", "OpeningAuction (Operator)", "indicative 0 @ -, 0 left of 0"]
     );
     venue.order(1, Side::Buy, 505, 5);
     venue.order(1, Side::Sell, 495, 2);
-    subscriptions.hear(Line::A, &venue.commit());
+    observer.receive(Line::A, &venue.commit());
     venue.now += 5 * MS;
-    subscriptions.hear(Line::A, &venue.commit_nothing());
-    assert_eq!(subscriptions.told(), ["indicative 2 @ 5.05, 3 left of 1"], "the book is crossed");
+    observer.receive(Line::A, &venue.commit_nothing());
+    assert_eq!(observer.events(), ["indicative 2 @ 5.05, 3 left of 1"], "the book is crossed");
     venue.phase(1, Phase::Continuous);
-    subscriptions.hear(Line::A, &venue.commit());
-    assert_eq!(subscriptions.told(), ["auction 2 @ 5.05", "Continuous (Operator)"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.receive(Line::A, &venue.commit());
+    assert_eq!(observer.events(), ["auction 2 @ 5.05", "Continuous (Operator)"]);
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn hidden_orders_and_reserves_are_seen_only_in_their_trades() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
     venue.iceberg(Side::Sell, 500, 5, 2);
     venue.hidden(Side::Sell, 500, 3);
-    subscriptions.hear(Line::A, &venue.commit());
+    observer.receive(Line::A, &venue.commit());
     assert_eq!(venue.resting(1).len(), 1, "the hidden one is not shown");
     venue.order(1, Side::Buy, 500, 7);
-    subscriptions.hear(Line::A, &venue.commit());
+    observer.receive(Line::A, &venue.commit());
     // The iceberg trades 2, 2 and 1; each new part goes to the back. Shown orders trade before
     // hidden ones.
-    assert_eq!(subscriptions.told(), ["live", "7 @ 5 by 1 in 4", "trade 2 @ 5 by 1"]);
+    assert_eq!(observer.events(), ["live", "7 @ 5 by 1 in 4", "trade 2 @ 5 by 1"]);
     assert_eq!(venue.resting(1), []);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn a_snapshot_of_before_does_not_bring_an_old_phase_back() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
     let old = venue.snapshot();
     venue.phase(1, Phase::Halted);
-    subscriptions.hear(Line::A, &venue.commit());
-    subscriptions.hear(Line::Snapshot, &old);
-    assert_eq!(subscriptions.told(), ["live", "Halted (Operator)", "Verified"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.receive(Line::A, &venue.commit());
+    observer.receive(Line::Snapshot, &old);
+    assert_eq!(observer.events(), ["live", "Halted (Operator)", "Verified"]);
+    venue.assert_followed_by(&observer.subscriber);
     venue.phase(1, Phase::PreOpen);
     venue.commit(); // Lost; the snapshot contains it.
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn a_late_packet_is_waited_for_and_then_given_up() {
     let (mut venue, first) = venue();
     let (second, third, fourth) = (one(&mut venue), one(&mut venue), one(&mut venue));
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
-    subscriptions.hear(Line::A, &third);
-    subscriptions.hear(Line::B, &second);
-    assert_eq!(subscriptions.told(), ["live"], "the other line filled the hole");
-    assert_eq!(subscriptions.subscriber.next_sequence(), Some(4));
-    subscriptions.hear(Line::A, &one(&mut venue)); // Message 5; 4 is missing.
-    subscriptions.wait(10 * MS);
-    assert_eq!(subscriptions.told(), [""; 0]);
-    subscriptions.wait(10 * MS);
-    assert_eq!(subscriptions.told(), ["lost 4..5", "stale", "recovering"]);
-    subscriptions.hear(Line::B, &fourth);
-    assert_eq!(subscriptions.told(), [""; 0], "too late");
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    assert_eq!(subscriptions.told(), ["Adopted", "live"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
+    observer.receive(Line::A, &third);
+    observer.receive(Line::B, &second);
+    assert_eq!(observer.events(), ["live"], "the other line filled the hole");
+    assert_eq!(observer.subscriber.next_sequence(), Some(4));
+    observer.receive(Line::A, &one(&mut venue)); // Message 5; 4 is missing.
+    observer.wait(10 * MS);
+    assert_eq!(observer.events(), [""; 0]);
+    observer.wait(10 * MS);
+    assert_eq!(observer.events(), ["lost 4..5", "stale", "recovering"]);
+    observer.receive(Line::B, &fourth);
+    assert_eq!(observer.events(), [""; 0], "too late");
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    assert_eq!(observer.events(), ["Adopted", "live"]);
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn a_heartbeat_shows_that_the_last_packet_is_lost() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
-    subscriptions.hear(Line::A, &one(&mut venue));
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
+    observer.receive(Line::A, &one(&mut venue));
     one(&mut venue);
-    subscriptions.wait(100 * MS);
-    assert_eq!(subscriptions.told(), ["live"], "nothing says that there was more");
-    subscriptions.hear(Line::A, [&venue.heartbeat()]);
-    subscriptions.wait(20 * MS);
-    assert_eq!(subscriptions.told(), ["lost 3..4", "stale"]);
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    assert_eq!(subscriptions.told(), ["Adopted", "live"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.wait(100 * MS);
+    assert_eq!(observer.events(), ["live"], "nothing says that there was more");
+    observer.receive(Line::A, [&venue.heartbeat()]);
+    observer.wait(20 * MS);
+    assert_eq!(observer.events(), ["lost 3..4", "stale"]);
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    assert_eq!(observer.events(), ["Adopted", "live"]);
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn a_loss_that_was_not_about_a_book_leaves_it_stale_only_until_its_next_message() {
     let mut venue = Venue::new(2, 5);
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &venue.commit());
-    subscriptions.hear(Line::A, &one(&mut venue));
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &venue.commit());
+    observer.receive(Line::A, &one(&mut venue));
     venue.order(2, Side::Sell, 600, 1);
     venue.commit(); // An order of the other instrument; lost.
-    subscriptions.hear(Line::A, [&venue.heartbeat()]);
-    subscriptions.wait(20 * MS);
-    subscriptions.hear(Line::A, &one(&mut venue));
-    assert_eq!(subscriptions.told(), ["live", "live", "lost 4..5", "stale", "stale", "live"]);
+    observer.receive(Line::A, [&venue.heartbeat()]);
+    observer.wait(20 * MS);
+    observer.receive(Line::A, &one(&mut venue));
+    assert_eq!(observer.events(), ["live", "live", "lost 4..5", "stale", "stale", "live"]);
 }
 
 #[test]
 fn a_snapshot_that_ends_before_the_hole_does_not_bring_a_book_back() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
     let old = venue.snapshot();
     one(&mut venue); // Lost.
-    subscriptions.hear(Line::A, &one(&mut venue));
-    subscriptions.wait(20 * MS);
-    subscriptions.hear(Line::Snapshot, &old);
-    assert_eq!(subscriptions.told(), ["live", "lost 2..3", "stale", "recovering", "Unused"]);
-    assert_eq!(subscriptions.state(), Some(State::Recovering));
+    observer.receive(Line::A, &one(&mut venue));
+    observer.wait(20 * MS);
+    observer.receive(Line::Snapshot, &old);
+    assert_eq!(observer.events(), ["live", "lost 2..3", "stale", "recovering", "Unused"]);
+    assert_eq!(observer.state(), Some(State::Recovering));
 }
 
 #[test]
 fn messages_kept_while_recovering_go_on_top_of_the_snapshot() {
     let (mut venue, _) = venue();
     one(&mut venue);
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, [&venue.heartbeat()]); // Joins late: from message 3 on.
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, [&venue.heartbeat()]); // Joins late: from message 3 on.
     let snapshot = venue.snapshot();
-    subscriptions.hear(Line::A, &one(&mut venue));
-    subscriptions.hear(Line::A, &one(&mut venue));
-    subscriptions.hear(Line::Snapshot, &snapshot);
-    assert_eq!(subscriptions.told(), ["recovering", "Adopted", "live"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    subscriptions.hear(Line::Snapshot, &snapshot);
-    assert_eq!(subscriptions.told(), ["Verified", "Unused"], "a live book is only compared");
+    observer.receive(Line::A, &one(&mut venue));
+    observer.receive(Line::A, &one(&mut venue));
+    observer.receive(Line::Snapshot, &snapshot);
+    assert_eq!(observer.events(), ["recovering", "Adopted", "live"]);
+    venue.assert_followed_by(&observer.subscriber);
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    observer.receive(Line::Snapshot, &snapshot);
+    assert_eq!(observer.events(), ["Verified", "Unused"], "a live book is only compared");
 }
 
 #[test]
@@ -237,26 +237,26 @@ fn a_snapshot_with_a_packet_missing_is_thrown_away() {
     for _ in 0..200 {
         one(&mut venue);
     }
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, [&venue.heartbeat()]);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, [&venue.heartbeat()]);
     let mut cut = venue.snapshot();
     assert!(cut.len() > 3);
     cut.remove(2);
-    subscriptions.hear(Line::Snapshot, &cut);
-    assert_eq!(subscriptions.subscriber.statistics().snapshots_cut, 1);
-    assert_eq!(subscriptions.state(), Some(State::Stale));
+    observer.receive(Line::Snapshot, &cut);
+    assert_eq!(observer.subscriber.statistics().snapshots_cut, 1);
+    assert_eq!(observer.state(), Some(State::Stale));
     let whole = venue.snapshot();
-    subscriptions.hear(Line::Snapshot, whole.iter().flat_map(|packet| [packet, packet]));
-    assert_eq!(subscriptions.state(), Some(State::Live), "a packet that comes twice does no harm");
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.receive(Line::Snapshot, whole.iter().flat_map(|packet| [packet, packet]));
+    assert_eq!(observer.state(), Some(State::Live), "a packet that comes twice does no harm");
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 /// A quantity changed on the way: only the checksum can detect this.
 #[test]
 fn a_wrong_quantity_is_found_by_the_checksum_and_put_right_by_a_snapshot() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
     let mut before = Vec::new();
     for at in 1..=64 {
         before = venue.snapshot();
@@ -265,51 +265,51 @@ fn a_wrong_quantity_is_found_by_the_checksum_and_put_right_by_a_snapshot() {
             let place = packets[0].len() - 8; // The quantity is the last field of OrderAdd.
             packets[0][place..].copy_from_slice(&(2 * LOT).to_le_bytes());
         }
-        subscriptions.hear(Line::A, &packets);
+        observer.receive(Line::A, &packets);
     }
-    assert_eq!(subscriptions.told(), ["live", "checksum at 64 differs", "recovering"]);
-    subscriptions.hear(Line::Snapshot, &before);
-    assert_eq!(subscriptions.told(), ["Unused"], "what came after it has not been kept");
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    assert_eq!(subscriptions.told(), ["Adopted", "live"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
-    assert_eq!(subscriptions.subscriber.statistics().checksums_failed, 1);
+    assert_eq!(observer.events(), ["live", "checksum at 64 differs", "recovering"]);
+    observer.receive(Line::Snapshot, &before);
+    assert_eq!(observer.events(), ["Unused"], "what came after it has not been kept");
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    assert_eq!(observer.events(), ["Adopted", "live"]);
+    venue.assert_followed_by(&observer.subscriber);
+    assert_eq!(observer.subscriber.statistics().checksums_failed, 1);
 }
 
 #[test]
 fn a_snapshot_of_the_same_moment_finds_a_wrong_book_too() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
     let mut packets = one(&mut venue);
     let place = packets[0].len() - 8;
     packets[0][place..].copy_from_slice(&(2 * LOT).to_le_bytes());
-    subscriptions.hear(Line::A, &packets);
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    assert_eq!(subscriptions.told(), ["live", &format!("{:?}", SnapshotUse::Differs)]);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.receive(Line::A, &packets);
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    assert_eq!(observer.events(), ["live", &format!("{:?}", SnapshotUse::Differs)]);
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn a_snapshot_that_does_not_add_up_is_not_used() {
     let (mut venue, _) = venue();
     one(&mut venue);
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, [&venue.heartbeat()]);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, [&venue.heartbeat()]);
     let mut packets = venue.snapshot();
     let place = packets[0].len() - 6; // In the checksum of SnapshotEnd: 8 + cycle 4 + last 1.
     packets[0][place] ^= 1;
-    subscriptions.hear(Line::Snapshot, &packets);
-    assert_eq!(subscriptions.subscriber.statistics().checksums_failed, 1);
-    assert_eq!(subscriptions.state(), Some(State::Stale));
+    observer.receive(Line::Snapshot, &packets);
+    assert_eq!(observer.subscriber.statistics().checksums_failed, 1);
+    assert_eq!(observer.state(), Some(State::Stale));
 }
 
 #[test]
 fn an_impossible_message_is_rejected_and_the_book_recovered() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
-    subscriptions.hear(Line::A, &one(&mut venue));
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
+    observer.receive(Line::A, &one(&mut venue));
     let delete = md::OrderDelete {
         instrument: 1.into(),
         side: Side::Buy.into(),
@@ -318,12 +318,12 @@ fn an_impossible_message_is_rejected_and_the_book_recovered() {
         ..md::OrderDelete::ZERO
     };
     let lie = packet_of(EPOCH, 3, venue.now, &delete);
-    subscriptions.hear(Line::A, [&lie]);
-    assert_eq!(subscriptions.told(), ["live", "refused: UnknownOrder", "recovering"]);
+    observer.receive(Line::A, [&lie]);
+    assert_eq!(observer.events(), ["live", "refused: UnknownOrder", "recovering"]);
     one(&mut venue); // Message 3, the correct one.
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    assert_eq!(subscriptions.told(), ["Adopted", "live"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    assert_eq!(observer.events(), ["Adopted", "live"]);
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 fn packet_of<M: Message>(epoch: u32, sequence: u64, time: u64, message: &M) -> Vec<u8> {
@@ -337,123 +337,122 @@ fn packet_of<M: Message>(epoch: u32, sequence: u64, time: u64, message: &M) -> V
 #[test]
 fn a_later_epoch_begins_anew_and_an_earlier_one_is_ignored() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
-    subscriptions.hear(Line::A, &one(&mut venue));
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
+    observer.receive(Line::A, &one(&mut venue));
     let definition =
         md::InstrumentDefinition { instrument: 7.into(), ..md::InstrumentDefinition::ZERO };
-    subscriptions.hear(Line::A, [&packet_of(EPOCH + 1, 1, venue.now, &definition)]);
-    assert_eq!(subscriptions.told(), ["live", "reset to 2", "live"]);
-    let known: Vec<u32> =
-        subscriptions.subscriber.instruments().map(|(number, _)| number).collect();
+    observer.receive(Line::A, [&packet_of(EPOCH + 1, 1, venue.now, &definition)]);
+    assert_eq!(observer.events(), ["live", "reset to 2", "live"]);
+    let known: Vec<u32> = observer.subscriber.instruments().map(|(number, _)| number).collect();
     assert_eq!(known, [7]);
-    subscriptions.hear(Line::B, &one(&mut venue));
-    assert_eq!(subscriptions.subscriber.statistics().outdated, 1);
-    assert_eq!(subscriptions.subscriber.next_sequence(), Some(2));
+    observer.receive(Line::B, &one(&mut venue));
+    assert_eq!(observer.subscriber.statistics().outdated, 1);
+    assert_eq!(observer.subscriber.next_sequence(), Some(2));
 }
 
 #[test]
 fn a_venue_that_lost_its_log_is_followed_from_its_new_beginning() {
     let (mut old, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
     for _ in 0..10 {
-        subscriptions.hear(Line::A, &one(&mut old));
+        observer.receive(Line::A, &one(&mut old));
     }
     let mut new = Venue::new(1, 6);
     new.now = old.now + 2_000 * MS;
-    subscriptions.hear(Line::A, &new.commit());
-    subscriptions.hear(Line::A, &one(&mut new));
-    assert_eq!(subscriptions.told(), ["live", "reset to 1", "live"]);
-    new.assert_followed_by(&subscriptions.subscriber);
+    observer.receive(Line::A, &new.commit());
+    observer.receive(Line::A, &one(&mut new));
+    assert_eq!(observer.events(), ["live", "reset to 1", "live"]);
+    new.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn a_restarted_venue_goes_on_where_it_was_and_tells_its_instruments_again() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
-    subscriptions.hear(Line::A, &one(&mut venue));
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
+    observer.receive(Line::A, &one(&mut venue));
     venue.restart();
     let again = venue.commit();
     let packet = Packet::parse(&again[0]).expect("our own");
     assert_eq!(packet.header.sequence.get(), 3, "the sequence goes on");
     let first = packet.messages().next().expect("one");
     assert!(md::InstrumentDefinition::decode(first).is_ok());
-    subscriptions.hear(Line::A, &again);
-    subscriptions.hear(Line::A, &one(&mut venue));
-    assert_eq!(subscriptions.told(), ["live"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.receive(Line::A, &again);
+    observer.receive(Line::A, &one(&mut venue));
+    assert_eq!(observer.events(), ["live"]);
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn packets_of_another_channel_or_group_are_not_ours() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
     let mut other = one(&mut venue);
     other[0][2] ^= 1; // Channel.
-    subscriptions.hear(Line::A, &other);
-    subscriptions.hear(Line::A, &venue.snapshot());
-    subscriptions.hear(Line::Snapshot, &one(&mut venue));
-    subscriptions.hear(Line::A, [&vec![1, 2, 3]]);
-    assert_eq!(subscriptions.subscriber.statistics().unreadable, 4);
-    assert_eq!(subscriptions.subscriber.next_sequence(), Some(2));
+    observer.receive(Line::A, &other);
+    observer.receive(Line::A, &venue.snapshot());
+    observer.receive(Line::Snapshot, &one(&mut venue));
+    observer.receive(Line::A, [&vec![1, 2, 3]]);
+    assert_eq!(observer.subscriber.statistics().unreadable, 4);
+    assert_eq!(observer.subscriber.next_sequence(), Some(2));
 }
 
 #[test]
 fn what_was_kept_makes_room_again_when_it_turns_out_useless() {
     let (mut venue, _) = venue();
     let limits = SubscriberLimits { waiting_max: 6, ..SubscriberLimits::default() };
-    let mut subscriptions = Desk::new(limits);
+    let mut observer = Observer::new(limits);
     for _ in 0..5 {
         one(&mut venue); // Lost. The messages kept after the earlier gap are now useless.
         for _ in 0..4 {
-            subscriptions.hear(Line::A, &one(&mut venue));
+            observer.receive(Line::A, &one(&mut venue));
         }
-        subscriptions.wait(20 * MS);
+        observer.wait(20 * MS);
     }
     let snapshot = venue.snapshot();
     for _ in 0..2 {
-        subscriptions.hear(Line::A, &one(&mut venue));
+        observer.receive(Line::A, &one(&mut venue));
     }
-    subscriptions.told();
-    subscriptions.hear(Line::Snapshot, &snapshot);
-    assert_eq!(subscriptions.told(), ["Adopted", "live"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.events();
+    observer.receive(Line::Snapshot, &snapshot);
+    assert_eq!(observer.events(), ["Adopted", "live"]);
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn a_hole_that_only_rpt_seq_shows_needs_a_snapshot_from_after_it() {
     let (mut venue, first) = venue();
-    let mut subscriptions = Desk::new(SubscriberLimits::default());
-    subscriptions.hear(Line::A, &first);
-    subscriptions.hear(Line::A, &one(&mut venue));
+    let mut observer = Observer::new(SubscriberLimits::default());
+    observer.receive(Line::A, &first);
+    observer.receive(Line::A, &one(&mut venue));
     let before = venue.snapshot();
     one(&mut venue); // Never sent; the next message takes its sequence number.
     let mut shifted = one(&mut venue);
     shifted[0][16..24].copy_from_slice(&3_u64.to_le_bytes());
-    subscriptions.hear(Line::A, &shifted);
-    subscriptions.hear(Line::Snapshot, &before);
-    assert_eq!(subscriptions.told(), ["live", "recovering", "Unused"]);
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    assert_eq!(subscriptions.told(), ["Adopted", "live"]);
-    venue.assert_followed_by(&subscriptions.subscriber);
+    observer.receive(Line::A, &shifted);
+    observer.receive(Line::Snapshot, &before);
+    assert_eq!(observer.events(), ["live", "recovering", "Unused"]);
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    assert_eq!(observer.events(), ["Adopted", "live"]);
+    venue.assert_followed_by(&observer.subscriber);
 }
 
 #[test]
 fn a_message_that_lies_about_its_rpt_seq_does_harm_only_until_the_next_snapshot() {
     for lie in [0, 1 << 60, u64::MAX] {
         let (mut venue, first) = venue();
-        let mut subscriptions = Desk::new(SubscriberLimits::default());
-        subscriptions.hear(Line::A, &first);
-        subscriptions.hear(Line::A, &one(&mut venue));
+        let mut observer = Observer::new(SubscriberLimits::default());
+        observer.receive(Line::A, &first);
+        observer.receive(Line::A, &one(&mut venue));
         let add = md::OrderAdd { instrument: 1.into(), rpt_seq: lie.into(), ..md::OrderAdd::ZERO };
-        subscriptions.hear(Line::A, [&packet_of(EPOCH, 3, venue.now, &add)]);
+        observer.receive(Line::A, [&packet_of(EPOCH, 3, venue.now, &add)]);
         one(&mut venue); // The message that really had number 3.
-        subscriptions.hear(Line::Snapshot, &venue.snapshot());
-        assert_eq!(subscriptions.told(), ["live", "recovering", "Adopted", "live"], "rptSeq {lie}");
-        venue.assert_followed_by(&subscriptions.subscriber);
+        observer.receive(Line::Snapshot, &venue.snapshot());
+        assert_eq!(observer.events(), ["live", "recovering", "Adopted", "live"], "rptSeq {lie}");
+        venue.assert_followed_by(&observer.subscriber);
     }
 }
 
@@ -461,18 +460,15 @@ fn a_message_that_lies_about_its_rpt_seq_does_harm_only_until_the_next_snapshot(
 fn what_was_kept_does_not_go_beyond_the_bound_of_orders_either() {
     let (mut venue, _) = venue();
     one(&mut venue);
-    let mut subscriptions =
-        Desk::new(SubscriberLimits { orders_max: 3, ..SubscriberLimits::default() });
-    subscriptions.hear(Line::A, [&venue.heartbeat()]);
+    let mut observer =
+        Observer::new(SubscriberLimits { orders_max: 3, ..SubscriberLimits::default() });
+    observer.receive(Line::A, [&venue.heartbeat()]);
     let snapshot = venue.snapshot();
     for _ in 0..4 {
-        subscriptions.hear(Line::A, &one(&mut venue));
+        observer.receive(Line::A, &one(&mut venue));
     }
-    subscriptions.hear(Line::Snapshot, &snapshot);
-    assert_eq!(
-        subscriptions.told(),
-        ["recovering", "Adopted", "live", "refused: Full", "recovering"]
-    );
+    observer.receive(Line::Snapshot, &snapshot);
+    assert_eq!(observer.events(), ["recovering", "Adopted", "live", "refused: Full", "recovering"]);
 }
 
 #[test]
@@ -487,30 +483,30 @@ fn every_bound_holds_and_what_lies_beyond_is_recovered_later() {
         late_ns: u64::MAX,
         ask: marketdata::GapRequestLimits::NOBODY,
     };
-    let mut subscriptions = Desk::new(limits);
-    subscriptions.hear(Line::A, [&venue.heartbeat()]);
+    let mut observer = Observer::new(limits);
+    observer.receive(Line::A, [&venue.heartbeat()]);
     let early = venue.snapshot();
     for _ in 0..10 {
-        subscriptions.hear(Line::A, &one(&mut venue));
+        observer.receive(Line::A, &one(&mut venue));
     }
-    subscriptions.hear(Line::Snapshot, &early);
-    assert_eq!(subscriptions.told(), ["recovering", "Unused"], "no room to keep all since then");
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    assert_eq!(subscriptions.told(), ["Adopted", "live"]);
+    observer.receive(Line::Snapshot, &early);
+    assert_eq!(observer.events(), ["recovering", "Unused"], "no room to keep all since then");
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    assert_eq!(observer.events(), ["Adopted", "live"]);
     one(&mut venue); // Lost, and `late_ns` never ends.
     for _ in 0..15 {
-        subscriptions.hear(Line::A, &one(&mut venue));
+        observer.receive(Line::A, &one(&mut venue));
     }
-    assert_eq!(subscriptions.told(), ["lost 13..14", "stale", "recovering"], "too much was held");
-    subscriptions.hear(Line::Snapshot, &venue.snapshot());
-    assert_eq!(subscriptions.told(), ["Adopted", "live"]);
+    assert_eq!(observer.events(), ["lost 13..14", "stale", "recovering"], "too much was held");
+    observer.receive(Line::Snapshot, &venue.snapshot());
+    assert_eq!(observer.events(), ["Adopted", "live"]);
     for _ in 0..20 {
-        subscriptions.hear(Line::A, &one(&mut venue));
+        observer.receive(Line::A, &one(&mut venue));
     }
-    assert_eq!(subscriptions.told(), ["refused: Full", "recovering"]);
+    assert_eq!(observer.events(), ["refused: Full", "recovering"]);
     let stranger = md::OrderAdd { instrument: 2.into(), ..md::OrderAdd::ZERO };
-    subscriptions.hear(Line::A, [&packet_of(EPOCH, venue.engine.feed_seq(), venue.now, &stranger)]);
-    assert_eq!(subscriptions.subscriber.statistics().instruments_ignored, 1);
+    observer.receive(Line::A, [&packet_of(EPOCH, venue.engine.feed_seq(), venue.now, &stranger)]);
+    assert_eq!(observer.subscriber.statistics().instruments_ignored, 1);
 }
 
 #[test]

@@ -1,9 +1,9 @@
-//! The floor: what a machine needs to carry one request and its answer, without any work on them.
+//! The floor: what a machine needs to carry one request and its response, without any work on them.
 //!
 //! There are four kinds. Echoes and skeleton are measured with the client and the loop of a venue:
 //!
 //! ```text
-//! echo            a thread that reads requests and writes answers with plain blocking calls
+//! echo            a thread that reads requests and writes responses with plain blocking calls
 //! and followers   the same, with a majority of three instead of one (`followers.rs`)
 //! skeleton        a process with the venue's transport, rings and threads, but no work on orders
 //! durable write   one block written to the device: the least that `disk` waits for
@@ -100,7 +100,7 @@ pub(crate) struct Under {
     pub(crate) transport: String,
     /// Directory for durable writes, if they are measured.
     pub(crate) writes_in: Option<PathBuf>,
-    /// The echo answers once one of two followers has the request.
+    /// The echo responds once one of two followers has the request.
     pub(crate) has_followers: bool,
 }
 
@@ -186,7 +186,7 @@ fn timings_of(address: SocketAddr, load: &Load) -> anyhow::Result<Timings> {
     drive(&mut line, &mut FixedSize, plan)
 }
 
-/// Answers requests until the peer disconnects.
+/// Responds to requests until the peer disconnects.
 fn echo(mut stream: TcpStream, mut followers: Option<Followers>) -> std::io::Result<()> {
     stream.set_nodelay(true)?;
     let mut requests = vec![0; REQUEST_BYTES * ECHO_REQUESTS_MAX];
@@ -233,7 +233,7 @@ impl Talk for FixedSize {
 
     fn read_message(&mut self, received: &[u8], _: &mut Vec<u8>) -> anyhow::Result<Received> {
         let Some(reply) = received.get(..REPLY_BYTES) else { return Ok(Received::Incomplete) };
-        let (number, _) = reply.split_first_chunk().context("an answer without a number")?;
+        let (number, _) = reply.split_first_chunk().context("a response without a number")?;
         Ok(Received::Response { number: u64::from_le_bytes(*number), bytes: REPLY_BYTES })
     }
 }
@@ -407,8 +407,8 @@ mod tests {
         let floors = floors_of(20_000, 10_000);
         assert!(floors.apart_percent().abs_diff(100) <= 1);
         assert_eq!(floors.at_ns(0.5), None);
-        let words = floors.rows(&[("order", &floor_of(10).echo)]).join("\n");
-        assert!(words.contains("NO RATIO"), "{words}");
+        let text = floors.rows(&[("order", &floor_of(10).echo)]).join("\n");
+        assert!(text.contains("NO RATIO"), "{text}");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The floor of a cluster: an echo that passes the requests to two followers and answers once one of
+//! The floor of a cluster: an echo that passes the requests to two followers and responds once one of
 //! them has them. Together with the echo itself that is a majority of three, without any protocol.
 
 use rustix::event::{PollFd, PollFlags, poll};

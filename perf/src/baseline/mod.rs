@@ -1,4 +1,4 @@
-//! The baseline of a venue: what this machine needs for a request and an answer without any work on
+//! The baseline of a venue: what this machine needs for a request and a response without any work on
 //! orders.
 //!
 //! `floor.rs` measures it: a TCP echo, one with two followers (`followers.rs`), the venue's
@@ -14,5 +14,5 @@ pub(crate) mod skeleton;
 
 /// About the length of a NewOrderSingle of `fix.rs`.
 pub(crate) const REQUEST_BYTES: usize = 200;
-/// About the length of the ExecutionReport that answers it.
+/// About the length of the ExecutionReport that responds to it.
 pub(crate) const REPLY_BYTES: usize = 300;

@@ -20,7 +20,7 @@ pub(crate) struct MeasuredFloor {
     pub(crate) skeleton: Option<Distribution>,
     /// Durable writes.
     pub(crate) write: Option<Distribution>,
-    /// Request to reply of a skeleton that makes a durable write before it answers. One process
+    /// Request to reply of a skeleton that makes a durable write before it responds. One process
     /// does both, so this includes the cost of sleeping and waking between the two. It is printed
     /// beside the ratios, which refer to the sum of `skeleton` and `write`.
     pub(crate) writing: Option<Distribution>,

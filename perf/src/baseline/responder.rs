@@ -1,4 +1,4 @@
-//! The floor of a FIX server: one thread that answers every request with an ExecutionReport. It has
+//! The floor of a FIX server: one thread that responds to every request with an ExecutionReport. It has
 //! no book, checks nothing and keeps nothing, so no server can do much less.
 //!
 //! An order at a price at which the mixes trade also gets a fill. The other side gets none.
@@ -139,7 +139,7 @@ struct Peer {
 }
 
 impl Peer {
-    /// Answers all requests that have arrived. `false`: the connection has ended.
+    /// Responds to all requests that have arrived. `false`: the connection has ended.
     fn serve(&mut self, scanner: &mut Scanner, buffer: &mut [u8]) -> anyhow::Result<bool> {
         loop {
             let mut have = self.partial.len();
@@ -173,7 +173,7 @@ impl Peer {
         }
     }
 
-    /// Appends the answer to a request, or to a Logon or Logout.
+    /// Appends the response to a request, or to a Logon or Logout.
     fn respond(&mut self, request: &Fields<'_>) -> anyhow::Result<()> {
         match request.get(tag::MSG_TYPE).unwrap_or_default() {
             msg_type::NEW_ORDER_SINGLE => {

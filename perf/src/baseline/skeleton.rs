@@ -5,7 +5,7 @@
 //! `StreamTransport`, a command in the command ring, an event in the event ring, TCP. The skeleton
 //! parses no field, matches nothing, and writes no log or feed. The time that a venue takes beyond
 //! its skeleton is the venue's own work. For a venue that waits for the disk, a second kind writes
-//! each batch to the device before it answers.
+//! each batch to the device before it responds.
 //!
 //! ```text
 //! fused   edge.receive, echo.turn, edge.respond … one thread (gateway/src/server/threads.rs)
@@ -207,7 +207,7 @@ impl Edge {
     }
 }
 
-/// The engine side. It answers every command without work on it.
+/// The engine side. It responds to every command without work on it.
 struct Echo {
     rings: CommandReceivers,
     batch: CommandBuffer,
@@ -221,7 +221,7 @@ impl Echo {
         done
     }
 
-    /// One turn that writes each batch to the device before it answers.
+    /// One turn that writes each batch to the device before it responds.
     fn turn_with(&mut self, log: &mut Log, transport: &mut BoxedTransport) -> usize {
         let mut done = 0;
         if log.buffer.is_none() {

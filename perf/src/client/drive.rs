@@ -5,9 +5,9 @@
 //!   lane  order ─► ack  cancel ─► ack     begins when the last step has been answered
 //! ```
 //! The time of a request runs from just before the system call that sends it to just after the one
-//! that receives the end of its answer. Requests that are due together leave in one call.
+//! that receives the end of its response. Requests that are due together leave in one call.
 //!
-//! The loop is *closed*: a slow answer delays the next request of its lane. So the times hold for a
+//! The loop is *closed*: a slow response delays the next request of its lane. So the times hold for a
 //! given depth, not for a given rate, and a stall counts once per lane, not once per order that
 //! would have arrived in the meantime.
 
@@ -26,7 +26,7 @@ const PROGRESS_EVERY: Duration = Duration::from_millis(500);
 /// The next request of a lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Request {
-    /// Unique in this run. The answer is matched by it.
+    /// Unique in this run. The response is matched by it.
     pub(crate) number: u64,
     /// Number of the previous step's request in the same round.
     pub(crate) previous: u64,
@@ -41,7 +41,7 @@ pub(crate) struct Request {
 pub(crate) enum Received {
     /// The message is not complete yet.
     Incomplete,
-    /// The answer to the request with this number, and its length in bytes.
+    /// The response to the request with this number, and its length in bytes.
     Response { number: u64, bytes: usize },
     /// Only in the mix `market`: a fill of the order with this number, and the ID of the trade.
     Fill { number: u64, trade: u64, bytes: usize },
@@ -49,7 +49,7 @@ pub(crate) enum Received {
     Aside { bytes: usize },
 }
 
-/// A protocol on a line. Any message other than the expected answer is an error: a run with a
+/// A protocol on a line. Any message other than the expected response is an error: a run with a
 /// reject in it has measured something else.
 pub(crate) trait Talk {
     /// Requests of one round.
@@ -62,7 +62,7 @@ pub(crate) trait Talk {
     /// `out`.
     fn read_message(&mut self, received: &[u8], out: &mut Vec<u8>) -> anyhow::Result<Received>;
 
-    /// The venue's timestamps in the last answer. `None`: it has none, or none that are precise
+    /// The venue's timestamps in the last response. `None`: it has none, or none that are precise
     /// enough.
     fn stamps(&self) -> Option<Stamps> {
         None
@@ -89,7 +89,7 @@ pub(crate) struct Timings {
     pub(crate) steps: Vec<Distribution>,
     /// The stages of the first step.
     pub(crate) stages: Stages,
-    /// From the first measured request to the last answer.
+    /// From the first measured request to the last response.
     pub(crate) elapsed: Duration,
 }
 
@@ -117,7 +117,7 @@ struct Drive<'a, T> {
 /// Runs `plan` over `line`.
 ///
 /// # Errors
-/// Any message other than the expected answer, or no answer at all.
+/// Any message other than the expected response, or no response at all.
 pub(crate) fn drive<T: Talk>(line: &mut Line, talk: &mut T, plan: Plan) -> anyhow::Result<Timings> {
     let steps = (0..T::STEPS).map(|_| Distribution::new()).collect();
     let mut drive = Drive {
@@ -133,7 +133,7 @@ pub(crate) fn drive<T: Talk>(line: &mut Line, talk: &mut T, plan: Plan) -> anyho
         timings: Timings { steps, stages: Stages::new(), elapsed: Duration::ZERO },
     };
     let total = (plan.rounds + plan.warmup) * T::STEPS as u64;
-    drive.run(total).with_context(|| format!("after {} of {total} answers", drive.responses))?;
+    drive.run(total).with_context(|| format!("after {} of {total} responses", drive.responses))?;
     Ok(drive.timings)
 }
 
@@ -152,7 +152,7 @@ impl<T: Talk> Drive<'_, T> {
         }
         progress.clear();
         self.send_due()?;
-        ensure!(self.line.received().is_empty(), "bytes after the last answer");
+        ensure!(self.line.received().is_empty(), "bytes after the last response");
         let from = self.measured_from.context("nothing was measured")?;
         self.timings.elapsed = came.duration_since(from);
         Ok(())
@@ -215,7 +215,7 @@ impl<T: Talk> Drive<'_, T> {
         let lane = (number % u64::from(self.plan.depth)) as usize;
         let waiting = self.lanes.get_mut(lane).and_then(Option::take);
         let Some(Waiting { request, sent }) = waiting.filter(|w| w.request.number == number) else {
-            bail!("an answer to request {number}, which waits for none");
+            bail!("a response to request {number}, which is not outstanding");
         };
         self.responses += 1;
         if request.round >= self.plan.warmup
@@ -248,7 +248,7 @@ impl Progress {
 
     fn show(&mut self, now: Instant, done: u64, total: u64) {
         let Some(title) = self.title.filter(|_| now >= self.next) else { return };
-        eprint!("\r{title}: {done} of {total} answers, {} %", done * 100 / total.max(1));
+        eprint!("\r{title}: {done} of {total} responses, {} %", done * 100 / total.max(1));
         (self.next, self.shown) = (now + PROGRESS_EVERY, true);
     }
 

@@ -1,5 +1,5 @@
 //! A minimal FIX 4.4 client for measurements: it logs on with reset sequence numbers, sends orders
-//! and cancels, and checks for every answer its number and what it answers. It never requests a
+//! and cancels, and checks for every response its number and what it responds to. It never requests a
 //! resend: a gap means a lost message, and a run with a lost message is no measurement. On the
 //! venue's machine it takes processor time from the venue, so it does not scan the whole of a usual
 //! report.
@@ -25,7 +25,7 @@ const MESSAGE_BYTES_MAX: usize = 1024;
 /// HeartBtInt (108). The measuring loop is never silent for so long.
 const HEARTBEAT_S: u64 = 30;
 /// Last character of an order's ClOrdID. It differs from a cancel's, so a report with the wrong
-/// ExecType never counts as the answer.
+/// ExecType never counts as the response.
 const ORDER: &str = "n";
 /// Last character of a cancel's ClOrdID.
 const CANCEL: &str = "c";
@@ -71,12 +71,12 @@ impl Client {
         Self { scanner: Scanner::new(), session }
     }
 
-    /// The Logon was answered.
+    /// The Logon has its response.
     pub(crate) fn is_logged_on(&self) -> bool {
         self.session.logged_on
     }
 
-    /// The Logout was answered.
+    /// The Logout has its response.
     pub(crate) fn is_logged_out(&self) -> bool {
         self.session.logged_out
     }
@@ -213,7 +213,7 @@ impl Session {
             return Some(Received::Fill { number, trade, bytes });
         }
         self.next_in += 1;
-        // A resting order is answered by its acknowledgement, an order that trades by its
+        // A resting order is confirmed by its acknowledgement, an order that trades by its
         // execution.
         let responses = !self.identity.mix.trades() || (exec_type == b"F") == (number % 2 == 1);
         Some(if responses {
@@ -223,12 +223,12 @@ impl Session {
         })
     }
 
-    /// Handles a message that answers no request.
+    /// Handles a message that responds to no request.
     fn on_other(&mut self, fields: &Fields<'_>, out: &mut Vec<u8>) -> anyhow::Result<()> {
         let kind = fields.get(tag::MSG_TYPE).unwrap_or_default();
         if kind == msg_type::LOGOUT && self.next_in == 1 {
             bail!(
-                "the venue refuses the Logon of {}: {}",
+                "the venue rejects the Logon of {}: {}",
                 self.identity.session,
                 reject_text(fields)
             );

@@ -1,7 +1,7 @@
 //! A line: one TCP connection that records when bytes arrived.
 //!
 //! It blocks by default, as most clients do, or spins if it has a core of its own. A read takes all
-//! available bytes, so a burst of answers costs one call. The line does not know any message
+//! available bytes, so a burst of responses costs one call. The line does not know any message
 //! format.
 
 use crate::client::tls::Stream;
@@ -13,11 +13,11 @@ use std::os::fd::{AsFd, BorrowedFd};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Capacity for received bytes; more than all answers at the greatest depth.
+/// Capacity for received bytes; more than all responses at the greatest depth.
 const INBOUND_BYTES: usize = 256 * 1024;
-/// An answer that takes longer counts as lost.
-const PATIENCE: Duration = Duration::from_secs(10);
-const CONNECT_PATIENCE: Duration = Duration::from_secs(3);
+/// A response that takes longer counts as lost.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// Number of spins between two readings of the clock.
 const SPINS_PER_LOOK: u32 = 4096;
 
@@ -43,12 +43,12 @@ impl Line {
         spin: bool,
         tls: Option<&Arc<ClientConfig>>,
     ) -> std::io::Result<Self> {
-        let stream = TcpStream::connect_timeout(&address, CONNECT_PATIENCE)?;
+        let stream = TcpStream::connect_timeout(&address, CONNECT_TIMEOUT)?;
         // Without this option, a second small message would wait for a TCP ACK.
         stream.set_nodelay(true)?;
         stream.set_nonblocking(spin)?;
-        stream.set_read_timeout(Some(PATIENCE))?;
-        stream.set_write_timeout(Some(PATIENCE))?;
+        stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
+        stream.set_write_timeout(Some(RESPONSE_TIMEOUT))?;
         let stream = Stream::new(stream, tls)?;
         let inbound = vec![0; INBOUND_BYTES];
         Ok(Self { stream, spin, inbound, start: 0, end: 0, bytes_in: 0, bytes_out: 0 })
@@ -66,11 +66,11 @@ impl Line {
     pub(crate) fn send(&mut self, bytes: &[u8]) -> anyhow::Result<()> {
         self.bytes_out += bytes.len() as u64;
         let mut rest = bytes;
-        let mut patience = Patience::new();
+        let mut timeout = SpinTimeout::new();
         while !rest.is_empty() {
             match self.stream.write(rest) {
                 Ok(sent) => rest = rest.get(sent..).unwrap_or_default(),
-                Err(error) => self.wait_or_fail(error, &mut patience).context("cannot send")?,
+                Err(error) => self.wait_or_fail(error, &mut timeout).context("cannot send")?,
             }
         }
         Ok(())
@@ -84,7 +84,7 @@ impl Line {
     pub(crate) fn receive(&mut self) -> anyhow::Result<Instant> {
         self.inbound.copy_within(self.start..self.end, 0);
         (self.start, self.end) = (0, self.end - self.start);
-        let mut patience = Patience::new();
+        let mut timeout = SpinTimeout::new();
         loop {
             let room = self.inbound.get_mut(self.end..).unwrap_or_default();
             if room.is_empty() {
@@ -98,17 +98,17 @@ impl Line {
                     self.bytes_in += bytes as u64;
                     return Ok(came);
                 }
-                Err(error) => self.wait_or_fail(error, &mut patience)?,
+                Err(error) => self.wait_or_fail(error, &mut timeout)?,
             }
         }
     }
 
-    fn wait_or_fail(&self, error: std::io::Error, patience: &mut Patience) -> anyhow::Result<()> {
+    fn wait_or_fail(&self, error: std::io::Error, timeout: &mut SpinTimeout) -> anyhow::Result<()> {
         match error.kind() {
             ErrorKind::Interrupted => Ok(()),
             // A blocking socket returns this when its timeout is over.
-            ErrorKind::WouldBlock | ErrorKind::TimedOut if !self.spin || patience.is_over() => {
-                bail!("nothing for {} seconds: a message is lost", PATIENCE.as_secs())
+            ErrorKind::WouldBlock | ErrorKind::TimedOut if !self.spin || timeout.is_over() => {
+                bail!("nothing for {} seconds: a message is lost", RESPONSE_TIMEOUT.as_secs())
             }
             ErrorKind::WouldBlock => {
                 std::hint::spin_loop();
@@ -131,12 +131,12 @@ impl Line {
 }
 
 /// The timeout of a spinning receive. It rarely reads the clock.
-struct Patience {
+struct SpinTimeout {
     spins: u32,
     until: Option<Instant>,
 }
 
-impl Patience {
+impl SpinTimeout {
     fn new() -> Self {
         Self { spins: 0, until: None }
     }
@@ -148,7 +148,7 @@ impl Patience {
         }
         self.spins = 0;
         let now = Instant::now();
-        now >= *self.until.get_or_insert(now + PATIENCE)
+        now >= *self.until.get_or_insert(now + RESPONSE_TIMEOUT)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The measuring clients: FIX and SBE over TCP, the loop that times them, and the venue they start.
 //!
 //! `drive.rs` has the loop. It sends the requests of `fix.rs` or `sbe.rs` over a `line.rs` and
-//! times the answers. `venue.rs` starts a venue, with `config.rs` and `hosts.rs`.
+//! times the responses. `venue.rs` starts a venue, with `config.rs` and `hosts.rs`.
 
 pub(crate) mod config;
 pub(crate) mod cores;

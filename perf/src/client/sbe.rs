@@ -56,7 +56,7 @@ impl Client {
         self.session.is_established() && !self.instruments.contains(&0)
     }
 
-    /// The venue has answered its Terminate.
+    /// The venue has confirmed its Terminate.
     pub(crate) fn is_terminated(&self) -> bool {
         self.terminated
     }
@@ -125,7 +125,7 @@ impl Client {
                 self.terminated = true;
                 Ok(Received::Aside { bytes })
             }
-            rejected => bail!("the venue refuses the session: {rejected:?}"),
+            rejected => bail!("the venue rejects the session: {rejected:?}"),
         }
     }
 
@@ -156,7 +156,7 @@ impl Client {
                 rejected.throttled == 0,
                 "too many messages (fix: raise rate_soft and rate_hard in [fix] of the venue, or --depth 1)"
             );
-            bail!("a request was refused: {rejected}");
+            bail!("a request was rejected: {rejected}");
         } else {
             bail!("an unexpected report: {}", report.name());
         };
@@ -166,7 +166,7 @@ impl Client {
         if let Some(trade) = trade.filter(|_| self.mix == Mix::Market) {
             return Ok(Received::Fill { number, trade: trade.trade_id.get(), bytes });
         }
-        // A resting order is answered by its acknowledgement, an order that trades by its
+        // A resting order is confirmed by its acknowledgement, an order that trades by its
         // execution.
         let responses = !trades || trade.is_some() == (number % 2 == 1);
         Ok(if responses { Received::Response { number, bytes } } else { Received::Aside { bytes } })

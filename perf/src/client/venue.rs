@@ -165,23 +165,23 @@ impl Venue {
             configs[0].add("host.ready", metrics.to_string())?;
         }
         hosts.start(&configs)?;
-        let said = hosts.wait_until_ready().context("the venue did not start; see above")?;
+        let output = hosts.wait_until_ready().context("the venue did not start; see above")?;
         let labels = ["durability", "transport", "placement"];
-        let lines = said.iter().map(|line| line.trim().to_owned());
+        let lines = output.iter().map(|line| line.trim().to_owned());
         let mut described: Vec<_> =
             lines.filter(|line| labels.iter().any(|label| line.starts_with(label))).collect();
         if args.hosts > 1 {
             hosts.wait_until_healthy()?;
             described.push(format!("hosts       {}, on this machine", args.hosts));
         }
-        let tls = printed(&said, "TLS FIX", 0).ok().zip(printed(&said, "TLS SBE", 0).ok());
+        let tls = printed(&output, "TLS FIX", 0).ok().zip(printed(&output, "TLS SBE", 0).ok());
         Ok(Self {
             hosts,
-            fix: printed(&said, "FIX 4.4", 0)?,
-            sbe: printed(&said, "SBE", 0)?,
+            fix: printed(&output, "FIX 4.4", 0)?,
+            sbe: printed(&output, "SBE", 0)?,
             tls: tls.map(Into::into),
-            feed_a: printed(&said, "feed", 1)?,
-            replay: printed(&said, "replay", 0).ok(),
+            feed_a: printed(&output, "feed", 1)?,
+            replay: printed(&output, "replay", 0).ok(),
             metrics,
             described,
         })
@@ -220,17 +220,17 @@ impl Venue {
         if protocol == Protocol::Fix { fix } else { sbe }
     }
 
-    /// How long requests have taken in each of its parts, as `portcullis operate timings` tells it.
+    /// How long requests have taken in each of its parts, as `portcullis operate timings` reports it.
     ///
     /// # Errors
-    /// The venue does not answer.
+    /// The venue does not respond.
     pub(crate) fn timings(&self) -> anyhow::Result<serde_json::Value> {
         let output = Command::new(binary()?)
             .args(["operate", "--json", "timings", "--data"])
             .arg(self.data())
             .output()?;
         let response: serde_json::Value = serde_json::from_slice(&output.stdout)
-            .context("the venue does not tell how long requests take")?;
+            .context("the venue reports no request timings")?;
         Ok(response["timings"].clone())
     }
 }
@@ -244,7 +244,7 @@ pub(super) fn printed<T: std::str::FromStr>(
     let line = banner.iter().find_map(|line| line.trim_start().strip_prefix(label));
     let word = line.and_then(|rest| rest.split_whitespace().nth(skip));
     word.and_then(|word| word.trim_end_matches(',').parse().ok())
-        .with_context(|| format!("the venue does not say where its {label} is"))
+        .with_context(|| format!("the venue has not printed its {label} address"))
 }
 
 /// Resident memory of a process, KiB.

@@ -75,7 +75,7 @@ pub(super) fn run(cases: &mut Cases) -> anyhow::Result<()> {
             let session = Session { version, envelope, directory: &directory };
             for (order, event) in orders.iter().zip(&events) {
                 let bytes = session.encode(event, details.as_ref(), &mut buffer);
-                check(bytes, version, (report, extra), order)
+                check(bytes, version, report, extra, order)
                     .with_context(|| format!("{name}: {}", bytes.escape_ascii()))?;
             }
             cases.count(name, events.len(), || {
@@ -179,7 +179,8 @@ fn fee(order: &Order) -> i64 {
 fn check(
     bytes: &[u8],
     version: FixVersion,
-    (report, extra): (Report, Extra),
+    report: Report,
+    extra: Extra,
     order: &Order,
 ) -> anyhow::Result<()> {
     let Frame::Message { body, len } = next_of(version, bytes, MESSAGE_BYTES_MAX) else {

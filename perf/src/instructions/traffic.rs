@@ -6,6 +6,7 @@ use codecs::directory::{Directory, Specification};
 use codecs::fix::versions::FixVersion;
 use engine::Event;
 use sbe_schemas::header::{Message, fill_text};
+use sbe_schemas::internal::ONE;
 use sbe_schemas::market_data::InstrumentDefinition;
 use sbe_schemas::types::{Side, TimeInForce};
 use std::sync::Arc;
@@ -20,8 +21,6 @@ pub(super) const FIRM: u32 = 42;
 pub(super) const USER: u32 = 1017;
 /// The base asset of every instrument.
 pub(super) const BASE: &str = "BTC";
-/// One, as a decimal.
-const ONE: i64 = 100_000_000;
 
 /// Messages in a case.
 const ORDERS: u64 = 256;

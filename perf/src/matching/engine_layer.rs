@@ -33,7 +33,7 @@ const FINISHED_KEPT: u32 = 64 * 4096;
 /// 0.0001: notionals stay far below the maximum of a Decimal8.
 pub(super) const TICK: i64 = 10_000;
 /// A quantity of 1.
-pub(super) const LOT: i64 = 100_000_000;
+pub(super) const LOT: i64 = sbe_schemas::internal::ONE;
 /// Largest OrderQty, above every order of a flow, sweeps included.
 const QTY_MAX: i64 = u32::MAX as i64 * LOT;
 /// Value of every risk limit: all limits are checked, and none is ever reached.
@@ -608,7 +608,7 @@ impl Ring {
                 tape.add(Trade { maker, taker: id, price, qty });
             } else if let Some(rejected) = event.get::<oe::ExecutionReportRejected>() {
                 let order = String::from_utf8_lossy(&rejected.cl_ord_id[..=NAME_DIGITS]);
-                bail!("the engine refuses order {order}: reason {:?}", rejected.reason.known());
+                bail!("the engine rejects order {order}: reason {:?}", rejected.reason.known());
             } else if event.get::<j::LogonAccepted>().is_some() {
                 self.logons += 1;
             }

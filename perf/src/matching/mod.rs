@@ -38,7 +38,7 @@ const CHUNK_OPS: usize = 256;
 /// once.
 const SPARE: usize = 1024;
 
-/// Sessions of the engine, if not told otherwise.
+/// Sessions of the engine, by default.
 const SESSIONS: u16 = 64;
 
 const HELP: &str = "\

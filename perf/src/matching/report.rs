@@ -156,13 +156,13 @@ mod tests {
     #[test]
     fn people_read_the_median_and_the_best() {
         let text = report().text();
-        for words in [
+        for expected in [
             "ns/op              512.3       400.0",
             "Mop/s               1.95        2.50",
             "3.0 MiB at peak, 2.0 MiB of them",
             "tape 0000000000000001, book 0000000000000002",
         ] {
-            assert!(text.contains(words), "{words} is not in\n{text}");
+            assert!(text.contains(expected), "{expected} is not in\n{text}");
         }
     }
 

@@ -48,8 +48,8 @@ static ABUSERS: [Abuser; 6] = [
 const VENUE: &[u8] = b"PORTCULLIS";
 const SYMBOL: &[u8] = b"BTC-USD";
 const MESSAGE_BYTES_MAX: usize = 512;
-/// Longest time that an abuser waits for an answer.
-const PATIENCE: Duration = Duration::from_millis(200);
+/// Longest time that an abuser waits for a response.
+const TIMEOUT: Duration = Duration::from_millis(200);
 /// Time from the start of the abusers to the first healthy order. They log on in this time.
 const WARM: Duration = Duration::from_millis(500);
 
@@ -295,10 +295,10 @@ impl Admission {
     }
 
     fn open(&mut self) -> std::io::Result<&mut TcpStream> {
-        let stream = TcpStream::connect_timeout(&self.address, PATIENCE)?;
+        let stream = TcpStream::connect_timeout(&self.address, TIMEOUT)?;
         stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(PATIENCE))?;
-        stream.set_write_timeout(Some(PATIENCE))?;
+        stream.set_read_timeout(Some(TIMEOUT))?;
+        stream.set_write_timeout(Some(TIMEOUT))?;
         self.next_out = 1;
         Ok(self.stream.insert(stream))
     }
@@ -323,7 +323,7 @@ impl Admission {
         self.send(&bytes)
     }
 
-    /// Logs on if necessary, and waits for the first bytes of the answer.
+    /// Logs on if necessary, and waits for the first bytes of the response.
     fn enter(&mut self) -> std::io::Result<()> {
         if self.stream.is_none() {
             self.open()?;

@@ -24,6 +24,7 @@ use codecs::sbe;
 use codecs::sbe::frame::Width;
 use engine::Event;
 use sbe_schemas::header::{Message, fill_text};
+use sbe_schemas::internal::ONE;
 use sbe_schemas::market_data::InstrumentDefinition;
 use sbe_schemas::order_entry::{self as oe, ExecutionReportNew};
 use sbe_schemas::types::{
@@ -36,7 +37,6 @@ use sys::huge::Counted;
 
 /// 2026-01-02 09:30 UTC.
 const NOW_NS: u64 = 1_767_346_200_000_000_000;
-const ONE: i64 = 100_000_000;
 const CLIENT: &[u8] = b"CLIENT1";
 const VENUE: &[u8] = b"PORTCULLIS";
 /// Number of different messages: with only one, the branch predictor would learn it by heart; with
@@ -101,7 +101,7 @@ fn measure(batches: u32) -> anyhow::Result<Report> {
     let mut slot = Slot::EMPTY;
     for order in &orders {
         ensure!(order.len().abs_diff(ORDER_BYTES) <= 3, "an order of {} bytes", order.len());
-        ensure!(read(&mut scanner, order, &directory, &mut slot), "an order is refused");
+        ensure!(read(&mut scanner, order, &directory, &mut slot), "an order is rejected");
     }
     let mut buffer = [0; MESSAGE_BYTES_MAX];
     let sample = write(&events[7], &directory, &mut buffer);
@@ -132,7 +132,7 @@ fn measure(batches: u32) -> anyhow::Result<Report> {
     let binary: Vec<Vec<u8>> = (0..DIFFERENT as u64).map(|n| framed(&binary_order(n))).collect();
     let short: Vec<Vec<u8>> = (0..DIFFERENT as u64).map(|n| framed(&short_order(n))).collect();
     for order in binary.iter().chain(&short) {
-        ensure!(read_binary(order, &directory, &mut slot), "a binary order is refused");
+        ensure!(read_binary(order, &directory, &mut slot), "a binary order is rejected");
     }
     let sbe_decode = time(batches, |at| {
         black_box(read_binary(black_box(&binary[at]), &directory, &mut slot));

@@ -27,7 +27,7 @@ use std::os::fd::AsFd;
 use std::time::{Duration, Instant};
 
 /// A packet that takes longer counts as lost.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 const DATAGRAM_BYTES_MAX: usize = 65_536;
 
 /// The times of all rounds.
@@ -92,12 +92,13 @@ impl Feed {
 /// Plays the rounds one after another. Those of the warm-up are not counted.
 ///
 /// # Errors
-/// A packet or an answer is missing or unexpected.
+/// A packet or a response is missing or unexpected.
 pub(crate) fn play<T: Talk>(
     line: &mut Line,
     talk: &mut T,
     feed: &mut Feed,
-    (warmup, rounds): (u64, u64),
+    warmup: u64,
+    rounds: u64,
     spin: bool,
 ) -> anyhow::Result<TickTimes> {
     let mut times = TickTimes {
@@ -166,7 +167,7 @@ fn one_round<T: Talk>(
                         line.take(bytes);
                         ensure!(
                             responded >> 1 == number >> 1,
-                            "an answer to {responded}, which waits for none"
+                            "a response to {responded}, which is not outstanding"
                         );
                         if responded == number { ack = Some(came) } else { trade = Some(came) }
                     }
@@ -179,8 +180,8 @@ fn one_round<T: Talk>(
             return Ok(Seen { order, ack, tick, trade });
         }
         ensure!(
-            tick.is_some() || order.elapsed() < PATIENCE,
-            "no packet of {} tells of the order\n  fix: say with --feed and --interface where line A is",
+            tick.is_some() || order.elapsed() < TIMEOUT,
+            "no packet of {} has the order\n  fix: give line A's address with --feed and --interface",
             feed.group
         );
     }
@@ -188,8 +189,8 @@ fn one_round<T: Talk>(
 
 /// Waits until the session, the feed or both have data.
 fn wait(line: &Line, feed: &Feed, spin: bool) -> anyhow::Result<(bool, bool)> {
-    let seconds = if spin { 0 } else { PATIENCE.as_secs() as i64 };
-    let until = Instant::now() + PATIENCE;
+    let seconds = if spin { 0 } else { TIMEOUT.as_secs() as i64 };
+    let until = Instant::now() + TIMEOUT;
     loop {
         let mut fds = [
             PollFd::from_borrowed_fd(line.as_fd(), PollFlags::IN),
@@ -208,7 +209,7 @@ fn wait(line: &Line, feed: &Feed, spin: bool) -> anyhow::Result<(bool, bool)> {
             Instant::now() < until,
             "neither the session nor the feed {} has anything for {} seconds: a message is lost",
             feed.group,
-            PATIENCE.as_secs()
+            TIMEOUT.as_secs()
         );
     }
 }

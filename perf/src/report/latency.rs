@@ -18,7 +18,7 @@ pub(crate) struct LatencyReport {
     /// Stages of the time from order to ack.
     pub(crate) stages: Stages,
     pub(crate) elapsed: Duration,
-    /// Mean length of a request and of its answer, bytes.
+    /// Mean length of a request and of its response, bytes.
     pub(crate) message_bytes: (u64, u64),
     /// The floors around the measurement, and the ratios of all rounds.
     pub(crate) floors: Option<(Floors, Vec<f64>)>,
@@ -27,7 +27,7 @@ pub(crate) struct LatencyReport {
     pub(crate) uses_tls: bool,
     /// The started venue's description of itself.
     pub(crate) venue: Vec<String>,
-    /// Times of the stages inside the started venue, as it tells them.
+    /// Times of the stages inside the started venue, as it reports them.
     pub(crate) inside: Option<Value>,
 }
 

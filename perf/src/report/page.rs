@@ -230,18 +230,25 @@ fn begin(height: f64) -> String {
     )
 }
 
-fn line(svg: &mut String, (x1, y1): (f64, f64), (x2, y2): (f64, f64)) {
+/// A position in a plot, in pixels.
+#[derive(Clone, Copy)]
+struct Point {
+    x: f64,
+    y: f64,
+}
+
+fn line(svg: &mut String, Point { x: x1, y: y1 }: Point, Point { x: x2, y: y2 }: Point) {
     let _ = write!(
         svg,
         "<line x1=\"{x1:.1}\" y1=\"{y1:.1}\" x2=\"{x2:.1}\" y2=\"{y2:.1}\" stroke=\"#ddd\"/>"
     );
 }
 
-fn text(svg: &mut String, (x, y): (f64, f64), anchor: &str, command_line: &str) {
-    let command_line = escaped(command_line);
+fn text(svg: &mut String, Point { x, y }: Point, anchor: &str, label: &str) {
+    let label = escaped(label);
     let _ = write!(
         svg,
-        "<text x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\" fill=\"#333\">{command_line}</text>"
+        "<text x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\" fill=\"#333\">{label}</text>"
     );
 }
 
@@ -257,14 +264,14 @@ fn percentile_plot(measured: &[Measured]) -> String {
     let at_nines = |n: f64| LEFT + (n / nines).clamp(0.0, 1.0) * (right - LEFT);
     let at_ns = |ns: f64| bottom - axes.share(ns) * (bottom - TOP);
     for ns in axes.decades() {
-        line(&mut svg, (LEFT, at_ns(ns)), (right, at_ns(ns)));
-        text(&mut svg, (LEFT - 6.0, at_ns(ns) + 4.0), "end", &named(ns));
+        line(&mut svg, Point { x: LEFT, y: at_ns(ns) }, Point { x: right, y: at_ns(ns) });
+        text(&mut svg, Point { x: LEFT - 6.0, y: at_ns(ns) + 4.0 }, "end", &named(ns));
     }
     for n in 0..=nines as i32 {
         let percent = 100.0 - 100.0 / 10_f64.powi(n);
         let x = at_nines(f64::from(n));
-        line(&mut svg, (x, TOP), (x, bottom));
-        text(&mut svg, (x, bottom + 16.0), "middle", &format!("{percent}%"));
+        line(&mut svg, Point { x, y: TOP }, Point { x, y: bottom });
+        text(&mut svg, Point { x, y: bottom + 16.0 }, "middle", &format!("{percent}%"));
     }
     let mut nth = 0;
     for (which, one) in measured.iter().enumerate() {
@@ -288,7 +295,12 @@ fn percentile_plot(measured: &[Measured]) -> String {
             );
             let whose =
                 if measured.len() > 1 { format!(" ({})", one.label) } else { String::new() };
-            text(&mut svg, (x + 32.0, y + 4.0), "start", &format!("{}{whose}", drawn.name));
+            text(
+                &mut svg,
+                Point { x: x + 32.0, y: y + 4.0 },
+                "start",
+                &format!("{}{whose}", drawn.name),
+            );
             nth += 1;
         }
     }
@@ -310,7 +322,7 @@ fn stage_bars(one: &Measured) -> Option<String> {
     let mut svg = begin(TOP + 3.0 * HIGH + stages.len() as f64 * 18.0 + 10.0);
     for (which, (name, _)) in PERCENTILES.into_iter().take(3).enumerate() {
         let (y, mut x) = (TOP + which as f64 * HIGH, LEFT);
-        text(&mut svg, (LEFT - 6.0, y + 15.0), "end", name);
+        text(&mut svg, Point { x: LEFT - 6.0, y: y + 15.0 }, "end", name);
         for (drawn, colour) in stages.iter().zip(COLOURS) {
             let ns = drawn.figures[which];
             let width = ns as f64 / most * (WIDTH - LEFT - RIGHT);
@@ -319,7 +331,7 @@ fn stage_bars(one: &Measured) -> Option<String> {
                 "<rect x=\"{x:.1}\" y=\"{y:.1}\" width=\"{width:.1}\" height=\"22\" fill=\"{colour}\" fill-opacity=\"0.7\"/>"
             );
             if width > 40.0 {
-                text(&mut svg, (x + width / 2.0, y + 15.0), "middle", &micros(ns));
+                text(&mut svg, Point { x: x + width / 2.0, y: y + 15.0 }, "middle", &micros(ns));
             }
             x += width;
         }
@@ -331,7 +343,7 @@ fn stage_bars(one: &Measured) -> Option<String> {
             "<rect x=\"{LEFT}\" y=\"{y:.1}\" width=\"12\" height=\"12\" fill=\"{colour}\" fill-opacity=\"0.7\"/>"
         );
         let name = drawn.name.trim_start_matches("stages ");
-        text(&mut svg, (LEFT + 20.0, y + 10.0), "start", name);
+        text(&mut svg, Point { x: LEFT + 20.0, y: y + 10.0 }, "start", name);
     }
     Some(svg + "</svg>\n")
 }
@@ -347,10 +359,10 @@ fn histogram(drawn: &[(&str, &Drawn)]) -> String {
     let at = |ns: f64| LEFT + axes.share(ns) * (right - LEFT);
     let mut svg = begin(HIGH);
     for ns in axes.decades() {
-        line(&mut svg, (at(ns), TOP), (at(ns), bottom));
-        text(&mut svg, (at(ns), bottom + 16.0), "middle", &named(ns));
+        line(&mut svg, Point { x: at(ns), y: TOP }, Point { x: at(ns), y: bottom });
+        text(&mut svg, Point { x: at(ns), y: bottom + 16.0 }, "middle", &named(ns));
     }
-    text(&mut svg, (LEFT - 6.0, TOP + 8.0), "end", &format!("{:.1} %", most * 100.0));
+    text(&mut svg, Point { x: LEFT - 6.0, y: TOP + 8.0 }, "end", &format!("{:.1} %", most * 100.0));
     for (n, ((label, one), colour)) in drawn.iter().zip(COLOURS).enumerate() {
         if drawn.len() > 1 {
             let y = TOP + 4.0 + 16.0 * n as f64;
@@ -359,7 +371,7 @@ fn histogram(drawn: &[(&str, &Drawn)]) -> String {
                 "<rect x=\"{:.1}\" y=\"{y:.1}\" width=\"10\" height=\"10\" fill=\"{colour}\" fill-opacity=\"0.55\"/>",
                 right - 10.0
             );
-            text(&mut svg, (right - 16.0, y + 9.0), "end", label);
+            text(&mut svg, Point { x: right - 16.0, y: y + 9.0 }, "end", label);
         }
         for (edge, count) in &one.buckets {
             let (left, right) = (at(edge / 2_f64.powf(0.125)), at(*edge));
@@ -467,19 +479,15 @@ fn settings(name: &str, reported: &Value, html: &mut String) {
         }
         Value::Null | Value::Object(_) | Value::Array(_) => {}
         value => {
-            let words = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+            let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
             let _ =
-                writeln!(html, "<tr><td>{}</td><td>{}</td></tr>", escaped(name), escaped(&words));
+                writeln!(html, "<tr><td>{}</td><td>{}</td></tr>", escaped(name), escaped(&text));
         }
     }
 }
 
-fn escaped(command_line: &str) -> String {
-    command_line
-        .replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
+fn escaped(label: &str) -> String {
+    label.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 #[cfg(test)]

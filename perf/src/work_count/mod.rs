@@ -81,9 +81,9 @@ impl Run {
     /// deterministic, so the run under valgrind has the same samples.
     fn count(&self, size: u32) -> anyhow::Result<Vec<u64>> {
         let (size, dimension) = (size.to_string(), self.dimension.name());
-        let words = ["work-count", "--list", "--size", &size, "--dimension", dimension];
+        let arguments = ["work-count", "--list", "--size", &size, "--dimension", dimension];
         let calls = self.small.len() + self.large.len();
-        callgrind::count_calls(rig::COUNTED_FUNCTION, rig::COUNTED_FUNCTION, &words, calls)
+        callgrind::count_calls(rig::COUNTED_FUNCTION, rig::COUNTED_FUNCTION, &arguments, calls)
     }
 }
 

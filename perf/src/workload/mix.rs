@@ -14,7 +14,7 @@ use super::random::Rng;
 /// Requests of a round.
 pub(crate) const STEPS: usize = 2;
 /// One unit of price or quantity: decimals are counted in 10⁻⁸.
-pub(crate) const ONE: i64 = 100_000_000;
+pub(crate) const ONE: i64 = sbe_schemas::internal::ONE;
 /// Buy orders pay at most 115 and sell orders ask at least 200, so they never trade.
 pub(crate) const BID: i64 = 100 * ONE;
 pub(crate) const OFFER: i64 = 200 * ONE;
@@ -63,7 +63,7 @@ impl Mix {
             Self::Trade => (step == 1, 0),
             Self::Market => unreachable!("a market has no rounds"),
             Self::LimitCancel => {
-                let drawn = Rng(round.wrapping_mul(Rng::STEP)).next();
+                let drawn = Rng(round.wrapping_mul(sys::internal::SPLIT_MIX_STEP)).next();
                 (drawn & 1 == 0, (drawn >> 1) as usize % instruments.max(1))
             }
         };

@@ -36,8 +36,8 @@ fn check_distribution(reported: &Value, count: u64) {
 #[test]
 fn every_order_and_every_cancel_is_counted_once_and_the_next_run_starts_afresh() {
     let venue = start_venue();
-    for (depth, words) in [(1, ""), (1, ""), (8, "--depth 8")] {
-        let reported = measured(&venue, &format!("--orders 200 --warmup 20 --json {words}"));
+    for (depth, arguments) in [(1, ""), (1, ""), (8, "--depth 8")] {
+        let reported = measured(&venue, &format!("--orders 200 --warmup 20 --json {arguments}"));
         assert_eq!((&reported["command"], &reported["depth"]), (&"latency".into(), &depth.into()));
         check_distribution(&reported["order_to_ack"], 200);
         check_distribution(&reported["cancel_to_ack"], 200);
@@ -136,15 +136,15 @@ fn a_started_venue_is_measured_over_tls() {
 #[test]
 fn a_reject_or_a_rejected_logon_ends_the_run_with_the_venues_reason() {
     let venue = start_venue();
-    for (words, reason) in [
+    for (arguments, reason) in [
         ("--symbol NONE --orders 10", "an order was rejected"),
         ("--password wrong --orders 10", "refuses the Logon of CLIENT1"),
         ("--session NOBODY --orders 10", "refuses the Logon of NOBODY"),
     ] {
-        let output = measure(&venue, words);
-        assert!(!output.status.success() && output.stdout.is_empty(), "{words}");
+        let output = measure(&venue, arguments);
+        assert!(!output.status.success() && output.stdout.is_empty(), "{arguments}");
         let printed = String::from_utf8(output.stderr).unwrap();
-        assert!(printed.contains(reason), "{words}: {printed}");
+        assert!(printed.contains(reason), "{arguments}: {printed}");
     }
 }
 

@@ -18,14 +18,14 @@ fn load(command_line: &str) -> Output {
     command.args(command_line.split_whitespace()).output().unwrap()
 }
 
-fn told(command_line: &str) -> Value {
+fn result(command_line: &str) -> Value {
     let output = load(command_line);
     assert!(output.status.success(), "{command_line}: {}", String::from_utf8_lossy(&output.stderr));
     serde_json::from_slice(&output.stdout).unwrap()
 }
 
-fn number(told: &Value, name: &str) -> u64 {
-    told[name].as_u64().unwrap_or_else(|| panic!("{name}: {told}"))
+fn number(result: &Value, name: &str) -> u64 {
+    result[name].as_u64().unwrap_or_else(|| panic!("{name}: {result}"))
 }
 
 #[test]
@@ -48,28 +48,28 @@ fn the_floor_of_a_fix_server_answers_every_request_after_a_stall_in_the_warm_up(
     floor.kill().unwrap();
     floor.wait().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let told: Value = serde_json::from_slice(&output.stdout).unwrap();
-    assert!(number(&told, "answered") > 0 && number(&told, "lost") == 0, "{told}");
+    let result: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert!(number(&result, "answered") > 0 && number(&result, "lost") == 0, "{result}");
 }
 
-/// Everything that was due is answered once, and service is a part of latency.
-fn check_open(told: &Value, rate: u64) {
-    let (due, responded) = (number(told, "due"), number(told, "answered"));
+/// Everything that was due gets its response once, and service is a part of latency.
+fn check_open(result: &Value, rate: u64) {
+    let (due, responded) = (number(result, "due"), number(result, "answered"));
     assert!(due.abs_diff(rate / 2) <= 1, "{due} of {rate}/s in half a second");
-    assert!(responded.abs_diff(due) <= 1 && number(told, "lost") == 0, "{responded} of {due}");
+    assert!(responded.abs_diff(due) <= 1 && number(result, "lost") == 0, "{responded} of {due}");
     for name in ["latency", "service", "client_late"] {
-        assert_eq!(number(&told[name], "count"), responded, "{name}");
+        assert_eq!(number(&result[name], "count"), responded, "{name}");
     }
-    let p50 = |name: &str| number(&told[name], "p50_ns");
-    assert!(p50("service") <= p50("latency") + p50("latency") / 500, "{told}");
-    assert!(number(&told["memory"], "all_sessions_kib") > 1000);
-    assert!(number(told, "venue_cpu_ns_per_request") > 100);
+    let p50 = |name: &str| number(&result[name], "p50_ns");
+    assert!(p50("service") <= p50("latency") + p50("latency") / 500, "{result}");
+    assert!(number(&result["memory"], "all_sessions_kib") > 1000);
+    assert!(number(result, "venue_cpu_ns_per_request") > 100);
 }
 
 #[test]
 #[ignore = "full tier: a timed load"]
 fn in_the_open_loop_all_that_is_due_is_asked_and_answered_once() {
-    for (words, second) in [
+    for (arguments, second) in [
         ("--rate 400 --sessions 3 --mix order-cancel", "cancel"),
         ("--rate 400 --sessions 7 --mix trade", "trade"),
         ("--rate 400 --sessions 7 --mix trade --funded", "trade"),
@@ -77,10 +77,10 @@ fn in_the_open_loop_all_that_is_due_is_asked_and_answered_once() {
         ("--rate 400 --sessions 5 --mix trade --protocol sbe", "trade"),
         ("--rate 400 --sessions 2 --mix limit-cancel --protocol sbe", "cancel"),
     ] {
-        let told = told(&format!("--seconds 0.5 {words}"));
-        check_open(&told, 400);
-        let (first, second) = (number(&told["order"], "count"), number(&told[second], "count"));
-        assert!(first.abs_diff(second) <= 7, "{words}: {first} and {second}");
+        let result = result(&format!("--seconds 0.5 {arguments}"));
+        check_open(&result, 400);
+        let (first, second) = (number(&result["order"], "count"), number(&result[second], "count"));
+        assert!(first.abs_diff(second) <= 7, "{arguments}: {first} and {second}");
     }
 }
 
@@ -88,22 +88,22 @@ fn in_the_open_loop_all_that_is_due_is_asked_and_answered_once() {
 #[test]
 fn the_default_open_loop_trades_between_sessions_on_a_full_book() {
     let mut due = Vec::new();
-    for words in ["--protocol fix --funded", "--protocol sbe"] {
-        let told = told(&format!("--rate 2000 --seconds 0.1 --book 2000 {words}"));
-        assert_eq!((&told["mix"], &told["arrivals"]), (&"market".into(), &"poisson".into()));
-        let counts = ["order", "cancel", "trade"].map(|kind| number(&told[kind], "count"));
-        assert!(!counts.contains(&0), "{told}");
-        assert_eq!(counts.iter().sum::<u64>(), number(&told, "due"));
-        let verified = &told["verified"];
+    for arguments in ["--protocol fix --funded", "--protocol sbe"] {
+        let result = result(&format!("--rate 2000 --seconds 0.1 --book 2000 {arguments}"));
+        assert_eq!((&result["mix"], &result["arrivals"]), (&"market".into(), &"poisson".into()));
+        let counts = ["order", "cancel", "trade"].map(|kind| number(&result[kind], "count"));
+        assert!(!counts.contains(&0), "{result}");
+        assert_eq!(counts.iter().sum::<u64>(), number(&result, "due"));
+        let verified = &result["verified"];
         assert!(number(verified, "trades") >= counts[2], "{verified}");
         assert!(number(verified, "open_orders_min") > 1900, "{verified}");
         assert!(number(verified, "open_orders_max") < 2100, "{verified}");
-        let background = &told["background"];
+        let background = &result["background"];
         assert_eq!(
             (number(background, "snapshots"), number(background, "segments_reused")),
             (0, 0)
         );
-        due.push(number(&told, "due"));
+        due.push(number(&result, "due"));
     }
     assert_eq!(due[0], due[1]);
 }
@@ -114,16 +114,16 @@ fn the_floor_gets_the_same_arrivals_in_every_mix() {
     let cores = format!("--cores {},{}", allowed[0], allowed[allowed.len() - 1]);
     for mix in ["market --book 1000", "trade", "limit-cancel"] {
         let load = "--rate 2000 --seconds 0.1 --sessions 3 --arrivals poisson --with-floor";
-        let told = told(&format!("{load} {cores} --mix {mix}"));
-        let floor = &told["floor"];
-        assert_eq!(number(floor, "due"), number(&told, "due"));
-        for run in [&told, floor] {
+        let result = result(&format!("{load} {cores} --mix {mix}"));
+        let floor = &result["floor"];
+        assert_eq!(number(floor, "due"), number(&result, "due"));
+        for run in [&result, floor] {
             assert_eq!(number(run, "answered"), number(run, "due"));
             assert!(run["steal_ms"].is_u64(), "{run}");
         }
         let p99 = |run: &Value| number(&run["latency"], "p99_ns") as f64;
-        let ratio = told["ratio"]["latency"]["p99"].as_f64().unwrap();
-        assert!((ratio * p99(floor) / p99(&told) - 1.0).abs() < 1e-6, "{told}");
+        let ratio = result["ratio"]["latency"]["p99"].as_f64().unwrap();
+        assert!((ratio * p99(floor) / p99(&result) - 1.0).abs() < 1e-6, "{result}");
     }
 }
 
@@ -131,14 +131,17 @@ fn the_floor_gets_the_same_arrivals_in_every_mix() {
 #[ignore = "full tier: a timed load"]
 fn a_long_run_has_timestamps_snapshots_and_reused_segments() {
     let small = "--set host.segment_kib=128 --set host.snapshot_commands=1000";
-    let told = told(&format!("--rate 2000 --seconds 4 --book 1000 {small}"));
-    let background = &told["background"];
+    let result = result(&format!("--rate 2000 --seconds 4 --book 1000 {small}"));
+    let background = &result["background"];
     assert!(number(background, "snapshots") > 0, "{background}");
     assert!(number(background, "segments_reused") > 0, "{background}");
-    assert_eq!(number(&told["wire"], "count") + number(&told, "unstamped"), number(&told, "due"));
-    assert!(number(&told, "unstamped") * 2 < number(&told, "due"), "{told}");
-    assert!(number(&told["wire"], "p50_ns") <= number(&told["service"], "p50_ns"), "{told}");
-    assert_eq!(told["spread"]["wire_p99"]["each_ns"].as_array().unwrap().len(), 4);
+    assert_eq!(
+        number(&result["wire"], "count") + number(&result, "unstamped"),
+        number(&result, "due")
+    );
+    assert!(number(&result, "unstamped") * 2 < number(&result, "due"), "{result}");
+    assert!(number(&result["wire"], "p50_ns") <= number(&result["service"], "p50_ns"), "{result}");
+    assert_eq!(result["spread"]["wire_p99"]["each_ns"].as_array().unwrap().len(), 4);
 }
 
 /// The floor fills an order without a counterparty.
@@ -161,16 +164,17 @@ fn a_server_that_only_pretends_to_trade_fails_the_audit() {
 fn in_the_closed_loop_every_session_has_its_requests_and_idle_ones_none() {
     for protocol in ["fix", "sbe"] {
         let load = "--sessions 4 --depth 3 --idle 20 --mix trade --requests 400";
-        let told = told(&format!("--protocol {protocol} {load}"));
-        assert_eq!((&told["idle"], &told["depth"]), (&20.into(), &3.into()));
-        assert!(told["rate"].is_null() && number(&told, "lost") == 0, "{told}");
-        assert_eq!(number(&told, "answered"), 400);
-        assert!(told["wire"].is_null() && told["background"].is_null(), "{told}");
-        let (orders, trades) = (number(&told["order"], "count"), number(&told["trade"], "count"));
+        let result = result(&format!("--protocol {protocol} {load}"));
+        assert_eq!((&result["idle"], &result["depth"]), (&20.into(), &3.into()));
+        assert!(result["rate"].is_null() && number(&result, "lost") == 0, "{result}");
+        assert_eq!(number(&result, "answered"), 400);
+        assert!(result["wire"].is_null() && result["background"].is_null(), "{result}");
+        let (orders, trades) =
+            (number(&result["order"], "count"), number(&result["trade"], "count"));
         assert!(orders.abs_diff(trades) <= 12, "{orders} and {trades}");
-        assert!(told["memory"]["logon_bytes"].is_u64(), "{told}");
+        assert!(result["memory"]["logon_bytes"].is_u64(), "{result}");
         // Room for a session is taken at start, whether it is logged on or not.
-        assert!(number(&told["memory"], "session_bytes") > 1000, "{told}");
+        assert!(number(&result["memory"], "session_bytes") > 1000, "{result}");
     }
 }
 
@@ -178,7 +182,7 @@ fn in_the_closed_loop_every_session_has_its_requests_and_idle_ones_none() {
 #[test]
 #[ignore = "full tier: timed loads"]
 fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
-    let found = told("--seconds 0.1 --find-max --p99-us 10000000 --rate 400");
+    let found = result("--seconds 0.1 --find-max --p99-us 10000000 --rate 400");
     let tried = found["search"]["tried"].as_array().unwrap();
     assert!(tried.len() > 1, "{found}");
     let held = tried.iter().filter(|step| {
@@ -189,7 +193,7 @@ fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
     let highest = held.map(|step| number(step, "rate")).max();
     assert_eq!(found["search"]["highest_rate"].as_u64(), highest, "{found}");
     assert!(highest.is_none_or(|rate| found["rate"] == rate), "{found}");
-    let none = told("--seconds 0.1 --find-max --p99-us 1 --rate 1000");
+    let none = result("--seconds 0.1 --find-max --p99-us 1 --rate 1000");
     assert!(none["search"]["highest_rate"].is_null(), "{none}");
 }
 
@@ -197,17 +201,17 @@ fn a_search_reports_the_highest_rate_that_held_or_that_none_did() {
 fn percentiles_go_to_a_file_that_histogram_tools_read() {
     let file =
         PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("{}.hgrm", std::process::id()));
-    let told = told(&format!("--depth 1 --requests 200 --hgrm {}", file.display()));
+    let result = result(&format!("--depth 1 --requests 200 --hgrm {}", file.display()));
     let text = std::fs::read_to_string(&file).unwrap();
     std::fs::remove_file(&file).unwrap();
     assert!(text.starts_with("       Value     Percentile TotalCount 1/(1-Percentile)\n"));
-    let count = format!("Total count    = {:12}]", number(&told, "answered"));
+    let count = format!("Total count    = {:12}]", number(&result, "answered"));
     assert!(text.trim_end().ends_with(&count), "{text}");
 }
 
 #[test]
 fn what_cannot_be_loaded_is_an_error_with_its_fix() {
-    for (words, reason) in [
+    for (arguments, reason) in [
         ("--symbols NONE", "an order was rejected"),
         ("--symbols NONE --protocol sbe", "the venue has no NONE"),
         ("--placement sideways", "the venue did not start"),
@@ -218,10 +222,10 @@ fn what_cannot_be_loaded_is_an_error_with_its_fix() {
         ("--cores 1000,0", "core 1000 does not exist"),
         ("--set host.no_such_key=1", "the venue did not start"),
     ] {
-        let output = load(words);
-        assert!(!output.status.success() && output.stdout.is_empty(), "{words}");
-        let told = String::from_utf8(output.stderr).unwrap();
-        assert!(told.contains(reason), "{words}: {told}");
+        let output = load(arguments);
+        assert!(!output.status.success() && output.stdout.is_empty(), "{arguments}");
+        let result = String::from_utf8(output.stderr).unwrap();
+        assert!(result.contains(reason), "{arguments}: {result}");
     }
 }
 
@@ -234,9 +238,9 @@ fn the_load_is_divided_among_partitions() {
         .output()
         .unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let told: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    let result: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     let requests = |share: &serde_json::Value| share["requests"].as_u64().unwrap();
-    let shares = told["partitions"].as_array().unwrap();
-    assert!(shares.len() == 2 && shares.iter().all(|share| requests(share) > 0), "{told}");
-    assert!(told["busiest_ratio"].as_f64().unwrap() > 0.0);
+    let shares = result["partitions"].as_array().unwrap();
+    assert!(shares.len() == 2 && shares.iter().all(|share| requests(share) > 0), "{result}");
+    assert!(result["busiest_ratio"].as_f64().unwrap() > 0.0);
 }

@@ -50,9 +50,9 @@ fn two_measurements_become_a_page_and_a_plot_that_need_nothing_else() {
         std::fs::write(file, &output.stdout).unwrap();
     }
     let (page, plot) = (directory.join("page.html"), directory.join("plot.svg"));
-    let words = [&a, &b].map(|path| path.to_str().unwrap());
+    let arguments = [&a, &b].map(|path| path.to_str().unwrap());
     let (out, svg) = (page.to_str().unwrap(), plot.to_str().unwrap());
-    let output = perf(&["report", words[0], words[1], "--out", out, "--svg", svg]);
+    let output = perf(&["report", arguments[0], arguments[1], "--out", out, "--svg", svg]);
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let html = std::fs::read_to_string(&page).unwrap();
     must_be_well_formed(&html);

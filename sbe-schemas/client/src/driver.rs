@@ -43,7 +43,7 @@ impl Driver {
     }
 
     /// The same for a venue on several hosts, of which only the leader accepts connections: tries
-    /// them in this order. During a change of the leader none may answer for a moment.
+    /// them in this order. During a change of the leader none may respond for a moment.
     ///
     /// # Errors
     /// Errors of the connection to the last one.
@@ -160,12 +160,12 @@ impl Driver {
     }
 
     /// Waits for the next message that the application must know. `None`: there was none within
-    /// `patience`. With zero, it reads once without blocking.
+    /// `timeout`. With zero, it reads once without blocking.
     ///
     /// # Errors
     /// Errors of the connection; `UnexpectedEof` once the venue has closed it; `InvalidData` for
     /// bytes that no venue sends.
-    pub fn receive(&mut self, patience: Duration) -> io::Result<Option<Received>> {
+    pub fn receive(&mut self, timeout: Duration) -> io::Result<Option<Received>> {
         let mut started = None;
         loop {
             let (now, bytes) = (self.now_ns(), &self.received[self.unread.clone()]);
@@ -182,8 +182,7 @@ impl Driver {
             if used > 0 {
                 continue;
             }
-            let left =
-                started.map_or(patience, |it: Instant| patience.saturating_sub(it.elapsed()));
+            let left = started.map_or(timeout, |it: Instant| timeout.saturating_sub(it.elapsed()));
             if left.is_zero() && started.is_some() {
                 return Ok(None);
             }
@@ -239,8 +238,8 @@ impl Driver {
 
     /// The former name of [`Self::receive`].
     #[deprecated(note = "use `receive`")]
-    pub fn hear(&mut self, patience: Duration) -> io::Result<Option<Received>> {
-        self.receive(patience)
+    pub fn hear(&mut self, timeout: Duration) -> io::Result<Option<Received>> {
+        self.receive(timeout)
     }
 }
 

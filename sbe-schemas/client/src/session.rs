@@ -4,7 +4,7 @@
 //! open ─ Negotiate (only for a new version) ─► NegotiateResponse ─ Establish ─► EstablishAck ─► established
 //! ```
 //! After a lost connection the client connects again, and [`Memory`] carries the session over.
-//! Requests that had no answer when a connection ended may be sent again with [`Session::repeat`]:
+//! Requests that had no response when a connection ended may be sent again with [`Session::repeat`]:
 //! the venue never executes a number twice.
 
 use crate::wire::{Report, Width, append, append_with, first};
@@ -112,7 +112,7 @@ pub enum Received {
     EstablishRejected(EstablishRejectReason),
     /// The venue cannot send old reports again, with the reason.
     RetransmitRejected(RetransmitRejectReason),
-    /// The venue has received all requests: the answer to [`Session::finish`].
+    /// The venue has received all requests: the response to [`Session::finish`].
     FinishedReceiving,
     /// The session has ended on this connection.
     Terminated(TerminateReason),
@@ -171,7 +171,7 @@ pub struct Session {
     wants: Wants,
     memory: Memory,
     established: bool,
-    /// A Terminate was sent, as the first one or as the answer to the venue's.
+    /// A Terminate was sent, as the first one or as the response to the venue's.
     terminated: bool,
     last_sent: u64,
     /// Reports that arrived before an earlier, missing one.
@@ -290,20 +290,20 @@ impl Session {
         number
     }
 
-    /// Writes a request again with its old number, because it was not answered.
+    /// Writes a request again with its old number, because it got no response.
     pub fn repeat<R: Request>(&mut self, now: u64, number: u64, request: R, out: &mut Vec<u8>) {
         let head = RequestHead { msg_seq_num: number.into(), sending_time: now.into() };
         self.last_sent = now;
         request.append(head, self.width, out);
     }
 
-    /// Tells the venue that this version of the session will send no more requests.
+    /// Notifies the venue that this version of the session will send no more requests.
     pub fn finish(&mut self, now: u64, out: &mut Vec<u8>) {
         let last_seq_no = (self.memory.next_request - 1).into();
         self.write_message(now, &oe::FinishedSending { last_seq_no }, out);
     }
 
-    /// Writes a Terminate, which ends the connection in good order.
+    /// Writes a Terminate, which ends the connection gracefully.
     pub fn terminate(&mut self, now: u64, out: &mut Vec<u8>) {
         self.terminated = true;
         self.write_message(now, &oe::Terminate { reason: TerminateReason::Finished.into() }, out);
@@ -324,7 +324,7 @@ impl Session {
     }
 
     /// Handles the first frame of `bytes`. Returns how many bytes are finished (0: wait for more)
-    /// and the message, if the application must know it. Immediate answers are appended to `out`.
+    /// and the message, if the application must know it. Immediate responses are appended to `out`.
     ///
     /// # Errors
     /// The bytes are from no venue: close the connection.
@@ -396,7 +396,7 @@ impl Session {
             oe::RetransmitReject::TEMPLATE_ID => {
                 let m = get::<oe::RetransmitReject>(message)?;
                 let reason = m.reason.known().unwrap_or(RetransmitRejectReason::OutOfRange);
-                self.requested_to = 0; // The next Sequence tells again which reports are missing.
+                self.requested_to = 0; // The next Sequence reports again which reports are missing.
                 Ok(Some(Received::RetransmitRejected(reason)))
             }
             oe::FinishedReceiving::TEMPLATE_ID => Ok(Some(Received::FinishedReceiving)),

@@ -18,7 +18,16 @@ macro_rules! line {
 mod names;
 mod pages;
 mod rust;
+#[doc(hidden)]
 mod schema;
+
+/// The model of a schema, for the other crates of portcullis; not a stable interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::schema::{
+        Choice, Data, Def, Field, Group, Level, Message, Prim, Schema, Shape, read,
+    };
+}
 
 use std::fs;
 use std::io::Write;
@@ -117,7 +126,7 @@ fn format(text: &str) -> Result<String> {
     let output = child.wait_with_output()?;
     ensure!(
         output.status.success(),
-        "rustfmt refused generated code; this is a bug of the generator"
+        "rustfmt rejected generated code; this is a bug of the generator"
     );
     Ok(String::from_utf8(output.stdout)?)
 }

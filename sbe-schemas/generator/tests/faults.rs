@@ -10,7 +10,7 @@ use sbe_generator::generate;
 const SOUND: &str = include_str!("quotes-v1.xml");
 
 /// The error message for the valid schema with the first `from` replaced by `to`.
-fn said(from: &str, to: &str) -> String {
+fn error_of(from: &str, to: &str) -> String {
     assert!(SOUND.contains(from), "the schema has no {from:?}");
     let xml = SOUND.replacen(from, to, 1);
     match generate(&[("quotes.xml", &xml)]) {
@@ -91,18 +91,18 @@ fn a_planted_fault_is_named_with_its_line() {
         (r#"<data name="text" id="15" type="VarText"/>"#, r#"<data name="text" id="15" type="VarText"/><field name="late" id="90" type="char"/>"#, "fields come first, then groups, then data"),
     ];
     for (from, to, expected) in cases {
-        let said = said(from, to);
-        assert!(said.contains(expected), "{to}\n  expected {expected}\n  said     {said}");
-        assert!(said.starts_with("quotes.xml:"), "{said}");
+        let error_of = error_of(from, to);
+        assert!(error_of.contains(expected), "{to}\n  expected {expected}\n  said     {error_of}");
+        assert!(error_of.starts_with("quotes.xml:"), "{error_of}");
     }
 }
 
 #[test]
 fn the_line_is_that_of_the_faulty_element() {
     let from = r#"name="mark" id="2" type="char""#;
-    let said = said(from, r#"name="mark" id="2" type="text""#);
+    let error_of = error_of(from, r#"name="mark" id="2" type="text""#);
     let place = format!("quotes.xml:{}: <field name=\"mark\">: ", line(from));
-    assert!(said.starts_with(&place), "{said} is not at {place}");
+    assert!(error_of.starts_with(&place), "{error_of} is not at {place}");
 }
 
 #[test]

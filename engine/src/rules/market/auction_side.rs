@@ -174,7 +174,7 @@ impl Engine {
     pub(crate) fn rest_of(&self, queue: MarketQueue) -> Option<MarketQueue> {
         let (order, kind) = (self.orders.get(queue.next), self.books.resting_as(queue.next)?);
         let (at, side) = (order.instrument.0, order.side);
-        let behind = self.books.walk_behind(at, kind, side, (queue.next, order.ticks));
+        let behind = self.books.walk_behind(at, kind, side, queue.next, order.ticks);
         let next = self.first_market_order(behind, queue.worst).or_else(|| {
             let hidden = (kind == Kind::Shown)
                 .then(|| self.books.walk_from(at, Kind::Hidden, side, queue.best));

@@ -18,7 +18,8 @@ impl Engine {
 
     pub(crate) fn execute_next_of_batch(
         &mut self,
-        (session, offset): (SessionIndex, usize),
+        session: SessionIndex,
+        offset: usize,
         sink: &mut Output<'_>,
     ) {
         let slots = std::mem::take(&mut self.tasks.batched);

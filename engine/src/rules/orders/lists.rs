@@ -44,7 +44,7 @@ impl Engine {
         let list = j::NewOrderList::view(m.bytes).expect("a command of this template");
         let mut orders = [j::NewOrder::ZERO; LIST_ORDERS_MAX];
         let count = list.orders.len();
-        assert!((1..=LIST_ORDERS_MAX).contains(&count), "gateways refuse others");
+        assert!((1..=LIST_ORDERS_MAX).contains(&count), "gateways reject others");
         let entries = list.orders.iter().map(|entry| *entry.block);
         orders.iter_mut().zip(entries).for_each(|(order, entry)| {
             *order = new_order(list.block, &entry);
@@ -64,20 +64,20 @@ impl Engine {
         }
         let list_type = list.block.list_type.known();
         match self.check_list(session, list_type, orders, &m) {
-            Ok(checked) => self.accept_list(session, list_type, (orders, &details), checked, sink),
+            Ok(checked) => self.accept_list(session, list_type, orders, &details, checked, sink),
             Err(rejected) => {
                 for (at, order) in orders.iter().enumerate() {
                     let reason = match rejected.order {
                         Some(other) if other != at => OrdRejReason::OtherOrderRefused,
                         _ => rejected.reason,
                     };
-                    self.report_rejected(session, &m, (order, Some(&details[at])), reason, sink);
+                    self.report_rejected(session, &m, order, Some(&details[at]), reason, sink);
                 }
             }
         }
     }
 
-    /// Answers a possible resend with the state of the orders that are known. `false`: none is.
+    /// Responds to a possible resend with the state of the orders that are known. `false`: none is.
     fn report_known(
         &mut self,
         session: SessionIndex,
@@ -131,7 +131,8 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         list_type: Option<ListType>,
-        (orders, details): (&[j::NewOrder], &[j::OrderDetails]),
+        orders: &[j::NewOrder],
+        details: &[j::OrderDetails],
         checked: [Option<Checked>; LIST_ORDERS_MAX],
         sink: &mut Output<'_>,
     ) {

@@ -2,6 +2,7 @@
 
 use crate::log::output::Output;
 use crate::rules::orders::entry::Target;
+use crate::rules::orders::reports::Recipient;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::OrderId;
 use crate::state::engine::Engine;
@@ -37,13 +38,21 @@ pub(super) fn objection_in(given: Option<&j::OrderDetails>) -> Option<Objection>
     given.map(|details| details.objection).filter(|objection| objection.tag.get() != 0)
 }
 
+/// ClOrdID (11) and OrigClOrdID (41) of a cancel or replace.
+#[derive(Clone, Copy)]
+pub(super) struct CancelIds<'a> {
+    pub(super) cl_ord_id: &'a ClOrdId,
+    pub(super) orig_cl_ord_id: &'a ClOrdId,
+}
+
 impl Engine {
     #[cold]
     pub(super) fn report_rejected(
         &mut self,
         session: SessionIndex,
         m: &Inbound<'_>,
-        (new, given): (&j::NewOrder, Option<&j::OrderDetails>),
+        new: &j::NewOrder,
+        given: Option<&j::OrderDetails>,
         reason: OrdRejReason,
         sink: &mut Output<'_>,
     ) {
@@ -65,7 +74,7 @@ impl Engine {
             firm: new.party_firm,
             user: new.party_user,
         };
-        let to = (session, self.on_behalf_of);
+        let to = Recipient { session, third_party: self.on_behalf_of };
         if let Some(name) = self.extension::<j::LongClOrdId>(m) {
             self.send_report(to, &reject, Some(&name), sink);
         } else if let Some(order) = self.order_named(session, &new.cl_ord_id) {
@@ -110,7 +119,7 @@ impl Engine {
         &mut self,
         session: SessionIndex,
         m: &Inbound<'_>,
-        (cl_ord_id, orig_cl_ord_id): (&ClOrdId, &ClOrdId),
+        CancelIds { cl_ord_id, orig_cl_ord_id }: CancelIds<'_>,
         target: Target,
         why: Rejection,
         sink: &mut Output<'_>,

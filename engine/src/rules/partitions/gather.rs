@@ -170,7 +170,7 @@ impl Engine {
     }
 
     /// Takes the next step of one gather of the sessions in this range.
-    pub(crate) fn continue_gathers(&mut self, (first, last): (u32, u32), sink: &mut Output<'_>) {
+    pub(crate) fn continue_gathers(&mut self, first: u32, last: u32, sink: &mut Output<'_>) {
         let mut sessions = (first..=last).map(SessionIndex);
         let ready = sessions.find_map(|session| Some((session, self.ready_gather(session)?)));
         self.tasks.gathers = ready.map(|(session, _)| (session.0, last));

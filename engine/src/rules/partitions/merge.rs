@@ -74,7 +74,7 @@ impl Engine {
         }
     }
 
-    /// A response without a gather is late: its request was answered after a reset, or did not
+    /// A response without a gather is late: its request got its response after a reset, or did not
     /// wait for a link that was down.
     pub(super) fn on_response(
         &mut self,

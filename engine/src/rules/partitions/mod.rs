@@ -155,7 +155,7 @@ impl Engine {
         (0..self.partitions.links.len()).for_each(|at| self.set_link(at, false));
     }
 
-    /// Either side may have lost anything, so nothing waits for the other, and all is told again.
+    /// Either side may have lost anything, so nothing waits for the other, and all is sent again.
     fn begin_epoch(&mut self) {
         self.end_links();
         self.partitions.links.iter_mut().for_each(Link::reset);

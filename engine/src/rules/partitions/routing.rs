@@ -85,7 +85,7 @@ impl Engine {
         true
     }
 
-    /// The same for a repeated SBE request, which asks for the state of its orders.
+    /// The same for a repeated SBE request, which requests the state of its orders.
     pub(crate) fn diverts_repeated(
         &mut self,
         session: SessionIndex,

@@ -1,7 +1,7 @@
 //! Extends cancel on disconnect, the dead man's switch and the end of subscriptions to the venue.
 //!
-//! Their timers run in partition 1, which tells the others. A partition that loses its link cannot
-//! be told, so it treats that as a disconnect of every routed session.
+//! Their timers run in partition 1, which notifies the others. A partition that loses its link cannot
+//! be notified, so it treats that as a disconnect of every routed session.
 
 use super::reports::Relayed;
 use crate::log::command::{GRANULE_BYTES, begin_slot, slot_bytes};
@@ -21,7 +21,7 @@ use sbe_schemas::journal as j;
 use sbe_schemas::types::{AccountResult, Boolean, BooleanCode, CancelCause, CommandHead};
 
 impl Engine {
-    /// Tells the other partitions that a session's connection or protection has changed.
+    /// Notifies the other partitions that a session's connection or protection has changed.
     #[inline]
     pub(crate) fn notify_partitions(&mut self, session: SessionIndex, notice: Notice) {
         if !self.is_routed_here(session) {
@@ -108,7 +108,7 @@ impl Engine {
         }
     }
 
-    /// The queue is full: ends a remote session's subscriptions, and tells it so.
+    /// The queue is full: ends a remote session's subscriptions, and notifies it.
     pub(crate) fn cancel_remote_subscriptions(&mut self, session: SessionIndex) {
         let s = &self.sessions[session];
         if !s.is_remote || !self.partitions.links[0].has_overflowed {

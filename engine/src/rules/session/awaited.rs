@@ -1,4 +1,4 @@
-//! Requests that a client must answer in time. A gap that it does not fill is requested once more,
+//! Requests that a client must respond to in time. A gap that it does not fill is requested once more,
 //! then the session ends with a Logout that names the missing messages. A client that has vanished
 //! loses its session soon after it tries to log on again, not only when its heartbeats are missed.
 //! Called by `fix/mod.rs`, `fixp.rs` and `rules/timers.rs`.
@@ -14,17 +14,16 @@ use sbe_schemas::types::{CloseWhy, EventFlags, LogoutReason, TerminateReason};
 /// Time for a client to begin a resend, or to continue it.
 const RESEND_NS: u64 = 10 * NS_PER_S;
 
-/// Time for a client to answer when another connection wants its session.
+/// Time for a client to respond when another connection wants its session.
 const SIGN_OF_LIFE_NS: u64 = 2 * NS_PER_S;
 
 impl Engine {
     /// The venue has sent a ResendRequest.
-    pub(crate) fn await_resend(&mut self, session: SessionIndex, asked_again: bool) {
+    pub(crate) fn await_resend(&mut self, session: SessionIndex, is_requested_again: bool) {
         if self.rules.has_session_timeouts() {
             let due = self.now + RESEND_NS;
             let s = &mut self.sessions[session];
-            s.awaited.resend =
-                Some(AwaitedResend { due, next_in: s.next_in, is_requested_again: asked_again });
+            s.awaited.resend = Some(AwaitedResend { due, next_in: s.next_in, is_requested_again });
             self.schedule_session(session);
         }
     }
@@ -58,7 +57,7 @@ impl Engine {
         self.report(session, &request, EventFlags::ADMIN, sink);
     }
 
-    /// Ends the connection of a client that has not answered.
+    /// Ends the connection of a client that has not responded.
     pub(crate) fn end_silent(
         &mut self,
         session: SessionIndex,

@@ -127,7 +127,7 @@ impl Steps {
         (paid % unit(to) == 0).then(|| paid / unit(to) + below(to, after))
     }
 
-    /// The final state of an order. `None`: it cannot be told any more.
+    /// The final state of an order. `None`: it is no longer known.
     pub(crate) fn outcome(&self, o: &Outcome) -> Option<Outcome> {
         let (lots, filled_lots) = (self.lots(o.lots)?, self.lots(o.filled_lots)?);
         Some(Outcome { ticks: self.ticks(o.ticks)?, lots, filled_lots, ..*o })

@@ -179,10 +179,10 @@ impl Risk {
         let firm = &self.accounts.firm(account.firm).party;
         let more = notional - terms.notional_of(old);
         let (own, of_firm) = (Blocked::Account(new.account), Blocked::Firm(account.firm));
-        if !self.may_hold((own, &account.party), terms, more) {
+        if !self.may_hold(own, &account.party, terms, more) {
             return Err(RiskReject::AccountOpenNotional);
         }
-        if !self.may_hold((of_firm, firm), terms, more) {
+        if !self.may_hold(of_firm, firm, terms, more) {
             return Err(RiskReject::FirmOpenNotional);
         }
         let too_far = |position: Position, at, party: &Party| {

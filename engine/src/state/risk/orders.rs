@@ -110,7 +110,12 @@ impl Risk {
             Some(pair) => {
                 let fees = self.money.settle_trade(pair, (buy, sell), (price, lots), roles);
                 if pair.parts != 1 && pair.paid(price, lots) == 0 {
-                    return self.pay_for_dust(&{ *pair }, [buy.account, sell.account], fees);
+                    return self.pay_for_dust(
+                        &{ *pair },
+                        [buy.account, sell.account],
+                        fees.0,
+                        fees.1,
+                    );
                 }
                 fees
             }
@@ -125,16 +130,17 @@ impl Risk {
         &mut self,
         pair: &Pair,
         [buyer, seller]: [u32; 2],
-        fees: (i64, i64),
+        buy_fee: i64,
+        sell_fee: i64,
     ) -> (i64, i64) {
         if !self.rules.pays_for_every_trade() {
-            return fees;
+            return (buy_fee, sell_fee);
         }
         let can_pay = !self.accounts.get(buyer).funded
             || self.money.balance(buyer, pair.quote).available() > 0;
         let more = [i64::from(can_pay && !pair.charges_received), -1];
         self.money.charge(pair, [buyer, seller], more);
-        (fees.0 + more[0], fees.1 + more[1])
+        (buy_fee + more[0], sell_fee + more[1])
     }
 
     /// Whether the trades of an instrument move balances.

@@ -124,8 +124,8 @@ impl Risk {
         if !self.rules.has_sparse_accounts() {
             return Ok(());
         }
-        load_cells(&mut self.positions, (accounts, instruments), r, Position::load)?;
-        load_cells(&mut self.firm_positions, (firms, instruments), r, Position::load)?;
+        load_cells(&mut self.positions, accounts, instruments, r, Position::load)?;
+        load_cells(&mut self.firm_positions, firms, instruments, r, Position::load)?;
         for _ in 0..r.u32()? {
             let instrument = r.index_below(counts.instruments)?;
             let party = match r.flag()? {
@@ -159,7 +159,8 @@ pub(super) fn save_cells<T: Copy + Default + PartialEq>(
 
 pub(super) fn load_cells<T: Copy + Default + PartialEq>(
     grid: &mut SparseGrid<T>,
-    (rows, columns): (u32, u32),
+    rows: u32,
+    columns: u32,
     r: &mut Reader<'_>,
     load: impl Fn(&mut Reader<'_>) -> Result<T, SnapshotError>,
 ) -> Result<(), SnapshotError> {

@@ -63,12 +63,7 @@ impl Risk {
 
     /// Whether the limit of an account or firm permits this additional notional.
     #[inline(always)]
-    pub(super) fn may_hold(
-        &self,
-        (at, party): (Blocked, &Party),
-        terms: &Terms,
-        more: i128,
-    ) -> bool {
+    pub(super) fn may_hold(&self, at: Blocked, party: &Party, terms: &Terms, more: i128) -> bool {
         if !party.is_valued {
             return party.may_hold(more);
         }

@@ -33,8 +33,8 @@ impl Awaited {
     pub(crate) fn hash(&self, hash: u64) -> u64 {
         let Self { resend, sign_of_life } = self;
         let hash = sign_of_life.map_or(hash, |time| mix(hash, time));
-        resend.map_or(hash, |AwaitedResend { due, next_in, is_requested_again: asked_again }| {
-            mix(mix(hash, due), next_in << 1 | u64::from(asked_again))
+        resend.map_or(hash, |AwaitedResend { due, next_in, is_requested_again }| {
+            mix(mix(hash, due), next_in << 1 | u64::from(is_requested_again))
         })
     }
 
@@ -42,10 +42,10 @@ impl Awaited {
         let Self { resend, sign_of_life } = *self;
         w.option(sign_of_life);
         w.flag(resend.is_some());
-        if let Some(AwaitedResend { due, next_in, is_requested_again: asked_again }) = resend {
+        if let Some(AwaitedResend { due, next_in, is_requested_again }) = resend {
             w.u64(due);
             w.u64(next_in);
-            w.flag(asked_again);
+            w.flag(is_requested_again);
         }
     }
 

@@ -1,4 +1,4 @@
-//! Who is told when a position or a balance changes (docs/rulebook.md §9).
+//! Who is notified when a position or a balance changes (docs/rulebook.md §9).
 //!
 //! Subscriptions end with the connection. `rules/account_queries.rs` sends the reports.
 
@@ -14,7 +14,7 @@ pub(crate) const ALL_MAX: usize = 4096;
 /// Subscriptions to the positions, and to the balances, of one account: all are served in one step.
 const OF_ACCOUNT_MAX: usize = 32;
 
-/// What is asked about an account.
+/// What is requested about an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Part {
     Positions,

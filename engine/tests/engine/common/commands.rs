@@ -1,6 +1,6 @@
 //! Client messages as commands, with the header that a gateway would write.
 
-use super::words::mantissa;
+use super::event_text::mantissa;
 use engine::Conn;
 use engine::log::command::{GRANULE_BYTES, seal_slot, slot_bytes, write_slot};
 use sbe_schemas::header::{Message, fill_text};

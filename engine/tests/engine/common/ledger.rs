@@ -41,7 +41,7 @@ macro_rules! reported {
 
 impl Ledger {
     /// Books a trade, or its bust. Copies for others are passed over.
-    pub(crate) fn hear(&mut self, engine: &Engine, event: &Event) {
+    pub(crate) fn observe(&mut self, engine: &Engine, event: &Event) {
         if let Some(m) = event.get::<oe::ExecutionReportTrade>().filter(|m| m.copy_of.get() == 0) {
             self.book(engine, &reported!(engine, m), 1);
         }

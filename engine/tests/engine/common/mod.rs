@@ -3,13 +3,13 @@
 //! [`Rig`] is an engine that gets one command per batch. In every test, [`Watch`] also checks all
 //! events: sequence numbers of sessions and feed have no gap, only the owner of an order receives
 //! its reports, quantities add up, and the book built from the feed is the engine's.
-//! Next: `words.rs` (events as the words of a script), `commands.rs` (client messages).
+//! Next: `event_text.rs` (events as the words of a script), `commands.rs` (client messages).
 #![allow(dead_code, reason = "each test file takes the part it needs")]
 
 pub(crate) mod commands;
+pub(crate) mod event_text;
 pub(crate) mod ledger;
 pub(crate) mod watch;
-pub(crate) mod words;
 
 use commands::slot_of;
 use engine::log::RULES_VERSION;
@@ -69,10 +69,10 @@ pub(crate) fn venue() -> j::VenueDefine {
 pub(crate) fn instruments() -> Vec<j::InstrumentDefine> {
     let define = |&(symbol, tick, lot, max): &(&str, &str, &str, &str)| j::InstrumentDefine {
         symbol: fill_text(symbol.as_bytes()).unwrap(),
-        tick_size: Decimal8::new(words::mantissa(tick)),
-        lot_size: Decimal8::new(words::mantissa(lot)),
-        quantity_max: Decimal8::new(words::mantissa(max)),
-        price_max: Decimal8::new(500_000 * words::mantissa(tick)),
+        tick_size: Decimal8::new(event_text::mantissa(tick)),
+        lot_size: Decimal8::new(event_text::mantissa(lot)),
+        quantity_max: Decimal8::new(event_text::mantissa(max)),
+        price_max: Decimal8::new(500_000 * event_text::mantissa(tick)),
         phase: Phase::Continuous.into(),
         ..j::InstrumentDefine::ZERO
     };

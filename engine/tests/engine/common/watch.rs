@@ -3,7 +3,7 @@
 //! The book is built here from the feed alone, in a simple and slow way, and compared with the
 //! engine's.
 
-use super::words::copy_words;
+use super::event_text::copy_text;
 use engine::collections::hash::order_sum;
 use engine::{Engine, Event, SUMMARY_MESSAGES_MAX};
 use sbe_schemas::market_data as md;
@@ -134,7 +134,7 @@ impl Watch {
         assert!(generation == last.0 || generation == last.0 + 1);
         assert_eq!(number, next, "a session's numbers have no gap");
         *last = (generation, number);
-        if copy_words(event).is_some() {
+        if copy_text(event).is_some() {
             return; // A drop copy: the original report has been checked.
         }
 

@@ -3,8 +3,8 @@
 
 use super::Oracle;
 use super::order::{Class, Order, opposite};
+use super::output::Output;
 use super::risk::Role;
-use super::told::Told;
 use super::venue::ceil;
 use sbe_schemas::types::{
     Allocation, BandAction, CancelCause, Conditions, OrdStatus, Phase, PhaseReason, RestateCause,
@@ -17,7 +17,7 @@ impl Oracle {
     pub(crate) fn arrive(&mut self, slot: u32) {
         let at = self.order(slot).instrument;
         self.trade_and_rest(slot);
-        self.tell_bands(at);
+        self.publish_bands(at);
     }
 
     fn trade_and_rest(&mut self, slot: u32) {
@@ -242,9 +242,9 @@ impl Oracle {
         self.fill(maker, price, lots);
         self.fill(slot, price, lots);
         if self.order(maker).is_public() {
-            self.tell_executed(maker, trade_id, price, lots);
+            self.publish_executed(maker, trade_id, price, lots);
         } else {
-            self.tell_public_trade(at, aggressor, trade_id, price, lots);
+            self.publish_trade(at, aggressor, trade_id, price, lots);
         }
         self.settle(maker, price, lots, trade_id, Role::Maker);
         self.settle(slot, price, lots, trade_id, Role::Taker);
@@ -265,10 +265,10 @@ impl Oracle {
         order.paid += i128::from(price * tick) * i128::from(lots);
     }
 
-    pub(crate) fn tell_executed(&mut self, slot: u32, trade_id: u64, price: i64, lots: i64) {
+    pub(crate) fn publish_executed(&mut self, slot: u32, trade_id: u64, price: i64, lots: i64) {
         let order = self.order(slot);
         let i = &self.instruments[order.instrument];
-        self.tell(Told::OrderExecute {
+        self.emit(Output::OrderExecute {
             instrument: order.instrument as u32 + 1,
             side: order.side,
             order_id: order.id,
@@ -279,7 +279,7 @@ impl Oracle {
         });
     }
 
-    pub(crate) fn tell_public_trade(
+    pub(crate) fn publish_trade(
         &mut self,
         at: usize,
         aggressor: u8,
@@ -290,7 +290,7 @@ impl Oracle {
         let i = &self.instruments[at];
         let (price, qty) = (price * i.tick, lots * i.lot);
         let instrument = at as u32 + 1;
-        self.tell(Told::PublicTrade { instrument, aggressor, trade_id, price, qty });
+        self.emit(Output::PublicTrade { instrument, aggressor, trade_id, price, qty });
     }
 
     /// §6: the order's own mode, or its session's.
@@ -342,7 +342,7 @@ impl Oracle {
         let order = self.order_mut(slot);
         order.lots -= lots;
         order.refit();
-        self.tell_reduced(slot, before);
-        self.tell_restated(slot, RestateCause::SelfTradeDecrement);
+        self.publish_reduced(slot, before);
+        self.report_restated(slot, RestateCause::SelfTradeDecrement);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::Oracle;
 use super::order::{Class, Order, Place};
-use super::told::Told;
+use super::output::Output;
 use sbe_schemas::types::Side;
 use std::cmp::Reverse;
 
@@ -49,7 +49,7 @@ impl Oracle {
         let age = self.next_age();
         let order = self.order_mut(slot);
         (order.place, order.age, order.part) = (Place::Book, age, part);
-        self.tell_added(slot);
+        self.publish_added(slot);
     }
 
     /// Removes an order from the queue it is in.
@@ -58,18 +58,18 @@ impl Oracle {
         let is_reported = self.cleared.contains(&order.instrument);
         if order.is_public() && !is_reported {
             let (instrument, side) = (order.instrument as u32 + 1, order.side);
-            self.tell(Told::OrderDelete { instrument, side, order_id: self.order(slot).id });
+            self.emit(Output::OrderDelete { instrument, side, order_id: self.order(slot).id });
         }
         self.order_mut(slot).place = Place::Arriving;
     }
 
-    fn tell_added(&mut self, slot: u32) {
+    fn publish_added(&mut self, slot: u32) {
         let order = self.order(slot);
         if !order.is_public() {
             return;
         }
         let i = &self.instruments[order.instrument];
-        self.tell(Told::OrderAdd {
+        self.emit(Output::OrderAdd {
             instrument: order.instrument as u32 + 1,
             side: order.side,
             order_id: order.id,
@@ -79,12 +79,12 @@ impl Oracle {
     }
 
     /// Publishes that an order has less open quantity at the same place; it showed `before`.
-    pub(crate) fn tell_reduced(&mut self, slot: u32, before: i64) {
+    pub(crate) fn publish_reduced(&mut self, slot: u32, before: i64) {
         let order = self.order(slot);
         if !order.is_public() || order.part == before {
             return;
         }
-        self.tell(Told::OrderReduce {
+        self.emit(Output::OrderReduce {
             instrument: order.instrument as u32 + 1,
             side: order.side,
             order_id: order.id,

@@ -3,10 +3,10 @@
 use super::Oracle;
 use super::lists::Depends;
 use super::order::{Class, Order, Place, has_price, is_call, is_stop, opposite};
-use super::permissions::{Asked, Denied};
-use super::risk::{Ask, Risk};
+use super::output::{Output, Text};
+use super::permissions::{Denied, Requested};
+use super::risk::{Risk, RiskQuery};
 use super::stops::behind;
-use super::told::{Text, Told};
 use super::venue::Instrument;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::OrdRejReason as No;
@@ -15,7 +15,7 @@ use sbe_schemas::types::{
 };
 
 /// The fields of a new order whose values the venue knows.
-struct Words {
+struct Attributes {
     at: usize,
     side: Side,
     ord_type: OrdType,
@@ -38,7 +38,7 @@ impl Oracle {
 
     pub(crate) fn reject(&mut self, session: usize, c: &j::NewOrder, reason: No) {
         let exec_id = self.next_exec_id();
-        self.tell(Told::Rejected {
+        self.emit(Output::Rejected {
             session: session as u32 + 1,
             exec_id,
             cl_ord_id: Text(c.cl_ord_id),
@@ -51,7 +51,7 @@ impl Oracle {
     }
 
     /// The generator asks this, so that books fill.
-    pub(crate) fn would_refuse(&self, session: usize, c: &j::NewOrder) -> bool {
+    pub(crate) fn would_reject(&self, session: usize, c: &j::NewOrder) -> bool {
         self.check_new_order(session, c).is_err()
     }
 
@@ -59,14 +59,14 @@ impl Oracle {
     fn accept(&mut self, order: Order, c: &j::NewOrder) {
         let at = order.instrument;
         let slot = self.take(order);
-        self.tell_new(slot, c);
+        self.report_new(slot, c);
         self.go(slot);
         self.look_at_stops(at);
     }
 
-    pub(crate) fn tell_new(&mut self, slot: u32, c: &j::NewOrder) {
+    pub(crate) fn report_new(&mut self, slot: u32, c: &j::NewOrder) {
         let report = self.report(slot, OrdStatus::New);
-        self.tell(Told::New {
+        self.emit(Output::New {
             session: self.order(slot).session as u32 + 1,
             report,
             stop_px: self.stop_px_of(slot),
@@ -113,6 +113,10 @@ impl Oracle {
     }
 
     /// An exit of a list is not compared with the market, limits and balances yet.
+    #[expect(
+        clippy::too_many_lines,
+        reason = "the rulebook's checks, in the order of their rejects"
+    )]
     pub(crate) fn check_terms(
         &self,
         session: usize,
@@ -126,7 +130,7 @@ impl Oracle {
         }
         let at = self.instrument_at(c.instrument.get()).ok_or(No::UnknownSymbol)?;
         let i = &self.instruments[at];
-        let words = words(at, c).ok_or(No::UnsupportedOrderCharacteristic)?;
+        let attributes = attributes(at, c).ok_or(No::UnsupportedOrderCharacteristic)?;
         let s = &self.sessions[session];
         let name = if c.account == [0; 16] { s.account } else { c.account };
         let account = self.account_at(s.firm, name).ok_or(No::UnknownAccount)?;
@@ -135,11 +139,11 @@ impl Oracle {
             return Err(No::PartyNotOwn);
         }
         self.check_blocks(session, account)?;
-        let request = Asked {
+        let request = Requested {
             instrument: at,
-            ord_type: words.ord_type,
-            time_in_force: words.time_in_force,
-            conditions: words.conditions,
+            ord_type: attributes.ord_type,
+            time_in_force: attributes.time_in_force,
+            conditions: attributes.conditions,
             is_iceberg: c.display_qty.get().is_some(),
             has_min: c.min_qty.get().is_some(),
         };
@@ -147,12 +151,12 @@ impl Oracle {
             Denied::Instrument => No::NotPermittedInstrument,
             Denied::OrderType => No::NotPermittedOrderType,
         })?;
-        check_phase(i.phase, &words, c)?;
-        let price = check_price(i, &words, c)?;
-        let trails = words.conditions.0 & 0b110_0000 != 0;
+        check_phase(i.phase, &attributes, c)?;
+        let price = check_price(i, &attributes, c)?;
+        let trails = attributes.conditions.0 & 0b110_0000 != 0;
         let (stop, distance) = match trails {
-            true => check_trailing_stop(i, &words, c)?,
-            false => (check_stop(i, &words, c)?, None),
+            true => check_trailing_stop(i, &attributes, c)?,
+            false => (check_stop(i, &attributes, c)?, None),
         };
         if trails {
             self.check_trailing_room(account)?;
@@ -161,7 +165,7 @@ impl Oracle {
         let by_amount = c.conditions.has(Conditions::BY_AMOUNT);
         let (mut spent, mut unspent) = (None, 0);
         let (lots, display, min) = if by_amount {
-            let (lots, amount, rest) = self.lots_for(&words, c)?;
+            let (lots, amount, rest) = self.lots_for(&attributes, c)?;
             (spent, unspent) = (Some(amount), rest);
             (lots, None, None)
         } else {
@@ -170,16 +174,16 @@ impl Oracle {
         if self.too_many_slices(lots, display) {
             return Err(No::TooManySlices);
         }
-        if conflict(&words, display.is_some(), min.is_some()) {
+        if conflict(&attributes, display.is_some(), min.is_some()) {
             return Err(No::ConditionsConflict);
         }
-        self.check_expire_time(&words, c.expire_time.get())?;
+        self.check_expire_time(&attributes, c.expire_time.get())?;
         let limit = match price {
             Some(price) if is_exit => price,
-            None if is_exit => i.protected(words.side, stop),
-            _ => self.check_market(&words, price, stop)?,
+            None if is_exit => i.protected(attributes.side, stop),
+            _ => self.check_market(&attributes, price, stop)?,
         };
-        let Words { side, ord_type, time_in_force, .. } = words;
+        let Attributes { side, ord_type, time_in_force, .. } = attributes;
         let best = self.best(at, opposite(side)).filter(|_| i.phase == Phase::Continuous);
         let value = if has_price(ord_type) {
             Some(limit)
@@ -203,13 +207,19 @@ impl Oracle {
             _ if spends_at_once => self.farthest(account, at, limit, lots),
             _ => limit,
         };
-        let query =
-            Ask { account, instrument: at, side, limit: counted, open: lots, instead_of: None };
+        let query = RiskQuery {
+            account,
+            instrument: at,
+            side,
+            limit: counted,
+            open: lots,
+            instead_of: None,
+        };
         if !is_exit {
             self.check_risk(query).map_err(reason)?;
             if let Some(spent) = spent.filter(|spent| counted == spent / lots && side == Side::Buy)
             {
-                self.check_risk(Ask { limit: spent, open: 1, ..query }).map_err(reason)?;
+                self.check_risk(RiskQuery { limit: spent, open: 1, ..query }).map_err(reason)?;
             }
         }
         self.check_slots(account, 1)?;
@@ -222,7 +232,7 @@ impl Oracle {
             unspent,
             display,
             min,
-            ..self.blank_order(session, account, &words, c)
+            ..self.blank_order(session, account, &attributes, c)
         })
     }
 
@@ -266,7 +276,7 @@ impl Oracle {
     }
 
     /// §1: what an amount of money buys or must be sold for it now, and its price in ticks × lots.
-    fn lots_for(&self, w: &Words, c: &j::NewOrder) -> Result<(i64, i64, i64), No> {
+    fn lots_for(&self, w: &Attributes, c: &j::NewOrder) -> Result<(i64, i64, i64), No> {
         let i = &self.instruments[w.at];
         let is_alone = w.conditions == Conditions::EMPTY
             && c.display_qty.get().is_none()
@@ -315,7 +325,13 @@ impl Oracle {
     }
 
     /// A new order without its prices and quantities.
-    fn blank_order(&self, session: usize, account: usize, w: &Words, c: &j::NewOrder) -> Order {
+    fn blank_order(
+        &self,
+        session: usize,
+        account: usize,
+        w: &Attributes,
+        c: &j::NewOrder,
+    ) -> Order {
         let (maker_ppm, taker_ppm) = self.rates(account);
         Order {
             id: 0,
@@ -350,7 +366,7 @@ impl Oracle {
             depends: Depends::default(),
             distance: None,
             reference: 0,
-            told: None,
+            outputs: None,
         }
     }
 
@@ -365,7 +381,7 @@ impl Oracle {
         }
     }
 
-    fn check_expire_time(&self, w: &Words, expires: u64) -> Result<(), No> {
+    fn check_expire_time(&self, w: &Attributes, expires: u64) -> Result<(), No> {
         match (w.time_in_force == TimeInForce::GoodTillDate, expires) {
             (false, 0) => Ok(()),
             (false, _) => Err(No::ExpireTimeNotAllowed),
@@ -377,7 +393,12 @@ impl Oracle {
 
     /// The checks from `StopPxReached` to `PostOnlyWouldTrade`. Returns the order's limit price
     /// (§1).
-    fn check_market(&self, w: &Words, price: Option<i64>, stop: Option<i64>) -> Result<i64, No> {
+    fn check_market(
+        &self,
+        w: &Attributes,
+        price: Option<i64>,
+        stop: Option<i64>,
+    ) -> Result<i64, No> {
         let i = &self.instruments[w.at];
         if self.is_reached(w.at, (w.ord_type, w.side, w.conditions), stop) {
             return Err(No::StopPxReached);
@@ -441,9 +462,9 @@ impl Oracle {
     }
 }
 
-fn words(at: usize, c: &j::NewOrder) -> Option<Words> {
+fn attributes(at: usize, c: &j::NewOrder) -> Option<Attributes> {
     let known = c.unsupported.known() == Some(Boolean::False);
-    Some(Words {
+    Some(Attributes {
         at,
         side: c.side.known()?,
         ord_type: c.ord_type.known()?,
@@ -454,20 +475,20 @@ fn words(at: usize, c: &j::NewOrder) -> Option<Words> {
     })
 }
 
-fn is_post_only(w: &Words) -> bool {
+fn is_post_only(w: &Attributes) -> bool {
     w.conditions.has(Conditions::POST_ONLY) || w.conditions.has(Conditions::POST_ONLY_SLIDE)
 }
 
-fn is_immediate(w: &Words) -> bool {
+fn is_immediate(w: &Attributes) -> bool {
     matches!(w.time_in_force, TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill)
 }
 
-fn is_for_an_auction(w: &Words) -> bool {
+fn is_for_an_auction(w: &Attributes) -> bool {
     matches!(w.time_in_force, TimeInForce::AtTheOpening | TimeInForce::AtTheClose)
 }
 
 /// §4.
-fn check_phase(phase: Phase, w: &Words, c: &j::NewOrder) -> Result<(), No> {
+fn check_phase(phase: Phase, w: &Attributes, c: &j::NewOrder) -> Result<(), No> {
     let opens = matches!(phase, Phase::PreOpen | Phase::OpeningAuction);
     let at_once = is_immediate(w) || is_post_only(w) || c.min_qty.get().is_some();
     match phase {
@@ -480,12 +501,12 @@ fn check_phase(phase: Phase, w: &Words, c: &j::NewOrder) -> Result<(), No> {
     }
 }
 
-fn check_price(i: &Instrument, w: &Words, c: &j::NewOrder) -> Result<Option<i64>, No> {
+fn check_price(i: &Instrument, w: &Attributes, c: &j::NewOrder) -> Result<Option<i64>, No> {
     let priced = has_price(w.ord_type) && w.ord_type != OrdType::MarketToLimit;
     checked_price(i, c.price.get(), priced, [No::PriceNotAllowed, No::PriceMissing])
 }
 
-fn check_stop(i: &Instrument, w: &Words, c: &j::NewOrder) -> Result<Option<i64>, No> {
+fn check_stop(i: &Instrument, w: &Attributes, c: &j::NewOrder) -> Result<Option<i64>, No> {
     let errors = [No::StopPxNotAllowed, No::StopPxMissing];
     checked_price(i, c.stop_px.get(), is_stop(w.ord_type), errors)
 }
@@ -494,7 +515,7 @@ fn check_stop(i: &Instrument, w: &Words, c: &j::NewOrder) -> Result<Option<i64>,
 #[expect(clippy::type_complexity, reason = "StopPx and distance")]
 fn check_trailing_stop(
     i: &Instrument,
-    w: &Words,
+    w: &Attributes,
     c: &j::NewOrder,
 ) -> Result<(Option<i64>, Option<(i64, bool)>), No> {
     let is_stop = matches!(w.ord_type, OrdType::Stop | OrdType::StopLimit);
@@ -548,7 +569,7 @@ fn check_quantities(i: &Instrument, c: &j::NewOrder) -> Result<Quantities, No> {
 }
 
 /// `ConditionsConflict`, condition by condition as in §1.1.
-fn conflict(w: &Words, has_display: bool, has_min: bool) -> bool {
+fn conflict(w: &Attributes, has_display: bool, has_min: bool) -> bool {
     let post_only = is_post_only(w);
     let both =
         w.conditions.has(Conditions::POST_ONLY) && w.conditions.has(Conditions::POST_ONLY_SLIDE);

@@ -3,8 +3,8 @@
 use super::Oracle;
 use super::command::OrderList;
 use super::order::{Order, Place, is_stop};
-use super::risk::{Ask, Risk};
-use super::told::Text;
+use super::output::Text;
+use super::risk::{Risk, RiskQuery};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::OrdRejReason as No;
 use sbe_schemas::types::{CancelCause, Conditions, ListType, OrdType, RestateCause, TimeInForce};
@@ -44,7 +44,7 @@ impl Oracle {
     }
 
     /// The generator asks this, so that there are lists.
-    pub(crate) fn would_refuse_list(&self, session: usize, c: &OrderList) -> bool {
+    pub(crate) fn would_reject_list(&self, session: usize, c: &OrderList) -> bool {
         self.check_list(session, c).is_err()
     }
 
@@ -99,7 +99,7 @@ impl Oracle {
             self.order_mut(slots[0]).depends.exits = exits.to_vec();
         }
         for (slot, new) in slots.iter().zip(orders) {
-            self.tell_new(*slot, new);
+            self.report_new(*slot, new);
         }
         let go = if triggers { &slots[..1] } else { &slots[..] };
         self.go_together(at, go);
@@ -164,7 +164,7 @@ impl Oracle {
             }
             let order = self.order(slots[0]);
             let limit = slots.iter().map(|slot| self.order(*slot).limit).max().unwrap_or(0);
-            let request = Ask {
+            let request = RiskQuery {
                 account: order.account,
                 instrument: at,
                 side: order.side,
@@ -183,7 +183,7 @@ impl Oracle {
                 (order.depends.entry, order.place) = (None, Place::Arriving);
             }
             for slot in &slots {
-                self.tell_restated(*slot, RestateCause::Entered);
+                self.report_restated(*slot, RestateCause::Entered);
             }
             self.go_together(at, &slots);
             self.pull_quotes();
@@ -216,7 +216,7 @@ impl Oracle {
         let o = self.order_mut(other);
         o.lots = order.lots;
         o.display = o.display.map(|display| display.min(order.lots));
-        self.tell_restated(other, RestateCause::ListQuantity);
+        self.report_restated(other, RestateCause::ListQuantity);
         match place {
             Place::Book => self.rest(other),
             Place::Trigger => self.wait_for_trigger(other),

@@ -1,7 +1,7 @@
 //! §7 blocks and §8 mass actions, of clients and of the operator.
 
 use super::Oracle;
-use super::told::{Text, Told};
+use super::output::{Output, Text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
     AdminResult, CancelCause, MassActionScope, MassActionType, MassRejReason, Side,
@@ -39,7 +39,7 @@ impl Oracle {
             Ok(whom) => Ok(self.act(whom, c, false)),
             Err(reason) => Err(reason),
         };
-        self.tell(Told::MassActionReport {
+        self.emit(Output::MassActionReport {
             session: session as u32 + 1,
             cl_ord_id: Text(c.cl_ord_id),
             account: Text(c.account),
@@ -91,13 +91,13 @@ impl Oracle {
             _ => Err(AdminResult::OutOfRange),
         };
         match whom {
-            Err(result) => self.answer(result, 0),
+            Err(result) => self.respond(result, 0),
             Ok(_) if self.names_unknown_instrument(c) => {
-                self.answer(AdminResult::UnknownInstrument, 0);
+                self.respond(AdminResult::UnknownInstrument, 0);
             }
             Ok(whom) => {
                 let affected = self.act(whom, c, true);
-                self.answer(AdminResult::Done, affected);
+                self.respond(AdminResult::Done, affected);
             }
         }
     }
@@ -174,7 +174,7 @@ impl Oracle {
     fn clear(&mut self, at: usize) {
         let shown = self.orders.values().any(|o| o.instrument == at && o.is_public());
         if shown && self.cleared.insert(at) {
-            self.tell(Told::BookClear { instrument: at as u32 + 1 });
+            self.emit(Output::BookClear { instrument: at as u32 + 1 });
         }
     }
 

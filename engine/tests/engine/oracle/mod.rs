@@ -1,6 +1,6 @@
 //! The oracle: a second implementation of docs/rulebook.md, written to be compared with the text
 //! and not to be fast. It uses lists, linear searches and full recomputation, and nothing of
-//! `engine/src` except the layout of events ([`Told::of`]).
+//! `engine/src` except the layout of events ([`Output::of`]).
 //!
 //! [`Oracle::apply`] takes the time and one [`Command`] and returns the events. Read with the
 //! rulebook: `entry.rs` (§1.1), `arrive.rs` (§1.2, pro-rata of §2, bands of §5, §6), `replace.rs`
@@ -11,7 +11,7 @@
 //! `venue.rs` has the definitions and the price rules of §1 and §5, `order.rs` the order and its
 //! reports, `names.rs` the ClOrdIDs, `state.rs` the state that is compared after each command.
 //!
-//! `commands.rs` and `asks.rs` draw random commands for the venue of `setup.rs`, with the random
+//! `commands.rs` and `requests.rs` draw random commands for the venue of `setup.rs`, with the random
 //! numbers of `random.rs`. The tests of the oracle itself are in `scripts.rs`.
 //!
 //! Every command comes from a logged-on session with the right sequence number. The oracle has no
@@ -19,7 +19,6 @@
 //! grace period.
 
 pub(crate) mod arrive;
-pub(crate) mod asks;
 pub(crate) mod book;
 pub(crate) mod command;
 pub(crate) mod commands;
@@ -29,11 +28,13 @@ pub(crate) mod lists;
 pub(crate) mod mass;
 pub(crate) mod names;
 pub(crate) mod order;
+pub(crate) mod output;
 pub(crate) mod permissions;
 pub(crate) mod phases;
 pub(crate) mod quotes;
 pub(crate) mod random;
 pub(crate) mod replace;
+pub(crate) mod requests;
 pub(crate) mod risk;
 mod scripts;
 pub(crate) mod setup;
@@ -41,7 +42,6 @@ pub(crate) mod shifted;
 pub(crate) mod state;
 pub(crate) mod stops;
 pub(crate) mod time;
-pub(crate) mod told;
 pub(crate) mod uncross;
 pub(crate) mod venue;
 
@@ -49,12 +49,12 @@ pub(crate) use command::Command;
 use mass::Block;
 use names::Finished;
 use order::Order;
+pub(crate) use output::Output;
 use permissions::{Holder, Permitted};
 use risk::{Account, Firm, Tier};
 use sbe_schemas::types::{AdminResult, SelfTrade, SelfTradeScope};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use time::Line;
-pub(crate) use told::Told;
 use venue::Instrument;
 
 /// A client session, as far as it matters for orders.
@@ -67,7 +67,7 @@ pub(crate) struct Session {
     pub(crate) grace_ns: u64,
     /// The venue cancels its orders after a disconnect.
     pub(crate) cancels: bool,
-    /// The client asked for cancel on disconnect at its last logon.
+    /// The client requested cancel on disconnect at its last logon.
     pub(crate) cancels_this_time: bool,
     /// Time without messages after which its orders are cancelled; 0: never.
     pub(crate) silence_ns: u64,
@@ -145,7 +145,7 @@ pub(crate) struct Oracle {
     pub(crate) exits: VecDeque<u64>,
     /// Counts places in queues: the later place has the larger number.
     ages: u64,
-    told: Vec<Told>,
+    outputs: Vec<Output>,
 }
 
 impl Oracle {
@@ -155,7 +155,7 @@ impl Oracle {
     }
 
     /// Does what is due by `time`, then applies the command, then does what became due at once.
-    pub(crate) fn apply(&mut self, time: u64, command: &Command) -> Vec<Told> {
+    pub(crate) fn apply(&mut self, time: u64, command: &Command) -> Vec<Output> {
         assert!(time >= self.now);
         self.now = time;
         self.fire_due();
@@ -164,7 +164,7 @@ impl Oracle {
         self.look_at_quotes();
         self.enter_exits();
         self.fire_due();
-        std::mem::take(&mut self.told)
+        std::mem::take(&mut self.outputs)
     }
 
     fn execute(&mut self, command: &Command) {
@@ -203,12 +203,12 @@ impl Oracle {
         }
     }
 
-    fn tell(&mut self, reported: Told) {
-        self.told.push(reported);
+    fn emit(&mut self, reported: Output) {
+        self.outputs.push(reported);
     }
 
-    fn answer(&mut self, result: AdminResult, affected: u32) {
-        self.tell(Told::AdminAnswer { result, affected });
+    fn respond(&mut self, result: AdminResult, affected: u32) {
+        self.emit(Output::AdminAnswer { result, affected });
     }
 
     fn next_exec_id(&mut self) -> u64 {

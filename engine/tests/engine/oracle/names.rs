@@ -2,7 +2,7 @@
 //! (docs/rulebook.md §1.3).
 
 use super::Oracle;
-use super::told::Name;
+use super::output::Name;
 use sbe_schemas::types::{CommandFlags, CommandHead, OrdStatus};
 
 /// How a ClOrdID was used up.
@@ -83,12 +83,12 @@ impl Oracle {
         head.flags.has(CommandFlags::POSS_RESEND) && is_full && !self.is_rejected(session, name)
     }
 
-    /// A PossResend of a known name is answered with the state of its order, and does nothing.
+    /// A PossResend of a known name gets the state of its order, and does nothing.
     pub(crate) fn is_answered(&mut self, session: usize, head: &CommandHead, name: Name) -> bool {
         let is_known = self.was_accepted(session, name);
         let is_again = head.flags.has(CommandFlags::POSS_RESEND) && is_known;
         if is_again {
-            self.tell_status(session, name, self.target(session, 0, name), true);
+            self.report_status(session, name, self.target(session, 0, name), true);
         }
         is_again
     }

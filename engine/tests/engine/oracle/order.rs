@@ -3,7 +3,7 @@
 use super::Oracle;
 use super::lists::Depends;
 use super::names::Ending;
-use super::told::{Name, Report, Text, Told};
+use super::output::{Name, Output, Report, Text};
 use sbe_schemas::types::{
     CancelCause, Conditions, OrdStatus, OrdType, Phase, RestateCause, SelfTrade, Side, TimeInForce,
 };
@@ -77,7 +77,7 @@ pub(crate) struct Order {
     /// The price that it has followed to.
     pub(crate) reference: i64,
     /// What was said of it at its last trade, without what was busted since.
-    pub(crate) told: Option<Report>,
+    pub(crate) outputs: Option<Report>,
 }
 
 impl Order {
@@ -219,7 +219,7 @@ impl Oracle {
             (report.cl_ord_id, orig) = (request, report.cl_ord_id);
         }
         let session = self.order(slot).session as u32 + 1;
-        self.tell(Told::Canceled { session, report, orig, cause });
+        self.emit(Output::Canceled { session, report, orig, cause });
         self.forget(slot, status);
     }
 
@@ -232,12 +232,12 @@ impl Oracle {
         self.use_up(order.session, order.name, Ending::Order { id: order.id, status });
     }
 
-    pub(crate) fn tell_restated(&mut self, slot: u32, cause: RestateCause) {
+    pub(crate) fn report_restated(&mut self, slot: u32, cause: RestateCause) {
         let report = self.report(slot, self.order(slot).status());
         let order = self.order(slot);
         let leaves_qty = order.open() * self.instruments[order.instrument].lot;
         let session = order.session as u32 + 1;
-        self.tell(Told::Restated { session, report, leaves_qty, cause });
+        self.emit(Output::Restated { session, report, leaves_qty, cause });
     }
 
     /// A report with the next ExecID.

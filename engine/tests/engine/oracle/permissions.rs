@@ -30,7 +30,7 @@ pub(crate) enum Denied {
 }
 
 /// The fields of an order that permissions depend on.
-pub(crate) struct Asked {
+pub(crate) struct Requested {
     pub(crate) instrument: usize,
     pub(crate) ord_type: OrdType,
     pub(crate) time_in_force: TimeInForce,
@@ -39,7 +39,7 @@ pub(crate) struct Asked {
     pub(crate) has_min: bool,
 }
 
-impl Asked {
+impl Requested {
     /// The terms of the order as permissions name them.
     fn terms(&self) -> Vec<OrderTerms> {
         let mut terms = vec![
@@ -81,13 +81,13 @@ impl Oracle {
     pub(crate) fn define_permissions(&mut self, d: &j::PermissionsDefine) {
         let holder = if d.comp_id == [0; 24] {
             if !self.firms.contains_key(&d.firm.get()) {
-                return self.answer(AdminResult::UnknownFirm, 0);
+                return self.respond(AdminResult::UnknownFirm, 0);
             }
             Holder::Firm(d.firm.get())
         } else {
             match self.sessions.iter().position(|s| s.comp_id == d.comp_id) {
                 Some(at) => Holder::Session(at),
-                None => return self.answer(AdminResult::OutOfRange, 0),
+                None => return self.respond(AdminResult::OutOfRange, 0),
             }
         };
         let all = d.all_instruments.known() == Some(Boolean::True);
@@ -95,11 +95,15 @@ impl Oracle {
         let listed = (0..64).filter(|bit| word(&d.instruments) >> bit & 1 == 1).map(|bit| bit + 1);
         let instruments = (!all).then(|| listed.collect());
         self.permitted.insert(holder, Permitted { instruments, forbidden: d.forbidden });
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     /// Both the session and its firm must permit the order. Instruments are checked first.
-    pub(crate) fn check_permitted(&self, session: usize, request: &Asked) -> Result<(), Denied> {
+    pub(crate) fn check_permitted(
+        &self,
+        session: usize,
+        request: &Requested,
+    ) -> Result<(), Denied> {
         let firm = self.sessions[session].firm;
         let both = [Holder::Session(session), Holder::Firm(firm)];
         let both: Vec<_> = both.iter().filter_map(|holder| self.permitted.get(holder)).collect();

@@ -2,7 +2,7 @@
 
 use super::Oracle;
 use super::order::{Place, is_auction, is_call};
-use super::told::Told;
+use super::output::Output;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
     AdminResult, CancelCause, OrdType, Phase, PhaseReason, Side, TimeInForce,
@@ -24,15 +24,15 @@ impl Oracle {
         let chosen = match (number, self.instrument_at(number)) {
             (0, _) => all,
             (_, Some(at)) => at..at + 1,
-            (_, None) => return self.answer(AdminResult::UnknownInstrument, 0),
+            (_, None) => return self.respond(AdminResult::UnknownInstrument, 0),
         };
         let Some(phase) = c.phase.known() else {
-            return self.answer(AdminResult::OutOfRange, 0);
+            return self.respond(AdminResult::OutOfRange, 0);
         };
         let subject = self.instrument_at(number);
         let takes_orders = !matches!(phase, Phase::Halted | Phase::Closed);
         if subject.is_some() && takes_orders && self.halts.contains(&None) {
-            return self.answer(AdminResult::NotActive, 0);
+            return self.respond(AdminResult::NotActive, 0);
         }
         if phase == Phase::Halted {
             self.halts.insert(subject);
@@ -40,7 +40,7 @@ impl Oracle {
             self.halts.remove(&subject);
         }
         chosen.for_each(|at| self.set_phase(at, phase, PhaseReason::Operator));
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     /// Changes the phase and does all that follows from it. Setting the current phase changes
@@ -61,8 +61,8 @@ impl Oracle {
             self.end_auction_orders(at, old, phase);
         }
         self.instruments[at].phase = phase;
-        self.tell(Told::TradingStatus { instrument: at as u32 + 1, phase, reason });
-        self.tell_bands(at);
+        self.emit(Output::TradingStatus { instrument: at as u32 + 1, phase, reason });
+        self.publish_bands(at);
         if phase == Phase::Continuous {
             self.look_at_last_trade(at);
         }
@@ -126,16 +126,16 @@ impl Oracle {
         let i = &mut self.instruments[at];
         i.indicative_due = Some(self.now + i.indicative_ns);
         let indicative = self.indicative(at);
-        if indicative != self.instruments[at].indicative_told {
+        if indicative != self.instruments[at].indicative_published {
             self.publish_indicative(at, indicative);
         }
     }
 
     fn publish_indicative(&mut self, at: usize, indicative: Indicative) {
         let i = &mut self.instruments[at];
-        i.indicative_told = indicative;
+        i.indicative_published = indicative;
         let (tick, lot) = (i.tick, i.lot);
-        self.tell(Told::AuctionIndicative {
+        self.emit(Output::AuctionIndicative {
             instrument: at as u32 + 1,
             price: indicative.price.map(|price| price * tick),
             qty: indicative.lots * lot,

@@ -3,7 +3,7 @@
 use super::Oracle;
 use super::command::MassQuote;
 use super::order::Order;
-use super::told::{Name, Text, Told};
+use super::output::{Name, Output, Text};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::OrdRejReason as No;
@@ -45,7 +45,7 @@ impl Oracle {
                 self.order_mut(slot).lots = lots;
             }
             let offer = ended.unwrap_or_else(|| set(self, Side::Sell));
-            self.tell(Told::QuoteAck {
+            self.emit(Output::QuoteAck {
                 session: session as u32 + 1,
                 quote_id: c.block.quote_id.get(),
                 instrument: entry.instrument.get(),
@@ -65,13 +65,13 @@ impl Oracle {
     pub(crate) fn define_protection(&mut self, d: &j::QuoteProtectionDefine) {
         let window = u64::from(d.window_ms.get()) * super::venue::MS;
         let Some(s) = self.sessions.iter_mut().find(|s| s.comp_id == d.comp_id) else {
-            return self.answer(AdminResult::OutOfRange, 0);
+            return self.respond(AdminResult::OutOfRange, 0);
         };
         s.protection = (i128::from(d.notional_max.get()) * 100_000_000, window);
         if s.protection.0 == 0 {
             s.pulled = None;
         }
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     /// Adds a trade of an order, if it is a quote.
@@ -114,7 +114,7 @@ impl Oracle {
                 }
             }
         }
-        self.tell(Told::QuoteAck {
+        self.emit(Output::QuoteAck {
             session: session as u32 + 1,
             quote_id,
             instrument: request,

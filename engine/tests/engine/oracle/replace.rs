@@ -3,9 +3,9 @@
 use super::Oracle;
 use super::names::{Ending, Target};
 use super::order::{Order, Place, has_price, is_stop, opposite};
-use super::permissions::{Asked, Denied};
-use super::risk::{Ask, Risk};
-use super::told::{Name, Text, Told};
+use super::output::{Name, Output, Text};
+use super::permissions::{Denied, Requested};
+use super::risk::{Risk, RiskQuery};
 use super::venue::Instrument;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::CxlRejReason as No;
@@ -57,7 +57,7 @@ impl Oracle {
             response_to: CxlRejResponseTo::Cancel,
         };
         match self.find_changed(change) {
-            Err(reason) => self.refuse(change, reason),
+            Err(reason) => self.reject_change(change, reason),
             Ok(slot) => {
                 let order = self.order(slot).id;
                 self.use_up(session, name, Ending::Used { order });
@@ -84,7 +84,7 @@ impl Oracle {
         };
         let found = self.find_changed(change);
         match found.and_then(|slot| Ok((slot, self.check_replace(slot, c)?))) {
-            Err(reason) => self.refuse(change, reason),
+            Err(reason) => self.reject_change(change, reason),
             Ok((slot, terms)) => self.replace(slot, name, &terms),
         }
     }
@@ -95,21 +95,21 @@ impl Oracle {
         let known = if self.is_rejected(session, name) { Text([0; 36]) } else { name };
         let target = self.target(session, c.order_id.get(), known);
         let name = self.name_of(session, target).filter(|_| known == Text([0; 36])).unwrap_or(name);
-        self.tell_status(session, name, target, false);
+        self.report_status(session, name, target, false);
     }
 
-    pub(crate) fn tell_status(&mut self, session: usize, name: Name, of: Target, again: bool) {
+    pub(crate) fn report_status(&mut self, session: usize, name: Name, of: Target, again: bool) {
         let (order_id, status) = self.known_as(of);
         let session = session as u32 + 1;
         let terms = match of {
-            Target::Open(slot) => self.terms_told(slot),
+            Target::Open(slot) => self.terms_published(slot),
             _ => (None, None, 0, 0),
         };
-        self.tell(Told::Status { session, order_id, cl_ord_id: name, status, terms, again });
+        self.emit(Output::Status { session, order_id, cl_ord_id: name, status, terms, again });
     }
 
     /// StopPx, DisplayQty, ExpireTime and conditions.
-    fn terms_told(&self, slot: u32) -> (Option<i64>, Option<i64>, u64, u8) {
+    fn terms_published(&self, slot: u32) -> (Option<i64>, Option<i64>, u64, u8) {
         let order = self.order(slot);
         let i = &self.instruments[order.instrument];
         let (stop, display) = (order.stop.map(|s| s * i.tick), order.display.map(|d| d * i.lot));
@@ -141,9 +141,9 @@ impl Oracle {
         }
     }
 
-    fn refuse(&mut self, change: Change, reason: No) {
+    fn reject_change(&mut self, change: Change, reason: No) {
         let (order_id, status) = self.known_as(change.target);
-        self.tell(Told::CancelReject {
+        self.emit(Output::CancelReject {
             session: change.session as u32 + 1,
             order_id,
             cl_ord_id: change.name,
@@ -165,7 +165,7 @@ impl Oracle {
     }
 
     /// The generator asks this, so that books move.
-    pub(crate) fn would_refuse_replace(&self, slot: u32, c: &j::ReplaceOrder) -> bool {
+    pub(crate) fn would_reject_replace(&self, slot: u32, c: &j::ReplaceOrder) -> bool {
         self.check_replace(slot, c).is_err()
     }
 
@@ -182,7 +182,7 @@ impl Oracle {
             _ => {}
         }
         self.check_replace_blocks(order)?;
-        let request = Asked {
+        let request = Requested {
             instrument: order.instrument,
             ord_type: order.ord_type,
             time_in_force: order.time_in_force,
@@ -261,7 +261,7 @@ impl Oracle {
             return Ok(Terms { limit, stop, lots, display, loses_place, kind: Some(kind) });
         }
         let other = order.depends.other.map(|other| self.order(other as u32).limit);
-        let query = Ask {
+        let query = RiskQuery {
             account: order.account,
             instrument: order.instrument,
             side: order.side,
@@ -323,7 +323,7 @@ impl Oracle {
     fn replace(&mut self, slot: u32, name: Name, terms: &Terms) {
         let at = self.order(slot).instrument;
         let orig = self.change(slot, name, terms);
-        self.tell_replaced(slot, orig);
+        self.report_replaced(slot, orig);
         self.replace_other(slot);
         if self.order(slot).open() == 0 {
             self.forget(slot, OrdStatus::Filled);
@@ -357,16 +357,16 @@ impl Oracle {
         order.refit();
         self.use_up(session, orig, Ending::Used { order: id });
         if !terms.loses_place {
-            self.tell_reduced(slot, before);
+            self.publish_reduced(slot, before);
         }
         orig
     }
 
-    fn tell_replaced(&mut self, slot: u32, orig: Name) {
+    fn report_replaced(&mut self, slot: u32, orig: Name) {
         let report = self.report(slot, self.order(slot).status());
         let order = self.order(slot);
         let i = &self.instruments[order.instrument];
-        self.tell(Told::Replaced {
+        self.emit(Output::Replaced {
             session: order.session as u32 + 1,
             report,
             orig,

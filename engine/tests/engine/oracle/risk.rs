@@ -4,7 +4,7 @@
 use super::Oracle;
 use super::names::{Ending, Target};
 use super::order::Order;
-use super::told::{Report, Told};
+use super::output::{Output, Report};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, OrdStatus, Side};
 use std::collections::{BTreeMap, VecDeque};
@@ -71,7 +71,7 @@ pub(crate) enum Role {
 
 /// An order as the checks from `NotionalTooLarge` to `InsufficientBalance` of §1.1 see it.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Ask {
+pub(crate) struct RiskQuery {
     pub(crate) account: usize,
     pub(crate) instrument: usize,
     pub(crate) side: Side,
@@ -96,7 +96,7 @@ pub(crate) enum Risk {
 
 impl Oracle {
     /// Checks the limits in the order of the text.
-    pub(crate) fn check_risk(&self, request: Ask) -> Result<(), Risk> {
+    pub(crate) fn check_risk(&self, request: RiskQuery) -> Result<(), Risk> {
         self.check_risk_with(request, None)
     }
 
@@ -119,7 +119,7 @@ impl Oracle {
     /// The same with the rates of an order instead of those of its account.
     pub(crate) fn check_risk_with(
         &self,
-        request: Ask,
+        request: RiskQuery,
         rates: Option<(i64, i64)>,
     ) -> Result<(), Risk> {
         let i = &self.instruments[request.instrument];
@@ -171,7 +171,13 @@ impl Oracle {
     }
 
     /// Whether the account's position would break its limit if all open orders of this side traded.
-    fn breaks_position(&self, request: Ask, net: i64, orders: &[&Order], limits: Firm) -> bool {
+    fn breaks_position(
+        &self,
+        request: RiskQuery,
+        net: i64,
+        orders: &[&Order],
+        limits: Firm,
+    ) -> bool {
         let same =
             orders.iter().filter(|o| o.instrument == request.instrument && o.side == request.side);
         let open = request.open + same.filter(|o| self.counts(o)).map(|o| o.open()).sum::<i64>();
@@ -180,7 +186,7 @@ impl Oracle {
         limits.position_max > 0 && after > limits.position_max
     }
 
-    fn check_balance(&self, request: Ask, rates: (i64, i64)) -> Result<(), Risk> {
+    fn check_balance(&self, request: RiskQuery, rates: (i64, i64)) -> Result<(), Risk> {
         if !self.accounts[request.account].funded {
             return Ok(());
         }
@@ -257,9 +263,9 @@ impl Oracle {
         }
         self.count_quote(&order, notional);
         let report = self.report(slot, order.status());
-        self.order_mut(slot).told = Some(report);
+        self.order_mut(slot).outputs = Some(report);
         let session = order.session as u32 + 1;
-        self.tell(Told::Trade {
+        self.emit(Output::Trade {
             session,
             report,
             trade_id,
@@ -282,7 +288,7 @@ impl Oracle {
     pub(crate) fn on_trade_bust(&mut self, c: &j::TradeBust) {
         let id = c.trade_id.get();
         let Some((px, mut sides)) = self.trades.get(&id).cloned() else {
-            return self.answer(AdminResult::UnknownTrade, 0);
+            return self.respond(AdminResult::UnknownTrade, 0);
         };
         sides.sort_by_key(|side| -side.sign); // Buyer first.
         let gives = |account: usize, asset: usize| -> i128 {
@@ -298,11 +304,11 @@ impl Oracle {
                 })
         });
         if lacks {
-            return self.answer(AdminResult::InsufficientBalance, 0);
+            return self.respond(AdminResult::InsufficientBalance, 0);
         }
         self.trades.remove(&id);
         let instrument = sides[0].report.instrument;
-        self.tell(Told::PublicBust {
+        self.emit(Output::PublicBust {
             instrument,
             trade_id: id,
             price: px.0,
@@ -322,9 +328,9 @@ impl Oracle {
             let exec_id = self.next_exec_id();
             let now = self.take_back(side, px.0);
             let report = Report { exec_id, ..now };
-            self.tell(Told::Bust { session: side.session, report, trade_id: id, exec_ref });
+            self.emit(Output::Bust { session: side.session, report, trade_id: id, exec_ref });
         }
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     /// The order has not filled what was busted. Returns its state; once its name is forgotten, that of its
@@ -359,37 +365,37 @@ impl Oracle {
                 less(order);
                 let order = &self.ended[&id];
                 let Report { cum_qty, avg_px, .. } = self.report_of(order, 0, OrdStatus::Canceled);
-                let told = order.told.expect("it has traded");
-                Report { cum_qty, avg_px, status: OrdStatus::Canceled, ..told }
+                let outputs = order.outputs.expect("it has traded");
+                Report { cum_qty, avg_px, status: OrdStatus::Canceled, ..outputs }
             }
         };
         match self.orders.values_mut().find(|order| order.id == id) {
-            Some(order) => order.told = Some(now),
-            None => self.ended.get_mut(&id).expect("it has ended").told = Some(now),
+            Some(order) => order.outputs = Some(now),
+            None => self.ended.get_mut(&id).expect("it has ended").outputs = Some(now),
         }
         now
     }
 
     pub(crate) fn on_transfer(&mut self, c: &j::Transfer) {
         let Some(account) = self.account_at(c.firm.get(), c.account) else {
-            return self.answer(AdminResult::UnknownAccount, 0);
+            return self.respond(AdminResult::UnknownAccount, 0);
         };
         let Some(asset) = self.assets.iter().position(|known| *known == c.asset) else {
-            return self.answer(AdminResult::UnknownAsset, 0);
+            return self.respond(AdminResult::UnknownAsset, 0);
         };
         let amount = i128::from(c.amount.get());
         if amount == 0 {
-            return self.answer(AdminResult::OutOfRange, 0);
+            return self.respond(AdminResult::OutOfRange, 0);
         }
         if amount < 0 && self.accounts[account].balances.values().any(|total| *total < 0) {
-            return self.answer(AdminResult::InDebt, 0);
+            return self.respond(AdminResult::InDebt, 0);
         }
         if amount < 0 && -amount > self.available(account, asset, None) {
-            return self.answer(AdminResult::InsufficientBalance, 0);
+            return self.respond(AdminResult::InsufficientBalance, 0);
         }
         *self.accounts[account].balances.entry(asset).or_default() += amount;
         *self.deposited.entry(asset).or_default() += amount;
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     /// Index of a firm's account by its name.
@@ -404,13 +410,13 @@ impl Oracle {
             position_max: d.position_max.get(),
         };
         self.firms.insert(d.firm.get(), limits);
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     pub(crate) fn define_account(&mut self, d: &j::AccountDefine) {
         let firm = d.firm.get();
         if !self.firms.contains_key(&firm) {
-            return self.answer(AdminResult::UnknownFirm, 0);
+            return self.respond(AdminResult::UnknownFirm, 0);
         }
         let at = self.account_at(firm, d.account).unwrap_or_else(|| {
             self.accounts.push(new_account(d.account, firm));
@@ -424,18 +430,18 @@ impl Oracle {
         };
         account.funded = d.funded.known() == Some(Boolean::True);
         self.move_to_tiers();
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     pub(crate) fn define_tier(&mut self, d: &j::FeesDefine) {
         let (maker_ppm, taker_ppm) = (i64::from(d.maker_ppm.get()), i64::from(d.taker_ppm.get()));
         if d.tier.get() > 7 {
-            return self.answer(AdminResult::OutOfRange, 0);
+            return self.respond(AdminResult::OutOfRange, 0);
         }
         let tier = Tier { volume_min: d.volume_min.get(), maker_ppm, taker_ppm };
         self.tiers.insert(d.tier.get(), tier);
         self.move_to_tiers();
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     /// Ends the day: today's volume is added, and that of 31 days ago no longer counts.

@@ -1,7 +1,7 @@
 //! Tests of the oracle itself: one small script for each rule of the rulebook.
 //!
 //! Each line of a script is `name side lots terms -> expected events`. The name begins with the
-//! number of its session. [`Stage::parse`] reads the terms, [`Stage::words`] writes the events:
+//! number of its session. [`Stage::parse`] reads the terms, [`Stage::line_of`] writes the events:
 //!
 //! ```text
 //! 1a sell 10 px=100 show=3 -> ok 1a @ 100, +3 @ 100       New with its limit price; OrderAdd of 3 lots
@@ -11,11 +11,11 @@
 //! The tests are in `scripts/rules.rs`.
 
 use super::command::Command;
+use super::output::Output;
 use super::random::Random;
 use super::setup::{
     MORNING, PRICE_MAX, STEPS, boolean, head, plain_instrument, plain_session, setup,
 };
-use super::told::Told;
 use super::{Oracle, commands::text};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -63,9 +63,9 @@ impl Stage {
     }
 
     fn apply(&mut self, command: &Command) -> Vec<String> {
-        let told = self.oracle.apply(self.now, command);
+        let outputs = self.oracle.apply(self.now, command);
         self.oracle.check(&self.oracle.state());
-        told.iter().filter_map(|told| self.words(told)).collect()
+        outputs.iter().filter_map(|outputs| self.line_of(outputs)).collect()
     }
 
     /// Enters `1a buy 10 @ 100 ioc` and returns the events.
@@ -95,25 +95,25 @@ impl Stage {
     }
 
     fn parse(&self, line: &str) -> j::NewOrder {
-        let words: Vec<&str> = line.split_whitespace().collect();
-        let session = words[0].as_bytes()[0] - b'1';
+        let line_of: Vec<&str> = line.split_whitespace().collect();
+        let session = line_of[0].as_bytes()[0] - b'1';
         let qty = |lots: &str| lots.parse::<i64>().unwrap() * self.lot;
         let price = |ticks: &str| ticks.parse::<i64>().unwrap() * self.tick;
         let mut c = j::NewOrder {
             head: head(usize::from(session), 1, 0),
-            cl_ord_id: text(words[0]),
+            cl_ord_id: text(line_of[0]),
             instrument: 1.into(),
-            side: if words[1] == "buy" { Side::Buy } else { Side::Sell }.into(),
+            side: if line_of[1] == "buy" { Side::Buy } else { Side::Sell }.into(),
             ord_type: OrdType::Limit.into(),
             time_in_force: TimeInForce::Day.into(),
-            order_qty: Decimal8::new(qty(words[2])),
+            order_qty: Decimal8::new(qty(line_of[2])),
             price: Decimal8Null::NULL,
             stop_px: Decimal8Null::NULL,
             display_qty: Decimal8Null::NULL,
             min_qty: Decimal8Null::NULL,
             ..j::NewOrder::ZERO
         };
-        for term in &words[3..] {
+        for term in &line_of[3..] {
             let (key, value) = term.split_once('=').unwrap_or((term, ""));
             match key {
                 "px" => c.price = Decimal8Null::new(Some(price(value))),
@@ -145,41 +145,41 @@ impl Stage {
     }
 
     /// A report in words. Of the public messages, only those that add something to the reports.
-    fn words(&self, told: &Told) -> Option<String> {
+    fn line_of(&self, outputs: &Output) -> Option<String> {
         let ticks = |price: i64| price / self.tick;
         let lots = |qty: i64| qty / self.lot;
-        Some(match told {
-            Told::New { report: r, .. } => match r.price {
+        Some(match outputs {
+            Output::New { report: r, .. } => match r.price {
                 Some(price) => format!("ok {:?} @ {}", r.cl_ord_id, ticks(price)),
                 None => format!("ok {:?}", r.cl_ord_id),
             },
-            Told::Trade { report: r, last_px, last_qty, .. } => {
+            Output::Trade { report: r, last_px, last_qty, .. } => {
                 format!("{:?} {} @ {}", r.cl_ord_id, lots(*last_qty), ticks(*last_px))
             }
-            Told::Replaced { report: r, .. } => format!("replaced {:?}", r.cl_ord_id),
-            Told::Canceled { report: r, cause, .. } => format!("{cause:?} {:?}", r.cl_ord_id),
-            Told::Restated { report: r, cause, .. } => format!("{cause:?} {:?}", r.cl_ord_id),
-            Told::Rejected { reason, .. } => format!("{reason:?}"),
-            Told::CancelReject { reason, .. } => format!("refused {reason:?}"),
-            Told::Status { cl_ord_id, status, .. } => format!("{cl_ord_id:?} is {status:?}"),
-            Told::OrderAdd { qty, price, .. } => format!("+{} @ {}", lots(*qty), ticks(*price)),
-            Told::OrderReduce { qty, .. } => format!("={}", lots(*qty)),
-            Told::OrderDelete { .. } => "-".into(),
-            Told::BookClear { .. } => "cleared".into(),
-            Told::PublicTrade { .. } => "public".into(),
-            Told::TradingStatus { phase, .. } => format!("{phase:?}"),
-            Told::AuctionResult { price: Some(price), qty, .. } => {
+            Output::Replaced { report: r, .. } => format!("replaced {:?}", r.cl_ord_id),
+            Output::Canceled { report: r, cause, .. } => format!("{cause:?} {:?}", r.cl_ord_id),
+            Output::Restated { report: r, cause, .. } => format!("{cause:?} {:?}", r.cl_ord_id),
+            Output::Rejected { reason, .. } => format!("{reason:?}"),
+            Output::CancelReject { reason, .. } => format!("refused {reason:?}"),
+            Output::Status { cl_ord_id, status, .. } => format!("{cl_ord_id:?} is {status:?}"),
+            Output::OrderAdd { qty, price, .. } => format!("+{} @ {}", lots(*qty), ticks(*price)),
+            Output::OrderReduce { qty, .. } => format!("={}", lots(*qty)),
+            Output::OrderDelete { .. } => "-".into(),
+            Output::BookClear { .. } => "cleared".into(),
+            Output::PublicTrade { .. } => "public".into(),
+            Output::TradingStatus { phase, .. } => format!("{phase:?}"),
+            Output::AuctionResult { price: Some(price), qty, .. } => {
                 format!("uncross {} @ {}", lots(*qty), ticks(*price))
             }
-            Told::AuctionResult { .. } => "uncross nothing".into(),
-            Told::AuctionIndicative { .. } => "indicative".into(),
-            Told::OrderExecute { .. }
-            | Told::PriceBands { .. }
-            | Told::AdminAnswer { .. }
-            | Told::QuoteAck { .. }
-            | Told::Bust { .. }
-            | Told::PublicBust { .. }
-            | Told::MassActionReport { .. } => return None,
+            Output::AuctionResult { .. } => "uncross nothing".into(),
+            Output::AuctionIndicative { .. } => "indicative".into(),
+            Output::OrderExecute { .. }
+            | Output::PriceBands { .. }
+            | Output::AdminAnswer { .. }
+            | Output::QuoteAck { .. }
+            | Output::Bust { .. }
+            | Output::PublicBust { .. }
+            | Output::MassActionReport { .. } => return None,
         })
     }
 }

@@ -1,8 +1,8 @@
 //! The same commands and events at other prices: each is [`DOWN`] ticks lower, so most are negative.
 
 use super::command::{Command, MassQuote, OrderList};
+use super::output::{Output, Report};
 use super::setup::STEPS;
-use super::told::{Report, Told};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Conditions, Decimal8, Decimal8Null};
 
@@ -102,7 +102,7 @@ pub(crate) fn lower(command: &Command) -> Command {
 }
 
 /// The event as if the prices were not lower.
-pub(crate) fn higher(mut told: Told) -> Told {
+pub(crate) fn higher(mut outputs: Output) -> Output {
     let some = |price: &mut Option<i64>, by: i64| {
         if let Some(price) = price {
             *price += by;
@@ -114,27 +114,27 @@ pub(crate) fn higher(mut told: Told) -> Told {
         r.avg_px += if r.cum_qty == 0 { 0 } else { by };
         by
     };
-    match &mut told {
-        Told::New { report, stop_px, .. } | Told::Replaced { report, stop_px, .. } => {
+    match &mut outputs {
+        Output::New { report, stop_px, .. } | Output::Replaced { report, stop_px, .. } => {
             let by = of_report(report);
             some(stop_px, by);
         }
-        Told::Trade { report, last_px, .. } => *last_px += of_report(report),
-        Told::Canceled { report, .. }
-        | Told::Restated { report, .. }
-        | Told::Bust { report, .. } => {
+        Output::Trade { report, last_px, .. } => *last_px += of_report(report),
+        Output::Canceled { report, .. }
+        | Output::Restated { report, .. }
+        | Output::Bust { report, .. } => {
             of_report(report);
         }
-        Told::OrderAdd { instrument, price, .. }
-        | Told::OrderExecute { instrument, price, .. }
-        | Told::PublicTrade { instrument, price, .. }
-        | Told::PublicBust { instrument, price, .. } => *price += down(*instrument),
-        Told::AuctionIndicative { instrument, price, .. }
-        | Told::AuctionResult { instrument, price, .. } => some(price, down(*instrument)),
+        Output::OrderAdd { instrument, price, .. }
+        | Output::OrderExecute { instrument, price, .. }
+        | Output::PublicTrade { instrument, price, .. }
+        | Output::PublicBust { instrument, price, .. } => *price += down(*instrument),
+        Output::AuctionIndicative { instrument, price, .. }
+        | Output::AuctionResult { instrument, price, .. } => some(price, down(*instrument)),
         // These do not name their instrument.
-        Told::Rejected { price, .. } => *price = None,
-        Told::Status { terms, .. } => terms.0 = None,
+        Output::Rejected { price, .. } => *price = None,
+        Output::Status { terms, .. } => terms.0 = None,
         _ => {}
     }
-    told
+    outputs
 }

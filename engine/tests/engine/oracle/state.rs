@@ -2,7 +2,7 @@
 
 use super::Oracle;
 use super::order::{Class, Order, Place};
-use super::told::Text;
+use super::output::Text;
 use sbe_schemas::types::{Phase, Side};
 
 /// A resting order.

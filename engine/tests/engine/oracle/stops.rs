@@ -2,7 +2,7 @@
 
 use super::Oracle;
 use super::order::{Order, Place, opposite};
-use super::risk::Ask;
+use super::risk::RiskQuery;
 use super::venue::Instrument;
 use sbe_schemas::types::{Conditions, OrdType, Phase, RestateCause, Side};
 
@@ -157,8 +157,14 @@ impl Oracle {
     pub(crate) fn covers(&self, slot: u32, limit: i64) -> bool {
         let order = self.order(slot);
         let Order { account, instrument, side, .. } = *order;
-        let request =
-            Ask { account, instrument, side, limit, open: order.open(), instead_of: Some(slot) };
+        let request = RiskQuery {
+            account,
+            instrument,
+            side,
+            limit,
+            open: order.open(),
+            instead_of: Some(slot),
+        };
         side == Side::Sell
             || limit <= order.limit
             || self.check_risk_with(request, Some((order.maker_ppm, order.taker_ppm))).is_ok()
@@ -169,7 +175,7 @@ impl Oracle {
         self.renew_limit(slot);
         let order = self.order_mut(slot);
         (order.place, order.triggered) = (Place::Arriving, true);
-        self.tell_restated(slot, RestateCause::Triggered);
+        self.report_restated(slot, RestateCause::Triggered);
         self.arrive(slot);
     }
 

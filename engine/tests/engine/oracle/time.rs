@@ -41,10 +41,10 @@ impl Oracle {
     /// This trading day ends earlier or later than by UTC.
     pub(crate) fn set_day_end(&mut self, d: &j::DayEndSet) {
         if d.time.get() <= self.now {
-            return self.answer(AdminResult::OutOfRange, 0);
+            return self.respond(AdminResult::OutOfRange, 0);
         }
         self.day_ends = Some(d.time.get());
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     /// Runs everything that is due by now, earliest first.
@@ -126,11 +126,11 @@ impl Oracle {
     pub(crate) fn define_line(&mut self, d: &j::ScheduleDefine) {
         let (number, instrument) = (d.line.get(), d.instrument.get());
         let Some(phase) = d.phase.known().filter(|_| number < LINES) else {
-            return self.answer(AdminResult::OutOfRange, 0);
+            return self.respond(AdminResult::OutOfRange, 0);
         };
         let at = self.instrument_at(instrument);
         if instrument != 0 && at.is_none() {
-            return self.answer(AdminResult::UnknownInstrument, 0);
+            return self.respond(AdminResult::UnknownInstrument, 0);
         }
         let time_ns = d.time_ns.get();
         let due = if time_ns < NS_PER_DAY { self.next_at(time_ns) } else { time_ns };
@@ -140,7 +140,7 @@ impl Oracle {
         } else {
             self.lines.remove(&number);
         }
-        self.answer(AdminResult::Done, 0);
+        self.respond(AdminResult::Done, 0);
     }
 
     pub(crate) fn on_logon(&mut self, c: &j::Logon) {

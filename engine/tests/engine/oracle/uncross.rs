@@ -2,9 +2,9 @@
 
 use super::Oracle;
 use super::order::Order;
+use super::output::Output;
 use super::phases::Indicative;
 use super::risk::Role;
-use super::told::Told;
 use sbe_schemas::types::{CancelCause, OrdStatus, OrdType, Side};
 
 impl Oracle {
@@ -124,7 +124,7 @@ impl Oracle {
         }
         let i = &self.instruments[at];
         let (price, qty) = (price.map(|price| price * i.tick), lots * i.lot);
-        self.tell(Told::AuctionResult { instrument: at as u32 + 1, price, qty });
+        self.emit(Output::AuctionResult { instrument: at as u32 + 1, price, qty });
     }
 
     /// Trades the best buyer with the best seller, for the smaller of their two shown parts.
@@ -146,13 +146,13 @@ impl Oracle {
             .filter(|slot| lots == slice && self.order(*slot).is_public());
         let shown: Vec<u32> = shown.collect();
         if shown.is_empty() {
-            self.tell_public_trade(at, 0, trade_id, price, lots);
+            self.publish_trade(at, 0, trade_id, price, lots);
         }
-        shown.into_iter().for_each(|slot| self.tell_executed(slot, trade_id, price, lots));
+        shown.into_iter().for_each(|slot| self.publish_executed(slot, trade_id, price, lots));
         for (slot, part) in [buyer, seller].into_iter().zip(parts).filter(|_| lots > slice) {
             let order = self.order_mut(slot);
             order.part = part.min(order.open());
-            if order.part == 0 { self.unrest(slot) } else { self.tell_reduced(slot, part) }
+            if order.part == 0 { self.unrest(slot) } else { self.publish_reduced(slot, part) }
         }
         self.settle(buyer, price, lots, trade_id, Role::Uncross);
         self.settle(seller, price, lots, trade_id, Role::Uncross);

@@ -1,8 +1,8 @@
 //! Definitions, and an instrument with its price rules (§1, §5). Prices are in ticks, quantities in
 //! lots.
 
+use super::output::Output;
 use super::phases::Indicative;
-use super::told::Told;
 use super::{Oracle, Session};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
@@ -47,7 +47,7 @@ pub(crate) struct Instrument {
     pub(crate) unseen: Option<(i64, i64)>,
     pub(crate) volatility_ends: Option<u64>,
     pub(crate) indicative_due: Option<u64>,
-    pub(crate) indicative_told: Indicative,
+    pub(crate) indicative_published: Indicative,
     pub(crate) bands_told: Bands,
 }
 
@@ -193,16 +193,16 @@ impl Oracle {
         if known.is_none() {
             i.bands_told = i.bands();
         }
-        self.tell_bands(at);
+        self.publish_bands(at);
     }
 
     /// Publishes the bands if they have changed.
-    pub(crate) fn tell_bands(&mut self, at: usize) {
+    pub(crate) fn publish_bands(&mut self, at: usize) {
         let i = &mut self.instruments[at];
         let now = i.bands();
         if std::mem::replace(&mut i.bands_told, now) != now {
             let (trades, fixed) = now;
-            self.tell(Told::PriceBands { instrument: at as u32 + 1, trades, fixed });
+            self.emit(Output::PriceBands { instrument: at as u32 + 1, trades, fixed });
         }
     }
 
@@ -251,16 +251,16 @@ impl Oracle {
     /// Sets the price that bands and auctions refer to.
     pub(crate) fn on_reference_price_set(&mut self, c: &j::ReferencePriceSet) {
         let Some(at) = self.instrument_at(c.instrument.get()) else {
-            return self.answer(AdminResult::UnknownInstrument, 0);
+            return self.respond(AdminResult::UnknownInstrument, 0);
         };
         let i = &mut self.instruments[at];
         match i.ticks(c.price.get()) {
             Some(ticks) if ticks <= i.price_max => {
                 i.reference = Some(ticks);
-                self.tell_bands(at);
-                self.answer(AdminResult::Done, 0);
+                self.publish_bands(at);
+                self.respond(AdminResult::Done, 0);
             }
-            _ => self.answer(AdminResult::OutOfRange, 0),
+            _ => self.respond(AdminResult::OutOfRange, 0),
         }
     }
 }
@@ -298,7 +298,7 @@ fn new_instrument(
         unseen: None,
         volatility_ends: None,
         indicative_due: None,
-        indicative_told: Indicative::default(),
+        indicative_published: Indicative::default(),
         bands_told: (None, None),
     }
 }

@@ -1,6 +1,6 @@
 //! What routed sessions see of a partition that is down, and what protects their orders there.
 
-use super::script::{Told, extended, mass_action, quote};
+use super::script::{Output, extended, mass_action, quote};
 use super::venue::{Venue, boolean, instrument, partition, session};
 use crate::common::commands::{cancel, disconnected, name, on_behalf_of, order, slot_of};
 use engine::internal::{
@@ -64,8 +64,8 @@ impl Rig {
     /// Each text has the kind of a new report, and words that it must contain.
     #[track_caller]
     fn expect(&mut self, session: u32, expected: &[&str]) {
-        let all = Told::all(&self.venue.events(0));
-        let is_wanted = |it: &&Told| it.session == session && it.kind() != "LogonAccepted";
+        let all = Output::all(&self.venue.events(0));
+        let is_wanted = |it: &&Output| it.session == session && it.kind() != "LogonAccepted";
         let new = Vec::from_iter(all[self.seen..].iter().filter(is_wanted).map(|it| &it.text));
         let has = |(text, words): (&&String, &&str)| {
             words.split(' ').all(|word| text.split(' ').any(|it| it == word))
@@ -312,7 +312,7 @@ fn a_new_epoch_has_new_exec_ids_and_cannot_go_back() {
     }
     rig.venue.settle();
     rig.buy(1, "a", 2);
-    let last = Told::all(&rig.venue.events(0)).pop().unwrap();
+    let last = Output::all(&rig.venue.events(0)).pop().unwrap();
     assert_eq!(last.get("execId"), ((1_u64 << 49) + (2 << 36) + 1).to_string(), "{last:?}");
 }
 
@@ -349,6 +349,6 @@ fn a_full_queue_ends_subscriptions_and_says_so() {
     rig.venue.run(1500);
     assert!(rig.venue.links(1)[0].queue_bytes < (1 << 20) + 50_000);
     rig.venue.settle();
-    let last = Told::all(&rig.venue.events(0)).pop().unwrap();
+    let last = Output::all(&rig.venue.events(0)).pop().unwrap();
     assert_eq!((last.session, last.get("result")), (7, "TooManySubscriptions"), "{last:?}");
 }

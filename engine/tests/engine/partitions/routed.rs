@@ -1,7 +1,7 @@
 //! One session trades in all partitions as it would in one, and gets one response to each request.
 
 use super::links::{FAULTS, check_exactly_once};
-use super::script::{Script, Told, name_of};
+use super::script::{Output, Script, name_of};
 use super::venue::{TRADERS, Venue};
 use crate::common;
 use crate::common::commands::slot_of;
@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 const IGNORED: [&str; 8] =
     ["partition", "orderId", "bidOrderId", "offerOrderId", "execId", "tradeId", "time", "isLast"];
 
-fn play(count: u8, seed: u64, slice_steps: u32) -> Vec<Told> {
+fn play(count: u8, seed: u64, slice_steps: u32) -> Vec<Output> {
     let (mut venue, mut script) =
         (Venue::routed(count, seed, Faults::default()), Script::new(seed));
     let limits = j::VenueDefine { slice_steps: slice_steps.into(), ..common::venue() };
@@ -31,11 +31,11 @@ fn play(count: u8, seed: u64, slice_steps: u32) -> Vec<Told> {
         script.ask_venue(&mut venue).unwrap();
         venue.settle();
     }
-    Told::all(&venue.events(0))
+    Output::all(&venue.events(0))
 }
 
 /// By session and instrument.
-fn comparable(reported: &[Told]) -> BTreeMap<(u32, &str), Vec<String>> {
+fn comparable(reported: &[Output]) -> BTreeMap<(u32, &str), Vec<String>> {
     let mut streams = BTreeMap::<_, Vec<_>>::new();
     for report in reported.iter().filter(|it| it.kind() != "ListStatus") {
         let is_compared = |word: &&str| !IGNORED.contains(&word.split('=').next().unwrap());
@@ -62,7 +62,7 @@ fn comparable(reported: &[Told]) -> BTreeMap<(u32, &str), Vec<String>> {
 }
 
 /// Each response to a query has one last message, and that is its last.
-fn check_last_rows(reported: &[Told]) {
+fn check_last_rows(reported: &[Output]) {
     let mut responses = BTreeMap::<_, Vec<_>>::new();
     for row in reported {
         let request = [row.get("massStatusReqId"), row.get("requestId")].concat();
@@ -119,13 +119,13 @@ fn check_responses(venue: &Venue) -> Result<usize, String> {
             by_number.entry(key).or_insert_with(Vec::new).push(name);
         }
     });
-    let reported = Told::all(&venue.events(0));
+    let reported = Output::all(&venue.events(0));
     for report in reported.iter().filter(|it| it.session <= TRADERS) {
         report.ends().into_iter().for_each(|name| *responses.entry(name).or_default() += 1);
     }
     // Numbers start again after each logon, so a reject is for one of several requests.
     let mut rejects = Vec::from_iter(reported.iter().filter(|it| it.kind() == "BusinessReject"));
-    let has_own_id = |it: &Told| matches!(it.get("refMsgType"), "D" | "F" | "G" | "q");
+    let has_own_id = |it: &Output| matches!(it.get("refMsgType"), "D" | "F" | "G" | "q");
     rejects.sort_by_key(|reject| !has_own_id(reject));
     for reject in rejects {
         if !matches!(reject.get("refMsgType"), "K" | "M") {
@@ -170,7 +170,7 @@ fn each_request_has_one_response_through_cuts_crashes_and_failovers() {
         let mut venue = play_with_faults(seed);
         requests += check_responses(&venue).unwrap_or_else(|it| panic!("seed {seed}: {it}"));
         check_exactly_once(&venue).unwrap_or_else(|it| panic!("seed {seed}: {it}"));
-        let output = Told::all(&venue.events(0));
+        let output = Output::all(&venue.events(0));
         let rejects = output.iter().filter(|it| it.kind() == "BusinessReject");
         rejects.for_each(|it| *causes.entry(it.get("reason").into()).or_default() += 1);
 

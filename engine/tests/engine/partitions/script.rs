@@ -1,4 +1,4 @@
-//! Random requests of routed sessions, and what their clients are told.
+//! Random requests of routed sessions, and what their clients are notified.
 
 use super::venue::{INSTRUMENTS, TRADERS, Venue};
 use crate::common::commands::{cancel, mass_quote, name, order, replace, slot_of};
@@ -177,14 +177,14 @@ pub(super) fn quote(head: CommandHead, id: u64, instruments: &[u32]) -> Vec<u8> 
 
 /// A report as text, followed by its details.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Told {
+pub(super) struct Output {
     pub(super) session: u32,
     pub(super) text: String,
     /// The status of one order.
     is_single: bool,
 }
 
-impl Told {
+impl Output {
     pub(super) fn all(events: &[Event]) -> Vec<Self> {
         let reports = events.windows(2).filter(|pair| pair[1].kind() == Some(EventKind::Report));
         let reported = |pair: &[Event]| {

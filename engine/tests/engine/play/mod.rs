@@ -1,7 +1,7 @@
 //! Plays scripts of orders: executes a line and returns its events in words.
 //!
 //! This file has the lines of clients. Next: `setup.rs` (`venue`, `client`), `terms.rs` (the words
-//! of an order), `operator.rs` (`instrument`, `operator: …`), `common/words.rs` (events as words).
+//! of an order), `operator.rs` (`instrument`, `operator: …`), `common/event_text.rs` (events as words).
 
 mod operator;
 mod setup;
@@ -13,7 +13,7 @@ use crate::common::commands::{
     cancel, conn, disconnected, head, list_entry, logon, mass_quote, name, order, order_list,
     replace,
 };
-use crate::common::words::{auction_words, book_words, decimal, mantissa, string, words};
+use crate::common::event_text::{auction_text, book_text, decimal, lines_of, mantissa, string};
 use crate::common::{Rig, instruments};
 use engine::Event;
 use engine::state::book::Kind;
@@ -57,7 +57,7 @@ impl Play {
         let mut play = Self { rig, reasons, instruments, clients, orders, names, feed };
         for client in 0..setup.clients.len() {
             let events = play.log_on(client, &[]);
-            assert_eq!(play.told(&events), ["logon hb=30"]);
+            assert_eq!(play.output(&events), ["logon hb=30"]);
         }
         play
     }
@@ -71,26 +71,26 @@ impl Play {
                 self.client_acts(client - 1, line)
             }
             None => {
-                let words: Vec<_> = line.split_whitespace().collect();
-                match words[0] {
+                let arguments: Vec<_> = line.split_whitespace().collect();
+                match arguments[0] {
                     "~" => {
-                        self.rig.now += ns(words[1]);
+                        self.rig.now += ns(arguments[1]);
                         Vec::new()
                     }
                     "days" => {
-                        let days = words[1].parse().unwrap();
+                        let days = arguments[1].parse().unwrap();
                         (0..days).flat_map(|_| self.next_day()).collect()
                     }
-                    "book" => return self.book(&words[1..]),
-                    "balance" => return vec![self.balance(words[1], words[2])],
-                    "instrument" => self.instrument(&words[1..]),
+                    "book" => return self.book(&arguments[1..]),
+                    "balance" => return vec![self.balance(arguments[1], arguments[2])],
+                    "instrument" => self.instrument(&arguments[1..]),
                     "tick" => self.rig.send(&j::Tick::ZERO),
                     _ => self.client_acts(0, line),
                 }
             }
         };
         assert!(self.rig.engine.risk().sums_to_zero(), "money came from nowhere");
-        self.told(&events)
+        self.output(&events)
     }
 
     fn next_day(&mut self) -> Vec<Event> {
@@ -103,9 +103,9 @@ impl Play {
             Some(line) => (CommandFlags::POSS_RESEND, line),
             None => (CommandFlags::EMPTY, line),
         };
-        let words: Vec<_> = line.split_whitespace().collect();
-        let rest = &words[1..];
-        match words[0] {
+        let arguments: Vec<_> = line.split_whitespace().collect();
+        let rest = &arguments[1..];
+        match arguments[0] {
             "logon" => self.log_on(client, rest),
             "logout" => {
                 let head = self.next_head(client, flags);
@@ -126,7 +126,9 @@ impl Play {
             "replace" => self.replace(client, flags, rest),
             "status" => self.status(client, flags, rest),
             "positions" | "balances" | "trades" | "watch-positions" | "watch-balances"
-            | "unwatch-positions" | "unwatch-balances" => self.ask_account(client, words[0], rest),
+            | "unwatch-positions" | "unwatch-balances" => {
+                self.ask_account(client, arguments[0], rest)
+            }
             "quote" => self.quote(client, rest),
             "unquote" => {
                 let instrument = rest.get(1).map_or(0, |symbol| self.instrument_of(symbol)).into();
@@ -144,15 +146,15 @@ impl Play {
     }
 
     /// The events in words, in their order. `session.rs` tests those about connections.
-    fn told(&mut self, events: &[Event]) -> Vec<String> {
-        let mut reports = words(events).into_iter().peekable();
+    fn output(&mut self, events: &[Event]) -> Vec<String> {
+        let mut reports = lines_of(events).into_iter().peekable();
         let mut reported = Vec::new();
         for event in events {
             self.remember(event);
             let feed = self.feed && event.get::<oe::ExecutionReportNew>().is_none();
             let name = |id: u64| self.names[&id].clone();
-            let book = if feed { book_words(event, name) } else { None };
-            let public = auction_words(event).or(book);
+            let book = if feed { book_text(event, name) } else { None };
+            let public = auction_text(event).or(book);
             reported
                 .extend(public.map(|printed| printed + &self.of_symbol(event.head.session.get())));
             reported.extend(
@@ -176,13 +178,13 @@ impl Play {
     }
 
     /// `cod keep dead=5s`
-    fn log_on(&mut self, client: usize, words: &[&str]) -> Vec<Event> {
+    fn log_on(&mut self, client: usize, arguments: &[&str]) -> Vec<Event> {
         self.clients[client].connection += 1;
         let mut logon = logon(self.next_head(client, CommandFlags::EMPTY), 30);
-        let flag = |word| if words.contains(&word) { Boolean::True } else { Boolean::False };
+        let flag = |word| if arguments.contains(&word) { Boolean::True } else { Boolean::False };
         logon.cancel_on_disconnect = flag("cod").into();
         logon.keep_on_logout = flag("keep").into();
-        let silence = words.iter().find_map(|word| word.strip_prefix("dead="));
+        let silence = arguments.iter().find_map(|word| word.strip_prefix("dead="));
         logon.dead_man_ms = silence.map_or(0, |time| (ns(time) / 1_000_000) as u32).into();
         self.rig.send(&logon)
     }
@@ -211,9 +213,9 @@ impl Play {
         let orders: Vec<_> = orders
             .split(" | ")
             .map(|order| {
-                let words: Vec<_> = order.split_whitespace().collect();
-                let side = if words[0] == "buy" { Side::Buy } else { Side::Sell };
-                self.order(head, side, &words[1..])
+                let arguments: Vec<_> = order.split_whitespace().collect();
+                let side = if arguments[0] == "buy" { Side::Buy } else { Side::Sell };
+                self.order(head, side, &arguments[1..])
             })
             .collect();
         let first = &orders[0];

@@ -20,7 +20,7 @@
 
 use super::Play;
 use super::terms::{ns, phase_of, time_of_day_ns};
-use crate::common::words::mantissa;
+use crate::common::event_text::mantissa;
 use engine::Event;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
@@ -31,12 +31,12 @@ use sbe_schemas::types::{
 
 impl Play {
     /// The line `instrument …`: changes the rules of an instrument, or defines a new one.
-    pub(crate) fn instrument(&mut self, words: &[&str]) -> Vec<Event> {
-        let at = self.instrument_of(words[0]) as usize;
+    pub(crate) fn instrument(&mut self, arguments: &[&str]) -> Vec<Event> {
+        let at = self.instrument_of(arguments[0]) as usize;
         let mut define = match at.checked_sub(1) {
             Some(at) => self.instruments[at],
             None => j::InstrumentDefine {
-                symbol: fill_text(words[0].as_bytes()).unwrap(),
+                symbol: fill_text(arguments[0].as_bytes()).unwrap(),
                 tick_size: decimal("0.01"),
                 lot_size: decimal("1"),
                 quantity_max: decimal("1000000"),
@@ -44,7 +44,7 @@ impl Play {
                 ..j::InstrumentDefine::ZERO
             },
         };
-        for word in &words[1..] {
+        for word in &arguments[1..] {
             let (key, value) = word.split_once('=').unwrap_or((word, ""));
             match key {
                 "tick" => define.tick_size = decimal(value),
@@ -67,44 +67,44 @@ impl Play {
 
     /// A line that begins with `operator: `, without these words.
     pub(crate) fn operate(&mut self, line: &str) -> Vec<Event> {
-        let words: Vec<_> = line.split_whitespace().collect();
-        match words[0] {
+        let arguments: Vec<_> = line.split_whitespace().collect();
+        match arguments[0] {
             "slices" => self.rig.send(&j::VenueDefine {
-                iceberg_slices_max: number(words[1]).into(),
+                iceberg_slices_max: number(arguments[1]).into(),
                 ..crate::common::venue()
             }),
-            "limits" => self.rig.send(&work_limits(&words[1..])),
+            "limits" => self.rig.send(&work_limits(&arguments[1..])),
             "phase" => self.rig.send(&j::PhaseSet {
                 head: CommandHead::ZERO,
-                instrument: self.filter(words[1]).into(),
-                phase: phase_of(words[2]).into(),
+                instrument: self.filter(arguments[1]).into(),
+                phase: phase_of(arguments[2]).into(),
             }),
             "reference" => self.rig.send(&j::ReferencePriceSet {
                 head: CommandHead::ZERO,
-                instrument: self.filter(words[1]).into(),
-                price: decimal(words[2]),
+                instrument: self.filter(arguments[1]).into(),
+                price: decimal(arguments[2]),
             }),
-            "schedule" => self.schedule(&words[1..]),
-            "firm" => self.limit_firm(&words[1..]),
-            "account" => self.limit_account(&words[1..]),
+            "schedule" => self.schedule(&arguments[1..]),
+            "firm" => self.limit_firm(&arguments[1..]),
+            "account" => self.limit_account(&arguments[1..]),
             "protect" => {
-                let session = self.rig.engine.sessions()[number(words[1]) as usize - 1].comp_id;
+                let session = self.rig.engine.sessions()[number(arguments[1]) as usize - 1].comp_id;
                 self.rig.send(&j::QuoteProtectionDefine {
                     comp_id: session,
-                    notional_max: decimal(words[2]),
-                    window_ms: ((ns(words[4]) / 1_000_000) as u32).into(),
+                    notional_max: decimal(arguments[2]),
+                    window_ms: ((ns(arguments[4]) / 1_000_000) as u32).into(),
                     ..j::QuoteProtectionDefine::ZERO
                 })
             }
-            "fees" => self.rig.send(&fees(&words[1..])),
-            "permit" => self.permit(&words[1..]),
-            "deposit" | "withdraw" => self.transfer(&words),
+            "fees" => self.rig.send(&fees(&arguments[1..])),
+            "permit" => self.permit(&arguments[1..]),
+            "deposit" | "withdraw" => self.transfer(&arguments),
             "bust" => self.rig.send(&j::TradeBust {
                 head: CommandHead::ZERO,
-                trade_id: words[1].parse::<u64>().unwrap().into(),
+                trade_id: arguments[1].parse::<u64>().unwrap().into(),
             }),
             "cancel" | "block" | "kill" | "unblock" => {
-                let mut action = self.mass_action(&words);
+                let mut action = self.mass_action(&arguments);
                 if action.scope == MassActionScope::Account.into() && action.firm.get() == 0 {
                     action.firm = self.firm_of(&action.account).into();
                 }
@@ -123,30 +123,30 @@ impl Play {
         }
     }
 
-    fn schedule(&mut self, words: &[&str]) -> Vec<Event> {
+    fn schedule(&mut self, arguments: &[&str]) -> Vec<Event> {
         let mut line =
-            j::ScheduleDefine { line: number(words[0]).into(), ..j::ScheduleDefine::ZERO };
-        let mut words = words.to_vec();
-        let today = if words[1] == "once" {
-            words.remove(1);
+            j::ScheduleDefine { line: number(arguments[0]).into(), ..j::ScheduleDefine::ZERO };
+        let mut arguments = arguments.to_vec();
+        let today = if arguments[1] == "once" {
+            arguments.remove(1);
             self.rig.now / ns("24h") * ns("24h")
         } else {
             0
         };
-        if words[1] == "at" {
-            line.time_ns = (today + time_of_day_ns(words[2])).into();
-            line.phase = phase_of(words[3]).into();
+        if arguments[1] == "at" {
+            line.time_ns = (today + time_of_day_ns(arguments[2])).into();
+            line.phase = phase_of(arguments[3]).into();
             line.active = Boolean::True.into();
-            line.instrument = words.get(5).map_or(0, |symbol| self.filter(symbol)).into();
+            line.instrument = arguments.get(5).map_or(0, |symbol| self.filter(symbol)).into();
         } else {
-            assert_eq!(words[1], "out");
+            assert_eq!(arguments[1], "out");
         }
         self.rig.send(&line)
     }
 
-    fn limit_firm(&mut self, words: &[&str]) -> Vec<Event> {
-        let mut define = j::FirmDefine { firm: number(words[0]).into(), ..j::FirmDefine::ZERO };
-        for word in &words[1..] {
+    fn limit_firm(&mut self, arguments: &[&str]) -> Vec<Event> {
+        let mut define = j::FirmDefine { firm: number(arguments[0]).into(), ..j::FirmDefine::ZERO };
+        for word in &arguments[1..] {
             match word.split_once('=').unwrap_or((word, "")) {
                 ("orders", max) => define.open_orders_max = number(max).into(),
                 ("notional", max) => define.open_notional_max = decimal(max),
@@ -158,10 +158,10 @@ impl Play {
     }
 
     /// Everything that the line does not forbid is permitted.
-    fn permit(&mut self, words: &[&str]) -> Vec<Event> {
+    fn permit(&mut self, arguments: &[&str]) -> Vec<Event> {
         let mut define =
             j::PermissionsDefine { all_instruments: Boolean::True.into(), ..Message::ZERO };
-        for word in words {
+        for word in arguments {
             match word.split_once('=').unwrap() {
                 ("session", at) => {
                     let session = self.rig.engine.sessions().get(number(at) as usize - 1);
@@ -184,10 +184,10 @@ impl Play {
         self.rig.send(&define)
     }
 
-    fn limit_account(&mut self, words: &[&str]) -> Vec<Event> {
-        let (firm, account) = self.account(words[0]);
+    fn limit_account(&mut self, arguments: &[&str]) -> Vec<Event> {
+        let (firm, account) = self.account(arguments[0]);
         let mut define = j::AccountDefine { account, firm: firm.into(), ..j::AccountDefine::ZERO };
-        for word in &words[1..] {
+        for word in &arguments[1..] {
             match word.split_once('=').unwrap_or((word, "")) {
                 ("orders", max) => define.open_orders_max = number(max).into(),
                 ("notional", max) => define.open_notional_max = decimal(max),
@@ -200,15 +200,15 @@ impl Play {
     }
 
     /// `deposit 100 USD to 7/MAIN`
-    fn transfer(&mut self, words: &[&str]) -> Vec<Event> {
-        let sign = if words[0] == "deposit" { 1 } else { -1 };
-        let (firm, account) = self.account(words[4]);
+    fn transfer(&mut self, arguments: &[&str]) -> Vec<Event> {
+        let sign = if arguments[0] == "deposit" { 1 } else { -1 };
+        let (firm, account) = self.account(arguments[4]);
         self.rig.send(&j::Transfer {
             head: CommandHead::ZERO,
             account,
             firm: firm.into(),
-            asset: fill_text(words[2].as_bytes()).unwrap(),
-            amount: Decimal8::new(sign * mantissa(words[1])),
+            asset: fill_text(arguments[2].as_bytes()).unwrap(),
+            amount: Decimal8::new(sign * mantissa(arguments[1])),
             ..j::Transfer::ZERO
         })
     }
@@ -227,9 +227,9 @@ impl Play {
     }
 
     /// `cancel firm=7 of BTC buys`, without a sender.
-    pub(crate) fn mass_action(&self, words: &[&str]) -> j::MassAction {
+    pub(crate) fn mass_action(&self, arguments: &[&str]) -> j::MassAction {
         let mut action = j::MassAction {
-            action: match words[0] {
+            action: match arguments[0] {
                 "cancel" => MassActionType::Cancel,
                 "block" => MassActionType::Block,
                 "kill" => MassActionType::Kill,
@@ -239,8 +239,8 @@ impl Play {
             .into(),
             ..j::MassAction::ZERO
         };
-        let mut words = words[1..].iter();
-        while let Some(word) = words.next() {
+        let mut arguments = arguments[1..].iter();
+        while let Some(word) = arguments.next() {
             let (key, value) = word.split_once('=').unwrap_or((word, "0"));
             let mut scope = |scope: MassActionScope, target: u32| {
                 (action.scope, action.target) = (scope.into(), target.into());
@@ -256,7 +256,7 @@ impl Play {
                     action.firm = number(firm).into();
                     action.account = fill_text(name.as_bytes()).unwrap();
                 }
-                "of" => action.instrument = self.filter(words.next().unwrap()).into(),
+                "of" => action.instrument = self.filter(arguments.next().unwrap()).into(),
                 "buys" => action.side = Side::Buy.code(),
                 "sells" => action.side = Side::Sell.code(),
                 _ => panic!("{word}"),
@@ -266,9 +266,9 @@ impl Play {
     }
 }
 
-fn work_limits(words: &[&str]) -> j::VenueDefine {
+fn work_limits(arguments: &[&str]) -> j::VenueDefine {
     let mut define = crate::common::venue();
-    for (key, value) in words.iter().map(|word| word.split_once('=').unwrap()) {
+    for (key, value) in arguments.iter().map(|word| word.split_once('=').unwrap()) {
         let limit = match key {
             "fills" => &mut define.fills_max,
             "trailing" => &mut define.trailing_stops_max,
@@ -337,9 +337,9 @@ fn term_of(word: &str) -> OrderTerms {
     }
 }
 
-fn fees(words: &[&str]) -> j::FeesDefine {
+fn fees(arguments: &[&str]) -> j::FeesDefine {
     let mut define = j::FeesDefine::ZERO;
-    for word in words {
+    for word in arguments {
         match word.split_once('=').unwrap() {
             ("tier", tier) => define.tier = number(tier).into(),
             ("volume", volume) => define.volume_min = decimal(volume),

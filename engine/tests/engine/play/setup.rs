@@ -48,10 +48,10 @@ impl Setup {
     }
 
     /// The words after `client`.
-    pub(crate) fn client(&mut self, words: &str) {
-        let (number, words) = words.trim().split_once(' ').unwrap();
+    pub(crate) fn client(&mut self, arguments: &str) {
+        let (number, arguments) = arguments.trim().split_once(' ').unwrap();
         let client = &mut self.clients[number.parse::<usize>().unwrap() - 1];
-        words.split_whitespace().for_each(|word| set(client, word));
+        arguments.split_whitespace().for_each(|word| set(client, word));
     }
 }
 

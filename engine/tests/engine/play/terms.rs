@@ -1,7 +1,7 @@
 //! The words of an order after its name and quantity, and words for times and names.
 
 use crate::common::NS_PER_S;
-use crate::common::words::mantissa;
+use crate::common::event_text::mantissa;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::{
     Boolean, Conditions, Decimal8Null, OrdType, Phase, SelfTrade, Side, TimeInForce,
@@ -29,7 +29,7 @@ pub(crate) struct Terms<'a> {
 impl<'a> Terms<'a> {
     /// An order with `stop=` and no word for its type is a stop, or a stop-limit if it has a price;
     /// with `touched=` an if-touched order.
-    pub(crate) fn of(words: &[&'a str]) -> Self {
+    pub(crate) fn of(arguments: &[&'a str]) -> Self {
         let mut terms = Self {
             symbol: "ACME",
             ord_type: OrdType::Limit,
@@ -46,11 +46,11 @@ impl<'a> Terms<'a> {
             unsupported: Boolean::False,
         };
         let (mut ord_type, mut touched) = (None, false);
-        let mut words = words.iter();
-        while let Some(word) = words.next() {
+        let mut arguments = arguments.iter();
+        while let Some(word) = arguments.next() {
             match *word {
-                "@" => terms.price = some(words.next().unwrap()),
-                "of" => terms.symbol = words.next().unwrap(),
+                "@" => terms.price = some(arguments.next().unwrap()),
+                "of" => terms.symbol = arguments.next().unwrap(),
                 "unsupported" => terms.unsupported = Boolean::True,
                 word if word.starts_with("touched=") => {
                     (terms.stop_px, touched) = (some(&word["touched=".len()..]), true);
@@ -156,7 +156,7 @@ pub(crate) fn self_trade_of(word: &str) -> SelfTrade {
 
 pub(crate) fn phase_of(word: &str) -> Phase {
     let known =
-        Phase::ALL.into_iter().find(|phase| crate::common::words::phase_word(*phase) == word);
+        Phase::ALL.into_iter().find(|phase| crate::common::event_text::phase_word(*phase) == word);
     known.unwrap_or_else(|| panic!("{word}"))
 }
 

@@ -72,8 +72,8 @@ pub fn operation(arguments: &[&str]) -> anyhow::Result<Operation> {
     }))
 }
 
-fn query(words: &[&str]) -> anyhow::Result<Option<Query>> {
-    Ok(Some(match words {
+fn query(arguments: &[&str]) -> anyhow::Result<Option<Query>> {
+    Ok(Some(match arguments {
         ["get", "ledger", reference] => Query::Ledger((*reference).into()),
         ["get", "request", id] => Query::Request((*id).into()),
         ["get", rest @ ..] => Query::Get(only_key(rest)?),
@@ -136,8 +136,8 @@ pub fn later_command(line: &str) -> Option<anyhow::Result<AdminCommand>> {
     })
 }
 
-fn mass_action(action: Action, words: &[&str]) -> anyhow::Result<MassAction> {
-    let (scope, target, mut filter) = match words {
+fn mass_action(action: Action, arguments: &[&str]) -> anyhow::Result<MassAction> {
+    let (scope, target, mut filter) = match arguments {
         ["everyone", filter @ ..] => (Scope::Everyone, None, filter),
         [scope @ ("session" | "user" | "firm" | "account"), target, filter @ ..] => {
             (choice(scope, "scope")?, Some((*target).into()), filter)
@@ -164,11 +164,11 @@ fn mass_action(action: Action, words: &[&str]) -> anyhow::Result<MassAction> {
     }
 }
 
-fn ledger(verb: &str, words: &[&str]) -> anyhow::Result<LedgerEntry> {
+fn ledger(verb: &str, arguments: &[&str]) -> anyhow::Result<LedgerEntry> {
     let usage = format!(
         "write: {verb} KIND AMOUNT ASSET reference=TEXT [from=FIRM/NAME] [to=FIRM/NAME] [hold=TEXT]"
     );
-    let [kind, amount, asset, rest @ ..] = words else { bail!(usage) };
+    let [kind, amount, asset, rest @ ..] = arguments else { bail!(usage) };
     let [reference, from, to, hold] =
         options(rest, ["reference", "from", "to", "hold"])?.map(|word| word.map(str::to_owned));
     let (kind, reference) = (choice(kind, "kind of ledger entry")?, reference.context(usage)?);
@@ -183,8 +183,8 @@ fn ledger(verb: &str, words: &[&str]) -> anyhow::Result<LedgerEntry> {
     })
 }
 
-fn names_partition(words: &[&str]) -> bool {
-    let mut names = words.iter().filter_map(|word| Some(word.split_once('=')?.0));
+fn names_partition(arguments: &[&str]) -> bool {
+    let mut names = arguments.iter().filter_map(|word| Some(word.split_once('=')?.0));
     names.any(|name| name.ends_with("partition"))
 }
 
@@ -205,8 +205,8 @@ fn transfer(arguments: &[&str]) -> anyhow::Result<PartitionTransfer> {
     })
 }
 
-fn position(words: &[&str]) -> anyhow::Result<SetPosition> {
-    let (symbol, account, quantity) = match *words {
+fn position(arguments: &[&str]) -> anyhow::Result<SetPosition> {
+    let (symbol, account, quantity) = match *arguments {
         ["settle", symbol] => (symbol, None, None),
         ["settle", symbol, account] => (symbol, Some(account), None),
         ["adjust", symbol, account, quantity] => (symbol, Some(account), Some(quantity)),
@@ -234,13 +234,13 @@ pub fn kind(name: &str) -> anyhow::Result<Kind> {
 }
 
 /// `KIND ID`, and the words after them.
-fn key<'a, 'w>(words: &'a [&'w str]) -> anyhow::Result<(Key, &'a [&'w str])> {
-    let kind = kind(words.first().unwrap_or(&""))?;
+fn key<'a, 'w>(arguments: &'a [&'w str]) -> anyhow::Result<(Key, &'a [&'w str])> {
+    let kind = kind(arguments.first().unwrap_or(&""))?;
     let names = kind.id_fields();
     let is_field = |word: &str| {
         word.split_once('=').is_some_and(|(name, _)| kind.properties().contains_key(name))
     };
-    match &words[1..] {
+    match &arguments[1..] {
         rest if kind.is_singleton() => Ok((Key::new(kind, ""), rest)),
         [id, rest @ ..] if id.split('/').count() >= names.len() && !is_field(id) => {
             Ok((Key::new(kind, id), rest))
@@ -256,9 +256,9 @@ fn only_key(arguments: &[&str]) -> anyhow::Result<Key> {
 }
 
 /// `FIELD=VALUE` words. An empty value restores the default.
-pub(crate) fn fields(kind: Kind, words: &[impl AsRef<str>]) -> anyhow::Result<Fields> {
+pub(crate) fn fields(kind: Kind, arguments: &[impl AsRef<str>]) -> anyhow::Result<Fields> {
     let (properties, mut fields) = (kind.properties(), Fields::new());
-    for word in words {
+    for word in arguments {
         let (name, text) = word
             .as_ref()
             .split_once('=')
@@ -302,11 +302,11 @@ pub fn json_of(value: toml::Value) -> Value {
 
 /// The values of `NAME=VALUE` words, in the order of `names`.
 fn options<'w, const N: usize>(
-    words: &[&'w str],
+    arguments: &[&'w str],
     names: [&str; N],
 ) -> anyhow::Result<[Option<&'w str>; N]> {
     let mut values = [None; N];
-    for word in words {
+    for word in arguments {
         let find = |(name, value): (&str, _)| {
             Some((names.iter().position(|known| *known == name.replace('-', "_"))?, value))
         };
@@ -323,8 +323,8 @@ fn options<'w, const N: usize>(
 ///
 /// # Errors
 /// Another word.
-pub fn paging(words: &[&str]) -> anyhow::Result<Paging> {
-    let [after, limit] = options(words, ["after", "limit"])?;
+pub fn paging(arguments: &[&str]) -> anyhow::Result<Paging> {
+    let [after, limit] = options(arguments, ["after", "limit"])?;
     Ok(Paging { after: after.map(str::to_owned), limit: limit.map(number).transpose()? })
 }
 

@@ -77,7 +77,7 @@ pub struct Host {
     /// Time without a commit after which clients are not read.
     #[serde(default = "stall_ms")]
     pub stall_ms: u64,
-    /// Address that answers HTTP requests with 200 while clients may log on, otherwise with 503;
+    /// Address that responds to HTTP requests with 200 while clients may log on, otherwise with 503;
     /// absent: none.
     pub ready: Option<SocketAddr>,
     /// Record how long requests take in each part of the venue.

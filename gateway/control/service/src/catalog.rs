@@ -64,7 +64,7 @@ impl Fixed {
     pub(crate) fn merge_header(&self, file: &HostFile) -> Header {
         let arguments = Fields::from_iter([("digest".into(), file.digest.clone().into())]);
         let (id, author) = (self.host.random_id(), author("file", self.name()));
-        Header::new(&id, &author, ("merge-file".into(), arguments), &())
+        Header::new(&id, &author, "merge-file".into(), arguments, &())
             .expect("id and author are valid")
     }
 }

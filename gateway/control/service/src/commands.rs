@@ -54,7 +54,8 @@ impl Header {
     pub(crate) fn new(
         id: &str,
         author: &str,
-        (name, mut arguments): (String, Fields),
+        name: String,
+        mut arguments: Fields,
         content: &impl Serialize,
     ) -> Handled<Self> {
         let invalid = |error| Response::rejected(AdminResult::Invalid, error);
@@ -94,7 +95,8 @@ impl Core {
             let mut command = original.command().expect("it is a command").clone();
             let id = &original.request.id;
             let problems = Protector::protect(&mut command, fixed.secrets_key.as_ref(), id);
-            let header = Header::new(id, &author, command.description(), &command.content())?;
+            let (name, arguments) = command.description();
+            let header = Header::new(id, &author, name, arguments, &command.content())?;
             Ok((header, command, problems))
         };
         let may_hash_passwords = match command {
@@ -149,7 +151,7 @@ impl Core {
         let header = move || {
             let (name, mut arguments) = original.command().expect("it is a command").description();
             bounds::bound_arguments(&mut arguments, FORBIDDEN_BYTES_MAX);
-            Header::new(&id, &author, (name, arguments), &())
+            Header::new(&id, &author, name, arguments, &())
         };
         let header = self.io.work_if(parsed.is_large, header).await?;
         self.log(header, vec![rejection(AdminResult::Forbidden, Vec::new(), unlogged)]).await?;

@@ -1,4 +1,4 @@
-//! What the service asks of the process around it.
+//! What the service needs from the process around it.
 
 use acceptors::back_pressure::Health;
 use acceptors::order_entry::stage_times::StageReader;

@@ -246,7 +246,7 @@ impl Io {
         Some(*value?.downcast().expect("a job and its caller agree on the type"))
     }
 
-    /// Runs `submit`, and waits for the engine's answer with this ticket.
+    /// Runs `submit`, and waits for the engine's response with this ticket.
     pub(crate) async fn await_response<E>(
         &self,
         ticket: u32,

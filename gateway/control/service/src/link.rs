@@ -71,7 +71,7 @@ impl Link {
     /// Also returns the ends of the partition and of the gateway.
     pub fn new() -> (Self, AdminInputs, rtrb::Producer<OperatorResponse>) {
         let (inputs, of_partition) = rtrb::RingBuffer::new(RESPONSES_MAX);
-        // The reconciler and requests that have timed out have answers, too.
+        // The reconciler and requests that have timed out have responses, too.
         let (of_gateway, responses) = rtrb::RingBuffer::new(2 * RESPONSES_MAX);
         (Self { inputs, responses }, AdminInputs(of_partition), of_gateway)
     }

@@ -1,4 +1,4 @@
-//! Answers queries on the leader. Each sees every command that was confirmed before it began.
+//! Responds to queries on the leader. Each sees every command that was confirmed before it began.
 
 use super::{Catalog, Core, Handled, bounds};
 use crate::operator::show;
@@ -152,9 +152,8 @@ pub(super) fn limit_of(paging: &Paging, default: usize, max: usize) -> Handled<u
     })
 }
 
-pub(super) fn state_table(command_line: &str) -> Handled<StateTable> {
-    Ok(StateTable::parse(command_line)
-        .map_err(|error| Response::rejected(AdminResult::Invalid, error))?)
+pub(super) fn state_table(name: &str) -> Handled<StateTable> {
+    Ok(StateTable::parse(name).map_err(|error| Response::rejected(AdminResult::Invalid, error))?)
 }
 
 pub(super) fn cursor(paging: &Paging) -> Handled<show::Cursor> {

@@ -102,7 +102,7 @@ impl Core {
     /// Logs the end of commands whose time is over, so that the audit trail has it. `false`: none was.
     async fn expire_approvals(&self) -> Handled<bool> {
         let (id, author) = (self.fixed.host.random_id(), author("venue", self.fixed.name()));
-        let header = Header::new(&id, &author, ("expire".into(), Fields::new()), &())?;
+        let header = Header::new(&id, &author, "expire".into(), Fields::new(), &())?;
         let mut step = admin_request::Change::default();
         step.push(&j::ApprovalsExpire::ZERO);
         let seq = self.log(header, vec![step]).await?.sequence.unwrap_or(0);
@@ -188,7 +188,7 @@ impl Core {
         }
         let name = if kind == Kind::Session { "reload-secrets" } else { "add-instruments" };
         let (id, content) = (request.id.clone(), Arc::clone(&tables));
-        let header = move || Header::new(&id, &author, (name.into(), Fields::new()), &content.1);
+        let header = move || Header::new(&id, &author, name.into(), Fields::new(), &content.1);
         let header = self.io.work(header).await?;
         let draft = move |Catalog { store, .. }: &Catalog, engine: &Engine| {
             let baseline = HostFile::new(store.baseline.clone().into_iter().collect());

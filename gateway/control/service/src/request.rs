@@ -96,11 +96,11 @@ pub(crate) enum Message<F> {
     /// From a web gateway.
     Request(AdminRequest),
     Forwarded(F),
-    /// Asks for a [`Report`](crate::peers::Report).
+    /// Requests a [`Report`](crate::peers::Report).
     Report,
-    /// Asks for a [`HostDrift`](admin::response::HostDrift).
+    /// Requests a [`HostDrift`](admin::response::HostDrift).
     Drift,
-    /// Asks for the [`Follower`](admin::inspect::Follower)s of the host's log stream.
+    /// Requests the [`Follower`](admin::inspect::Follower)s of the host's log stream.
     Followers,
     /// From a further partition to partition 1.
     Poll(Poll),
@@ -186,22 +186,23 @@ impl Parsed {
 
 impl Line {
     fn parse(text: &str) -> Self {
-        let words: Vec<&str> = text.split_whitespace().collect();
-        match &words[..] {
+        let arguments: Vec<&str> = text.split_whitespace().collect();
+        match &arguments[..] {
             ["status"] => Self::Status,
             ["timings"] => Self::Timings,
             ["log-level", level] => Self::LogLevel((*level).into()),
             ["consumers"] => Self::Consumers,
             ["consumers", "remove", name] => Self::RemoveConsumer((*name).into()),
             ["consumers", ..] => Self::InvalidConsumers,
-            ["cluster", words @ ..] => Self::Cluster(ClusterCommand::parse(words)),
+            ["cluster", arguments @ ..] => Self::Cluster(ClusterCommand::parse(arguments)),
             ["reload-secrets"] => Self::Reload(Kind::Session),
             ["add-instruments"] => Self::Reload(Kind::Instrument),
-            ["show", words @ ..] => {
+            ["show", arguments @ ..] => {
                 let is_option =
                     |word: &&str| word.starts_with("after=") || word.starts_with("limit=");
-                let (options, words): (Vec<_>, Vec<_>) = words.iter().copied().partition(is_option);
-                match (paging(&options), StateTable::parse(&words.join(" "))) {
+                let (options, arguments): (Vec<_>, Vec<_>) =
+                    arguments.iter().copied().partition(is_option);
+                match (paging(&options), StateTable::parse(&arguments.join(" "))) {
                     (Ok(paging), Ok(table)) => Self::Show(table, paging),
                     (Err(error), _) => Self::invalid(error),
                     (_, Err(error)) => Self::Invalid(error),

@@ -58,8 +58,8 @@ impl Core {
                 };
                 self.read_store(page).await?
             }
-            Subject::State(words) => {
-                let (of, first) = (state_table(&words)?, cursor(&paging)?);
+            Subject::State(name) => {
+                let (of, first) = (state_table(&name)?, cursor(&paging)?);
                 let table = self.read(move |engine| {
                     matching_rows(|rows| show::table(&of, engine, first, rows), &needle, limit)
                 });

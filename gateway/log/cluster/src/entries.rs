@@ -65,17 +65,18 @@ pub(super) struct Entries {
 impl Entries {
     /// Keeps `kept_bytes` of batches for slow hosts. Who is further behind reads the log stream.
     pub(super) fn new(
-        before: (u64, Tail),
+        before: u64,
+        tail: Tail,
         kept_bytes: usize,
         segment_bytes: u64,
         hard_state: HardState,
         members: Vec<Member>,
     ) -> Self {
-        let (slots, applied) = (VecDeque::new(), before.0);
+        let (slots, applied) = (VecDeque::new(), before);
         let (bytes, chunks) =
             (0, Chunks::new(kept_bytes.clamp(BATCH_ENCODED_MAX, CHUNK_BYTES_MAX)));
         Self {
-            before,
+            before: (before, tail),
             slots,
             chunks,
             bytes,
@@ -264,7 +265,7 @@ impl Storage for Entries {
         Ok(self.last())
     }
 
-    /// Tells a host that is far behind from where on it can go on: it reads what is missing from
+    /// Notifies a host that is far behind from where on it can go on: it reads what is missing from
     /// the log stream. So the snapshot has no data.
     fn snapshot(&self, _: u64, _: u64) -> raft::Result<Snapshot> {
         let mut snapshot = Snapshot::default();

@@ -1,6 +1,6 @@
 //! Tracks the batch that an engine is applying, so that a crash or a hang names its sequence.
 //!
-//! Programs abort on a panic, so the panic hook cannot ask the engine. The operator passes the
+//! Programs abort on a panic, so the panic hook cannot query the engine. The operator passes the
 //! sequence to `portcullis journal truncate`. Next: `truncation/mod.rs`.
 
 use engine::log::BatchRef;

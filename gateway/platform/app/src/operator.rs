@@ -29,6 +29,6 @@ pub fn request(data: &Path, command: &str) -> anyhow::Result<serde_json::Value> 
         )
     })?;
     stream.write_line(command)?;
-    let line = stream.read_all(RESPONSE_BYTES_MAX).context("no answer from the venue")?;
-    serde_json::from_str(&line).context("the answer of the venue is not JSON")
+    let line = stream.read_all(RESPONSE_BYTES_MAX).context("no response from the venue")?;
+    serde_json::from_str(&line).context("the venue's response is not JSON")
 }

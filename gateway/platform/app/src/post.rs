@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 use sys::internal::with_slack;
 
-/// Longest time for one request and its answer.
+/// Longest time for one request and its response.
 const TIMEOUT: Duration = Duration::from_secs(2);
 
 /// An address that takes JSON.
@@ -21,10 +21,10 @@ impl HttpPost {
         Self { agent: settings.build().new_agent(), url }
     }
 
-    /// Sends `json` and waits for the answer.
+    /// Sends `json` and waits for the response.
     ///
     /// # Errors
-    /// Nobody answers, or with a status that is no success.
+    /// Nobody responds, or with a status that is no success.
     pub fn send(&self, json: &str) -> Result<(), String> {
         let request = self.agent.post(&self.url).header("Content-Type", "application/json");
         request.send(json).map(|_| ()).map_err(|error| error.to_string())

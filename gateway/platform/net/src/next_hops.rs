@@ -1,4 +1,4 @@
-//! Asks the kernel's route and neighbour tables where it would send a packet. Source: rtnetlink(7).
+//! Queries the kernel's route and neighbour tables where it would send a packet. Source: rtnetlink(7).
 
 use std::io;
 use std::net::Ipv4Addr;
@@ -25,11 +25,11 @@ pub(crate) struct Hop {
 #[derive(Default)]
 pub(crate) struct Neighbour {
     pub(crate) mac: Option<Mac>,
-    /// It is confirmed or configured, or the kernel is asking for it.
+    /// It is confirmed or configured, or the kernel is requesting it.
     pub(crate) is_maintained: bool,
 }
 
-/// Answers for the network namespace in which it was opened.
+/// Responses for the network namespace in which it was opened.
 pub(crate) struct NextHops(OwnedFd);
 
 pub(crate) fn netlink_socket() -> io::Result<OwnedFd> {

@@ -41,7 +41,7 @@ pub fn user_id() -> u32 {
     rustix::process::getuid().as_raw()
 }
 
-/// Memory that this process occupies; 0: the kernel does not tell.
+/// Memory that this process occupies; 0: the kernel does not report it.
 pub fn resident_bytes() -> u64 {
     let pages = std::fs::read_to_string("/proc/self/statm").ok();
     let pages = pages.and_then(|pages| pages.split(' ').nth(1)?.parse::<u64>().ok());
@@ -80,7 +80,7 @@ pub fn start_again() -> ! {
     panic!("cannot start again: {error}")
 }
 
-/// Names the time since this machine was started; empty if the kernel does not tell.
+/// Names the time since this machine was started; empty if the kernel does not report it.
 pub fn boot() -> String {
     let id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id");
     id.unwrap_or_default().trim().to_owned()

@@ -24,6 +24,7 @@ pub mod local;
 pub mod memory;
 mod populate;
 pub mod preload;
+mod split_mix;
 pub mod tcp;
 pub mod teardown;
 pub mod threads;
@@ -38,6 +39,7 @@ pub use threads::doorbell::{Doorbell, Sleeper};
 pub mod internal {
     pub use crate::bounded_read::read_at_most;
     pub use crate::interrupts::uninterrupted;
+    pub use crate::split_mix::{SPLIT_MIX_STEP, split_mix};
     pub use crate::tcp::proxy_header::ProxyHeader;
     pub use crate::timeouts::{timeout_slack, with_slack, with_slack_ns};
 

@@ -84,7 +84,7 @@ impl LocalStream {
         let mut text = String::new();
         let read = (&self.0).take(bytes_max + 1).read_to_string(&mut text)?;
         if read as u64 > bytes_max {
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "the answer is too long"));
+            return Err(io::Error::new(io::ErrorKind::InvalidData, "the response is too long"));
         }
         Ok(text)
     }

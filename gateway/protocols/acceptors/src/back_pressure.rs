@@ -2,7 +2,7 @@
 //!
 //! Low disk space: new orders and replaces are rejected; cancels and everything else continue.
 //! Stalled journal: the gateway stops reading, so TCP pushes back on the clients and no
-//! order waits in the venue for a late answer.
+//! order waits in the venue for a late response.
 //! Stepped clock, queues and turns of the threads: only reported.
 
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
@@ -128,7 +128,7 @@ pub struct StallWatch {
     committed_seq: u64,
     /// Since when commands wait and none was committed.
     since: Option<u64>,
-    /// When [`Health`] is next told that this thread turns.
+    /// When [`Health`] is next notified that this thread turns.
     next_liveness_ns: u64,
 }
 

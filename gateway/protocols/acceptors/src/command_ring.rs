@@ -106,7 +106,7 @@ pub struct EventSender {
 
 impl EventSender {
     /// `gateways`: those that run, and sleep, on other threads. The first one also gets what is for
-    /// nobody in particular, because the feed and the operator's answers are on its thread.
+    /// nobody in particular, because the feed and the operator's responses are on its thread.
     pub fn new(ring: EventWriter<Event>, gateways: Vec<Doorbell>) -> Self {
         Self { ring, gateways, addressed: 0 }
     }

@@ -224,7 +224,7 @@ impl Peer {
     fn report_queue(&self) {
         let queue = format!("link to partition {}: the queue", self.number);
         match self.queue_halves {
-            0 => tracing::info!("{queue} is short again"),
+            0 => tracing::info!("{queue} has drained"),
             1 => tracing::warn!("{queue} is half full; new orders that need it are rejected"),
             _ => tracing::warn!("{queue} has reached its limit, limits.link_queue_mib"),
         }

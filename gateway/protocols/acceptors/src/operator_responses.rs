@@ -1,11 +1,11 @@
-//! Answers of the engine to operator commands. They pass through the order entry gateway.
+//! Responses of the engine to operator commands. They pass through the order entry gateway.
 
 use sbe_schemas::types::AdminResult;
 
 /// Gateway number of operator commands. No gateway has it.
 pub const OPERATOR: u16 = u16::MAX;
 
-/// Answers that may wait.
+/// Responses that may wait.
 pub const RESPONSES_MAX: usize = 64;
 
 /// Result of a command.

@@ -5,7 +5,7 @@
 //! drops when it is full (`tap.rs`), keeps the newest (`replay/recent_packets.rs`), and reads older
 //! ones from the history files, never from the engine (`replay/source.rs`). `replay/udp.rs` answers
 //! requests with a few packets; `replay/tcp/mod.rs` replays up to a whole day and continues live.
-//! `replay/control.rs` defines requests and answers, `replay/rate_limit.rs` the limits per peer,
+//! `replay/control.rs` defines requests and responses, `replay/rate_limit.rs` the limits per peer,
 //! `replay/service.rs` the thread's turn. `channels.rs` sends the packets, `unicast.rs` sends them
 //! to single addresses, and `gateway/src/cli/relay.rs` forwards a feed from another process. Wire
 //! format: docs/wire/feed-replay.md.

@@ -16,7 +16,7 @@ const SECONDS_MAX: u16 = 60;
 /// A token is valid for at least this time, and for at most twice as long.
 const TOKEN_NS: u64 = 64 * NS_PER_S;
 
-/// Socket for requests and answers.
+/// Socket for requests and responses.
 pub trait Datagrams {
     /// The next datagram; `None`: none has arrived.
     fn receive(&mut self, buffer: &mut [u8]) -> Option<(usize, SocketAddr)>;
@@ -81,7 +81,7 @@ impl Fanout {
         self.leased.retain(|(_, until)| *until > now);
     }
 
-    /// Answers a lease request of `peer`. `next` is the sequence of the next message.
+    /// Responds to a lease request of `peer`. `next` is the sequence of the next message.
     pub fn lease(
         &mut self,
         request: &md::LeaseRequest,

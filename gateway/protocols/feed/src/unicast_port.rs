@@ -8,7 +8,7 @@ use net::multicast::xdp_unicast::XdpUnicast;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, SocketAddrV4};
 
-/// Requests and their answers always use the socket.
+/// Requests and their responses always use the socket.
 pub struct UnicastPort {
     socket: UnicastSocket,
     address: SocketAddr,

@@ -18,7 +18,7 @@ pub(crate) struct Claims {
 }
 
 impl Claims {
-    /// `is_own_user` is asked only if there is no token.
+    /// `is_own_user` is called only if there is no token.
     pub(crate) fn check(&self, token: &str, is_own_user: impl Fn() -> bool) -> anyhow::Result<()> {
         ensure!(!self.has_origin, "requests from web pages are not accepted");
         if let Some(authorization) = &self.authorization {

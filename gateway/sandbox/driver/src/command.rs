@@ -5,10 +5,10 @@ use crate::driver::Sandbox;
 use crate::options::{DEFAULT_SEED, Options, Service};
 use crate::{access, directory, http};
 use anyhow::{Context, ensure};
+use app::internal::http::Listener;
 use serde_json::json;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use std::io::{IsTerminal, Write};
-use std::net::TcpListener;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -68,11 +68,11 @@ fn serve(options: Options, token: Option<String>) -> anyhow::Result<ExitCode> {
     }
     let (stop, address) = (stop_on_signals()?, options.address(Service::Control));
     let listener =
-        TcpListener::bind(address).with_context(|| format!("cannot listen on {address}"))?;
-    let address = listener.local_addr()?;
+        Listener::open(address).with_context(|| format!("cannot listen on {address}"))?;
+    let address = listener.address;
     let mut sandbox = Sandbox::start(options, Some(address))?;
     let token = token.unwrap_or_else(admin::secrets::random_id);
-    let requests = http::serve(listener, token.clone(), sandbox.proxy.waker()?);
+    let (server, requests) = http::serve(listener, token.clone(), sandbox.proxy.waker()?)?;
     sandbox.directory.announce(address)?;
     let mut ready = sandbox.addresses();
     ready["control"] = json!(format!("http://{address}"));
@@ -82,13 +82,13 @@ fn serve(options: Options, token: Option<String>) -> anyhow::Result<ExitCode> {
         eprintln!("The sandbox is ready; Ctrl-C stops it. Controls: portcullis sandbox --help");
     }
     while !stop.load(Ordering::Relaxed) {
-        for (control, caller) in requests.try_iter() {
+        for (control, id) in requests.try_iter() {
             if matches!(control, Control::Stop {}) {
                 drop(sandbox);
-                caller.respond(Ok(json!({})));
+                server.respond(id, http::response(Ok(json!({}))));
                 return Ok(ExitCode::SUCCESS);
             }
-            caller.respond(sandbox.execute(control));
+            server.respond(id, http::response(sandbox.execute(control)));
         }
         sandbox.turn(Duration::MAX)?;
     }

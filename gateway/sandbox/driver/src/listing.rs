@@ -5,9 +5,9 @@ use crate::venue::Venue;
 use admin::request::Command;
 use admin::{Fields, Kind};
 use anyhow::ensure;
+use sbe_schemas::internal::ONE;
 use serde_json::{Value, json};
 
-const ONE: i64 = 100_000_000;
 const CENT: i64 = ONE / 100;
 /// The smallest lot of a pair.
 const PAIR_LOT: i64 = ONE / 100_000;

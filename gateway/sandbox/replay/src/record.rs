@@ -8,7 +8,7 @@ use serde::Serialize;
 pub type Price = i64;
 
 /// The mantissa of 1.
-pub const ONE: i64 = 100_000_000;
+pub const ONE: i64 = sbe_schemas::internal::ONE;
 
 /// One record of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

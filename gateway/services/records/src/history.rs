@@ -1,4 +1,4 @@
-//! Reads the tables again, for programs that answer questions about the past.
+//! Reads the tables again, for programs that serve queries about the past.
 
 use crate::database::Database;
 use crate::database::postgres::{Address, Postgres};
@@ -13,7 +13,7 @@ use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A database of `portcullis-records`. It connects when it is asked.
+/// A database of `portcullis-records`. It connects on demand.
 pub struct History {
     place: String,
     partition: u8,
@@ -56,7 +56,14 @@ impl History {
             }
         };
         self.open = Some(database);
-        let typed = |row: Row| table.columns.iter().zip(row).map(typed).collect::<Option<Row>>();
+        let typed = |row: Row| {
+            table
+                .columns
+                .iter()
+                .zip(row)
+                .map(|(column, value)| typed(column, value))
+                .collect::<Option<Row>>()
+        };
         let rows: Option<Vec<Row>> = rows.into_iter().map(typed).collect();
         rows.with_context(|| format!("{}: a number column has text", table.name))
     }
@@ -96,7 +103,7 @@ pub fn check_place(place: &str) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn typed((column, value): (&Column, Value)) -> Option<Value> {
+fn typed(column: &Column, value: Value) -> Option<Value> {
     match column.kind {
         Kind::Text => Some(value),
         Kind::Number | Kind::Sum => Option::<i128>::from_value(value).map(Cell::into_value),

@@ -222,7 +222,11 @@ fn run() -> anyhow::Result<()> {
             let restore::Restored { seq, time_ns, base_seq } =
                 restore::restore_until(&archive, &data, until)?;
             println!("{}: the log up to command {seq}", data.display());
-            eprintln!("it ends at {}; {} commands were replayed", time(time_ns)?, seq - base_seq);
+            eprintln!(
+                "the restored log ends at {}; {} commands were replayed",
+                time(time_ns)?,
+                seq - base_seq
+            );
         }
         #[cfg(feature = "archive")]
         Command::Verify(Verify { archive, from }) => {

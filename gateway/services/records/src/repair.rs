@@ -25,7 +25,7 @@ static NEVER: AtomicBool = AtomicBool::new(false);
 /// The folders of a copy of the log.
 const COPY: [&str; 2] = ["journal", "snapshots"];
 
-/// Which stores a command repairs, and whether it only tells what it would do.
+/// Which stores a command repairs, and whether it only reports what it would do.
 #[derive(Clone, Copy, Debug)]
 pub struct Scope<'a> {
     /// `None`: all.

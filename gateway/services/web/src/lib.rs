@@ -77,7 +77,7 @@ use streams::hub::Hub;
 use sys::host::start_again;
 use tokio::signal::unix::{SignalKind, signal};
 
-/// Commands that a state may lack when it begins to answer.
+/// Commands that a state may lack when it begins to respond.
 const LAG_MAX: u64 = 64;
 
 /// Optional settings of [`serve`].
@@ -239,7 +239,7 @@ impl App {
         Ok(all)
     }
 
-    /// The state has reached the end of the log once. Before, it would be an answer from the past.
+    /// The state has reached the end of the log once. Before, it would be a response from the past.
     fn is_current(&self) -> bool {
         self.health.has_been_current()
     }

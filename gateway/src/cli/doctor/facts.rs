@@ -12,7 +12,7 @@ use std::time::Duration;
 /// Service".
 const EC2_METADATA: ([u8; 4], u16) = ([169, 254, 169, 254], 80);
 const METADATA_TIMEOUT: Duration = Duration::from_millis(300);
-/// Larger than any answer to the requests made here.
+/// Larger than any response to the requests made here.
 const RESPONSE_BYTES_MAX: u64 = 16 * 1024;
 
 /// Source of facts about a host.
@@ -95,7 +95,7 @@ impl Facts for ThisHost {
     }
 }
 
-/// Body of an answer with status 200.
+/// Body of a response with status 200.
 fn http_body(address: SocketAddr, timeout: Duration, request: &str) -> Option<String> {
     let mut stream = TcpStream::connect_timeout(&address, timeout).ok()?;
     stream.set_read_timeout(Some(timeout)).ok()?;
@@ -119,7 +119,7 @@ mod tests {
     fn metadata_service(requests: usize) -> (ThisHost, std::thread::JoinHandle<Vec<String>>) {
         let listener = TcpListener::bind(testkit::free_address()).unwrap();
         let metadata = listener.local_addr().unwrap();
-        let host = ThisHost { metadata, metadata_timeout: testkit::PATIENCE };
+        let host = ThisHost { metadata, metadata_timeout: testkit::WAIT_TIMEOUT };
         let thread = std::thread::spawn(move || {
             let mut request = Vec::new();
             for _ in 0..requests {

@@ -121,7 +121,8 @@ impl MessageStoreCheck {
     /// The messages of a message store from `number` on; `None`: the file does not exist.
     fn open(
         &mut self,
-        (session, generation): (u32, u32),
+        session: u32,
+        generation: u32,
         number: u64,
     ) -> io::Result<Option<Messages<<RealDisk as Disk>::File>>> {
         let messages = self.stored.messages(MessageStoreId { session, generation }, number)?;
@@ -133,36 +134,36 @@ impl MessageStoreCheck {
         let id = (event.head.session.get(), event.head.generation.get());
         let number = event.head.number.get();
         if self.open >= OPEN_MAX
-            && self.message_stores.get(&id).is_none_or(|outbox| outbox.file.is_none())
+            && self.message_stores.get(&id).is_none_or(|store| store.file.is_none())
         {
-            self.message_stores.values_mut().for_each(|outbox| outbox.file = None);
+            self.message_stores.values_mut().for_each(|store| store.file = None);
             self.open = 0;
         }
         let begins_segment = event.get::<SequenceSkipped>().is_some();
-        let wants_file = |outbox: &MessageStore| {
-            (outbox.file.is_none() || begins_segment) && outbox.missing_from.is_none()
+        let wants_file = |store: &MessageStore| {
+            (store.file.is_none() || begins_segment) && store.missing_from.is_none()
         };
         let file = match self.message_stores.get(&id).is_none_or(wants_file) {
-            true => self.open(id, number)?,
+            true => self.open(id.0, id.1, number)?,
             false => None,
         };
-        let outbox = self.message_stores.entry(id).or_default();
+        let store = self.message_stores.entry(id).or_default();
         if let Some(file) = file {
-            (outbox.first_kept, outbox.file) = (file.first_kept()?, Some(file));
+            (store.first_kept, store.file) = (file.first_kept()?, Some(file));
         }
         self.messages += 1;
-        outbox.last = number;
-        if number < outbox.first_kept {
+        store.last = number;
+        if number < store.first_kept {
             self.forgotten += 1;
             return Ok(());
         }
-        if outbox.missing_from.is_some() {
-            outbox.missing += 1;
+        if store.missing_from.is_some() {
+            store.missing += 1;
             return Ok(());
         }
         let mut message = Event::new_zeroed();
         let found = loop {
-            let Some(file) = &mut outbox.file else { break Found::Nothing };
+            let Some(file) = &mut store.file else { break Found::Nothing };
             let found = file.read_at(number, &mut message)?;
             if found != Found::Damaged || self.rereads == REREADS_MAX {
                 break found;
@@ -170,19 +171,19 @@ impl MessageStoreCheck {
             self.rereads += 1;
             std::thread::sleep(REREAD_PAUSE);
             let (session, generation) = id;
-            outbox.file = self.stored.messages(MessageStoreId { session, generation }, number)?;
+            store.file = self.stored.messages(MessageStoreId { session, generation }, number)?;
         };
         if found != Found::Message
-            && let Some(file) = &outbox.file
+            && let Some(file) = &store.file
         {
             // A running venue may have expired the message since the file was opened.
-            outbox.first_kept = file.first_kept()?;
+            store.first_kept = file.first_kept()?;
         }
         match found {
-            _ if number < outbox.first_kept => self.forgotten += 1,
+            _ if number < store.first_kept => self.forgotten += 1,
             Found::Nothing => {
-                outbox.missing_from = Some(number);
-                outbox.missing += 1;
+                store.missing_from = Some(number);
+                store.missing += 1;
             }
             Found::Message if message.as_bytes() == event.as_bytes() => {}
             Found::Message if has_two_lengths && message.equals_in_common_fields(event) => {
@@ -213,15 +214,15 @@ impl MessageStoreCheck {
         for (session, generation) in self.message_stores.keys() {
             newest.insert(*session, *generation); // In ascending order: the last one remains.
         }
-        for ((session, generation), outbox) in &mut self.message_stores {
+        for ((session, generation), store) in &mut self.message_stores {
             let is_old = generation + GENERATIONS_KEPT <= newest[session];
-            if is_old && outbox.file.is_none() {
-                self.forgotten += outbox.missing;
+            if is_old && store.file.is_none() {
+                self.forgotten += store.missing;
             } else {
-                self.missing += outbox.missing;
+                self.missing += store.missing;
             }
-            let Some(file) = &mut outbox.file else { continue };
-            if let Some(missing) = outbox.missing_from {
+            let Some(file) = &mut store.file else { continue };
+            if let Some(missing) = store.missing_from {
                 // A running venue may have written the message since it was found missing.
                 if file.has_more_behind()?
                     && file.read(&mut self.slot)? != Found::Message

@@ -228,8 +228,7 @@ impl<'a> Pass<'a> {
             Err(faults) => return Ok(Err(faults)),
         };
         let sent = Some(part).filter(|_| self.has_parts);
-        let response =
-            internal::send(&self.args.data, (caller(), self.dry_run), (kind, &json), sent);
+        let response = internal::send(&self.args.data, caller(), self.dry_run, kind, &json, sent);
         if response["ok"] != true {
             self.summary.is_unknown = response["outcome"] == "unknown";
             let Some(problems) = Option::<Vec<Problem>>::deserialize(&response["problems"])? else {

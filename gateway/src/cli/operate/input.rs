@@ -21,18 +21,18 @@ const HOST_TABLES: [&str; 8] =
 const HOST_KEYS: [(Kind, &str); 3] =
     [(Kind::Venue, "comp_id"), (Kind::Venue, "partition"), (Kind::Limits, "event_slots")];
 
-/// What a command line asks for.
+/// What a command line requests.
 pub(super) enum Input {
     Operation(Operation),
     /// The text of a file for `apply` that exceeds one request.
     LargeFile(String),
 }
 
-pub(super) fn read(words: &[&str]) -> anyhow::Result<Input> {
-    if let ["apply", file] = words {
+pub(super) fn read(arguments: &[&str]) -> anyhow::Result<Input> {
+    if let ["apply", file] = arguments {
         return tables(Path::new(file)).with_context(|| (*file).to_owned());
     }
-    let mut operation = admin::words::operation(words)?;
+    let mut operation = admin::words::operation(arguments)?;
     if let Operation::Command(Command::Create(_, fields) | Command::Set(_, fields)) = &mut operation
     {
         read_secrets(fields)?;

@@ -64,7 +64,7 @@ impl Driver {
         service.lengthen_timeouts(sys::internal::timeout_slack());
         let mut callers: HashMap<Ticket, SyncSender<Reply>> = HashMap::new();
         loop {
-            // Read before the turn, which then sees every answer from before the stop.
+            // Read before the turn, which then sees every response from before the stop.
             let is_stopping = stop.load(Ordering::Acquire);
             for input in self.inputs.try_iter() {
                 match input {

@@ -159,7 +159,8 @@ impl Admin {
         if text.len() <= REQUEST_BYTES_MAX {
             return text.into_bytes();
         }
-        let error = "the response exceeds 16 MiB; use `portcullis operate` on the leader";
+        let error =
+            "the response exceeds 16 MiB; set `limit`, or use `portcullis operate` on the leader";
         let json = if is_logged { json!(Response::unknown(error)) } else { socket::invalid(error) };
         json.to_string().into_bytes()
     }

@@ -1,6 +1,6 @@
-//! `/metrics`: the state of the venue as Prometheus reads it, written when somebody asks.
+//! `/metrics`: the state of the venue as Prometheus reads it, written when it is requested.
 //!
-//! Threads that are in a hurry only add to counters. The shadow engine tells how many orders and
+//! Threads that are in a hurry only add to counters. The shadow engine reports how many orders and
 //! sessions there are; it is a few milliseconds behind the log.
 
 use super::xdp_metrics;
@@ -92,7 +92,7 @@ impl State {
     }
 }
 
-/// Answers scrapes.
+/// Serves scrapes.
 pub(super) struct Exporter {
     known: Arc<Known>,
     is_clustered: bool,
@@ -205,7 +205,8 @@ impl Metrics {
             scrape.gauge("sessions", "Sessions that are defined", state.sessions);
             scrape.gauge("sessions_connected", "Sessions that are logged on", state.connected);
             let behind = (self.log.committed_seq() - 1).saturating_sub(state.commands);
-            let help = "Commands that the snapshots, outboxes and feed history do not have yet";
+            let help =
+                "Commands that the snapshots, message stores and feed history do not have yet";
             scrape.gauge("derived_data_behind_commands", help, behind);
             let now = utc_now_ns().saturating_add_signed(self.health.log_ahead_ns());
             state.links.iter().for_each(|link| write_link(scrape, link, now));

@@ -134,7 +134,7 @@ impl Monitor {
         tracing::warn!(
             "clock stepped: the host's clock is {difference:.1} s {side} the log's time. SendingTime \
              (52) follows the clock and timers go on. Phases, session hours and expiries follow the \
-             log's time, which comes nearer by 1 s in 16 s. {fix}"
+             log's time, which converges by 1 s every 16 s. {fix}"
         );
     }
 

@@ -16,7 +16,7 @@ use sys::threads::thread::spawn;
 /// Interval at which the metrics thread checks for scrapes.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// Answers until `ends` is set. `stop` is set earlier, when the shutdown begins.
+/// Serves until `ends` is set. `stop` is set earlier, when the shutdown begins.
 ///
 /// # Errors
 /// The address cannot be used.

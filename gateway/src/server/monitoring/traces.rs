@@ -2,7 +2,7 @@
 //!
 //! An order is a trace, whose id is made of its OrderID (37). Each report is a span, and the parts of the
 //! venue that it has passed are spans below it. The gateway only fills a ring
-//! (`acceptors/src/order_entry/traces.rs`). While the collector does not answer, traces are lost.
+//! (`acceptors/src/order_entry/traces.rs`). While the collector does not respond, traces are lost.
 
 use acceptors::order_entry::stage_times::STAGES;
 use acceptors::order_entry::traces::TracedReport;
@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 const SEND_EVERY: Duration = Duration::from_millis(200);
 /// Reports in one request.
 const REPORTS_MAX: usize = 1000;
-/// Shortest time between two lines about a collector that does not answer.
+/// Shortest time between two lines about a collector that does not respond.
 const LOGGED_EVERY: Duration = Duration::from_secs(60);
 
 /// `SPAN_KIND_INTERNAL` and `SPAN_KIND_SERVER` of OTLP.
@@ -47,7 +47,7 @@ impl TraceSender {
             {
                 logged = Some(Instant::now());
                 tracing::warn!(
-                    "traces: {}: {error}. Traces are lost until it answers. Check that a collector \
+                    "traces: {}: {error}. Traces are lost until it responds. Check that a collector \
                      receives OTLP over HTTP there",
                     self.collector
                 );

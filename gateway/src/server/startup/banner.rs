@@ -11,8 +11,8 @@ use sys::threads::idle::Waiting;
 
 /// Facts that are known only after the start.
 pub(super) struct Started<'a> {
-    /// Rules version of the log.
     pub(super) symbols: Vec<String>,
+    /// Rules version of the log.
     pub(super) rules: u32,
     pub(super) back_end: &'a str,
     pub(super) path_to_device: &'a str,
@@ -68,7 +68,6 @@ pub(super) fn announce(
         }
         Durability::None => "none: ANY CRASH CAN LOSE ACKNOWLEDGED ORDERS",
     };
-    let feed = &config.feed;
     writeln!(
         out,
         "portcullis {} · partition {} · {}",
@@ -118,6 +117,17 @@ pub(super) fn announce(
     if config.host.lock_memory {
         writeln!(out, "  memory      locked")?;
     }
+    write_addresses(out, config, s)?;
+    match s.symbols.is_empty() && config.is_further_partition() {
+        true => writeln!(out, "  instruments as partition 1 defines them")?,
+        false => writeln!(out, "  instruments {}", s.symbols.join(" "))?,
+    }
+    writeln!(out, "ready")?;
+    out.flush()
+}
+
+fn write_addresses(out: &mut impl Write, config: &Config, s: &Started<'_>) -> std::io::Result<()> {
+    let feed = &config.feed;
     for ((key, ..), address) in config.listeners().iter().zip(s.addresses) {
         let wide = config.sbe.as_ref().is_some_and(|sbe| sbe.wide_frames);
         let width = if wide { "four" } else { "two" };
@@ -144,7 +154,7 @@ pub(super) fn announce(
         feed.a, feed.b, feed.snapshot, feed.interface
     )?;
     let (feed_by, why) = s.feed;
-    let why = why.map_or(String::new(), |why| format!(" (AF_XDP is refused: {why})"));
+    let why = why.map_or(String::new(), |why| format!(" (AF_XDP is unavailable: {why})"));
     writeln!(out, "              lines by {feed_by}{why}")?;
     if let Some(address) = s.replay {
         writeln!(out, "  replay      {address}, TCP and UDP")?;
@@ -152,10 +162,5 @@ pub(super) fn announce(
     if let Some(address) = s.log_stream {
         writeln!(out, "  log stream  {address}")?;
     }
-    match s.symbols.is_empty() && config.is_further_partition() {
-        true => writeln!(out, "  instruments as partition 1 defines them")?,
-        false => writeln!(out, "  instruments {}", s.symbols.join(" "))?,
-    }
-    writeln!(out, "ready")?;
-    out.flush()
+    Ok(())
 }

@@ -21,7 +21,7 @@ use sys::threads::thread::spawn;
 
 /// Packets that may wait for the thread, which polls every millisecond.
 const TAP_PACKETS: usize = 4096;
-/// Time that clients have to answer the Logout of a planned stop.
+/// Time that clients have to respond to the Logout of a planned stop.
 const STOP_GRACE_NS: u64 = 2_000_000_000;
 
 /// The gateway listens, but does not serve yet.
@@ -43,7 +43,8 @@ pub struct Opened {
 /// # Errors
 /// The address cannot be used; the error names the key and the fix.
 pub fn open(config: &Config) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
-    open_with(config, auth_way(config.secrets()?))
+    let (auth, checker) = auth_way(config.secrets()?);
+    open_with(config, auth, checker)
 }
 
 /// The same with the credentials and settings of the log.
@@ -52,14 +53,15 @@ pub(super) fn open_following(
     reference: &Arc<Reference>,
 ) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
     let (mut clients, checker) = auth_ways_of(Arc::clone(reference), 1);
-    let mut opened = open_with(config, (clients.remove(0), checker))?;
+    let mut opened = open_with(config, clients.remove(0), checker)?;
     opened.iter_mut().for_each(|(opened, _)| opened.feed.follow_reference(Arc::clone(reference)));
     Ok(opened)
 }
 
 fn open_with(
     config: &Config,
-    (auth, checker): (AuthClient, Checker),
+    auth: AuthClient,
+    checker: Checker,
 ) -> anyhow::Result<Option<(Opened, [TapIn; 2])>> {
     let Some(table) = &config.fix_market_data else { return Ok(None) };
     let limits = transport_limits(table.connections_max);

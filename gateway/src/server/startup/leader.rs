@@ -16,7 +16,7 @@ use crate::server::administration::Admin;
 use crate::server::config::{Config, Placement};
 use crate::server::monitoring::metrics::Metrics;
 use crate::server::monitoring::monitor::{Counted, Monitor};
-use crate::server::simulation;
+use crate::server::sandbox_loop;
 use crate::server::threads::{EdgePart, EnginePart, Flags, run_engine, run_fused, run_split};
 use acceptors::auth::auth_ways_of;
 use acceptors::message_log;
@@ -76,17 +76,11 @@ impl Leader {
         let (back_end, on_ring) = (host.transports[0].name(), host.writes_journal());
         let (entry, feed_events) = OrderEntry::open(process, config, &mut host, edge, &admin)?;
         let evicted = entry.gateways.iter().map(Gateway::evicted).collect();
-        let mut feed =
-            Feed::open(config, (process, &host), &admin.reference, feed_events, evicted)?;
+        let mut feed = Feed::open(config, process, &host, &admin.reference, feed_events, evicted)?;
         feed.publisher.lines().only_a = cluster.as_ref().map(|shared| shared.line_b_elsewhere());
         feed.publisher.send_again(engine.partition.recent_events().events(), PACKETS_SENT_AGAIN);
 
-        if let Some(links) = engine.rings.links() {
-            links.open();
-            if let Some(dialer) = Dialer::of(config, &process.cold.stop)? {
-                dialer.spawn_link(links.entrance(), Arc::clone(&admin.has_copied));
-            }
-        }
+        process.open_links(config, &mut engine, &admin)?;
         if let Some(over_fix) = &feed.over_fix {
             let _ = process.feed_entrance.set(over_fix.entrance());
         }
@@ -180,21 +174,41 @@ impl Leader {
         if let Some(clock) = simulated {
             let services = self.for_sandbox.zip(self.over_fix);
             let (addresses, over_fix) = services.context("a sandbox's venue has every service")?;
-            let engine = simulation::run(edge, engine, over_fix.into_feed(), clock, addresses);
+            let engine = sandbox_loop::run(edge, engine, over_fix.into_feed(), clock, addresses);
             flags.stop.store(true, Ordering::Relaxed);
             return Ok(engine);
         }
         match self.placement {
-            Placement::Split => {
-                let thread = (self.engine_sleeper, config.host.engine_core);
-                run_on_threads(edge, further, engine, thread, waiting, flags)
-            }
+            Placement::Split => run_on_threads(
+                edge,
+                further,
+                engine,
+                self.engine_sleeper,
+                config.host.engine_core,
+                waiting,
+                flags,
+            ),
             Placement::Fused | Placement::Auto => Ok(run_fused(edge, engine, waiting, flags)),
         }
     }
 }
 
 impl Process {
+    fn open_links(
+        &self,
+        config: &Config,
+        engine: &mut EnginePart,
+        admin: &Admin,
+    ) -> anyhow::Result<()> {
+        if let Some(links) = engine.rings.links() {
+            links.open();
+            if let Some(dialer) = Dialer::of(config, &self.cold.stop)? {
+                dialer.spawn_link(links.entrance(), Arc::clone(&admin.has_copied));
+            }
+        }
+        Ok(())
+    }
+
     fn declare_ready(
         &self,
         config: &Config,
@@ -280,7 +294,8 @@ struct Feed {
 impl Feed {
     fn open(
         config: &Config,
-        (process, host): (&Process, &Host),
+        process: &Process,
+        host: &Host,
         reference: &Arc<Reference>,
         events: EventReader<Event>,
         evicted: Vec<Arc<AtomicU64>>,
@@ -317,7 +332,8 @@ fn run_on_threads(
     edge: EdgePart<OutLines>,
     further_gateways: Vec<JoinHandle<()>>,
     engine: EnginePart,
-    (sleeper, core): (Sleeper, Option<usize>),
+    sleeper: Sleeper,
+    core: Option<usize>,
     waiting: Waiting,
     flags: &Arc<Flags>,
 ) -> anyhow::Result<EnginePart> {

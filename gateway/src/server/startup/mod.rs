@@ -40,7 +40,7 @@ use standby::Standby;
 use std::io::Write;
 use std::sync::atomic::Ordering;
 
-/// Runs the venue until SIGTERM or SIGINT, then stops it in good order.
+/// Runs the venue until SIGTERM or SIGINT, then stops it gracefully.
 ///
 /// # Errors
 /// What prevents the start, or ends the venue because a commit can no longer be guaranteed.

@@ -48,7 +48,7 @@ fn open_lines(
     };
     let (lines, fallback) = open(config, key, kind, groups)?;
     if let Some(why) = &fallback {
-        tracing::warn!("AF_XDP is refused ({why}): feed lines A and B use sockets");
+        tracing::warn!("AF_XDP is unavailable ({why}): feed lines A and B use sockets");
     }
     Ok((OutLines::new(lines), fallback))
 }

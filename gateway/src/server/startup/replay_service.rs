@@ -83,7 +83,9 @@ pub(super) fn open_replay(
         match datagrams.use_xdp(feed.interface, queue) {
             Ok(()) => tracing::info!("unicast by AF_XDP on queue {queue}"),
             Err(why) => {
-                tracing::warn!("AF_XDP is refused on queue {queue} ({why}): unicast uses a socket");
+                tracing::warn!(
+                    "AF_XDP is unavailable on queue {queue} ({why}): unicast uses a socket"
+                );
             }
         }
     }

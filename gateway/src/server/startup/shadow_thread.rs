@@ -1,6 +1,6 @@
 //! The cold threads of the shadow engine. One follows the log, writes message stores, feed history
 //! and snapshots, serves resends, and sends the snapshot channel in small bursts. Between its
-//! turns, the other answers queries.
+//! turns, the other responses queries.
 
 use crate::server::monitoring::monitor::Monitor;
 use crate::server::operator::Question;
@@ -51,17 +51,25 @@ pub(super) struct SnapshotFeed {
     pub(super) begins_at: u64,
 }
 
+pub(super) struct ShadowSettings {
+    pub(super) snapshot_interval: Duration,
+    pub(super) durability: Durability,
+    /// It gives way to other threads.
+    pub(super) is_background: bool,
+    pub(super) core: Option<usize>,
+}
+
 /// Runs until `stop` is set and all work is done. Ends the process if acknowledged data cannot be
-/// written. `is_background`: it gives way to other threads.
+/// written.
 pub(super) fn spawn_shadow_engine(
     shadow_engine: ShadowEngine<JournalReader>,
     doorbells: Doorbells,
-    (to_come, questions): (Receiver<SnapshotFeed>, Receiver<Question>),
-    every: Duration,
-    (durability, is_background): (Durability, bool),
-    core: Option<usize>,
+    to_come: Receiver<SnapshotFeed>,
+    questions: Receiver<Question>,
+    settings: ShadowSettings,
     stop: Arc<AtomicBool>,
 ) -> JoinHandle<()> {
+    let ShadowSettings { snapshot_interval, durability, is_background, core } = settings;
     let shared = Arc::new(FairMutex::new(shadow_engine));
     spawn_queries(Arc::downgrade(&shared), questions);
     let work = move || {
@@ -96,7 +104,7 @@ pub(super) fn spawn_shadow_engine(
                     && let shadow_engine = shared.lock()
                     && shadow_engine.engine().seq() >= feed.begins_at
                 {
-                    next = Instant::now() + every;
+                    next = Instant::now() + snapshot_interval;
                     feed.cycle.run(shadow_engine.engine(), |packet| {
                         packets.push_back(packet.to_vec());
                         pause_point();

@@ -11,6 +11,7 @@ use super::{cluster, consumers, lock_memory};
 use crate::server::administration::{Admin, AdminInputs, Responses, ThisHost, socket};
 use crate::server::config::{Config, Placement};
 use crate::server::operator::{Question, questions};
+use crate::server::startup::shadow_thread::ShadowSettings;
 use crate::server::threads::{EnginePart, Flags, Released};
 use ::cluster::venue_log::VenueLog;
 use acceptors::back_pressure::{Health, StallWatch};
@@ -121,7 +122,7 @@ impl Standby {
             message_stores,
             links,
             snapshot_seq,
-        } = recover(config, &process.data, limits, (cluster, Arc::clone(&consumers)), &host)?;
+        } = recover(config, &process.data, limits, cluster, Arc::clone(&consumers), &host)?;
         let (entrance, cluster) = cluster.map(|links| (links.entrance, links.shared)).unzip();
         let (server, stream) = open_log_stream(config, readers.clone(), limits, entrance)?.unzip();
 
@@ -161,8 +162,14 @@ impl Standby {
         }
 
         let (health, flags) = (&process.health, &process.flags);
-        let (mut engine, rings) =
-            connect_engine(config, limits, (log, links, admin_inputs), &host, health, flags)?;
+        let (mut engine, rings) = connect_engine(
+            config,
+            limits,
+            EngineInputs { log, links, admin: admin_inputs },
+            &host,
+            health,
+            flags,
+        )?;
         peers.into_iter().for_each(|peers| engine.rings.add_links(peers));
         let reports = shadow.engine.counts();
         // A sandbox's logons and controls wait for that thread, often on a busy host.
@@ -257,10 +264,14 @@ impl Process {
         let thread = spawn_shadow_engine(
             shadow.engine,
             Doorbells { own: shadow.sleeper, gateways: host.gateway_doorbells() },
-            (to_come, questions),
-            Duration::from_millis(config.feed.snapshot_ms),
-            (config.host.durability, is_background),
-            self.layout.shadow_core(),
+            to_come,
+            questions,
+            ShadowSettings {
+                snapshot_interval: Duration::from_millis(config.feed.snapshot_ms),
+                durability: config.host.durability,
+                is_background,
+                core: self.layout.shadow_core(),
+            },
             Arc::clone(&self.cold.stop),
         );
         self.cold.add("shadow engine", thread);
@@ -301,7 +312,8 @@ fn recover(
     config: &Config,
     data: &DataDir,
     limits: Limits,
-    (cluster, consumers): (Option<cluster::Host>, Arc<Consumers>),
+    cluster: Option<cluster::Host>,
+    consumers: Arc<Consumers>,
     host: &Host,
 ) -> anyhow::Result<Recovery> {
     let mut settings = journal::Settings::new(config.venue.partition, config.host.durability);
@@ -426,11 +438,18 @@ pub(super) struct RingEnds {
     pub(super) feed_events: EventReader<Event>,
 }
 
+/// What the engine reads from and writes to, beside its rings.
+struct EngineInputs {
+    log: VenueLog,
+    links: ShadowLinks,
+    admin: AdminInputs,
+}
+
 /// Connects the partition with its journal and its rings.
 fn connect_engine(
     config: &Config,
     limits: Limits,
-    (log, links, admin): (VenueLog, ShadowLinks, AdminInputs),
+    EngineInputs { log, links, admin }: EngineInputs,
     host: &Host,
     health: &Arc<Health>,
     flags: &Arc<Flags>,

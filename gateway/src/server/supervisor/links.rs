@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use sys::internal::with_slack;
 
 /// A cluster may have no leader until its other hosts start.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Default)]
 pub(super) struct LinkWait {
@@ -21,7 +21,7 @@ impl LinkWait {
         if rows.is_some_and(|rows| rows.iter().all(|link| link["up"] == true)) {
             return true;
         }
-        let is_late = self.since.get_or_insert_with(Instant::now).elapsed() > with_slack(PATIENCE);
+        let is_late = self.since.get_or_insert_with(Instant::now).elapsed() > with_slack(TIMEOUT);
         if is_late {
             tracing::warn!("not all links are up yet; `portcullis operate show links` lists them");
         }

@@ -60,7 +60,7 @@ pub fn supervise(configs: &[Config], is_demo: bool, out: &mut impl Write) -> any
     }
     let masks = cores::masks(configs, is_demo)?.into_iter().enumerate();
     wait_for_earlier_partitions(configs);
-    let mut partitions: Vec<_> = masks.map(Partition::new).collect();
+    let mut partitions: Vec<_> = masks.map(|(at, mask)| Partition::new(at, mask)).collect();
     let (sender, lines) = channel();
     let (mut is_ready, mut next_ping) = (false, Instant::now());
     let (mut result, mut links) = (Ok(()), LinkWait::default());
@@ -122,7 +122,7 @@ pub fn stop_with(supervisor: i32) -> anyhow::Result<()> {
 }
 
 impl Partition {
-    fn new((at, mask): (usize, Mask)) -> Self {
+    fn new(at: usize, mask: Mask) -> Self {
         Self {
             at,
             mask,

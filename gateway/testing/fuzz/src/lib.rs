@@ -190,7 +190,7 @@ pub fn decode(body: &[u8]) {
     assert_eq!(usize::from(head.length.get()), command.len());
     match (head.verdict.known().expect("a verdict"), verdict) {
         (Verdict::Fine, Ok(())) => says_what_the_message_says(&command, &fields),
-        // A Reject is never answered, so malformed ones are accepted as well.
+        // A Reject never gets a response, so malformed ones are accepted as well.
         (Verdict::Fine, Err(_)) => assert!(matches!(msg_type_of(body), b"3" | b"j")),
         (Verdict::SessionReject, Err(rejection)) => {
             let rejected = j::Refused::decode(&command).expect("a refused message").0;

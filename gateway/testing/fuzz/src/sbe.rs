@@ -36,7 +36,7 @@ pub fn sbe_connection(data: &[u8]) {
 
 /// What became of a stream, for who wants to know that enough was played.
 #[derive(Debug, Default)]
-pub struct Told {
+pub struct Responses {
     /// Frames, and as many commands.
     pub frames: usize,
     /// Orders that were accepted.
@@ -45,16 +45,16 @@ pub struct Told {
     pub trades: usize,
     /// Requests whose number was used up.
     pub repeated: usize,
-    /// Gaps that were told.
+    /// Gaps that were notified.
     pub gaps: usize,
     /// Fields that BusinessRejects named.
     pub fields: BTreeSet<u16>,
-    /// Templates that were answered with.
+    /// Templates that were served with.
     pub templates: BTreeSet<u16>,
 }
 
 /// See [`sbe_connection`]; `draw` decides where the bytes are cut.
-pub fn stream(bytes: &[u8], width: Width, draw: u64) -> Told {
+pub fn stream(bytes: &[u8], width: Width, draw: u64) -> Responses {
     let mut draw = Draw(draw);
     let made = |piece: &mut dyn FnMut(usize) -> usize, has_room: &mut dyn FnMut(usize) -> bool| {
         commands_of(bytes, |shared, ring| established(width, shared, ring), piece, has_room)
@@ -71,7 +71,7 @@ pub fn stream(bytes: &[u8], width: Width, draw: u64) -> Told {
     for (frame, slot) in frames.iter().zip(&whole.slots) {
         says_what_the_frame_says(frame, slot);
     }
-    answers(&whole, width, frames.len())
+    responses_to(&whole, width, frames.len())
 }
 
 /// Who has not established a session is closed, or waits, or is rejected, or is asked who it is; no
@@ -200,7 +200,7 @@ fn says_what_the_frame_says(frame: &[u8], slot: &[u8]) {
 }
 
 /// Applies the commands to an engine that knows the session, beside a model of its numbers.
-fn answers(made: &Made, width: Width, frames: usize) -> Told {
+fn responses_to(made: &Made, width: Width, frames: usize) -> Responses {
     let mut venue = Venue::new(width);
     let (mut scanner, directory) = (Scanner::new(), directory());
     let mut ring = Kept::default();
@@ -217,7 +217,7 @@ fn answers(made: &Made, width: Width, frames: usize) -> Told {
         }
     }
     venue.is_what_its_log_leads_to();
-    Told { frames, ..venue.told }
+    Responses { frames, ..venue.responses }
 }
 
 /// An engine with this session and one instrument, and what it has said.
@@ -229,7 +229,7 @@ struct Venue {
     /// Number of our last report.
     last: u64,
     model: Model,
-    told: Told,
+    responses: Responses,
     is_closed: bool,
 }
 
@@ -315,7 +315,7 @@ impl Venue {
             accepted: HashSet::new(),
             last: 0,
             model: Model { next: 1, finished: false },
-            told: Told::default(),
+            responses: Responses::default(),
             is_closed: false,
         };
         let session = j::SessionDefine { protocol: Protocol::Sbe.into(), ..session() };
@@ -328,7 +328,7 @@ impl Venue {
     fn apply(&mut self, slot: &[u8]) -> Vec<Event> {
         let events = apply(&mut self.engine, slot);
         self.log.push(slot.to_vec());
-        events.iter().for_each(|event| self.hear(event));
+        events.iter().for_each(|event| self.observe(event));
         events
     }
 
@@ -358,14 +358,14 @@ impl Venue {
             }
             Must::OnlyAnswer => {
                 assert!(!events.iter().any(changes), "done again: {}", reported());
-                self.told.repeated += usize::from(!events.is_empty());
+                self.responses.repeated += usize::from(!events.is_empty());
             }
             Must::Take { gap } => {
                 let first = events.iter().find(|event| event.kind() == Some(EventKind::Report));
                 let printed = first.and_then(|event| event.get::<oe::NotApplied>());
                 let printed = printed.map(|m| (m.from_seq_no.get(), m.count.get()));
                 assert_eq!(printed, gap, "{}", reported());
-                self.told.gaps += usize::from(gap.is_some());
+                self.responses.gaps += usize::from(gap.is_some());
             }
         }
         // The fourth request for one range ends it, too.
@@ -374,9 +374,9 @@ impl Venue {
         }
     }
 
-    fn hear(&mut self, event: &Event) {
+    fn observe(&mut self, event: &Event) {
         self.is_closed |= event.get::<j::ConnectionClose>().is_some();
-        self.told.templates.insert(event.template().1);
+        self.responses.templates.insert(event.template().1);
         if event.kind() != Some(EventKind::Report) {
             return;
         }
@@ -386,12 +386,12 @@ impl Venue {
         assert_eq!(conn, (1, 0), "of another connection");
         if let Some(order) = event.get::<oe::ExecutionReportNew>() {
             assert!(self.accepted.insert(order.cl_ord_id), "an order is taken twice");
-            self.told.orders += 1;
+            self.responses.orders += 1;
         }
         if let Some(reject) = event.get::<oe::BusinessReject>() {
-            self.told.fields.insert(reject.ref_field.get());
+            self.responses.fields.insert(reject.ref_field.get());
         }
-        self.told.trades += usize::from(event.get::<oe::ExecutionReportTrade>().is_some());
+        self.responses.trades += usize::from(event.get::<oe::ExecutionReportTrade>().is_some());
         self.is_well_written(event);
     }
 

@@ -1,4 +1,4 @@
-//! A logged-on client: its bytes become commands in a connection, and the engine answers them.
+//! A logged-on client: its bytes become commands in a connection, and the engine responds to them.
 //!
 //! The connection gets the same bytes at once, byte by byte and in pieces, with a ring that is full
 //! now and then; the commands must be the same. An engine applies them, one batch each, and its
@@ -57,7 +57,7 @@ pub fn stream_of(pieces: &[u8]) -> Vec<u8> {
 
 /// Counts of a run, to check that enough has happened.
 #[derive(Debug, Default)]
-pub struct Told {
+pub struct Responses {
     /// Framed messages.
     pub messages: usize,
     /// Accepted orders.
@@ -71,7 +71,7 @@ pub struct Told {
 }
 
 /// See [`connection`]; `draw` chooses the cuts.
-pub fn stream(bytes: &[u8], draw: u64) -> Told {
+pub fn stream(bytes: &[u8], draw: u64) -> Responses {
     let mut draw = Draw(draw);
     let whole = commands(bytes, |_| usize::MAX, |_| true);
     let in_bytes = commands(bytes, |_| 1, |_| true);
@@ -84,7 +84,7 @@ pub fn stream(bytes: &[u8], draw: u64) -> Told {
     let Cut { messages, lost, .. } = cut(bytes, |_| usize::MAX);
     assert_eq!(whole.slots.len(), messages.len(), "one command for every message, none for others");
     assert_eq!(whole.closed.is_some(), lost, "{:?}", whole.closed);
-    Told { messages: messages.len(), ..answers(FixVersion::Fix44, &whole.slots) }
+    Responses { messages: messages.len(), ..responses_to(FixVersion::Fix44, &whole.slots) }
 }
 
 /// Without a Logon a connection is closed, waits, or has its secret checked; it causes no command.
@@ -294,24 +294,24 @@ pub(super) fn directory() -> Directory {
     directory
 }
 
-/// An engine with this session and one instrument, and its answers.
+/// An engine with this session and one instrument, and its responses.
 struct Venue {
     engine: Engine,
     directory: Directory,
-    /// Client numbers that were answered by a Reject.
+    /// Client numbers that got a response by a Reject.
     rejected: HashSet<(u32, u64)>,
     /// ClOrdIDs of accepted orders.
     accepted: HashSet<[u8; 36]>,
     /// Generation and number of our last message.
     last: (u32, u64),
-    told: Told,
+    responses: Responses,
     is_closed: bool,
     version: FixVersion,
 }
 
-/// Each number is answered at most once, each order is accepted at most once, our own numbers have
-/// no gap, and every answer is a FIX message that we would accept ourselves.
-pub(super) fn answers(version: FixVersion, slots: &[Vec<u8>]) -> Told {
+/// Each number gets its response at most once, each order is accepted at most once, our own numbers have
+/// no gap, and every response is a FIX message that we would accept ourselves.
+pub(super) fn responses_to(version: FixVersion, slots: &[Vec<u8>]) -> Responses {
     let mut venue = Venue { version, ..Venue::new() };
     let mut ring = Kept::default();
     let (mut scanner, directory) = (Scanner::new(), directory());
@@ -325,7 +325,7 @@ pub(super) fn answers(version: FixVersion, slots: &[Vec<u8>]) -> Told {
         }
     }
     assert!(venue.last.1 > 0, "the Logon is answered");
-    venue.told
+    venue.responses
 }
 
 /// With the shortest slices, an engine gives the same events if it has no fast path and restarts from
@@ -411,7 +411,7 @@ impl Venue {
             rejected: HashSet::new(),
             accepted: HashSet::new(),
             last: (1, 0),
-            told: Told::default(),
+            responses: Responses::default(),
             is_closed: false,
             version: FixVersion::Fix44,
         };
@@ -422,11 +422,11 @@ impl Venue {
     fn apply(&mut self, slot: &[u8]) {
         let events = events_of(&mut self.engine, slot);
         for (at, event) in events.iter().enumerate() {
-            self.hear(event, event.has_details().then(|| &events[at - 1]));
+            self.observe(event, event.has_details().then(|| &events[at - 1]));
         }
     }
 
-    fn hear(&mut self, event: &Event, details: Option<&Event>) {
+    fn observe(&mut self, event: &Event, details: Option<&Event>) {
         self.is_closed |=
             event.get::<j::ConnectionClose>().is_some() || event.get::<j::LogonRefused>().is_some();
         if event.kind() != Some(EventKind::Report) {
@@ -443,12 +443,12 @@ impl Venue {
         } else {
             body = self.write(self.version, (event, details));
         }
-        self.told.responses.push(String::from_utf8_lossy(&body).replace('\x01', "|"));
+        self.responses.responses.push(String::from_utf8_lossy(&body).replace('\x01', "|"));
     }
 
     fn count_answer(&mut self, event: &Event, generation: u32) {
         let responded = if let Some(reject) = event.get::<j::SessionRejectSent>() {
-            self.told.reasons.insert(reject.reason);
+            self.responses.reasons.insert(reject.reason);
             // Messages that are applied or checked whatever their number is may be answered again.
             let any_number = [7, 16, 34, 36, 49, 52, 56, 122];
             let again = reject.ref_tag.get().is_some_and(|tag| any_number.contains(&tag))
@@ -457,13 +457,13 @@ impl Venue {
         } else {
             event.get::<oe::BusinessReject>().map(|reject| reject.ref_seq_num.get())
         };
-        self.told.trades += usize::from(event.get::<oe::ExecutionReportTrade>().is_some());
+        self.responses.trades += usize::from(event.get::<oe::ExecutionReportTrade>().is_some());
         if let Some(number) = responded {
             assert!(self.rejected.insert((generation, number)), "{number} is rejected twice");
         }
         if let Some(order) = event.get::<oe::ExecutionReportNew>() {
             assert!(self.accepted.insert(order.cl_ord_id), "an order is taken twice");
-            self.told.orders += 1;
+            self.responses.orders += 1;
         }
     }
 

@@ -1,6 +1,6 @@
 //! A client of any FIX version, through translation, connection and engine.
 
-use super::venue::{Told, answers, commands_of, logged_on_in, same};
+use super::venue::{Responses, commands_of, logged_on_in, responses_to, same};
 use codecs::fix::frame::checksum;
 use codecs::fix::versions::FixVersion;
 
@@ -21,19 +21,19 @@ pub fn other_versions(pieces: &[u8]) {
             )
         });
         same(&in_pieces, &whole, "in pieces");
-        answers(version, &whole.slots);
+        responses_to(version, &whole.slots);
     }
 }
 
 /// Sends `bytes` to a new venue, after a Logon.
-pub fn converse(version: FixVersion, bytes: &[u8]) -> Told {
+pub fn converse(version: FixVersion, bytes: &[u8]) -> Responses {
     let made = commands_of(
         bytes,
         |shared, ring| logged_on_in(version, shared, ring),
         |_| usize::MAX,
         |_| true,
     );
-    answers(version, &made.slots)
+    responses_to(version, &made.slots)
 }
 
 /// Adds the frame of a version to `body`.

@@ -19,10 +19,10 @@ pub(crate) fn caught(work: impl FnOnce() -> Result<(), String>) -> Result<(), St
         set_hook(Box::new(move |info| {
             let quiet = SAID.with_borrow_mut(|printed| {
                 printed.as_mut().map(|printed| {
-                    let words = info.payload().downcast_ref::<String>().map(String::as_str);
-                    let words = words.or(info.payload().downcast_ref::<&str>().copied());
-                    let words = words.unwrap_or("");
-                    *printed = format!("{words} ({})", info.location().expect("always there"));
+                    let text = info.payload().downcast_ref::<String>().map(String::as_str);
+                    let text = text.or(info.payload().downcast_ref::<&str>().copied());
+                    let text = text.unwrap_or("");
+                    *printed = format!("{text} ({})", info.location().expect("always there"));
                 })
             });
             if quiet.is_none() {

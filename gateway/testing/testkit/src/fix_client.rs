@@ -1,7 +1,7 @@
 //! A blocking FIX client for tests: it sends what the test says, right or wrong, and checks that
 //! what comes is in sequence.
 
-use crate::PATIENCE;
+use crate::WAIT_TIMEOUT;
 use crate::fix::{Message, Reader, Route, now_ns};
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -101,7 +101,7 @@ impl FixClient {
         self.expect("35=A");
     }
 
-    /// Logs on; the number of the answer may be higher than expected, by what was missed. `false`:
+    /// Logs on; the number of the response may be higher than expected, by what was missed. `false`:
     /// the venue ended the connection instead.
     pub fn try_log_on(&mut self) -> bool {
         self.response_to_logon().is_some_and(|message| message.has("35=A"))
@@ -236,7 +236,7 @@ impl FixClient {
 
     /// Reads until the connection ends; returns how many messages came.
     pub fn read_until_end(&mut self) -> usize {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         let on_time = |_: &Message| assert!(Instant::now() < deadline, "the connection goes on");
         std::iter::from_fn(|| self.read_message()).inspect(on_time).count()
     }
@@ -257,7 +257,7 @@ impl FixClient {
         if let Some(message) = self.reader.message() {
             return Some(message);
         }
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         self.socket.set_read_timeout(Some(Duration::from_secs(1))).unwrap();
         let mut buffer = [0; 16_384];
         loop {
@@ -274,7 +274,10 @@ impl FixClient {
                     ErrorKind::Interrupted => {}
                     ErrorKind::WouldBlock => {
                         let name = &self.route.sender;
-                        assert!(Instant::now() < deadline, "{name}: no message in {PATIENCE:?}");
+                        assert!(
+                            Instant::now() < deadline,
+                            "{name}: no message in {WAIT_TIMEOUT:?}"
+                        );
                     }
                     _ => panic!("{}: {error}", self.route.sender),
                 },

@@ -39,14 +39,17 @@ use std::time::{Duration, Instant};
 
 /// How long a test waits for what must happen. Long enough for a host that is ten times slower than
 /// ours and busy; a test that passes never waits for the end of it.
-pub const PATIENCE: Duration = Duration::from_secs(120);
+pub const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
+#[doc(hidden)]
+#[deprecated(note = "use `WAIT_TIMEOUT`")]
+pub const PATIENCE: Duration = WAIT_TIMEOUT;
 
-/// Waits until `is_so`, and fails the test if that takes longer than [`PATIENCE`].
+/// Waits until `is_so`, and fails the test if that takes longer than [`WAIT_TIMEOUT`].
 #[track_caller]
 pub fn wait_until(subject: &str, mut is_so: impl FnMut() -> bool) {
     let begun = Instant::now();
     while !is_so() {
-        assert!(begun.elapsed() < PATIENCE, "not within {PATIENCE:?}: {subject}");
+        assert!(begun.elapsed() < WAIT_TIMEOUT, "not within {WAIT_TIMEOUT:?}: {subject}");
         // Some conditions start a process, so a long wait polls less often.
         let pause = Duration::from_millis(1) + begun.elapsed() / 8;
         std::thread::sleep(pause.min(Duration::from_millis(100)));

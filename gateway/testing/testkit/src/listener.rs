@@ -1,7 +1,7 @@
 //! `portcullis listen --json` as a child process: a test waits for the line that it needs, not for
 //! time to pass.
 
-use crate::PATIENCE;
+use crate::WAIT_TIMEOUT;
 use crate::internal::Deadline;
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
@@ -34,7 +34,7 @@ impl Listener {
 
     /// Waits until all that it has printed so far is as wanted.
     pub fn wait_until(&mut self, subject: &str, is_so: impl Fn(&[Value]) -> bool) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         while !is_so(&self.lines) {
             let left = deadline.saturating_duration_since(Instant::now());
             match self.incoming.recv_timeout(left) {

@@ -89,7 +89,7 @@ impl Veth {
     /// Loses one in `period` TCP segments in each direction.
     pub fn lose_segments(&self, period: u32) {
         let some = format!("ip protocol tcp numgen inc mod {period} == 5 counter");
-        // The sender's TCP would be told of a drop, so its segments go to an unused address.
+        // The sender's TCP would be notified of a drop, so its segments go to an unused address.
         shell(&format!(
             "nft 'table ip loss {{
                 chain in {{ type filter hook input priority 0; {some} drop; }}

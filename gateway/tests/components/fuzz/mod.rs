@@ -14,7 +14,7 @@ pub(crate) mod properties;
 mod shapes;
 
 use generate::Generator;
-use properties::venue::Told;
+use properties::venue::Responses;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -31,7 +31,7 @@ fn whatever_a_client_sends_the_properties_hold() {
     let played = corpus();
     assert!(played >= 30, "a corpus of {played}");
     planted_faults_are_found();
-    let mut all = Told::default();
+    let mut all = Responses::default();
     let cases = for_each_seed("whatever_a_client", FIX_CASES, |seed| {
         let (reported, length) = catch_unwind(|| play(seed))
             .map_err(|_| Generator::new(seed).stream().bytes.escape_ascii().to_string())?;
@@ -51,7 +51,7 @@ fn whatever_a_client_sends_the_properties_hold() {
 
 #[test]
 fn whatever_an_sbe_client_sends_the_properties_hold() {
-    let mut all = properties::sbe::Told::default();
+    let mut all = properties::sbe::Responses::default();
     let cases = for_each_seed("whatever_an_sbe", SBE_CASES, |seed| {
         let (reported, length) = catch_unwind(|| play_sbe(seed))
             .map_err(|_| format!("{:02x?}", generate_sbe::Generator::new(seed).stream().bytes))?;
@@ -104,7 +104,7 @@ fn number(name: &str) -> Option<u64> {
 }
 
 /// Runs one stream and a few bodies. Returns what the stream led to, and its length.
-fn play(seed: u64) -> (Told, usize) {
+fn play(seed: u64) -> (Responses, usize) {
     let mut generator = Generator::new(seed);
     let stream = generator.stream();
     properties::frame(&stream.bytes);
@@ -126,7 +126,7 @@ fn play(seed: u64) -> (Told, usize) {
 }
 
 /// Runs one stream of a binary client. Returns what it led to, and its length.
-fn play_sbe(seed: u64) -> (properties::sbe::Told, usize) {
+fn play_sbe(seed: u64) -> (properties::sbe::Responses, usize) {
     let stream = generate_sbe::Generator::new(seed).stream();
     let reported = properties::sbe::stream(&stream.bytes, stream.width, seed);
     if let Some(frames) = stream.frames {

@@ -6,13 +6,13 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use net::{Close, CloseReason, ConnId, NetEvent, StreamTransport, TransportLimits};
-use testkit::PATIENCE;
+use testkit::WAIT_TIMEOUT;
 
 use crate::transport::rigs::{Rig, Seen};
 
 /// What the transport has told of one connection.
 #[derive(Default)]
-pub(crate) struct Told {
+pub(crate) struct Notifications {
     pub(crate) readable: usize,
     pub(crate) writable: usize,
     pub(crate) closed: Option<CloseReason>,
@@ -20,7 +20,7 @@ pub(crate) struct Told {
 
 pub(crate) struct Bench<R: Rig> {
     pub(crate) rig: R,
-    pub(crate) told: HashMap<ConnId, Told>,
+    pub(crate) notifications: HashMap<ConnId, Notifications>,
     accepted: VecDeque<ConnId>,
     ended: HashSet<ConnId>,
     events: Vec<NetEvent>,
@@ -40,7 +40,7 @@ impl<R: Rig> Bench<R> {
         let events = Vec::with_capacity(events);
         Self {
             rig: open(limits),
-            told: HashMap::new(),
+            notifications: HashMap::new(),
             accepted: VecDeque::new(),
             ended: HashSet::new(),
             events_max: events.capacity(),
@@ -72,7 +72,10 @@ impl<R: Rig> Bench<R> {
         let conn = match event {
             NetEvent::Accepted { conn, listener, .. } => {
                 assert_eq!(listener, 0);
-                assert!(self.told.insert(conn, Told::default()).is_none(), "{conn:?} twice");
+                assert!(
+                    self.notifications.insert(conn, Notifications::default()).is_none(),
+                    "{conn:?} twice"
+                );
                 self.accepted.push_back(conn);
                 conn
             }
@@ -81,7 +84,8 @@ impl<R: Rig> Bench<R> {
             | NetEvent::Closed { conn, .. } => conn,
         };
         assert!(!self.ended.contains(&conn), "{event:?} after we closed it");
-        let reported = self.told.get_mut(&conn).expect("an event of a connection never accepted");
+        let reported =
+            self.notifications.get_mut(&conn).expect("an event of a connection never accepted");
         assert_eq!(reported.closed, None, "{event:?} after Closed");
         match event {
             NetEvent::Accepted { .. } => {}
@@ -95,7 +99,7 @@ impl<R: Rig> Bench<R> {
     pub(crate) fn until(&mut self, subject: &str, mut done: impl FnMut(&mut Self) -> bool) {
         let started = Instant::now();
         while !done(self) {
-            assert!(started.elapsed() < PATIENCE, "waited in vain for: {subject}");
+            assert!(started.elapsed() < WAIT_TIMEOUT, "waited in vain for: {subject}");
             self.turn();
         }
     }

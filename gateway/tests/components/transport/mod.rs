@@ -147,12 +147,12 @@ fn half_a_message_waits_for_the_other_half_without_being_announced_again<R: Rig>
     bench.client_sends(&mut client, b"8=FIX");
     bench.until("the first half", |bench| bench.transport().received(conn) == b"8=FIX");
     bench.settle();
-    let announced = bench.told[&conn].readable;
+    let announced = bench.notifications[&conn].readable;
     bench.settle();
-    assert_eq!(bench.told[&conn].readable, announced, "announced without new bytes");
+    assert_eq!(bench.notifications[&conn].readable, announced, "announced without new bytes");
     bench.client_sends(&mut client, b".4.4|");
     bench.until("the other half", |bench| bench.transport().received(conn) == b"8=FIX.4.4|");
-    assert!(bench.told[&conn].readable > announced);
+    assert!(bench.notifications[&conn].readable > announced);
     bench.transport().consume(conn, 7);
     assert_eq!(bench.transport().received(conn), b".4|");
 }
@@ -244,9 +244,9 @@ fn queue_until_stuck<R: Rig>(bench: &mut Bench<R>, conn: ConnId, stream: u64) ->
         let more = bench.server_sends(conn, &patterned(stream, queued..queued + (64 << 10)));
         queued += more;
         if more == 0 {
-            let writable = bench.told[&conn].writable;
+            let writable = bench.notifications[&conn].writable;
             bench.settle();
-            if bench.told[&conn].writable == writable {
+            if bench.notifications[&conn].writable == writable {
                 return queued;
             }
         }
@@ -265,13 +265,13 @@ fn a_client_that_does_not_read_fills_the_out_buffer_and_nothing_is_lost<R: Rig>(
     let waiting = bench.transport().queued_bytes(slow_conn);
     assert!((4096..=8192).contains(&waiting), "{waiting} queued");
     // Before the echoes: on a busy machine, the peer's kernel may still make room during them.
-    let writable = bench.told[&slow_conn].writable;
+    let writable = bench.notifications[&slow_conn].writable;
     bench.assert_echoes(&mut lively, lively_conn, &patterned(8, 0..100_000));
 
     let mut came = Vec::new();
     bench.until("Writable", |bench| {
         bench.rig.recv(&mut slow, &mut came);
-        bench.told[&slow_conn].writable > writable
+        bench.notifications[&slow_conn].writable > writable
     });
     let more = bench.server_sends(slow_conn, &patterned(7, queued..queued + 1000));
     assert_eq!(more, 1000, "Writable, but no room");
@@ -296,10 +296,13 @@ fn the_end_is_told_after_every_byte_before_it<R: Rig>(open: impl FnOnce(Transpor
     });
     bench.rig.finish(&mut client);
     bench.settle();
-    assert_eq!(bench.told[&conn].closed, None, "told before the caller could see all bytes");
+    assert_eq!(
+        bench.notifications[&conn].closed, None,
+        "told before the caller could see all bytes"
+    );
     let mut came = Vec::new();
     bench.until("Closed", |bench| {
-        if bench.told[&conn].closed.is_some() {
+        if bench.notifications[&conn].closed.is_some() {
             return true;
         }
         let some = bench.transport().received(conn).len().min(500);
@@ -307,7 +310,7 @@ fn the_end_is_told_after_every_byte_before_it<R: Rig>(open: impl FnOnce(Transpor
         bench.transport().consume(conn, some);
         false
     });
-    assert_eq!(bench.told[&conn].closed, Some(CloseReason::Eof));
+    assert_eq!(bench.notifications[&conn].closed, Some(CloseReason::Eof));
     assert_eq!(came.len() + bench.transport().received(conn).len(), BYTES);
     bench.settle();
     came.extend(bench.server_takes(conn));
@@ -323,7 +326,7 @@ fn a_peer_that_finished_sending_can_still_be_answered<R: Rig>(
     let (mut client, conn) = bench.connect();
     bench.client_sends(&mut client, b"logout");
     bench.rig.finish(&mut client);
-    bench.until("Closed", |bench| bench.told[&conn].closed.is_some());
+    bench.until("Closed", |bench| bench.notifications[&conn].closed.is_some());
     assert_eq!(bench.transport().received(conn), b"logout");
     assert_eq!(bench.server_sends(conn, b"logout confirmed"), 16);
     bench.close(conn, Close::Flushed);
@@ -336,8 +339,8 @@ fn a_reset_is_told_and_the_bytes_before_it_stay<R: Rig>(open: impl FnOnce(Transp
     bench.client_sends(&mut client, b"last words");
     bench.until("the bytes", |bench| bench.transport().received(conn).len() == 10);
     bench.rig.reset(client);
-    bench.until("Closed", |bench| bench.told[&conn].closed.is_some());
-    assert_eq!(bench.told[&conn].closed, Some(CloseReason::Reset));
+    bench.until("Closed", |bench| bench.notifications[&conn].closed.is_some());
+    assert_eq!(bench.notifications[&conn].closed, Some(CloseReason::Reset));
     assert_eq!(bench.transport().received(conn), b"last words");
     // Answering is useless but harmless.
     bench.server_sends(conn, b"anybody there?");
@@ -360,7 +363,7 @@ fn a_flushed_close_delivers_everything_even_with_bytes_unread<R: Rig>(
     let queued = bench.server_sends(conn, &patterned(11, 0..200_000));
     assert!(queued >= 64_000);
     bench.close(conn, Close::Flushed);
-    // The client is still talking when we hang up; a plain close would answer with a reset.
+    // The client is still talking when we hang up; a plain close would reject with a reset.
     for _ in 0..20 {
         bench.rig.send(&mut client, &patterned(10, 0..1000));
         bench.turn();
@@ -513,13 +516,13 @@ fn two_hundred_connections_come_and_go<R: Rig>(open: impl FnOnce(TransportLimits
                 }
                 2 => {
                     bench.rig.finish(&mut client);
-                    bench.until("Closed", |bench| bench.told[&conn].closed.is_some());
+                    bench.until("Closed", |bench| bench.notifications[&conn].closed.is_some());
                     bench.close(conn, Close::Flushed);
                     bench.client_drains(&mut client);
                 }
                 _ => {
                     bench.rig.reset(client);
-                    bench.until("Closed", |bench| bench.told[&conn].closed.is_some());
+                    bench.until("Closed", |bench| bench.notifications[&conn].closed.is_some());
                     bench.close(conn, Close::Now);
                 }
             }
@@ -572,10 +575,11 @@ fn no_event_is_lost_when_the_caller_has_room_for_one<R: Rig>(
         bench.rig.finish(client);
     }
     bench.until("every event", |bench| {
-        bench.told.len() == 10 && bench.told.values().all(|reported| reported.closed.is_some())
+        bench.notifications.len() == 10
+            && bench.notifications.values().all(|reported| reported.closed.is_some())
     });
     while let Some(conn) = bench.accepted() {
-        assert!(bench.told[&conn].readable > 0);
+        assert!(bench.notifications[&conn].readable > 0);
         assert_eq!(bench.transport().received(conn), b"hello");
     }
 }
@@ -596,6 +600,6 @@ fn a_ring_before_the_wait_ends_it<R: Rig>(open: impl FnOnce(TransportLimits) -> 
     bench.settle();
     bench.transport().doorbell().ring();
     let started = Instant::now();
-    bench.transport().wait(testkit::PATIENCE);
-    assert!(started.elapsed() < testkit::PATIENCE, "slept although it had rung");
+    bench.transport().wait(testkit::WAIT_TIMEOUT);
+    assert!(started.elapsed() < testkit::WAIT_TIMEOUT, "slept although it had rung");
 }

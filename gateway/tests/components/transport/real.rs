@@ -8,7 +8,7 @@ use net::{Close, NetEvent, StreamTransport, TransportKind};
 use sys::tcp::encrypted::{EncryptedListener, SharedKey, connect};
 use sys::tcp::inbox::Inbox;
 
-use testkit::PATIENCE;
+use testkit::WAIT_TIMEOUT;
 
 use crate::transport::bench::Bench;
 use crate::transport::{limits, queue_until_stuck, rigs, send_until_stuck};
@@ -47,10 +47,10 @@ fn a_ring_from_another_thread_wakes_a_wait_again_and_again() {
             let mut events = Vec::with_capacity(4);
             // A wait may end early for no reason; only the ring can end the last of them.
             while !rang.load(Ordering::Acquire) {
-                transport.wait(PATIENCE);
+                transport.wait(WAIT_TIMEOUT);
                 assert_eq!(transport.poll(&mut events), 0);
             }
-            assert!(started.elapsed() < PATIENCE, "{kind:?} slept through");
+            assert!(started.elapsed() < WAIT_TIMEOUT, "{kind:?} slept through");
             ringer.join().unwrap();
         }
         assert_sleeps(&mut *transport, kind);
@@ -69,27 +69,27 @@ fn an_inbox_ends_the_wait_of_its_thread() {
         let its_key = key.clone();
         let peer = std::thread::spawn(move || {
             let (mut sender, _receiver) =
-                connect(&address.to_string(), &its_key, PATIENCE).unwrap();
+                connect(&address.to_string(), &its_key, WAIT_TIMEOUT).unwrap();
             for number in 0..20u8 {
                 std::thread::sleep(Duration::from_millis(5));
                 sender.put(&[&[number]]).unwrap();
                 sender.flush().unwrap();
             }
         });
-        let (unproven, _) = listener.accept(PATIENCE).unwrap();
+        let (unproven, _) = listener.accept(WAIT_TIMEOUT).unwrap();
         let (_sender, receiver) = unproven.prove(&key).unwrap();
         inbox.add(7, receiver).unwrap();
         let (mut arrived, mut has_ended) = (Vec::new(), false);
         let (started, mut events) = (Instant::now(), Vec::with_capacity(4));
         while !has_ended {
-            transport.wait(PATIENCE);
+            transport.wait(WAIT_TIMEOUT);
             assert_eq!(transport.poll(&mut events), 0);
             inbox.read(|from, message| match message {
                 Ok(message) => arrived.extend([(from, message.to_vec())]),
                 Err(_) => has_ended = true,
             });
         }
-        assert!(started.elapsed() < PATIENCE, "{kind:?} slept through");
+        assert!(started.elapsed() < WAIT_TIMEOUT, "{kind:?} slept through");
         assert_eq!(arrived, (0..20).map(|number| (7, vec![number])).collect::<Vec<_>>());
         peer.join().unwrap();
         // Although `_sender` still has the socket, its end wakes nobody again.
@@ -123,7 +123,7 @@ fn a_transport_opened_here_serves_on_the_thread_it_is_moved_to() {
             }
         });
         let mut client = std::net::TcpStream::connect(address).unwrap();
-        client.set_read_timeout(Some(PATIENCE)).unwrap();
+        client.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
         std::io::Write::write_all(&mut client, b"hi").unwrap();
         let mut response = [0; 2];
         std::io::Read::read_exact(&mut client, &mut response).unwrap();
@@ -175,7 +175,7 @@ fn a_transport_dropped_in_full_flight_hangs_up_and_frees_its_memory() {
         let ended = drops.find(|(_, took)| *took < Duration::from_millis(900));
         let (mut client, _) = ended.unwrap_or_else(|| panic!("{kind:?}: operations never end"));
         client.set_nonblocking(false).unwrap();
-        client.set_read_timeout(Some(PATIENCE)).unwrap();
+        client.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
         // All that the kernel had taken, then the end of the stream or a reset, but an end.
         let end = std::io::copy(&mut client, &mut std::io::sink());
         assert!(!end.is_err_and(|error| error.kind() == std::io::ErrorKind::WouldBlock));

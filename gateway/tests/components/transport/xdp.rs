@@ -7,7 +7,7 @@ use sys::internal::uninterrupted;
 
 use net::{StreamTransport, TransportKind, TransportLimits};
 use socket2::{Domain, Protocol, Socket, Type};
-use testkit::{PATIENCE, Veth, allocations, patterned};
+use testkit::{Veth, WAIT_TIMEOUT, allocations, patterned};
 
 use crate::transport::bench::Bench;
 use crate::transport::limits;
@@ -29,7 +29,7 @@ pub(crate) fn with_tls(veth: &Veth) -> impl FnOnce(TransportLimits) -> TlsRig {
     |limits| veth.on_server(|| tls::over_at(TransportKind::Xdp, any_port())(limits))
 }
 
-/// Connects to any real transport. That of AF_XDP must run to answer the SYN.
+/// Connects to any real transport. That of AF_XDP must run to respond to the SYN.
 pub(crate) fn connect(transport: &mut dyn StreamTransport, to: SocketAddr) -> Option<TcpStream> {
     if to.ip().is_loopback() {
         return TcpStream::connect_timeout(&to, Duration::from_secs(5)).ok();
@@ -41,7 +41,7 @@ pub(crate) fn connect(transport: &mut dyn StreamTransport, to: SocketAddr) -> Op
         match socket.connect(&to.into()) {
             Ok(()) => return Some(socket.into()),
             Err(error) if error.kind() == ErrorKind::ConnectionRefused => return None,
-            Err(error) => assert!(started.elapsed() < PATIENCE, "{error}"),
+            Err(error) => assert!(started.elapsed() < WAIT_TIMEOUT, "{error}"),
         }
         transport.wait(Duration::from_millis(1));
     }
@@ -88,9 +88,9 @@ fn other_ports_and_protocols_reach_the_kernel() {
         assert_eq!(TcpListener::bind(taken).unwrap_err().kind(), ErrorKind::AddrInUse);
         (TcpListener::bind(any_port()).unwrap(), UdpSocket::bind(taken).unwrap())
     });
-    TcpStream::connect_timeout(&tcp.local_addr().unwrap(), PATIENCE).unwrap();
+    TcpStream::connect_timeout(&tcp.local_addr().unwrap(), WAIT_TIMEOUT).unwrap();
     UdpSocket::bind((Veth::CLIENT, 0)).unwrap().send_to(b"hello", taken).unwrap();
-    udp.set_read_timeout(Some(PATIENCE)).unwrap();
+    udp.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
     assert_eq!(uninterrupted(|| udp.recv(&mut [0; 8])).unwrap(), 5);
     assert!(veth.kernel_segments() > 0);
 }
@@ -126,7 +126,7 @@ fn connecting_echoing_and_closing_allocate_nothing() {
         client.write_all(b"?").unwrap();
         let transport = rig.transport();
         while client.peek(&mut [0]).is_err() {
-            assert!(started.elapsed() < PATIENCE);
+            assert!(started.elapsed() < WAIT_TIMEOUT);
             transport.poll(&mut events);
             if let [net::NetEvent::Readable { conn }] = events[..] {
                 transport.reserve(conn, 1).unwrap().fill(b'!');

@@ -82,10 +82,10 @@ fn a_list_is_planned_at_normal_priority() {
 fn imported_instruments_trade_on_their_tick_table() {
     let mut venue = start();
     let list = "Traded|Symbol|Round Lot\nY|BRK.A|1\nY|PENNY|100\nFile Creation Time: 11:02||\n";
-    let words = "import instruments FILE tick=0.0001 tick_table=us-equities lot=@roundlot quantity_max=1000";
-    assert_eq!(import(&venue, words, list)["faults"][0]["line"], 1);
-    let words = format!("{words} ignore=traded");
-    assert_eq!(counts(&import(&venue, &words, list)), [2, 0, 0]);
+    let arguments = "import instruments FILE tick=0.0001 tick_table=us-equities lot=@roundlot quantity_max=1000";
+    assert_eq!(import(&venue, arguments, list)["faults"][0]["line"], 1);
+    let arguments = format!("{arguments} ignore=traded");
+    assert_eq!(counts(&import(&venue, &arguments, list)), [2, 0, 0]);
     restart(&mut venue);
     let mut client = venue.log_on("CLIENT3");
     for (price, is_valid) in
@@ -118,8 +118,8 @@ fn distant_rows_that_conflict_stop_the_import_or_are_skipped() {
     let mut list = String::from("comp_id,account,drop_copy,password\nCOPY1,,yes,text:first\n");
     (0..250).for_each(|n| writeln!(list, "S{n},MAIN,no,").unwrap());
     list += "COPY2,,yes,\nLAST,MAIN,no,\n";
-    for words in ["--dry-run import sessions FILE firm=70", "import sessions FILE firm=70"] {
-        let failed = import(&venue, words, &list);
+    for arguments in ["--dry-run import sessions FILE firm=70", "import sessions FILE firm=70"] {
+        let failed = import(&venue, arguments, &list);
         assert_eq!((lines(&failed["faults"]), &failed["applied"]), (vec![253], &0.into()));
         assert!(failed["faults"].to_string().contains("already has a drop copy"), "{failed}");
     }
@@ -127,8 +127,9 @@ fn distant_rows_that_conflict_stop_the_import_or_are_skipped() {
 
     // One error of each stage: form, secret and plan.
     list += "ODD,MAIN,perhaps,\nOPEN,MAIN,no,clear\nLOST,NONE,no,\n";
-    for words in ["--dry-run import", "import"] {
-        let done = import(&venue, &format!("{words} sessions FILE firm=70 on_error=skip"), &list);
+    for arguments in ["--dry-run import", "import"] {
+        let done =
+            import(&venue, &format!("{arguments} sessions FILE firm=70 on_error=skip"), &list);
         assert_eq!(counts(&done), [252, 0, 0]);
         assert_eq!(lines(&done["skipped"]), [253, 255, 256, 257]);
     }
@@ -146,17 +147,18 @@ fn imported_firms_have_room_for_their_permissions() {
     let venue = start();
     let firms = 2 * get(&venue, "limits")["sessions_max"].as_u64().unwrap() + 1;
     let list: String = (0..firms).map(|n| format!("{}\n", 1000 + n)).collect();
-    let words = "import firms FILE order_types=[\"limit\"]";
-    assert_eq!(counts(&import(&venue, words, &format!("number\n{list}"))), [firms, 0, 0]);
+    let arguments = "import firms FILE order_types=[\"limit\"]";
+    assert_eq!(counts(&import(&venue, arguments, &format!("number\n{list}"))), [firms, 0, 0]);
 }
 
 #[test]
 fn imported_instruments_have_pages_for_their_quotes_and_report_a_respelt_asset() {
     let venue = start();
     done(&venue, "set limits pages_max=16");
-    let words = "import instruments FILE tick=0.0001 tick_table=us-equities lot=1 quantity_max=9";
+    let arguments =
+        "import instruments FILE tick=0.0001 tick_table=us-equities lot=1 quantity_max=9";
     let list = "symbol,base,quote\nS0,,\nS1,,\nS2,,\nPAIR,NEW,usd\n";
-    let notes = import(&venue, words, list)["notes"].to_string();
+    let notes = import(&venue, arguments, list)["notes"].to_string();
     assert!(notes.contains("pages_max=") && notes.contains("usd is read as USD"), "{notes}");
     let mut client = venue.log_on("CLIENT3");
     for n in 0..30 {
@@ -170,7 +172,7 @@ fn a_part_is_checked_against_the_room_and_the_assets_of_the_others() {
     let check = |kind: Kind, row: &str, instruments, earlier: &str| {
         let others = Added { instruments, ..Added::default() };
         let part = Part { kind, others, earlier: serde_json::from_str(earlier).unwrap() };
-        send(&venue.data(), (Caller::Local("test".into()), true), (kind, row), Some(&part))
+        send(&venue.data(), Caller::Local("test".into()), true, kind, row, Some(&part))
     };
     let row = r#"{"symbol": "X", "tick": "1", "lot": "1", "quantity_max": "1"}"#;
     let listed = done(&venue, "show instruments")["rows"].as_array().unwrap().len() as u32;
@@ -194,8 +196,8 @@ fn a_part_is_checked_against_the_room_and_the_assets_of_the_others() {
 fn more_instruments_than_a_venue_can_have_are_rejected_whole() {
     let venue = start();
     let list: String = (0..70_000).map(|n| format!("S{n}\n")).collect();
-    let words = "import instruments FILE tick=1 lot=1 quantity_max=9 on_error=skip";
-    let failed = import(&venue, words, &format!("symbol\n{list}"));
+    let arguments = "import instruments FILE tick=1 lot=1 quantity_max=9 on_error=skip";
+    let failed = import(&venue, arguments, &format!("symbol\n{list}"));
     assert!(failed["faults"].to_string().contains("65536 is the maximum"), "{failed}");
     rejected(&venue, "get instrument S0", "NotFound");
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, URING};
-use testkit::{FixClient, PATIENCE, Venue};
+use testkit::{FixClient, Venue, WAIT_TIMEOUT};
 
 const ALL: &str = "263=1|264=0|265=1|267=3|269=0|269=1|269=2|146=1|55=ACME|";
 
@@ -184,7 +184,7 @@ fn clients_that_mean_harm_change_nothing_for_others() {
     flooded.join().unwrap();
 
     // A client that reads nothing fills its buffers and is disconnected; the others go on.
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     let mut n = 0;
     let cut_off = loop {
         for _ in 0..200 {

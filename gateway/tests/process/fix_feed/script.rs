@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! # An empty line begins a new case, in a venue of its own.
-//! A logs on 108=5                             connects, sends a Logon, takes the answer
+//! A logs on 108=5                             connects, sends a Logon, takes the response
 //! A connects · A hangs up · A stops reading
 //! A > V 262=r 263=1 264=0 …                   a message; 8 9 35 49 56 34 52 10 come by themselves, `52=!`: not
 //! A > garbage 8=FIX.4.4|9=5|                  just these bytes
@@ -24,8 +24,8 @@ use sbe_schemas::types::{Phase, Side};
 use std::collections::{BTreeMap, BTreeSet};
 use testkit::fix::Message;
 
-/// Longest wait for an answer of the venue.
-const PATIENCE_MS: u64 = 400;
+/// Longest wait for a response of the venue.
+const TIMEOUT_MS: u64 = 400;
 
 pub struct Play {
     pub world: World,
@@ -95,7 +95,7 @@ impl Play {
         }
         if let Some(wanted) = rest.strip_prefix("< ") {
             let (kind, fields) = wanted.split_once(' ').unwrap_or((wanted, ""));
-            return self.hear(who, kind, fields);
+            return self.expect_message(who, kind, fields);
         }
         match rest {
             "connects" => {
@@ -115,7 +115,7 @@ impl Play {
                 self.client(who, "connects")?;
                 let heartbeat = if fields.contains("108=") { "" } else { "108=30 " };
                 self.send(who, "A", &format!("98=0 {heartbeat}554=secret {fields}"))?;
-                self.hear(who, "A", "98=0")?;
+                self.expect_message(who, "A", "98=0")?;
             }
         }
         Ok(())
@@ -137,7 +137,7 @@ impl Play {
 
     /// The next message.
     pub fn next(&mut self, who: char) -> Result<Option<Message>, String> {
-        for _ in 0..PATIENCE_MS {
+        for _ in 0..TIMEOUT_MS {
             let peer = self.peers.get_mut(&who).ok_or("not connected")?;
             if let Some(message) = peer.inbox.pop_front() {
                 return Ok(Some(message));
@@ -147,7 +147,7 @@ impl Play {
         Ok(None)
     }
 
-    fn hear(&mut self, who: char, kind: &str, fields: &str) -> Result<(), String> {
+    fn expect_message(&mut self, who: char, kind: &str, fields: &str) -> Result<(), String> {
         let message = self.next(who)?;
         match (kind, message) {
             ("closed", None) => {

@@ -1,6 +1,6 @@
 //! FIX messages of the scripts: builds the sent ones and reads the received ones.
 
-use crate::fix_rules::script::Said;
+use crate::fix_rules::script::Outgoing;
 use codecs::fix::time::{Precision, Stamp};
 use testkit::fix::checksum;
 
@@ -14,7 +14,7 @@ const HEADER: [&str; 21] = [
 ];
 
 /// What the placeholders in values stand for.
-pub struct Words<'a> {
+pub struct Placeholders<'a> {
     pub now_ns: u64,
     /// CompIDs by letter.
     pub comp_id: &'a dyn Fn(char) -> String,
@@ -26,7 +26,7 @@ pub struct Words<'a> {
     pub known: &'a dyn Fn(&str) -> Option<String>,
 }
 
-impl Words<'_> {
+impl Placeholders<'_> {
     /// The value to send.
     pub fn value(&self, text: &str) -> String {
         if text == "ACME" {
@@ -113,7 +113,7 @@ impl Words<'_> {
 
     /// Builds a message of type `kind` from the script's fields and the usual ones. 34 is
     /// `numbered` unless the script gives it.
-    pub fn message(&self, kind: &str, who: char, number: u64, printed: &[Said]) -> Vec<u8> {
+    pub fn message(&self, kind: &str, who: char, number: u64, printed: &[Outgoing]) -> Vec<u8> {
         let mut body = format!("35={kind}\u{1}");
         let mut add = |tag: &str, value: &str| {
             body.push_str(&format!("{tag}={}\u{1}", self.value(value)));
@@ -197,9 +197,9 @@ fn enclose(body: &str, begin: Option<&str>, length: Option<&str>, sum: Option<&s
 
 /// A message from the venue.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Heard(pub Vec<(String, String)>);
+pub struct ReceivedFields(pub Vec<(String, String)>);
 
-impl Heard {
+impl ReceivedFields {
     /// Reads one framed message. `symbol` becomes ACME.
     pub fn new(bytes: &[u8], symbol: &str) -> Result<Self, String> {
         let text = std::str::from_utf8(bytes).map_err(|_| "bytes that are no text")?;
@@ -248,7 +248,7 @@ impl Heard {
     }
 }
 
-impl std::fmt::Display for Heard {
+impl std::fmt::Display for ReceivedFields {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let hidden = ["8", "9", "10", "49", "56", "52"];
         let shown = self.0.iter().filter(|(tag, _)| !hidden.contains(&tag.as_str()));

@@ -76,7 +76,7 @@ fn play_timed(setup: &Setup, cases: &[Case]) {
 }
 
 transport_tests!(orders_mean_the_same_when_the_venue_dies_after_any_line, URING);
-/// Kills the process after each line, before or after the answers have arrived. The clients
+/// Kills the process after each line, before or after the responses have arrived. The clients
 /// reconnect, resend what the venue requests and request what they have missed. In the end each
 /// client must have received the same messages as in a run without a kill.
 fn orders_mean_the_same_when_the_venue_dies_after_any_line(on: Transport) {
@@ -134,7 +134,7 @@ fn abuse_gets_the_documented_answer_and_disturbs_no_neighbour(on: Transport) {
     fail_if_any(&wrong, &format!("{on:?}"));
 }
 
-/// Also when the client gets no answer.
+/// Also when the client gets no response.
 #[test]
 fn the_log_says_why_a_logon_is_rejected() {
     let venue = Setup::on(URING).start();

@@ -1,11 +1,11 @@
-//! A healthy client beside hostile ones: whatever they do, the venue answers it.
+//! A healthy client beside hostile ones: whatever they do, the venue responds to it.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 use testkit::FixClient;
 
-/// It orders, cancels and waits for each answer until `stop`.
+/// It orders, cancels and waits for each response until `stop`.
 pub struct Neighbour {
     stop: &'static AtomicBool,
     thread: JoinHandle<()>,

@@ -2,19 +2,19 @@
 //!
 //! Besides the script's own expectations, every message must have the right CompIDs and sequence
 //! number and no tag that the script does not expect, and a resend must repeat the first message.
-//! At the end each logged-on session gets an answer to a TestRequest, requests all messages again,
+//! At the end each logged-on session gets a response to a TestRequest, requests all messages again,
 //! and logs out.
 
-use crate::fix_rules::message::{Heard, Words};
+use crate::fix_rules::message::{Placeholders, ReceivedFields};
 use crate::fix_rules::player::{Player, Wire};
 use crate::fix_rules::required::{attributes, check_required, is_remarkable};
-use crate::fix_rules::script::{Act, Case, Draft, Said, Wanted, Who};
+use crate::fix_rules::script::{Act, Case, Draft, Outgoing, Wanted, Who};
 use codecs::fix::frame::{Frame, next_of};
 use std::collections::{BTreeMap, BTreeSet};
 
 const NS_PER_S: u64 = 1_000_000_000;
 /// Longest wait for the venue.
-const PATIENCE_NS: u64 = 120 * NS_PER_S;
+const TIMEOUT_NS: u64 = 120 * NS_PER_S;
 /// The venue usually notices a closed connection within this time. A Logon that it rejects before
 /// that is repeated.
 const NOTICED_MS: u64 = 250;
@@ -107,7 +107,7 @@ impl<'a, W: Wire> Play<'a, W> {
             Act::LogsOn(who, printed) => return self.log_on(host, *who, printed),
             Act::Sends(who, draft) => self.send(host, *who, draft),
             Act::Body(who, body) => {
-                let bytes = self.words(host).framed(body);
+                let bytes = self.placeholders(host).framed(body);
                 let number =
                     body.split('|').find_map(|field| field.strip_prefix("34=")?.parse().ok());
                 let player = self.player(*who);
@@ -115,10 +115,10 @@ impl<'a, W: Wire> Play<'a, W> {
                 player.transmit(&bytes);
             }
             Act::Bytes(who, bytes) => {
-                let bytes = self.words(host).bytes(bytes);
+                let bytes = self.placeholders(host).bytes(bytes);
                 self.player(*who).transmit(&bytes);
             }
-            Act::Hears(who, wanted) => return self.hear(host, *who, wanted),
+            Act::Hears(who, wanted) => return self.expect_message(host, *who, wanted),
             Act::Ends(who) => return self.expect_end(host, *who),
             Act::Nothing(who) => return self.expect_nothing(host, *who),
             Act::Counts(who, number) => self.player(*who).next_out = *number,
@@ -145,8 +145,8 @@ impl<'a, W: Wire> Play<'a, W> {
         self.players.iter_mut().find(|player| player.who == who).expect("in the cast")
     }
 
-    fn words<'b, H: Host<Wire = W>>(&'b self, host: &'b H) -> WordsOf<'b, W, H> {
-        WordsOf { play: self, host }
+    fn placeholders<'b, H: Host<Wire = W>>(&'b self, host: &'b H) -> PlaceholdersOf<'b, W, H> {
+        PlaceholdersOf { play: self, host }
     }
 
     fn connect<H: Host<Wire = W>>(&mut self, host: &H, who: Who) {
@@ -167,7 +167,7 @@ impl<'a, W: Wire> Play<'a, W> {
                 .cloned()
                 .collect();
         }
-        let bytes = self.words(host).message(&draft.kind, who, number, &draft.said);
+        let bytes = self.placeholders(host).message(&draft.kind, who, number, &draft.said);
         let printed = |tag: &str| draft.said.iter().find(|field| field.tag == tag);
         let value = |tag: &str| printed(tag).and_then(|field| field.value.as_deref()?.parse().ok());
         let own_number = printed("34").is_none();
@@ -202,9 +202,9 @@ impl<'a, W: Wire> Play<'a, W> {
         &mut self,
         host: &H,
         who: Who,
-        printed: &[Said],
+        printed: &[Outgoing],
     ) -> Result<(), String> {
-        let (number, until) = (self.player(who).next_out, host.now_ns() + PATIENCE_NS);
+        let (number, until) = (self.player(who).next_out, host.now_ns() + TIMEOUT_NS);
         loop {
             self.connect(host, who);
             self.send(host, who, &Draft { kind: "A".into(), said: printed.to_vec() });
@@ -229,11 +229,11 @@ impl<'a, W: Wire> Play<'a, W> {
         if given("789").is_some() {
             fields.push(field("789", "*"));
         }
-        self.hear(host, who, &Wanted { kind: "A".into(), fields })
+        self.expect_message(host, who, &Wanted { kind: "A".into(), fields })
     }
 
     /// The next message must be the expected one and pass the general checks.
-    fn hear<H: Host<Wire = W>>(
+    fn expect_message<H: Host<Wire = W>>(
         &mut self,
         host: &H,
         who: Who,
@@ -243,7 +243,7 @@ impl<'a, W: Wire> Play<'a, W> {
         if received.kind() != wanted.kind {
             return Err(format!("{received} came"));
         }
-        for (at, Said { tag, value }) in wanted.fields.iter().enumerate() {
+        for (at, Outgoing { tag, value }) in wanted.fields.iter().enumerate() {
             // A repeated tag belongs to the next entry of a group.
             let before = wanted.fields[..at].iter().filter(|field| field.tag == *tag).count();
             self.compare(host, &received, (tag, before), value.as_deref())?;
@@ -265,7 +265,7 @@ impl<'a, W: Wire> Play<'a, W> {
     fn compare<H: Host<Wire = W>>(
         &mut self,
         host: &H,
-        received: &Heard,
+        received: &ReceivedFields,
         (tag, before): (&str, usize),
         wanted: Option<&str>,
     ) -> Result<(), String> {
@@ -279,8 +279,11 @@ impl<'a, W: Wire> Play<'a, W> {
                 }
             }
             (Some(wanted), Some(seen)) => {
-                let wanted =
-                    if wanted == "ACME" { wanted.into() } else { self.words(host).get(wanted) };
+                let wanted = if wanted == "ACME" {
+                    wanted.into()
+                } else {
+                    self.placeholders(host).get(wanted)
+                };
                 if wanted == seen {
                     return Ok(());
                 }
@@ -291,7 +294,7 @@ impl<'a, W: Wire> Play<'a, W> {
         Err(format!("not {wanted}: {received}"))
     }
 
-    fn check_attributes(&mut self, who: Who, received: &Heard) -> Result<(), String> {
+    fn check_attributes(&mut self, who: Who, received: &ReceivedFields) -> Result<(), String> {
         let order = (who, received.get("37").unwrap_or_default().to_owned());
         match (
             received.get("150").filter(|_| received.kind() == "8" && !received.is_again()),
@@ -308,7 +311,7 @@ impl<'a, W: Wire> Play<'a, W> {
     }
 
     /// An ExecID names one report, and its copy for a drop copy session (115).
-    fn note_exec_id(&mut self, received: &Heard) -> Result<(), String> {
+    fn note_exec_id(&mut self, received: &ReceivedFields) -> Result<(), String> {
         // A TradeCaptureReport names the report of its trade.
         let is_own =
             received.kind() != "AE" && !received.is_again() && received.get("115").is_none();
@@ -331,7 +334,7 @@ impl<'a, W: Wire> Play<'a, W> {
 
     /// The client has not read for a while: reads what was on its way, then the end.
     fn read_to_the_end<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
-        let until = host.now_ns() + PATIENCE_NS;
+        let until = host.now_ns() + TIMEOUT_NS;
         while self.player(who).wire.as_mut().ok_or("not connected")?.read().is_some() {
             if host.now_ns() > until {
                 return Err("it is not cut off".into());
@@ -361,18 +364,18 @@ impl<'a, W: Wire> Play<'a, W> {
         &mut self,
         host: &H,
         who: Who,
-    ) -> Result<Option<Heard>, String> {
+    ) -> Result<Option<ReceivedFields>, String> {
         let symbol = self.symbol.clone();
         let venue = self.venue.clone();
         let player = self.player(who);
         if let Some(received) = player.pending.pop_front() {
             return Ok(Some(received));
         }
-        let until = host.now_ns() + PATIENCE_NS;
+        let until = host.now_ns() + TIMEOUT_NS;
         loop {
             match next_of(player.fix_version(), &player.received, MESSAGE_BYTES_MAX) {
                 Frame::Message { len, .. } => {
-                    let received = Heard::new(&player.received[..len], &symbol)?;
+                    let received = ReceivedFields::new(&player.received[..len], &symbol)?;
                     player.received.drain(..len);
                     player.diary.push(format!("< {received}"));
                     let to_us = (received.get("49"), received.get("56"));
@@ -440,7 +443,7 @@ impl<'a, W: Wire> Play<'a, W> {
     fn come_back<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
         self.connect(host, who);
         let write_message =
-            |kind: &str, printed: Vec<Said>| Draft { kind: kind.into(), said: printed };
+            |kind: &str, printed: Vec<Outgoing>| Draft { kind: kind.into(), said: printed };
         let player = self.player(who);
         let printed = [&player.venue_tags[..], &player.version].concat();
         self.send(host, who, &write_message("A", printed));
@@ -484,13 +487,17 @@ impl<'a, W: Wire> Play<'a, W> {
         for (_, received) in came.into_values() {
             if !received.is_admin() {
                 let fields = received.0.into_iter().filter(|(tag, _)| tag != "43" && tag != "122");
-                self.player(who).pending.push_back(Heard(fields.collect()));
+                self.player(who).pending.push_back(ReceivedFields(fields.collect()));
             }
         }
         Ok(())
     }
 
-    fn next_of_recovery<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<Heard, String> {
+    fn next_of_recovery<H: Host<Wire = W>>(
+        &mut self,
+        host: &H,
+        who: Who,
+    ) -> Result<ReceivedFields, String> {
         // Messages that wait for the script stay where they are.
         let waiting = std::mem::take(&mut self.player(who).pending);
         let received = self.next_message(host, who);
@@ -522,11 +529,11 @@ impl<'a, W: Wire> Play<'a, W> {
     fn again<H: Host<Wire = W>>(&mut self, host: &H, who: Who, number: u64, mut draft: Draft) {
         draft.said.retain(|field| field.tag != "43" && field.tag != "122");
         draft.said.extend([field("43", "Y"), field("122", "NOW")]);
-        let bytes = self.words(host).message(&draft.kind, who, number, &draft.said);
+        let bytes = self.placeholders(host).message(&draft.kind, who, number, &draft.said);
         self.player(who).transmit(&bytes);
     }
 
-    /// Each session gets an answer, requests everything again, compares, and logs out.
+    /// Each session gets a response, requests everything again, compares, and logs out.
     pub fn farewell<H: Host<Wire = W>>(&mut self, host: &H) -> Result<(), String> {
         self.present()
             .into_iter()
@@ -537,7 +544,7 @@ impl<'a, W: Wire> Play<'a, W> {
     fn leave<H: Host<Wire = W>>(&mut self, host: &H, who: Who) -> Result<(), String> {
         let wanted = |kind: &str, fields| Wanted { kind: kind.into(), fields };
         self.send(host, who, &Draft { kind: "1".into(), said: vec![field("112", "farewell")] });
-        self.hear(host, who, &wanted("0", vec![field("112", "farewell")]))?;
+        self.expect_message(host, who, &wanted("0", vec![field("112", "farewell")]))?;
         let last = self.player(who).next_in - 1;
         let range = vec![field("7", "1"), field("16", &last.to_string())];
         self.send(host, who, &Draft { kind: "2".into(), said: range });
@@ -571,7 +578,7 @@ impl<'a, W: Wire> Play<'a, W> {
             }
         }
         self.send(host, who, &Draft { kind: "5".into(), said: Vec::new() });
-        self.hear(host, who, &wanted("5", Vec::new()))?;
+        self.expect_message(host, who, &wanted("5", Vec::new()))?;
         self.expect_end(host, who)
     }
 
@@ -603,7 +610,7 @@ impl<'a, W: Wire> Play<'a, W> {
 }
 
 /// Next number after `expected` and the received messages without a gap.
-fn covered(came: &BTreeMap<u64, (u64, Heard)>, expected: u64) -> u64 {
+fn covered(came: &BTreeMap<u64, (u64, ReceivedFields)>, expected: u64) -> u64 {
     came.iter().fold(
         expected,
         |known, (number, (behind, _))| {
@@ -612,21 +619,21 @@ fn covered(came: &BTreeMap<u64, (u64, Heard)>, expected: u64) -> u64 {
     )
 }
 
-fn field(tag: &str, value: &str) -> Said {
-    Said { tag: tag.into(), value: Some(value.into()) }
+fn field(tag: &str, value: &str) -> Outgoing {
+    Outgoing { tag: tag.into(), value: Some(value.into()) }
 }
 
 /// Values of the placeholders for this player.
-struct WordsOf<'b, W, H> {
+struct PlaceholdersOf<'b, W, H> {
     play: &'b Play<'b, W>,
     host: &'b H,
 }
 
-impl<W: Wire, H: Host<Wire = W>> WordsOf<'_, W, H> {
-    fn with<T>(&self, work: impl FnOnce(&Words<'_>) -> T) -> T {
+impl<W: Wire, H: Host<Wire = W>> PlaceholdersOf<'_, W, H> {
+    fn with<T>(&self, work: impl FnOnce(&Placeholders<'_>) -> T) -> T {
         let comp_id = |who| self.host.comp_id(self.play.index, who);
         let known = |name: &str| self.play.known.get(name).cloned();
-        work(&Words {
+        work(&Placeholders {
             now_ns: self.host.now_ns(),
             comp_id: &comp_id,
             venue: &self.play.venue,
@@ -637,22 +644,22 @@ impl<W: Wire, H: Host<Wire = W>> WordsOf<'_, W, H> {
     }
 
     fn get(&self, text: &str) -> String {
-        self.with(|words| words.value(text))
+        self.with(|placeholders| placeholders.value(text))
     }
 
     fn framed(&self, body: &str) -> Vec<u8> {
-        self.with(|words| words.framed(body))
+        self.with(|placeholders| placeholders.framed(body))
     }
 
     fn bytes(&self, text: &str) -> Vec<u8> {
-        self.with(|words| words.bytes(text))
+        self.with(|placeholders| placeholders.bytes(text))
     }
 
-    fn message(&self, kind: &str, who: Who, number: u64, printed: &[Said]) -> Vec<u8> {
+    fn message(&self, kind: &str, who: Who, number: u64, printed: &[Outgoing]) -> Vec<u8> {
         let player =
             self.play.players.iter().find(|player| player.who == who).expect("in the cast");
         let begin = player.version.iter().filter(|field| field.tag == "8");
-        let printed: Vec<Said> = printed.iter().chain(begin).cloned().collect();
-        self.with(|words| words.message(kind, who, number, &printed))
+        let printed: Vec<Outgoing> = printed.iter().chain(begin).cloned().collect();
+        self.with(|placeholders| placeholders.message(kind, who, number, &printed))
     }
 }

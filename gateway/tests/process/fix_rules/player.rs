@@ -1,7 +1,7 @@
 //! One session of a case: its connection, its numbers and all it has sent and received.
 
-use crate::fix_rules::message::Heard;
-use crate::fix_rules::script::{Draft, Said, Who};
+use crate::fix_rules::message::ReceivedFields;
+use crate::fix_rules::script::{Draft, Outgoing, Who};
 use codecs::fix::versions::FixVersion;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -32,20 +32,20 @@ pub struct Player<W> {
     /// It is logged on.
     pub is_on: bool,
     /// The script's field 5026 of its last Logon.
-    pub venue_tags: Vec<Said>,
+    pub venue_tags: Vec<Outgoing>,
     /// The script's fields 8 and 1137 of its last Logon.
-    pub version: Vec<Said>,
+    pub version: Vec<Outgoing>,
     pub stays_away: bool,
     /// It has hung up. Until the venue notices that, it rejects a new Logon.
     pub may_be_bound: bool,
     /// First copy of each received message, by number.
-    pub heard: BTreeMap<u64, Heard>,
+    pub heard: BTreeMap<u64, ReceivedFields>,
     /// Sent messages that the venue may request again.
     pub sent: BTreeMap<u64, Draft>,
     /// Received during a recovery; the script reads them next.
-    pub pending: VecDeque<Heard>,
+    pub pending: VecDeque<ReceivedFields>,
     /// Application messages in the order of their numbers.
-    pub told: Vec<Heard>,
+    pub told: Vec<ReceivedFields>,
     /// Last messages in both directions, for error reports.
     pub diary: Vec<String>,
 }
@@ -126,7 +126,11 @@ impl<W: Wire> Player<W> {
     }
 
     /// Checks number and content of a received message.
-    pub fn take_note(&mut self, received: &Heard, number_is_said: bool) -> Result<(), String> {
+    pub fn take_note(
+        &mut self,
+        received: &ReceivedFields,
+        number_is_said: bool,
+    ) -> Result<(), String> {
         let number = received.number("34");
         match received.kind() {
             "A" => (self.is_on, self.is_member) = (true, true),
@@ -152,7 +156,7 @@ impl<W: Wire> Player<W> {
         Ok(())
     }
 
-    pub fn compare_again(&self, received: &Heard) -> Result<(), String> {
+    pub fn compare_again(&self, received: &ReceivedFields) -> Result<(), String> {
         match self.heard.get(&received.number("34")) {
             Some(first) if first.content() != received.content() => {
                 Err(format!("again {received} but first {first}"))

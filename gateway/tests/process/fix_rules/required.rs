@@ -1,9 +1,9 @@
 //! What every message of the venue must have, whatever the script expects.
 
-use crate::fix_rules::message::Heard;
+use crate::fix_rules::message::ReceivedFields;
 
 /// Tags that matter: a script that receives one must expect it.
-pub fn is_remarkable(received: &Heard, tag: &str) -> bool {
+pub fn is_remarkable(received: &ReceivedFields, tag: &str) -> bool {
     const ALWAYS: [&str; 20] = [
         "43", "97", "103", "102", "378", "41", "32", "31", "371", "141", "789", "112", "12", "115",
         "116", "144", "128", "129", "145", "453",
@@ -18,7 +18,7 @@ pub fn is_remarkable(received: &Heard, tag: &str) -> bool {
 }
 
 /// What every report of an order repeats from its acceptance or its last replace.
-pub fn attributes(received: &Heard) -> Vec<(String, String)> {
+pub fn attributes(received: &ReceivedFields) -> Vec<(String, String)> {
     const TAGS: [&str; 16] = [
         "1", "18", "22", "48", "54", "59", "66", "77", "110", "111", "126", "152", "211", "526",
         "583", "836",
@@ -27,7 +27,7 @@ pub fn attributes(received: &Heard) -> Vec<(String, String)> {
 }
 
 /// Checks required fields of FIX 4.4 and the quantities of a report.
-pub fn check_required(received: &Heard) -> Result<(), String> {
+pub fn check_required(received: &ReceivedFields) -> Result<(), String> {
     let required: &[&str] = match received.kind() {
         "8" => &["37", "17", "150", "39", "55", "54", "151", "14", "6", "60"],
         "9" => &["37", "11", "41", "39", "434", "102", "60"],

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! # A number too high: the venue asks once.            a comment; an empty line begins a new case
-//! A logs on 108=5                                      connects, sends a Logon, reads the answer
+//! A logs on 108=5                                      connects, sends a Logon, reads the response
 //! A logs on 8=FIX.4.2                                  all its messages then have this BeginString
 //! A connects                                           without a Logon
 //! A > 1 34=3 112=x                                     sends a TestRequest; 8 9 35 49 56 34 52 10 are added
@@ -72,7 +72,7 @@ pub type Who = char;
 #[derive(Clone, Debug)]
 pub enum Act {
     Connects(Who),
-    LogsOn(Who, Vec<Said>),
+    LogsOn(Who, Vec<Outgoing>),
     Sends(Who, Draft),
     Body(Who, String),
     Bytes(Who, String),
@@ -97,12 +97,12 @@ pub enum Act {
 #[derive(Clone, Debug)]
 pub struct Draft {
     pub kind: String,
-    pub said: Vec<Said>,
+    pub said: Vec<Outgoing>,
 }
 
 /// A field of a message; without a value it is left out.
 #[derive(Clone, Debug)]
-pub struct Said {
+pub struct Outgoing {
     pub tag: String,
     pub value: Option<String>,
 }
@@ -112,7 +112,7 @@ pub struct Said {
 pub struct Wanted {
     pub kind: String,
     /// No value: the message must not have the tag.
-    pub fields: Vec<Said>,
+    pub fields: Vec<Outgoing>,
 }
 
 impl Wanted {
@@ -149,7 +149,7 @@ impl Case {
     /// It depends on time: on a shared host a pause of the client may look like one of the venue,
     /// and what is sent at once may be answered one by one. The simulator has no such pauses.
     pub fn is_timed(&self) -> bool {
-        let asks_often = |printed: &[Said]| printed.iter().any(|field| field.tag == "108");
+        let asks_often = |printed: &[Outgoing]| printed.iter().any(|field| field.tag == "108");
         self.lines.iter().any(|line| match &line.act {
             Act::Waits(_) | Act::HoldsBack(_) | Act::Nothing(_) | Act::HangsUp(_) => true,
             Act::LogsOn(_, printed) => asks_often(printed),
@@ -162,8 +162,9 @@ impl Case {
     /// It has the same result if the venue is killed at any line: it closes no connection and gives
     /// no sequence number.
     pub fn survives(&self) -> bool {
-        let numbered =
-            |printed: &[Said]| printed.iter().any(|field| field.tag == "34" || field.tag == "45");
+        let numbered = |printed: &[Outgoing]| {
+            printed.iter().any(|field| field.tag == "34" || field.tag == "45")
+        };
         self.lines.iter().all(|line| match &line.act {
             Act::LogsOn(_, printed) => {
                 printed.iter().all(|field| ["8", "1137"].contains(&&*field.tag))
@@ -325,18 +326,18 @@ fn act(line: &str) -> Option<Act> {
 }
 
 /// `11=a 58=several words 43!`
-fn fields(text: &str) -> Option<Vec<Said>> {
-    let mut fields: Vec<Said> = Vec::new();
+fn fields(text: &str) -> Option<Vec<Outgoing>> {
+    let mut fields: Vec<Outgoing> = Vec::new();
     for word in text.split(' ').filter(|word| !word.is_empty()) {
         let is_tag = |tag: &str| {
             !tag.is_empty() && tag.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
         };
         match (word.split_once('='), word.strip_suffix('!')) {
             (Some((tag, value)), _) if is_tag(tag) => {
-                fields.push(Said { tag: tag.into(), value: Some(value.into()) });
+                fields.push(Outgoing { tag: tag.into(), value: Some(value.into()) });
             }
             (_, Some(tag)) if is_tag(tag) && tag.as_bytes()[0].is_ascii_digit() => {
-                fields.push(Said { tag: tag.into(), value: None });
+                fields.push(Outgoing { tag: tag.into(), value: None });
             }
             _ => {
                 let last = fields.last_mut()?.value.as_mut()?;

@@ -152,7 +152,7 @@ pub fn i5_what_was_published_is_committed(h: &History) -> Result<(), String> {
 }
 
 /// The venue's sequence numbers rise by one and never start again, and a number keeps its content.
-/// The venue knows all numbers of ours that it has answered, and none that we have not used.
+/// The venue knows all numbers of ours that it has acknowledged, and none that we have not used.
 pub fn i7_numbers_go_on_and_keep_their_content(h: &History) -> Result<(), String> {
     for (n, session) in h.sessions.iter().enumerate() {
         let mut next: Option<(usize, u64)> = None;

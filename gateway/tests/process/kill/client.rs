@@ -1,7 +1,7 @@
 //! A FIX client that trades at random, records all messages, and continues after the venue was
 //! killed.
 //!
-//! After a Logon it requests everything from 1. It answers the venue's ResendRequests with resends
+//! After a Logon it requests everything from 1. It responds to the venue's ResendRequests with resends
 //! (43=Y) and gap fills. Then it sends unanswered requests, and some answered ones, again with
 //! 97=Y.
 
@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
-use testkit::PATIENCE;
+use testkit::WAIT_TIMEOUT;
 use testkit::fix::{Message, Reader, Route, now_ns, timestamp};
 
 /// Most unanswered requests of a client, in lives that allow many.
@@ -130,12 +130,12 @@ impl Client {
         self.phase == Phase::Trading
     }
 
-    /// Does it wait for no answer?
+    /// Does it wait for no response?
     pub fn is_quiet(&self) -> bool {
         self.is_trading() && self.unanswered.is_empty()
     }
 
-    /// Reads the received messages and answers what they request.
+    /// Reads the received messages and responds to what they request.
     pub fn read(&mut self) {
         let mut buffer = [0; 32_768];
         while let Some(socket) = &mut self.socket {
@@ -154,7 +154,7 @@ impl Client {
 
     /// Reads what a killed venue has still sent.
     pub fn drain(&mut self) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         while self.socket.is_some() && Instant::now() < deadline {
             self.read();
         }
@@ -255,7 +255,7 @@ impl Client {
 
     fn write(&mut self, kind: &str, number: u64, time_ns: u64, fields: &str) {
         let message = self.route.message(kind, number, time_ns, fields);
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         let mut rest = &message[..];
         while let Some(socket) = &mut self.socket
             && !rest.is_empty()
@@ -295,7 +295,7 @@ impl Client {
         self.ask_for_an_answer();
     }
 
-    /// The answer follows all resent messages.
+    /// The response follows all resent messages.
     fn ask_for_an_answer(&mut self) {
         self.send("1", &format!("112=resend{}|", self.life));
     }

@@ -12,7 +12,7 @@ use std::net::TcpStream;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 use testkit::internal::{Cluster, MIO, Setup, URING, http};
-use testkit::{PATIENCE, Venue, wait_until};
+use testkit::{Venue, WAIT_TIMEOUT, wait_until};
 
 const HOSTS: usize = 3;
 
@@ -208,7 +208,7 @@ impl Run {
     fn trade(&mut self) -> Option<usize> {
         let leader = self.connect();
         let requests = 300 + self.dice.below(1200);
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         while self.requests() < requests {
             assert!(Instant::now() < deadline, "not yet: {requests} requests");
             // Load would slow down the resends to the clients that still recover.
@@ -247,10 +247,10 @@ impl Run {
         self.cluster.successor(leader);
     }
 
-    /// All open requests get their answer, then all hosts are stopped. Returns the last leader.
+    /// All open requests get their response, then all hosts are stopped. Returns the last leader.
     fn live_and_stop(&mut self) -> usize {
         let mut last = self.connect();
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         while !self.clients.iter().all(Client::is_quiet) {
             assert!(Instant::now() < deadline, "not yet: everything is answered");
             self.turn(false);

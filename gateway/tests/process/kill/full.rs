@@ -11,7 +11,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
-use testkit::{PATIENCE, wait_until};
+use testkit::{WAIT_TIMEOUT, wait_until};
 
 /// Size of the disk, and the free space that is left when it is full.
 const ENOUGH: &str = "size=600m";
@@ -97,7 +97,7 @@ fn play(mut run: Run) {
         since.elapsed() > Duration::from_secs(1)
     });
     remount(&run.venue.data(), used + LEFT_BYTES);
-    let (deadline, options) = (Instant::now() + PATIENCE, run.options);
+    let (deadline, options) = (Instant::now() + WAIT_TIMEOUT, run.options);
     while run.venue.has_ended().is_none() && !run.venue.stderr().contains(FULL) {
         let printed = run.venue.stderr();
         assert!(Instant::now() < deadline, "{options:?}: the disk is never full: {printed}");
@@ -107,7 +107,7 @@ fn play(mut run: Run) {
         });
     }
     // In a release build a panic aborts the process. In a debug build only the thread ends: it has
-    // logged the reason, and the venue does not answer any more.
+    // logged the reason, and the venue does not respond any more.
     if !cfg!(debug_assertions) {
         wait_until("the venue ends", || run.venue.has_ended().is_some());
     }

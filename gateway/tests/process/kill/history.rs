@@ -43,7 +43,7 @@ pub struct Got {
 #[derive(Clone)]
 pub struct Logon {
     pub life: usize,
-    /// MsgSeqNum of our Logon and of the venue's answer.
+    /// MsgSeqNum of our Logon and of the venue's response.
     pub ours: u64,
     pub theirs: u64,
     /// First of our messages that the venue requested again.

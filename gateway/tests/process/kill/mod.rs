@@ -31,7 +31,7 @@ use std::os::unix::fs::FileExt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
-use testkit::{PATIENCE, Venue};
+use testkit::{Venue, WAIT_TIMEOUT};
 use venue::VARIANTS;
 
 const CLIENTS: usize = 4;
@@ -96,7 +96,7 @@ fn a_venue_that_forgets_what_it_has_answered_is_noticed() {
     let (mut files, mut places) = (JournalFiles::open(&run.venue.data()).unwrap(), Vec::new());
     let prefix = run.clients[0].comp_id.trim_end_matches(char::is_numeric).as_bytes().to_vec();
     while let Some((place, batch)) = files.next_batch().unwrap() {
-        // With a ClOrdID, so that heartbeats after the last answer do not count.
+        // With a ClOrdID, so that heartbeats after the last response do not count.
         if batch.bytes.windows(prefix.len()).any(|bytes| *bytes == prefix) {
             places.push(place);
         }
@@ -171,7 +171,7 @@ impl Run {
         };
         let pause = if self.dice.below(4) == 0 { self.dice.below(requests) } else { u64::MAX };
         let (begun, mut paused) = (Instant::now(), false);
-        while self.requests() < requests && begun.elapsed() < PATIENCE {
+        while self.requests() < requests && begun.elapsed() < WAIT_TIMEOUT {
             if self.requests() >= pause && !paused {
                 paused = true;
                 self.pause();
@@ -181,7 +181,7 @@ impl Run {
         if moment < 5 {
             self.venue.signal("STOP"); // In the middle of whatever it does.
         }
-        // Messages sent now may be lost, applied, or applied without an answer.
+        // Messages sent now may be lost, applied, or applied without a response.
         self.clients.iter_mut().for_each(Client::trade);
         std::thread::sleep(Duration::from_micros(self.dice.below(1500)));
         self.venue.kill_9();
@@ -213,7 +213,7 @@ impl Run {
         self.venue.signal("CONT");
     }
 
-    /// The last life: all open requests get their answer, then the venue stops in the ordinary way.
+    /// The last life: all open requests get their response, then the venue stops in the ordinary way.
     fn live_and_stop(&mut self) {
         self.venue.launch();
         self.connect();
@@ -257,7 +257,7 @@ impl Run {
     }
 
     fn turn_until(&mut self, subject: &str, is_so: impl Fn(&Client) -> bool) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         while !self.clients.iter().all(&is_so) {
             assert!(Instant::now() < deadline, "life {}: not yet: {subject}", self.life);
             self.turn(false);

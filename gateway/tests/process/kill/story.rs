@@ -95,8 +95,8 @@ pub fn replay(venue: &Venue) -> Replay {
     replay
 }
 
-fn replay_with(venue: &Venue, words: &[&str]) -> Replay {
-    let (code, lines) = venue.journal_json("replay", words);
+fn replay_with(venue: &Venue, arguments: &[&str]) -> Replay {
+    let (code, lines) = venue.journal_json("replay", arguments);
     let last = lines.last().expect("it says something");
     let message_stores = &last["outboxes"];
     let count = |of: &str| message_stores[of].as_array().unwrap().len() as u64;

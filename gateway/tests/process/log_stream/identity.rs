@@ -10,7 +10,7 @@ use storage::log_stream::copy::{is_unfinished, receive_files};
 use storage::log_stream::subscription::{Source, Subscription};
 use sys::RealDisk;
 use sys::tcp::encrypted::{EncryptedListener, SharedKey};
-use testkit::{PATIENCE, wait_until};
+use testkit::{WAIT_TIMEOUT, wait_until};
 
 pub fn log_of(data: &Path) -> Identity {
     Identity::read(&RealDisk, data).unwrap().unwrap()
@@ -80,8 +80,8 @@ fn a_damaged_snapshot_is_neither_sent_nor_accepted() {
     std::thread::scope(|scope| {
         scope.spawn(|| {
             let (mut sender, mut receiver) =
-                listener.accept(PATIENCE).unwrap().0.prove(&key).unwrap();
-            receiver.receive(PATIENCE).unwrap();
+                listener.accept(WAIT_TIMEOUT).unwrap().0.prove(&key).unwrap();
+            receiver.receive(WAIT_TIMEOUT).unwrap();
             sender.put(&[&[2], begin.to_string().as_bytes()]).unwrap();
             sender.put(&[&[3], file.to_string().as_bytes()]).unwrap();
             sender.put(&[&[4], &damaged]).unwrap();

@@ -13,7 +13,7 @@ use storage::membership::members::Hello;
 use storage::membership::status::Status;
 use sys::tcp::encrypted::{SharedKey, connect};
 use testkit::internal::{Cluster, MIO};
-use testkit::{PATIENCE, program, wait_until};
+use testkit::{WAIT_TIMEOUT, program, wait_until};
 
 const READER: &str = "the key of a log consumer";
 const NEW: &str = "the key after the rotation";
@@ -59,17 +59,18 @@ fn a_read_only_key_neither_joins_nor_administers_without_a_token() {
         (json!("drift"), [true, false]),
     ] {
         let is_allowed = |text| {
-            let response = admin::client::call::<Value>(&address, &key(text), &message, PATIENCE);
+            let response =
+                admin::client::call::<Value>(&address, &key(text), &message, WAIT_TIMEOUT);
             response.is_ok_and(|response| response["result"] != "Unauthorized")
         };
         assert_eq!([KEY, READER].map(is_allowed), expected, "{message}");
     }
 
-    let (mut sender, mut receiver) = connect(&address, &key(READER), PATIENCE).unwrap();
+    let (mut sender, mut receiver) = connect(&address, &key(READER), WAIT_TIMEOUT).unwrap();
     let hello = Hello { id: 7, name: "d".into(), ..Hello::default() };
     sender.put(&[&[HELLO], &serde_json::to_vec(&hello).unwrap()]).unwrap();
     sender.flush().unwrap();
-    assert!(receiver.receive(PATIENCE).is_err());
+    assert!(receiver.receive(WAIT_TIMEOUT).is_err());
     wait_until("it is logged", || host.stderr().contains("a read-only key cannot join"));
     assert_eq!(status(&address, &key(READER)).unwrap().unwrap().members.len(), 3);
 }
@@ -95,7 +96,7 @@ fn a_read_only_key_rotates_while_the_venue_runs() {
     std::fs::write(&file, format!("{READER}\n{NEW}\n")).unwrap();
     wait_until("both keys work", || accepted() == [true, true]);
     std::fs::write(&file, NEW).unwrap();
-    copy.wait_for("Trying again");
+    copy.wait_for("Retrying");
     copy.stop();
     assert_eq!(accepted(), [false, true]);
 

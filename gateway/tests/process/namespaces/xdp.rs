@@ -25,7 +25,7 @@ fn venue_by_xdp(cable: &Cable) -> Option<Venue> {
     let log = venue.log();
     let by =
         log.lines().find(|line| line.trim_start().starts_with("lines by ")).expect("who sends");
-    if by.contains("AF_XDP is refused") {
+    if by.contains("AF_XDP is unavailable") {
         testkit::tier::skip_for_error(by.trim());
         return None;
     }
@@ -117,18 +117,18 @@ fn what_a_link_without_carrier_loses_is_said_and_asked_for() {
         Err(why) => return testkit::tier::skip_for_error(&why),
     };
     let Some(venue) = venue_by_xdp(&cable) else { return };
-    let words = ["--replay", "10.77.0.1:9104"];
-    let mut listener = Listener::start(&cable, &words);
+    let arguments = ["--replay", "10.77.0.1:9104"];
+    let mut listener = Listener::start(&cable, &arguments);
     trade(&cable, &venue, "CLIENT1", 300);
     let far = &cable.names[1];
     must(&format!("ip -n {far} link set v0 down")).unwrap();
     trade(&cable, &venue, "CLIENT2", 500);
     venue.await_log("packets of the feed could not be sent");
     must(&format!("ip -n {far} link set v0 up")).unwrap();
-    // Heartbeats reveal a gap, and a request without an answer is repeated after five seconds.
+    // Heartbeats reveal a gap, and a request without a response is repeated after five seconds.
     mark_the_end(&venue);
     listener.await_the_end();
-    let mut truth = Listener::start(&cable, &[&words[..], &["--tcp"]].concat());
+    let mut truth = Listener::start(&cable, &[&arguments[..], &["--tcp"]].concat());
     truth.await_the_end();
     let (reported, orders) = listener.finish();
     let (_, truly) = truth.finish();

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use sys::internal::uninterrupted;
 use testkit::internal::hosts::Host;
 use testkit::internal::{AUTO, Cluster, Config, Setup, Transport, URING, XDP, http};
-use testkit::{PATIENCE, Veth, program, wait_until};
+use testkit::{Veth, WAIT_TIMEOUT, program, wait_until};
 
 /// Moves the listeners to the server's side, with FIX order entry at this port.
 fn move_to_server(config: Config, port: u16) -> Config {
@@ -131,7 +131,7 @@ fn the_unicast_feed_bypasses_the_kernel() {
     let Some(veth) = Veth::new() else { return };
     let subscriber = UdpSocket::bind((Veth::CLIENT, 9101)).unwrap();
     subscriber.connect((Veth::SERVER, 9104)).unwrap();
-    subscriber.set_read_timeout(Some(PATIENCE)).unwrap();
+    subscriber.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
     let mut venue = setup(URING)
         .set("feed.interface", Veth::SERVER)
         .set("feed.ttl", 1)
@@ -142,8 +142,8 @@ fn the_unicast_feed_bypasses_the_kernel() {
     veth.on_server(|| venue.launch());
     let mut trader = venue.log_on("CLIENT1");
     let (mut orders, mut buffer, mut sequences) = (0, [0; 2048], BTreeSet::new());
-    // The socket sends until ARP has an answer, and one packet per second after that.
-    let deadline = Instant::now() + PATIENCE;
+    // The socket sends until ARP has a response, and one packet per second after that.
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     while sequences.len() <= veth.server_counter("Udp", "OutDatagrams") as usize + ORDERS {
         assert!(Instant::now() < deadline, "the kernel sends every packet");
         orders += 1;

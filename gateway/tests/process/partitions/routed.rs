@@ -8,7 +8,7 @@ use sbe_schemas::types::{AccountPart, Decimal8, Decimal8Null, OrdType, Side, Tim
 use std::collections::BTreeMap;
 use testkit::internal::partitions::{await_link, clusters};
 use testkit::internal::{MIO_SPLIT, Setup, Transport, URING, transport_tests};
-use testkit::{FixClient, PATIENCE, Venue};
+use testkit::{FixClient, Venue, WAIT_TIMEOUT};
 
 const SYMBOLS: [&str; 2] = ["BTC-USD", "ACME"];
 
@@ -149,12 +149,12 @@ fn the_sbe_library_trades_and_queries_through_a_failover_of_each_partition() {
 
 fn connect(venue: &Venue, session: Session) -> Driver {
     let mut driver = Driver::connect(venue.sbe_address().parse().unwrap(), session).unwrap();
-    assert!(matches!(driver.receive(PATIENCE).unwrap(), Some(Received::Established { .. })));
+    assert!(matches!(driver.receive(WAIT_TIMEOUT).unwrap(), Some(Received::Established { .. })));
     driver
 }
 
 fn report(driver: &mut Driver) -> Report {
-    match driver.receive(PATIENCE).unwrap() {
+    match driver.receive(WAIT_TIMEOUT).unwrap() {
         Some(Received::Report(report)) => report,
         other => panic!("{other:?}"),
     }

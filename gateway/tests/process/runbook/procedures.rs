@@ -117,5 +117,5 @@ fn a_leader_whose_program_was_replaced_steps_down_with_the_program_that_it_runs(
         rig.await_voters(&["a", "b", "c"]);
     }
     std::fs::remove_file(&installed).unwrap();
-    assert!(rig["a"].log().contains("Starting again as a follower"), "{}", rig["a"].log());
+    assert!(rig["a"].log().contains("Restarting as a follower"), "{}", rig["a"].log());
 }

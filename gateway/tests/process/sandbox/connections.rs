@@ -11,7 +11,7 @@ use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 use testkit::fix::{Route, now_ns};
 use testkit::sandbox::Sandbox;
-use testkit::{FixClient, PATIENCE};
+use testkit::{FixClient, WAIT_TIMEOUT};
 
 #[test]
 fn any_comp_id_logs_on_in_every_version_and_has_funds() {
@@ -87,7 +87,7 @@ fn each_feed_line_drops_and_reorders_its_own_packets() {
     let [a, b] = ["/feed/a", "/feed/b"].map(|line| {
         let group = sandbox.address(line).parse().unwrap();
         let receiver = MulticastReceiver::join(group, Ipv4Addr::LOCALHOST).unwrap();
-        receiver.set_read_timeout(PATIENCE).unwrap();
+        receiver.set_read_timeout(WAIT_TIMEOUT).unwrap();
         receiver
     });
     let mut client = sandbox.log_on("FIRM");

@@ -1,4 +1,4 @@
-//! A binary client for tests: sends valid and invalid messages, and decodes the answers strictly.
+//! A binary client for tests: sends valid and invalid messages, and decodes the responses strictly.
 
 use crate::sbe::schema::{Decoded, Schema};
 use hmac::{Hmac, KeyInit, Mac};
@@ -6,7 +6,7 @@ use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
 use sys::internal::uninterrupted;
-use testkit::{PATIENCE, fix::now_ns};
+use testkit::{WAIT_TIMEOUT, fix::now_ns};
 
 pub const KEY: &[u8] = b"secret-key";
 const KEEPALIVE_MS: &str = "60000";
@@ -166,9 +166,9 @@ impl SbeClient {
     /// The next message. The venue rejects a new connection until it has noticed the end of the
     /// earlier one; in that case this connects again.
     pub fn receive(&mut self, schema: &Schema) -> Result<Decoded, String> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
-            let Some(message) = self.message(PATIENCE)? else {
+            let Some(message) = self.message(WAIT_TIMEOUT)? else {
                 return Err("nothing came".to_owned());
             };
             // A client ignores templates that its schema does not have.
@@ -194,7 +194,7 @@ impl SbeClient {
     }
 
     pub fn expect_closed(&mut self, schema: &Schema) -> Result<(), String> {
-        match self.message(PATIENCE) {
+        match self.message(WAIT_TIMEOUT) {
             Err(why) if why == "closed" => {
                 self.disconnect();
                 Ok(())

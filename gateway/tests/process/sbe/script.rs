@@ -1,4 +1,4 @@
-//! The language of the scripts: who sends which message, and what must be the answer.
+//! The language of the scripts: who sends which message, and what must be the response.
 //!
 //! ```text
 //! A logs on                             connects, negotiates version 1, establishes

@@ -12,7 +12,7 @@ use std::net::TcpStream;
 use std::time::Duration;
 use testkit::internal::{MIO, Transport, URING};
 use testkit::sandbox::Sandbox;
-use testkit::{PATIENCE, Venue, wait_until};
+use testkit::{Venue, WAIT_TIMEOUT, wait_until};
 
 fn session(memory: Memory) -> Session {
     Session::new("S0A", Key::Hmac(KEY.to_vec()), Width::Narrow, Wants::default(), memory)
@@ -35,7 +35,7 @@ fn order(name: &str, side: Side, price: i64, quantity: i64) -> oe::NewOrder {
 }
 
 fn report(driver: &mut Driver) -> Report {
-    match driver.receive(PATIENCE).unwrap() {
+    match driver.receive(WAIT_TIMEOUT).unwrap() {
         Some(Received::Report(report)) => report,
         other => panic!("{other:?}"),
     }
@@ -47,7 +47,7 @@ fn connect(venue: &Venue, session: Session) -> Driver {
 
 fn connect_to(address: &str, session: Session) -> Driver {
     let mut driver = Driver::connect(address.parse().unwrap(), session).unwrap();
-    let received = driver.receive(PATIENCE).unwrap();
+    let received = driver.receive(WAIT_TIMEOUT).unwrap();
     assert!(matches!(received, Some(Received::Established { .. })), "{received:?}");
     driver
 }
@@ -116,7 +116,7 @@ fn newcomers_do_not_end_a_session_that_has_negotiated() {
             (0..60).map(|_| TcpStream::connect(address).unwrap()).collect();
         // The oldest newcomers are closed to admit the later ones.
         assert!(!newcomers[30].peek(&mut [0]).is_ok_and(|bytes| bytes > 0));
-        let received = binary.receive(PATIENCE).unwrap();
+        let received = binary.receive(WAIT_TIMEOUT).unwrap();
         assert!(matches!(received, Some(Received::Established { .. })), "{received:?}");
         drop(newcomers);
     }
@@ -131,10 +131,10 @@ fn the_library_goes_on_after_kills_without_missing_or_repeating_a_report() {
         for n in 0..5 {
             let request = order(&format!("o{life}-{n}"), Side::Buy, 1, 1);
             let number = driver.send(request).unwrap();
-            // Sent again, as by a client that has not received an answer.
+            // Sent again, as by a client that has not received a response.
             driver.repeat(number, request).unwrap();
         }
-        // The client reads a few answers; the next connection requests the others.
+        // The client reads a few responses; the next connection requests the others.
         for _ in 0..3 {
             seen.push(report(&mut driver).head.msg_seq_num.get());
         }

@@ -59,8 +59,8 @@ fn flip(path: &Path, at: usize) {
 }
 
 /// The last line of `journal replay`, and its code.
-fn replay(venue: &Venue, words: &[&str]) -> (i32, Value) {
-    let (code, mut lines) = venue.journal_json("replay", words);
+fn replay(venue: &Venue, arguments: &[&str]) -> (i32, Value) {
+    let (code, mut lines) = venue.journal_json("replay", arguments);
     (code, lines.pop().unwrap_or_default())
 }
 
@@ -69,8 +69,8 @@ fn verify(venue: &Venue) -> (i32, Value) {
     (code, lines.remove(0))
 }
 
-fn stderr(venue: &Venue, subject: &str, words: &[&str]) -> String {
-    String::from_utf8(venue.journal(subject, words).stderr).unwrap()
+fn stderr(venue: &Venue, subject: &str, arguments: &[&str]) -> String {
+    String::from_utf8(venue.journal(subject, arguments).stderr).unwrap()
 }
 
 #[test]
@@ -254,12 +254,12 @@ fn what_a_snapshot_counts_on_in_an_message_store_is_asked_for() {
     let (venue, live) = begins_later();
     let path = venue.data().join("sessions/1/1.out");
     let whole = fs::read(&path).unwrap();
-    let words = ["--check-outboxes", "--from-snapshot", "newest"];
-    let (code, reported) = replay(&venue, &words);
+    let arguments = ["--check-outboxes", "--from-snapshot", "newest"];
+    let (code, reported) = replay(&venue, &arguments);
     assert_eq!((code, &reported["outboxes"]["missing"]), (0, &0.into()), "{reported}");
     // The log is shorter than the snapshot requires, but consistent where it exists.
     fs::write(&path, &whole[..whole.len() / 2]).unwrap();
-    let (code, reported) = replay(&venue, &words);
+    let (code, reported) = replay(&venue, &arguments);
     assert_eq!((code, hashes(&reported)), (1, live), "{reported}");
     assert_eq!(reported["outboxes"]["behind"][0]["session"], 1, "{reported}");
     let (code, reported) = snapshot_json("verify", &venue.data());
@@ -284,9 +284,9 @@ fn newer_rules_are_rejected_by_a_replay_and_by_a_start() {
     let crc = crc32c::crc32c(batch);
     batch[52..56].copy_from_slice(&crc.to_le_bytes());
     fs::write(path, bytes).unwrap();
-    let words = format!("byte {at} (sequence ");
+    let arguments = format!("byte {at} (sequence ");
     let newer = format!("newer than rules {} of this", engine::log::RULES_VERSION);
-    let is_said = |printed: &str| printed.contains(&words) && printed.contains(&newer);
+    let is_said = |printed: &str| printed.contains(&arguments) && printed.contains(&newer);
     let (code, output) = verify(&venue);
     assert!(code == 1 && is_said(output["wrong"].as_str().unwrap()), "{output}");
     assert_eq!(venue.journal("replay", &[]).status.code(), Some(1));

@@ -17,7 +17,7 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
-use testkit::{PATIENCE, Venue, program};
+use testkit::{Venue, WAIT_TIMEOUT, program};
 use venue::{Options, VARIANTS, venue};
 
 const PROCESS: Options = VARIANTS[1];
@@ -163,7 +163,7 @@ fn beside_a_running_venue_a_journal_is_never_called_damaged() {
     }
     orders.extend(a.message("1", "112=all|"));
     let (writer, reader) = (a.write_in_background(orders), a.read_in_background("all"));
-    let (mut last, deadline) = (0, Instant::now() + PATIENCE);
+    let (mut last, deadline) = (0, Instant::now() + WAIT_TIMEOUT);
     while !reader.is_finished() {
         let (code, lines) = venue.journal_json("verify", &[]);
         assert_eq!(code, 0, "{}", lines[0]);

@@ -21,7 +21,8 @@ fn a_recovered_member_is_served_alone_on_a_new_timeline() {
     rest_orders(&mut client, "kept", 30);
     assert_has(&recover(&data, &["--confirm"]).unwrap_err(), "another portcullis process");
 
-    for (n, words) in ["(this directory)", "quarantined", "is damaged"].into_iter().enumerate() {
+    for (n, arguments) in ["(this directory)", "quarantined", "is damaged"].into_iter().enumerate()
+    {
         venue.kill_9();
         let member =
             |id| Member { id, name: format!("h{id}"), address: String::new(), part: Part::Voter };
@@ -33,7 +34,7 @@ fn a_recovered_member_is_served_alone_on_a_new_timeline() {
         }
         let (log, old_epoch) = (log_of(&data), epoch(&venue));
         let preview = recover(&data, &[]).unwrap();
-        assert_has(&preview, words);
+        assert_has(&preview, arguments);
         assert_has(&preview, &format!("sequence {},", end_of_log(&data)));
         assert_has(&venue.start_another(), if n == 2 { "damaged" } else { "cluster recover" });
 

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 use testkit::fix::{Route, now_ns};
 use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, URING};
-use testkit::{FixClient, PATIENCE, Venue, wait_until};
+use testkit::{FixClient, Venue, WAIT_TIMEOUT, wait_until};
 
 /// Connections of order entry, and the same number for market data.
 const CONNECTIONS_MAX: usize = 4;
@@ -119,7 +119,7 @@ fn connect_from_elsewhere(address: SocketAddr) -> TcpStream {
 /// drops those that the venue has closed.
 fn flood(address: SocketAddr, stop: &AtomicBool, count: &AtomicUsize) {
     let mut sockets = VecDeque::<TcpStream>::new();
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     while !stop.load(Ordering::Relaxed) && Instant::now() < deadline {
         if count.load(Ordering::Relaxed) >= 15_000 {
             return;

@@ -75,8 +75,8 @@ fn a_dbn_file_has_the_books_and_trades_of_the_feed() {
     let gone = gone.get("37").unwrap();
 
     let whole = file("whole");
-    let words = ["--replay", venue.replay(), "--tcp", "--dbn", whole.to_str().unwrap()];
-    let mut by_tcp = venue.listen(&[&words[..], &["--orders", "--print"]].concat());
+    let arguments = ["--replay", venue.replay(), "--tcp", "--dbn", whole.to_str().unwrap()];
+    let mut by_tcp = venue.listen(&[&arguments[..], &["--orders", "--print"]].concat());
     by_tcp.wait_for_order("OrderDelete", gone);
     let lines = by_tcp.finish();
     let reported = read(&python, &whole);

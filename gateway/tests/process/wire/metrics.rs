@@ -98,7 +98,7 @@ fn prometheus_collects_it(venue: &str) {
         let response = http::try_get(&address, "/api/v1/query?query=portcullis_open_orders");
         response.is_ok_and(|response| response.body.contains(",\"1\"]"))
     });
-    // Every question of the dashboard has an answer, though it may be empty.
+    // Every question of the dashboard has a response, though it may be empty.
     let dashboard = include_str!("../../../../docs/examples/grafana.json");
     let dashboard: serde_json::Value = serde_json::from_str(dashboard).unwrap();
     let panels = dashboard["panels"].as_array().unwrap().iter();

@@ -126,7 +126,7 @@ fn hostile_bytes_get_the_documented_answer_and_disturb_nobody(on: Transport) {
     bad.send("D", "11=d|55=ACME|54=1|60=NOW|38=1|40=2|44=1.0.1|");
     bad.expect("35=3 371=44 373=6");
 
-    // Half a message without an end: no answer, and no other client has to wait.
+    // Half a message without an end: no response, and no other client has to wait.
     let half = bad.message("0", "");
     bad.send_bytes(&half[..half.len() / 2]);
     honest.order("h1", "1", "1", "1");
@@ -262,7 +262,7 @@ fn a_slow_reader_loses_nothing_and_holds_nobody_up(on: Transport) {
     // A second thread writes, because the venue may stop reading while this one reads the
     // others.
     let writer = slow.write_in_background(bytes);
-    // The slow client reads nothing, and the others still get their answers:
+    // The slow client reads nothing, and the others still get their responses:
     for n in 0..20 {
         honest.order(&format!("h{n}"), "1", "1", "1");
         honest.expect("35=8 150=0");

@@ -9,7 +9,7 @@ use std::process::Command;
 use testkit::internal::{Setup, Transport, URING, transport_tests};
 use testkit::{Venue, wait_until};
 
-/// The answer, and whether the exit code says that it was done.
+/// The response, and whether the exit code says that it was done.
 pub fn operate(venue: &Venue, command_line: &str) -> (serde_json::Value, bool) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis"));
     command.args(["operate", "--json", "--data"]).arg(venue.data()).args(command_line.split(' '));
@@ -84,9 +84,9 @@ fn an_operator_sees_orders_positions_and_members() {
     b.expect("35=8 150=0");
     b.expect("35=8 150=F");
     a.expect("35=8 150=F");
-    // The answers follow the log by some milliseconds.
+    // The responses follow the log by some milliseconds.
     let shown = |command_line: &str, wanted: &dyn Fn(&serde_json::Value) -> bool| {
-        let until = std::time::Instant::now() + testkit::PATIENCE;
+        let until = std::time::Instant::now() + testkit::WAIT_TIMEOUT;
         loop {
             let (response, ok) = operate(&venue, command_line);
             assert!(ok, "{command_line}: {response}");

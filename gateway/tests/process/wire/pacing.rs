@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::time::Instant;
 use testkit::internal::{Cluster, MIO_SPLIT, Setup, Transport, transport_tests};
-use testkit::{FixClient, PATIENCE, Venue};
+use testkit::{FixClient, Venue, WAIT_TIMEOUT};
 
 const PACING_US: u64 = 1000;
 const ORDERS: usize = 50;
@@ -20,7 +20,7 @@ fn paced(on: Transport) -> Setup {
 
 fn join(venue: &Venue, line: usize) -> MulticastReceiver {
     let line = MulticastReceiver::join(venue.group(line), Ipv4Addr::LOCALHOST).unwrap();
-    line.set_read_timeout(PATIENCE).unwrap();
+    line.set_read_timeout(WAIT_TIMEOUT).unwrap();
     line
 }
 
@@ -36,7 +36,7 @@ fn enter_orders(client: &mut FixClient) {
 fn read(line: &MulticastReceiver, mut is_last: impl FnMut(&PacketHeader, usize, &[u8]) -> bool) {
     let (mut buffer, begun) = (vec![0; 65_536], Instant::now());
     loop {
-        assert!(begun.elapsed() < PATIENCE, "the last packet is missing");
+        assert!(begun.elapsed() < WAIT_TIMEOUT, "the last packet is missing");
         let length = line.receive(&mut buffer).unwrap().expect("a packet");
         let packet = Packet::parse(&buffer[..length]).unwrap();
         let adds = packet.messages().filter(|message| md::OrderAdd::decode(message).is_ok());

@@ -16,9 +16,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use sys::internal::uninterrupted;
 use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, transport_tests};
-use testkit::{FixClient, PATIENCE, Venue, wait_until};
+use testkit::{FixClient, Venue, WAIT_TIMEOUT, wait_until};
 
-type Told = BTreeMap<u64, Vec<u8>>;
+type Published = BTreeMap<u64, Vec<u8>>;
 
 /// Number of the instrument in the demo configuration.
 const ACME: u32 = 3;
@@ -26,7 +26,7 @@ const SNAPSHOT_CYCLE: Duration = Duration::from_millis(100);
 
 /// Stores the messages of a packet by sequence. A message that is known must be the same. Returns
 /// their number.
-fn put(bytes: &[u8], reported: &mut Told) -> usize {
+fn put(bytes: &[u8], reported: &mut Published) -> usize {
     let packet = Packet::parse(bytes).unwrap();
     let messages = (packet.header.sequence.get()..).zip(packet.messages());
     for (sequence, message) in messages {
@@ -43,7 +43,7 @@ fn packets_until_idle(
     is_last: impl Fn(u64, &[u8]) -> bool,
 ) -> Vec<Vec<u8>> {
     let (mut packets, mut buffer, mut has_last) = (Vec::new(), vec![0; 65_536], false);
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     line.set_read_timeout(Duration::from_millis(60)).unwrap();
     while Instant::now() < deadline {
         let Some(length) = line.receive(&mut buffer).unwrap() else { continue };
@@ -71,7 +71,7 @@ fn request(from: u64, to: u64) -> Vec<u8> {
 }
 
 /// Reads everything from 1 over TCP, up to message `to`.
-fn replay(venue: &Venue, to: u64) -> Told {
+fn replay(venue: &Venue, to: u64) -> Published {
     let mut messages = None;
     // When all places were taken, the venue needs a moment to notice that the others have gone.
     wait_until("the venue serves a replay", || {
@@ -82,15 +82,15 @@ fn replay(venue: &Venue, to: u64) -> Told {
 }
 
 /// `None`: the venue closed the connection.
-fn try_replay(venue: &Venue, to: u64) -> Option<Told> {
+fn try_replay(venue: &Venue, to: u64) -> Option<Published> {
     let mut stream = TcpStream::connect(venue.replay()).unwrap();
     stream.set_read_timeout(Some(Duration::from_millis(50))).unwrap();
     let mut framed = Vec::new();
     push_framed(&request(0, u64::MAX), &mut framed);
     let _ = stream.write_all(&framed);
-    let (mut bytes, mut reported, begun) = (Vec::new(), Told::new(), Instant::now());
+    let (mut bytes, mut reported, begun) = (Vec::new(), Published::new(), Instant::now());
     while !reported.contains_key(&to) {
-        assert!(begun.elapsed() < PATIENCE, "{:?}", reported.keys().last());
+        assert!(begun.elapsed() < WAIT_TIMEOUT, "{:?}", reported.keys().last());
         let mut piece = [0; 10_000];
         match uninterrupted(|| stream.read(&mut piece)) {
             Ok(0) => return None,
@@ -131,7 +131,7 @@ fn view_of_acme<M: Message + Copy>(
     let (mut bytes, mut latest, mut complete_at) = (Vec::new(), None, None);
     let begun = Instant::now();
     while complete_at.is_none_or(|at: Instant| at.elapsed() < 3 * SNAPSHOT_CYCLE) {
-        assert!(begun.elapsed() < PATIENCE, "the view of ACME is never complete");
+        assert!(begun.elapsed() < WAIT_TIMEOUT, "the view of ACME is never complete");
         let mut piece = [0; 10_000];
         match uninterrupted(|| stream.read(&mut piece)) {
             Ok(length) => bytes.extend_from_slice(&piece[..length]),
@@ -188,8 +188,8 @@ fn check_views(venue: &Venue, last: u64) {
 /// `portcullis listen --view` must print the same.
 fn check_shown(venue: &Venue) {
     let prints = |view: &str, wanted: Value| {
-        let words = ["--replay", venue.replay(), "--view", view, "--interval-ms", "20"];
-        let mut listener = venue.listen(&words);
+        let arguments = ["--replay", venue.replay(), "--view", view, "--interval-ms", "20"];
+        let mut listener = venue.listen(&arguments);
         listener.wait_for(&wanted.to_string(), |line| {
             let mut fields = wanted.as_object().unwrap().iter();
             line["instrument"] == ACME && fields.all(|(name, value)| line[name] == *value)
@@ -237,7 +237,7 @@ fn trade(a: &mut FixClient, b: &mut FixClient, rounds: std::ops::Range<u32>) -> 
 
 transport_tests!(lines_replay_and_a_second_life_say_the_same, MIO_SPLIT);
 fn lines_replay_and_a_second_life_say_the_same(on: Transport) {
-    // Requests one message at a time and in bursts; the answers are the same.
+    // Requests one message at a time and in bursts; the responses are the same.
     let by = if on == MIO_SPLIT { "burst" } else { "socket" };
     let mut venue = Setup::on(on)
         .set("feed.replay", "127.0.0.1:0")
@@ -263,7 +263,7 @@ fn lines_replay_and_a_second_life_say_the_same(on: Transport) {
         packets
     });
     assert!(on_a == on_b, "byte for byte");
-    let mut reported = Told::new();
+    let mut reported = Published::new();
     on_a.iter().for_each(|packet| {
         put(packet, &mut reported);
     });
@@ -277,9 +277,9 @@ fn lines_replay_and_a_second_life_say_the_same(on: Transport) {
 
     // UDP: the same messages, marked as resent.
     let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
-    socket.set_read_timeout(Some(PATIENCE)).unwrap();
+    socket.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
     socket.send_to(&request(20, 29), venue.replay()).unwrap();
-    let (mut again, mut buffer) = (Told::new(), [0; 2000]);
+    let (mut again, mut buffer) = (Published::new(), [0; 2000]);
     while again.len() < 10 {
         let (length, _) = uninterrupted(|| socket.recv_from(&mut buffer)).unwrap();
         put(&buffer[..length], &mut again);
@@ -347,8 +347,8 @@ fn floods_and_garbage_at_the_replay_address_disturb_nobody() {
     let pending: Vec<TcpStream> = (0..40)
         .filter_map(|n| {
             let mut stream = TcpStream::connect(venue.replay()).ok()?;
-            let words: &[u8] = [&b""[..], b"GET / HTTP/1.1\r\n\r\n", b"\x3e\0FP"][n % 3];
-            stream.write_all(words).ok()?;
+            let arguments: &[u8] = [&b""[..], b"GET / HTTP/1.1\r\n\r\n", b"\x3e\0FP"][n % 3];
+            stream.write_all(arguments).ok()?;
             Some(stream)
         })
         .collect();

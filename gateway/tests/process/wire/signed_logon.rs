@@ -9,8 +9,8 @@ use testkit::internal::{Setup, URING};
 /// Fields 95 and 96 of a Logon with the next number.
 fn signed(key: &SigningKey, client: &FixClient, time: &str) -> String {
     let number = client.next_out.to_string();
-    let words = ["A", client.comp_id(), "PORTCULLIS", &number, time];
-    let signature = Base64::encode_string(&key.sign(words.join("\u{1}").as_bytes()).to_bytes());
+    let arguments = ["A", client.comp_id(), "PORTCULLIS", &number, time];
+    let signature = Base64::encode_string(&key.sign(arguments.join("\u{1}").as_bytes()).to_bytes());
     format!("95={}|96={signature}|", signature.len())
 }
 

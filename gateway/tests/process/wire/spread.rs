@@ -14,7 +14,7 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 use sys::internal::uninterrupted;
 use testkit::internal::{MIO, Setup};
-use testkit::{PATIENCE, Venue, is_live, orders};
+use testkit::{Venue, WAIT_TIMEOUT, is_live, orders};
 
 /// Is this a packet of the lines with messages? Heartbeats depend on time, and snapshots never end.
 fn is_told(bytes: &[u8]) -> bool {
@@ -28,7 +28,7 @@ fn packets_until(
     mut receive: impl FnMut(&mut [u8]) -> Option<usize>,
 ) -> BTreeSet<Vec<u8>> {
     let (mut packets, mut buffer, deadline) =
-        (BTreeSet::new(), [0; 2000], Instant::now() + PATIENCE);
+        (BTreeSet::new(), [0; 2000], Instant::now() + WAIT_TIMEOUT);
     loop {
         assert!(Instant::now() < deadline, "order {last} is not in {} packets", packets.len());
         let Some(length) = receive(&mut buffer) else { continue };
@@ -81,7 +81,7 @@ fn unicast_and_what_is_behind_a_relay_are_the_same_packets() {
         .set("feed.unicast_leases_max", 16)
         .start();
     let leased = subscriber();
-    leased.set_read_timeout(Some(PATIENCE)).unwrap();
+    leased.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
     let (none, token) = lease(&leased, &venue, 0);
     assert_eq!(none, 0, "he might be anybody");
     assert_eq!(lease(&leased, &venue, token).0, 30);
@@ -164,12 +164,12 @@ fn record_by_unicast() -> (std::path::PathBuf, u16) {
     let mut a = venue.log_on("CLIENT1");
     a.order("before", "1", "4", "9");
     a.expect("35=8 150=0");
-    let words = ["--unicast", &free.to_string(), "--replay", venue.replay()];
+    let arguments = ["--unicast", &free.to_string(), "--replay", venue.replay()];
     let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"))
         .join(format!("spread-{}.pcap", free.port()));
     let record = ["--stats", "--record", file.to_str().unwrap()];
-    let words = [&words[..], &["--print", "--orders", "--verify"], &record].concat();
-    let mut listener = venue.listen(&words);
+    let arguments = [&arguments[..], &["--print", "--orders", "--verify"], &record].concat();
+    let mut listener = venue.listen(&arguments);
     listener.wait_until_live("ACME");
     a.order("after", "1", "4", "10");
     let id = a.expect("35=8 150=0");

@@ -24,7 +24,7 @@ fn no_stage_of_a_request_reads_zero() {
         for stage in ["receive", "to_engine", "commit_and_match", "write"] {
             let p50_ns = timings[stage]["p50_ns"].as_u64().unwrap();
             assert!(
-                (100..testkit::PATIENCE.as_nanos() as u64).contains(&p50_ns),
+                (100..testkit::WAIT_TIMEOUT.as_nanos() as u64).contains(&p50_ns),
                 "{stage}: {timings}"
             );
         }

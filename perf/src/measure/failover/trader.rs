@@ -75,7 +75,7 @@ impl Trader {
         if !driver.session().is_established() {
             self.last_request = match self.receive(&mut driver)? {
                 Received::Established { last_taken } => last_taken,
-                other => bail!("the session was refused: {other:?}"),
+                other => bail!("the session was rejected: {other:?}"),
             };
         }
         let established = Instant::now();

@@ -103,7 +103,7 @@ pub(crate) fn run(args: &AbuseArgs) -> anyhow::Result<String> {
     let venue = Venue::start_edited(&start, Protocol::Fix, 1, |config, _| {
         config.add("feed.replay", ANY_PORT)
     })?;
-    let replay = venue.replay.context("the venue does not say where its replay is")?;
+    let replay = venue.replay.context("the venue has not printed its replay address")?;
     let measure = |abuse: &mut Abuse| {
         beside(*abuse, args, venue.address(Protocol::Fix), replay)
             .with_context(|| format!("beside {}", abuse.name()))

@@ -22,6 +22,7 @@ use marketdata::views::Views;
 use marketdata::{Line, Subscriber, SubscriberLimits};
 use net::multicast::udp::MulticastSender;
 use sbe_schemas::header::Message;
+use sbe_schemas::internal::ONE;
 use sbe_schemas::journal::BatchEnd;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, EventHead, EventKind, FeedFlags, Side};
@@ -33,7 +34,6 @@ use std::time::Instant;
 
 /// 2026-01-02 09:30 UTC.
 const NOW_NS: u64 = 1_767_346_200_000_000_000;
-const ONE: i64 = 100_000_000;
 /// Messages of a round.
 const MESSAGES: usize = 30_000;
 /// Messages in a batch, which is also the most that a packet can have.
@@ -46,7 +46,7 @@ const GROUP: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::new(239, 255, 99, 99), 9
 #[command(args_conflicts_with_subcommands = true)]
 pub(crate) struct FeedArgs {
     #[command(subcommand)]
-    what: Option<FeedCommand>,
+    command: Option<FeedCommand>,
     /// Measured rounds of 30000 messages each.
     #[arg(long, value_name = "N", default_value_t = 40, value_parser = clap::value_parser!(u32).range(10..=100_000))]
     rounds: u32,
@@ -76,7 +76,7 @@ struct Row {
 /// # Errors
 /// The loopback interface does not support multicast.
 pub(crate) fn run(args: &FeedArgs) -> anyhow::Result<String> {
-    match &args.what {
+    match &args.command {
         Some(FeedCommand::Rate(args)) => return rate::run(args),
         Some(FeedCommand::Abuse(args)) => return abuse::run(args),
         None => {}

@@ -308,7 +308,7 @@ fn open(args: &RateArgs, route: &DatagramRoute) -> anyhow::Result<Box<dyn Datagr
     match rejected {
         None => Ok(transport),
         Some(why) => {
-            Err(anyhow!("AF_XDP is refused: {why}\n  fix: --interface of an Ethernet, --ttl"))
+            Err(anyhow!("AF_XDP is unavailable: {why}\n  fix: --interface of an Ethernet, --ttl"))
         }
     }
 }
@@ -455,7 +455,7 @@ fn as_text(reported: &Published, steps: &[Row], received: &[Received]) -> String
             &format!("{:<20} {:>8.0} ns a{} {}\n", row.subject, row.median(), n_of(row.of), row.of);
     }
     if !received.is_empty() {
-        text += "\n    wished/s       told/s   received/s       lost  rounds without loss\n";
+        text += "\n   offered/s  published/s   received/s       lost  rounds without loss\n";
     }
     for h in received {
         let wanted = if h.rate == 0 { "all".to_owned() } else { h.rate.to_string() };

@@ -109,7 +109,7 @@ pub(crate) struct LatencyArgs {
 /// Runs the command and returns its output.
 ///
 /// # Errors
-/// The venue cannot be reached, rejects the Logon, or sends anything but the expected answer.
+/// The venue cannot be reached, rejects the Logon, or sends anything but the expected response.
 pub(crate) fn run(args: &LatencyArgs) -> anyhow::Result<String> {
     if args.routed {
         return routed::compare(args);
@@ -140,7 +140,7 @@ pub(crate) fn run(args: &LatencyArgs) -> anyhow::Result<String> {
     if let (Some(rounds), Some(venue)) = (args.beside_abuse, &started) {
         let orders = || match measure(&args)? {
             Measured::Acks(report) => Ok(report.order),
-            Measured::Ticks(_) => Err(anyhow!("no feed was asked for")),
+            Measured::Ticks(_) => Err(anyhow!("no feed was requested")),
         };
         let reported = abuse::compare(rounds, venue.address(Protocol::Fix), orders)?;
         let described = format!("{}\n{}", venue.described.join("\n"), reported.text());
@@ -249,8 +249,8 @@ fn measure_fix(args: &LatencyArgs, line: &mut Line) -> anyhow::Result<Measured> 
     client.logon(&mut out)?;
     exchange(line, &mut client, &mut out, fix::Client::is_logged_on).with_context(|| {
         format!(
-            "the venue refuses the Logon of {} (it does so without a word: is the password right, the \
-             clock too, and is the session not logged on already?)",
+            "the venue rejects the Logon of {} (check the password, the clock, and whether the session is \
+             already logged on)",
             args.session()
         )
     })?;
@@ -278,8 +278,15 @@ fn measure_sbe(args: &LatencyArgs, line: &mut Line) -> anyhow::Result<Measured> 
 fn play<T: Talk>(args: &LatencyArgs, line: &mut Line, client: &mut T) -> anyhow::Result<Measured> {
     if let Some(group) = args.feed {
         let mut feed = Feed::join(group, args.interface)?;
-        let rounds = (args.load.warmup, args.load.orders);
-        return tick::play(line, client, &mut feed, rounds, args.load.spin).map(Measured::Ticks);
+        return tick::play(
+            line,
+            client,
+            &mut feed,
+            args.load.warmup,
+            args.load.orders,
+            args.load.spin,
+        )
+        .map(Measured::Ticks);
     }
     let plan = Plan {
         rounds: args.load.orders,
@@ -324,7 +331,7 @@ fn exchange<T: Talk>(
             Received::Incomplete => line.receive().map(drop)?,
             Received::Aside { bytes } | Received::Fill { bytes, .. } => line.take(bytes),
             Received::Response { number, .. } => {
-                return Err(anyhow!("an answer to request {number}, which was not asked"));
+                return Err(anyhow!("a response to request {number}, which was not sent"));
             }
         }
         line.send(out)?;

@@ -26,7 +26,7 @@ pub(super) fn compare(args: &LatencyArgs) -> anyhow::Result<String> {
         (own.connect, own.session) =
             (Some(venue.addresses[at]), Some(format!("{SESSION}{}", at + 1)));
         (own.symbol, own.load.orders) = (symbol(1), args.load.orders.div_ceil(TURNS));
-        let Measured::Acks(report) = measure(&own)? else { bail!("no feed was asked for") };
+        let Measured::Acks(report) = measure(&own)? else { bail!("no feed was requested") };
         times[at].add(&report.order);
     }
     let [routed, direct] = times;

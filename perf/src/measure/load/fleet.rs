@@ -33,7 +33,7 @@ const OUT_BYTES_MAX: usize = 64 * 1024;
 /// Outstanding logons: each costs the venue a password check.
 const LOGONS_MAX: usize = 32;
 /// Time limits for all logons, and for the logouts.
-const PATIENCE_NS: u64 = 120 * NS_PER_S;
+const TIMEOUT_NS: u64 = 120 * NS_PER_S;
 const GOODBYE_NS: u64 = 5 * NS_PER_S;
 /// How long before a deadline [`Waiting::Yield`] stops sleeping.
 const YIELD_NS: u64 = 200_000;
@@ -127,9 +127,9 @@ impl Fleet {
     /// Logs on sessions until `wanted` are logged on.
     ///
     /// # Errors
-    /// A connection or a logon is rejected, or not answered.
+    /// A connection or a logon is rejected, or gets no response.
     pub(crate) fn log_on(&mut self, wanted: usize) -> anyhow::Result<()> {
-        let until = monotonic_ns() + PATIENCE_NS;
+        let until = monotonic_ns() + TIMEOUT_NS;
         let (mut ready, mut responses) = (self.seats.len(), Vec::new());
         while ready < wanted {
             while self.seats.len() < wanted && self.seats.len() - ready < LOGONS_MAX {
@@ -158,7 +158,7 @@ impl Fleet {
         let stream = std::net::TcpStream::connect_timeout(&self.address, Duration::from_secs(3))
             .with_context(|| {
                 format!(
-                    "no venue at {} for {name}\n  fix: start one with --start, or say where it is with --connect",
+                    "no venue at {} for {name}\n  fix: start one with --start, or give its address with --connect",
                     self.address
                 )
             })?;
@@ -235,7 +235,7 @@ impl Fleet {
         Ok(())
     }
 
-    /// Logs all sessions out. Those that do not answer in time are disconnected.
+    /// Logs all sessions out. Those that do not respond in time are disconnected.
     pub(crate) fn log_out(mut self) -> anyhow::Result<()> {
         for seat in &mut self.seats {
             seat.speaker.close(&mut seat.out)?;
@@ -332,7 +332,7 @@ impl Seat {
         Ok(())
     }
 
-    /// Reads all available bytes. Answers and fills are appended to `responses`.
+    /// Reads all available bytes. Responses and fills are appended to `responses`.
     ///
     /// # Errors
     /// The venue has disconnected, or has sent an unexpected message.

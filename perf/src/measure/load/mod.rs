@@ -46,7 +46,7 @@ use watch::{Probe, Watch};
 /// The first rate of a search, requests a second.
 const FIRST_RATE: u64 = 1_000;
 const RATE_MAX: u64 = 10_000_000;
-/// A rate holds if at least this share of the due requests is answered in time, percent.
+/// A rate holds if at least this share of the due requests gets its response in time, percent.
 const ACHIEVED_PERCENT: u64 = 98;
 
 /// Runs the command and returns its output.
@@ -214,7 +214,7 @@ impl Target<'_> {
         let steal = Steal::read()?.since(steal);
         ensure!(
             outcome.completed > 0,
-            "nothing was answered in the measured time: {} requests are lost",
+            "no response arrived in the measured time: {} requests are lost",
             outcome.lost
         );
         let used = before.zip(cpu()?).map(|(before, mut after)| {

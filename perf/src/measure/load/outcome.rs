@@ -66,10 +66,10 @@ pub(crate) struct Outcome {
     pub(crate) measured: Range<u64>,
     /// Open loop: requests that were due in the measured time.
     pub(crate) due: u64,
-    /// Measured requests that were answered, and how long that took.
+    /// Measured requests that got a response, and how long that took.
     pub(crate) completed: u64,
     pub(crate) elapsed: Duration,
-    /// Requests that were never answered, of all that were sent.
+    /// Requests that never got a response, of all that were sent.
     pub(crate) lost: u64,
     /// All requests that were sent.
     pub(crate) sent: u64,
@@ -137,7 +137,7 @@ impl Outcome {
         all
     }
 
-    /// Answers per second.
+    /// Responses per second.
     pub(crate) fn rate(&self) -> u64 {
         per_second(self.completed, self.elapsed.as_nanos())
     }

@@ -1,8 +1,8 @@
-//! Sends requests in an open or closed loop. `outcome.rs` records how long the answers take.
+//! Sends requests in an open or closed loop. `outcome.rs` records how long the responses take.
 //!
 //! ```text
-//! open loop     requests are sent when they are due, whether or not earlier ones are answered
-//! closed loop   each session has `depth` outstanding requests; every answer makes the next one due
+//! open loop     requests are sent when they are due, whether or not earlier ones get their responses
+//! closed loop   each session has `depth` outstanding requests; every response makes the next one due
 //! ```
 
 use super::audit::{Audit, Party};
@@ -23,7 +23,7 @@ const NS_PER_S: u64 = 1_000_000_000;
 const WINDOW_MAX: u64 = 8192;
 /// Outstanding requests of a session while the book is filled or emptied.
 const SETUP_DEPTH: u64 = 64;
-/// An answer that arrives later than this after the end counts as lost.
+/// A response that arrives later than this after the end counts as lost.
 const DRAIN_NS: u64 = 10 * NS_PER_S;
 const PROGRESS_NS: u64 = NS_PER_S / 2;
 
@@ -125,7 +125,7 @@ impl Play {
     /// Plays one run. Rounds that have begun are completed, so the books end as they were.
     ///
     /// # Errors
-    /// A reject, a lost connection, an answer without a request, or a failed [`Audit`].
+    /// A reject, a lost connection, a response without a request, or a failed [`Audit`].
     pub(super) fn run(
         &mut self,
         fleet: &mut Fleet,
@@ -195,7 +195,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Sends the requests that `next` has for each session and number, and waits for the answers.
+    /// Sends the requests that `next` has for each session and number, and waits for the responses.
     fn send_all(
         mut self,
         next: impl Fn(&mut Market, usize, u64) -> Option<Choice>,
@@ -270,7 +270,7 @@ impl<'a> Run<'a> {
     }
 
     /// Sends all requests that were due before the end, however late, completes rounds that have
-    /// begun, and waits for the answers.
+    /// begun, and waits for the responses.
     fn finish(mut self) -> anyhow::Result<Outcome> {
         self.send_due(monotonic_ns())?;
         self.wait_while(|run| run.sources.iter().any(|source| source.is_blocked))?;
@@ -304,7 +304,7 @@ impl<'a> Run<'a> {
         Ok(self.outcome)
     }
 
-    /// Handles answers while the condition holds, for at most [`DRAIN_NS`].
+    /// Handles responses while the condition holds, for at most [`DRAIN_NS`].
     fn wait_while(&mut self, condition: impl Fn(&Self) -> bool) -> anyhow::Result<()> {
         let until = monotonic_ns() + DRAIN_NS;
         while condition(self) && monotonic_ns() < until {
@@ -359,7 +359,7 @@ impl<'a> Run<'a> {
         }
         while let Some(due) = self.due(n).filter(|due| *due <= now) {
             if self.play.hands[n].in_flight() >= WINDOW_MAX || !self.seat(n)?.has_room() {
-                // An answer or free space in the socket wakes the session again.
+                // A response or free space in the socket wakes the session again.
                 self.sources[n].is_blocked = true;
                 return self.seat(n)?.flush();
             }
@@ -474,7 +474,7 @@ impl<'a> Run<'a> {
     fn on_received(&mut self, n: usize, received: Received) -> anyhow::Result<()> {
         let Received { number, trade, stamped, read } = received;
         let Play { hands, market, audit } = &mut *self.play;
-        let hand = hands.get_mut(n).context("a session that asks for nothing was answered")?;
+        let hand = hands.get_mut(n).context("an idle session got a response")?;
         if let Some((trade, market)) = trade.zip(market.as_mut()) {
             let party = Party { session: n, is_taker: number % 2 == 1 };
             audit.iter_mut().try_for_each(|audit| audit.on_fill(trade, party))?;
@@ -489,7 +489,7 @@ impl<'a> Run<'a> {
         }
         let Waiting { kind, due, sent, measured, begins, .. } = hand
             .take(number)
-            .with_context(|| format!("an answer to request {number}, which waits for none"))?;
+            .with_context(|| format!("a response to request {number}, which is not outstanding"))?;
         if measured {
             self.outcome.record(kind, Times { due, sent, stamped, read });
         }

@@ -56,7 +56,7 @@ pub(super) struct Member {
     output: Vec<u8>,
     input: Vec<u8>,
     reports: Reports,
-    /// A Logon or TestRequest has not been answered yet.
+    /// A Logon or TestRequest has no response yet.
     awaits_response: bool,
 }
 

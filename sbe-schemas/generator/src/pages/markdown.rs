@@ -43,7 +43,7 @@ fn one(out: &mut String, schema: &Schema, message: &Message) {
         && let Some(Shape::Composite { fields: parts }) =
             schema.defs.get(REPORT_HEAD).map(|def| &def.shape)
     {
-        parts.iter().for_each(|part| row(out, part, (0, *base), "head."));
+        parts.iter().for_each(|part| row(out, part, 0, *base, "head."));
     }
     for field in fields {
         match &field.def.shape {
@@ -52,9 +52,9 @@ fn one(out: &mut String, schema: &Schema, message: &Message) {
             {
                 let at = usize::from(*head_length) + field.offset;
                 let prefix = format!("{}.", field.name);
-                parts.iter().for_each(|part| row(out, part, (at, *base), &prefix));
+                parts.iter().for_each(|part| row(out, part, at, *base, &prefix));
             }
-            _ => row(out, field, (usize::from(*head_length), *base), ""),
+            _ => row(out, field, usize::from(*head_length), *base, ""),
         }
     }
     line!(out, "");
@@ -72,16 +72,21 @@ fn entries(out: &mut String, group: &Group) {
         level.block_length
     );
     line!(out, "{COLUMNS}");
-    level.fields.iter().for_each(|field| row(out, field, (0, level.base), ""));
+    level.fields.iter().for_each(|field| row(out, field, 0, level.base, ""));
     line!(out, "");
 }
 
 /// A table row for a field. `from`: the start of its block, and the version that added the block.
-fn row(out: &mut String, field: &Field, (from, base): (usize, u16), prefix: &str) {
+fn row(out: &mut String, field: &Field, from: usize, base: u16, prefix: &str) {
     let id = field.id.map_or(String::new(), |id| id.to_string());
-    let words = field.words().replace('|', "\\|") + &since(field.since, base);
+    let description = field.description().replace('|', "\\|") + &since(field.since, base);
     let kind = kind(&field.def);
-    line!(out, "| {} | {id} | {prefix}{} | {kind} | {words} |", from + field.offset, field.name);
+    line!(
+        out,
+        "| {} | {id} | {prefix}{} | {kind} | {description} |",
+        from + field.offset,
+        field.name
+    );
 }
 
 /// The note "since version", if `version` is later than `base`.
@@ -149,8 +154,8 @@ fn values(out: &mut String, def: &Def) {
         _ => return,
     };
     line!(out, "### {}\n", def.name);
-    let words = if def.doc.is_empty() { String::new() } else { format!(" {}.", def.doc) };
-    line!(out, "{}.{words}\n", primitive(prim));
+    let description = if def.doc.is_empty() { String::new() } else { format!(" {}.", def.doc) };
+    line!(out, "{}.{description}\n", primitive(prim));
     line!(out, "| {subject} | name | |\n| ---: | --- | --- |");
     for choice in choices {
         let code = match prim {

@@ -66,8 +66,8 @@ impl Tails {
             line!(call, "    v{version}: {of} since {version}, byte {start}, gaps {gaps};");
         }
         let mut next = 1;
-        let mut part = |name: &str, command_line: &str, since: u16, kind: String| {
-            doc(&mut call, 4, command_line, "");
+        let mut part = |name: &str, description: &str, since: u16, kind: String| {
+            doc(&mut call, 4, description, "");
             let since = if since > level.base { format!(", since {since}") } else { String::new() };
             let (inner, wire) = (snake(name), wire(name, snake));
             line!(call, "    {next} to {} {inner}{wire}:\n        {kind}{since};", next + 1);
@@ -85,10 +85,10 @@ impl Tails {
         super::call(&mut self.calls, "sbe_tail", &call);
     }
 
-    fn block(&mut self, command_line: &str, name: &str, fields: &[&Field], start: usize) {
+    fn block(&mut self, description: &str, name: &str, fields: &[&Field], start: usize) {
         let length = fields.last().map_or(0, |field| field.end() - start);
         line!(self.blocks, "");
-        block(&mut self.blocks, (command_line, name), &format!(": {length} bytes"), fields, start);
+        block(&mut self.blocks, description, name, &format!(": {length} bytes"), fields, start);
     }
 }
 

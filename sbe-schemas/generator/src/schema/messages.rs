@@ -20,7 +20,7 @@ const NAMESPACE: &str = "http://fixprotocol.io/2016/sbe";
 ///
 /// # Errors
 /// The schema is invalid or uses unsupported features. The message has `file:line` and a fix.
-pub(crate) fn read(file: &str, xml: &str) -> Result<Schema> {
+pub fn read(file: &str, xml: &str) -> Result<Schema> {
     let document = Document::parse(xml).with_context(|| format!("{file}: not well-formed XML"))?;
     let mut root = Element { node: document.root_element(), file, version: 0 };
     let good = root.tag() == "messageSchema" && root.node.tag_name().namespace() == Some(NAMESPACE);

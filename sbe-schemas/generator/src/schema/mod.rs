@@ -13,38 +13,38 @@ use std::rc::Rc;
 use anyhow::{Result, ensure};
 
 use crate::names::is_taken;
-pub(crate) use messages::read;
+pub use messages::read;
 
 /// The type of the first field of every report. It exists only on the wire: stored reports have the
 /// same data in front of the message. So the generated struct begins after it.
 pub(crate) const REPORT_HEAD: &str = "ReportHead";
 
 /// One schema file.
-pub(crate) struct Schema {
+pub struct Schema {
     /// Name of the file, as given.
-    pub(crate) file: String,
+    pub file: String,
     /// `package`: the module of its messages.
-    pub(crate) package: String,
-    pub(crate) id: u16,
-    pub(crate) version: u16,
-    pub(crate) doc: String,
+    pub package: String,
+    pub id: u16,
+    pub version: u16,
+    pub doc: String,
     /// Types by name, without the message header.
-    pub(crate) defs: BTreeMap<String, Rc<Def>>,
-    pub(crate) messages: Vec<Message>,
+    pub defs: BTreeMap<String, Rc<Def>>,
+    pub messages: Vec<Message>,
 }
 
 /// A type. Two schemas may both have it if everything but the description and the place is equal.
 #[derive(Debug)]
-pub(crate) struct Def {
+pub struct Def {
     /// Empty for a primitive type.
-    pub(crate) name: String,
-    pub(crate) doc: String,
+    pub name: String,
+    pub doc: String,
     /// `file:line`.
-    pub(crate) place: String,
-    pub(crate) since: u16,
+    pub place: String,
+    pub since: u16,
     /// Bytes; 0 for a constant.
-    pub(crate) size: usize,
-    pub(crate) shape: Shape,
+    pub size: usize,
+    pub shape: Shape,
 }
 
 impl PartialEq for Def {
@@ -56,7 +56,7 @@ impl PartialEq for Def {
 
 /// The encoding of a type.
 #[derive(Debug, PartialEq)]
-pub(crate) enum Shape {
+pub enum Shape {
     /// `length` 1: one value; otherwise an array.
     Scalar {
         prim: Prim,
@@ -95,11 +95,11 @@ pub(crate) enum Shape {
 
 /// A value of an enum, or a bit of a set; then `code` is the number of the bit.
 #[derive(Debug)]
-pub(crate) struct Choice {
-    pub(crate) name: String,
-    pub(crate) doc: String,
-    pub(crate) code: u16,
-    pub(crate) since: u16,
+pub struct Choice {
+    pub name: String,
+    pub doc: String,
+    pub code: u16,
+    pub since: u16,
 }
 
 /// Schemas share a type, but each has its own descriptions and versions.
@@ -111,16 +111,16 @@ impl PartialEq for Choice {
 
 /// A field of a message or group, or a member of a composite.
 #[derive(Debug)]
-pub(crate) struct Field {
-    pub(crate) name: String,
+pub struct Field {
+    pub name: String,
     /// Id of a message's field; members of composites have none.
-    pub(crate) id: Option<u16>,
-    pub(crate) doc: String,
-    pub(crate) since: u16,
-    pub(crate) offset: usize,
-    pub(crate) def: Rc<Def>,
+    pub id: Option<u16>,
+    pub doc: String,
+    pub since: u16,
+    pub offset: usize,
+    pub def: Rc<Def>,
     /// `valueRef`: the field takes no bytes and always has this value (enum, value).
-    pub(crate) value_ref: Option<(String, String)>,
+    pub value_ref: Option<(String, String)>,
 }
 
 impl PartialEq for Field {
@@ -133,43 +133,43 @@ impl PartialEq for Field {
 
 impl Field {
     /// Offset of its end. A constant takes no bytes.
-    pub(crate) fn end(&self) -> usize {
+    pub fn end(&self) -> usize {
         self.offset + self.size()
     }
 
-    pub(crate) fn size(&self) -> usize {
+    pub fn size(&self) -> usize {
         if self.value_ref.is_some() { 0 } else { self.def.size }
     }
 
     /// Its description, or that of its type if it has none.
-    pub(crate) fn words(&self) -> &str {
+    pub fn description(&self) -> &str {
         if self.doc.is_empty() { &self.def.doc } else { &self.doc }
     }
 
-    pub(crate) fn is_constant(&self) -> bool {
+    pub fn is_constant(&self) -> bool {
         self.value_ref.is_some() || matches!(self.def.shape, Shape::Constant { .. })
     }
 }
 
-pub(crate) struct Message {
-    pub(crate) id: u16,
-    pub(crate) level: Level,
+pub struct Message {
+    pub id: u16,
+    pub level: Level,
 }
 
 /// A block and its tail: those of a message, or of a group's entries.
-pub(crate) struct Level {
+pub struct Level {
     /// Name of its Rust type.
-    pub(crate) name: String,
-    pub(crate) doc: String,
+    pub name: String,
+    pub doc: String,
     /// The version that added the message or group. Its fields form the base.
-    pub(crate) base: u16,
-    pub(crate) block_length: u16,
+    pub base: u16,
+    pub block_length: u16,
     /// Bytes between the start of the block and the fields here: the head of a report
     /// ([`REPORT_HEAD`]).
-    pub(crate) head_length: u16,
-    pub(crate) fields: Vec<Field>,
-    pub(crate) groups: Vec<Group>,
-    pub(crate) data: Vec<Data>,
+    pub head_length: u16,
+    pub fields: Vec<Field>,
+    pub groups: Vec<Group>,
+    pub data: Vec<Data>,
 }
 
 impl Level {
@@ -185,31 +185,31 @@ impl Level {
     }
 }
 
-pub(crate) struct Group {
-    pub(crate) name: String,
-    pub(crate) since: u16,
+pub struct Group {
+    pub name: String,
+    pub since: u16,
     /// Sizes of block length and count in the dimensions, bytes.
-    pub(crate) widths: (usize, usize),
-    pub(crate) level: Level,
+    pub widths: (usize, usize),
+    pub level: Level,
 }
 
-pub(crate) struct Data {
-    pub(crate) name: String,
-    pub(crate) doc: String,
-    pub(crate) since: u16,
+pub struct Data {
+    pub name: String,
+    pub doc: String,
+    pub since: u16,
     /// Size of the length field, bytes.
-    pub(crate) width: usize,
+    pub width: usize,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Prim {
+pub enum Prim {
     Char,
     Unsigned(usize),
     Signed(usize),
 }
 
 impl Prim {
-    pub(crate) fn named(name: &str) -> Option<Self> {
+    pub fn named(name: &str) -> Option<Self> {
         Some(match name {
             "char" => Self::Char,
             "uint8" => Self::Unsigned(1),
@@ -224,14 +224,14 @@ impl Prim {
         })
     }
 
-    pub(crate) fn size(self) -> usize {
+    pub fn size(self) -> usize {
         match self {
             Self::Char => 1,
             Self::Unsigned(bytes) | Self::Signed(bytes) => bytes,
         }
     }
 
-    pub(crate) fn range(self) -> (i128, i128) {
+    pub fn range(self) -> (i128, i128) {
         match self {
             Self::Char => (0, 255),
             Self::Unsigned(bytes) => (0, (1 << (8 * bytes)) - 1),
@@ -239,12 +239,12 @@ impl Prim {
         }
     }
 
-    pub(crate) fn holds(self, value: i128) -> bool {
+    pub fn holds(self, value: i128) -> bool {
         (self.range().0..=self.range().1).contains(&value)
     }
 
     /// The value for "absent" if the schema defines none. Source: SBE 1.0, "Null values".
-    pub(crate) fn null(self) -> i128 {
+    pub fn null(self) -> i128 {
         match self {
             Self::Char => 0,
             Self::Unsigned(_) => self.range().1,

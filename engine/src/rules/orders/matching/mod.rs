@@ -271,7 +271,7 @@ impl Engine {
             let execution = Execution { trade_id: self.trade_id, ticks, lots, left, flags };
             emitter!(self, sink).execute(self.books.book_mut(instrument.0), i, maker, execution);
         } else {
-            self.publish_trade(instrument, ticks, lots, (Some(taker_side), flags), sink);
+            self.publish_trade(instrument, ticks, lots, Some(taker_side), flags, sink);
         }
         if has_quote {
             self.protect_quotes([maker_slot, taker_slot], ticks, lots);
@@ -349,7 +349,7 @@ impl Engine {
             let kind = self.books.resting_as(slot);
             let (before, shown) = self.books.reduce(slot, lots);
             if kind == Some(Kind::Shown) && before != shown {
-                self.publish_reduce(slot, (before, shown), sink);
+                self.publish_reduce(slot, before, shown, sink);
             }
         }
         self.report_restated(slot, RestateCause::SelfTradeDecrement, sink);

@@ -1,7 +1,7 @@
 //! Stop orders: triggers those that the last trades or the best prices have reached
 //! (docs/rulebook.md §3).
 //!
-//! They wait in the books' `Kind::Stop` and `Kind::QuotedStop`. `step` in `rules/apply.rs` asks for
+//! They wait in the books' `Kind::Stop` and `Kind::QuotedStop`. `step` in `rules/apply.rs` requests
 //! the next one after each trade, and, if orders wait for a best price, after each order that enters
 //! or leaves the book. Next: `mod.rs`, where a triggered order trades.
 

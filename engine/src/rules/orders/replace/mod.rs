@@ -52,6 +52,10 @@ impl Engine {
     }
 
     /// Checks new prices and quantities of the order in `slot`, which may also get other terms.
+    #[expect(
+        clippy::too_many_lines,
+        reason = "the rulebook's checks, in the order of their rejects"
+    )]
     pub(crate) fn check_replace(
         &self,
         session: SessionIndex,

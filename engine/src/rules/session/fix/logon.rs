@@ -50,7 +50,7 @@ impl Engine {
             return self.on_numbered(session, m, sink);
         }
         match rejection {
-            // The bound connection keeps the session if its client answers.
+            // The bound connection keeps the session if its client responds.
             Some(reason @ LogoutReason::AlreadyLoggedOn) => {
                 let rejected = j::LogonRefused { reason: reason.into() };
                 self.control(session, conn, &rejected, sink);
@@ -216,7 +216,7 @@ impl Engine {
         self.unbind(session, Ending::Disconnected);
     }
 
-    /// The venue stops: sends this session a Logout and waits for its answer.
+    /// The venue stops: sends this session a Logout and waits for its response.
     pub(crate) fn request_logout(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let Some(bound) = &mut self.sessions[session].bound else { return };
         if !bound.logout_sent {

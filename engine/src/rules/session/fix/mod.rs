@@ -82,7 +82,7 @@ impl Engine {
         }
         match m.template {
             j::Disconnected::TEMPLATE_ID => {
-                // The client may have closed only its sending half and still read the answers.
+                // The client may have closed only its sending half and still read the responses.
                 let close = j::ConnectionClose { why: CloseWhy::PeerGone.into() };
                 self.control(session, m.conn(), &close, sink);
                 let has_logged_out = self.has_queued_logout(session, m.conn());
@@ -340,7 +340,7 @@ impl Engine {
     }
 
     /// The session for which this one, which enters no orders itself, sends a request. It is
-    /// applied as if that session had sent it, and that session is told. `None`: it may not.
+    /// applied as if that session had sent it, and that session is notified. `None`: it may not.
     #[cold]
     fn owner_of_request(&self, session: SessionIndex, m: &Inbound<'_>) -> Option<SessionIndex> {
         let other = match customer_of(m.head) {

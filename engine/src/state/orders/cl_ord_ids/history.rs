@@ -1,7 +1,7 @@
 //! The finished names of each session: a ring in which the newest overwrites the oldest.
 //!
 //! The history is only appended to. Nearly every lookup is for a new name, which a Bloom filter
-//! answers from one cache line. The filter has two generations, one for each of the last two laps
+//! decides from one cache line. The filter has two generations, one for each of the last two laps
 //! of the ring, so nothing is ever removed from it. A hit scans 16-bit tags, newest first; fewer
 //! than 1 % of new names need that. Records are allocated in blocks during the first lap, so a
 //! session that trades little takes little memory.

@@ -46,7 +46,7 @@ impl Id {
     pub const NONE: Self = Self(u32::MAX);
 }
 
-/// Final state of an order, used to answer status requests and PossResend.
+/// Final state of an order, used to respond to status requests and PossResend.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(align(64))]
 pub struct Outcome {
@@ -456,7 +456,7 @@ impl ClOrdIds {
         }
     }
 
-    /// Changes the final states of orders in an instrument. `None`: it cannot be told any more,
+    /// Changes the final states of orders in an instrument. `None`: it is no longer known,
     /// which is kept as a quantity of 0.
     pub(crate) fn change_outcomes(
         &mut self,

@@ -1,5 +1,5 @@
 //! A second risk implementation for tests. It stores only lists of open orders, trades and
-//! transfers, and calculates every answer from them. It follows §7 of the rulebook and shares no
+//! transfers, and calculates every response from them. It follows §7 of the rulebook and shares no
 //! code with the tested one.
 
 use super::ONE;

@@ -1,4 +1,4 @@
-//! Random sequences of commands. Every answer and every value is compared with `naive.rs`.
+//! Random sequences of commands. Every response and every value is compared with `naive.rs`.
 
 use super::naive::{ASSETS, FIRMS, NOTIONAL_MAX, Naive, PAIRS, SIZES, Traded, notional, paid};
 use super::*;

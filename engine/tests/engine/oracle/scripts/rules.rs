@@ -160,7 +160,7 @@ fn the_uncross_prefers_volume_then_balance_then_the_side_that_presses() {
         });
         lines.split(',').for_each(|line| drop(stage.order(line)));
         let printed = stage.phase(Phase::Continuous);
-        printed.into_iter().find(|words| words.starts_with("uncross")).unwrap()
+        printed.into_iter().find(|line_of| line_of.starts_with("uncross")).unwrap()
     };
     // The price with the largest volume wins.
     assert_eq!(

@@ -255,7 +255,9 @@ pub extern "C" fn pc_feed_book(
 /// # Safety
 /// `to` is NULL or has room for `*count` items.
 unsafe fn copy_side<'a, T, I: Iterator<Item = T>>(
-    (feed, instrument, side): (Option<&'a pc_feed>, u32, u8),
+    feed: Option<&'a pc_feed>,
+    instrument: u32,
+    side: u8,
     to: *mut T,
     count: Option<&mut usize>,
     items: impl FnOnce(&'a Book, Side) -> I,
@@ -296,7 +298,7 @@ pub unsafe extern "C" fn pc_feed_levels(
     // WHY: as in `copy_side`.
     // SAFETY: see above.
     unsafe {
-        copy_side((feed, instrument, side), levels, count, |it, side| it.levels(side).map(level))
+        copy_side(feed, instrument, side, levels, count, |it, side| it.levels(side).map(level))
     }
 }
 
@@ -316,9 +318,7 @@ pub unsafe extern "C" fn pc_feed_orders(
     };
     // WHY: as in `copy_side`.
     // SAFETY: see above.
-    unsafe {
-        copy_side((feed, instrument, side), orders, count, |it, side| it.side(side).map(order))
-    }
+    unsafe { copy_side(feed, instrument, side, orders, count, |it, side| it.side(side).map(order)) }
 }
 
 /// What the feed has received and lost.

@@ -1,4 +1,4 @@
-//! Queues what a subscriber tells, in the form of the C interface.
+//! Queues a subscriber's events, in the form of the C interface.
 
 use marketdata::{BookMessage, FeedEvent};
 use sbe_schemas::header::Message;
@@ -19,7 +19,7 @@ pub enum pc_feed_event_kind {
     PC_FEED_PHASE = 4,
     /// The instrument is new, or its description has changed.
     PC_FEED_INSTRUMENT = 5,
-    /// Messages are lost for good. Books recover from snapshots; the trades among them are not told.
+    /// Messages are lost for good. Books recover from snapshots; the trades among them are not reported.
     PC_FEED_GAP = 6,
     /// The venue has a new log: all instruments are forgotten.
     PC_FEED_RESET = 7,

@@ -81,10 +81,10 @@ impl Handler {
         }
         replay.iter_mut().for_each(|replay| replay.read(&mut on_packet));
         subscriber.on_tick(now_ns, &mut |event| events.take(event));
-        if let Some(((request, channel), replay)) =
+        if let Some(((request, (channel, epoch)), replay)) =
             subscriber.take_gap_request().zip(subscriber.channel()).zip(replay.as_mut())
         {
-            let _ = replay.request(request, channel); // The subscriber asks again, or reports the gap.
+            let _ = replay.request(request, channel, epoch); // The subscriber retries, or reports the gap.
         }
         Ok(has_any)
     }

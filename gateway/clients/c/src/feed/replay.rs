@@ -19,7 +19,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_millis(100);
 
 pub(super) struct Replay {
     hosts: Vec<SocketAddr>,
-    /// The one that is asked.
+    /// The one that gets requests.
     host: usize,
     has_responded: bool,
     requests: u32,
@@ -52,7 +52,8 @@ impl Replay {
     pub(super) fn request(
         &mut self,
         query: GapRequest,
-        (channel, epoch): (u16, u32),
+        channel: u16,
+        epoch: u32,
     ) -> io::Result<()> {
         if !std::mem::take(&mut self.has_responded) {
             self.host = (self.host + 1) % self.hosts.len();

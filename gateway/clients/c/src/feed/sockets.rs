@@ -4,7 +4,7 @@ use socket2::{Domain, Socket, Type};
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
 
-/// Asked of the kernel, which limits it to `net.core.rmem_max`.
+/// Queried from the kernel, which limits it to `net.core.rmem_max`.
 const RECEIVE_BYTES: usize = 8 << 20;
 
 /// Joins a multicast group, or binds to an address to which the venue sends by unicast.

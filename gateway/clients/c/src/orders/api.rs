@@ -133,7 +133,7 @@ pub unsafe extern "C" fn pc_session_open(
     })
 }
 
-/// Sends what is queued and ends the session in good order. Its last reports can still be polled.
+/// Sends what is queued and ends the session gracefully. Its last reports can still be polled.
 #[unsafe(no_mangle)]
 pub extern "C" fn pc_session_logout(session: Option<&mut pc_session>) -> pc_status {
     guarded(|| required(session, "session")?.0.log_out().map(|()| true))

@@ -17,7 +17,7 @@ const LOGON_TIMEOUT: Duration = Duration::from_secs(5);
 /// Pause after each round of the hosts.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// Marks the requestId of the lists that this library asks for.
+/// Marks the requestId of the lists that this library requests.
 const OWN_LIST: u64 = 0x9C << 56;
 
 pub(super) enum Secret {

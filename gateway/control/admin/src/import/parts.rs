@@ -138,8 +138,10 @@ impl Tally {
 /// Sends rows to the host with this data directory. `rows` is their JSON, separated by commas.
 pub fn send(
     data: &Path,
-    (caller, dry_run): (Caller, bool),
-    (kind, rows): (Kind, &str),
+    caller: Caller,
+    dry_run: bool,
+    kind: Kind,
+    rows: &str,
     part: Option<&Part>,
 ) -> Value {
     let mut tables = Fields::from_iter([(kind.table().into(), json!([]))]);

@@ -260,7 +260,7 @@ pub struct Session {
     #[serde(default)]
     pub keep_on_logout: bool,
     /// FIX: messages always have the venue's own tags (5000 to 9999), even if the Logon does not
-    /// ask for them.
+    /// request them.
     #[serde(default)]
     pub venue_tags: bool,
     /// FIX: its raw messages are written to the message log.

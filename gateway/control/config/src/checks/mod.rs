@@ -1,6 +1,6 @@
 //! Checks of a configuration, and the errors that they find.
 //!
-//! Every part and every table is checked on its own, so that all of them are told at once. The
+//! Every part and every table is checked on its own, so that all of them are reported at once. The
 //! tables of the exchange are in `reference_data.rs`, passwords and keys in `secrets.rs`.
 
 use crate::{Config, Cores, Placement};
@@ -114,7 +114,7 @@ impl Config {
         self.trusted_proxies()?;
         self.check_xdp()?;
         if host.gateways == 1 {
-            return Ok(()); // The start may be told another placement than the file's.
+            return Ok(()); // The start may be given another placement than the file's.
         }
         self.check_placement(host.placement)
     }
@@ -131,7 +131,7 @@ impl Config {
         Err(self.error(key, "host.dedicated chooses all cores", fix))
     }
 
-    /// Whether the hot threads can be placed so. The start asks again, when options and the number
+    /// Whether the hot threads can be placed so. The start checks again, when options and the number
     /// of cores have decided.
     #[doc(hidden)]
     pub fn check_placement(&self, placement: Placement) -> Result<(), ConfigError> {
@@ -191,7 +191,7 @@ impl Config {
         if self.fix.connections_per_address_max == Some(0) {
             let (key, fix) =
                 ("fix.connections_per_address_max", "use at least 1, or remove the key");
-            return Err(self.error(key, "0 refuses every connection", fix));
+            return Err(self.error(key, "0 rejects every connection", fix));
         }
         Ok(())
     }

@@ -2,7 +2,7 @@
 //!
 //! Only this folder and `codecs/src/trading_day.rs` know time zones; `timetable.rs` has the trading
 //! phases. The leading partition
-//! asks [`Timetables`] for the next windows in UTC and writes them to the log
+//! queries [`Timetables`] for the next windows in UTC and writes them to the log
 //! (engine/src/rules/session/hours.rs). The rules of a zone come from the system, otherwise from
 //! the copy built into jiff, as of the time when the configuration was read. A local time that a
 //! clock change skips is read on the clock before the change; one that occurs twice is the first.

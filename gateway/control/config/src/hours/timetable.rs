@@ -1,6 +1,6 @@
 //! `[[schedule]]` lines that follow the clock of a place, or act on some days only.
 //!
-//! The leading partition asks for the next time of such a line and writes it to the log. Lines
+//! The leading partition requests the next time of such a line and writes it to the log. Lines
 //! without these keys act every day at a time in UTC, and the engine repeats them on its own.
 
 use crate::hours::{date_of, plus, time_of_day, utc_ns};

@@ -145,7 +145,7 @@ impl Draft {
         draft
     }
 
-    /// `None`: the state of another partition cannot prevent this draft, and nobody asks for its
+    /// `None`: the state of another partition cannot prevent this draft, and nobody requests its
     /// effects. So a revocation waits for no trial.
     pub fn trial(&self) -> Option<Trial> {
         if let Some(rename) = &self.rename {

@@ -129,7 +129,7 @@ pub fn begin<'a>(command: &'a ClusterCommand, shared: Option<&'a Shared>) -> Beg
     Begun::Pending(change.into())
 }
 
-/// A change that the replica has been asked for.
+/// A change that was requested from the replica.
 pub struct PendingChange<'a> {
     shared: &'a Shared,
     request: &'a MembershipRequest,

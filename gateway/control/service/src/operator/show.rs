@@ -22,7 +22,7 @@ use sbe_schemas::types::{FixVersion, Protocol, Side};
 use serde_json::{Value, json};
 use std::ops::Range;
 
-/// Rows of one answer.
+/// Rows of one response.
 pub const ROWS_MAX: usize = 10_000;
 
 /// Columns and rows.

@@ -60,7 +60,7 @@ struct Copier {
     retry_due: u64,
 }
 
-/// What a further partition tells about its copy.
+/// What a further partition reports about its copy.
 #[derive(Default)]
 pub(crate) struct CopyStatus {
     /// It has had the whole catalog since this process began.
@@ -198,7 +198,7 @@ impl Core {
 
     fn copy_header(&self) -> Handled<Header> {
         let (id, author) = (self.fixed.host.random_id(), author("partition-1", self.fixed.name()));
-        Header::new(&id, &author, ("copy".into(), Fields::new()), &())
+        Header::new(&id, &author, "copy".into(), Fields::new(), &())
     }
 
     /// Returns those that cannot be applied. It halves a list that fails, to find them; a retry

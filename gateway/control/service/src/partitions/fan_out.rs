@@ -1,4 +1,4 @@
-//! Executes a command in the partitions that it concerns, and tells which of them have it.
+//! Executes a command in the partitions that it concerns, and reports which of them have it.
 
 use super::FIRST;
 use super::actions::{Reach, SharedAction, reach_of};
@@ -64,7 +64,7 @@ impl Core {
             let key = action.map(|action| action.key());
             return Ok(self.with_copies(Body::Response(response), key, request.dry_run).await);
         }
-        Ok(self.with_own_outcome(response, (command, reach), own, request.dry_run).await)
+        Ok(self.with_own_outcome(response, command, reach, own, request.dry_run).await)
     }
 
     pub(crate) fn owned_by_first(&self) -> Box<Response> {
@@ -75,7 +75,8 @@ impl Core {
     async fn with_own_outcome(
         &self,
         mut response: Response,
-        (command, reach): (&Command, Reach),
+        command: &Command,
+        reach: Reach,
         own: u8,
         is_dry_run: bool,
     ) -> Body {
@@ -113,9 +114,9 @@ impl Core {
                 Some(theirs) if theirs.outcome == Outcome::Done => {
                     response.affected += theirs.affected
                 }
-                _ => response
-                    .warnings
-                    .push(format!("partition {partition} is down or busy, and was not asked")),
+                _ => response.warnings.push(format!(
+                    "partition {partition} is down or busy, and did not get the request"
+                )),
             }
         }
     }
@@ -146,7 +147,7 @@ impl Core {
         for partition in others {
             let affected = match &stored {
                 Ok((version, entries)) => {
-                    self.await_copy(partition, (*version, entries), deadline).await
+                    self.await_copy(partition, *version, entries, deadline).await
                 }
                 Err(_) => Err("partition 1 is busy, and passes it on later".into()),
             };

@@ -7,7 +7,7 @@ use config::planning::copy::{Copied, Trial};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// Confirms the last [`Delivery`], and asks for the next.
+/// Confirms the last [`Delivery`], and requests the next.
 #[derive(Clone, Default, Deserialize, Serialize)]
 pub(crate) struct Poll {
     pub(super) partition: u8,

@@ -152,7 +152,8 @@ impl Core {
     pub(super) async fn await_copy(
         &self,
         partition: u8,
-        (version, entries): (u64, &[u64]),
+        version: u64,
+        entries: &[u64],
         deadline: u64,
     ) -> Result<u32, String> {
         let has_it = || (self.peer(partition).version >= version).then_some(());

@@ -1,4 +1,4 @@
-//! Tells where the funds of a transfer between partitions are.
+//! Reports where the funds of a transfer between partitions are.
 
 use super::source::PARTITION_TIMEOUT;
 use crate::Core;

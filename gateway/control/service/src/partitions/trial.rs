@@ -33,9 +33,9 @@ impl Core {
                         ..it
                     }));
                 }
-                _ if is_dry_run => plan
-                    .warnings
-                    .push(format!("partition {partition} is down or busy, and was not asked")),
+                _ if is_dry_run => plan.warnings.push(format!(
+                    "partition {partition} is down or busy, and did not get the request"
+                )),
                 _ => {}
             }
         }

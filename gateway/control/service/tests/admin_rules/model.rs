@@ -75,7 +75,7 @@ impl Model {
     /// The result is not the model's.
     pub(crate) fn follow(&mut self, step: &Step, result: R, engine: &Engine) -> Result<(), String> {
         match step {
-            Step::Words(line) => return self.words(line, result, engine),
+            Step::Words(line) => return self.command_line(line, result, engine),
             Step::Edit(path, key, fields) if result == R::Done => self.edit(*path, key, fields)?,
             Step::Unlist(key) if result == R::Done => {
                 self.set_in_file(key, "status", Some(&"closed".into()));
@@ -149,9 +149,9 @@ impl Model {
         }
     }
 
-    fn words(&mut self, line: &str, result: R, engine: &Engine) -> Result<(), String> {
-        let words: Vec<&str> = line.split(' ').collect();
-        let expected = match (&words[..], Movement::of(&words)) {
+    fn command_line(&mut self, line: &str, result: R, engine: &Engine) -> Result<(), String> {
+        let arguments: Vec<&str> = line.split(' ').collect();
+        let expected = match (&arguments[..], Movement::of(&arguments)) {
             ([verb @ ("approve" | "reject"), key], _) => Some(self.decide(verb, key)),
             (_, Some(movement)) if !movement.has_known_names(engine) => Some(R::NotFound),
             (_, movement) => movement.map(|movement| self.move_money(&movement, false)),
@@ -162,7 +162,7 @@ impl Model {
             let agrees = result == expected || is_unknown && expected == R::NotFound;
             return if agrees { Ok(()) } else { Err(format!("{result:?}, not {expected:?}")) };
         }
-        match words[..] {
+        match arguments[..] {
             _ if result != R::Done => {}
             ["phase", target, "halted"] => drop(self.halts.insert(target.into())),
             ["phase", "*", phase] => {

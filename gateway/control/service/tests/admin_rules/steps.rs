@@ -223,12 +223,11 @@ impl Generator {
         all[self.below(all.len() as u64) as usize].clone()
     }
 
-    /// SplitMix64.
-    const fn below(&mut self, end: u64) -> u64 {
-        self.state = self.state.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mixed = (self.state ^ self.state >> 30).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        let mixed = (mixed ^ mixed >> 27).wrapping_mul(0x94D0_49BB_1331_11EB);
-        (mixed ^ mixed >> 31) % end
+    fn below(&mut self, end: u64) -> u64 {
+        let mut dice = engine::log::simulated::Dice(self.state);
+        let number = dice.below(end);
+        self.state = dice.0;
+        number
     }
 }
 

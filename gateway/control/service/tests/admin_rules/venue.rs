@@ -86,9 +86,9 @@ impl Venue {
                 return Ok(match line.split_once(' ') {
                     Some((verb @ ("approve" | "reject"), key)) => {
                         let oldest = pending(self.engine.admin()).keys().next().unwrap_or(&0);
-                        self.words(&format!("{verb} {oldest}"), &format!("key:{key}"))
+                        self.command_line(&format!("{verb} {oldest}"), &format!("key:{key}"))
                     }
-                    _ => self.words(line, "key:first"),
+                    _ => self.command_line(line, "key:first"),
                 });
             }
             Step::Unlist(key) => {
@@ -240,7 +240,7 @@ impl Venue {
         }
     }
 
-    fn words(&mut self, line: &str, author: &str) -> AdminResult {
+    fn command_line(&mut self, line: &str, author: &str) -> AdminResult {
         let line = &self.with_current_name(&line.to_owned());
         let step = if let Some(control) = later_command(line) {
             let Self { store, engine, host, .. } = &*self;

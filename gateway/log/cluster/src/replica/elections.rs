@@ -18,7 +18,7 @@ impl<D: Disk> Replica<D> {
         }
         let mut ticks = 0;
         // After a pause, two elections' time is enough to find out that others have gone on. A
-        // leader gets only one: in each it needs a new answer from a majority, and here it reads
+        // leader gets only one: in each it needs a new response from a majority, and here it reads
         // none in between.
         let is_leader = self.node.raft.state == StateRole::Leader;
         let ticks_max = self.settings.election_ticks * if is_leader { 1 } else { 2 };

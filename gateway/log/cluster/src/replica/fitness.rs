@@ -121,7 +121,7 @@ impl<D: Disk> Replica<D> {
         if self.is_skewed(host) { Some(Unfit::ClockSkewed) } else { self.shared.peer(host)?.unfit }
     }
 
-    /// Whether this host does not ask for votes.
+    /// Whether this host does not request votes.
     pub(super) fn abstains(&self) -> bool {
         self.fitness.unfit.is_some()
             && self.ticks

@@ -53,7 +53,7 @@ impl<D: Disk> Replica<D> {
                     && raft.state == StateRole::Leader
                     && (differs || index > store.last()) =>
             {
-                // The next heartbeat tells it.
+                // The next heartbeat carries it.
                 if self.disputed.insert(message.from, index.min(store.last())).is_none() {
                     tracing::error!(
                         "cluster: the log of host {} has diverged from this one",

@@ -28,9 +28,9 @@ pub(super) fn load<D: Disk>(
     let (state, mut reader) = (&vote.state, journal.reader(None));
     let segment_bytes = journal.readers().segment_bytes();
     let hard_state = HardState { term: state.term, vote: state.vote, ..HardState::default() };
-    let entries_from = |before| {
+    let entries_from = |(before, tail)| {
         let members = state.members.clone();
-        Entries::new(before, kept_bytes, segment_bytes, hard_state.clone(), members)
+        Entries::new(before, tail, kept_bytes, segment_bytes, hard_state.clone(), members)
     };
     let (mark, mark_seq) = state.mark;
     let tail = reader.tail();

@@ -19,7 +19,7 @@ const BEHIND_MAX: u64 = 64;
 const MEMBERS_MAX: usize = 12;
 
 impl<D: Disk> Replica<D> {
-    /// Tells other threads how things are.
+    /// Shows other threads how things are.
     pub(super) fn report(&self) {
         let (state, raft) = (&self.vote.state, &self.node.raft);
         let behind = |member: &Member| {

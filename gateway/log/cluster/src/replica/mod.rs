@@ -9,7 +9,7 @@
 //!
 //! Here are entries and messages; `membership.rs` has who takes part, `elections.rs` the time,
 //! `loading.rs` the start, `catching_up.rs` a host that was away, `history.rs` the checks of
-//! its log, `fitness.rs` whether it may lead, and `requests.rs` what the operator asks.
+//! its log, `fitness.rs` whether it may lead, and `requests.rs` what the operator requests.
 
 mod catching_up;
 mod elections;
@@ -46,7 +46,7 @@ use sys::{Disk, RealDisk};
 const IN_FLIGHT_BATCHES: u64 = 8;
 /// Bytes of entries in one message.
 const MESSAGE_BYTES: u64 = 1 << 20;
-/// Messages with entries that a host may not have answered.
+/// Messages with entries that a host may not have responded.
 const MESSAGES_IN_FLIGHT: usize = 64;
 /// A leader sends a heartbeat after this many ticks.
 const HEARTBEAT_TICKS: usize = 2;
@@ -118,12 +118,12 @@ pub struct Replica<D: Disk = RealDisk> {
     elections: u64,
     /// Ticks for which elections are begun at once.
     hurry: u64,
-    /// Sent in this campaign, and not answered yet.
+    /// Sent in this campaign, and without a response yet.
     vote_requests: Vec<Message>,
     phase: Phase,
     /// Last batch that is committed, as far as this host knows.
     committed: u64,
-    /// As leader: the last committed batch of which the others know, and when to tell them more.
+    /// As leader: the last committed batch of which the others know, and when to send them more.
     commit_index_sent: u64,
     commit_broadcast_due_ns: u64,
     /// Last batch that the journal has accepted, and the last that it has written.
@@ -134,7 +134,7 @@ pub struct Replica<D: Disk = RealDisk> {
     waiting: VecDeque<Waiting>,
     /// Committed changes of the hosts that are not on the device, by batch.
     changing: VecDeque<(u64, HostChange)>,
-    /// The term in which the partition leads, as it was told.
+    /// The term in which the partition leads, as it was notified.
     leads: Option<u64>,
     /// Batches up to this one come from `old`, and the last one that has come.
     behind: Option<(u64, u64)>,
@@ -181,7 +181,7 @@ impl<D: Disk> Replica<D> {
         };
 
         let node = RawNode::new(&config, entries, &crate::raft_log::logger())
-            .context("Raft refuses this log")?;
+            .context("Raft rejects this log")?;
         let mut replica = Self {
             node,
             journal,
@@ -247,7 +247,7 @@ impl<D: Disk> Replica<D> {
         store.last() > self.committed || store.applied < self.committed
     }
 
-    /// Whether the other hosts must soon be told what is committed.
+    /// Whether the other hosts must soon learn what is committed.
     pub fn has_news(&self) -> bool {
         self.commit_broadcast_due_ns > 0
     }
@@ -343,7 +343,7 @@ impl<D: Disk> Replica<D> {
             self.note_contact(&message);
             let snapshot = message.get_snapshot().get_metadata();
             let (until, term) = (snapshot.index, snapshot.term);
-            // If this host has that batch, Raft tells the leader so.
+            // If this host has that batch, Raft acknowledges it.
             let has_it =
                 until < self.committed || self.node.store().term(until).is_ok_and(|t| t == term);
             if message.get_msg_type() == MessageType::MsgSnapshot && !has_it {
@@ -366,7 +366,7 @@ impl<D: Disk> Replica<D> {
     }
 
     fn note_contact(&mut self, message: &Message) {
-        // A host that asks the leader for its vote does not receive from it, so it is of no use.
+        // A host that queries the leader for its vote does not receive from it, so it is of no use.
         if self.node.raft.state == StateRole::Leader
             && message.get_msg_type() == MessageType::MsgRequestPreVote
         {
@@ -397,7 +397,7 @@ impl<D: Disk> Replica<D> {
                 self.vote_requests.push(message.clone());
             }
             if message.get_msg_type() == MessageType::MsgSnapshot {
-                // Otherwise Raft waits for ever if it is lost. So it asks again after a heartbeat.
+                // Otherwise Raft waits for ever if it is lost. So it retries after a heartbeat.
                 self.node.report_snapshot(message.to, SnapshotStatus::Failure);
             }
             self.network.send(message);
@@ -430,14 +430,11 @@ impl<D: Disk> Replica<D> {
         assert!(self.committed <= raft.raft_log.committed, "only Raft commits");
         assert!(self.written <= self.journaled, "the journal writes what it has accepted");
         assert!(self.journaled <= store.last(), "the journal has no batch that the log lacks");
-        assert!(
-            self.commit_index_sent <= self.committed,
-            "others are told only of committed batches"
-        );
+        assert!(self.commit_index_sent <= self.committed, "only committed batches are published");
         assert!(self.leads.is_none_or(|term| term <= raft.term), "no term is led before it begins");
     }
 
-    /// Does what Raft asks for: entries into memory, votes to the device, messages to the others.
+    /// Does what Raft requests: entries into memory, votes to the device, messages to the others.
     fn take_ready(&mut self) {
         while self.node.has_ready() {
             let mut ready = self.node.ready();

@@ -1,4 +1,4 @@
-//! What the operator asks of the leader: a hand-over, or the removal of a member.
+//! What the operator requests from the leader: a hand-over, or the removal of a member.
 //!
 //! A request counts only the hosts that respond after it has arrived, so it never relies on one
 //! that has just died. `gateway/control/service/src/operator/cluster.rs` waits for its effect.

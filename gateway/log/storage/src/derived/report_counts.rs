@@ -1,4 +1,4 @@
-//! What the shadow engine tells for monitoring: how many reports of each kind and rejects of each reason
+//! What the shadow engine reports for monitoring: how many reports of each kind and rejects of each reason
 //! there were, how long the log is, and how old the newest snapshot.
 
 use engine::{Engine, Event};

@@ -31,7 +31,7 @@ impl<D: Disk> Journal<D> {
         self.tail
     }
 
-    /// Last sequence that is on this host, as its durability asks for.
+    /// Last sequence that is on this host, as its durability requests.
     pub fn durable_seq(&self) -> u64 {
         self.durable_seq
     }

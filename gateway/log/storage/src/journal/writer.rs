@@ -1,4 +1,4 @@
-//! The journal's writing thread. It performs one write at a time, and answers when the device has
+//! The journal's writing thread. It performs one write at a time, and responds when the device has
 //! it.
 
 use std::sync::mpsc::{Receiver, SyncSender, TryRecvError, sync_channel};

@@ -171,7 +171,7 @@ impl Batches {
                 refusal: Rejection::Behind | Rejection::OtherLog { .. },
                 ..
             } if self.tail.is_some() => {
-                tracing::warn!("{error}. Following starts again from a snapshot");
+                tracing::warn!("{error}. Replication restarts from a snapshot");
                 (self.tail, self.start) = (None, StartAt::Newest);
             }
             StreamError::Refused { refusal: Rejection::Busy { .. }, .. } => {}
@@ -227,7 +227,7 @@ impl Retry {
 
     /// Logs why the last attempt failed, and plans the next one.
     pub(super) fn failed(&mut self, why: &StreamError) {
-        tracing::warn!("log stream: {why}. Trying again");
+        tracing::warn!("log stream: {why}. Retrying");
         let random = RandomState::new().hash_one(0) % 500;
         self.next = Instant::now() + self.pause.mul_f64(0.5 + random as f64 / 1000.0);
         self.pause = (2 * self.pause).min(RETRY.1);

@@ -29,7 +29,7 @@ const OWN_SNAPSHOTS: usize = 2;
 const SILENCE_NS: u64 = 5_000_000_000;
 const TIMEOUT: Duration = Duration::from_secs(1);
 
-/// What a consumer tells the venue.
+/// What a consumer reports to the venue.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Acknowledgement {
     /// Letters, digits, `-`, `_` and `.`.

@@ -46,7 +46,7 @@ pub(super) enum Kind {
     Consumers = 11,
 }
 
-/// What a follower asks for.
+/// What a follower requests.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Request {
     /// [`VERSION`]

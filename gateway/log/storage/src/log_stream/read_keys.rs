@@ -8,7 +8,7 @@ use sys::tcp::encrypted::SharedKey;
 pub enum PeerRole {
     /// Everything, including replication.
     Member,
-    /// Subscribe, ask for the status, and send admin requests that carry a token.
+    /// Subscribe, request the status, and send admin requests that carry a token.
     Reader,
 }
 

@@ -147,7 +147,7 @@ impl LogStreamServer {
         self.services.links = Some(Arc::new(take));
     }
 
-    /// Has `respond` answer the admin messages of members, each on the thread of its connection.
+    /// Has `respond` handle the admin messages of members, each on the thread of its connection.
     pub fn serve_admin(&mut self, respond: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) {
         self.serve_admin_by_role(move |role, message| match role {
             PeerRole::Member => respond(message),
@@ -177,24 +177,21 @@ impl LogStreamServer {
     pub fn run(self, stop: &Arc<AtomicBool>) {
         while !stop.load(Ordering::Acquire) {
             let Some((peer, address)) = self.listener.accept(LOOK_FOR_STOP) else { continue };
-            let (key, stored, stop) = (self.key.clone(), self.stored.clone(), Arc::clone(stop));
-            let (followers, most) = (Arc::clone(&self.followers), self.followers_max);
-            let (services, read_keys) = (self.services.clone(), self.read_keys());
-            thread::spawn("follower", move || {
-                match serve(
-                    (peer, address),
-                    (&key, &read_keys),
-                    &stored,
-                    (&followers, most),
-                    &services,
-                    &stop,
-                ) {
-                    Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-                        tracing::warn!("log stream: {address}: {error}");
-                    }
-                    Err(error) => tracing::debug!("log stream: {address} has left: {error}"),
-                    Ok(()) => {}
+            let shared = Shared {
+                key: self.key.clone(),
+                read_keys: self.read_keys(),
+                stored: self.stored.clone(),
+                followers: Arc::clone(&self.followers),
+                followers_max: self.followers_max,
+                services: self.services.clone(),
+                stop: Arc::clone(stop),
+            };
+            thread::spawn("follower", move || match serve(peer, address, &shared) {
+                Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
+                    tracing::warn!("log stream: {address}: {error}");
                 }
+                Err(error) => tracing::debug!("log stream: {address} has left: {error}"),
+                Ok(()) => {}
             });
         }
         let since = Instant::now();
@@ -204,15 +201,20 @@ impl LogStreamServer {
     }
 }
 
+/// What the thread of a connection shares with the server.
+struct Shared {
+    key: SharedKey,
+    read_keys: ReadKeys,
+    stored: Stored,
+    followers: Arc<Followers>,
+    followers_max: usize,
+    services: Services,
+    stop: Arc<AtomicBool>,
+}
+
 /// Serves one connection, until it ends.
-fn serve(
-    (peer, address): (Unproven, SocketAddr),
-    (key, read_keys): (&SharedKey, &ReadKeys),
-    stored: &Stored,
-    (followers, most): (&Followers, usize),
-    services: &Services,
-    stop: &AtomicBool,
-) -> io::Result<()> {
+fn serve(peer: Unproven, address: SocketAddr, shared: &Shared) -> io::Result<()> {
+    let Shared { key, read_keys, stored, followers, followers_max, services, stop } = shared;
     let readers = read_keys.lock().clone();
     let (proved, (sender, mut receiver)) = peer.prove_any([key].into_iter().chain(&readers))?;
     let role = if key.accepts(proved) { PeerRole::Member } else { PeerRole::Reader };
@@ -221,11 +223,11 @@ fn serve(
     let first = receiver.receive(with_slack(REQUEST_TIMEOUT))?.and_then(First::parse);
     match first {
         Some(First::Request(request)) => {
-            let Some(sent) = followers.enter(address, most) else {
-                return to_peer.reject(&Rejection::Busy { most });
+            let Some(sent) = followers.enter(address, *followers_max) else {
+                return to_peer.reject(&Rejection::Busy { most: *followers_max });
             };
             tracing::debug!("log stream: {address} follows");
-            let served = serve_follower(&mut to_peer, &request, stored, (&sent, stop));
+            let served = serve_follower(&mut to_peer, &request, stored, &sent, stop);
             followers.leave(address);
             served
         }
@@ -308,7 +310,8 @@ fn serve_follower(
     to_follower: &mut ToFollower,
     request: &Request,
     stored: &Stored,
-    (sent, stop): (&AtomicU64, &AtomicBool),
+    sent: &AtomicU64,
+    stop: &AtomicBool,
 ) -> io::Result<()> {
     let log = Identity::read(&RealDisk, &stored.data)
         .inspect_err(|error| tracing::warn!("log stream: {error}"))?;
@@ -341,7 +344,7 @@ fn serve_follower(
         stored.send_files(to_follower, tail, &snapshot, request.files)?;
     }
     to_follower.sender.flush()?;
-    match follow(&mut reader, &stored.journal, to_follower, (sent, stop)) {
+    match follow(&mut reader, &stored.journal, to_follower, sent, stop) {
         // What follows on the follower's last batch cannot be read: it is gone, or never existed.
         Err(error) if error.kind() == io::ErrorKind::InvalidData => {
             let rejection = stored.missing(reader.tail())?;
@@ -356,7 +359,8 @@ fn follow(
     reader: &mut JournalReader,
     journal: &JournalReaders,
     to_follower: &mut ToFollower,
-    (sent, stop): (&AtomicU64, &AtomicBool),
+    sent: &AtomicU64,
+    stop: &AtomicBool,
 ) -> io::Result<()> {
     let (mut reported, mut woken, mut is_current) = (Instant::now(), Instant::now(), false);
     loop {

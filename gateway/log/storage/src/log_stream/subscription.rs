@@ -9,7 +9,7 @@ use sys::tcp::encrypted::{Receiver, Sender, SharedKey, connect};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
-/// Reading a large snapshot can keep a venue busy before it answers.
+/// Reading a large snapshot can keep a venue busy before it responds.
 const BEGIN_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long the hosts of a cluster may lack what a follower has already. After a change of the
 /// leader each learns again how far the log is committed, and one that was away has less.
@@ -20,7 +20,7 @@ const SILENCE_MAX: Duration = Duration::from_secs(3);
 /// Which venue to follow.
 #[derive(Clone, Debug)]
 pub struct Source {
-    /// Hosts with ports, `10.0.0.5:9005`. The first one that answers is used.
+    /// Hosts with ports, `10.0.0.5:9005`. The first one that responds is used.
     pub hosts: Vec<String>,
     /// The key of the log stream.
     pub key: SharedKey,
@@ -168,7 +168,7 @@ pub struct Subscription {
 }
 
 impl Subscription {
-    /// Asks the first host that can be reached.
+    /// Queries the first host that can be reached.
     ///
     /// # Errors
     /// See [`StreamError`]; of several hosts, the most relevant one.
@@ -219,7 +219,7 @@ impl Subscription {
         &self.host
     }
 
-    /// What the venue has answered.
+    /// The venue's responses.
     pub fn begin(&self) -> &Begin {
         &self.begin
     }

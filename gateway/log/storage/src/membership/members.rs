@@ -22,7 +22,7 @@ pub struct Hello {
     /// The newest rules that its program knows.
     #[serde(default = "rules_of_first_clusters")]
     pub rules: u16,
-    /// Whether it reads answers on the connection on which it sends. Earlier programs do not.
+    /// Whether it reads responses on the connection on which it sends. Earlier programs do not.
     #[serde(default)]
     pub reads_answers: bool,
     /// Its log. Earlier programs send none of the fields from here on.

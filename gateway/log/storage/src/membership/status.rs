@@ -157,7 +157,7 @@ impl Status {
 /// Batches that the host may lack which sends line B.
 const LINE_B_BEHIND_MAX: u64 = 64;
 
-/// What an operator asks of the leader.
+/// What an operator requests from the leader.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MembershipRequest {
     /// Remove the host with this name.
@@ -215,7 +215,7 @@ impl Shared {
         lock(&self.own).clone().map(|own| Hello { time: sys::threads::clock::utc_now_ns(), ..own })
     }
 
-    /// Sets what this host tells others about itself.
+    /// Sets what this host reports to others about itself.
     pub fn set_own(&self, own: Hello) {
         *lock(&self.own) = Some(own);
     }

@@ -2,7 +2,7 @@
 //!
 //! Two blocks of 4 KiB, written in turn, so that one is always whole. Each has a header of 16 bytes
 //! (generation, length, CRC-32C) and JSON. A host that forgot its vote could vote twice in one term,
-//! and two leaders could answer clients.
+//! and two leaders could respond to clients.
 //!
 //! A vote is written at once. A change of the hosts is written by the shadow engine's thread, and
 //! counts on this host from then on: on a busy disk the hot thread would wait for so long that its

@@ -30,13 +30,15 @@ impl Headers {
     /// `source` and `mac` are the addresses of the interface. Both ports are that of the group.
     pub(super) fn new(mac: Mac, source: Ipv4Addr, group: SocketAddrV4, ttl: u8) -> Self {
         let source = SocketAddrV4::new(source, group.port());
-        Self::between((mac, source), (mac_of_group(*group.ip()), group), ttl)
+        Self::between(mac, source, mac_of_group(*group.ip()), group, ttl)
     }
 
     /// For any destination, which is reached through `next_hop`.
     pub(super) fn between(
-        (mac, source): (Mac, SocketAddrV4),
-        (next_hop, destination): (Mac, SocketAddrV4),
+        mac: Mac,
+        source: SocketAddrV4,
+        next_hop: Mac,
+        destination: SocketAddrV4,
         ttl: u8,
     ) -> Self {
         let mut bytes = [0; HEADERS_BYTES];

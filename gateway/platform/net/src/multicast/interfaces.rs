@@ -40,7 +40,7 @@ impl Interface {
 
     pub(crate) fn mtu(&self) -> io::Result<usize> {
         let empty = libc::__c_anonymous_ifr_ifru { ifru_mtu: 0 };
-        // WHY: the answer is in a union.
+        // WHY: the response is in a union.
         // SAFETY: this request follows no pointer, and sets this field.
         Ok(unsafe { self.ioctl(libc::SIOCGIFMTU, empty)?.ifr_ifru.ifru_mtu } as usize)
     }

@@ -63,8 +63,8 @@ impl XdpUnicast {
                 true
             }
             Entry::Vacant(first) => {
-                let from = (self.interface.mac, self.source);
-                let headers = |next_hop| Headers::between(from, (next_hop, to), TTL);
+                let headers =
+                    |next_hop| Headers::between(self.interface.mac, self.source, next_hop, to, TTL);
                 let next_hop = next_hop(&self.next_hops, &self.interface, self.source, to);
                 let warn = |error: &_| tracing::warn!("unicast to {to} uses a socket: {error}");
                 first.insert(next_hop.inspect_err(warn).ok().flatten().map(headers));
@@ -90,7 +90,7 @@ impl XdpUnicast {
     }
 }
 
-/// `None`: the destination is not reached through this interface, or ARP has no answer yet.
+/// `None`: the destination is not reached through this interface, or ARP has no response yet.
 fn next_hop(
     hops: &NextHops,
     interface: &Interface,

@@ -56,12 +56,7 @@ struct Wire {
 impl Wire {
     /// Size of a piece: 1 to `most`, and in half of the cases `most`.
     fn piece(&mut self, most: usize) -> usize {
-        // splitmix64. Source: Steele, Lea, Flood, "Fast splittable pseudorandom number generators".
-        self.random = self.random.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mut z = self.random;
-        z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        z ^= z >> 31;
+        let z = sys::internal::split_mix(&mut self.random);
         if most < 2 || z & 1 == 0 { most } else { 1 + (z >> 1) as usize % most }
     }
 }
@@ -124,7 +119,7 @@ impl SimNet {
         let mut wire = self.wire();
         let Some(link) = wire.links.get_mut(client.0) else { return 0 };
         if link.client == End::Open && matches!(link.server, End::Gone) {
-            // The gateway's end is closed, so these bytes are answered with a reset.
+            // The gateway's end is closed, so these bytes get a reset.
             link.client = End::Reset;
         }
         if link.client != End::Open {

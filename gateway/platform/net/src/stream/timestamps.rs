@@ -71,7 +71,7 @@ impl TimestampSource {
     }
 }
 
-/// A header without buffers that asks for the control message.
+/// A header without buffers that requests the control message.
 pub(super) const fn message_header() -> libc::msghdr {
     // WHY: some C libraries have private padding fields.
     // SAFETY: integers and raw pointers are valid as zeros.

@@ -157,7 +157,7 @@ pub fn connect(host: &str, key: &SharedKey, timeout: Duration) -> io::Result<(Se
                 Ok(stream) => handshake(stream, key, pattern),
                 Err(error) => {
                     failed = error;
-                    break; // Another address may answer.
+                    break; // Another address may respond.
                 }
             };
             match shaken {
@@ -476,7 +476,7 @@ impl Receiver {
 mod tests {
     use super::*;
 
-    const PATIENCE: Duration = Duration::from_secs(5);
+    const TIMEOUT: Duration = Duration::from_secs(5);
 
     fn listener() -> (EncryptedListener, String) {
         let (listener, address) = EncryptedListener::open("127.0.0.1:0".parse().unwrap()).unwrap();
@@ -484,7 +484,7 @@ mod tests {
     }
 
     fn accept(listener: &EncryptedListener) -> Unproven {
-        listener.accept(PATIENCE).unwrap().0
+        listener.accept(TIMEOUT).unwrap().0
     }
 
     #[test]
@@ -493,19 +493,19 @@ mod tests {
         let echo = std::thread::spawn(move || {
             let proved = accept(&listener).prove(&SharedKey::new(b"secret"));
             let (mut sender, mut receiver) = proved.unwrap();
-            while let Ok(message) = receiver.receive(PATIENCE) {
+            while let Ok(message) = receiver.receive(TIMEOUT) {
                 sender.put(&[message.unwrap()]).unwrap();
                 sender.flush().unwrap();
             }
         });
         let (mut sender, mut receiver) =
-            connect(&address, &SharedKey::new(b"secret"), PATIENCE).unwrap();
+            connect(&address, &SharedKey::new(b"secret"), TIMEOUT).unwrap();
         assert_eq!(receiver.receive(Duration::from_millis(1)).unwrap(), None);
         for length in [1, 65_519, 65_520, 1_000_000] {
             let message: Vec<u8> = (0..length).map(|n| n as u8).collect();
             sender.put(&[&message[..length / 2], &message[length / 2..]]).unwrap();
             sender.flush().unwrap();
-            assert_eq!(receiver.receive(PATIENCE).unwrap().unwrap(), message);
+            assert_eq!(receiver.receive(TIMEOUT).unwrap().unwrap(), message);
         }
         sender.close();
         echo.join().unwrap();
@@ -515,7 +515,7 @@ mod tests {
     fn a_peer_with_another_key_is_rejected() {
         let (listener, address) = listener();
         let client = std::thread::spawn(move || {
-            connect(&address, &SharedKey::new(b"other"), PATIENCE).map(|_| ()).unwrap_err()
+            connect(&address, &SharedKey::new(b"other"), TIMEOUT).map(|_| ()).unwrap_err()
         });
         for _ in PATTERNS {
             let rejected = accept(&listener).prove(&SharedKey::new(b"secret")).map(|_| ());
@@ -535,7 +535,7 @@ mod tests {
             sender.flush().unwrap();
         });
         let (_, mut receiver) = accept(&listener).prove(&SharedKey::new(b"secret")).unwrap();
-        assert_eq!(receiver.receive(PATIENCE).unwrap(), Some(b"buy 100".as_slice()));
+        assert_eq!(receiver.receive(TIMEOUT).unwrap(), Some(b"buy 100".as_slice()));
         client.join().unwrap();
     }
 
@@ -543,7 +543,7 @@ mod tests {
     fn an_older_server_is_asked_again_with_its_cipher() {
         let (listener, address) = listener();
         let client = std::thread::spawn(move || {
-            connect(&address, &SharedKey::new(b"secret"), PATIENCE).map(|_| ()).unwrap();
+            connect(&address, &SharedKey::new(b"secret"), TIMEOUT).map(|_| ()).unwrap();
         });
         let (older, key) = (PATTERNS[1], SharedKey::new(b"secret"));
         let first = accept(&listener).0;
@@ -566,12 +566,12 @@ mod tests {
             let (sender, _) = accept(&listener).prove(&SharedKey::new(b"secret")).unwrap();
             sender
         });
-        let (_, mut receiver) = connect(&address, &SharedKey::new(b"secret"), PATIENCE).unwrap();
+        let (_, mut receiver) = connect(&address, &SharedKey::new(b"secret"), TIMEOUT).unwrap();
         let mut sender = server.join().unwrap();
         sender.put(&[b"buy 100"]).unwrap();
         *sender.waiting.last_mut().unwrap() ^= 1;
         sender.flush().unwrap();
-        let error = receiver.receive(PATIENCE).unwrap_err();
+        let error = receiver.receive(TIMEOUT).unwrap_err();
         assert_eq!(error.kind(), ErrorKind::InvalidData);
     }
 }

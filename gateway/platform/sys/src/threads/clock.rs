@@ -26,7 +26,7 @@ pub fn monotonic_ns() -> u64 {
     read_ns(libc::CLOCK_MONOTONIC)
 }
 
-/// The error bound of the UTC clock in microseconds, as the time daemon has told the kernel.
+/// The error bound of the UTC clock in microseconds, as the time daemon has reported to the kernel.
 /// `None`: the clock is not synchronised.
 ///
 /// # Errors

@@ -45,7 +45,7 @@ impl fmt::Display for PinError {
             }
             Self::Mismatch { core, cores_allowed } => write!(
                 f,
-                "asked for core {core}, but the thread may run on {cores_allowed} core(s), not on \
+                "requested core {core}, but the thread may run on {cores_allowed} core(s), not on \
                  it alone"
             ),
         }

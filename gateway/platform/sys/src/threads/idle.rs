@@ -33,7 +33,7 @@ impl Waiting {
 
     /// The same for the only hot thread of a cluster's leader, on so many cores. The others answer
     /// sooner than this processor would wake. If they are on this machine, one of them would get the
-    /// core with each yield, and keep it for longer than a majority takes to answer.
+    /// core with each yield, and keep it for longer than a majority takes to respond.
     pub fn of_leader(self, cores: usize) -> Self {
         if cores == 2 && self != Self::POLL { Self { spins: 50, yields: 0 } } else { self }
     }

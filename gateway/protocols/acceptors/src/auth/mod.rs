@@ -1,10 +1,10 @@
 //! Checks secrets on a cold thread, behind a bounded queue in which each address has its share
-//! (`waiting.rs`). The same thread logs every Logon that is rejected without an answer, because the
+//! (`waiting.rs`). The same thread logs every Logon that is rejected without a response, because the
 //! client does not learn the reason.
 //!
 //! The check of a password costs tens of milliseconds by design (argon2), so it never runs on a hot
 //! thread; signatures are checked here as well. An unknown CompID costs as much time as a wrong
-//! secret and gets the same answer, so a client cannot tell them apart.
+//! secret and gets the same response, so a client cannot tell them apart.
 
 pub mod logon;
 mod waiting;
@@ -102,7 +102,7 @@ pub struct AuthClient {
     questions: SyncSender<Question>,
     results: Receiver<(CheckResult, Option<Grant>)>,
     reference: Arc<Reference>,
-    /// Addresses with checks that are not answered yet, and how many. Never grows.
+    /// Addresses with checks that are without a response yet, and how many. Never grows.
     pending_checks: Vec<(IpAddr, usize)>,
     /// Rejected Logons that wait to be logged.
     rejected: Arc<AtomicUsize>,

@@ -18,7 +18,7 @@ const REMEMBERED_MAX: usize = 4096;
 
 /// A Logon that waits for its check.
 pub(super) struct Check {
-    /// Which gateway asks, from 0.
+    /// Which gateway sent it, from 0.
     pub(super) gateway: usize,
     pub(super) conn: ConnId,
     pub(super) address: IpAddr,

@@ -237,7 +237,7 @@ impl Books {
         subscriber.on_packet(line, packet, now, &mut |event| {
             others |= is_another_book(&event);
             auctions.on_event(&event);
-            on_event(listed, (partition, auctions), &mut time, &event);
+            on_event(listed, partition, auctions, &mut time, &event);
         });
         *version += 1;
         for (number, instrument) in
@@ -661,7 +661,8 @@ impl Listed {
 
 fn on_event(
     listed: &mut BTreeMap<u32, Listed>,
-    (partition, auctions): (u8, &AuctionReader),
+    partition: u8,
+    auctions: &AuctionReader,
     time: &mut u64,
     event: &FeedEvent<'_>,
 ) {
@@ -675,20 +676,7 @@ fn on_event(
                 listed.on_trade(m.seq.get(), PublishedTrade { trade_id, price, qty, time: *time });
             }
         }
-        FeedEvent::Defined { definition } => {
-            let number = definition.instrument.get();
-            match listed.get_mut(&number) {
-                Some(listed) => {
-                    listed.definition = **definition;
-                    if listed.status.phase != definition.phase.known() {
-                        listed.on_phase(definition.phase, None);
-                    }
-                }
-                None => {
-                    listed.insert(number, Listed::new(partition, definition));
-                }
-            }
-        }
+        FeedEvent::Defined { definition } => on_definition(listed, partition, definition),
         FeedEvent::Phase { status } => {
             if let Some(listed) = listed.get_mut(&status.instrument.get()) {
                 listed.seq = status.seq.get();
@@ -760,6 +748,25 @@ fn on_event(
             listed.values_mut().filter(|it| it.source == partition).for_each(Listed::forget);
         }
         _ => {}
+    }
+}
+
+fn on_definition(
+    listed: &mut BTreeMap<u32, Listed>,
+    partition: u8,
+    definition: &md::InstrumentDefinition,
+) {
+    let number = definition.instrument.get();
+    match listed.get_mut(&number) {
+        Some(listed) => {
+            listed.definition = *definition;
+            if listed.status.phase != definition.phase.known() {
+                listed.on_phase(definition.phase, None);
+            }
+        }
+        None => {
+            listed.insert(number, Listed::new(partition, definition));
+        }
     }
 }
 

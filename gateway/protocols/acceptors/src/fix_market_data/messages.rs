@@ -18,7 +18,7 @@ pub const TAG_RPT_SEQ: u16 = 5025;
 /// State of the book. Absent: complete; `2`: unknown, it is being recovered.
 pub const TAG_BOOK_STATE: u16 = 5024;
 
-/// Largest answer to one message.
+/// Largest response to one message.
 pub const REPLY_BYTES_MAX: usize = 4096;
 /// Largest message without its entries.
 pub const FRAME_BYTES_MAX: usize = 512;
@@ -38,11 +38,11 @@ pub struct Envelope<'a> {
     pub number: u64,
     /// SendingTime (52), nanoseconds UTC.
     pub now: u64,
-    /// The client has asked for the venue's own tags.
+    /// The client has requested the venue's own tags.
     pub venue_tags: bool,
 }
 
-/// Answers to one message or to a timer. Their number is bounded, and they are sent before the next
+/// Responses to one message or to a timer. Their number is bounded, and they are sent before the next
 /// message is read.
 pub struct Replies {
     bytes: Box<[u8; REPLY_BYTES_MAX]>,
@@ -267,13 +267,13 @@ pub fn market_data_reject(
     envelope: &Envelope<'_>,
     req_id: &[u8],
     reason: u8,
-    words: &[u8],
+    text: &[u8],
     buffer: &mut [u8],
 ) -> Written {
     let mut w = begin(msg_type::MARKET_DATA_REQUEST_REJECT, envelope, buffer);
     w.text(tag::MD_REQ_ID, req_id);
     w.char(tag::MD_REQ_REJ_REASON, reason);
-    w.text(tag::TEXT, words);
+    w.text(tag::TEXT, text);
     end(w)
 }
 
@@ -338,9 +338,9 @@ pub(super) fn described_list(
     listed.iter().for_each(|entry| entry.write(&mut w));
     for (symbol, address) in elsewhere {
         w.text(tag::SYMBOL, symbol.as_bytes());
-        let mut words = [0; 128];
-        let len = join(&mut words, &[b"orders at ", address.as_bytes()]);
-        w.text(tag::TEXT, words.get(..len).unwrap_or(&[]));
+        let mut text = [0; 128];
+        let len = join(&mut text, &[b"orders at ", address.as_bytes()]);
+        w.text(tag::TEXT, text.get(..len).unwrap_or(&[]));
     }
     end(w)
 }
@@ -352,7 +352,7 @@ pub fn security_status(
     symbol: &[u8],
     listed: Option<&Listed>,
     unsolicited: bool,
-    words: &[u8],
+    text: &[u8],
     buffer: &mut [u8],
 ) -> Written {
     let mut w = begin(msg_type::SECURITY_STATUS, envelope, buffer);
@@ -367,7 +367,7 @@ pub fn security_status(
     }
     w.bool(tag::UNSOLICITED_INDICATOR, unsolicited);
     w.uint(tag::SECURITY_TRADING_STATUS, trading_status(status.and_then(|s| s.phase)));
-    w.text(tag::TEXT, if words.is_empty() { reason_text(status) } else { words });
+    w.text(tag::TEXT, if text.is_empty() { reason_text(status) } else { text });
     end(w)
 }
 
@@ -400,13 +400,13 @@ pub fn session_status(
             w.uint(tag::TRAD_SES_STATUS, session_state(listed.status().phase));
             w.text(tag::TEXT, reason_text(Some(listed.status())));
         }
-        Session::Refused(reason, words) => {
+        Session::Refused(reason, text) => {
             w.uint(tag::TRAD_SES_STATUS, 6);
             // The dictionary of QuickFIX/J lacks 99, other.
             if reason != 99 {
                 w.uint(tag::TRAD_SES_STATUS_REJ_REASON, reason);
             }
-            w.text(tag::TEXT, words);
+            w.text(tag::TEXT, text);
         }
     }
     end(w)

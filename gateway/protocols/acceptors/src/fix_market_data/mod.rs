@@ -284,7 +284,7 @@ impl FixFeed {
         &self.books
     }
 
-    /// Sends News and a Logout to all clients, waits `grace_ns` for their answers, and accepts no
+    /// Sends News and a Logout to all clients, waits `grace_ns` for their responses, and accepts no
     /// new connections.
     pub fn begin_stop(&mut self, now: u64, grace_ns: u64) {
         self.stopping = true;
@@ -384,7 +384,7 @@ impl FixFeed {
                 NetEvent::Closed { conn, why: CloseReason::Eof } => {
                     self.with(conn, |client| (client.readable, client.gone) = (true, true));
                 }
-                // The client is gone, so answers to its last messages are pointless.
+                // The client is gone, so responses to its last messages are pointless.
                 NetEvent::Closed { conn, .. } => self.end(conn, Close::Now),
             }
         }
@@ -519,7 +519,7 @@ impl FixFeed {
         done
     }
 
-    /// Reads a few messages, each only if there is room for its answer.
+    /// Reads a few messages, each only if there is room for its response.
     fn read(&mut self, now: u64, slot: usize) -> (SessionAction, usize) {
         let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else {
             return (SessionAction::Nothing, 0);
@@ -539,22 +539,9 @@ impl FixFeed {
             self.replies.clear();
             let version = client.session.version_for(bytes);
             let frame = next_of(version, bytes, limits.message_bytes_max);
-            let (length, has_reject) = match frame {
-                Frame::Message { body, len } => (len, is_reject(body) && client.session.is_live()),
-                Frame::OtherVersion { len } | Frame::Garbled { skip: len, .. }
-                    if !client.session.awaits_logon() =>
-                {
-                    (len, false)
-                }
-                Frame::Incomplete { .. } if !client.gone => (0, false),
-                _ => (bytes.len(), false),
-            };
-            self.message_log.received(
-                id,
-                client.session.comp_id(),
-                bytes.get(..length).unwrap_or_default(),
-                has_reject,
-            );
+            let (length, has_reject) = logged_part(&frame, client, bytes.len());
+            let logged = bytes.get(..length).unwrap_or_default();
+            self.message_log.received(id, client.session.comp_id(), logged, has_reject);
             let (used, action) = match frame {
                 Frame::Incomplete { .. } => {
                     client.readable = false;
@@ -622,17 +609,27 @@ impl FixFeed {
             };
             client.session.on_bytes(now);
             self.transport.consume(id, used);
-            clients::send(
-                &mut *self.transport,
-                &mut self.message_log,
-                client,
-                self.replies.bytes(),
-            );
+            let replies = self.replies.bytes();
+            clients::send(&mut *self.transport, &mut self.message_log, client, replies);
             if action != SessionAction::Nothing {
                 return (action, done + 1);
             }
         }
         (SessionAction::Nothing, TURN_MESSAGES_MAX)
+    }
+}
+
+/// How many of the `received` bytes go to the message log, and whether they are a reject.
+fn logged_part(frame: &Frame<'_>, client: &Client, received: usize) -> (usize, bool) {
+    match *frame {
+        Frame::Message { body, len } => (len, is_reject(body) && client.session.is_live()),
+        Frame::OtherVersion { len } | Frame::Garbled { skip: len, .. }
+            if !client.session.awaits_logon() =>
+        {
+            (len, false)
+        }
+        Frame::Incomplete { .. } if !client.gone => (0, false),
+        _ => (received, false),
     }
 }
 

@@ -31,7 +31,7 @@ const QUEUE_MESSAGES: usize = 4096;
 /// Messages taken in one turn.
 const TURN_MESSAGES_MAX: usize = 1024;
 
-/// What partition 1 asks for.
+/// What partition 1 requests.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Wanted {
     pub(super) packets: bool,
@@ -136,7 +136,7 @@ impl Remotes {
         self.entrance.clone()
     }
 
-    /// Applies what has arrived, and asks for what the books need. Returns the number of messages.
+    /// Applies what has arrived, and requests what the books need. Returns the number of messages.
     pub(super) fn turn(&mut self, now: u64, wanted: Wanted, books: &mut Books) -> usize {
         let mut done = 0;
         while done < TURN_MESSAGES_MAX

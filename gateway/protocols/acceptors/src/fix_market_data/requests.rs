@@ -2,7 +2,7 @@
 //! that belongs to each (Y, y, f, h). The dictionary has checked the messages before.
 //!
 //! A request changes only the client's subscriptions ([`Subscriptions`]). `fix_market_data/mod.rs`
-//! sends the data when there is room, so one request never causes more than one immediate answer.
+//! sends the data when there is room, so one request never causes more than one immediate response.
 
 use crate::fix_market_data::books::Books;
 use crate::fix_market_data::messages::{self, ListHead, Replies};
@@ -53,7 +53,7 @@ pub struct Watch {
     pub instrument: u32,
     /// Count of the status that was sent last; `None`: none yet.
     pub sent_count: Option<u64>,
-    /// A single answer, no subscription.
+    /// A single response, no subscription.
     pub once: bool,
 }
 
@@ -167,9 +167,9 @@ impl Request<'_, '_> {
             Some(b"2") => unsubscribe(id, subscriptions),
             kind => self.subscribe(id, kind == Some(b"0"), subscriptions),
         };
-        if let Err((reason, words)) = taken {
+        if let Err((reason, text)) = taken {
             session.send(self.now, self.rules, out, |envelope, buffer| {
-                messages::market_data_reject(envelope, id, reason, words, buffer)
+                messages::market_data_reject(envelope, id, reason, text, buffer)
             });
         }
     }
@@ -302,9 +302,9 @@ impl Request<'_, '_> {
         let number = self.books.number(symbol).ok_or(&b"unknown symbol"[..]);
         let watched = number
             .and_then(|number| self.watch(id, UpdateKind::Security, &[number], subscriptions));
-        if let Err(words) = watched {
+        if let Err(text) = watched {
             session.send(self.now, self.rules, out, |envelope, buffer| {
-                messages::security_status(envelope, id, symbol, None, false, words, buffer)
+                messages::security_status(envelope, id, symbol, None, false, text, buffer)
             });
         }
     }
@@ -325,13 +325,12 @@ impl Request<'_, '_> {
             },
         };
         let watched = numbers.and_then(|numbers| {
-            self.watch(id, UpdateKind::Session, &numbers, subscriptions)
-                .map_err(|words| (99, words))
+            self.watch(id, UpdateKind::Session, &numbers, subscriptions).map_err(|text| (99, text))
         });
-        if let Err((reason, words)) = watched {
+        if let Err((reason, text)) = watched {
             let session_id = session_id.unwrap_or(b"*");
             session.send(self.now, self.rules, out, |envelope, buffer| {
-                let rejected = messages::Session::Refused(reason, words);
+                let rejected = messages::Session::Refused(reason, text);
                 messages::session_status(envelope, id, session_id, rejected, false, buffer)
             });
         }

@@ -1,11 +1,11 @@
-//! The FIX session of a market data client: bytes and time in, answers out. No socket, no clock, no
+//! The FIX session of a market data client: bytes and time in, responses out. No socket, no clock, no
 //! log.
 //!
 //! ```text
 //! AwaitLogon ──Logon──► Checking ──secret correct, books complete──► Live ──► Leaving ──► closed
 //! ```
 //! The session changes nothing in the exchange, so its sequence numbers last as long as the
-//! connection: both sides begin at 1. A ResendRequest is answered with a gap fill and a new
+//! connection: both sides begin at 1. A ResendRequest gets a gap fill and a new
 //! snapshot of every subscription (`fix_market_data/mod.rs`). The checks are those of
 //! order entry (`codecs/src/fix/inbound/mod.rs`), in the same order and with the same texts. Rules:
 //! docs/fix/market-data.md.
@@ -76,7 +76,7 @@ enum State {
         reset: bool,
     },
     Live,
-    /// The venue has sent a Logout and waits for the answer.
+    /// The venue has sent a Logout and waits for the response.
     Leaving {
         deadline: u64,
     },
@@ -93,10 +93,17 @@ pub enum SessionAction {
     Application,
     /// Start every subscription again: the client has requested a resend.
     Resend,
-    /// Close the connection after the answers are sent.
+    /// Close the connection after the responses are sent.
     Close,
-    /// Close the connection at once, without an answer.
+    /// Close the connection at once, without a response.
     Drop,
+}
+
+/// BusinessRejectReason (380) and Text (58).
+#[derive(Clone, Copy)]
+struct BusinessReason<'a> {
+    code: u64,
+    text: &'a [u8],
 }
 
 /// The session; see the top of this file.
@@ -190,7 +197,7 @@ impl Session {
         }
     }
 
-    /// Handles the first message: a Logon. Anything else closes the connection without an answer.
+    /// Handles the first message: a Logon. Anything else closes the connection without a response.
     fn on_first(
         &mut self,
         now: u64,
@@ -257,8 +264,8 @@ impl Session {
             return self.send_away(now, b"HeartBtInt is out of range", rules, out);
         }
         if self.next_in != 1 {
-            let words = b"a market data session begins with MsgSeqNum 1 (141=Y)";
-            return self.send_away(now, words, rules, out);
+            let text = b"a market data session begins with MsgSeqNum 1 (141=Y)";
+            return self.send_away(now, text, rules, out);
         }
         self.next_in = 2;
         self.heartbeat_ns = u64::from(heartbeat_s) * NS_PER_S;
@@ -346,8 +353,8 @@ impl Session {
             msg_type::SEQUENCE_RESET => self.on_sequence_reset(now, fields, at, rules, out),
             msg_type::LOGON => self.on_second_logon(now, fields, at, rules, out),
             _ if !self.rate.take(now) => {
-                let words = b"too many messages; slow down";
-                self.business_reject(now, at, kind, (0, words), rules, out);
+                let text = b"too many messages; slow down";
+                self.business_reject(now, at, kind, BusinessReason { code: 0, text }, rules, out);
                 SessionAction::Nothing
             }
             _ => match fields.unsupported() {
@@ -477,7 +484,7 @@ impl Session {
         }
     }
 
-    /// Starts the planned stop: News, then a Logout, with `grace_ns` for the answer.
+    /// Starts the planned stop: News, then a Logout, with `grace_ns` for the response.
     pub fn begin_stop(&mut self, now: u64, grace_ns: u64, rules: &Rules<'_>, out: &mut Replies) {
         if self.state == State::Live {
             self.send(now, rules, out, messages::news_of_the_end);
@@ -500,7 +507,14 @@ impl Session {
         out: &mut Replies,
     ) {
         let at = number_of(fields).unwrap_or(NO_NUMBER);
-        self.business_reject(now, at, kind, (3, b"Unsupported Message Type"), rules, out);
+        self.business_reject(
+            now,
+            at,
+            kind,
+            BusinessReason { code: 3, text: b"Unsupported Message Type" },
+            rules,
+            out,
+        );
     }
 
     fn business_reject(
@@ -508,7 +522,7 @@ impl Session {
         now: u64,
         ref_seq_num: u64,
         kind: &[u8],
-        (reason, text): (u64, &[u8]),
+        BusinessReason { code: reason, text }: BusinessReason<'_>,
         rules: &Rules<'_>,
         out: &mut Replies,
     ) {
@@ -658,7 +672,7 @@ impl Session {
         SessionAction::Close
     }
 
-    /// Sends a Reject. An error of the session itself also ends it. A Reject is never answered.
+    /// Sends a Reject. An error of the session itself also ends it. A Reject never gets a response.
     fn reject(
         &mut self,
         now: u64,
@@ -685,11 +699,11 @@ impl Session {
     fn send_away(
         &mut self,
         now: u64,
-        words: &[u8],
+        text: &[u8],
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
-        self.send_session(now, rules, out, msg_type::LOGOUT, |w| session::logout(w, words));
+        self.send_session(now, rules, out, msg_type::LOGOUT, |w| session::logout(w, text));
         SessionAction::Close
     }
 }

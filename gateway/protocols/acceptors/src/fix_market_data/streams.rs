@@ -80,7 +80,7 @@ impl Kinds {
     }
 }
 
-/// What a subscription asks for.
+/// What a subscription requests.
 #[derive(Clone, Copy, Debug)]
 pub struct Wants {
     /// Levels per side; 0: all.

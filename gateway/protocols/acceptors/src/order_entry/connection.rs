@@ -7,7 +7,7 @@
 //!     └──────────── SBE: NegotiateResponse ───────────────┘
 //! ```
 //! FIX and SBE differ here only in their codecs (`codecs/src/fix`, `codecs/src/sbe`) and in the first
-//! message. Only one message is parsed before the logon is answered. When the connection is live,
+//! message. Only one message is parsed before the logon gets its response. When the connection is live,
 //! every well-framed message becomes exactly one command, and garbled bytes become none. The
 //! connection knows no sequence numbers: it reports elapsed time (`Due`), and the engine decides
 //! what follows.
@@ -57,7 +57,7 @@ pub enum WireProtocol {
     Sbe(Width),
 }
 
-/// Answer to a rejected first message. FIX has none, because a Logout would need a sequence number.
+/// Response to a rejected first message. FIX has none, because a Logout would need a sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rejection {
     /// To a Negotiate.
@@ -106,7 +106,7 @@ pub enum Outcome {
     RingFull,
     /// A Logon whose secret must be checked. Nothing more is read until then.
     Check,
-    /// Send this answer and close the connection; the log does not know it.
+    /// Send this response and close the connection; the log does not know it.
     Refuse(Rejection),
     /// Close the connection. If it is bound, the log must learn the reason.
     Close(DisconnectReason),
@@ -185,7 +185,7 @@ pub struct Connection {
     credentials: Option<Credentials>,
     /// The Logon, kept until its secret has been checked.
     logon: Option<Slot>,
-    /// Answer if the secret is wrong.
+    /// Response if the secret is wrong.
     rejection: Option<Rejection>,
     /// FIX: messages have the venue's own tags.
     venue_tags: bool,
@@ -467,7 +467,7 @@ impl Connection {
         self.head.received.set(now);
         self.command(now, body, false, shared);
         if let Ok((rejected, ..)) = j::Refused::decode(shared.slot.bytes()) {
-            // If the secret is right, the engine answers with a Logout.
+            // If the secret is right, the engine responds with a Logout.
             let reason = std::str::from_utf8(reject_text(rejected.head.reason)).unwrap_or_default();
             let tag = rejected.ref_tag.get();
             self.rejected = Some(RejectedLogon { comp_id: padded, reason, tag });
@@ -503,7 +503,7 @@ impl Connection {
         self.acts_for_others |= access.acts_for_others;
     }
 
-    /// Answer to a wrong secret; `None`: there is none.
+    /// Response to a wrong secret; `None`: there is none.
     pub fn rejection(&self) -> Option<Rejection> {
         self.rejection
     }
@@ -651,7 +651,7 @@ impl Connection {
         }
     }
 
-    /// Is an answer awaited? Until then nothing is read.
+    /// Is a response awaited? Until then nothing is read.
     pub fn waits_for_response(&self) -> bool {
         matches!(self.state, State::Checking { .. } | State::Entering)
     }
@@ -662,7 +662,7 @@ impl Connection {
     }
 }
 
-/// Answer to wrong credentials or a wrong timestamp.
+/// Response to wrong credentials or a wrong timestamp.
 fn rejection(to: &Entering, timestamp_is_right: bool) -> Rejection {
     match to {
         Entering::Negotiate(request) => Rejection::Negotiate(oe::NegotiateReject {

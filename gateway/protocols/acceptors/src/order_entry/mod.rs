@@ -169,7 +169,7 @@ pub struct Gateway {
     /// The last turn found no room for something. It is tried again.
     blocked: bool,
     health: Arc<Health>,
-    /// Answers to the operator.
+    /// Responses to the operator.
     operator: Option<rtrb::Producer<OperatorResponse>>,
     operator_bell: Option<sys::Doorbell>,
     stages: Option<StageClock>,
@@ -250,13 +250,13 @@ impl Gateway {
         self.connected = connected;
     }
 
-    /// Rings this doorbell with each answer to the operator.
+    /// Rings this doorbell with each response to the operator.
     #[doc(hidden)]
     pub fn wake_for_responses(&mut self, bell: sys::Doorbell) {
         self.operator_bell = Some(bell);
     }
 
-    /// Sets the queue for answers to the operator.
+    /// Sets the queue for responses to the operator.
     pub fn set_operator_responses(&mut self, operator: rtrb::Producer<OperatorResponse>) {
         self.operator = Some(operator);
     }

@@ -81,11 +81,11 @@ impl Gateway {
             let Some(client) = place.and_then(Option::as_mut) else { return };
             client.connection.borrow_shapes(&mut self.spare_shapes);
             client.connection.on_logon_accepted(now, heartbeat_ns);
-            let outbox = MessageStoreId {
+            let store = MessageStoreId {
                 session: event.head.session.get(),
                 generation: event.head.generation.get(),
             };
-            client.flow.begin(outbox, event.head.number.get());
+            client.flow.begin(store, event.head.number.get());
             self.begin_reading(id);
         } else if client.flow.tail == 0 {
             // Rejected at logon with a sequence number: the only message of this connection.
@@ -225,11 +225,11 @@ impl Gateway {
                 let Some(ack) = event.get::<oe::EstablishAck>() else { return };
                 let keepalive_ns = u64::from(ack.keepalive_ms.get()) * 1_000_000;
                 client.connection.on_logon_accepted(now, keepalive_ns);
-                let outbox = MessageStoreId {
+                let store = MessageStoreId {
                     session: event.head.session.get(),
                     generation: event.head.generation.get(),
                 };
-                client.flow.begin(outbox, ack.next_seq_no.get());
+                client.flow.begin(store, ack.next_seq_no.get());
                 client.flow.interleaves = true;
                 self.send_control(now, conn, event);
                 self.begin_reading(conn);
@@ -249,7 +249,7 @@ impl Gateway {
                     self.pump(now, conn);
                 }
             }
-            // The client keeps sending requests but does not read the answers.
+            // The client keeps sending requests but does not read the responses.
             _ if client.held.is_some() => self.hang_up(conn, DisconnectReason::SlowReader),
             _ => {
                 client.held = Some(*event);
@@ -342,8 +342,15 @@ impl Gateway {
         true
     }
 
-    /// Sends a gap fill for the numbers from `gap` to `next` - 1. `false`: there is no room.
-    fn send_gap_fill(&mut self, now: u64, conn: ConnId, gap: (u64, u64), next: u64) -> bool {
+    /// Sends a gap fill for the numbers from `from` to `next` - 1. `false`: there is no room.
+    fn send_gap_fill(
+        &mut self,
+        now: u64,
+        conn: ConnId,
+        from: u64,
+        first_sent: u64,
+        next: u64,
+    ) -> bool {
         let place = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
         let Some(client) = place.filter(|client| client.id == conn) else { return true };
         let envelope = Envelope {
@@ -355,7 +362,7 @@ impl Gateway {
         };
         let Some(room) = self.transport.reserve(conn, MESSAGE_BYTES_MAX) else { return false };
         let message =
-            outbound::gap_fill(gap.0, next, gap.1, &envelope, &mut [0; MESSAGE_BYTES_MAX])
+            outbound::gap_fill(from, next, first_sent, &envelope, &mut [0; MESSAGE_BYTES_MAX])
                 .and_then(|message| from_fix44(client.connection.version(), message, room))
                 .expect("MESSAGE_BYTES_MAX fits a gap fill");
         self.message_log.sent(client.connection.comp_id(), message);
@@ -471,8 +478,8 @@ impl Gateway {
         if event.head.flags.has(EventFlags::ADMIN) {
             again.gap.get_or_insert((again.from, event.head.time.get()));
         } else {
-            if let Some(gap) = again.gap {
-                if !self.send_gap_fill(now, conn, gap, number) {
+            if let Some((from, first_sent)) = again.gap {
+                if !self.send_gap_fill(now, conn, from, first_sent, number) {
                     return false;
                 }
                 again.gap = None;
@@ -483,8 +490,8 @@ impl Gateway {
             }
         }
         if is_last
-            && let Some(gap) = again.gap
-            && !self.send_gap_fill(now, conn, gap, number + 1)
+            && let Some((from, first_sent)) = again.gap
+            && !self.send_gap_fill(now, conn, from, first_sent, number + 1)
         {
             return false;
         }

@@ -13,7 +13,7 @@ pub(super) enum Stopping {
     No,
     /// `LogoutAll` is not in the log yet.
     Requesting,
-    /// Clients have until this time to answer the Logout.
+    /// Clients have until this time to respond to the Logout.
     Until(u64),
 }
 

@@ -663,7 +663,7 @@ mod tests {
                 assert_eq!(Ends::new(&body).from(length / 2), length);
             }
         }
-        // Backwards as well: a caller may ask for an earlier offset.
+        // Backwards as well: a caller may request an earlier offset.
         let body: Vec<u8> = (0..200).map(|at| if at % 70 == 69 { SOH } else { b'x' }).collect();
         for (first, then) in (0..200).flat_map(|first| (0..200).map(move |then| (first, then))) {
             let end = |at: usize| [69, 139, 200].into_iter().find(|end| *end >= at).unwrap();

@@ -11,7 +11,7 @@
 //!
 //! # Finding the way back
 //!
-//! A garbled message is dropped without an answer; both sides notice the gap in the sequence.
+//! A garbled message is dropped without a response; both sides notice the gap in the sequence.
 //! - CheckSum is wrong or MsgType is not the third field: the whole frame is skipped.
 //! - There is no `|10=ddd|` at the place given by BodyLength: the message ends with the first
 //!   `|10=…|` after that. Everything that a wrong BodyLength covers is garbled as well, as in
@@ -59,7 +59,7 @@ pub enum Frame<'a> {
         /// Length of the whole message.
         len: usize,
     },
-    /// Not a message: consume `skip` bytes (at least one), and send no answer.
+    /// Not a message: consume `skip` bytes (at least one), and send no response.
     Garbled {
         /// Number of bytes to the next possible beginning of a message.
         skip: usize,

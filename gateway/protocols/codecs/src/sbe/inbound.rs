@@ -1,6 +1,6 @@
 //! Converts one message of an SBE client into one command of the log.
 //!
-//! An error becomes a *verdict* in the command; this file never answers. A message outside the
+//! An error becomes a *verdict* in the command; this file never responds. A message outside the
 //! schema is fatal. An invalid field leads to a business reject with the field's id. The engine
 //! decides whether an order is acceptable.
 
@@ -135,7 +135,7 @@ pub fn command(
 enum Bad {
     /// The message is not part of the schema.
     Malformed,
-    /// The request is answered with a reject.
+    /// The request gets a reject.
     Request { number: u64, name: [u8; 36], verdict: Verdict, reason: u8, field: u16 },
 }
 
@@ -168,6 +168,7 @@ pub fn is_request(message: &[u8]) -> bool {
     )
 }
 
+#[expect(clippy::too_many_lines, reason = "one short arm for each template")]
 fn read(
     message: &[u8],
     template: u16,

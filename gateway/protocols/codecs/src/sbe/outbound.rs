@@ -51,7 +51,7 @@ pub fn report(event: &Event, width: Width, out: &mut [u8]) -> Option<usize> {
     Some(width.bytes() + message_bytes)
 }
 
-/// A drop copy of a FIX order that asked for something unknown has its letters, which are no values
+/// A drop copy of a FIX order that requested something unknown has its letters, which are no values
 /// of the schema's enums. Binary clients get their null value instead.
 fn known_terms(mut rejected: oe::ExecutionReportRejected) -> oe::ExecutionReportRejected {
     if rejected.side.known().is_none() {

@@ -1,4 +1,4 @@
-//! Requests and answers of the replay service: packets of one message, marked as control, that
+//! Requests and responses of the replay service: packets of one message, marked as control, that
 //! belong to no channel.
 //!
 //! Over UDP a datagram is one packet. Over TCP a frame of four bytes precedes each packet: the

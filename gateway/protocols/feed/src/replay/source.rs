@@ -85,7 +85,8 @@ impl Supply {
     pub fn give<D: Disk>(
         &mut self,
         reader: &mut HistoryReader<D>,
-        (from, to): (u64, u64),
+        from: u64,
+        to: u64,
         bytes: usize,
         mut send: impl FnMut(&[u8]),
     ) -> Result<u64, HistoryError> {

@@ -1,7 +1,7 @@
-//! Retransmission over UDP: a request is one datagram, the answer a few packets to the sender's
+//! Retransmission over UDP: a request is one datagram, the response a few packets to the sender's
 //! address.
 //!
-//! The sender's address of a datagram can be forged. So answers are short, and rates are limited
+//! The sender's address of a datagram can be forged. So responses are short, and rates are limited
 //! per address and for all addresses together. A client above its limit gets one reject, then no
 //! answers.
 
@@ -19,7 +19,7 @@ use std::path::Path;
 use storage::derived::feed_history::HistoryReader;
 use sys::Disk;
 
-/// Packets in the answer to one request.
+/// Packets in the response to one request.
 pub const PACKETS_MAX: usize = 16;
 /// Requests read in one turn.
 const TURN_REQUESTS_MAX: usize = 64;
@@ -35,13 +35,13 @@ const ADDRESSES_MAX: usize = 1024;
 /// Counts since the start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Requests answered with messages.
+    /// Requests served with messages.
     pub answered: u64,
-    /// Packets in these answers.
+    /// Packets in these responses.
     pub packets: u64,
     /// Requests rejected.
     pub refused: u64,
-    /// Datagrams without an answer: unreadable, or above the rate limit.
+    /// Datagrams without a response: unreadable, or above the rate limit.
     pub ignored: u64,
 }
 
@@ -72,7 +72,7 @@ impl<D: Disk, U: Datagrams> UdpReplay<D, U> {
         }
     }
 
-    /// Answers waiting requests. Returns how many were answered with messages.
+    /// Serves waiting requests. Returns how many were served with messages.
     pub fn turn(&mut self, supply: &mut Supply, fanout: &mut Fanout, now: u64, utc: u64) -> usize {
         let (mut buffer, before) = ([0; 256], self.counts.answered);
         for _ in 0..TURN_REQUESTS_MAX {
@@ -82,7 +82,7 @@ impl<D: Disk, U: Datagrams> UdpReplay<D, U> {
                 Some(Request::Lease(request)) => {
                     self.lease(&request, peer, supply, fanout, now, utc);
                 }
-                _ => self.counts.ignored += 1, // May not be a request at all: no answer.
+                _ => self.counts.ignored += 1, // May not be a request at all: no response.
             }
         }
         (self.counts.answered - before) as usize
@@ -150,7 +150,8 @@ impl<D: Disk, U: Datagrams> UdpReplay<D, U> {
             let datagrams = &mut self.datagrams;
             let give = supply.give(
                 &mut self.reader,
-                (from, to.min(next - 1)),
+                from,
+                to.min(next - 1),
                 packets * FRAMED_BYTES_MAX,
                 |packet| {
                     // Counted in bytes, a few more short packets can fit.

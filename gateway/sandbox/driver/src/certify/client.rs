@@ -65,14 +65,14 @@ impl Client<'_> {
     }
 
     /// The next line that begins with these words, if any. A program's other output is ignored.
-    pub(super) fn response(&mut self, words: [&str; 2]) -> anyhow::Result<Option<String>> {
+    pub(super) fn response(&mut self, arguments: [&str; 2]) -> anyhow::Result<Option<String>> {
         let (lines, is_person) = match self {
             Self::Program { output, .. } => (&*output, false),
             Self::Person(lines) => (*lines, true),
         };
         loop {
             match lines.try_recv() {
-                Ok(line) if is_person || line.split_whitespace().take(2).eq(words) => {
+                Ok(line) if is_person || line.split_whitespace().take(2).eq(arguments) => {
                     return Ok(Some(line));
                 }
                 Ok(_) => {}

@@ -71,7 +71,7 @@ impl Conduct {
             (ToVenue, Kind::Disconnect) => "the client has closed the connection",
             (ToClient, Kind::Logout) => "the venue has logged the client out",
             (ToClient, Kind::Disconnect) if !self.is_in_session => {
-                "the venue has refused the logon"
+                "the venue has rejected the logon"
             }
             (ToClient, Kind::SessionReject | Kind::Rejected | Kind::CancelReject) => {
                 "the venue has rejected a message of the client"

@@ -195,8 +195,11 @@ fn action(arguments: &[&str]) -> anyhow::Result<Action> {
 }
 
 /// Reads `FIRST=NUMBER` and `SECOND=NUMBER`, in any order.
-pub(super) fn values(words: &[&str], [first, second]: [&str; 2]) -> anyhow::Result<[Decimal; 2]> {
-    let both = value(words, first)?.zip(value(words, second)?);
+pub(super) fn values(
+    arguments: &[&str],
+    [first, second]: [&str; 2],
+) -> anyhow::Result<[Decimal; 2]> {
+    let both = value(arguments, first)?.zip(value(arguments, second)?);
     both.map(Into::into).with_context(|| format!("write {first}=N {second}=N"))
 }
 

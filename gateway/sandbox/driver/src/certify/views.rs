@@ -7,7 +7,7 @@ use crate::values::Decimal;
 use anyhow::{Context, bail};
 use std::time::{Duration, Instant};
 
-/// Interval at which a wrong answer is requested again.
+/// Interval at which a query with a wrong response is repeated.
 const QUERY_INTERVAL: Duration = Duration::from_millis(20);
 
 /// An instruction to print two values.
@@ -36,7 +36,7 @@ impl Runner<'_, '_> {
         })
     }
 
-    /// Asks until the client's values are the expected ones. It may still be reading its messages.
+    /// Polls until the client's values are the expected ones. It may still be reading its messages.
     fn query(
         &mut self,
         question: &Question<'_>,

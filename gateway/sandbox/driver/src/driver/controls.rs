@@ -74,7 +74,7 @@ impl Sandbox {
             }
             Control::VenueLogout { session } => self.log_out(session)?,
             Control::HttpError { status, count, executed, session } => {
-                self.http_error((status, count), executed, session.as_deref())?;
+                self.http_error(status, count, executed, session.as_deref())?;
             }
             Control::Bust { trade, back, session } => {
                 return self.bust(trade, back, session.as_deref());

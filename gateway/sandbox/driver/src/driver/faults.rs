@@ -132,7 +132,8 @@ impl Sandbox {
 
     pub(super) fn http_error(
         &mut self,
-        (status, count): (u16, u32),
+        status: u16,
+        count: u32,
         is_executed: bool,
         session: Option<&str>,
     ) -> anyhow::Result<()> {

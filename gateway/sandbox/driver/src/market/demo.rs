@@ -69,7 +69,7 @@ pub fn run(args: &SimulateArgs) -> anyhow::Result<ExitCode> {
             Err(error) => error,
         };
         if std::mem::replace(&mut last_problem, format!("{problem:#}")) != last_problem {
-            tracing::info!("simulated market: {last_problem}; trying again");
+            tracing::info!("simulated market: {last_problem}; retrying");
         }
         std::thread::sleep(RETRY);
     }

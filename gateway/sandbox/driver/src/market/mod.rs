@@ -16,6 +16,7 @@ use anyhow::{Context, ensure};
 use book::Book;
 use sbe_client::{Report, Wants};
 use sbe_schemas::header::text;
+use sbe_schemas::internal::ONE;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Side, TimeInForce};
 use serde_json::{Value, json};
@@ -24,7 +25,6 @@ use trader::Trader;
 
 /// Interval at which the market moves while the clock runs.
 pub(crate) const STEP_NS: u64 = NS_PER_S / 2;
-const ONE: i64 = 100_000_000;
 /// First prices of the instruments of the sandbox and the demo venue.
 pub(crate) const PRICES: [(&str, Decimal); 5] = [
     ("BTC-USD", Decimal(60_000 * ONE)),
@@ -73,7 +73,7 @@ impl Market {
     ) -> anyhow::Result<Self> {
         let Logons { address, comp_ids, key, wants, last_id } = *logons;
         let [maker, taker] =
-            comp_ids.map(|comp_id| Trader::connect(address, (comp_id, key), wants, last_id));
+            comp_ids.map(|comp_id| Trader::connect(address, comp_id, key, wants, last_id));
         let (maker, taker, books) = (maker?, taker?, Vec::new());
         Ok(Self {
             maker,

@@ -13,7 +13,7 @@ const SHORTEST_PERIOD_NS: u64 = NS_PER_S / 2;
 const VARIANCE_PER_S: f64 = 4.3;
 const S_PER_DAY: f64 = 86_400.0;
 
-/// SplitMix64. Source: Steele, Lea and Flood, "Fast splittable pseudorandom number generators".
+/// Pseudorandom numbers from a seed.
 pub(super) struct Random(u64);
 
 impl Random {
@@ -22,10 +22,7 @@ impl Random {
     }
 
     pub(super) fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        mixed ^ (mixed >> 31)
+        sys::internal::split_mix(&mut self.0)
     }
 
     /// From 0 to below 1.

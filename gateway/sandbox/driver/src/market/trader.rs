@@ -45,7 +45,8 @@ impl Trader {
     /// Logs on. ClOrdIDs will be above `last_id`.
     pub(crate) fn connect(
         address: SocketAddr,
-        (comp_id, key): (&str, &[u8]),
+        comp_id: &str,
+        key: &[u8],
         wants: Wants,
         last_id: u64,
     ) -> anyhow::Result<Self> {
@@ -54,7 +55,7 @@ impl Trader {
         let mut trader = Self { driver: Driver::connect(address, session)?, last_id };
         match trader.receive()? {
             Received::Established { .. } => Ok(trader),
-            other => bail!("the venue has refused {comp_id}: {other:?}"),
+            other => bail!("the venue has rejected {comp_id}: {other:?}"),
         }
     }
 

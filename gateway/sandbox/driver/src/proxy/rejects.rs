@@ -1,4 +1,4 @@
-//! Rejects that a control has asked for, with any reason.
+//! Rejects that a control has requested, with any reason.
 //!
 //! The venue makes the reject itself, so that sequence numbers, resends and the order's state are
 //! real: the session is blocked for a new order, and a cancel gets the wrong side. The proxy then

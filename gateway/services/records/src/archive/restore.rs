@@ -107,7 +107,7 @@ pub fn restore_until(place: &str, data: &Path, until: Option<Until>) -> anyhow::
     );
     begin_receiving(data)?;
     let restored =
-        clear(data).and_then(|()| replay(&files, &manifest, (&base, entries), data, until));
+        clear(data).and_then(|()| replay(&files, &manifest, &base, entries, data, until));
     match &restored {
         Ok(_) => finish_receiving(data)?,
         Err(_) if existed => clear(data).and_then(|()| Ok(finish_receiving(data)?))?,
@@ -157,7 +157,8 @@ fn clear(data: &Path) -> anyhow::Result<()> {
 fn replay(
     files: &Rc<Files>,
     manifest: &Manifest,
-    (base, entries): (&Base, Vec<Entry>),
+    base: &Base,
+    entries: Vec<Entry>,
     data: &Path,
     until: Until,
 ) -> anyhow::Result<Restored> {

@@ -3,12 +3,12 @@
 //! Nothing is allocated for a row, and sums are added up before they become rows. Everything else,
 //! and everything for other stores, is in [`Changes`].
 
+use crate::facts::codes::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::facts::money::{CANDLE_SECONDS, SECOND_NS};
 use crate::facts::orders::Terms;
 use crate::facts::stored::{NO_PRICE, Report, StoredFill, StoredOrder, narrow};
 use crate::facts::tables::{Balance, Candle, NetPosition};
 use crate::facts::text::{AssetName, Text};
-use crate::facts::words::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::facts::{Changes, Wants};
 use std::borrow::{Borrow, BorrowMut};
 use std::collections::HashMap;

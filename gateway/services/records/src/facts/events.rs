@@ -106,11 +106,11 @@ impl BatchRows {
         }
         if let Some(((account, instrument), before)) = self.adjusted {
             let lots = engine.risk().position(account, instrument) - before;
-            let numbers = (i64::from(account) + 1, instrument + 1);
             change_position(
                 to,
                 at,
-                numbers,
+                i64::from(account) + 1,
+                instrument + 1,
                 state::quantity(engine, instrument, lots),
                 "adjustment",
             );
@@ -136,8 +136,9 @@ impl BatchRows {
         let trade = event.get::<oe::ExecutionReportTrade>().map(|m| (m, event.head.flags));
         let Collected { changes, compact } = to;
         if let Some(compact) = compact {
-            let fill =
-                trade.and_then(|it| self.ledger.compact_fill((changes, compact), at, engine, it));
+            let fill = trade.and_then(|(m, flags)| {
+                self.ledger.compact_fill(changes, compact, at, engine, m, flags)
+            });
             return compact.add_report(&report, &terms, fill);
         }
         orders::add_rows(changes, &report, &terms);

@@ -7,6 +7,7 @@
 //! smaller ones in which a database keeps orders and trades.
 
 pub(crate) mod audit;
+pub(crate) mod codes;
 pub(crate) mod compact;
 mod days;
 pub(crate) mod encoding;
@@ -25,7 +26,6 @@ pub(crate) mod table;
 pub mod tables;
 mod text;
 mod trades;
-pub(crate) mod words;
 
 use engine::Event;
 use std::collections::hash_map::Entry;

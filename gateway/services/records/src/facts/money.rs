@@ -20,7 +20,7 @@ pub(crate) const IN_TRANSIT: i64 = -2;
 pub(crate) const CANDLE_SECONDS: [u64; 6] = [1, 60, 300, 3600, 14_400, 86_400];
 pub(crate) const SECOND_NS: u64 = 1_000_000_000;
 pub(crate) const DAY_NS: u64 = 86_400 * SECOND_NS;
-pub(crate) const ONE: i128 = 100_000_000;
+pub(crate) const ONE: i128 = sbe_schemas::internal::ONE as i128;
 
 /// Where something happened in the log.
 #[derive(Clone, Copy, Debug)]
@@ -44,15 +44,23 @@ pub(crate) fn assets_of(engine: &Engine, at: u32) -> [&[u8]; 2] {
     [&pair.base, &pair.quote].map(|code| engine.risk().money().name_for(code))
 }
 
+/// Why money moves, with the trade that causes it.
+#[derive(Clone, Copy)]
+pub(crate) struct Cause<'a> {
+    pub(crate) name: &'a str,
+    pub(crate) trade_id: Option<u64>,
+}
+
 impl Ledger {
     /// Adds what `amount` of an asset does to an account.
     pub(crate) fn move_money(
         &mut self,
         to: &mut Changes,
         at: Moment,
-        (account, asset): (i64, &[u8]),
+        account: i64,
+        asset: &[u8],
         amount: i128,
-        (cause, trade_id): (&str, Option<u64>),
+        Cause { name: cause, trade_id }: Cause<'_>,
     ) {
         if amount == 0 {
             return;
@@ -79,9 +87,10 @@ impl Ledger {
         (account, asset): (i64, &[u8]),
         amount: i128,
     ) {
-        let cause = (if amount > 0 { "deposit" } else { "withdrawal" }, None);
-        self.move_money(to, at, (account, asset), amount, cause);
-        self.move_money(to, at, (OUTSIDE, asset), -amount, cause);
+        let cause =
+            Cause { name: if amount > 0 { "deposit" } else { "withdrawal" }, trade_id: None };
+        self.move_money(to, at, account, asset, amount, cause);
+        self.move_money(to, at, OUTSIDE, asset, -amount, cause);
     }
 
     /// A ledger entry, if this command has booked it.
@@ -118,8 +127,15 @@ impl Ledger {
             hold: (!posting.hold.is_empty()).then(|| text_of(&post.hold)),
         });
         if let Some(debited) = debited {
-            self.move_money(to, at, (debited, asset), -amount, (kind, None));
-            self.move_money(to, at, (into.unwrap_or(OUTSIDE), asset), amount, (kind, None));
+            self.move_money(to, at, debited, asset, -amount, Cause { name: kind, trade_id: None });
+            self.move_money(
+                to,
+                at,
+                into.unwrap_or(OUTSIDE),
+                asset,
+                amount,
+                Cause { name: kind, trade_id: None },
+            );
         }
     }
 
@@ -158,8 +174,8 @@ impl Ledger {
             hold: None,
         });
         let amount = if is_out { -posting.amount } else { posting.amount };
-        self.move_money(to, at, (account, asset), amount, (kind, None));
-        self.move_money(to, at, (IN_TRANSIT, asset), -amount, (kind, None));
+        self.move_money(to, at, account, asset, amount, Cause { name: kind, trade_id: None });
+        self.move_money(to, at, IN_TRANSIT, asset, -amount, Cause { name: kind, trade_id: None });
     }
 
     /// The reversal of a ledger entry, if this command has booked it.
@@ -187,8 +203,22 @@ impl Ledger {
             hold: None,
         });
         let source = if entry.kind == LedgerKind::FeePayout { FEES } else { OUTSIDE };
-        self.move_money(to, at, (debited.unwrap_or(OUTSIDE), asset), -amount, ("reversal", None));
-        self.move_money(to, at, (credited.unwrap_or(source), asset), amount, ("reversal", None));
+        self.move_money(
+            to,
+            at,
+            debited.unwrap_or(OUTSIDE),
+            asset,
+            -amount,
+            Cause { name: "reversal", trade_id: None },
+        );
+        self.move_money(
+            to,
+            at,
+            credited.unwrap_or(source),
+            asset,
+            amount,
+            Cause { name: "reversal", trade_id: None },
+        );
     }
 
     /// Moves every balance from the former name of an asset to its current one, so that no earlier
@@ -207,8 +237,22 @@ impl Ledger {
         let own = [OUTSIDE, FEES, IN_TRANSIT].map(|it| (it, own_balance(engine, it, asset)));
         let all = own.into_iter().chain(members);
         for (account, amount) in all.filter(|_| name != former) {
-            self.move_money(to, at, (account, former), -amount, ("rename", None));
-            self.move_money(to, at, (account, name), amount, ("rename", None));
+            self.move_money(
+                to,
+                at,
+                account,
+                former,
+                -amount,
+                Cause { name: "rename", trade_id: None },
+            );
+            self.move_money(
+                to,
+                at,
+                account,
+                name,
+                amount,
+                Cause { name: "rename", trade_id: None },
+            );
         }
     }
 
@@ -220,7 +264,7 @@ impl Ledger {
         (account, asset): (i64, &[u8]),
         amount: i128,
     ) {
-        self.move_money(to, at, (account, asset), amount, ("opening", None));
+        self.move_money(to, at, account, asset, amount, Cause { name: "opening", trade_id: None });
     }
 
     /// The number of the next entry.
@@ -252,7 +296,8 @@ pub fn number_of(engine: &Engine, firm: u32, account: &[u8; 16]) -> Option<i64> 
 pub(crate) fn change_position(
     to: &mut Changes,
     at: Moment,
-    (account, instrument): (i64, u32),
+    account: i64,
+    instrument: u32,
     quantity_e8: i128,
     cause: &str,
 ) {

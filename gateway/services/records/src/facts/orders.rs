@@ -1,11 +1,11 @@
 //! Orders and their history, from the reports to their owners.
 
+use crate::facts::codes::UNKNOWN_CODE;
 use crate::facts::encoding::Encode;
 use crate::facts::lists::{List, NewLists, OpenLists};
 use crate::facts::money::{Moment, number_of};
 use crate::facts::stored::Report;
 use crate::facts::tables::{EXECUTIONS, ORDERS, Order};
-use crate::facts::words::UNKNOWN_CODE;
 use crate::facts::{Changes, text_of};
 use engine::internal::{RENAMED, slot_of};
 use engine::state::indices::SessionIndex;

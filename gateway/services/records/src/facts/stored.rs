@@ -13,11 +13,11 @@
 //! of its own: earlier versions, opening entries and dead letters have such rows. Wide columns come
 //! first, to avoid padding. Next: `compact.rs`, and `stores/sql/views.rs`.
 
+use crate::facts::codes::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::facts::encoding::encoded;
 use crate::facts::table::{Table, table};
 use crate::facts::tables::{Fill, LEDGER, Order, TRADING_DAYS};
 use crate::facts::text::{AssetName, ClOrdId, Text};
-use crate::facts::words::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use sbe_schemas::types::{ListType, OrdStatus, Side};
 
 /// In `order_price_e8`: the order has no price.

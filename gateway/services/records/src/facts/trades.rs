@@ -1,6 +1,7 @@
 //! Trades and busts: fills, their ledger entries, positions and candles.
 
 use crate::facts::compact::Compact;
+use crate::facts::money::Cause;
 use crate::facts::money::{
     CANDLE_SECONDS, FEES, Ledger, Moment, ONE, SECOND_NS, assets_of, change_position, number_of,
 };
@@ -116,10 +117,12 @@ impl Ledger {
     /// The same for a database. Returns the row, which still lacks the fields of its order.
     pub(super) fn compact_fill(
         &mut self,
-        (to, compact): (&mut Changes, &mut Compact),
+        to: &mut Changes,
+        compact: &mut Compact,
         at: Moment,
         engine: &Engine,
-        (m, flags): (&oe::ExecutionReportTrade, EventFlags),
+        m: &oe::ExecutionReportTrade,
+        flags: EventFlags,
     ) -> Option<StoredFill> {
         let moved = moved!(engine, m, flags)?;
         let (fill, [bought, paid]) = (moved.fill(at, m), moved.amounts());
@@ -181,7 +184,7 @@ impl Ledger {
                 quantity_e8: Some(moved.qty),
             });
         }
-        change_position(to, at, (moved.account, moved.instrument), -moved.amounts()[0], "bust");
+        change_position(to, at, moved.account, moved.instrument, -moved.amounts()[0], "bust");
         self.settle(to, at, &moved, -1);
     }
 
@@ -189,8 +192,8 @@ impl Ledger {
     fn settle(&mut self, to: &mut Changes, at: Moment, moved: &Moved<'_>, sign: i128) {
         let causes = if sign > 0 { ["trade", "fee"] } else { ["bust", "fee of a bust"] };
         for (account, asset, amount, is_fee) in moved.movements() {
-            let cause = (causes[usize::from(is_fee)], Some(moved.trade_id));
-            self.move_money(to, at, (account, asset), sign * amount, cause);
+            let cause = Cause { name: causes[usize::from(is_fee)], trade_id: Some(moved.trade_id) };
+            self.move_money(to, at, account, asset, sign * amount, cause);
         }
     }
 }

@@ -41,7 +41,7 @@ fn metrics(all: &[Status], is_retained: bool) -> String {
         let help = "Age of the oldest command that the store lacks";
         scrape.gauge_with("lag_seconds", help, store, status.lag_seconds);
         scrape.counter_with("rows_total", "Rows written since the start", store, status.rows);
-        let help = "Commands whose rows were refused and have not been retried";
+        let help = "Commands whose rows were rejected and have not been retried";
         scrape.counter_with("set_aside_commands_total", help, store, status.set_aside);
         scrape.gauge_with("dead_letters", "Dead letters in the store", store, status.dead_letters);
         if let Some(seq) = status.reconciled {
@@ -53,7 +53,7 @@ fn metrics(all: &[Status], is_retained: bool) -> String {
     scrape.encode()
 }
 
-/// Asks a running recorder.
+/// Queries a running recorder.
 ///
 /// # Errors
 /// It does not respond.

@@ -103,7 +103,7 @@ impl Progress {
 
     pub(crate) fn on_success(&self, name: &str) {
         if lock(&self.0).failure.replace(String::new()).is_some_and(|was| !was.is_empty()) {
-            tracing::info!("{name}: it works again");
+            tracing::info!("{name}: recovered");
         }
     }
 
@@ -149,7 +149,7 @@ impl Progress {
             state.failure.clone().filter(|why| !why.is_empty()),
             (findings.dead_letters > 0).then(|| {
                 format!(
-                    "the rows of {} commands were refused, and are in the table set_aside\n  fix: \
+                    "the rows of {} commands were rejected, and are in the table set_aside\n  fix: \
                      remove the cause and run `portcullis-records retry`",
                     findings.set_aside
                 )

@@ -107,7 +107,7 @@ impl<'a> Copier<'a> {
         self.mirror.as_mut().expect("there is a copy after a subscription")
     }
 
-    /// Asks the hosts in turn. A rejection says more than a host that is down.
+    /// Queries the hosts in turn. A rejection says more than a host that is down.
     fn subscribe(&mut self) -> anyhow::Result<Subscription> {
         let (log, venue) = (self.log, &self.log.venue);
         let mut hosts: Vec<_> = venue.hosts().into_iter().map(|host| (None, host)).collect();
@@ -136,7 +136,7 @@ impl<'a> Copier<'a> {
         Err(failure.expect("the configuration has a host"))
     }
 
-    /// Begins the copy. An earlier release does not tell its `oldest_seq`.
+    /// Begins the copy. An earlier release does not report its `oldest_seq`.
     fn receive(
         &mut self,
         source: &Source,

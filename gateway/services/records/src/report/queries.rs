@@ -194,7 +194,8 @@ fn positions(database: &mut dyn Database, scope: &Scope, to: &mut Sheets) -> Res
         scope.instruments(),
         scope.owns("p.account")
     );
-    let queries = (&*current, "CAST(instrument AS TEXT)", &*movements);
+    let queries =
+        SumQueries { current: &current, key: "CAST(instrument AS TEXT)", movements: &movements };
     sums(database, &scope.day, queries, to, |[.., change]| vec![change])
 }
 
@@ -209,7 +210,21 @@ fn balances(database: &mut dyn Database, scope: &Scope, to: &mut Sheets) -> Resu
          FROM balances b JOIN accounts a ON a.account = b.account WHERE {} ORDER BY 1, 2, 3",
         scope.owns("b.account")
     );
-    sums(database, &scope.day, (&current, "asset", &movements), to, Vec::from)
+    sums(
+        database,
+        &scope.day,
+        SumQueries { current: &current, key: "asset", movements: &movements },
+        to,
+        Vec::from,
+    )
+}
+
+/// The SQL fragments of [`sums`].
+#[derive(Clone, Copy)]
+struct SumQueries<'a> {
+    current: &'a str,
+    key: &'a str,
+    movements: &'a str,
 }
 
 /// Writes opening, changes and closing of each row of `current` that is not all zero. `movements`
@@ -217,7 +232,7 @@ fn balances(database: &mut dyn Database, scope: &Scope, to: &mut Sheets) -> Resu
 fn sums(
     database: &mut dyn Database,
     day: &Day,
-    (current, key, movements): (&str, &str, &str),
+    SumQueries { current, key, movements }: SumQueries<'_>,
     to: &mut Sheets,
     shown: fn([i128; 3]) -> Vec<i128>,
 ) -> Result<(), Failure> {

@@ -119,7 +119,7 @@ impl Transaction {
     ) -> Result<(), Failure> {
         self.failure.take().map_or(Ok(()), Err)?;
         let Collected { changes, compact } = &self.collected;
-        store.write_rows((&self.from, self.tail), (changes, compact.as_ref()), None, Some(end))
+        store.write_rows(&self.from, self.tail, changes, compact.as_ref(), None, Some(end))
     }
 
     pub(super) fn rows(&self) -> usize {
@@ -140,7 +140,7 @@ pub(super) fn write(
 ) -> Result<(), Failure> {
     let Some(database) = store.as_sql() else { return store.write(part, end) };
     let end = end.map(|end| &end.position);
-    database.write_rows((part.from, part.tail), (part.changes, compact), part.refusal, end)
+    database.write_rows(part.from, part.tail, part.changes, compact, part.refusal, end)
 }
 
 fn size(collected: &Collected) -> usize {

@@ -23,7 +23,7 @@ use std::time::{Duration, Instant};
 /// Pause when the log has nothing new.
 const IDLE: Duration = Duration::from_millis(20);
 const RETRY_MAX: Duration = Duration::from_secs(10);
-/// Interval at which a store is inspected, and asked for its position while nothing happens.
+/// Interval at which a store is inspected, and queried for its position while nothing happens.
 const INSPECT_INTERVAL: Duration = Duration::from_secs(2);
 /// After a rejection each batch is a write of its own for so long, since more usually follow.
 const CAREFUL_TIME: Duration = Duration::from_secs(10);

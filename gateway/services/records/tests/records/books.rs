@@ -27,7 +27,7 @@ impl Books {
         match self {
             Self::Sqlite(path) => {
                 let connection = rusqlite::Connection::open(path).unwrap();
-                connection.busy_timeout(testkit::PATIENCE).unwrap();
+                connection.busy_timeout(testkit::WAIT_TIMEOUT).unwrap();
                 let mut statement = connection.prepare(sql).expect(sql);
                 let cell = |value: ValueRef<'_>| match value {
                     ValueRef::Integer(number) => number.to_string(),

@@ -15,13 +15,13 @@ fn url(port: u16, database: &str) -> String {
     format!("postgres://postgres@127.0.0.1:{port}/{database}")
 }
 
-fn ask(port: u16, sql: &str) -> Option<i64> {
+fn query(port: u16, sql: &str) -> Option<i64> {
     let mut client = Client::connect(&url(port, "postgres"), NoTls).ok()?;
     client.query_one(sql, &[]).ok().map(|row| row.get(0))
 }
 
 fn wait_for(port: u16, sql: &str, wanted: i64) {
-    wait_until(sql, || ask(port, sql) == Some(wanted));
+    wait_until(sql, || query(port, sql) == Some(wanted));
 }
 
 fn execute(port: u16, sql: &str) {
@@ -53,7 +53,7 @@ fn every_row_is_there_once_whoever_is_killed() {
     let unequal = "SELECT COUNT(*) FROM (SELECT 1 FROM ledger GROUP BY seq, asset HAVING SUM(amount_e8) <> 0) u";
     wait_for(port, unequal, 0);
     let partitions = "SELECT COUNT(*) FROM pg_inherits WHERE inhparent = 'fills_stored'::regclass";
-    assert!(ask(port, partitions).unwrap() >= 1);
+    assert!(query(port, partitions).unwrap() >= 1);
 
     // A backup is put back while the recorder writes.
     let copy = |from: &str, to: &str| {
@@ -132,7 +132,7 @@ fn a_long_reader_stops_nothing_and_a_silent_server_is_reported() {
     let (mut recorder, mut members) = (Recorder::new(&venue, &store), Members::of(&venue));
     recorder.start();
     let ahead = "SELECT COUNT(*) FROM pg_inherits WHERE inhparent = 'fills_stored'::regclass HAVING COUNT(*) >= 8";
-    wait_until("partitions are created ahead", || ask(port, ahead).is_some());
+    wait_until("partitions are created ahead", || query(port, ahead).is_some());
     recorder.stop();
     let books = Books::Postgres(url(port, "postgres"));
     for partition in books.rows(
@@ -273,8 +273,8 @@ fn a_large_uncross_is_written_once_in_bounded_memory() {
     let Some(server) = postgres() else { return };
     let store = format!("postgres = \"{}\"", url(server.port, "postgres"));
     let size = "SELECT pg_database_size(current_database())";
-    let written = |_: &Recorder| ask(server.port, size).unwrap();
-    check_uncross(URING, &store, |_, sql| ask(server.port, sql), written);
+    let written = |_: &Recorder| query(server.port, size).unwrap();
+    check_uncross(URING, &store, |_, sql| query(server.port, sql), written);
 }
 
 #[test]

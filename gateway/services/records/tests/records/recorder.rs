@@ -175,7 +175,7 @@ impl Recorder {
         }
     }
 
-    /// Ends it in good order.
+    /// Ends it gracefully.
     pub fn stop(&mut self) {
         let mut child = self.child.take().unwrap();
         let pid = child.id().to_string();

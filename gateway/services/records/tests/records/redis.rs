@@ -35,7 +35,7 @@ fn the_market_is_there_as_it_is() {
     assert_eq!(book["bids"], json!([["59000", "0.2"], ["58000.5", "0.1"]]));
     assert_eq!(get(&mut connection, ticker)["last"], "60000.33");
 
-    // The sums of the day go on, and subscribers hear of it.
+    // The sums of the day go on, and subscribers are notified of it.
     recorder.kill();
     server.kill_and_start();
     let mut subscriber = client.get_connection().unwrap();

@@ -10,14 +10,14 @@ use std::process::Command;
 use testkit::internal::URING;
 use testkit::wait_until;
 
-fn ask(recorder: &Recorder, sql: &str) -> rusqlite::Result<Vec<i64>> {
+fn select(recorder: &Recorder, sql: &str) -> rusqlite::Result<Vec<i64>> {
     let connection = Connection::open(recorder.directory.join("records.db"))?;
     let mut statement = connection.prepare(sql)?;
     statement.query_map([], |row| row.get(0))?.collect()
 }
 
 fn wait_for(recorder: &Recorder, sql: &str, wanted: i64) {
-    wait_until(sql, || ask(recorder, sql).is_ok_and(|rows| rows == [wanted]));
+    wait_until(sql, || select(recorder, sql).is_ok_and(|rows| rows == [wanted]));
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn every_row_is_there_once_whoever_is_killed() {
     let connection = Connection::open(recorder.directory.join("records.db")).unwrap();
     for question in questions.split_inclusive(";\n").filter(|question| !question.trim().is_empty())
     {
-        let web_id = ask(&recorder, "SELECT MAX(web_order_id) FROM orders").unwrap()[0];
+        let web_id = select(&recorder, "SELECT MAX(web_order_id) FROM orders").unwrap()[0];
         let mut statement =
             connection.prepare(&question.replace("262144", &web_id.to_string())).unwrap();
         let has_rows = statement.query([]).unwrap().next().unwrap().is_some();
@@ -64,7 +64,7 @@ fn every_row_is_there_once_whoever_is_killed() {
     }
 
     // A bust, and a venue that is killed.
-    let trade = ask(&recorder, "SELECT MAX(trade_id) FROM fills").unwrap()[0];
+    let trade = select(&recorder, "SELECT MAX(trade_id) FROM fills").unwrap()[0];
     venue.operate_ok(&format!("bust {trade}"));
     wait_for(&recorder, "SELECT COUNT(*) FROM busts", 1);
     wait_for(&recorder, unequal, 0);
@@ -86,7 +86,7 @@ fn tables_of_a_newer_program_are_left_alone() {
     recorder.start();
     members.trade("b");
     recorder.await_trouble("the newer release");
-    assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [1]);
+    assert_eq!(select(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [1]);
     connection.execute("UPDATE progress SET version = version - 99", []).unwrap();
     wait_for(&recorder, "SELECT COUNT(*) FROM trades", 2);
 }
@@ -112,7 +112,7 @@ fn a_renamed_instrument_keeps_its_trades_and_its_successor_has_none() {
 fn a_database_of_e73eab6_is_continued() {
     let (venue, mut recorder) =
         from_fixture(URING, "records-e73eab6", "sqlite", "sqlite = \"records.db\"");
-    assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [2]);
+    assert_eq!(select(&recorder, "SELECT COUNT(*) FROM trades").unwrap(), [2]);
     recorder.start();
     let mut seller = venue.log_on("CLIENT4");
     seller.order("new", "2", "5", "1");
@@ -181,7 +181,7 @@ fn a_large_uncross_is_written_once_in_bounded_memory() {
         let io = std::fs::read_to_string(format!("/proc/{}/io", recorder.pid())).unwrap();
         io.lines().find_map(|line| line.strip_prefix("wchar: ")).unwrap().parse().unwrap()
     };
-    let count = |recorder: &Recorder, sql: &str| ask(recorder, sql).ok()?.pop();
+    let count = |recorder: &Recorder, sql: &str| select(recorder, sql).ok()?.pop();
     check_uncross(URING, "sqlite = \"records.db\"", count, written);
 }
 
@@ -195,14 +195,14 @@ fn a_rejected_part_makes_its_whole_batch_a_dead_letter() {
     wait_for(&recorder, "SELECT COUNT(*) FROM orders", 10_000);
     let reject = "CREATE TRIGGER refuse BEFORE INSERT ON fills_stored WHEN NEW.cl_ord_id = 'o2500' \
                   BEGIN SELECT RAISE(ABORT, 'refused'); END";
-    ask(&recorder, reject).unwrap();
+    select(&recorder, reject).unwrap();
     set_phase(&venue, "continuous");
     wait_for(&recorder, "SELECT COUNT(*) FROM set_aside", 1);
     let mut later = venue.log_on("CLIENT3");
     later.order("later", "1", "5", "1");
     wait_for(&recorder, "SELECT COUNT(*) FROM orders", 10_001);
-    assert_eq!(ask(&recorder, "SELECT COUNT(*) FROM fills").unwrap(), [0]);
-    ask(&recorder, "DROP TRIGGER refuse").unwrap();
+    assert_eq!(select(&recorder, "SELECT COUNT(*) FROM fills").unwrap(), [0]);
+    select(&recorder, "DROP TRIGGER refuse").unwrap();
     recorder.run("retry records.toml").unwrap();
     wait_for(&recorder, "SELECT COUNT(*) FROM fills", 10_000);
     wait_for(&recorder, "SELECT COUNT(*) FROM set_aside_parts", 0);

@@ -1,4 +1,4 @@
-//! Customers: accounts with API keys. All of a firm share one session, so their reports are told
+//! Customers: accounts with API keys. All of a firm share one session, so their reports are sent
 //! apart by account.
 //!
 //! Elsewhere a customer looks like a session. Its number is the one by which the log names it, and

@@ -1,7 +1,7 @@
-//! Sends requests to the venue, each exactly once, and finds their answers in the log.
+//! Sends requests to the venue, each exactly once, and finds their responses in the log.
 //!
 //! A FIX session with `acts_for_others` carries the requests, each for the session of an API key.
-//! Its answers do not come back on that connection: a request has been executed when it is in the
+//! Its responses do not come back on that connection: a request has been executed when it is in the
 //! log, and the state that follows the log then has the result. When the connection is lost, nobody
 //! knows what has arrived. So the next connection begins with a TestRequest of its own, the *mark*:
 //! what is not in the log before it will never be, and is sent again. A request that the engine has
@@ -70,7 +70,7 @@ pub struct VenueResponse {
     pub orders: Vec<Order>,
 }
 
-/// Why there is no answer.
+/// Why there is no response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoResponse {
     /// It was not executed, and never will be.
@@ -149,7 +149,7 @@ impl Entry {
         !self.state().sent.is_empty()
     }
 
-    /// Sends a request and waits for its answer.
+    /// Sends a request and waits for its response.
     ///
     /// # Errors
     /// There is none in time.
@@ -157,7 +157,7 @@ impl Entry {
         self.submit(request, None)?.await
     }
 
-    /// Queues a request behind all earlier ones, and returns the wait for its answer.
+    /// Queues a request behind all earlier ones, and returns the wait for its response.
     pub(crate) fn submit(
         &self,
         request: Request,
@@ -188,7 +188,8 @@ impl Entry {
     /// Queues a notice, and returns the wait until it is in the log.
     pub(crate) fn announce(
         &self,
-        (notice, about): (Notice, Tag),
+        notice: Notice,
+        about: Tag,
         until: Instant,
     ) -> Result<impl Future<Output = Result<VenueResponse, NoResponse>> + use<>, NoResponse> {
         let request = Request { kind: b"", session: String::new(), fields: Vec::new(), until };
@@ -275,7 +276,7 @@ impl Entry {
                 reported.clear();
             }
             if !reported.contains(&error) {
-                tracing::warn!("{error}. Trying again");
+                tracing::warn!("{error}. Retrying");
                 reported.insert(error);
             }
             tokio::time::sleep(RETRY).await;
@@ -425,7 +426,7 @@ impl Connection<'_> {
         sent
     }
 
-    /// Reads messages and answers those that need it.
+    /// Reads messages and responds to those that need it.
     async fn read(
         &mut self,
         socket: &mut TcpStream,
@@ -467,7 +468,7 @@ impl Connection<'_> {
                 self.begin(msg_type::HEARTBEAT, |w| session::heartbeat(w, &id));
             }
             msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT => {
-                tracing::warn!("the venue has refused a request: {}", text(tag::TEXT));
+                tracing::warn!("the venue has rejected a request: {}", text(tag::TEXT));
             }
             _ => {}
         }

@@ -40,7 +40,7 @@ struct Reading {
 }
 
 impl Funds {
-    /// Sets the account whose changes a session is told. Returns the one before.
+    /// Sets the account whose changes a session is notified. Returns the one before.
     pub(super) fn assign(&mut self, session: SessionIndex, account: Option<u32>) -> Option<u32> {
         let before = self.accounts.remove(&session.0);
         if let Some(before) = before {

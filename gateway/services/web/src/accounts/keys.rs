@@ -86,7 +86,7 @@ struct KeyTable {
 /// How this process enters orders.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Venue {
-    /// Addresses of its hosts; only the leader answers.
+    /// Addresses of its hosts; only the leader responds.
     pub hosts: Vec<String>,
     /// Its CompID.
     pub comp_id: String,

@@ -1,5 +1,5 @@
-//! Accounts behind API keys: who may ask (`keys.rs`), how requests reach the venue (`entry.rs`),
-//! which reports answer them (`requests.rs`), and what has become of them (`reports.rs`, `orders.rs`).
+//! Accounts behind API keys: who is authorised (`keys.rs`), how requests reach the venue (`entry.rs`),
+//! which reports respond to them (`requests.rs`), and what has become of them (`reports.rs`, `orders.rs`).
 //! `keyring.rs` and `reload.rs` keep the keys current; `funds.rs` follows the ledger;
 //! `customers.rs` has the accounts that have keys instead of a session; `outcomes.rs` recognises
 //! a repeated request, with `notices.rs`; `diagnosis.rs` explains a rejected logon.
@@ -241,7 +241,7 @@ impl Accounts {
     /// Follows a change of a session's definition or keys.
     fn update_session(&mut self, engine: &Engine, index: SessionIndex) {
         let session = &engine.sessions()[index.place()];
-        // A drop copy session hears of orders that are not its own.
+        // A drop copy session is notified of orders that are not its own.
         let has_key = self.with_keys.contains(&session.comp_id)
             && !session.is_drop_copy
             && !session.serves_customers;

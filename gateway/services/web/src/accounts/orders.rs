@@ -120,7 +120,7 @@ impl List {
     }
 }
 
-/// Whether somebody asked for such a cancel. Otherwise the API calls the order expired.
+/// Whether somebody requested such a cancel. Otherwise the API calls the order expired.
 pub(crate) const fn is_requested(cause: CancelCause) -> bool {
     use CancelCause::{Client, DeadMan, Disconnect, MassCancel, Operator};
     matches!(cause, Client | MassCancel | Operator | Disconnect | DeadMan)
@@ -194,6 +194,13 @@ impl Fill {
             is_maker: trade.aggressor == 0,
         })
     }
+}
+
+/// When a report was made: milliseconds UTC, and the sequence of its command.
+#[derive(Clone, Copy)]
+struct Moment {
+    time: i64,
+    seq: u64,
 }
 
 /// What one session has done.
@@ -424,7 +431,7 @@ impl History {
         }
     }
 
-    fn change(&mut self, id: u64, (time, seq): (i64, u64), change: impl FnOnce(&mut Order)) {
+    fn change(&mut self, id: u64, Moment { time, seq }: Moment, change: impl FnOnce(&mut Order)) {
         let Some(at) = self.by_id.get(&id).copied() else { return };
         let Some(order) = self.orders.get_mut(&at) else { return };
         let (name, was_open) = (order.name, order.is_open());
@@ -483,7 +490,7 @@ impl History {
         time: i64,
     ) -> Option<OrderId> {
         let seq = report.head.seq.get();
-        let when = (time, seq);
+        let when = Moment { time, seq };
         let id = if let Some(new) = report.get::<oe::ExecutionReportNew>() {
             self.add(Order { owner, ..entered(new, when)? });
             new.order_id.get()
@@ -533,14 +540,15 @@ impl History {
         Some(OrderId(id))
     }
 
-    fn end(&mut self, id: u64, status: OrdStatus, cause: CancelCauseCode, when: (i64, u64)) {
+    fn end(&mut self, id: u64, status: OrdStatus, cause: CancelCauseCode, when: Moment) {
         let mut cause = cause.known();
         if cause == Some(CancelCause::OtherOrder) {
             // It counts as cancelled on request if the other order was.
             let list = self.with_id(OrderId(id)).and_then(|order| self.list(order.list?));
             let others =
                 list.iter().flat_map(|list| &list.orders).filter_map(|id| self.with_id(*id));
-            let mut causes = others.filter(|it| it.changed_seq == when.1).filter_map(|it| it.cause);
+            let mut causes =
+                others.filter(|it| it.changed_seq == when.seq).filter_map(|it| it.cause);
             cause = causes.find(|cause| is_requested(*cause)).or(cause);
         }
         self.change(id, when, |order| (order.status, order.cause) = (status, cause));
@@ -551,7 +559,7 @@ impl History {
         if self.fills.len() > FILLS_PER_ORDER * self.retention.orders {
             self.forget_oldest_trade();
         }
-        self.change(trade.order_id.get(), (fill.time, seq), |order| {
+        self.change(trade.order_id.get(), Moment { time: fill.time, seq }, |order| {
             order.filled = trade.cum_qty.get();
             order.paid += i128::from(fill.price) * i128::from(fill.quantity);
             order.status = status(trade.ord_status);
@@ -591,7 +599,7 @@ pub(super) fn of_bust(report: &Event, time: i64) -> Option<Order> {
     };
     let (filled, status) = (bust.cum_qty.get(), status(bust.ord_status));
     let paid = i128::from(filled) * i128::from(bust.avg_px.get());
-    let order = entered(&new, (time, report.head.seq.get()))?;
+    let order = entered(&new, Moment { time, seq: report.head.seq.get() })?;
     Some(Order {
         filled,
         status,
@@ -616,7 +624,7 @@ fn time_in_force(code: TimeInForceCode) -> TimeInForce {
     code.known().unwrap_or(TimeInForce::Day)
 }
 
-fn entered(new: &oe::ExecutionReportNew, (time, seq): (i64, u64)) -> Option<Order> {
+fn entered(new: &oe::ExecutionReportNew, Moment { time, seq }: Moment) -> Option<Order> {
     Some(Order {
         id: OrderId(new.order_id.get()),
         market: new.instrument.get() as usize - 1,

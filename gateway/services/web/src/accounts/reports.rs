@@ -41,7 +41,7 @@ impl Accounts {
                 self.keyed_customers.contains(&account).then(|| customers::client(account));
             others
                 .extend(self.funds.sessions_of(account).chain(customer).filter(|it| *it != owner));
-            // Every key of an account hears of its balances, whoever has changed them.
+            // Every key of an account is notified of its balances, whoever has changed them.
             for client in &others {
                 news.changed.entry(client.0).or_default().insert(market);
             }

@@ -44,7 +44,7 @@ struct Pending {
     sender: u32,
     /// Number of the session for which it was sent.
     client: u32,
-    /// Its MsgSeqNum, if this process waits for the answer.
+    /// Its MsgSeqNum, if this process waits for the response.
     awaited: Option<u64>,
     tag: Option<Tag>,
     is_postponed: bool,
@@ -55,7 +55,7 @@ struct Pending {
 }
 
 impl Requests {
-    /// A command begins. `is_awaited`: this process sent it and wants the answer.
+    /// A command begins. `is_awaited`: this process sent it and wants the response.
     pub fn begin(&mut self, seq: u64, command: &[u8], is_awaited: bool) {
         self.begin_tagged(seq, command, is_awaited, None);
     }
@@ -122,7 +122,7 @@ impl Requests {
         self.on_report_to(Some(report.head.session.get()), report, order);
     }
 
-    /// The same for this client; `None`: it answers whichever customer has asked.
+    /// The same for this client; `None`: it answers whichever customer has requested.
     pub(super) fn on_report_to(
         &mut self,
         client: Option<u32>,

@@ -95,8 +95,9 @@ pub(super) async fn movements(app: &App, input: &Input) -> Result<Reply, Reply> 
         after.split_once('-').and_then(|(seq, entry)| seq.parse().ok().zip(entry.parse().ok()))
     };
     let before = input.paging.after.as_deref().map_or(Some((i64::MAX, 0)), cursor);
-    let before = before.ok_or_else(|| Reply::malformed("after must be the `next` of a page"))?;
-    let rows = read(app, move |records| records.movements(account, before, limit + 1)).await?;
+    let (seq, entry) =
+        before.ok_or_else(|| Reply::malformed("after must be the `next` of a page"))?;
+    let rows = read(app, move |records| records.movements(account, seq, entry, limit + 1)).await?;
     respond(app, |_| {
         let item = |row: &Cells| {
             anyhow::Ok(Movement {

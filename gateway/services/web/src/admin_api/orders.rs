@@ -92,7 +92,7 @@ pub(super) async fn search(app: &App, input: &Input) -> Result<Reply, Reply> {
     let account = input.filter.as_deref().map(|name| account_number(app, name)).transpose()?;
     let (limit, numbers) = (input.paging.limit.unwrap_or(LIMIT_DEFAULT), app.exchange().numbers());
     let found =
-        read(app, move |records| records.search_orders((&id, account), numbers, limit + 1)).await?;
+        read(app, move |records| records.search_orders(&id, account, numbers, limit + 1)).await?;
     respond(app, |names| {
         let items = found.iter().take(limit).map(|(kind, row)| order(names, row, Some(kind)));
         Ok(FoundOrders { items: items.collect::<anyhow::Result<_>>()?, more: found.len() > limit })

@@ -75,7 +75,7 @@ impl Relay {
     }
 }
 
-/// A host that is cut off reports that there is no leader, so the others are asked too.
+/// A host that is cut off reports that there is no leader, so the others are queried too.
 fn status(hosts: &[String], key: &SharedKey, request: &Request) -> Response {
     let mut best = Response::unavailable("no host is configured");
     for host in hosts.chunks(1) {

@@ -87,7 +87,7 @@ impl Past {
             let rows =
                 records.select(&INSTRUMENTS, &format!("WHERE instrument = {}", span.market + 1))?;
             let base = rows.first().map_or("", |row| row.text("base"));
-            records.fills(session, (span.market, base), order, &span.of_trades())
+            records.fills(session, span.market, base, order, &span.of_trades())
         });
         fills.retain(|fill| fill.time >= span.times.0);
         fills

@@ -107,7 +107,8 @@ pub(crate) async fn lists(
 /// For those of these orders of an instrument that are in a list: its first order.
 pub(crate) async fn of_orders(
     app: &App,
-    (client, market): (SessionIndex, usize),
+    client: SessionIndex,
+    market: usize,
     orders: Vec<OrderId>,
 ) -> Result<HashMap<u64, OrderId>, Unavailable> {
     let (mut firsts, mut evicted) = (HashMap::new(), Vec::new());

@@ -24,7 +24,7 @@ use crate::gap::Gap;
 pub(crate) use crate::gap::Page;
 use past::Reader;
 
-/// Why a query cannot be answered completely.
+/// Why a query cannot be served completely.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Unavailable {
     /// Nothing up to this time is stored.

@@ -103,9 +103,8 @@ pub(crate) async fn fills(
     if let Some(gap) = gap.filter(|gap| page.reaches(gap, fills.len())) {
         fills.retain(|fill| fill.trade > gap.trade_id);
         let older = Page { to_id: gap.trade_id, ..wider };
-        let query = move |records: &mut super::Reader| {
-            records.fills(client, (market, &base), order, &older)
-        };
+        let query =
+            move |records: &mut super::Reader| records.fills(client, market, &base, order, &older);
         fills.extend(read(app, gap, query).await?);
     }
     fills.sort_by_key(|fill| (fill.trade, fill.side as u8));

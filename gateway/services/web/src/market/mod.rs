@@ -138,7 +138,7 @@ impl Exchange {
         })
     }
 
-    /// Sets whether answers are collected for the requests of this process in the next batches.
+    /// Sets whether responses are collected for the requests of this process in the next batches.
     pub(crate) fn collect_responses(&mut self, collects: bool) {
         self.accounts.skips_responses = !collects;
     }

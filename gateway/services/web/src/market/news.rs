@@ -9,7 +9,7 @@ use std::mem::take;
 /// Trades and reports from which on they are published before their batch has ended.
 const PART_ITEMS: usize = 2048;
 
-/// What a batch has changed that subscribers hear of at once.
+/// What a batch has changed that subscribers are notified of at once.
 #[derive(Default)]
 pub struct News {
     /// Trades with their instruments.

@@ -11,13 +11,13 @@ use serde_json::{Value, json};
 /// A rejected request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ApiError {
-    /// Status of the answer.
+    /// Status of the response.
     pub status: StatusCode,
-    /// `code` of the answer.
+    /// `code` of the response.
     pub code: i32,
-    /// `msg` of the answer.
+    /// `msg` of the response.
     pub message: String,
-    /// `data` of the answer, if it has some.
+    /// `data` of the response, if it has some.
     pub data: Option<Value>,
 }
 
@@ -58,7 +58,7 @@ impl ApiError {
         Self { status: StatusCode::BAD_REQUEST, code, message: message.into(), data: None }
     }
 
-    /// The body of the answer.
+    /// The body of the response.
     pub fn body(&self) -> Value {
         let mut body = json!({"code": self.code, "msg": self.message});
         if let Some(data) = &self.data {
@@ -119,7 +119,8 @@ impl ApiError {
 
     /// The code is that of an isolated balance. Clients know the usual one only by its usual text.
     pub(crate) fn funds_elsewhere(
-        (symbol, home): (&str, u8),
+        symbol: &str,
+        home: u8,
         asset: &str,
         places: &[(u8, crate::json::Decimal)],
     ) -> Self {

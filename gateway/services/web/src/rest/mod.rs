@@ -52,7 +52,7 @@ pub struct Call<'a> {
     pub method: &'a Method,
     /// Endpoint, without `/api/v3/`.
     pub path: &'a str,
-    /// Who asks.
+    /// The caller.
     pub credentials: Credentials,
     /// What it says.
     pub parameters: Result<Parameters, ApiError>,
@@ -180,7 +180,7 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
         if let Some(app) = concerned().find(|it| endpoint.needs_records() && !it.is_complete()) {
             return Err(app.health.records_failure().unwrap_or(Unavailable::Loading).into());
         }
-        let admit = || private::admit(app, (&credentials, address), &mut parameters, turn);
+        let admit = || private::admit(app, &credentials, address, &mut parameters, turn);
         Ok((endpoint, endpoint.is_private().then(admit).transpose()?, parameters))
     })();
     let key =
@@ -203,7 +203,7 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
         Err(error) => Err(error),
         Ok((endpoint, request, parameters)) => match (request, endpoint.work) {
             (Some(request), _) => {
-                private::respond(request, endpoint, &credentials, (parameters, unit), &mut reply)
+                private::respond(request, endpoint, &credentials, parameters, unit, &mut reply)
                     .await
             }
             (None, Work::Public(handler)) => handler(app, parameters, unit).await,

@@ -7,7 +7,7 @@ use serde_json::Value;
 /// More than any endpoint has. Bounds the search for duplicates.
 const PARAMETERS_MAX: usize = 64;
 
-/// Name, value, and whether the endpoint has asked for it.
+/// Name, value, and whether the endpoint has requested it.
 #[derive(Clone)]
 pub struct Parameters(Vec<(String, String, bool)>);
 

@@ -73,7 +73,7 @@ pub async fn connect(
             std::future::pending().await
         };
         tokio::select! {
-            () = socket::serve(&app, (socket, admitted), &client, connection) => {}
+            () = socket::serve(&app, socket, admitted, &client, connection) => {}
             () = revoked => {}
         }
     })

@@ -17,7 +17,7 @@ use tokio::time::Instant;
 #[allow(deprecated)]
 pub use crate::compat::Place;
 
-/// A client, and the name by which it has asked for a stream.
+/// A client, and the name by which it has requested a stream.
 type Subscriber = (Arc<Client>, Arc<str>);
 
 /// The subscribers of a stream at one moment. Messages are sent without the hub's lock.
@@ -147,13 +147,13 @@ impl Hub {
 impl Audience {
     pub(super) fn send(&self, message: &impl Serialize) {
         let now = Instant::now();
-        // Nearly all subscribers have asked by the same name.
+        // Nearly all subscribers have subscribed by the same name.
         let mut forms: Vec<((TimeUnit, Option<&str>), Utf8Bytes)> = Vec::new();
         for (client, name) in self.subscribers.iter() {
             let form = (client.unit, client.is_combined.load(Ordering::Relaxed).then_some(&**name));
             let known = forms.iter().rev().take(8).find(|(known, _)| *known == form);
             let text = known.map(|(_, text)| text.clone()).unwrap_or_else(|| {
-                let text = Utf8Bytes::from(self.encode(message, form));
+                let text = Utf8Bytes::from(self.encode(message, form.0, form.1));
                 forms.push((form, text.clone()));
                 text
             });
@@ -165,13 +165,13 @@ impl Audience {
     pub(super) fn send_with_totals<M: Serialize>(&self, message: impl Fn(&mut Totals) -> M) {
         for (client, id) in self.subscribers.iter() {
             if let Some(totals) = client.totals().get_mut(&**id) {
-                let text = self.encode(&message(totals), (client.unit, Some(id)));
+                let text = self.encode(&message(totals), client.unit, Some(id));
                 client.send(text.into(), Instant::now());
             }
         }
     }
 
-    fn encode(&self, message: &impl Serialize, (unit, name): (TimeUnit, Option<&str>)) -> String {
+    fn encode(&self, message: &impl Serialize, unit: TimeUnit, name: Option<&str>) -> String {
         let message = unit.encode(message);
         match (name, self.is_private) {
             (None, _) => message,

@@ -64,7 +64,7 @@ fn connect(app: Arc<App>, upgrade: WebSocketUpgrade, query: &str, raw: Option<St
         return (axum::http::StatusCode::BAD_REQUEST, why).into_response();
     }
     upgrade.on_upgrade(async move |socket| {
-        socket::serve(&app, (socket, admitted), &client, subscriptions).await
+        socket::serve(&app, socket, admitted, &client, subscriptions).await
     })
 }
 
@@ -159,7 +159,7 @@ impl Subscriptions {
         }
     }
 
-    /// Answers a request.
+    /// Responds to a request.
     pub fn respond(&mut self, request: &str) -> Value {
         let request: Value = match serde_json::from_str(request) {
             Ok(request) => request,

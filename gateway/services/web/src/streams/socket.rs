@@ -80,16 +80,21 @@ pub(super) fn id_of(request: &Value) -> Option<String> {
 /// Serves a connection until it ends or is evicted.
 pub(super) async fn serve(
     app: &App,
-    socket: (WebSocket, Admitted),
+    socket: WebSocket,
+    admitted: Admitted,
     client: &Client,
     protocol: impl Protocol,
 ) {
-    client.connection.run(Box::pin(exchange_messages(app, socket, client, protocol))).await;
+    client
+        .connection
+        .run(Box::pin(exchange_messages(app, socket, admitted, client, protocol)))
+        .await;
 }
 
 async fn exchange_messages<P: Protocol>(
     app: &App,
-    (mut socket, mut admitted): (WebSocket, Admitted),
+    mut socket: WebSocket,
+    mut admitted: Admitted,
     client: &Client,
     mut protocol: P,
 ) {

@@ -83,7 +83,7 @@ impl Progress {
             (Self::Candles { open, trade_id }, Stream::Candle(at, interval))
                 if !exchange.markets()[at].candles.is_outdated() =>
             {
-                candles(exchange, (at, interval), (open, trade_id), tick)
+                candles(exchange, at, interval, open, trade_id, tick)
             }
             _ => Vec::new(),
         }
@@ -92,8 +92,10 @@ impl Progress {
 
 fn candles(
     exchange: &Exchange,
-    (at, interval): (usize, Interval),
-    (open, trade_id): (&mut i64, &mut u64),
+    at: usize,
+    interval: Interval,
+    open: &mut i64,
+    trade_id: &mut u64,
     tick: Tick,
 ) -> Vec<Event> {
     let (market, mut events) = (&exchange.markets()[at], Vec::new());

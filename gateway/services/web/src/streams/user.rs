@@ -135,7 +135,7 @@ pub(super) fn publish(app: &App, exchange: &Exchange, news: &AccountNews) {
     }
 }
 
-/// Tells the owners of orders what a batch has done to them.
+/// Notifies the owners of orders what a batch has done to them.
 pub fn publish_accounts(app: &App, exchange: &Exchange, reported: &[Reported]) {
     for (client, report, order) in reported {
         if let Some(to) = app.hub.audience(Stream::User(*client)) {

@@ -13,7 +13,7 @@ use testkit::wait_until;
 const KEYS: [&str; 2] = ["A-KEY-OF-THE-ACCOUNT", "A-KEY-OF-A-SESSION"];
 
 fn names(web: &Web, key: &str, path: &str) -> Vec<String> {
-    let (status, body) = web.ask("GET", key, path, "symbol=BTCUSD");
+    let (status, body) = web.request("GET", key, path, "symbol=BTCUSD");
     assert_eq!(status, 200, "{key} {path}: {body}");
     let name = |order: &Value| {
         format!(
@@ -59,16 +59,16 @@ fn keys_see_and_cancel_the_fix_orders_of_their_account_also_after_a_restart() {
     }
     // The session's own order keeps its name.
     let own = "symbol=BTCUSD&side=BUY&type=LIMIT_MAKER&quantity=1&price=9&newClientOrderId=twin";
-    let own = web.ask("POST", KEYS[1], "order", own).1["orderId"].take();
+    let own = web.request("POST", KEYS[1], "order", own).1["orderId"].take();
     order(&mut subscriptions, "twin", 1, "1", "8");
     wait_until("both are known", || names(&web, KEYS[1], "openOrders").len() == 4);
     let by_name =
-        |web: &Web| web.ask("GET", KEYS[1], "order", "symbol=BTCUSD&origClientOrderId=twin").1;
+        |web: &Web| web.request("GET", KEYS[1], "order", "symbol=BTCUSD&origClientOrderId=twin").1;
     assert_eq!(by_name(&web)["orderId"], own);
 
     for (key, name) in KEYS.iter().zip(["early", "traded"]) {
         let (_, canceled) =
-            web.ask("DELETE", key, "order", &format!("symbol=BTCUSD&origClientOrderId={name}"));
+            web.request("DELETE", key, "order", &format!("symbol=BTCUSD&origClientOrderId={name}"));
         assert_eq!(canceled["status"], "CANCELED", "{canceled}");
         subscriptions.expect_skipping(&format!("35=8 150=4 41={name}"));
     }
@@ -82,12 +82,16 @@ fn keys_see_and_cancel_the_fix_orders_of_their_account_also_after_a_restart() {
         recorded.catch_up_with(&web);
         for key in KEYS {
             assert_eq!(names(&web, key, "allOrders"), all, "{key}");
-            assert_eq!(rows(&web.ask("GET", key, "myTrades", "symbol=BTCUSD").1).len(), 1, "{key}");
+            assert_eq!(
+                rows(&web.request("GET", key, "myTrades", "symbol=BTCUSD").1).len(),
+                1,
+                "{key}"
+            );
         }
         assert_eq!(names(&web, "CLIENT1", "allOrders"), [""; 0]);
         assert_eq!(by_name(&web)["orderId"], own);
     }
-    let (_, canceled) = web.ask("DELETE", KEYS[0], "openOrders", "symbol=BTCUSD");
+    let (_, canceled) = web.request("DELETE", KEYS[0], "openOrders", "symbol=BTCUSD");
     assert_eq!(rows(&canceled).len(), 2, "{canceled}");
     assert_eq!(names(&web, KEYS[1], "openOrders"), [""; 0]);
 }

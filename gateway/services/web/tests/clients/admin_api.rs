@@ -162,7 +162,7 @@ fn a_second_key_with_the_right_role_approves_and_the_balance_follows() {
         subscriptions.check(&format!("{approve} -> 403 Forbidden"));
         admin.check(&format!("{approve}\n{approve} -> 404 NotFound"));
         wait_until("the balance follows", || {
-            web.ask("GET", "CLIENT1", "account", "").1["balances"][0]["free"] == balance
+            web.request("GET", "CLIENT1", "account", "").1["balances"][0]["free"] == balance
         });
     }
     let (_, document) = admin.send(None, "GET openapi.json");
@@ -202,7 +202,7 @@ fn retries_are_executed_once() {
         assert!(entry["author"].as_str().unwrap().starts_with("web-key:OPERATOR"), "{entry}");
     }
     wait_until("each deposit is booked once", || {
-        web.ask("GET", "CLIENT1", "account", "").1["balances"][0]["free"] == "1006.00000000"
+        web.request("GET", "CLIENT1", "account", "").1["balances"][0]["free"] == "1006.00000000"
     });
 }
 

@@ -58,10 +58,10 @@ impl Instance {
     fn assert_serves_others(mut self, limit: &str) {
         let evictions = format!(r#"evictions_total{{limit="{limit}"}}"#);
         wait_until("the limit is reached", || self.web.metric(&evictions) > 0.0);
-        let (status, order) = self.web.ask("POST", "CLIENT1", "order", ORDER);
+        let (status, order) = self.web.request("POST", "CLIENT1", "order", ORDER);
         assert_eq!(status, 200, "{order}");
         let which = format!("symbol=BTCUSD&orderId={}", order["orderId"]);
-        assert_eq!(self.web.ask("DELETE", "CLIENT1", "order", &which).1["status"], "CANCELED");
+        assert_eq!(self.web.request("DELETE", "CLIENT1", "order", &which).1["status"], "CANCELED");
         while next(&mut self.stream).expect("its stream is open")["event"]["X"] != "CANCELED" {}
         Admin::of(&self.web).check(r#"POST phase {"instrument":"ACME","phase":"halted"}"#);
         let is_within = self.web.metric(limit) <= self.web.metric(&format!("{limit}_max")) + 1.0;
@@ -151,7 +151,7 @@ fn admin_requests_whose_bodies_never_come_delay_no_halt() {
 fn a_cancel_is_served_while_another_key_uses_up_the_venues_rate_limit() {
     let venue = setup(MIO).set("fix.rate_soft", 20).start();
     let web = Web::start(&venue);
-    let order = web.ask("POST", "CLIENT1", "order", ORDER).1;
+    let order = web.request("POST", "CLIENT1", "order", ORDER).1;
     let mut busy = authenticated(&web, "CLIENT2", "session.logon");
     let terms = json!({"symbol": "BTCUSD", "side": "BUY", "type": "LIMIT_MAKER", "quantity": 1});
     let mut place = |price: u32| {

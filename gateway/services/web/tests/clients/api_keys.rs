@@ -15,7 +15,9 @@ const CREATE: &str =
     "create api-key A-KEY-OF-THE-CATALOG session=CLIENT1 secret=text:a-key-of-the-catalog";
 
 pub(crate) fn await_status(web: &Web, key: &str, status: u16) {
-    wait_until(&format!("{key} gets {status}"), || web.ask("GET", key, "account", "").0 == status);
+    wait_until(&format!("{key} gets {status}"), || {
+        web.request("GET", key, "account", "").0 == status
+    });
 }
 
 #[test]
@@ -36,7 +38,7 @@ fn revoking_a_key_closes_its_connections_on_every_instance() {
         venue.operate_ok(&revoke.replace("KEY", key));
         for (web, mut socket) in sockets {
             assert_eq!(next(&mut socket), None, "{revoke}");
-            assert_eq!(web.ask("GET", key, "account", "").0, status, "{revoke}");
+            assert_eq!(web.request("GET", key, "account", "").0, status, "{revoke}");
         }
         if let Some(restore) = restore {
             venue.operate_ok(&restore.replace("KEY", key));
@@ -65,7 +67,7 @@ fn an_hmac_secret_needs_the_secrets_key_and_a_public_key_does_not() {
     std::fs::write(&file, "x".repeat(32)).unwrap();
     web.restart_with(&["--secrets-key", &format!("file:{}", file.display())]);
     wait_until("the log names the key", || web.log().contains(KEY));
-    assert!(web.ask("GET", KEY, "account", "").1.to_string().contains("does not decrypt"));
+    assert!(web.request("GET", KEY, "account", "").1.to_string().contains("does not decrypt"));
     std::fs::write(&file, &SECRETS_KEY["text:".len()..]).unwrap();
     web.hang_up();
     await_status(&web, KEY, 200);
@@ -83,7 +85,7 @@ fn the_file_is_reloaded_unless_it_is_invalid() {
     right.clone().set("key[#1].secret", "hush").write(&file);
     wait_until("the error is logged", || web.log().contains("WEB1.toml: key[1]"));
     assert!(!web.log().contains("hush"));
-    assert_eq!(web.ask("GET", "CLIENT1", "account", "").0, 200);
+    assert_eq!(web.request("GET", "CLIENT1", "account", "").0, 200);
 
     let secret = venue.directory().join("secret");
     std::fs::write(&secret, "binary1").unwrap();
@@ -116,7 +118,7 @@ fn the_gateways_own_password_can_be_rotated() {
     "#,
     );
     let order = format!("{LIMIT}&side=BUY&quantity=1&price=1");
-    assert_eq!(web.ask("POST", "CLIENT1", "order", &order).0, 200);
+    assert_eq!(web.request("POST", "CLIENT1", "order", &order).0, 200);
 }
 
 #[test]
@@ -127,9 +129,9 @@ fn an_operator_key_can_be_longer_than_an_author_in_the_log() {
         .set("key[#0].key", &key)
         .set("key[#0].secret", format!("text:{}", key.to_lowercase()))
         .write(&accounts_file(&venue, "WEB1"));
-    wait_until("the key is loaded", || web.ask("GET", &key, "operator/status", "").0 == 200);
+    wait_until("the key is loaded", || web.request("GET", &key, "operator/status", "").0 == 200);
     for arguments in ["words=phase+ACME+halted", "words=show+instruments"] {
-        let (_, body) = web.ask("POST", &key, "operator/command", arguments);
+        let (_, body) = web.request("POST", &key, "operator/command", arguments);
         assert_eq!(body["ok"], true, "{body}");
     }
 }

@@ -63,13 +63,13 @@ fn an_expired_order_has_its_reason() {
         let terms = format!(
             "symbol=BTCUSD&side=BUY&type=LIMIT&quantity=1&price=9&timeInForce={time_in_force}"
         );
-        assert_eq!(web.ask("POST", "CLIENT1", "order", &terms).1["expiryReason"], reason);
+        assert_eq!(web.request("POST", "CLIENT1", "order", &terms).1["expiryReason"], reason);
         let expired =
             std::iter::from_fn(|| next(&mut stream)).find(|it| it["event"]["X"] == "EXPIRED");
         assert_eq!(expired.unwrap()["event"]["eR"], reason);
     }
     let resting = web
-        .ask(
+        .request(
             "POST",
             "CLIENT1",
             "order",

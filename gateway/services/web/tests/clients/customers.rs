@@ -13,11 +13,11 @@ const KEYS: [&str; 2] = ["THE-KEY-OF-CUSTOMER-A", "THE-KEY-OF-CUSTOMER-B"];
 const SYMBOL: &str = "symbol=1000000BABYDOGEUSD";
 
 fn place(web: &Web, key: &str, terms: &str) -> (u16, Value) {
-    web.ask("POST", key, "order", &format!("{SYMBOL}&type=LIMIT&timeInForce=GTC&{terms}"))
+    web.request("POST", key, "order", &format!("{SYMBOL}&type=LIMIT&timeInForce=GTC&{terms}"))
 }
 
 fn list(web: &Web, key: &str, path: &str) -> Vec<Value> {
-    serde_json::from_value(web.ask("GET", key, path, SYMBOL).1).unwrap()
+    serde_json::from_value(web.request("GET", key, path, SYMBOL).1).unwrap()
 }
 
 #[test]
@@ -54,11 +54,11 @@ fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
     assert_eq!(list(&one, b, "myTrades")[0]["commissionAsset"], "USD");
     let theirs = format!("{SYMBOL}&orderId={}", offer["orderId"]);
     assert_eq!(
-        [one.ask("GET", a, "order", &theirs).0, one.ask("DELETE", a, "order", &theirs).0],
+        [one.request("GET", a, "order", &theirs).0, one.request("DELETE", a, "order", &theirs).0],
         [400; 2]
     );
     let oco = "side=SELL&quantity=1&aboveType=LIMIT_MAKER&abovePrice=9&belowType=STOP_LOSS&belowStopPrice=1";
-    let (status, body) = one.ask("POST", a, "orderList/oco", &format!("{SYMBOL}&{oco}"));
+    let (status, body) = one.request("POST", a, "orderList/oco", &format!("{SYMBOL}&{oco}"));
     assert_eq!(status, 200, "{body}");
 
     // A new instance and a restarted venue know whose orders are whose.
@@ -67,10 +67,14 @@ fn customers_of_one_firm_trade_with_each_other_and_see_only_their_own() {
     let two = web(&venue, "WEB2");
     await_status(&two, a, 200);
     assert_eq!(KEYS.map(|key| list(&two, key, "openOrders").len()), [2, 1]);
-    assert_eq!(two.ask("DELETE", a, "openOrders", SYMBOL).0, 200);
+    assert_eq!(two.request("DELETE", a, "openOrders", SYMBOL).0, 200);
     assert_eq!(KEYS.map(|key| list(&two, key, "openOrders").len()), [0, 1]);
-    assert_eq!(two.ask("DELETE", b, "order", &format!("{SYMBOL}&origClientOrderId=same")).0, 200);
-    let balances = two.ask("GET", a, "account", "omitZeroBalances=true").1["balances"].to_string();
+    assert_eq!(
+        two.request("DELETE", b, "order", &format!("{SYMBOL}&origClientOrderId=same")).0,
+        200
+    );
+    let balances =
+        two.request("GET", a, "account", "omitZeroBalances=true").1["balances"].to_string();
     assert!(
         balances.contains("\"80.00000000\"") && balances.contains("\"9.99000000\""),
         "{balances}"
@@ -107,12 +111,12 @@ fn history_beyond_the_configured_limits_comes_from_the_records() {
         seller.send("D", &format!("11=o{n}|55=BTC-USD|54=2|60=NOW|38=0.001|40=2|44=100|"));
         seller.expect_skipping(&format!("35=8 150=0 11=o{n}"));
         let terms = "symbol=BTCUSD&side=BUY&type=LIMIT&timeInForce=IOC&quantity=0.001&price=100";
-        let (_, body) = web.ask("POST", key, "order", terms);
+        let (_, body) = web.request("POST", key, "order", terms);
         assert_eq!(body["status"], "FILLED", "{body}");
     }
     let histories = |web: &Web| {
         catch_up(web);
-        let query = |key, path| web.ask("GET", key, path, "symbol=BTCUSD&limit=1000").1;
+        let query = |key, path| web.request("GET", key, path, "symbol=BTCUSD&limit=1000").1;
         ["CLIENT1", key].map(|key| ["allOrders", "myTrades"].map(|path| query(key, path)))
     };
     let complete = histories(&web);

@@ -7,7 +7,7 @@ use sbe_schemas::header::{Message, text};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{InstrumentStatus, OrdRejReason};
 use testkit::internal::MIO;
-use testkit::{FixClient, PATIENCE, Venue, free_address, wait_until};
+use testkit::{FixClient, Venue, WAIT_TIMEOUT, free_address, wait_until};
 
 const ONE: i64 = 100_000_000;
 const CREATE: &str = "create instrument XYZ-USD base=XYZ quote=USD tick=0.0001 tick_table=us-equities \
@@ -83,7 +83,7 @@ fn from_fix(address: &str, version: &'static str) -> Terms {
 }
 
 fn next_report(client: &mut Driver) -> sbe_client::Report {
-    match client.receive(PATIENCE).unwrap() {
+    match client.receive(WAIT_TIMEOUT).unwrap() {
         Some(Received::Report(report)) => report,
         other => panic!("{other:?}"),
     }
@@ -93,7 +93,7 @@ fn log_on(venue: &Venue) -> Driver {
     let key = Key::Hmac(b"binary1".into());
     let session = Session::new("BINARY1", key, Width::Narrow, Wants::default(), Memory::default());
     let mut client = Driver::connect(venue.sbe_address().parse().unwrap(), session).unwrap();
-    assert!(matches!(client.receive(PATIENCE).unwrap(), Some(Received::Established { .. })));
+    assert!(matches!(client.receive(WAIT_TIMEOUT).unwrap(), Some(Received::Established { .. })));
     client
 }
 

@@ -41,6 +41,31 @@ fn rows_read(url: &str) -> i64 {
 
 #[test]
 #[ignore = "full tier: PostgreSQL"]
+fn a_start_does_not_read_the_trades_of_its_snapshots_second() {
+    let Some(server) = crate::servers::postgres() else { return };
+    let url = format!("postgres://postgres@127.0.0.1:{}/postgres", server.port);
+    let setup = setup(MIO).set("host.snapshot_commands", 500).set("host.segment_kib", 256);
+    let mut recorded = Recorded::beside(setup.start(), Some(&url));
+    let mut members = ["CLIENT1", "CLIENT2"].map(|name| recorded.venue.log_on(name));
+    trade(&mut members, 0..TRADES);
+    recorded.age(|| {});
+    recorded.stop_recorder();
+    let prepare = "UPDATE progress SET position = position + 1000000; ANALYZE";
+    open_postgres(&url).unwrap().batch_execute(prepare).unwrap();
+    let before = rows_read(&url);
+    let options = [UNLIMITED, ["--records", &url]].concat();
+    let web = Web::start_with(&recorded.venue, "WEB1", &options);
+    let candles = web.get("klines?symbol=BTCUSD&interval=1m");
+    let trades: u64 = candles.as_array().unwrap().iter().map(|it| it[8].as_u64().unwrap()).sum();
+    assert_eq!(trades, TRADES as u64);
+    drop(web);
+    let read = rows_read(&url) - before;
+    assert!(read < TRADES as i64 / 2, "{read} rows");
+}
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+#[expect(clippy::too_many_lines, reason = "one scenario")]
 fn a_start_and_each_query_read_as_many_rows_after_ten_times_the_trades() {
     let Some(server) = crate::servers::postgres() else { return };
     let url = format!("postgres://postgres@127.0.0.1:{}/postgres", server.port);
@@ -67,7 +92,7 @@ fn a_start_and_each_query_read_as_many_rows_after_ten_times_the_trades() {
         let options = [UNLIMITED, ["--records", &url]].concat();
         let web = Web::start_with(&recorded.venue, "WEB1", &options);
         let own = first.get_or_insert_with(|| {
-            web.ask("GET", "CLIENT1", "myTrades", "symbol=ETHUSD").1[0].take()
+            web.request("GET", "CLIENT1", "myTrades", "symbol=ETHUSD").1[0].take()
         });
         let (order_id, trade_id, early) = (&own["orderId"], &own["id"], &own["time"]);
         let admin = Admin::of(&web);
@@ -131,7 +156,7 @@ fn a_start_and_each_query_read_as_many_rows_after_ten_times_the_trades() {
                 let body = match path {
                     "aggTrades" | "historicalTrades" | "klines" => web.get(query),
                     "myTrades" | "allOrders" | "order" | "allOrderList" => {
-                        web.ask("GET", "CLIENT1", path, parameters).1
+                        web.request("GET", "CLIENT1", path, parameters).1
                     }
                     _ => Admin::of(&web).data(query),
                 };

@@ -10,7 +10,7 @@ use testkit::wait_until;
 
 fn place(web: &Web, key: &str, order: &str) -> Value {
     let (status, body) =
-        web.ask("POST", key, "order", &format!("type=LIMIT&timeInForce=GTC&{order}"));
+        web.request("POST", key, "order", &format!("type=LIMIT&timeInForce=GTC&{order}"));
     assert_eq!(status, 200, "{order}: {body}");
     body
 }
@@ -42,7 +42,7 @@ fn a_new_customer_trades_a_new_instrument_through_its_whole_life() {
         KEY.to_lowercase()
     ));
     await_status(&web, KEY, 200);
-    let open = |web: &Web| web.ask("GET", KEY, "openOrders", "symbol=SOLUSD").1;
+    let open = |web: &Web| web.request("GET", KEY, "openOrders", "symbol=SOLUSD").1;
     assert_eq!(open(&web)[0]["clientOrderId"], "early");
     place(&web, KEY, "symbol=SOLUSD&side=SELL&quantity=1&price=101");
 
@@ -62,7 +62,7 @@ fn a_new_customer_trades_a_new_instrument_through_its_whole_life() {
     wait_until("it is halted", || info(&web)["status"] == "HALT");
     venue.operate_ok("close instrument SOL-USD");
     venue.operate_ok("suspend account 9/A");
-    wait_until("it cannot trade", || web.ask("GET", KEY, "account", "").1["canTrade"] == false);
+    wait_until("it cannot trade", || web.request("GET", KEY, "account", "").1["canTrade"] == false);
     assert_eq!(info(&web)["status"], "BREAK");
     assert_eq!((open(&web), web.get("depth?symbol=SOLUSD")["asks"].take()), (json!([]), json!([])));
 }
@@ -73,7 +73,8 @@ fn order_ids_survive_a_larger_order_table() {
     let web = Web::start(&venue);
     let buy =
         || place(&web, "CLIENT1", "symbol=ACME&side=BUY&quantity=1&price=1")["orderId"].take();
-    let cancel = |id| web.ask("DELETE", "CLIENT1", "order", &format!("symbol=ACME&orderId={id}")).0;
+    let cancel =
+        |id| web.request("DELETE", "CLIENT1", "order", &format!("symbol=ACME&orderId={id}")).0;
     assert_eq!(cancel(buy()), 200);
     let before = buy();
     venue.operate_ok("set limits orders_max=300000");
@@ -116,7 +117,7 @@ fn user_streams_report_each_booked_ledger_entry_once() {
     check("--request-id once withdraw 1 EUR 2/CLIENT2", [&[], &["-1", "1 0"]]);
     check("--request-id once withdraw 1 EUR 2/CLIENT2", [&[], &[]]);
     check("ledger fee-payout 60 USD to=2/CLIENT2 reference=p", [&[], &["60", "100000060 0"]]);
-    let (_, account) = web.ask("GET", "CLIENT1", "account", "");
+    let (_, account) = web.request("GET", "CLIENT1", "account", "");
     let euros = json!({"asset": "EUR", "free": "5.00000000", "locked": "0.00000000"});
     assert!(account["balances"].as_array().unwrap().contains(&euros), "{account}");
 

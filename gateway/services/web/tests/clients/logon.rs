@@ -33,7 +33,7 @@ fn the_hmac_signature_of_a_subscription_never_permits_a_change() {
 
     // As nautilus_trader uses it.
     assert_eq!(call(&mut socket, "userDataStream.subscribe", &json!({}))["status"], 200);
-    assert_eq!(web.ask("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD").0, 200);
+    assert_eq!(web.request("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD").0, 200);
     assert_eq!(next(&mut socket).unwrap()["event"]["X"], "CANCELED");
 }
 

@@ -13,7 +13,7 @@ use testkit::wait_until;
 
 fn wait_for_order(web: &Web, member: &str, name: &str) {
     let query = format!("symbol=BTCUSD&origClientOrderId={name}");
-    wait_until(name, || web.ask("GET", member, "order", &query).0 == 200);
+    wait_until(name, || web.request("GET", member, "order", &query).0 == 200);
 }
 
 #[test]
@@ -25,8 +25,8 @@ fn cancelling_1500_orders_lists_them_all_while_an_order_list_is_entered() {
     wait_for_order(&web, "CLIENT1", "o1500");
     let oco = "symbol=BTCUSD&side=SELL&quantity=1&aboveType=LIMIT_MAKER&abovePrice=70000&belowType=STOP_LOSS&belowStopPrice=50000&listClientOrderId=exit";
     let ((status, canceled), (_, list)) = std::thread::scope(|scope| {
-        let list = scope.spawn(|| web.ask("POST", "CLIENT1", "orderList/oco", oco));
-        (web.ask("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD"), list.join().unwrap())
+        let list = scope.spawn(|| web.request("POST", "CLIENT1", "orderList/oco", oco));
+        (web.request("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD"), list.join().unwrap())
     });
     assert_eq!(status, 200, "{canceled}");
     let orders_of = |entry: &serde_json::Value| {
@@ -41,7 +41,7 @@ fn cancelling_1500_orders_lists_them_all_while_an_order_list_is_entered() {
     assert_eq!(list["listClientOrderId"], "exit", "{list}");
     assert_eq!(list["orderReports"][1]["orderListId"], list["orderListId"]);
     // If the list came first, it was cancelled too.
-    let open = web.ask("GET", "CLIENT1", "openOrders", "").1;
+    let open = web.request("GET", "CLIENT1", "openOrders", "").1;
     assert_eq!(open.as_array().unwrap().len(), if names.len() == 1500 { 2 } else { 0 });
 }
 
@@ -53,7 +53,7 @@ fn a_sweep_that_is_published_in_parts_is_one_aggregate_trade() {
     rest_orders(&mut seller, 2, 1500);
     let mut stream = subscribe(&web, "btcusd@aggTrade");
     let buy = "symbol=BTCUSD&side=BUY&type=MARKET&quantity=1.5";
-    let (_, bought) = web.ask("POST", "CLIENT1", "order", buy);
+    let (_, bought) = web.request("POST", "CLIENT1", "order", buy);
     assert_eq!(bought["fills"].as_array().unwrap().len(), 1500);
     assert_eq!(next(&mut stream).unwrap()["q"], "1.50000000");
     assert_eq!(web.get("aggTrades?symbol=BTCUSD")[0]["q"], "1.50000000");

@@ -134,7 +134,7 @@ fn requests_take_the_parameters_that_the_openapi_document_names() {
                     true => {
                         let is_operators = path.starts_with("operator/");
                         let member = if is_operators { "OPERATOR" } else { "CLIENT1" };
-                        web.ask(&method.to_uppercase(), member, path, &query).1
+                        web.request(&method.to_uppercase(), member, path, &query).1
                     }
                     false => web.get(&format!("{path}?{query}")),
                 };

@@ -90,7 +90,7 @@ fn sigterm_lets_requests_finish() {
     assert_eq!(close_code(&mut socket), CloseCode::Away);
     assert!(web.wait_for_exit().success());
     web.launch();
-    assert_eq!(rows(&web.ask("GET", "CLIENT1", "openOrders", "").1).len(), 2);
+    assert_eq!(rows(&web.request("GET", "CLIENT1", "openOrders", "").1).len(), 2);
 }
 
 #[test]

@@ -254,7 +254,7 @@ fn history_comes_from_each_partitions_records() {
         ids.push(done(&web, &signed("POST", "CLIENT1", "order", &terms))["orderId"].take());
     }
     wait_until("the records have the oldest", || {
-        let (status, all) = web.ask("GET", "CLIENT1", "allOrders", "symbol=ACME");
+        let (status, all) = web.request("GET", "CLIENT1", "allOrders", "symbol=ACME");
         status == 200 && column(&all, "orderId") == ids
     });
     let from = done(&web, &signed("GET", "CLIENT1", "allOrders", "symbol=ACME&orderId=1"));

@@ -17,7 +17,7 @@ const NOT_COMPARED: [&str; 2] = ["openTime", "closeTime"];
 fn get(web: &Web, member: &str, path: &str, query: &str) -> Value {
     let mut body = match member {
         "" => web.get(&format!("{path}?{query}")),
-        _ => web.ask("GET", member, path, query).1,
+        _ => web.request("GET", member, path, query).1,
     };
     assert!(body["code"].is_null() && !body.is_null(), "{path}?{query}: {body}");
     let all = if let Value::Array(all) = &mut body {
@@ -152,9 +152,10 @@ fn compare_instances(seed: u64, samples: usize, postgres: Option<&str>) {
     let entry = "workingType=LIMIT&workingSide=BUY&workingQuantity=1&workingPrice=10&workingTimeInForce=GTC";
     let exits = "pendingSide=SELL&pendingQuantity=1&pendingAboveType=LIMIT_MAKER&pendingAbovePrice=20\
                  &pendingBelowType=STOP_LOSS&pendingBelowStopPrice=5";
-    let list =
-        old.ask("POST", "CLIENT3", "orderList/otoco", &format!("symbol=ETHUSD&{entry}&{exits}")).1;
-    old.ask("POST", "CLIENT5", "order", "symbol=ETHUSD&side=SELL&type=MARKET&quantity=1");
+    let list = old
+        .request("POST", "CLIENT3", "orderList/otoco", &format!("symbol=ETHUSD&{entry}&{exits}"))
+        .1;
+    old.request("POST", "CLIENT5", "order", "symbol=ETHUSD&side=SELL&type=MARKET&quantity=1");
     recorded.age(|| drop(catch_up(&old)));
 
     let new = Web::start_with(
@@ -170,7 +171,7 @@ fn compare_instances(seed: u64, samples: usize, postgres: Option<&str>) {
     let open = get(&old, "CLIENT3", "openOrderList", "");
     assert_eq!((&get(&new, "CLIENT3", "openOrderList", ""), rows(&open).len()), (&open, 1));
     let id = format!("symbol=ETHUSD&orderListId={}", list["orderListId"]);
-    assert_eq!(new.ask("DELETE", "CLIENT3", "orderList", &id).1["listOrderStatus"], "ALL_DONE");
+    assert_eq!(new.request("DELETE", "CLIENT3", "orderList", &id).1["listOrderStatus"], "ALL_DONE");
 
     (0..10 + 7 * samples).for_each(|_| workload.step(venue, &old));
     recorded.catch_up_with(&old);
@@ -249,7 +250,7 @@ fn check_eviction(limits: &[&str], fills_kept: usize, page_rows: usize) {
         let (mut seen, mut next) = (0, 0);
         loop {
             let query = format!("symbol=BTCUSD&{from}={next}&limit={page_rows}");
-            let (_, page) = web.ask("GET", "CLIENT1", path, &query);
+            let (_, page) = web.request("GET", "CLIENT1", path, &query);
             let Some(last) = rows(&page).last() else { break };
             (seen, next) = (seen + rows(&page).len(), last[key].as_u64().unwrap() + 1);
         }
@@ -269,7 +270,7 @@ fn unavailable_history_is_an_error() {
     recorded.age(|| {});
     let codes = |web: &Web| {
         let own = ["myTrades", "allOrders"]
-            .map(|path| web.ask("GET", "CLIENT1", path, "symbol=BTCUSD").1);
+            .map(|path| web.request("GET", "CLIENT1", path, "symbol=BTCUSD").1);
         let public = ["trades?", "aggTrades?fromId=0&", "klines?interval=1m&startTime=0&"];
         let public = public.map(|path| web.get(&format!("{path}symbol=BTCUSD")));
         own.iter().chain(&public).map(|body| body["code"].clone()).collect::<Vec<_>>()
@@ -279,7 +280,7 @@ fn unavailable_history_is_an_error() {
     assert_eq!(web.get("ticker/price?symbol=BTCUSD")["price"], "60000.00000000");
     assert_eq!(web.get("trades?symbol=ETHUSD"), json!([]), "it has never traded");
     let since = format!("symbol=BTCUSD&startTime={}", now_ms());
-    assert_eq!(web.ask("GET", "CLIENT1", "myTrades", &since).1, json!([]));
+    assert_eq!(web.request("GET", "CLIENT1", "myTrades", &since).1, json!([]));
 
     web.restart_with(&["--records", &recorded.database]);
     assert_eq!(codes(&web), [const { Value::Null }; 5]);
@@ -293,7 +294,10 @@ fn unavailable_history_is_an_error() {
         }
     }
     assert_eq!(codes(&web), [-1001; 5]);
-    assert_eq!(web.ask("GET", "CLIENT1", "order", "symbol=BTCUSD&origClientOrderId=buy").0, 503);
+    assert_eq!(
+        web.request("GET", "CLIENT1", "order", "symbol=BTCUSD&origClientOrderId=buy").0,
+        503
+    );
 
     web.kill_9();
     web.spawn();
@@ -355,8 +359,8 @@ fn lists_that_an_earlier_recorder_has_omitted_are_an_error_but_open_ones_are_who
                  &pendingBelowType=STOP_LOSS&pendingBelowStopPrice=5";
     let entry = "workingType=LIMIT&workingSide=BUY&workingQuantity=1&workingPrice=10";
     let terms = format!("symbol=BTCUSD&{entry}&workingTimeInForce=GTC&{exits}");
-    old.ask("POST", "CLIENT1", "orderList/otoco", &terms);
-    old.ask("POST", "CLIENT2", "order", "symbol=BTCUSD&side=SELL&type=MARKET&quantity=1");
+    old.request("POST", "CLIENT1", "orderList/otoco", &terms);
+    old.request("POST", "CLIENT2", "order", "symbol=BTCUSD&side=SELL&type=MARKET&quantity=1");
     recorded.age(|| drop(catch_up(&old)));
     // As the migration leaves them.
     let sql = "UPDATE progress SET lists_from_ns = (SELECT MAX(entered_ns) + 1 FROM orders);
@@ -370,5 +374,5 @@ fn lists_that_an_earlier_recorder_has_omitted_are_an_error_but_open_ones_are_who
         (&open, rows(&open[0]["orders"]).len()),
         (&get(&old, "CLIENT1", "openOrderList", ""), 3)
     );
-    assert_eq!(new.ask("GET", "CLIENT1", "allOrderList", "").1["code"], -2026);
+    assert_eq!(new.request("GET", "CLIENT1", "allOrderList", "").1["code"], -2026);
 }

@@ -8,7 +8,7 @@ use sbe_schemas::{journal as j, order_entry as oe};
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
-use testkit::{PATIENCE, fix};
+use testkit::{WAIT_TIMEOUT, fix};
 use web::accounts::entry::{Entry, Logged, Request, VenueResponse};
 use web::accounts::keys::Venue;
 use web::accounts::orders::History;
@@ -142,7 +142,7 @@ fn read_field(from: &mut BufReader<TcpStream>, prefix: &str) -> String {
 /// Plays the venue up to the mark.
 fn accept(listener: &TcpListener, entry: &Entry) -> BufReader<TcpStream> {
     let (mut socket, _) = listener.accept().unwrap();
-    socket.set_read_timeout(Some(PATIENCE)).unwrap();
+    socket.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
     socket.write_all(&fix::Route::new("V", "WEB").message("A", 1, fix::now_ns(), "")).unwrap();
     let mut connection = BufReader::new(socket);
     entry.on_logged(vec![Logged::Mark(read_field(&mut connection, "112="))]);
@@ -161,7 +161,7 @@ fn a_postponed_request_is_not_resent_and_is_answered_after_a_reconnect() {
     #[expect(deprecated, reason = "the only public way to run an `Entry` without a venue")]
     runtime.spawn(async move { running.run(&venue, queue).await });
     let query = |name: &str| {
-        let (entry, until) = (Arc::clone(&entry), tokio::time::Instant::now() + PATIENCE);
+        let (entry, until) = (Arc::clone(&entry), tokio::time::Instant::now() + WAIT_TIMEOUT);
         let fields = vec![(11, name.to_owned())];
         let request = Request { kind: b"D", session: "CLIENT1".into(), fields, until };
         runtime.spawn(async move { entry.request(request).await })

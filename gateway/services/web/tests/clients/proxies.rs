@@ -67,7 +67,7 @@ fn no_request_fails_behind_haproxy_while_one_of_two_instances_is_killed() {
     let [count] = trade_during(["CLIENT1"], place, |await_orders| {
         for signal in ["KILL", "TERM", "KILL", "TERM"] {
             wait_until("the balancer sends orders to it", || {
-                let (_, counts) = one.ask("GET", "CLIENT1", "rateLimit/order", "");
+                let (_, counts) = one.request("GET", "CLIENT1", "rateLimit/order", "");
                 counts[0]["count"].as_u64() > Some(0)
             });
             one.signal(signal);

@@ -11,7 +11,7 @@ use testkit::internal::URING;
 
 fn orders(web: &Web) -> Vec<Value> {
     catch_up(web);
-    rows(&web.ask("GET", "CLIENT1", "allOrders", "symbol=BTCUSD").1).to_vec()
+    rows(&web.request("GET", "CLIENT1", "allOrders", "symbol=BTCUSD").1).to_vec()
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn a_request_from_before_an_instances_snapshot_is_not_executed_again() {
     let web = Web::start(&recorded.venue);
     assert_eq!(request.send(&web.address).1["code"], -1007);
     catch_up(&web);
-    assert_eq!(rows(&web.ask("GET", "CLIENT1", "openOrders", "").1).len(), 1);
+    assert_eq!(rows(&web.request("GET", "CLIENT1", "openOrders", "").1).len(), 1);
 }
 
 #[test]
@@ -129,9 +129,9 @@ fn a_request_that_the_gateway_has_rejected_stays_rejected() {
     let first = requests.each_ref().map(|request| request.send(&webs[0].address));
     assert!(first.iter().all(|(status, _)| *status == 400), "{first:?}");
     let oco = "symbol=BTCUSD&side=SELL&quantity=1&price=200&stopPrice=50&listClientOrderId=list";
-    assert_eq!(webs[0].ask("POST", "CLIENT1", "order/oco", oco).0, 200);
+    assert_eq!(webs[0].request("POST", "CLIENT1", "order/oco", oco).0, 200);
     assert_eq!(
-        webs[0].ask("POST", "CLIENT1", "order", &format!("{buy}&newClientOrderId=a")).0,
+        webs[0].request("POST", "CLIENT1", "order", &format!("{buy}&newClientOrderId=a")).0,
         200
     );
     for web in &webs {
@@ -146,7 +146,7 @@ fn only_one_of_two_concurrent_copies_of_a_cancel_all_is_sent() {
     let venue = venue(URING);
     let webs = ["WEB1", "WEB2"].map(|session| Web::start_as(&venue, session));
     let mut fix = venue.log_on("CLIENT1");
-    webs[0].ask("POST", "CLIENT1", "order", &format!("{LIMIT}&side=BUY&quantity=1&price=100"));
+    webs[0].request("POST", "CLIENT1", "order", &format!("{LIMIT}&side=BUY&quantity=1&price=100"));
     catch_up(&webs[1]);
     let request = signed("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD");
     // While the venue is stopped, neither instance can learn of the other's copy.

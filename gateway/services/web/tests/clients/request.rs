@@ -63,7 +63,7 @@ impl Request {
         let mut head = format!("{} {} HTTP/1.1\r\nHost: a\r\n", self.method, self.target);
         head.extend(self.headers.iter().map(|(name, value)| format!("{name}: {value}\r\n")));
         let mut connection = TcpStream::connect(address).unwrap();
-        connection.set_read_timeout(Some(testkit::PATIENCE)).unwrap();
+        connection.set_read_timeout(Some(testkit::WAIT_TIMEOUT)).unwrap();
         connection.write_all((head + "Connection: close\r\n\r\n").as_bytes()).unwrap();
         connection
     }

@@ -14,7 +14,8 @@ fn mixed_orders_of_several_members_hit_learned_shapes() {
         let symbol = ["BTCUSD", "ETHUSD"][n / 5 % 2];
         let mut request = |method, path, terms: &str| {
             requests += 1;
-            let (status, body) = web.ask(method, member, path, &format!("symbol={symbol}&{terms}"));
+            let (status, body) =
+                web.request(method, member, path, &format!("symbol={symbol}&{terms}"));
             // Lower codes are the venue's rejects, such as a market order in an empty book.
             assert!(status == 200 || body["code"].as_i64() < Some(-2000), "{terms}: {body}");
             body

@@ -9,7 +9,7 @@ use std::io::{self, Read, Write};
 use std::net::TcpStream;
 use std::time::Instant;
 use sys::internal::uninterrupted;
-use testkit::{PATIENCE, Venue, wait_until};
+use testkit::{Venue, WAIT_TIMEOUT, wait_until};
 use tungstenite::protocol::frame::coding::CloseCode;
 use tungstenite::{Message, WebSocket};
 
@@ -41,7 +41,7 @@ pub(crate) const ED25519_KEY: &str = "ED";
 /// `Err`: the status with which the upgrade was rejected.
 pub(crate) fn try_connect(web: &Web, path: &str) -> Result<Socket, u16> {
     let connection = TcpStream::connect(&web.address).unwrap();
-    connection.set_read_timeout(Some(PATIENCE)).unwrap();
+    connection.set_read_timeout(Some(WAIT_TIMEOUT)).unwrap();
     match tungstenite::client(format!("ws://{}/{path}", web.address), Connection(connection)) {
         Ok((socket, _)) => Ok(socket),
         Err(tungstenite::HandshakeError::Failure(tungstenite::Error::Http(response))) => {
@@ -63,7 +63,7 @@ pub(crate) fn subscribe(web: &Web, stream: &str) -> Socket {
 
 /// The next message; `None`: the connection was closed.
 pub(crate) fn next(socket: &mut Socket) -> Option<Value> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
         assert!(Instant::now() < deadline, "nothing but pings");
         match socket.read() {
@@ -101,7 +101,9 @@ fn private_key() -> SigningKey {
 pub(crate) fn create_ed25519_key(venue: &Venue, web: &Web, settings: &str) {
     let public = admin::secrets::hex(private_key().verifying_key().as_bytes());
     venue.operate_ok(&format!("create api-key {ED25519_KEY} {settings} ed25519_key={public}"));
-    wait_until("the instance has the key", || web.ask("GET", ED25519_KEY, "account", "").0 != 401);
+    wait_until("the instance has the key", || {
+        web.request("GET", ED25519_KEY, "account", "").0 != 401
+    });
 }
 
 pub(crate) fn ed25519_signature(message: &str) -> String {

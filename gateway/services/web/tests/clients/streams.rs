@@ -43,7 +43,7 @@ fn check_depth_stream(transport: Transport, seed: u64) {
     let snapshot = || web.get("depth?symbol=BTCUSD&limit=5000");
     let snapshots: Vec<Value> =
         (0..120).map(|_| (workload.step(&venue, &web), snapshot()).1).collect();
-    web.ask("POST", "CLIENT3", "order", &format!("{LIMIT}&side=SELL&quantity=1&price=7777"));
+    web.request("POST", "CLIENT3", "order", &format!("{LIMIT}&side=SELL&quantity=1&price=7777"));
     let book = book_of(&snapshot());
     for mut stream in streams {
         let messages = until(&mut stream, |message| message["a"].to_string().contains("7777."));
@@ -59,7 +59,7 @@ fn check_depth_stream(transport: Transport, seed: u64) {
             assert_eq!(kept, book, "from {snapshot}");
         }
     }
-    web.ask("POST", "CLIENT3", "order", &format!("{LIMIT}&side=BUY&quantity=99&price=2000"));
+    web.request("POST", "CLIENT3", "order", &format!("{LIMIT}&side=BUY&quantity=99&price=2000"));
     let tops = until(&mut best, |top| top["b"] == "2000.00000000");
     let differ = |pair: &[Value]| ["b", "B", "a", "A"].iter().any(|it| pair[0][it] != pair[1][it]);
     assert!(tops.len() > 10 && tops.windows(2).all(differ), "{tops:?}");
@@ -74,7 +74,7 @@ fn check_user_stream(transport: Transport, seed: u64, rounds: usize) {
     let (venue, mut workload) = (venue(transport), Workload::new(seed));
     let web = Web::start(&venue);
     let mut stream = user_stream(&web, "CLIENT1");
-    let request = |path: &str, query: &str| web.ask("GET", "CLIENT1", path, query).1;
+    let request = |path: &str, query: &str| web.request("GET", "CLIENT1", path, query).1;
     let (mut orders, mut lists, mut balances) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
     for round in 1..=rounds {
         (0..240 / rounds).for_each(|_| workload.step(&venue, &web));
@@ -187,7 +187,7 @@ fn requests_on_one_websocket_reach_the_venue_in_order() {
     for response in (0..707).map(|_| next(&mut socket).unwrap()) {
         assert_eq!(response["status"], 200, "{response}");
     }
-    let open = web.ask("GET", "CLIENT1", "openOrders", "").1;
+    let open = web.request("GET", "CLIENT1", "openOrders", "").1;
     let names: Vec<_> =
         rows(&open).iter().map(|order| order["clientOrderId"].as_str().unwrap()).collect();
     assert_eq!(
@@ -220,7 +220,7 @@ fn a_stream_starts_when_its_instrument_is_listed_and_can_have_microseconds() {
     catch_up(&web);
     for side in ["BUY", "SELL"] {
         let order = format!("symbol=NEW&type=LIMIT&timeInForce=GTC&side={side}&quantity=1&price=5");
-        assert_eq!(web.ask("POST", "CLIENT1", "order", &order).0, 200);
+        assert_eq!(web.request("POST", "CLIENT1", "order", &order).0, 200);
     }
     let time = web.get("trades?symbol=NEW")[0]["time"].as_u64().unwrap();
     assert_eq!(next(&mut socket).unwrap()["data"]["T"], time * 1000);

@@ -31,7 +31,7 @@ pub(crate) fn follow_an_order(postgres: Option<&str>) {
     create_admin_key(venue);
     let mut web = Web::start_with(venue, "WEB1", &["--records", &recorded.database]);
     let limit = |key, terms: &str| {
-        web.ask(
+        web.request(
             "POST",
             key,
             "order",
@@ -46,7 +46,7 @@ pub(crate) fn follow_an_order(postgres: Option<&str>) {
     });
     let open = Admin::of(&web).data(&format!("state/orders?search={web_id}"));
     assert_eq!(open["rows"][0]["webOrderId"].to_string(), web_id);
-    web.ask(
+    web.request(
         "DELETE",
         "CLIENT1",
         "order",

@@ -24,7 +24,7 @@ fn names(web: &Web) -> Vec<Value> {
 fn buy(web: &Web, name: &str, price: u32) {
     let order =
         format!("symbol={name}&side=BUY&type=LIMIT&timeInForce=GTC&quantity=1&price={price}");
-    let (status, response) = web.ask("POST", "CLIENT1", "order", &order);
+    let (status, response) = web.request("POST", "CLIENT1", "order", &order);
     assert_eq!((status, &response["symbol"]), (200, &json!(name)), "{response}");
 }
 
@@ -58,7 +58,7 @@ fn orders_streams_and_history_belong_to_the_named_instrument_in_any_listing_orde
         wait_until("it has the last trade", || web.get("trades?symbol=GL_24D")[0].is_object());
         assert_eq!(names(&web), published);
         for (_, name, price) in instruments {
-            let (_, trades) = web.ask("GET", "CLIENT1", "myTrades", &format!("symbol={name}"));
+            let (_, trades) = web.request("GET", "CLIENT1", "myTrades", &format!("symbol={name}"));
             assert_eq!(trades[0]["price"], format!("{price}.00000000"), "{trades}");
         }
     }
@@ -78,6 +78,6 @@ fn a_renamed_instrument_keeps_its_orders_and_disconnects_its_subscribers() {
     buy(&web, "ACME", 100);
     assert_eq!(next(&mut unaffected).unwrap()["s"], "ACME");
     assert_eq!(web.get("depth?symbol=META")["bids"], json!([]));
-    let (_, cancelled) = web.ask("DELETE", "CLIENT1", "openOrders", "symbol=MET_24A");
+    let (_, cancelled) = web.request("DELETE", "CLIENT1", "openOrders", "symbol=MET_24A");
     assert_eq!(cancelled[0]["symbol"], "MET_24A", "{cancelled}");
 }

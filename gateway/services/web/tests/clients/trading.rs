@@ -18,32 +18,32 @@ fn orders_of_the_api_meet_those_of_fix_and_everybody_is_told() {
     seller.send("D", "11=s1|55=BTC-USD|54=2|60=NOW|38=0.3|40=2|44=60000|");
     seller.expect("35=8 150=0");
     let buy = format!("{LIMIT}&side=BUY&quantity=0.5&price=60000&newClientOrderId=b1");
-    let (status, bought) = web.ask("POST", "CLIENT1", "order", &buy);
+    let (status, bought) = web.request("POST", "CLIENT1", "order", &buy);
     let (fills, state) = (&bought["fills"], &bought["status"]);
     assert_eq!(
         (status, state, &fills[0]["qty"]),
         (200, &json!("PARTIALLY_FILLED"), &json!("0.30000000"))
     );
     seller.expect("35=8 150=F 11=s1 32=0.3");
-    let read = |path: &str, of: &str| web.ask("GET", "CLIENT1", path, of).1;
+    let read = |path: &str, of: &str| web.request("GET", "CLIENT1", path, of).1;
     assert_eq!(read("openOrders", "")[0]["executedQty"], "0.30000000");
     assert_eq!(read("myTrades", "symbol=BTCUSD")[0]["quoteQty"], "18000.00000000");
     let coins = |account: Value| account["balances"][0]["free"].clone();
     assert_eq!(coins(read("account", "")), "1000.30000000");
-    let other = web.ask("GET", "CLIENT3", "openOrders", "").1;
+    let other = web.request("GET", "CLIENT3", "openOrders", "").1;
     assert_eq!(other, json!([]), "nobody sees what is not theirs");
 
     let replace = format!(
         "{LIMIT}&side=BUY&quantity=1&price=59000&cancelReplaceMode=STOP_ON_FAILURE&newClientOrderId=b2"
     );
-    let (status, both) = web.ask(
+    let (status, both) = web.request(
         "POST",
         "CLIENT1",
         "order/cancelReplace",
         &format!("{replace}&cancelOrigClientOrderId=b1"),
     );
     assert_eq!((status, &both["newOrderResponse"]["status"]), (200, &json!("NEW")), "{both}");
-    let (status, gone) = web.ask(
+    let (status, gone) = web.request(
         "POST",
         "CLIENT1",
         "order/cancelReplace",
@@ -53,7 +53,7 @@ fn orders_of_the_api_meet_those_of_fix_and_everybody_is_told() {
         (status, &gone["code"], &gone["data"]["newOrderResult"]),
         (400, &json!(-2022), &json!("NOT_ATTEMPTED"))
     );
-    let (_, ended) = web.ask("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD");
+    let (_, ended) = web.request("DELETE", "CLIENT1", "openOrders", "symbol=BTCUSD");
     assert_eq!((&ended[0]["origClientOrderId"], &ended[1]), (&json!("b2"), &Value::Null));
 }
 
@@ -63,7 +63,7 @@ fn order_lists_are_entered_shown_and_cancelled() {
     let web = Web::start(&venue);
     let mut other = venue.log_on("CLIENT2");
     let request = |method: &str, path: &str, of: &str| {
-        let (status, response) = web.ask(method, "CLIENT1", path, of);
+        let (status, response) = web.request(method, "CLIENT1", path, of);
         assert_eq!(status, 200, "{path}: {response}");
         response
     };
@@ -98,7 +98,7 @@ fn order_lists_are_entered_shown_and_cancelled() {
 
     // A wrong one names the reason of the order that is wrong.
     let wrong = replaced(oco, "50000", "65000");
-    let (status, error) = web.ask("POST", "CLIENT1", "orderList/oco", &wrong);
+    let (status, error) = web.request("POST", "CLIENT1", "orderList/oco", &wrong);
     assert_eq!((status, &error["msg"]), (400, &json!("Stop price would trigger immediately.")));
 
     // A market order for an amount of money.
@@ -113,7 +113,7 @@ fn an_amended_order_keeps_its_priority_and_its_terms() {
     let venue = venue(URING);
     let web = Web::start(&venue);
     let request = |method: &str, path: &str, of: &str| {
-        web.ask(method, "CLIENT1", path, &format!("symbol=BTCUSD&{of}")).1
+        web.request(method, "CLIENT1", path, &format!("symbol=BTCUSD&{of}")).1
     };
     let amend = |order: &Value, qty: &str| {
         let terms = format!("orderId={}&newQty={qty}", order["orderId"]);
@@ -126,7 +126,7 @@ fn an_amended_order_keeps_its_priority_and_its_terms() {
     assert_eq!(amended["origClientOrderId"], "a", "{amended}");
     assert_eq!((&amended["qty"], &amended["type"]), (&json!("1.00000000"), &json!("LIMIT_MAKER")));
     assert_eq!(amend(&first, "1.5")["code"], -2038);
-    web.ask("POST", "CLIENT2", "order", "symbol=BTCUSD&side=SELL&type=MARKET&quantity=1");
+    web.request("POST", "CLIENT2", "order", "symbol=BTCUSD&side=SELL&type=MARKET&quantity=1");
     assert_eq!(
         request("GET", "order", &format!("orderId={}", first["orderId"]))["status"],
         "FILLED"
@@ -167,12 +167,12 @@ fn wrong_orders_get_the_errors_that_clients_know() {
     ];
     for (rest, code) in cases {
         for path in ["order", "order/test"] {
-            let (status, error) = web.ask("POST", "CLIENT1", path, &order(rest));
+            let (status, error) = web.request("POST", "CLIENT1", path, &order(rest));
             assert_eq!((status, &error["code"]), (400, &json!(code)), "{rest}: {error}");
         }
     }
     let right = order("type=LIMIT&timeInForce=GTC&quantity=1&price=1");
-    assert_eq!(web.ask("POST", "CLIENT1", "order/test", &right), (200, json!({})));
+    assert_eq!(web.request("POST", "CLIENT1", "order/test", &right), (200, json!({})));
     let sent = |request: Request| request.send(&web.address).1["code"].clone();
     let good = signed("POST", "CLIENT1", "order", &right);
     assert_eq!(sent(good.altered("quantity=1", "quantity=2")), -1022);
@@ -184,28 +184,28 @@ fn wrong_orders_get_the_errors_that_clients_know() {
     for time in [0, now_ms() - 61_000, now_ms() + 3_600_000] {
         assert_eq!(sent(signed_at(time, "POST", "CLIENT1", "order", &right)), -1021);
     }
-    assert_eq!(web.ask("GET", "CLIENT1", "allOrders", "symbol=BTCUSD").1, json!([]));
+    assert_eq!(web.request("GET", "CLIENT1", "allOrders", "symbol=BTCUSD").1, json!([]));
 }
 
 #[test]
 fn an_operator_sees_the_venue_and_changes_it() {
     let venue = venue(URING);
     let web = Web::start(&venue);
-    let status = || web.ask("GET", "OPERATOR", "operator/status", "").1;
+    let status = || web.request("GET", "OPERATOR", "operator/status", "").1;
     let sessions = status()["sessions"].clone();
     let web1 = sessions.as_array().unwrap().iter().find(|session| session["name"] == "WEB1");
     assert_eq!(web1.unwrap()["isConnected"], true);
     wait_until("requests are timed", || status()["timings"]["write"]["count"].is_u64());
     let halt = "words=phase%20BTC-USD%20halted";
-    let (_, done) = web.ask("POST", "OPERATOR", "operator/command", halt);
+    let (_, done) = web.request("POST", "OPERATOR", "operator/command", halt);
     assert_eq!(done["result"], "Done");
     wait_until("trading is halted", || status()["instruments"][0]["phase"] == "Halted");
     let order = format!("{LIMIT}&side=BUY&quantity=1&price=1");
     assert_eq!(
-        web.ask("POST", "CLIENT1", "order", &order).1["msg"],
+        web.request("POST", "CLIENT1", "order", &order).1["msg"],
         "Trading is halted for this symbol."
     );
-    let (_, rejected) = web.ask("POST", "OPERATOR", "operator/command", "words=nonsense");
+    let (_, rejected) = web.request("POST", "OPERATOR", "operator/command", "words=nonsense");
     assert_eq!(rejected["ok"], false);
     for (member, method, path) in [
         ("CLIENT1", "GET", "operator/status"),
@@ -213,7 +213,7 @@ fn an_operator_sees_the_venue_and_changes_it() {
         ("OPERATOR", "GET", "account"),
         ("OPERATOR", "POST", "order"),
     ] {
-        assert_eq!(web.ask(method, member, path, halt).1["code"], -2015, "{member} {path}");
+        assert_eq!(web.request(method, member, path, halt).1["code"], -2015, "{member} {path}");
     }
 }
 
@@ -274,7 +274,7 @@ pub(crate) fn trade_during<const N: usize>(
 /// Each of `count` orders is there exactly once.
 pub(crate) fn assert_all(web: &Web, member: &str, count: usize) {
     let mut names = HashSet::new();
-    let orders = web.ask("GET", member, "openOrders", "symbol=BTCUSD").1;
+    let orders = web.request("GET", member, "openOrders", "symbol=BTCUSD").1;
     for order in orders.as_array().unwrap() {
         assert!(names.insert(order["clientOrderId"].to_string()), "twice: {order}");
     }

@@ -198,7 +198,7 @@ impl Web {
     }
 
     /// A signed request: status and body.
-    pub(crate) fn ask(
+    pub(crate) fn request(
         &self,
         method: &str,
         member: &str,

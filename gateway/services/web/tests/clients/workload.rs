@@ -30,7 +30,8 @@ impl Workload {
     pub(crate) fn step(&mut self, venue: &Venue, web: &Web) {
         let member = MEMBERS[self.below(2)];
         let request = |method: &str, path: &str, terms: &str| {
-            let (status, body) = web.ask(method, member, path, &format!("symbol=BTCUSD&{terms}"));
+            let (status, body) =
+                web.request(method, member, path, &format!("symbol=BTCUSD&{terms}"));
             assert!(
                 status < 500 && (status == 200 || body["code"].as_i64() < Some(-2000)),
                 "{terms}: {body}"
@@ -105,7 +106,7 @@ impl Workload {
 /// An order's response proves that the instance has applied all earlier commands.
 pub(crate) fn catch_up(web: &Web) -> Value {
     let order = "symbol=ETHUSD&side=BUY&type=LIMIT&timeInForce=IOC&quantity=1&price=1";
-    let (status, body) = web.ask("POST", "CLIENT4", "order", order);
+    let (status, body) = web.request("POST", "CLIENT4", "order", order);
     assert_eq!(status, 200, "{body}");
     body
 }

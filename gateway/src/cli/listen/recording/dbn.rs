@@ -17,6 +17,10 @@
 //! "MBO"; `gateway/tests/process/wire/dbn.rs` reads the files with Databento's library.
 
 use crate::cli::listen::recording::append::Append;
+use dbn::encode::dbn::MetadataEncoder;
+use dbn::flags::{LAST, SNAPSHOT};
+use dbn::{MboMsg, Metadata, RecordHeader, SType, SymbolMappingMsg};
+use dbn::{UNDEF_PRICE, UNDEF_TIMESTAMP, rtype};
 use marketdata::{BookMessage, FeedEvent, RestingOrder, State, VenueSubscriber};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, Phase, PhaseCode, Side};
@@ -25,27 +29,8 @@ use std::io;
 use std::path::Path;
 use sys::threads::clock::utc_now_ns;
 
-const VERSION: u8 = 3;
-/// Longest symbol, with its NUL.
-const SYMBOL_BYTES: usize = 71;
-/// Value of schema and symbol type for "mixed".
-const MIXED_SCHEMA: u16 = u16::MAX;
-const MIXED_SYMBOLS: u8 = u8::MAX;
-const INSTRUMENT_ID: u8 = 0;
-const RAW_SYMBOL: u8 = 1;
-const NO_TIME: u64 = u64::MAX;
-const NO_PRICE: i64 = i64::MAX;
-const RTYPE_MBO: u8 = 0xA0;
-const RTYPE_SYMBOL_MAPPING: u8 = 0x16;
-/// Unit of a record's length.
-const WORD_BYTES: usize = 4;
-const MBO_BYTES: usize = 56;
-const SYMBOL_MAPPING_BYTES: usize = 176;
 /// Offset of the flags in an MBO record.
-const FLAGS_AT: usize = 36;
-/// Last record of an event; record of a snapshot.
-const F_LAST: u8 = 0x80;
-const F_SNAPSHOT: u8 = 0x20;
+const FLAGS_AT: usize = std::mem::offset_of!(MboMsg, flags);
 /// Publisher number of this venue. Databento assigns them; this venue has none.
 const PUBLISHER: u16 = 1;
 const CHANNEL: u8 = 1;
@@ -53,7 +38,7 @@ const CHANNEL: u8 = 1;
 /// The file.
 pub(in crate::cli::listen) struct Dbn {
     file: Append,
-    instruments: BTreeMap<u32, Known>,
+    instruments: BTreeMap<u32, Instrument>,
     /// Time of the current message.
     time: u64,
     sequence: u64,
@@ -66,7 +51,7 @@ pub(in crate::cli::listen) struct Dbn {
     too_large: Option<String>,
 }
 
-struct Known {
+struct Instrument {
     symbol: [u8; 16],
     lot: Decimal8,
     phase: PhaseCode,
@@ -93,7 +78,10 @@ impl Dbn {
     pub(in crate::cli::listen) fn create(path: &Path) -> io::Result<Self> {
         let now = utc_now_ns();
         let mut file = Append::create(path)?;
-        file.run.extend(metadata(now));
+        // The schema is "mixed", and symbols follow in records as they become known.
+        let metadata = Metadata::builder().version(3).dataset("PORTCULLIS").schema(None).start(now);
+        let metadata = metadata.stype_in(None).stype_out(SType::InstrumentId).build();
+        MetadataEncoder::new(&mut file.run).encode(&metadata).map_err(io::Error::other)?;
         let (instruments, last) = (BTreeMap::new(), Vec::new());
         Ok(Self {
             file,
@@ -179,7 +167,7 @@ impl Dbn {
     fn on_definition(&mut self, definition: &md::InstrumentDefinition) {
         let (number, symbol) = (definition.instrument.get(), definition.symbol);
         let (lot, phase) = (definition.lot_size, definition.phase);
-        let known = Known { symbol, lot, phase, rebuild: false };
+        let known = Instrument { symbol, lot, phase, rebuild: false };
         let before = self.instruments.insert(number, known);
         let is_new = before.as_ref().is_none_or(|before| before.symbol != symbol);
         if let (Some(known), Some(before)) = (self.instruments.get_mut(&number), before) {
@@ -189,14 +177,20 @@ impl Dbn {
             return;
         }
         self.close_event();
-        let time = self.event_time();
-        let run = &mut self.file.run;
-        header(run, SYMBOL_MAPPING_BYTES, RTYPE_SYMBOL_MAPPING, number, time);
-        run.push(INSTRUMENT_ID);
-        push_text(run, number.to_string().as_bytes(), SYMBOL_BYTES);
-        run.push(RAW_SYMBOL);
-        push_text(run, sbe_schemas::header::text(&symbol), SYMBOL_BYTES);
-        run.extend([NO_TIME, NO_TIME].iter().flat_map(|time| time.to_le_bytes()));
+        let symbol = String::from_utf8_lossy(sbe_schemas::header::text(&symbol));
+        let mut mapping = SymbolMappingMsg::new(
+            number,
+            self.event_time(),
+            SType::InstrumentId,
+            &number.to_string(),
+            SType::RawSymbol,
+            &symbol,
+            UNDEF_TIMESTAMP,
+            UNDEF_TIMESTAMP,
+        )
+        .expect("DBN allows longer symbols than the venue");
+        mapping.hd.publisher_id = PUBLISHER;
+        self.file.run.extend(mapping.as_ref());
     }
 
     fn on_change(&mut self, instrument: u32, message: &BookMessage, before: Option<RestingOrder>) {
@@ -256,7 +250,7 @@ impl Dbn {
             order_id: 0,
             price: None,
             qty: nothing,
-            flags: F_SNAPSHOT,
+            flags: SNAPSHOT,
         };
         self.put(&clear);
         let report =
@@ -291,17 +285,23 @@ impl Dbn {
             Some((_, at)) => *at = run.len(),
             None => self.last.push((instrument, run.len())),
         }
-        header(run, MBO_BYTES, RTYPE_MBO, instrument, time);
-        run.extend(order_id.to_le_bytes());
-        let price =
-            price.and_then(|price| price.mantissa.get().checked_mul(10)).unwrap_or(NO_PRICE);
-        run.extend(price.to_le_bytes());
-        run.extend(size.to_le_bytes());
-        run.extend([flags, CHANNEL, action, side]);
-        run.extend(self.received.to_le_bytes());
-        let under_way = i128::from(self.received) - i128::from(time);
-        run.extend((under_way.clamp(i32::MIN.into(), i32::MAX.into()) as i32).to_le_bytes());
-        run.extend((self.sequence as u32).to_le_bytes());
+        let price = price.and_then(|price| price.mantissa.get().checked_mul(10));
+        let delay_ns = i128::from(self.received) - i128::from(time);
+        let record = MboMsg {
+            hd: RecordHeader::new::<MboMsg>(rtype::MBO, PUBLISHER, instrument, time),
+            order_id,
+            price: price.unwrap_or(UNDEF_PRICE),
+            size,
+            flags: flags.into(),
+            channel_id: CHANNEL,
+            action: action as _,
+            side: side as _,
+            ts_recv: self.received,
+            // DBN defines this field as saturating.
+            ts_in_delta: delay_ns.clamp(i32::MIN.into(), i32::MAX.into()) as i32,
+            sequence: self.sequence as u32,
+        };
+        run.extend(record.as_ref());
     }
 
     /// Time of the message; that of its arrival before the first one, when books come from
@@ -314,7 +314,7 @@ impl Dbn {
     fn close_event(&mut self) {
         for (_, at) in self.last.drain(..) {
             if let Some(flags) = self.file.run.get_mut(at + FLAGS_AT) {
-                *flags |= F_LAST;
+                *flags |= LAST;
             }
         }
     }
@@ -322,37 +322,4 @@ impl Dbn {
 
 fn letter(side: Side) -> u8 {
     if side == Side::Buy { b'B' } else { b'A' }
-}
-
-/// Header of every record.
-fn header(run: &mut Vec<u8>, bytes: usize, rtype: u8, instrument: u32, time: u64) {
-    run.extend([(bytes / WORD_BYTES) as u8, rtype]);
-    run.extend(PUBLISHER.to_le_bytes());
-    run.extend(instrument.to_le_bytes());
-    run.extend(time.to_le_bytes());
-}
-
-fn push_text(run: &mut Vec<u8>, text: &[u8], bytes: usize) {
-    let end = run.len() + bytes;
-    run.extend(text);
-    run.resize(end, 0);
-}
-
-/// Header of the file. Symbols follow in records, as they become known.
-fn metadata(start: u64) -> Vec<u8> {
-    let mut fields = Vec::new();
-    push_text(&mut fields, b"PORTCULLIS", 16);
-    fields.extend(MIXED_SCHEMA.to_le_bytes());
-    // End time and record limit: unknown, and none.
-    fields.extend([start, NO_TIME, 0].iter().flat_map(|word| word.to_le_bytes()));
-    fields.extend([MIXED_SYMBOLS, INSTRUMENT_ID, 0]);
-    fields.extend((SYMBOL_BYTES as u16).to_le_bytes());
-    fields.resize(100, 0);
-    // Schema definition, symbols, partial symbols, unknown symbols, mappings: all empty.
-    fields.resize(100 + 5 * 4, 0);
-    let mut bytes = b"DBN".to_vec();
-    bytes.push(VERSION);
-    bytes.extend((fields.len() as u32).to_le_bytes());
-    bytes.extend(fields);
-    bytes
 }

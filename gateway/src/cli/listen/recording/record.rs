@@ -42,7 +42,8 @@ impl Record {
     pub(in crate::cli::listen) fn put(
         &mut self,
         packet: &[u8],
-        (from, to): (SocketAddrV4, SocketAddrV4),
+        from: SocketAddrV4,
+        to: SocketAddrV4,
         utc: u64,
     ) -> io::Result<()> {
         let Ok(length) = u16::try_from(IP_BYTES + UDP_BYTES + packet.len()) else { return Ok(()) };

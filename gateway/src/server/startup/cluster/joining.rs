@@ -134,7 +134,7 @@ impl Host {
             writeln!(out, "copying the data of host {name}")?;
             match self.copy_from(&name, status, data) {
                 Ok(()) => return Ok(true),
-                Err(error) => tracing::warn!("cluster: {error:#}. Trying again"),
+                Err(error) => tracing::warn!("cluster: {error:#}. Retrying"),
             }
         }
         Ok(false)

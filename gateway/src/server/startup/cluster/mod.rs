@@ -190,7 +190,7 @@ impl Host {
         if vote.begin_life(&boot(), is_process, random_id()).context("cannot write cluster.vote")? {
             tracing::warn!(
                 "cluster: this machine has lost power, and with durability `process` this host may \
-                 have forgotten what it had confirmed. It takes part again once the others have a \
+                 have forgotten what it had confirmed. It rejoins once the others have a \
                  leader"
             );
         }

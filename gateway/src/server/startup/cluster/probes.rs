@@ -1,4 +1,4 @@
-//! Asks the other hosts for their status, each on a cold thread of its own.
+//! Queries the other hosts for their status, each on a cold thread of its own.
 //!
 //! Raft connects followers only with the leader. Probes give every host the state, clock and address
 //! of every other, and tell it if the others have removed it or know that it was rolled back.

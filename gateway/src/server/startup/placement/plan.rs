@@ -169,7 +169,7 @@ pub(super) fn plan(machine: &Machine, constraints: Constraints) -> Result<Plan, 
 }
 
 /// The hot threads for so many cores, in the order in which they get the best ones. Unless the
-/// configuration asks for more, there are at most `room`.
+/// configuration requests more, there are at most `room`.
 fn hot_threads(cores: usize, room: usize, constraints: Constraints) -> Vec<Thread> {
     // One thread has the lowest latency. One engine can serve three gateways.
     let by_size = match cores {
@@ -375,7 +375,7 @@ mod tests {
 
         let is_fused = plan.cpus_of(Thread::Fused).count() == 1;
         let gateways = if is_fused { 1 } else { hot.len() - 1 };
-        assert!(constraints.gateways.is_none_or(|asked| usize::from(asked) == gateways));
+        assert!(constraints.gateways.is_none_or(|wanted| usize::from(wanted) == gateways));
         assert_ne!(
             constraints.placement,
             if is_fused { Placement::Split } else { Placement::Fused }

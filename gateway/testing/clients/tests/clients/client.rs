@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Condvar, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 const VENUE: &str = "PORTCULLIS";
 const MSG_TYPE: i32 = 35;
 const SENDING_TIME: i32 = 52;
@@ -73,7 +73,7 @@ pub struct History {
 /// Callbacks of QuickFIX.
 struct Record {
     password: String,
-    /// Its Logon asks for the venue's own tags.
+    /// Its Logon requests the venue's own tags.
     venue_tags: bool,
     history: Mutex<History>,
     changed: Condvar,
@@ -365,7 +365,7 @@ impl Client {
     /// Waits until `find` finds something in the history. `subject` is part of the error if nothing
     /// comes.
     pub fn wait<T>(&self, subject: &str, mut find: impl FnMut(&History) -> Option<T>) -> T {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         let mut history = self.record.lock();
         loop {
             if let Some(found) = find(&history) {

@@ -97,7 +97,7 @@ fn they_trade(a: &mut Client, b: &mut Client) {
         };
         client.wait("an answer to everything", responded);
     }
-    // When these are answered, both have received everything before them.
+    // When these get their responses, both have received everything before them.
     for client in [&mut *a, &mut *b] {
         client.ask_status("nothing", "buy ACME");
         client.wait("the last answer", |h| {

@@ -107,7 +107,7 @@ impl Inputs for Offers {
     }
 }
 
-/// Answers to clients: ticket and sequence.
+/// Responses to clients: ticket and sequence.
 pub struct Answers {
     slot: Event,
     pub given: Vec<(u32, u64)>,

@@ -6,7 +6,7 @@ use sbe_schemas::header::Message;
 use sbe_schemas::journal::Transfer;
 use std::collections::HashMap;
 
-/// All committed batches that any host has ever read, and all answers.
+/// All committed batches that any host has ever read, and all responses.
 #[derive(Default)]
 pub struct Truth {
     /// By first sequence: sum, number of commands, and term.
@@ -15,7 +15,7 @@ pub struct Truth {
     commands: HashMap<u32, u64>,
     /// When each command was sent, in order.
     sent: Vec<u64>,
-    /// When a command was answered, and its sequence.
+    /// When a command got its response, and its sequence.
     answers: Vec<(u64, u64)>,
     leaders: HashMap<u64, u64>,
     pub answered: u64,
@@ -52,11 +52,11 @@ impl Truth {
         Ok(())
     }
 
-    /// A host answers a client.
+    /// A host responds to a client.
     pub fn answer(&mut self, now: u64, host: u64, ticket: u32, seq: u64) -> Result<(), String> {
         self.answered += 1;
         self.answers.push((now, seq));
-        // A host answers after it has committed, and its reader may be behind: see `missing`.
+        // A host responds after it has committed, and its reader may be behind: see `missing`.
         match self.commands.get(&ticket) {
             Some(known) if *known != seq => {
                 Err(format!("host {host} has answered {ticket} at {seq}, and it is at {known}"))
@@ -71,7 +71,7 @@ impl Truth {
     }
 
     /// Whether the history is linearizable: each command has taken effect between its request and its
-    /// answer. The log is one order of all commands, with or without an answer, so it is enough that
+    /// answer. The log is one order of all commands, with or without a response, so it is enough that
     /// none comes before one that was answered before it was sent.
     pub fn check_order(&self) -> Result<(), String> {
         let (mut responses, mut latest) = (self.answers.iter().peekable(), 0);
@@ -114,7 +114,7 @@ fn an_order_that_clients_can_disprove_is_found() {
         truth.commands = [(1, 20), (2, 10), (3, later)].into();
         truth.check_order()
     };
-    // The second command has no answer: it may have taken effect at any time.
+    // The second command has no response: it may have taken effect at any time.
     assert_eq!(history(21), Ok(()));
     assert!(history(15).is_err(), "it was sent after the first had its answer");
 }

@@ -27,7 +27,7 @@ const ACME: u32 = 1;
 
 /// A sent request.
 #[derive(Clone, Copy)]
-enum Asked {
+enum SentRequest {
     New(oe::NewOrder),
     Short(oe::NewOrderShort),
     Replace(oe::CancelReplace),
@@ -66,7 +66,7 @@ pub struct BinaryClient {
     session: Session,
     received: Vec<u8>,
     /// Unanswered requests by number.
-    unanswered: BTreeMap<u64, Asked>,
+    unanswered: BTreeMap<u64, SentRequest>,
     /// Highest request number answered in this version.
     answered: u64,
     /// ClOrdIDs of requests that the venue will not apply (NotApplied).
@@ -334,7 +334,7 @@ impl BinaryClient {
             || got.field("35") == Some(oe::StatusUnknownOrder::NAME);
         let list = got.field("584");
         let gap = number("7").zip(number("16"));
-        let responses = |(number, request): (&u64, &Asked)| {
+        let responses = |(number, request): (&u64, &SentRequest)| {
             if let Some((from, to)) = gap {
                 return (from..=to).contains(number);
             }
@@ -343,17 +343,17 @@ impl BinaryClient {
             }
             let named = name.is_some() && name == request.name().as_deref();
             match request {
-                Asked::Status(_) => of_status && named && list.is_none(),
-                Asked::MassStatus(_) => {
+                SentRequest::Status(_) => of_status && named && list.is_none(),
+                SentRequest::MassStatus(_) => {
                     list == request.name().as_deref() && got.field("912") == Some("Y")
                 }
-                Asked::Instruments(m) => {
+                SentRequest::Instruments(m) => {
                     got.field("320").is_some_and(|it| it == m.request_id.to_string())
                 }
-                Asked::Quotes(Quotes { block, .. }) => {
+                SentRequest::Quotes(Quotes { block, .. }) => {
                     got.field("117").is_some_and(|it| it == block.quote_id.to_string())
                 }
-                Asked::EndQuotes(m) => {
+                SentRequest::EndQuotes(m) => {
                     got.field("117").is_some_and(|it| it == m.quote_id.to_string())
                 }
                 _ => named && !of_status,
@@ -378,22 +378,22 @@ impl BinaryClient {
         }
     }
 
-    fn send(&mut self, now: u64, net: &SimNet, request: Asked) {
+    fn send(&mut self, now: u64, net: &SimNet, request: SentRequest) {
         let mut out = Vec::new();
         self.put(now, None, request, &mut out);
         self.transmit(net, &out);
     }
 
     /// Sends a request under its old number or a new one.
-    fn put(&mut self, now: u64, number: Option<u64>, asked: Asked, out: &mut Vec<u8>) {
+    fn put(&mut self, now: u64, number: Option<u64>, asked: SentRequest, out: &mut Vec<u8>) {
         macro_rules! put {
             ($($kind:ident)*) => {
                 match (asked, number) {
-                    $((Asked::$kind(m), Some(number)) => {
+                    $((SentRequest::$kind(m), Some(number)) => {
                         self.session.repeat(now, number, m, out);
                         number
                     })*
-                    $((Asked::$kind(m), None) => self.session.send(now, m, out),)*
+                    $((SentRequest::$kind(m), None) => self.session.send(now, m, out),)*
                 }
             };
         }
@@ -409,18 +409,18 @@ impl BinaryClient {
             13 | 14 if !self.resting.is_empty() => self.replace(),
             15 if !self.resting.is_empty() => {
                 let at = self.dice.below(self.resting.len() as u64) as usize;
-                Asked::Status(oe::OrderStatusRequest {
+                SentRequest::Status(oe::OrderStatusRequest {
                     cl_ord_id: self.resting[at],
                     instrument: ACME.into(),
                     side: Side::Buy.into(),
                     ..oe::OrderStatusRequest::ZERO
                 })
             }
-            16 => Asked::MassStatus(oe::MassStatusRequest {
+            16 => SentRequest::MassStatus(oe::MassStatusRequest {
                 mass_status_req_id: self.new_name(),
                 ..oe::MassStatusRequest::ZERO
             }),
-            17 if self.dice.hits(300) => Asked::Instruments(oe::InstrumentListRequest {
+            17 if self.dice.hits(300) => SentRequest::Instruments(oe::InstrumentListRequest {
                 request_id: {
                     self.names += 1;
                     self.names
@@ -433,8 +433,8 @@ impl BinaryClient {
             19 if self.dice.hits(100) => return self.leave(now, net),
             // An invalid request with a number: unknown side or instrument, or no quantity.
             _ => {
-                let Asked::New(order) = self.new_order() else { unreachable!("it is one") };
-                Asked::New(match self.dice.below(3) {
+                let SentRequest::New(order) = self.new_order() else { unreachable!("it is one") };
+                SentRequest::New(match self.dice.below(3) {
                     0 => oe::NewOrder { side: oe::NewOrder::ZERO.side, ..order },
                     1 => oe::NewOrder { instrument: 99.into(), ..order },
                     _ => oe::NewOrder { order_qty: Decimal8::new(0), ..order },
@@ -473,7 +473,7 @@ impl BinaryClient {
         Decimal8::new((1 + self.dice.below(20)) as i64 * UNIT)
     }
 
-    fn new_order(&mut self) -> Asked {
+    fn new_order(&mut self) -> SentRequest {
         let tifs = [
             TimeInForce::Day,
             TimeInForce::GoodTillCancel,
@@ -505,16 +505,16 @@ impl BinaryClient {
         if instrument == ACME {
             self.resting.push(order.cl_ord_id);
         }
-        Asked::New(order)
+        SentRequest::New(order)
     }
 
-    fn short(&mut self) -> Asked {
+    fn short(&mut self) -> SentRequest {
         self.names += 1;
         // Different from the ClOrdIDs of other clients.
         let name = (self.number as u64 + 1) * 1_000_000_000 + self.names;
         let tif = [TimeInForce::Day, TimeInForce::ImmediateOrCancel][self.dice.below(2) as usize];
         self.resting.push(fill_text(name.to_string().as_bytes()).expect("short"));
-        Asked::Short(oe::NewOrderShort {
+        SentRequest::Short(oe::NewOrderShort {
             cl_ord_id: name.into(),
             price: self.price(),
             order_qty: self.quantity(),
@@ -525,10 +525,10 @@ impl BinaryClient {
         })
     }
 
-    fn cancel(&mut self) -> Asked {
+    fn cancel(&mut self) -> SentRequest {
         let at = self.dice.below(self.resting.len() as u64) as usize;
         let orig_cl_ord_id = self.resting.swap_remove(at);
-        Asked::Cancel(oe::Cancel {
+        SentRequest::Cancel(oe::Cancel {
             cl_ord_id: self.new_name(),
             orig_cl_ord_id,
             instrument: ACME.into(),
@@ -537,11 +537,11 @@ impl BinaryClient {
         })
     }
 
-    fn replace(&mut self) -> Asked {
+    fn replace(&mut self) -> SentRequest {
         let at = self.dice.below(self.resting.len() as u64) as usize;
         let cl_ord_id = self.new_name();
         let orig_cl_ord_id = std::mem::replace(&mut self.resting[at], cl_ord_id);
-        Asked::Replace(oe::CancelReplace {
+        SentRequest::Replace(oe::CancelReplace {
             cl_ord_id,
             orig_cl_ord_id,
             instrument: ACME.into(),
@@ -556,11 +556,11 @@ impl BinaryClient {
         })
     }
 
-    fn quotes(&mut self) -> Asked {
+    fn quotes(&mut self) -> SentRequest {
         self.names += 1;
         let quote_id = self.names.into();
         if self.dice.hits(150) {
-            return Asked::EndQuotes(oe::QuoteCancel { quote_id, ..oe::QuoteCancel::ZERO });
+            return SentRequest::EndQuotes(oe::QuoteCancel { quote_id, ..oe::QuoteCancel::ZERO });
         }
         let mut entry = |instrument: u32| {
             let bid = 10 * UNIT + self.dice.below(6) as i64 * UNIT / 100;
@@ -574,12 +574,15 @@ impl BinaryClient {
             }
         };
         let entries = [entry(ACME), entry(2)];
-        Asked::Quotes(Quotes { block: oe::MassQuote { quote_id, ..oe::MassQuote::ZERO }, entries })
+        SentRequest::Quotes(Quotes {
+            block: oe::MassQuote { quote_id, ..oe::MassQuote::ZERO },
+            entries,
+        })
     }
 
-    fn mass_action(&mut self) -> Asked {
+    fn mass_action(&mut self) -> SentRequest {
         let actions = [MassActionType::Cancel, MassActionType::Kill, MassActionType::Unblock];
-        Asked::MassAction(oe::MassAction {
+        SentRequest::MassAction(oe::MassAction {
             cl_ord_id: self.new_name(),
             action: actions[self.dice.below(3) as usize].into(),
             scope: MassActionScope::Session.into(),
@@ -588,7 +591,7 @@ impl BinaryClient {
     }
 }
 
-impl Asked {
+impl SentRequest {
     fn name(&self) -> Option<String> {
         let name = match self {
             Self::New(m) => m.cl_ord_id,

@@ -128,7 +128,7 @@ fn told(events: &[Event], clients: usize) -> (Vec<Reports>, Vec<u64>) {
     for (at, event) in events.iter().enumerate() {
         let client = (event.head.session.get() as usize).wrapping_sub(1);
         if event.kind() == Some(EventKind::Report) && client >= clients {
-            continue; // To somebody who means harm: nobody looks at what he is told.
+            continue; // To somebody who means harm: nobody looks at what he is notified.
         }
         if let Some(response) = event.get::<NegotiateResponse>() {
             versions[client] = response.version_id.get();
@@ -209,7 +209,7 @@ pub fn the_log_goes_on(h: &History) -> Result<(), String> {
     Ok(())
 }
 
-/// The log keeps its batches and contains every answer that a client has received.
+/// The log keeps its batches and contains every response that a client has received.
 pub fn i1_nothing_acknowledged_is_missing(h: &History, story: &Story) -> Result<(), String> {
     the_log_goes_on(h)?;
     for (n, client) in h.clients.iter().enumerate() {

@@ -33,7 +33,7 @@ pub trait Client {
     /// Is it logged on?
     fn is_on(&self) -> bool;
 
-    /// Has it received everything below `next_out` of its session, and does it wait for no answer?
+    /// Has it received everything below `next_out` of its session, and does it wait for no response?
     fn expects(&self, next_out: u64) -> bool;
 
     /// Its state, for the error report of a venue that does not become quiet.
@@ -42,7 +42,7 @@ pub trait Client {
     /// Everything that it has received.
     fn told(&self) -> &Told;
 
-    /// Longest wait for the answer to an order; 0: not measured.
+    /// Longest wait for the response to an order; 0: not measured.
     fn slowest_answer_ns(&self) -> u64 {
         0
     }

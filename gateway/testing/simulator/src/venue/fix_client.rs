@@ -253,7 +253,7 @@ impl FixClient {
             let (_, since) = self.asked.swap_remove(at);
             self.slowest_answer_ns = self.slowest_answer_ns.max(now - since);
         }
-        // The answer to a rejected Logon has no number of the session.
+        // The response to a rejected Logon has no number of the session.
         let is_rejection = message.kind() == "5" && matches!(self.link, Link::LoggingOn(_));
         if !is_rejection {
             let text = message.0.clone();

@@ -239,7 +239,7 @@ struct Life<S: Store> {
 pub struct Ended<S> {
     /// Last sequence.
     pub seq: u64,
-    /// Longest wait of an ordinary client for an answer.
+    /// Longest wait of an ordinary client for a response.
     pub slowest_answer_ns: u64,
     /// Messages and pieces of garbage from hostile clients.
     pub harm: u64,

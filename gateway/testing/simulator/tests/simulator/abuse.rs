@@ -1,5 +1,5 @@
 //! Hostile clients beside ordinary ones: the ordinary clients lose nothing, are never disconnected,
-//! and get their answers as soon as without the others.
+//! and get their responses as soon as without the others.
 
 use crate::{plays_all, seeds};
 use engine::log::simulated::Faults;

@@ -62,7 +62,7 @@ impl Subject {
         self.send(world, &out);
     }
 
-    /// Reads all messages that have arrived and answers them like the client library.
+    /// Reads all messages that have arrived and responds to them like the client library.
     fn read(&mut self, world: &World<Fake>) -> Vec<Vec<u8>> {
         let mut out = Vec::new();
         let messages = self.receive(world, &mut out);

@@ -20,7 +20,7 @@ struct Played {
     not_applied: usize,
     /// Repeated requests that the venue does not know any more.
     used_up: usize,
-    /// Repeated requests that were answered with the state of their order.
+    /// Repeated requests that were served with the state of their order.
     told_again: usize,
     versions: usize,
 }

@@ -30,7 +30,7 @@ fn listens(host: &Venue) -> bool {
         return false;
     };
     if host.config().find("host.transport") == Some(&XDP.name.into()) {
-        return true; // The process itself has answered, and the kernel has no listener.
+        return true; // The process itself has responded, and the kernel has no listener.
     }
     let process = PathBuf::from(format!("/proc/{}", host.pid()));
     let descriptors = process.join("fd").read_dir().into_iter().flatten().flatten();

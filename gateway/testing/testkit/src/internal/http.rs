@@ -1,6 +1,6 @@
 //! The HTTP client of the tests: one connection for each request, and every status is a response.
 
-use crate::PATIENCE;
+use crate::WAIT_TIMEOUT;
 use ureq::http::{HeaderMap, Request};
 
 /// A whole response.
@@ -49,7 +49,7 @@ pub fn send(
         .proxy(None)
         .http_status_as_error(false)
         .max_redirects(0)
-        .timeout_global(Some(PATIENCE))
+        .timeout_global(Some(WAIT_TIMEOUT))
         .build()
         .new_agent();
     let mut request = Request::builder().method(method).uri(format!("http://{address}{path}"));

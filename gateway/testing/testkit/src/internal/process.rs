@@ -1,6 +1,6 @@
 //! Child processes with long timeouts, and waits for them that end.
 
-use crate::PATIENCE;
+use crate::WAIT_TIMEOUT;
 use rustix::process::{Pid, Signal, kill_process};
 use std::ffi::OsStr;
 use std::process::{Child, Command, Output, Stdio};
@@ -24,7 +24,7 @@ pub fn command(program: impl AsRef<OsStr>) -> Command {
     command
 }
 
-/// [`Command::output`], but the program is killed after [`PATIENCE`].
+/// [`Command::output`], but the program is killed after [`WAIT_TIMEOUT`].
 #[track_caller]
 pub fn output(command: &mut Command) -> Output {
     let piped = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -33,7 +33,7 @@ pub fn output(command: &mut Command) -> Output {
     child.wait_with_output().unwrap()
 }
 
-/// Kills a child after [`PATIENCE`], which ends every blocking wait for it, and fails the test.
+/// Kills a child after [`WAIT_TIMEOUT`], which ends every blocking wait for it, and fails the test.
 /// Dropping it in time cancels that.
 #[derive(Debug)]
 pub struct Deadline {
@@ -44,7 +44,7 @@ pub struct Deadline {
 impl Deadline {
     /// Begins now.
     pub fn of(child: &Child) -> Self {
-        Self::after(PATIENCE, child)
+        Self::after(WAIT_TIMEOUT, child)
     }
 
     fn after(timeout: std::time::Duration, child: &Child) -> Self {

@@ -153,7 +153,7 @@ fn i7_sees_numbers_that_go_back_jump_or_change_their_content() {
         change(&mut h.sessions[1].got[5], "122=20260102-09:30:00", "122=20260102-09:30:01")
     });
     catches(i7, |h| h.sessions[0].logons[1].theirs = 3);
-    // The venue forgot an order that it had answered, or knows numbers that we never used.
+    // The venue forgot an order that it had acknowledged, or knows numbers that we never used.
     catches(i7, |h| h.sessions[0].logons[1].asked_from = Some(2));
     catches(i7, |h| h.sessions[0].logons[1].asked_from = Some(5));
 }

@@ -100,11 +100,9 @@ impl Plan {
         } = draft;
         let mut settings = store.settings(host);
         edits.iter().for_each(|edit| set_setting(&mut settings, &edit.key, &edit.after));
-        let instruments: Vec<Instrument> = edits
-            .iter()
-            .filter(|e| e.key.kind == Kind::Instrument)
-            .map(|e| typed(e.key.kind, &e.after))
-            .collect();
+        let instruments = edits.iter().filter(|edit| edit.key.kind == Kind::Instrument);
+        let instruments: Vec<Instrument> =
+            instruments.map(|e| typed(e.key.kind, &e.after)).collect();
         let mut planner = Planner {
             store,
             engine,
@@ -158,13 +156,7 @@ impl Plan {
             plan.problems.extend(mixed_versions::problem_of_steps(&plan.steps));
         }
         plan.growth.set_limits(engine.limits(), &planner.validator.limits());
-        for entries in baseline.chunks(BASELINE_CHUNK) {
-            let mut step = log::Change::default();
-            for (key, document) in entries {
-                step.put(format!("{BASELINE}{}", key.in_catalog()).as_bytes(), document);
-            }
-            plan.steps.push(step);
-        }
+        plan.steps.extend(baseline.chunks(BASELINE_CHUNK).map(baseline_step));
         if let Some(digest) =
             file_digest.filter(|digest| store.file_digest.as_ref() != Some(digest))
         {
@@ -183,6 +175,15 @@ impl Plan {
         plan.problems.retain(|problem| seen.insert(problem.to_string()));
         plan
     }
+}
+
+/// Records what the file says of these entities.
+fn baseline_step(entries: &[(Key, Document)]) -> log::Change {
+    let mut step = log::Change::default();
+    for (key, document) in entries {
+        step.put(format!("{BASELINE}{}", key.in_catalog()).as_bytes(), document);
+    }
+    step
 }
 
 /// Adds the edits that a draft implies, and takes out what must wait. Returns what waits for a key.
@@ -242,7 +243,7 @@ struct Planner<'a> {
     /// Account and asset of the balances that are set.
     balances: BTreeSet<(&'a str, &'a str)>,
     now: u64,
-    /// Of the firms and assets that were looked up: every account of an import asks for them.
+    /// Of the firms and assets that were looked up: every account of an import requests them.
     statuses: RefCell<BTreeMap<Key, Option<Status>>>,
     validator: Validator<'a>,
     /// Changes whose note is in a step.

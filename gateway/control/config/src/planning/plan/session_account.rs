@@ -1,7 +1,7 @@
 //! Checks the account that a session trades for.
 //!
 //! The engine gives a session whose account does not exist an *implicit* one, without limits and
-//! balance checks. Only a host's file may ask for that, so that a command sent too early, or with a
+//! balance checks. Only a host's file may request that, so that a command sent too early, or with a
 //! misspelt name, never grants unlimited credit.
 
 use super::super::draft::{Edit, Origin};
@@ -56,7 +56,7 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Whether the host's file asks for an implicit account. A command can only return to the one
+    /// Whether the host's file requests an implicit account. A command can only return to the one
     /// that the file has created.
     fn is_implicit_in_file(&self, edit: &Edit) -> bool {
         let edited = self.baseline.get(&edit.key).copied();

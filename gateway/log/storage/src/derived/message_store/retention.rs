@@ -31,7 +31,7 @@ pub(super) fn first_kept_in(file: &impl DiskFile) -> io::Result<u64> {
 
 impl<D: Disk> MessageStores<D> {
     /// Begins the message stores for a snapshot that has come without them. A request for one of
-    /// its messages is answered like one for skipped numbers.
+    /// its messages gets its response like one for skipped numbers.
     ///
     /// # Errors
     /// An error of the kernel.

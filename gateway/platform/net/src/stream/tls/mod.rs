@@ -42,7 +42,7 @@ struct Link {
     ended: Option<CloseReason>,
     /// The caller has found no room before the handshake was complete.
     wants_room: bool,
-    /// The caller has been told of the end.
+    /// The caller has been notified of the end.
     has_reported_end: bool,
     /// The caller has closed the connection, and its last bytes wait for room until this time.
     closing: Option<u64>,

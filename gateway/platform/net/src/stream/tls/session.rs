@@ -37,7 +37,7 @@ pub(super) struct Session {
     end: Option<CloseReason>,
     /// Decrypting has stopped because the caller does not consume.
     is_full: bool,
-    /// Tell the peer that no more bytes follow, after the last ones.
+    /// Notify the peer that no more bytes follow, after the last ones.
     sends_close_notify: bool,
 }
 

@@ -113,7 +113,7 @@ mod tests {
         let buffer = Blocks::zeroed(4096);
         transport.submit_write(DiskWrite { file, offset: 0, bytes: 4096, buffer });
         let written = loop {
-            transport.wait(testkit::PATIENCE);
+            transport.wait(testkit::WAIT_TIMEOUT);
             if let Some(written) = transport.take_written() {
                 break written;
             }
@@ -146,7 +146,10 @@ mod tests {
                 }
                 transport.flush();
             };
-            assert!(written.result.is_ok() && begun.elapsed() < testkit::PATIENCE, "slept through");
+            assert!(
+                written.result.is_ok() && begun.elapsed() < testkit::WAIT_TIMEOUT,
+                "slept through"
+            );
             buffer = written.buffer;
         }
         let bytes = std::fs::read(&path).unwrap();

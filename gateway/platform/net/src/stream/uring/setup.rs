@@ -75,7 +75,7 @@ pub fn probe() -> Result<(), ProbeError> {
     // Multishot operations cannot be queried, but the flags of the ring require a kernel that has
     // them.
     let mut known = Probe::new();
-    ring.submitter().register_probe(&mut known).map_err(failed("asking for operations"))?;
+    ring.submitter().register_probe(&mut known).map_err(failed("querying its operations"))?;
     let needed = [
         opcode::Accept::CODE,
         opcode::RecvMulti::CODE,

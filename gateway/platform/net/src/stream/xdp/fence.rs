@@ -140,7 +140,7 @@ impl Fence {
         for record in &self.records {
             let Some(key) = record.key() else { continue };
             // A peer accepts only the number that it expects next. If that is between these two,
-            // it sends a challenge ACK (RFC 5961), which the kernel answers with the exact reset.
+            // it sends a challenge ACK (RFC 5961), which the kernel rejects with the exact reset.
             for next in [&record.sent, &record.acknowledged] {
                 let reset = self.reset(key, TcpSeqNumber(next.load(Relaxed)));
                 result = result

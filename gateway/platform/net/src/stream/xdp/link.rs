@@ -1,7 +1,7 @@
 //! What a stack holds in the kernel: the XDP program on its interface, and a guard for each port.
 //!
 //! A guard is a listening socket whose filter drops everything. It keeps other programs off the
-//! port, and counts the segments that miss the XDP program, which the kernel would answer with a
+//! port, and counts the segments that miss the XDP program, which the kernel would reject with a
 //! reset. The gateway's thread uses this only to listen.
 
 use std::io;
@@ -69,7 +69,7 @@ impl Link {
         self.program.take().map_or(Ok(()), |(_, attachment)| attachment.detach())
     }
 
-    /// From now on the kernel answers every segment with a reset.
+    /// From now on the kernel responds to every segment with a reset.
     pub(super) fn close(&mut self) -> io::Result<()> {
         self.is_closed = true;
         let stopped = self.guards.iter().try_for_each(|(_, it)| it.shutdown(Shutdown::Read));

@@ -83,7 +83,7 @@ impl Stack {
         let (address, flows) = (*first.ip(), usize::from(connections_max) + BACKLOG);
         let (fence, (to_stack, from_watch)) = (Fence::register(address, flows), channel());
         let ports = vec![fence.link().add_port(first.port())?];
-        watch::start(&fence, busy_polls, (to_stack, doorbell))?;
+        watch::start(&fence, busy_polls, to_stack, doorbell)?;
         let tcp = Tcp {
             flows: Flows::new(flows),
             fence,
@@ -143,7 +143,7 @@ impl Stack {
         }
     }
 
-    /// Sends what scheduled flows and expired timers ask for. Returns the number of system calls.
+    /// Sends what scheduled flows and expired timers require. Returns the number of system calls.
     pub(super) fn send(&mut self, now_ns: u64) -> u64 {
         self.tcp.flows.schedule_expired(now_ns);
         while let Some(id) = self.tcp.flows.next_scheduled() {
@@ -242,7 +242,7 @@ impl Tcp {
         Some(id)
     }
 
-    /// Answers a SYN on an established connection with an ACK (RFC 5961 §4). A peer that has lost
+    /// Responds to a SYN on an established connection with an ACK (RFC 5961 §4). A peer that has lost
     /// the connection then resets it, and its next SYN begins a new one.
     fn challenge(&mut self, id: FlowId, syn: &Segment<'_>, device: &mut Device<'_>, now_ns: u64) {
         let (flow, own, peer) = (self.flows.at(id), self.fence.address, *syn.key.peer.ip());

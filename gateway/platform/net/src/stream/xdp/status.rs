@@ -57,7 +57,7 @@ pub struct XdpStatus {
     pub retransmissions: u64,
     /// Received segments that were truncated, far outside the window, or found no room.
     pub dropped_segments: u64,
-    /// Segments for its ports that have reached the kernel; `None`: it does not tell.
+    /// Segments for its ports that have reached the kernel; `None`: it does not report it.
     pub stray_segments: Option<u64>,
     /// Times a connection's MTU was lowered.
     pub mtu_reductions: u64,

@@ -78,7 +78,8 @@ struct Watch {
 pub(super) fn start(
     fence: &Arc<Fence>,
     busy_polls: bool,
-    to_stack: (Sender<Attached>, Doorbell),
+    to_stack: Sender<Attached>,
+    doorbell: Doorbell,
 ) -> io::Result<()> {
     let subscribe = || {
         let socket = netlink_socket()?;
@@ -93,7 +94,7 @@ pub(super) fn start(
         next_hops,
         card: None,
         busy_polls,
-        to_stack,
+        to_stack: (to_stack, doorbell),
         problem: None,
         stray_segments: 0,
         warning_due: Instant::now(),

@@ -88,12 +88,7 @@ impl State {
 
     /// A number below `end`.
     fn below(&mut self, end: usize) -> usize {
-        // splitmix64. Source: Steele, Lea, Flood, "Fast splittable pseudorandom number generators".
-        self.random = self.random.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mut z = self.random;
-        z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        (z ^ (z >> 31)) as usize % end
+        crate::split_mix::split_mix(&mut self.random) as usize % end
     }
 
     pub(super) fn inode(&mut self, inode: usize) -> &mut Inode {

@@ -64,7 +64,7 @@ pub(super) fn new_order_list(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad
         .map(|tag| objection(tag, FieldFault::OtherOrder))
         .or(of_list);
     if list_type.is_some() && of_all.is_none() {
-        return contingent(ListTypeCode(code(list_type)), (first, list_id), orders, slot);
+        return contingent(ListTypeCode(code(list_type)), first, list_id, orders, slot);
     }
     m.needs_extensions(of_all.map_or(TAG_CONTINGENCY_TYPE, |objection| objection.tag.get()))?;
     slot.set(&j::OrderBatch { head: *m.head });
@@ -117,7 +117,8 @@ fn self_trade_of(orders: &[Order]) -> SelfTradeCode {
 
 fn contingent(
     list_type: ListTypeCode,
-    (first, list_id): (j::NewOrder, [u8; 36]),
+    first: j::NewOrder,
+    list_id: [u8; 36],
     orders: &[Order],
     slot: &mut Slot,
 ) -> Result<(), Bad> {

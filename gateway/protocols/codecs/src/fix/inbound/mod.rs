@@ -174,7 +174,7 @@ pub fn command(
         .and_then(|()| own_tags_once(fields))
         .and(named)
         .and_then(|()| check_rate(kind, expected));
-    match checked.and_then(|()| translate(fields, kind, head, (expected, directory), slot)) {
+    match checked.and_then(|()| translate(fields, kind, head, expected, directory, slot)) {
         Err(bad) => rejected(fields, kind, head, bad, slot),
         Ok(()) if !head.flags.has(CommandFlags::ON_BEHALF_OF) => {}
         Ok(()) if head.flags.has(CommandFlags::ON_BEHALF_OF_ROUTE) => {
@@ -242,7 +242,7 @@ fn name_third_party(
 fn rejected(fields: &Fields<'_>, kind: &[u8], mut head: CommandHead, bad: Bad, slot: &mut Slot) {
     let is_reject = matches!(kind, msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT);
     if is_reject && bad.verdict == Verdict::SessionReject {
-        // A Reject is never answered with a Reject, even if it is malformed.
+        // A Reject never gets a Reject, even if it is malformed.
         return slot.set(&j::PeerReject { head, ref_seq_num: 0.into() });
     }
     head.verdict = bad.verdict.into();
@@ -384,7 +384,8 @@ fn translate(
     fields: &Fields<'_>,
     kind: &[u8],
     head: CommandHead,
-    (expected, directory): (&Expected<'_>, &Directory),
+    expected: &Expected<'_>,
+    directory: &Directory,
     slot: &mut Slot,
 ) -> Result<(), Bad> {
     match kind {

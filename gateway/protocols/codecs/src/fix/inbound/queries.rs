@@ -39,7 +39,7 @@ pub(super) fn order_status(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> 
 
 pub(super) fn mass_status(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
     let r = &mut Reader::new(m.fields);
-    let instrument = scope(r, m.directory, tag::MASS_STATUS_REQ_TYPE, (b"1", &[b"7", b"8"])).into();
+    let instrument = scope(r, m.directory, tag::MASS_STATUS_REQ_TYPE, b"1", &[b"7", b"8"]).into();
     slot.set(&j::OrderMassStatusRequest {
         head: *m.head,
         mass_status_req_id: r.text(tag::MASS_STATUS_REQ_ID),
@@ -72,7 +72,7 @@ pub(super) fn mass_cancel(m: &Request<'_>, slot: &mut Slot) -> Result<(), Bad> {
         head: *m.head,
         cl_ord_id: r.text(tag::CL_ORD_ID),
         account: r.text(TAG_MASS_CANCEL_ACCOUNT),
-        instrument: scope(r, m.directory, tag::MASS_CANCEL_REQUEST_TYPE, (b"1", &[b"7"])).into(),
+        instrument: scope(r, m.directory, tag::MASS_CANCEL_REQUEST_TYPE, b"1", &[b"7"]).into(),
         side: side_filter(r),
         action: MassActionType::Cancel.into(),
         scope: MassActionScopeCode(owner),
@@ -141,7 +141,8 @@ fn scope(
     r: &mut Reader<Fields<'_>>,
     directory: &Directory,
     type_tag: u16,
-    (one, all): (&[u8], &[&[u8]]),
+    one: &[u8],
+    all: &[&[u8]],
 ) -> u32 {
     let (kind, instrument) = (r.get(type_tag).unwrap_or_default(), r.instrument_filter(directory));
     match instrument {

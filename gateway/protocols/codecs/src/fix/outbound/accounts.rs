@@ -1,4 +1,4 @@
-//! Answers about an account: PositionReport (AP), CollateralReport (BA) and TradeCaptureReport (AE),
+//! Responses about an account: PositionReport (AP), CollateralReport (BA) and TradeCaptureReport (AE),
 //! or their acknowledgements (AO, BG, AQ) if there is nothing to report.
 
 use crate::directory::Directory;
@@ -39,7 +39,7 @@ const TAG_TAKER_FEE: u16 = 5030;
 /// Mantissa of a millionth.
 const MILLIONTH: i64 = 100;
 
-/// MsgType (35) of an answer about an account.
+/// MsgType (35) of a response about an account.
 pub(super) fn msg_type_of(event: &Event) -> Option<&'static [u8]> {
     if let Some(m) = event.read::<oe::PositionReport>() {
         let ack = msg_type::REQUEST_FOR_POSITIONS_ACK;
@@ -54,7 +54,7 @@ pub(super) fn msg_type_of(event: &Event) -> Option<&'static [u8]> {
     Some(if found(m.result) { msg_type::COLLATERAL_REPORT } else { ack })
 }
 
-/// Whether the answer has a position, balance or trade.
+/// Whether the response has a position, balance or trade.
 fn found(result: AccountResultCode) -> bool {
     matches!(result.known(), Some(AccountResult::Found | AccountResult::Changed))
 }
@@ -225,7 +225,7 @@ pub(super) fn asset_name<'a>(short: &'a [u8; 8], full: &'a [u8; 24]) -> &'a [u8]
     text(if full[0] == 0 { short } else { full })
 }
 
-/// A name for the report: the log sequence of the request, and which of its answers it is.
+/// A name for the report: the log sequence of the request, and which of its responses it is.
 fn report_id(w: &mut Writer<'_>, tag: u16, event: &Event, part: u32) {
     let (seq, part) = (Printed::uint(event.head.seq.get()), Printed::uint(part.into()));
     let mut id = [0; 32];

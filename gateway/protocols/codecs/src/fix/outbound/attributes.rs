@@ -15,7 +15,8 @@ use sbe_schemas::types::{Boolean, Conditions, Decimal8, FieldFault, Notation, Ob
 pub(super) fn write(
     w: &mut Writer<'_>,
     x: &OrderDetails,
-    (symbol, number): (&[u8], u32),
+    symbol: &[u8],
+    number: u32,
     is_open: bool,
 ) {
     let has = |condition| x.conditions.has(condition);
@@ -106,7 +107,7 @@ pub(super) fn reason(
     // Some engines cannot read a value of 64 bytes.
     let name = tag_name(tag.get()).filter(|name| name.len() + " (1234) ".len() + fault.len() < 64);
     let (name, number) = (name.unwrap_or("Tag"), Printed::uint(tag.get().into()));
-    let mut words = [0; 96];
-    let length = join(&mut words, &[name.as_bytes(), b" (", number.as_bytes(), b") ", fault]);
-    w.text(text_tag, words.get(..length).unwrap_or_default());
+    let mut text = [0; 96];
+    let length = join(&mut text, &[name.as_bytes(), b" (", number.as_bytes(), b") ", fault]);
+    w.text(text_tag, text.get(..length).unwrap_or_default());
 }

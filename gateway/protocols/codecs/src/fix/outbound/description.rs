@@ -13,7 +13,7 @@ use sbe_schemas::description::{BANDS_MAX, Description};
 use sbe_schemas::header::text;
 use sbe_schemas::types::{Decimal8, FixVersion, InstrumentStatus};
 
-/// InstrumentDetails: `Y` in a request asks for all words.
+/// InstrumentDetails: `Y` in a request requests all words.
 pub const TAG_INSTRUMENT_DETAILS: u16 = 5031;
 /// Room for an instrument without a tick table, and for each band, in any version.
 const PLAIN_BYTES_MAX: usize = 768;
@@ -53,22 +53,22 @@ impl Entry<'_> {
         w.text(tag::CURRENCY, self.currency);
         w.decimal(tag::ROUND_LOT, lot);
         w.decimal(tag::MIN_TRADE_VOL, lot);
-        let mut words = EntryText { bytes: [0; ENTRY_BYTES_MAX], length: 0 };
-        words.decimal("tick=", tick);
-        words.decimal(" lot=", lot);
-        words.decimal(" max=", max);
+        let mut text = EntryText { bytes: [0; ENTRY_BYTES_MAX], length: 0 };
+        text.decimal("tick=", tick);
+        text.decimal(" lot=", lot);
+        text.decimal(" max=", max);
         if self.expires_at != 0 {
-            words.add(" expires=", Stamp::new(self.expires_at, Precision::Millis).as_bytes());
+            text.add(" expires=", Stamp::new(self.expires_at, Precision::Millis).as_bytes());
         }
         if let Some(description) = self.description {
             if self.has_details {
-                words.details(description);
+                text.details(description);
             }
             if self.has_details || self.version == FixVersion::Fix50Sp2 {
-                words.ticks(description);
+                text.ticks(description);
             }
         }
-        w.text(tag::TEXT, words.bytes.get(..words.length).unwrap_or_default());
+        w.text(tag::TEXT, text.bytes.get(..text.length).unwrap_or_default());
     }
 }
 

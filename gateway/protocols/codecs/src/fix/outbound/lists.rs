@@ -1,4 +1,4 @@
-//! ListStatus (N), the answer to ListStatusRequest (M) and ListCancelRequest (K).
+//! ListStatus (N), the response to ListStatusRequest (M) and ListCancelRequest (K).
 
 use crate::fix::outbound::{Context, attributes};
 use crate::fix::tables::tag;

@@ -7,7 +7,7 @@
 //!
 //! `template/` writes the usual reports directly in each FIX version. The general encoder writes
 //! every other message in FIX 4.4, for `versions/` to translate: `session.rs` has the header and
-//! session messages, `reports.rs` the reports of orders, `accounts.rs` answers about accounts, and
+//! session messages, `reports.rs` the reports of orders, `accounts.rs` those about accounts, and
 //! `texts.rs` every Text (58).
 
 mod accounts;
@@ -58,7 +58,7 @@ pub struct Envelope<'a> {
     pub resent_at: Option<u64>,
     /// How far the log's time is ahead of UTC; 0 unless the host's clock was stepped.
     pub log_ahead_ns: i64,
-    /// Include the venue's own tags, as the client has asked.
+    /// Include the venue's own tags, as the client has requested it.
     pub venue_tags: bool,
 }
 
@@ -137,14 +137,14 @@ pub fn message<'b>(
 #[inline]
 pub fn message_in<'b>(
     version: FixVersion,
-    report: (&Event, Option<&Event>),
+    (event, details): (&Event, Option<&Event>),
     envelope: &Envelope<'_>,
     directory: &Directory,
     buffer: &'b mut [u8],
 ) -> Result<Option<&'b [u8]>, Full> {
-    match template::write(version, report, envelope, directory, buffer) {
+    match template::write(version, event, details, envelope, directory, buffer) {
         Some(length) => buffer.get(..length).map(Some).ok_or(Full),
-        None => general(version, report, envelope, directory, buffer),
+        None => general(version, event, details, envelope, directory, buffer),
     }
 }
 
@@ -152,7 +152,8 @@ pub fn message_in<'b>(
 #[inline(never)]
 fn general<'b>(
     version: FixVersion,
-    (event, details): (&Event, Option<&Event>),
+    event: &Event,
+    details: Option<&Event>,
     envelope: &Envelope<'_>,
     directory: &Directory,
     buffer: &'b mut [u8],

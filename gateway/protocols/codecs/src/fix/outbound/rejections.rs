@@ -70,7 +70,7 @@ pub(super) fn rejected(w: &mut Writer<'_>, m: &oe::ExecutionReportRejected, c: &
     let objection = objection
         .filter(|_| m.reason.known() == Some(OrdRejReason::UnsupportedOrderCharacteristic));
     let mut named = [0; 64];
-    let words = match step_that_is_missed(m, c) {
+    let message_text = match step_that_is_missed(m, c) {
         Some(step) => {
             let step = Printed::decimal(step);
             let length =
@@ -79,9 +79,9 @@ pub(super) fn rejected(w: &mut Writer<'_>, m: &oe::ExecutionReportRejected, c: &
         }
         None => m.reason.known().map_or(&b""[..], texts::rejected),
     };
-    attributes::reason(w, tag::TEXT, objection, words);
+    attributes::reason(w, tag::TEXT, objection, message_text);
     if let Some(details) = details {
-        attributes::write(w, details, (symbol, c.directory.instrument(symbol)), false);
+        attributes::write(w, details, symbol, c.directory.instrument(symbol), false);
     }
 }
 
@@ -132,13 +132,13 @@ pub(super) fn cancel_reject(w: &mut Writer<'_>, m: &oe::CancelReject, c: &Contex
     w.timestamp(tag::TRANSACT_TIME, c.time, Precision::Millis);
     w.char(tag::CXL_REJ_RESPONSE_TO, m.response_to.0);
     w.uint(tag::CXL_REJ_REASON, listed(m.reason.0));
-    let words = match (m.response_to.known(), m.reason.known()) {
+    let message_text = match (m.response_to.known(), m.reason.known()) {
         (Some(CxlRejResponseTo::Cancel), Some(CxlRejReason::NotChangeable)) => {
             texts::CANCEL_OF_ANOTHER
         }
         (_, reason) => reason.map_or(b"".as_slice(), texts::cancel_rejected),
     };
-    attributes::reason(w, tag::TEXT, objection, words);
+    attributes::reason(w, tag::TEXT, objection, message_text);
 }
 
 fn name_and_objection<'a>(cl_ord_id: &'a [u8], c: &Context<'a>) -> (&'a [u8], Option<Objection>) {

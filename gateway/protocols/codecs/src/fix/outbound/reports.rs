@@ -45,7 +45,7 @@ pub(super) fn report(
     let time = c.time;
     if let Some(m) = event.get::<oe::ExecutionReportTrade>() {
         trade(w, m, c);
-        commission(w, [m.fee, m.last_px], (m.instrument.get(), event), c);
+        commission(w, [m.fee, m.last_px], m.instrument.get(), event, c);
     } else if let Some(m) = event.get::<oe::ExecutionReportNew>() {
         accepted(w, m, c);
     } else if let Some(m) = event.get::<oe::ExecutionReportCanceled>() {
@@ -64,7 +64,7 @@ pub(super) fn report(
         status(w, &m, c, event.head.flags);
     } else if let Some(m) = event.get::<oe::ExecutionReportTradeBust>() {
         bust(w, m, c);
-        commission(w, [m.fee, m.last_px], (m.instrument.get(), event), c);
+        commission(w, [m.fee, m.last_px], m.instrument.get(), event, c);
     } else if let Some(m) = event.get::<oe::StatusUnknownOrder>() {
         rejections::unknown_order(w, m, event.head.flags, c);
     } else if let Some(m) = event.get::<oe::CancelReject>() {
@@ -226,7 +226,7 @@ fn common(w: &mut Writer<'_>, c: &Common<'_>) {
     w.decimal(tag::AVG_PX, c.avg_px);
     w.timestamp(tag::TRANSACT_TIME, c.context.time, Precision::Millis);
     if let Some(details) = details {
-        attributes::write(w, details, (text(&c.symbol), c.instrument), c.leaves_qty != 0);
+        attributes::write(w, details, text(&c.symbol), c.instrument, c.leaves_qty != 0);
     }
 }
 
@@ -273,7 +273,8 @@ fn trade(w: &mut Writer<'_>, m: &oe::ExecutionReportTrade, c: &Context<'_>) {
 fn commission(
     w: &mut Writer<'_>,
     [fee, price]: [Decimal8; 2],
-    (instrument, event): (u32, &Event),
+    instrument: u32,
+    event: &Event,
     c: &Context<'_>,
 ) {
     let asset = accounts::fee_asset(instrument, event.head.flags, c.directory);
@@ -293,9 +294,9 @@ fn commission(
 }
 
 /// `fee 0.001 BTC`
-pub(super) fn fee_text<'a>(fee: Decimal8, asset: &[u8], words: &'a mut [u8; 64]) -> &'a [u8] {
-    let length = join(words, &[b"fee ", Printed::decimal(fee.get()).as_bytes(), b" ", asset]);
-    words.get(..length).unwrap_or_default()
+pub(super) fn fee_text<'a>(fee: Decimal8, asset: &[u8], text: &'a mut [u8; 64]) -> &'a [u8] {
+    let length = join(text, &[b"fee ", Printed::decimal(fee.get()).as_bytes(), b" ", asset]);
+    text.get(..length).unwrap_or_default()
 }
 
 /// Trade Cancel: repeats the report of the trade.
@@ -386,7 +387,7 @@ fn status(w: &mut Writer<'_>, m: &oe::ExecutionReportStatus, c: &Context<'_>, fl
     status_request(w, &m.mass_status_req_id, flags, m.is_last != 0);
 }
 
-/// Id of the status request that this report answers.
+/// Id of the status request that this report responds to.
 pub(super) fn status_request(
     w: &mut Writer<'_>,
     request: &[u8; 36],
@@ -428,9 +429,9 @@ fn mass_cancel(w: &mut Writer<'_>, m: &oe::MassActionReport, c: &Context<'_>, se
 
 fn business_reject(w: &mut Writer<'_>, m: &oe::BusinessReject) {
     let (kind, ref_id) = (text(&m.ref_msg_type), text(&m.ref_id));
-    let words = texts::business_rejected(m.reason, m.throttled != 0);
+    let message_text = texts::business_rejected(m.reason, m.throttled != 0);
     let reason = texts::business_reject_reason(m.reason).into();
-    session::business_reject(w, m.ref_seq_num.get(), kind, ref_id, reason, words);
+    session::business_reject(w, m.ref_seq_num.get(), kind, ref_id, reason, message_text);
 }
 
 pub(super) fn side(code: u8, details: Option<&OrderDetails>) -> u8 {

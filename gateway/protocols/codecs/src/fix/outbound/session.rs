@@ -76,7 +76,7 @@ pub fn logon(w: &mut Writer<'_>, heartbeat_s: u32, reset: bool) {
     }
 }
 
-/// Heartbeat (0); `test_req_id` is empty unless it answers a TestRequest.
+/// Heartbeat (0); `test_req_id` is empty unless it is the response to a TestRequest.
 pub fn heartbeat(w: &mut Writer<'_>, test_req_id: &[u8]) {
     w.text(tag::TEST_REQ_ID, test_req_id);
 }

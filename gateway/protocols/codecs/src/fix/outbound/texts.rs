@@ -212,7 +212,7 @@ pub fn cancel_rejected(reason: CxlRejReason) -> &'static [u8] {
     }
 }
 
-/// Text (58) of any answer about an account that has nothing to report.
+/// Text (58) of any response about an account that has nothing to report.
 fn empty_response_text(result: AccountResult) -> &'static [u8] {
     match result {
         AccountResult::Found | AccountResult::Changed | AccountResult::Nothing => b"",
@@ -223,7 +223,7 @@ fn empty_response_text(result: AccountResult) -> &'static [u8] {
     }
 }
 
-/// Text (58) of an answer without positions (AO).
+/// Text (58) of a response without positions (AO).
 pub fn no_positions(result: AccountResult) -> &'static [u8] {
     match result {
         AccountResult::Nothing => b"no positions and no open orders",
@@ -231,7 +231,7 @@ pub fn no_positions(result: AccountResult) -> &'static [u8] {
     }
 }
 
-/// Text (58) of an answer without trades (AQ).
+/// Text (58) of a response without trades (AQ).
 pub fn no_trades(result: AccountResult) -> &'static [u8] {
     match result {
         AccountResult::Nothing => b"no trades on this trading day",
@@ -239,7 +239,7 @@ pub fn no_trades(result: AccountResult) -> &'static [u8] {
     }
 }
 
-/// Text (58) of an answer without balances (BG).
+/// Text (58) of a response without balances (BG).
 pub fn no_balances(result: AccountResult) -> &'static [u8] {
     match result {
         AccountResult::Nothing => b"no balances",
@@ -250,7 +250,7 @@ pub fn no_balances(result: AccountResult) -> &'static [u8] {
 /// Text (58) of an order that ended without a trade (150=4 or C).
 pub fn canceled(cause: CancelCause) -> &'static [u8] {
     match cause {
-        CancelCause::Client => b"", // The answer to a cancel request needs no text.
+        CancelCause::Client => b"", // The response to a cancel request needs no text.
         CancelCause::ImmediateOrCancel => b"nothing more to trade with",
         CancelCause::FillOrKill => b"not enough quantity for a complete fill",
         CancelCause::Disconnect => b"cancel on disconnect",
@@ -318,7 +318,7 @@ mod tests {
     fn check<R: Copy + std::fmt::Debug>(
         heading: &str,
         known: impl Fn(u8) -> Option<R>,
-        words: impl Fn(R) -> &'static [u8],
+        text: impl Fn(R) -> &'static [u8],
         silent: &[u8],
         number: impl Fn(u8) -> String,
     ) {
@@ -327,13 +327,13 @@ mod tests {
             table.lines().skip(1).take_while(|line| line.starts_with('|')).collect();
         let mut listed = 0;
         for (code, reason) in (0..=u8::MAX).filter_map(|code| Some((code, known(code)?))) {
-            let words = std::str::from_utf8(words(reason)).unwrap();
-            assert_eq!(words.is_empty(), silent.contains(&code), "{reason:?} has no words");
-            if words.is_empty() {
+            let text = std::str::from_utf8(text(reason)).unwrap();
+            assert_eq!(text.is_empty(), silent.contains(&code), "{reason:?} has no words");
+            if text.is_empty() {
                 continue;
             }
             listed += 1;
-            let row = format!("| {} | `{words}` |", number(code));
+            let row = format!("| {} | `{text}` |", number(code));
             let found = rows.iter().filter(|line| line.starts_with(&row)).count();
             assert_eq!(found, 1, "docs/fix/reasons.md, {heading}: {row} for {reason:?}");
         }
@@ -372,9 +372,9 @@ mod tests {
         let silent =
             [LogoutReason::Answer, LogoutReason::AlreadyLoggedOn, LogoutReason::SlowReader];
         for reason in (0..=u8::MAX).filter_map(|code| LogoutReasonCode(code).known()) {
-            let words = std::str::from_utf8(logout_text(reason)).unwrap();
-            assert_eq!(words.is_empty(), silent.contains(&reason), "{reason:?}");
-            assert!(DOCUMENT.contains(words), "{words}");
+            let text = std::str::from_utf8(logout_text(reason)).unwrap();
+            assert_eq!(text.is_empty(), silent.contains(&reason), "{reason:?}");
+            assert!(DOCUMENT.contains(text), "{text}");
         }
     }
 }

@@ -93,7 +93,7 @@ impl<'a> Level<'a> {
 }
 
 /// Writes a whole FIX 4.4 message of the venue to `out` in this version. A message that the version
-/// lacks answers a request that it lacks too, and keeps its fields.
+/// lacks is the response to a request that it lacks too, and keeps its fields.
 ///
 /// # Errors
 /// [`Full`]: there is no room. A message grows by less than 100 bytes, and 32 for each entry,
@@ -118,7 +118,8 @@ pub fn from_fix44<'o>(
         Some((source, (table, target))) => Translation { version, kind, table }.level(
             &mut w,
             &mut body,
-            (&source.body, target),
+            &source.body,
+            target,
             false,
         )?,
         None => fields(body).for_each(|(tag, value, _)| w.text(tag, value)),
@@ -137,7 +138,8 @@ impl Translation<'_> {
         &self,
         w: &mut Writer<'_>,
         bytes: &mut &[u8],
-        (source, target): (&dictionary::Layout, &Layout),
+        source: &dictionary::Layout,
+        target: &Layout,
         is_entry: bool,
     ) -> Result<(), Full> {
         let mut level = Level::take(bytes, source, self.table);
@@ -172,7 +174,7 @@ impl Translation<'_> {
                 source.group(tag).zip(target.groups.iter().find(|(count, _)| *count == tag))
             {
                 while !entries.is_empty() {
-                    self.level(w, &mut entries, (&group.entry, layout), true)?;
+                    self.level(w, &mut entries, &group.entry, layout, true)?;
                 }
             }
         }

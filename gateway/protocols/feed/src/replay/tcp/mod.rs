@@ -8,7 +8,7 @@
 //! ```
 //! A connection has a position in the sequence and gets what follows, as fast as it reads but no
 //! faster than its rate limit. The transport's buffer bounds what waits for it. A connection has
-//! one request at a time: nothing is read from it until that one is answered.
+//! one request at a time: nothing is read from it until that one gets its response.
 
 mod viewing;
 
@@ -26,6 +26,7 @@ use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::ReplayRefusal;
 use std::net::{IpAddr, SocketAddr};
+use std::ops::Range;
 use std::path::PathBuf;
 use storage::derived::feed_history::{HistoryError, HistoryReader};
 use sys::Disk;
@@ -66,7 +67,7 @@ pub struct Settings {
 /// Counts since the start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Requests answered with messages.
+    /// Requests served with messages.
     pub requests: u64,
     /// Requests rejected.
     pub refused: u64,
@@ -213,7 +214,7 @@ impl<D: Disk> TcpReplay<D> {
         }
     }
 
-    /// Reads a request, if one has arrived and none is being answered.
+    /// Reads a request, if one has arrived and none is being served.
     fn listen(&mut self, peer: &mut Peer<D>, supply: &Supply, now: u64, utc: u64) -> usize {
         let State::Idle { .. } = peer.state else { return 0 };
         if !supply.is_whole {
@@ -241,14 +242,14 @@ impl<D: Disk> TcpReplay<D> {
                 Some(Request::View(request)) => request.request_id.get(),
                 Some(Request::Lease(_)) | None => 0,
             };
-            self.reject(peer, (request_id, reason), (0, 0), utc);
+            self.reject(peer, request_id, reason, 0..0, utc);
             self.transport.close(peer.conn, Close::Flushed);
             peer.state = State::Idle { since: 0 };
             return 1;
         };
         match request {
             Request::Replay(request) => {
-                let window = (supply.window.first().unwrap_or(next), next);
+                let window = supply.window.first().unwrap_or(next)..next;
                 self.begin(peer, &request, window, now, utc);
             }
             Request::View(request) => self.begin_viewing(peer, &request, next, now, utc),
@@ -261,7 +262,7 @@ impl<D: Disk> TcpReplay<D> {
         &mut self,
         peer: &mut Peer<D>,
         request: &md::ReplayRequest,
-        (first_in_window, next): (u64, u64),
+        Range { start: first_in_window, end: next }: Range<u64>,
         now: u64,
         utc: u64,
     ) {
@@ -288,7 +289,7 @@ impl<D: Disk> TcpReplay<D> {
         };
         if let Some(reason) = rejection {
             peer.state = State::Idle { since: now };
-            return self.reject(peer, (request_id, reason), (first, next), utc);
+            return self.reject(peer, request_id, reason, first..next, utc);
         }
         self.counts.requests += 1;
         let rate = self.settings.bytes_per_s;
@@ -308,8 +309,9 @@ impl<D: Disk> TcpReplay<D> {
     fn reject(
         &mut self,
         peer: &mut Peer<D>,
-        (request_id, reason): (u32, ReplayRefusal),
-        (first, next): (u64, u64),
+        request_id: u32,
+        reason: ReplayRefusal,
+        Range { start: first, end: next }: Range<u64>,
         utc: u64,
     ) {
         self.counts.refused += 1;
@@ -332,7 +334,7 @@ impl<D: Disk> TcpReplay<D> {
         self.piece.clear();
         let piece = &mut self.piece;
         let push = |packet: &[u8]| push_framed(packet, piece);
-        let given = supply.give(&mut run.reader, (run.next, run.to), allowed as usize, push);
+        let given = supply.give(&mut run.reader, run.next, run.to, allowed as usize, push);
         run.bucket.give_back(allowed.saturating_sub(self.piece.len() as u64));
         match given {
             Ok(next) => run.next = next,
@@ -362,7 +364,7 @@ impl<D: Disk> TcpReplay<D> {
         let State::Running(run) = &peer.state else { return 0 };
         tracing::warn!("feed replay to {}: message {}: {error}", peer.address, run.next);
         let (id, next) = (run.request_id, run.next);
-        self.reject(peer, (id, ReplayRefusal::NotKept), (0, next), utc);
+        self.reject(peer, id, ReplayRefusal::NotKept, 0..next, utc);
         self.transport.close(peer.conn, Close::Flushed);
         peer.state = State::Idle { since: 0 };
         1

@@ -137,7 +137,7 @@ impl<D: Disk> TcpReplay<D> {
         };
         let view = match rejection {
             Ok(view) => view,
-            Err(reason) => return self.reject(peer, (request_id, reason), (next, next), utc),
+            Err(reason) => return self.reject(peer, request_id, reason, next..next, utc),
         };
         self.counts.requests += 1;
         let (epoch, rate) = (self.settings.epoch, self.settings.bytes_per_s);

@@ -88,7 +88,6 @@ impl Reader {
             }};
         }
         let header = decoded.header();
-        let key = (header.publisher_id, header.instrument_id);
         let message = match (header.rtype, self.has_levels) {
             (rtype::MBO, false) => read!(MboMsg, |m| Body::Order(m.order_id)),
             (rtype::MBP_0, true) => read!(TradeMsg, |m| Body::Trade),
@@ -103,7 +102,12 @@ impl Reader {
         };
         let row = match message {
             None => Row::omitted(Omission::OtherRecord),
-            Some(message) => match self.instrument(key, message.time_ns, symbols)? {
+            Some(message) => match self.instrument(
+                header.publisher_id,
+                header.instrument_id,
+                message.time_ns,
+                symbols,
+            )? {
                 None => Row::omitted(Omission::OtherSymbol),
                 Some(instrument) => self.facts.row(message, instrument)?,
             },
@@ -114,7 +118,8 @@ impl Reader {
 
     fn instrument(
         &mut self,
-        (publisher, id): (u16, u32),
+        publisher: u16,
+        id: u32,
         time_ns: u64,
         symbols: &mut Symbols,
     ) -> anyhow::Result<Option<usize>> {

@@ -89,7 +89,8 @@ impl Postgres {
     /// Sends the chunks of a COPY in this format, and merges their rows into a table.
     fn load(
         &mut self,
-        (table, arrival): (&Table, Arrival),
+        table: &Table,
+        arrival: Arrival,
         format: &str,
         chunks: impl Iterator<Item = Vec<u8>>,
     ) -> Result<(), Failure> {
@@ -219,7 +220,7 @@ impl Database for Postgres {
             chunk.iter().for_each(|row| write_row(&mut text, row));
             text.into_bytes()
         });
-        self.load((table, arrival), "text", chunks)
+        self.load(table, arrival, "text", chunks)
     }
 
     fn insert_typed(
@@ -234,7 +235,7 @@ impl Database for Postgres {
             bytes
         });
         let [header, trailer] = [BINARY_HEADER, BINARY_TRAILER].map(|it| [it.to_vec()].into_iter());
-        self.load((table, arrival), "binary", header.chain(chunks).chain(trailer))
+        self.load(table, arrival, "binary", header.chain(chunks).chain(trailer))
     }
 }
 

@@ -113,7 +113,7 @@ fn client_config(
     Ok(config)
 }
 
-/// Checks as much of the server's certificate as the mode asks for.
+/// Checks as much of the server's certificate as the mode requests.
 #[derive(Debug)]
 struct Verifier {
     /// `None`: any certificate is accepted.

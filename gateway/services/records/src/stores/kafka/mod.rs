@@ -289,7 +289,7 @@ impl Kafka {
         done
     }
 
-    /// Tells consumers that the commands between two positions are void, or missing.
+    /// Notifies consumers that the commands between two positions are void, or missing.
     fn announce(
         &mut self,
         jump: &Jump<'_>,

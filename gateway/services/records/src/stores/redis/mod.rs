@@ -212,7 +212,7 @@ impl Store for Redis {
         }
         self.refill_if_stale()?;
         self.delete_renamed(engine)?;
-        self.server.write(&keys, (from, position.seq), &serde_json::to_string(position)?)
+        self.server.write(&keys, from, position.seq, &serde_json::to_string(position)?)
     }
 
     /// Writes keys again that were deleted or evicted.

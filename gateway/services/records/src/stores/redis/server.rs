@@ -92,7 +92,8 @@ impl Server {
     pub(super) fn write(
         &mut self,
         mut keys: &[(String, String)],
-        (from, to): (u64, u64),
+        from: u64,
+        to: u64,
         history: &str,
     ) -> Result<(), Failure> {
         if self.is_cluster {

@@ -9,6 +9,7 @@ use crate::facts::money::{CANDLE_SECONDS, SECOND_NS};
 use crate::facts::table::{FromRow, Record};
 use crate::facts::tables::{CANDLES, Candle, Fill};
 use crate::failure::Failure;
+use std::ops::Range;
 
 /// The candles that a recorded trade belongs to.
 pub(super) fn rebuild_for(database: &mut dyn Database, trade_id: u64) -> Result<(), Failure> {
@@ -38,7 +39,7 @@ pub(super) fn rebuild(
         let ends_ns = begins_ns + length;
         let pieces: Vec<Candle> = match shorter.replace(seconds) {
             None => {
-                let fills = buys(database, instrument, (begins_ns, ends_ns), trade_id)?;
+                let fills = buys(database, instrument, begins_ns..ends_ns, trade_id)?;
                 fills.iter().map(|fill| fill.candle(seconds)).collect()
             }
             Some(shorter) => database.select(&format!(
@@ -65,7 +66,7 @@ pub(super) fn rebuild(
 fn buys(
     database: &mut dyn Database,
     instrument: u32,
-    (begins_ns, ends_ns): (u64, u64),
+    Range { start: begins_ns, end: ends_ns }: Range<u64>,
     near: u64,
 ) -> Result<Vec<Fill>, Failure> {
     let mut edge = |condition: String, order| -> Result<Option<(i64,)>, Failure> {

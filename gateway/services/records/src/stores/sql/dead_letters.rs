@@ -19,7 +19,8 @@ const INCOMPLETE: &str = "rows is listed)";
 pub(super) fn keep(
     database: &mut dyn Database,
     changes: &Changes,
-    (after_seq, to_seq): (u64, Option<u64>),
+    after_seq: u64,
+    to_seq: Option<u64>,
     reason: &str,
 ) -> Result<(), Failure> {
     let tables = changes.tables().map(|(table, rows)| {

@@ -5,11 +5,12 @@
 use super::schema::Gap;
 use super::{SqlStore, candles, dead_letters, reconcile};
 use crate::database::Database;
+use crate::facts::codes::{STATUSES, UNKNOWN_STATUS};
+use crate::facts::money::Cause;
 use crate::facts::money::{Ledger, change_position};
 use crate::facts::reference::Known;
 use crate::facts::stored::{BY_DAY, ORDERS_STORED, is_open};
 use crate::facts::tables::{Balance, Execution, Merge, NetPosition, Order};
-use crate::facts::words::{STATUSES, UNKNOWN_STATUS};
 use crate::facts::{Changes, orders, state};
 use crate::failure::Failure;
 use crate::stores::Jump;
@@ -118,13 +119,14 @@ impl SqlStore {
             ledger.move_money(
                 &mut changes,
                 at,
-                (it.account, it.key.as_bytes()),
+                it.account,
+                it.key.as_bytes(),
                 amount,
-                ("gap", None),
+                Cause { name: "gap", trade_id: None },
             );
         })?;
         reconcile::positions(database, engine, |it| {
-            change_position(&mut changes, at, (it.account, it.key), it.actual - it.recorded, "gap");
+            change_position(&mut changes, at, it.account, it.key, it.actual - it.recorded, "gap");
         })?;
         database.execute(&format!(
             "UPDATE orders_stored SET status = {}, changed_seq = {}, changed_ns = {} WHERE {}",

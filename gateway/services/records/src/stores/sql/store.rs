@@ -82,12 +82,14 @@ impl SqlStore {
     /// See [`Store::write`].
     pub(crate) fn write_rows(
         &mut self,
-        start: (&Position, Tail),
-        rows: (&Changes, Option<&Compact>),
+        from: &Position,
+        tail: Tail,
+        changes: &Changes,
+        compact: Option<&Compact>,
         rejection: Option<&str>,
         end: Option<&Position>,
     ) -> Result<(), Failure> {
-        let done = self.send(start, rows, rejection, end);
+        let done = self.send(from, tail, changes, compact, rejection, end);
         self.has_parts = done.is_ok() && end.is_none();
         self.settle(done)
     }
@@ -118,8 +120,10 @@ impl SqlStore {
 
     fn send(
         &mut self,
-        (from, tail): (&Position, Tail),
-        (changes, compact): (&Changes, Option<&Compact>),
+        from: &Position,
+        tail: Tail,
+        changes: &Changes,
+        compact: Option<&Compact>,
         rejection: Option<&str>,
         end: Option<&Position>,
     ) -> Result<(), Failure> {
@@ -130,9 +134,14 @@ impl SqlStore {
         if from.seq == 0 && tail.next_seq > 1 {
             self.database.execute(&format!("UPDATE progress SET kept_from_ns = {}", tail.time))?;
         }
-        let commands = (from.seq, end.map(|end| end.seq));
         match rejection {
-            Some(reason) => dead_letters::keep(&mut *self.database, changes, commands, reason)?,
+            Some(reason) => dead_letters::keep(
+                &mut *self.database,
+                changes,
+                from.seq,
+                end.map(|end| end.seq),
+                reason,
+            )?,
             None => self.insert(changes, compact)?,
         }
         end.map_or(Ok(()), |_| self.database.execute("COMMIT"))

@@ -5,9 +5,9 @@
 //! be appended. Every expression is cast, so that it has the type of the earlier table's column.
 
 use crate::database::Dialect;
+use crate::facts::codes::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::facts::stored::NO_PRICE;
 use crate::facts::tables::EXECUTIONS;
-use crate::facts::words::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use admin::internal::OrderNumbers;
 
 /// The views that were tables up to version 4.

@@ -80,10 +80,17 @@ impl Reader {
                 parts.append(&mut found);
             }
             if last.time >= trades_from {
-                let rest = Page { start: Some(trades_from), limit: i64::MAX as usize, ..before };
-                parts.extend(
-                    self.trades(market, &rest)?.iter().map(|trade| Candle::of(trade.time, trade)),
-                );
+                let second = self.stored(market, SECOND, trades_from..=trades_from, "ASC")?.pop();
+                match second.filter(|candle| candle.last_id == last.id) {
+                    Some(candle) => parts.push(candle),
+                    // The second has trades after the gap too.
+                    None => {
+                        let rest =
+                            Page { start: Some(trades_from), limit: i64::MAX as usize, ..before };
+                        let trades = self.trades(market, &rest)?;
+                        parts.extend(trades.iter().map(|trade| Candle::of(trade.time, trade)));
+                    }
+                }
             }
             all.insert(market, Earlier::new(gap.time, &parts, last));
         }

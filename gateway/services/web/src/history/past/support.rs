@@ -39,7 +39,8 @@ impl Reader {
     /// the newest.
     pub(crate) fn search_orders(
         &mut self,
-        (id, account): (&str, Option<u64>),
+        id: &str,
+        account: Option<u64>,
         numbers: OrderNumbers,
         limit: usize,
     ) -> anyhow::Result<Vec<(&'static str, Cells)>> {
@@ -141,7 +142,8 @@ impl Reader {
     pub(crate) fn movements(
         &mut self,
         account: u64,
-        (seq, entry): (i64, i64),
+        seq: i64,
+        entry: i64,
         limit: usize,
     ) -> anyhow::Result<Vec<Cells>> {
         let rest = format!(

@@ -27,7 +27,8 @@ impl Reader {
     pub(crate) fn fills(
         &mut self,
         client: SessionIndex,
-        (market, base): (usize, &str),
+        market: usize,
+        base: &str,
         order: Option<OrderId>,
         page: &Page,
     ) -> anyhow::Result<Vec<Fill>> {

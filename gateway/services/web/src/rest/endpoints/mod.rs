@@ -25,7 +25,7 @@ type Responding<'a> = Pin<Box<dyn Future<Output = Result<(String, u32), ApiError
 /// What responds to a request.
 #[derive(Clone, Copy)]
 pub(super) enum Work {
-    /// Everybody may ask.
+    /// Public.
     Public(for<'a> fn(&'a App, Parameters, TimeUnit) -> Responding<'a>),
     /// The owner of an API key may ask.
     Member(MemberHandler),
@@ -151,7 +151,7 @@ super::fields::requests! {
     }
 }
 
-/// Method, path, name in the WebSocket API and summary; then who may ask, handler, weight, request
+/// Method, path, name in the WebSocket API and summary; then who is authorised, handler, weight, request
 /// and response. Requests other than `GET` have no weight.
 #[rustfmt::skip]
 pub static ENDPOINTS: &[Endpoint] = endpoints! {

@@ -60,7 +60,7 @@ pub fn document() -> Value {
             "schemas": schemas.take_definitions(true),
             "securitySchemes": {"key": {"type": "apiKey", "in": "header", "name": "X-MBX-APIKEY"}},
             "responses": {"Error": {
-                "description": "Refused, with the codes of Binance Spot",
+                "description": "Rejected, with the codes of Binance Spot",
                 "content": {"application/json": {"schema": error}},
             }},
         },

@@ -88,14 +88,15 @@ pub(crate) async fn cancel(
     let key = request.order.key(requested)?;
     requested.await_order(key).await;
     let step = Step::only(msg_type::ORDER_CANCEL_REQUEST);
-    cancel_order(requested, step, key, (request.name, request.restriction)).await
+    cancel_order(requested, step, key, request.name, request.restriction).await
 }
 
 async fn cancel_order(
     request: &PrivateRequest<'_>,
     step: Step,
     key: OrderKey,
-    (name, restriction): (Option<ClientId>, Option<Restriction>),
+    name: Option<ClientId>,
+    restriction: Option<Restriction>,
 ) -> Result<OrderResponse, ApiError> {
     let outcome = request.execute_for(step, |exchange| {
         let order = key.find(exchange, request.client).filter(|order| order.is_open());
@@ -133,10 +134,10 @@ pub(crate) async fn cancel_and_place(
     if requested.remembered(&requested.app.exchange(), 0).is_none() {
         checked?;
     }
-    let key = requested.order_key(&new.symbol, (old_id, old_name), "cancelOrderId")?;
+    let key = requested.order_key(&new.symbol, old_id, old_name, "cancelOrderId")?;
     requested.await_order(key).await;
     let step = Step { is_last: false, ..Step::only(msg_type::ORDER_CANCEL_REQUEST) };
-    let old = certain(cancel_order(requested, step, key, (name, restriction)).await)?;
+    let old = certain(cancel_order(requested, step, key, name, restriction).await)?;
     let new = match old.is_err() && mode == ReplaceMode::StopOnFailure {
         true => None,
         false => Some(certain(new.enter(requested, 1).await)?),
@@ -223,7 +224,7 @@ pub(crate) async fn cancel_list(
     for (number, id) in list.orders.iter().enumerate().rev() {
         let step = Step { number, msg_type: msg_type::ORDER_CANCEL_REQUEST, is_last: false };
         let key = OrderKey { market: list.market, id: Some(*id), name: None };
-        match cancel_order(requested, step, key, (name, None)).await {
+        match cancel_order(requested, step, key, name, None).await {
             Ok(_) => (name, has_canceled) = (None, true),
             // It has ended by itself, or with another one.
             Err(error) if error == ApiError::unknown_order() => {}

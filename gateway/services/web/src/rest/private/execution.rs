@@ -255,7 +255,7 @@ impl PrivateRequest<'_> {
         if self.trading.rejections.add(self.caller.key.clone(), 1) > ORDERS_MAX {
             return Err(ApiError::too_many_orders(ORDERS_MAX));
         }
-        let logged = self.trading.entry.announce((Notice::Rejection(reason), tag), self.until);
+        let logged = self.trading.entry.announce(Notice::Rejection(reason), tag, self.until);
         if step.is_last {
             self.turn.pass();
         }
@@ -267,7 +267,7 @@ impl PrivateRequest<'_> {
     async fn claim(&self, step: Step) -> Result<Option<Arc<Outcome>>, ApiError> {
         let Some(tag) = self.tag(step.number) else { return Ok(None) };
         let copy = RandomState::new().hash_one(tag.id) as u32;
-        let logged = self.trading.entry.announce((Notice::Claim(copy), tag), self.until);
+        let logged = self.trading.entry.announce(Notice::Claim(copy), tag, self.until);
         async { logged?.await }.await.map_err(|_| ApiError::not_ready())?;
         self.outcome_of_other(tag, Some(copy)).await
     }
@@ -301,7 +301,8 @@ impl PrivateRequest<'_> {
     pub(super) fn order_key(
         &self,
         symbol: &Symbol,
-        (id, name): (Option<u64>, Option<ClientId>),
+        id: Option<u64>,
+        name: Option<ClientId>,
         parameter: &str,
     ) -> Result<OrderKey, ApiError> {
         let exchange = self.app.exchange();

@@ -140,7 +140,6 @@ async fn place(
 ) -> Result<ListResponse, ApiError> {
     let (name, has_entry) = (request.name(common.name, 0), kind == ListType::OneTriggersOther);
     let outcome = request.execute(Step::only(msg_type::NEW_ORDER_LIST), |exchange| {
-        let market = (engine_of(exchange)?, common.symbol.find(exchange)?);
         let mut fields = vec![
             (tag::LIST_ID, name.clone()),
             (tag::BID_TYPE, "3".to_owned()),
@@ -155,8 +154,10 @@ async fn place(
             ];
             leg.terms.write(
                 request,
-                market,
-                (amount.side, Size::Quantity(amount.quantity.0)),
+                engine_of(exchange)?,
+                common.symbol.find(exchange)?,
+                amount.side,
+                Size::Quantity(amount.quantity.0),
                 &mut own,
             )?;
             // An exit trades if its price has been reached: it never leaves a position open.

@@ -140,7 +140,7 @@ impl Caller {
     }
 }
 
-/// A private request: who asks, and until when it may be executed.
+/// A private request: the caller, and until when it may be executed.
 pub(crate) struct PrivateRequest<'a> {
     app: &'a App,
     trading: &'a Trading,
@@ -184,7 +184,7 @@ pub(crate) fn client_of(app: &App, exchange: &Exchange, key: &str) -> Option<Ses
     Some(exchange.history(&app.trading.as_ref()?.keys.get(key).ok()?.session?)?.0)
 }
 
-/// Checks key, signature and time of a request. Returns who asks, when the request was sent, and
+/// Checks key, signature and time of a request. Returns the caller, when the request was sent, and
 /// until when it may be executed.
 ///
 /// # Errors
@@ -240,7 +240,8 @@ fn verify(
 /// Authenticates a private request.
 pub(super) fn admit<'a>(
     app: &'a App,
-    (credentials, address): (&Credentials, IpAddr),
+    credentials: &Credentials,
+    address: IpAddr,
     parameters: &mut Parameters,
     turn: Turn,
 ) -> Result<PrivateRequest<'a>, ApiError> {
@@ -279,7 +280,8 @@ pub(super) async fn respond(
     mut request: PrivateRequest<'_>,
     endpoint: &Endpoint,
     credentials: &Credentials,
-    (parameters, unit): (Parameters, TimeUnit),
+    parameters: Parameters,
+    unit: TimeUnit,
     reply: &mut Reply,
 ) -> Result<(String, u32), ApiError> {
     let is_read = endpoint.method == Method::GET;
@@ -309,7 +311,9 @@ pub(super) async fn respond(
             let order = transfer::order_of(&request, &parameters);
             request.once(handler(&request, parameters, unit)).await.map_err(|error| {
                 order
-                    .and_then(|it| transfer::funds_elsewhere(&request, it, &error))
+                    .and_then(|(symbol, is_buy)| {
+                        transfer::funds_elsewhere(&request, symbol, is_buy, &error)
+                    })
                     .unwrap_or(error)
             })
         }

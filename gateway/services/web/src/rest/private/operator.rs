@@ -146,15 +146,16 @@ pub(super) async fn command(
     credentials: &Credentials,
     mut parameters: Parameters,
 ) -> Result<CommandResult, ApiError> {
-    let words = parameters.text("words").filter(|words| !words.is_empty());
-    let words = words.ok_or_else(|| ApiError::missing("words"))?.to_owned();
+    let command_line = parameters.text("words").filter(|command_line| !command_line.is_empty());
+    let command_line = command_line.ok_or_else(|| ApiError::missing("words"))?.to_owned();
     parameters.finish()?;
     let data = requested.trading.venue.data.clone().ok_or_else(ApiError::no_operating)?;
     let key = &requested.caller.key;
     let moves_money =
-        matches!(market_command(&words), Ok(Command::Deposit(_) | Command::Withdraw(_)));
+        matches!(market_command(&command_line), Ok(Command::Deposit(_) | Command::Withdraw(_)));
     let caller = Caller::Local(format!("web-key:{key}"));
-    let mut request = Request::new(request_id(key, credentials), caller, Operation::Words(words));
+    let mut request =
+        Request::new(request_id(key, credentials), caller, Operation::Words(command_line));
     // A venue that is not upgraded yet has no request ids, and must still take a halt.
     request.is_id_given &= moves_money;
     let call = tokio::task::spawn_blocking(move || admin::client::local(&data, &request));
@@ -180,8 +181,11 @@ fn request_id(key: &str, credentials: &Credentials) -> Option<String> {
 }
 
 /// Queries the venue on this host, if there is one. Its response has a field named as the query.
-async fn read<T: DeserializeOwned>(request: &PrivateRequest<'_>, words: &'static str) -> Option<T> {
+async fn read<T: DeserializeOwned>(
+    request: &PrivateRequest<'_>,
+    command_line: &'static str,
+) -> Option<T> {
     let data = request.trading.venue.data.clone()?;
-    let call = tokio::task::spawn_blocking(move || operator::request(&data, words));
-    T::deserialize(call.await.ok()?.ok()?.get(words)?).ok()
+    let call = tokio::task::spawn_blocking(move || operator::request(&data, command_line));
+    T::deserialize(call.await.ok()?.ok()?.get(command_line)?).ok()
 }

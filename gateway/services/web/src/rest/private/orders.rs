@@ -42,7 +42,6 @@ impl NewOrder {
         exchange: &Exchange,
         step: usize,
     ) -> Result<Fields, ApiError> {
-        let market = (engine_of(exchange)?, self.symbol.find(exchange)?);
         let size = match (self.quantity, self.amount) {
             (_, Some(_)) if self.terms.kind != OrderType::Market => {
                 return Err(ApiError::not_needed("quoteOrderQty"));
@@ -53,7 +52,14 @@ impl NewOrder {
             (None, None) => return Err(ApiError::missing("quantity")),
         };
         let mut fields = vec![(tag::CL_ORD_ID, request.name(self.name, step))];
-        self.terms.write(request, market, (self.side, size), &mut fields)?;
+        self.terms.write(
+            request,
+            engine_of(exchange)?,
+            self.symbol.find(exchange)?,
+            self.side,
+            size,
+            &mut fields,
+        )?;
         fields.extend(self.self_trade.map(SelfTradeMode::field));
         Ok(fields)
     }

@@ -53,7 +53,7 @@ requests! {
 
 impl OrderRequest {
     pub(super) fn key(&self, request: &PrivateRequest<'_>) -> Result<OrderKey, ApiError> {
-        request.order_key(&self.symbol, (self.id, self.name), "orderId")
+        request.order_key(&self.symbol, self.id, self.name, "orderId")
     }
 }
 
@@ -139,8 +139,7 @@ pub(crate) async fn trades(
     let fills =
         history::trades::fills(requested.app, requested.client, market, order, page).await?;
     let orders = fills.iter().map(|fill| fill.order).collect();
-    let lists =
-        history::lists::of_orders(requested.app, (requested.client, market), orders).await?;
+    let lists = history::lists::of_orders(requested.app, requested.client, market, orders).await?;
     let exchange = requested.app.exchange();
     Ok(fills
         .iter()

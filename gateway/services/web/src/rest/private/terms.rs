@@ -146,8 +146,10 @@ impl Terms {
     pub(super) fn write(
         &self,
         request: &PrivateRequest<'_>,
-        (engine, market): (&Engine, usize),
-        (side, size): (Side, Size),
+        engine: &Engine,
+        market: usize,
+        side: Side,
+        size: Size,
         to: &mut Fields,
     ) -> Result<(), ApiError> {
         let (instrument, kind) = (&engine.instruments()[market], self.kind);

@@ -108,7 +108,8 @@ pub(super) fn order_of(
 /// The error for an order whose funds other partitions have; `None`: that is not the cause.
 pub(super) fn funds_elsewhere(
     request: &PrivateRequest<'_>,
-    (symbol, is_buy): (String, bool),
+    symbol: String,
+    is_buy: bool,
     error: &ApiError,
 ) -> Option<ApiError> {
     if *error != ApiError::rejected(OrdRejReason::InsufficientBalance) {
@@ -125,5 +126,5 @@ pub(super) fn funds_elsewhere(
         places.extend(free.map(|(_, free, _)| (partition.number, Decimal::from(free))));
     }
     (!places.is_empty())
-        .then(|| ApiError::funds_elsewhere((&symbol, request.app.number), &asset, &places))
+        .then(|| ApiError::funds_elsewhere(&symbol, request.app.number, &asset, &places))
 }

@@ -19,7 +19,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use testkit::internal::{URING, shapes};
 use testkit::{FixClient, free_address};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 const SETTINGS: &str = include_str!("../../../../../../docs/examples/quickfix-j.cfg");
 const HERE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/clients/java");
 const DAY_S: u64 = 86_400;
@@ -114,7 +114,7 @@ impl Trader {
 
     /// Waits for a line that begins with `kind` and has all of `fields`.
     fn expect(&mut self, kind: &str, fields: &str) -> String {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
             let left = deadline.saturating_duration_since(Instant::now());
             let Ok(line) = self.lines.recv_timeout(left) else {
@@ -260,7 +260,7 @@ fn quickfix_j_trades_over_tls() {
     std::fs::remove_dir_all(&folder).unwrap();
 }
 
-/// Somebody else with its password wants the session, and gets it when it does not answer.
+/// Somebody else with its password wants the session, and gets it when it does not respond.
 fn the_session_is_taken_over_while_it_stands_still(server: &Server, trader: &Trader) {
     trader.signal("STOP");
     let mut attempts = 0;

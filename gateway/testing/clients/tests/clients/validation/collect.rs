@@ -123,7 +123,7 @@ impl Client {
         self.connection.send(kind, &body);
     }
 
-    /// Returns what arrives before the answer to a TestRequest that follows the request.
+    /// Returns what arrives before the response to a TestRequest that follows the request.
     fn request(&mut self, kind: &str, fields: &[&str]) -> &[Message] {
         let start = self.received.len();
         self.send(kind, fields);

@@ -5,7 +5,7 @@ use crate::dictionaries::ROOT;
 use std::collections::BTreeSet;
 use std::fs::{read_dir, read_to_string};
 
-/// Answers to requests that FIX 4.2 lacks. Only the published dictionary has them.
+/// Responses to requests that FIX 4.2 lacks. Only the published dictionary has them.
 const NOT_IN_FIX_42: [&str; 8] = ["AE", "AO", "AP", "AQ", "BA", "BG", "r", "y"];
 /// Sent on both ports.
 const COMMON: [&str; 8] = ["0", "1", "2", "3", "4", "5", "A", "j"];

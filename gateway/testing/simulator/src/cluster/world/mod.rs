@@ -499,7 +499,7 @@ impl World {
         while let Ok(message) = life.from_replica.pop() {
             self.network.send(self.now, message, &mut self.dice);
         }
-        // After an answer always: a host that starts again may begin at a later snapshot, and nobody
+        // After a response always: a host that starts again may begin at a later snapshot, and nobody
         // would see what was answered.
         if self.dice.hits(300) || has_answered {
             let truth = &mut self.truth;
@@ -578,7 +578,7 @@ impl World {
     }
 }
 
-/// The answer of a host that has written these entries.
+/// The response of a host that has written these entries.
 fn confirm(message: &Message) -> Option<Message> {
     let last = message.get_entries().last()?.index;
     let mut response = Message::default();

@@ -67,7 +67,7 @@ fn simulate(n: usize, case: &Case) -> Result<(), String> {
     let anew = case.lines.iter().any(|line| matches!(line.act, Act::BeginsAnew(_)));
     for line in (1..=case.lines.len()).filter(|_| !case.survives()) {
         if anew && case.lines[..line].iter().any(|line| matches!(line.act, Act::Waits(_))) {
-            continue; // They have begun anew, and the client has not been told.
+            continue; // They have begun anew, and the client has not been notified.
         }
         if case.lines[line - 1].text.contains("141=Y") {
             continue; // Nobody knows whether the numbers began again: a client has to ask its operator.

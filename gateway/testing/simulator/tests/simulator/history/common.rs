@@ -25,7 +25,7 @@ pub(crate) fn message(seed: u64, seq: u64) -> Message {
 }
 
 /// The message of a market event.
-pub(crate) fn told(event: &Event) -> Published<'_> {
+pub(crate) fn published(event: &Event) -> Published<'_> {
     let (sequence, time) = (event.head.number.get(), event.head.time.get());
     Published { sequence, time, message: event.message() }
 }

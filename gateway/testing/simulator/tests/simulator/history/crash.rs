@@ -14,7 +14,7 @@ const TOTAL: u64 = 1500;
 const SEEDS: u64 = 40;
 
 /// What a process had confirmed before it died.
-struct Said {
+struct Confirmed {
     /// All messages below this are synced.
     synced: u64,
     /// All messages below this were written.
@@ -26,11 +26,11 @@ fn play(
     history: &mut History<SimDisk>,
     seed: u64,
     random: &mut Dice,
-    printed: &mut Said,
+    printed: &mut Confirmed,
 ) -> io::Result<()> {
     while history.next_seq() <= TOTAL {
         let up_to = (history.next_seq() + random.below(60)).min(TOTAL);
-        (history.next_seq()..=up_to).for_each(|seq| history.put(told(&market(seed, seq))));
+        (history.next_seq()..=up_to).for_each(|seq| history.put(published(&market(seed, seq))));
         printed.put = printed.put.max(history.next_seq());
         match random.below(6) {
             0 => {
@@ -55,7 +55,7 @@ fn contents(disk: &SimDisk) -> BTreeMap<PathBuf, Vec<u8>> {
 fn undisturbed(seed: u64) -> (BTreeMap<PathBuf, Vec<u8>>, u64) {
     let disk = SimDisk::new(seed);
     let mut history = begun(&disk, settings(seed), 1).unwrap();
-    let mut printed = Said { synced: 1, put: 1 };
+    let mut printed = Confirmed { synced: 1, put: 1 };
     play(&mut history, seed, &mut Dice(seed), &mut printed).unwrap();
     let operations = disk.operations();
     (contents(&disk), operations)
@@ -67,7 +67,7 @@ fn begin_again(
     disk: &SimDisk,
     seed: u64,
     random: &mut Dice,
-    printed: &Said,
+    printed: &Confirmed,
 ) -> Result<History<SimDisk>, String> {
     let mut next = printed.synced + random.below(printed.put - printed.synced + 1);
     for deaths in 0.. {
@@ -104,7 +104,7 @@ fn story(
         disk.lie(lie);
     }
     disk.plan(Fault::Crash, crash_at);
-    let mut printed = Said { synced: 1, put: 1 };
+    let mut printed = Confirmed { synced: 1, put: 1 };
     if let Ok(mut history) = begun(&disk, settings(seed), 1) {
         let _ = play(&mut history, seed, &mut Dice(seed), &mut printed);
     }
@@ -170,7 +170,7 @@ fn an_older_snapshot_may_be_tried_and_then_the_newer_again() {
         let (seed, mut random) = (n % SEEDS, Dice(n));
         let disk = SimDisk::new(n);
         let mut history = begun(&disk, settings(seed), 1).unwrap();
-        (1..=TOTAL).for_each(|seq| history.put(told(&market(seed, seq))));
+        (1..=TOTAL).for_each(|seq| history.put(published(&market(seed, seq))));
         history.sync().unwrap();
         drop(history);
         let older = 1 + random.below(TOTAL);
@@ -208,9 +208,9 @@ fn forgetting(
 ) -> Result<(), String> {
     let disk = SimDisk::new(seed ^ crash_at << 32);
     let mut history = begun(&disk, settings(seed), 1).unwrap();
-    (1..synced).for_each(|seq| history.put(told(&market(seed, seq))));
+    (1..synced).for_each(|seq| history.put(published(&market(seed, seq))));
     history.sync().unwrap();
-    (synced..=TOTAL).for_each(|seq| history.put(told(&market(seed, seq))));
+    (synced..=TOTAL).for_each(|seq| history.put(published(&market(seed, seq))));
     history.flush().unwrap();
     lie.into_iter().for_each(|lie| disk.lie(lie));
     disk.plan(Fault::Crash, disk.operations() + crash_at);

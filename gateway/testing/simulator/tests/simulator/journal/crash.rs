@@ -1,7 +1,7 @@
 //! Thousands of lives with crashes at any point: all committed batches are there, in order and byte
 //! for byte, and nothing else.
 
-use super::world::{Appended, Death, Plan, Told, World, check_replay, data, die};
+use super::world::{Appended, Committed, Death, Plan, World, check_replay, data, die};
 use engine::log::simulated::Dice;
 use std::path::PathBuf;
 use storage::journal::{Durability, Journal, OpenError};
@@ -59,7 +59,7 @@ fn whatever_dies_whenever_nothing_that_was_told_is_lost() {
     each_seed(tier::cases(2000), "whatever_dies", |seed| {
         let world = play(&Plan::new(seed, Durability::Disk))?;
         reused += world.reused;
-        batches += world.told.len();
+        batches += world.committed.len();
         Ok(())
     });
     assert!(reused > 0 && batches > 0, "{reused} segments used again, {batches} batches");
@@ -94,12 +94,12 @@ fn a_crash_at_every_operation_and_another_during_recovery_change_nothing() {
             disk.plan(Fault::Crash, disk.operations() + at);
             world.live(&disk, &plan, 1).map_err(reported)?;
             die(&disk, true);
-            let known = world.told.len();
+            let known = world.committed.len();
             disk.plan(Fault::Crash, disk.operations() + at % 40);
             let nothing = Plan { steps: 0, ..plan };
             world.live(&disk, &nothing, 2).map_err(reported)?;
             die(&disk, true);
-            assert!(world.told.len() >= known);
+            assert!(world.committed.len() >= known);
             world.live(&disk, &plan, 3).map_err(reported)?;
         }
         Ok(())
@@ -112,9 +112,9 @@ fn a_crash_at_every_operation_and_another_during_recovery_change_nothing() {
 fn is_found(plan: impl Fn(u64) -> Plan) {
     let found = (1..200).find_map(|seed| play(&plan(seed)).err());
     let found = found.expect("a broken promise that 200 seeds do not notice");
-    let words =
+    let text =
         ["is lost", "is another", "not appended there", "a hole", "cannot open", "the reader"];
-    assert!(words.iter().any(|word| found.contains(word)), "{found}");
+    assert!(text.iter().any(|word| found.contains(word)), "{found}");
 }
 
 #[test]
@@ -136,11 +136,12 @@ fn a_journal_that_acknowledges_before_the_device_has_it_is_found() {
 fn the_check_of_a_replay_sees_loss_change_order_holes_and_leftovers() {
     let (_, reported) = lived(7);
     let (a, b, c) = (&reported[0], &reported[1], &reported[2]);
-    let pieces = |pieces: &[&Told]| pieces.iter().map(|piece| (*piece).clone()).collect::<Vec<_>>();
-    let time_and_commands = |reported: &Told| -> Appended {
+    let pieces =
+        |pieces: &[&Committed]| pieces.iter().map(|piece| (*piece).clone()).collect::<Vec<_>>();
+    let time_and_commands = |reported: &Committed| -> Appended {
         (u64::from_le_bytes(reported[32..40].try_into().unwrap()), reported[64..].to_vec())
     };
-    let check = |replayed: &[&Told]| {
+    let check = |replayed: &[&Committed]| {
         check_replay(&pieces(&[a, b]), &[time_and_commands(c)], &pieces(replayed))
     };
     assert!(check(&[a, b]).is_ok());
@@ -156,11 +157,11 @@ fn the_check_of_a_replay_sees_loss_change_order_holes_and_leftovers() {
 }
 
 /// The log of one life without a crash, and its committed batches.
-fn lived(seed: u64) -> (SimDisk, Vec<Told>) {
+fn lived(seed: u64) -> (SimDisk, Vec<Committed>) {
     let (disk, mut world) = (SimDisk::new(seed), World::default());
     let plan = Plan { steps: 120, ..Plan::new(seed, Durability::Disk) };
     assert_eq!(world.live(&disk, &plan, 0), Ok(Death::Content));
-    (disk, world.told)
+    (disk, world.committed)
 }
 
 /// The log without its snapshots, if no segment has been reused.
@@ -169,18 +170,18 @@ fn reopened(disk: &SimDisk, seed: u64) -> Result<Journal<SimDisk>, OpenError> {
 }
 
 /// Position of a batch: its segment, and the offset of its header there.
-fn place(batch: &Told) -> (PathBuf, u64) {
+fn place(batch: &Committed) -> (PathBuf, u64) {
     let position = u64::from(u32::from_le_bytes(batch[60..64].try_into().unwrap()));
     let sectors = super::world::SMALL_SEGMENT / 512;
     let name = format!("{:012}.log", position / sectors);
     (data().join("journal").join(name), position % sectors * 512)
 }
 
-fn first_seq(batch: &Told) -> u64 {
+fn first_seq(batch: &Committed) -> u64 {
     u64::from_le_bytes(batch[24..32].try_into().unwrap())
 }
 
-fn durable_seq(batch: &Told) -> u64 {
+fn durable_seq(batch: &Committed) -> u64 {
     u64::from_le_bytes(batch[40..48].try_into().unwrap())
 }
 

@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use storage::journal::{Durability, Journal, OpenError, SEGMENT_BYTES, Settings};
 use sys::RealDisk;
-use testkit::PATIENCE;
+use testkit::WAIT_TIMEOUT;
 
 fn directory(name: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR"))
@@ -28,7 +28,7 @@ fn directory(name: &str) -> PathBuf {
 
 /// The segment allocator of a closed journal may still be writing its last segment.
 fn remove(path: &Path) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     while let Err(error) = fs::remove_dir_all(path) {
         assert!(Instant::now() < deadline, "{}: {error}", path.display());
         std::thread::sleep(Duration::from_millis(10));
@@ -66,7 +66,7 @@ fn lead(journal: &mut Journal) -> (u64, u64) {
 fn append(journal: &mut Journal, commands: u32, time: u64) {
     let mut buffer = CommandBuffer::new();
     (0..commands).for_each(|_| assert!(buffer.push(&Tick::ZERO)));
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     while journal.append(&buffer, time) == Err(AppendError::Full) {
         journal.turn(0);
         while let LogEvent::Committed(_) = journal.poll() {
@@ -78,7 +78,7 @@ fn append(journal: &mut Journal, commands: u32, time: u64) {
 }
 
 fn drain(journal: &mut Journal) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     while journal.is_busy() {
         journal.turn(0);
         while let LogEvent::Committed(_) = journal.poll() {
@@ -173,7 +173,7 @@ fn a_commit_wakes_a_waiting_reader() {
     let mut reader = journal.reader(None);
     let reading = std::thread::spawn(move || {
         while reader.next_batch().unwrap().is_none() {
-            reader.wait(10 * PATIENCE);
+            reader.wait(10 * WAIT_TIMEOUT);
         }
     });
     std::thread::sleep(Duration::from_millis(50));

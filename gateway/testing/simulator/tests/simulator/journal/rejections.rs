@@ -78,9 +78,9 @@ fn refused(disk: &SimDisk, begin: Option<Tail>) -> (OpenError, String) {
     let before = all(disk);
     let error = open(disk, begin).err().expect("refused");
     assert!(before == all(disk), "a refused log was changed");
-    let words = error.to_string();
-    assert!(words.contains("data/journal/"), "it says which file: {words}");
-    (error, words)
+    let text = error.to_string();
+    assert!(text.contains("data/journal/"), "it says which file: {text}");
+    (error, text)
 }
 
 fn remove(disk: &SimDisk, number: u64) {
@@ -116,9 +116,9 @@ fn a_missing_segment() {
     let (disk, tails) = log();
     remove(&disk, 2);
     for begin in [None, Some(tails[3]), Some(tails[11])] {
-        let (error, words) = refused(&disk, begin);
-        assert!(matches!(error, OpenError::Missing { path } if path == segment(2)), "{words}");
-        assert!(words.contains("is missing") && words.contains("Restore it from a backup"));
+        let (error, text) = refused(&disk, begin);
+        assert!(matches!(error, OpenError::Missing { path } if path == segment(2)), "{text}");
+        assert!(text.contains("is missing") && text.contains("Restore it from a backup"));
     }
     assert!(open(&disk, Some(tails[16])).is_ok(), "a snapshot beyond it does without");
 }
@@ -136,13 +136,13 @@ fn a_log_that_begins_after_the_snapshot_or_without_one() {
     let (disk, tails) = log();
     (0..3).for_each(|number| remove(&disk, number));
     for (begin, needed, first) in [(None, 0, 1), (Some(tails[6]), 1, 1401)] {
-        let (error, words) = refused(&disk, begin);
+        let (error, text) = refused(&disk, begin);
         assert!(
             matches!(&error, OpenError::BeginsLater { path, needed: n, seq }
                 if (path, n, *seq) == (&segment(3), &segment(needed), first)),
-            "{words}"
+            "{text}"
         );
-        assert!(words.contains("begins here") && words.contains("a newer snapshot"));
+        assert!(text.contains("begins here") && text.contains("a newer snapshot"));
     }
 }
 
@@ -150,18 +150,18 @@ fn a_log_that_begins_after_the_snapshot_or_without_one() {
 fn the_log_of_another_partition() {
     let (disk, _) = log();
     let error = Journal::open(disk, &data(), settings(7), None).err().expect("refused");
-    let words = error.to_string();
-    assert!(matches!(error, OpenError::Partition { seen: 1, expected: 7, .. }), "{words}");
-    assert!(words.contains("log of partition 1") && words.contains("000000000000.log"), "{words}");
+    let text = error.to_string();
+    assert!(matches!(error, OpenError::Partition { seen: 1, expected: 7, .. }), "{text}");
+    assert!(text.contains("log of partition 1") && text.contains("000000000000.log"), "{text}");
 }
 
 #[test]
 fn a_disk_that_takes_no_writes() {
     let (disk, _) = log();
     disk.set_read_only(true);
-    let (error, words) = refused(&disk, None);
-    assert!(matches!(error, OpenError::ReadOnly { .. }), "{words}");
-    assert!(words.contains("cannot be written") && words.contains("writable"), "{words}");
+    let (error, text) = refused(&disk, None);
+    assert!(matches!(error, OpenError::ReadOnly { .. }), "{text}");
+    assert!(text.contains("cannot be written") && text.contains("writable"), "{text}");
 }
 
 #[test]
@@ -170,9 +170,9 @@ fn an_older_and_a_newer_version() {
         let (disk, _) = log();
         let file = disk.open(&segment(1), Access::Write).unwrap();
         file.write_durable_at(&version.to_le_bytes(), 4).unwrap();
-        let (error, words) = refused(&disk, None);
-        assert!(matches!(error, OpenError::Version { seen, .. } if seen == version), "{words}");
-        assert!(words.contains(word) && words.contains("Start the program that wrote it"));
+        let (error, text) = refused(&disk, None);
+        assert!(matches!(error, OpenError::Version { seen, .. } if seen == version), "{text}");
+        assert!(text.contains(word) && text.contains("Start the program that wrote it"));
     }
 }
 
@@ -181,22 +181,22 @@ fn rot_in_what_was_acknowledged() {
     let (disk, tails) = log();
     disk.flip(&segment(2), 3 * 4096 + 99, 3);
     for (begin, also) in [(None, false), (Some(tails[9]), true), (Some(tails[8]), false)] {
-        let (error, words) = refused(&disk, begin);
+        let (error, text) = refused(&disk, begin);
         assert!(
             matches!(&error, OpenError::Rot { path, at: 0, seq: 2001, after_snapshot }
                 if (path, *after_snapshot) == (&segment(2), also)),
-            "{words}"
+            "{text}"
         );
-        assert!(words.contains("acknowledged and is damaged") && words.contains("from a backup"));
+        assert!(text.contains("acknowledged and is damaged") && text.contains("from a backup"));
     }
 }
 
 #[test]
 fn a_snapshot_of_another_log() {
     let (disk, tails) = log();
-    let (error, words) = refused(&disk, Some(Tail { chain: tails[7].chain ^ 1, ..tails[7] }));
-    assert!(matches!(error, OpenError::Rot { after_snapshot: true, .. }), "{words}");
-    assert!(words.contains("the snapshot belongs to another log"), "{words}");
+    let (error, text) = refused(&disk, Some(Tail { chain: tails[7].chain ^ 1, ..tails[7] }));
+    assert!(matches!(error, OpenError::Rot { after_snapshot: true, .. }), "{text}");
+    assert!(text.contains("the snapshot belongs to another log"), "{text}");
 }
 
 #[test]

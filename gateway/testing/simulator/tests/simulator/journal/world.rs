@@ -47,30 +47,36 @@ impl Plan {
 }
 
 /// A committed batch: header and commands.
-pub type Told = Vec<u8>;
+pub type Committed = Vec<u8>;
 /// An appended batch: time and commands.
 pub type Appended = (u64, Vec<u8>);
 
-pub fn told(batch: &BatchRef<'_>) -> Told {
+pub fn committed(batch: &BatchRef<'_>) -> Committed {
     [batch.header.as_bytes(), batch.bytes].concat()
 }
 
-fn appended(told: &Told) -> Appended {
-    let batch = BatchRef::trusted(told).expect("a batch");
+fn appended(committed: &Committed) -> Appended {
+    let batch = BatchRef::trusted(committed).expect("a batch");
     (batch.header.time.get(), batch.bytes.to_vec())
 }
 
 /// Compares the replayed batches with the committed ones, and with appended ones that may have
 /// reached the disk.
-pub fn check_replay(told: &[Told], untold: &[Appended], replayed: &[Told]) -> Result<(), String> {
-    for (n, expected) in told.iter().enumerate() {
+pub fn check_replay(
+    committed: &[Committed],
+    untold: &[Appended],
+    replayed: &[Committed],
+) -> Result<(), String> {
+    for (n, expected) in committed.iter().enumerate() {
         match replayed.get(n) {
-            None => return Err(format!("batch {n} of {} was committed and is lost", told.len())),
+            None => {
+                return Err(format!("batch {n} of {} was committed and is lost", committed.len()));
+            }
             Some(seen) if seen != expected => return Err(format!("batch {n} is another")),
             Some(_) => {}
         }
     }
-    let more = &replayed[told.len()..];
+    let more = &replayed[committed.len()..];
     let came_through = untold.iter().take(more.len());
     if more.iter().map(appended).ne(came_through.cloned()) {
         return Err(format!("{} batches behind the last told were not appended there", more.len()));
@@ -81,7 +87,7 @@ pub fn check_replay(told: &[Told], untold: &[Appended], replayed: &[Told]) -> Re
 #[derive(Default)]
 pub struct World {
     /// Every batch that was reported as committed.
-    pub told: Vec<Told>,
+    pub committed: Vec<Committed>,
     /// Tail of the log after each of them.
     tails: Vec<Tail>,
     /// Appended by the last leading life, and not reported as committed.
@@ -140,7 +146,7 @@ impl World {
             Ok(lived) => lived,
             // When the disk fails, the process stops.
             Err(_) if disk.is_dead() => Ok(Death::Crashed),
-            Err(panic) if said(&*panic).contains("cannot create the next segment in") => {
+            Err(panic) if panic_text(&*panic).contains("cannot create the next segment in") => {
                 Ok(Death::DiskFailed)
             }
             Err(panic) => resume_unwind(panic),
@@ -200,17 +206,17 @@ impl World {
                         return Err(format!("a hole before sequence {next}"));
                     }
                     next = batch.end_seq();
-                    replayed.push(told(&batch));
-                    if from + replayed.len() > self.told.len() {
-                        check_replay(&self.told[from..], &self.untold, &replayed)?;
-                        self.told.push(told(&batch));
+                    replayed.push(committed(&batch));
+                    if from + replayed.len() > self.committed.len() {
+                        check_replay(&self.committed[from..], &self.untold, &replayed)?;
+                        self.committed.push(committed(&batch));
                         self.tails.push(tail_after(&batch));
                         self.untold.remove(0);
                     }
                     journal.release();
                 }
                 LogEvent::Leading { term } => {
-                    check_replay(&self.told[from..], &self.untold, &replayed)?;
+                    check_replay(&self.committed[from..], &self.untold, &replayed)?;
                     let last = self.tails.last().map_or(0, |tail| tail.term);
                     if term <= last {
                         return Err(format!("term {term} after term {last}"));
@@ -300,14 +306,14 @@ impl Life<'_> {
 
     fn take_committed(&mut self) -> Result<(), String> {
         while let LogEvent::Committed(batch) = self.journal.poll() {
-            let batch_told = told(&batch);
+            let batch_told = committed(&batch);
             let tail = tail_after(&batch);
             self.journal.release();
             if self.world.untold.is_empty() || appended(&batch_told) != self.world.untold.remove(0)
             {
                 return Err("a batch was committed that is not the next appended".into());
             }
-            self.world.told.push(batch_told);
+            self.world.committed.push(batch_told);
             self.world.tails.push(tail);
         }
         Ok(())
@@ -320,7 +326,7 @@ impl Life<'_> {
             else {
                 return Ok(());
             };
-            if self.world.told.get(self.read) != Some(&told(&batch)) {
+            if self.world.committed.get(self.read) != Some(&committed(&batch)) {
                 return Err(format!("the reader sees another batch {}", self.read));
             }
             self.read += 1;
@@ -355,7 +361,7 @@ impl Life<'_> {
             return Err("what was appended is never committed".into());
         }
         self.follow(u64::MAX)?;
-        if self.read < self.world.told.len() {
+        if self.read < self.world.committed.len() {
             return Err("the reader does not see all".into());
         }
         let files = self.disk.list(&data().join("journal"), ".log");
@@ -373,7 +379,7 @@ pub fn die(disk: &SimDisk, power: bool) {
     if power { disk.crash() } else { disk.kill() }
 }
 
-fn said(panic: &(dyn Any + Send)) -> &str {
+fn panic_text(panic: &(dyn Any + Send)) -> &str {
     panic.downcast_ref::<String>().map_or("", String::as_str)
 }
 
@@ -383,8 +389,10 @@ fn quiet_deaths() {
     ONCE.call_once(|| {
         let loud = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| {
-            let said = panic.payload().downcast_ref::<String>().map_or("", String::as_str);
-            if !said.contains("has died") && !said.contains("cannot create the next segment in") {
+            let panic_text = panic.payload().downcast_ref::<String>().map_or("", String::as_str);
+            if !panic_text.contains("has died")
+                && !panic_text.contains("cannot create the next segment in")
+            {
                 loud(panic);
             }
         }));

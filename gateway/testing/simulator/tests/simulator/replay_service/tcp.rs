@@ -9,19 +9,19 @@ fn the_whole_day_and_then_the_live_feed_come_without_a_hole() {
     for seed in 0..testkit::tier::cases(40) {
         // What the tap dropped or the window cannot hold comes from the history.
         let mut world = World::new(seed, 700, 3 + seed as usize % 40, 2 + seed as usize % 60);
-        world.tell();
+        world.publish();
         let mut clients = [world.connect(), world.connect(), world.connect()];
         for turn in 0..1500 {
             for _ in 0..world.random.below(if turn % 300 < 20 { 60 } else { 4 }) {
-                world.tell();
+                world.publish();
             }
             let lag = world.random.below(400);
             world.write_history(lag);
             world.turn();
             match turn {
-                3 => clients[0].ask(&world, 0, OPEN),
-                5 => clients[1].ask(&world, 650, OPEN),
-                700 => clients[2].ask(&world, OPEN, OPEN),
+                3 => clients[0].send_request(&world, 0, OPEN),
+                5 => clients[1].send_request(&world, 650, OPEN),
+                700 => clients[2].send_request(&world, OPEN, OPEN),
                 _ => {}
             }
             for client in &mut clients {
@@ -55,12 +55,12 @@ fn the_whole_day_and_then_the_live_feed_come_without_a_hole() {
 #[test]
 fn a_range_is_answered_to_its_end_and_another_may_follow() {
     let mut world = World::new(4, 5000, 64, 64);
-    world.tell();
+    world.publish();
     world.turn();
     let mut client = world.connect();
     for (from, to) in [(17, 17), (1, 5000), (4990, world.next - 1), (0, 3)] {
         client.got.clear();
-        client.ask(&world, from, to);
+        client.send_request(&world, from, to);
         for _ in 0..400 {
             world.write_history(0);
             world.turn();
@@ -75,7 +75,7 @@ fn a_range_is_answered_to_its_end_and_another_may_follow() {
 #[test]
 fn what_cannot_be_had_is_rejected_with_what_can() {
     let mut world = World::new(5, 300, 64, 64);
-    world.tell();
+    world.publish();
     world.turn();
     let next = world.next;
     let mut client = world.connect();
@@ -108,13 +108,13 @@ fn what_cannot_be_had_is_rejected_with_what_can() {
 #[test]
 fn who_stops_reading_is_told_and_cut_off_and_nobody_else_notices() {
     let mut world = World::new(6, 20_000, 64, 64);
-    world.tell();
+    world.publish();
     world.turn();
     let (mut slow, mut quick) = (world.connect(), world.connect());
-    slow.ask(&world, 1, OPEN);
-    quick.ask(&world, 1, OPEN);
+    slow.send_request(&world, 1, OPEN);
+    quick.send_request(&world, 1, OPEN);
     for turn in 0..3000 {
-        world.tell();
+        world.publish();
         world.write_history(0);
         world.turn();
         quick.read(&world);
@@ -138,10 +138,10 @@ fn who_stops_reading_is_told_and_cut_off_and_nobody_else_notices() {
 #[test]
 fn the_notice_comes_in_time_for_who_reads_late() {
     let mut world = World::new(6, 20_000, 64, 64);
-    world.tell();
+    world.publish();
     world.turn();
     let mut slow = world.connect();
-    slow.ask(&world, 1, OPEN);
+    slow.send_request(&world, 1, OPEN);
     for turn in 0..3000 {
         world.write_history(0);
         world.turn();
@@ -158,11 +158,11 @@ fn the_notice_comes_in_time_for_who_reads_late() {
 #[test]
 fn the_rate_of_a_connection_and_the_places_of_an_address_are_bounded() {
     let mut world = World::new(9, 60_000, 64, 64);
-    world.tell();
+    world.publish();
     world.write_history(0);
     world.turn();
     let mut client = world.connect();
-    client.ask(&world, 1, OPEN);
+    client.send_request(&world, 1, OPEN);
     let mut bytes = 0;
     for _ in 0..500 {
         world.turn();
@@ -188,11 +188,11 @@ fn after_a_start_requests_wait_until_the_history_is_made_again() {
     let mut world = World::new(8, 0, 64, 8);
     world.next = 500;
     for _ in 0..5 {
-        world.tell();
+        world.publish();
         world.turn();
     }
     let mut client = world.connect();
-    client.ask(&world, 0, OPEN);
+    client.send_request(&world, 0, OPEN);
     for _ in 0..50 {
         world.turn();
         client.read(&world);
@@ -210,11 +210,11 @@ fn after_a_start_requests_wait_until_the_history_is_made_again() {
 fn a_new_log_is_replayed_from_its_first_message_before_it_has_a_history() {
     let mut world = World::new(9, 0, 64, 64);
     for _ in 0..5 {
-        world.tell();
+        world.publish();
         world.turn();
     }
     let mut client = world.connect();
-    client.ask(&world, 0, OPEN);
+    client.send_request(&world, 0, OPEN);
     for _ in 0..50 {
         world.turn();
         client.read(&world);

@@ -8,7 +8,7 @@ fn address(n: u8) -> SocketAddr {
     SocketAddr::from(([10, 0, 0, n], 5000))
 }
 
-fn ask(world: &mut World, packet: Vec<u8>, from: SocketAddr) -> Vec<Datagram> {
+fn send_request(world: &mut World, packet: Vec<u8>, from: SocketAddr) -> Vec<Datagram> {
     world.wire.0.borrow_mut().0.push_back((packet, from));
     world.turn();
     std::mem::take(&mut world.wire.0.borrow_mut().1)
@@ -19,7 +19,7 @@ fn any_range_is_answered_from_its_first_message_on_by_a_few_packets() {
     for seed in 0..20 {
         let mut world = World::new(seed, 3000, 64, 120);
         for _ in 0..90 {
-            world.tell();
+            world.publish();
             world.turn();
         }
         let lag = world.random.below(100);
@@ -28,7 +28,7 @@ fn any_range_is_answered_from_its_first_message_on_by_a_few_packets() {
             world.now += 100 * MS;
             let from = 1 + world.random.below(world.next - 1);
             let to = from + world.random.below(40);
-            let response = ask(&mut world, request(1, (from, to), 1, 1), address(1));
+            let response = send_request(&mut world, request(1, (from, to), 1, 1), address(1));
             assert!(
                 response.len() <= PACKETS_MAX && response.iter().all(|(_, to)| *to == address(1))
             );
@@ -52,8 +52,11 @@ fn any_range_is_answered_from_its_first_message_on_by_a_few_packets() {
 #[test]
 fn what_cannot_be_had_is_rejected_and_garbage_is_not_answered() {
     let mut world = World::new(5, 300, 64, 64);
-    assert!(ask(&mut world, request(1, (1, 2), 1, 1), address(1)).is_empty(), "not begun yet");
-    world.tell();
+    assert!(
+        send_request(&mut world, request(1, (1, 2), 1, 1), address(1)).is_empty(),
+        "not begun yet"
+    );
+    world.publish();
     world.turn();
     let next = world.next;
     for ((from, to), channel, epoch, reason) in [
@@ -64,18 +67,18 @@ fn what_cannot_be_had_is_rejected_and_garbage_is_not_answered() {
         ((0, 8), 1, 1, 4),
         ((1, OPEN), 1, 1, 4),
     ] {
-        let response = ask(&mut world, request(3, (from, to), channel, epoch), address(2));
+        let response = send_request(&mut world, request(3, (from, to), channel, epoch), address(2));
         assert_eq!(response.len(), 1);
         assert_eq!(got(&response[0].0), [Got::Reject(reason, 1, next)]);
     }
     let whole = request(3, (1, 2), 1, 1);
     for end in 0..whole.len() {
-        assert!(ask(&mut world, whole[..end].to_vec(), address(2)).is_empty());
+        assert!(send_request(&mut world, whole[..end].to_vec(), address(2)).is_empty());
     }
     for at in 0..whole.len() {
         let mut broken = whole.clone();
         broken[at] ^= 0x40;
-        let response = ask(&mut world, broken, address(2));
+        let response = send_request(&mut world, broken, address(2));
         assert!(response.len() <= PACKETS_MAX);
         world.now += 100 * MS;
     }
@@ -84,7 +87,7 @@ fn what_cannot_be_had_is_rejected_and_garbage_is_not_answered() {
 #[test]
 fn a_flood_gets_its_share_and_the_others_theirs() {
     let mut world = World::new(7, 3000, 64, 20);
-    world.tell();
+    world.publish();
     world.write_history(0);
     world.turn();
     world.now += 10_000 * MS;

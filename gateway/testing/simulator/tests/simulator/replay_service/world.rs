@@ -1,7 +1,7 @@
 //! A simulated feed of generated messages: a packer and a packet buffer ("tap") in front, a history
 //! that lags behind, and the replay service between them.
 
-use crate::history::common::{DATA, Dice, Message, begun, market, settings, told};
+use crate::history::common::{DATA, Dice, Message, begun, market, published, settings};
 use codecs::trading_day::TradingDay;
 use engine::{EVENT_BYTES, Event};
 use feed::publisher::Lines;
@@ -74,7 +74,7 @@ impl World {
     pub fn new(seed: u64, old: u64, tap_packets: usize, window_packets: usize) -> Self {
         let disk = SimDisk::new(seed);
         let mut history = begun(&disk, settings(seed), 1).unwrap();
-        (1..=old).for_each(|seq| history.put(told(&market(seed, seq))));
+        (1..=old).for_each(|seq| history.put(published(&market(seed, seq))));
         history.flush().unwrap();
         let net = SimNet::new(seed);
         let limits = TransportLimits {
@@ -115,7 +115,7 @@ impl World {
     }
 
     /// The venue publishes a batch of at most 7 messages.
-    pub fn tell(&mut self) {
+    pub fn publish(&mut self) {
         let mut event = Event {
             head: EventHead::ZERO,
             message: [0; EVENT_BYTES - engine::log::event::HEAD_BYTES],
@@ -141,7 +141,7 @@ impl World {
     pub fn write_history(&mut self, lag: u64) {
         let to = self.next.saturating_sub(lag);
         (self.history.next_seq()..to)
-            .for_each(|seq| self.history.put(told(&market(self.seed, seq))));
+            .for_each(|seq| self.history.put(published(&market(self.seed, seq))));
         self.history.flush().unwrap();
     }
 
@@ -229,7 +229,7 @@ pub struct Client {
 }
 
 impl Client {
-    pub fn ask(&self, world: &World, from: u64, to: u64) {
+    pub fn send_request(&self, world: &World, from: u64, to: u64) {
         self.send(world, &request(7, (from, to), 1, 1));
     }
 

@@ -67,7 +67,7 @@ fn op() -> impl Strategy<Value = Op> {
 }
 
 #[derive(Clone, Copy)]
-enum Asked {
+enum SentRequest {
     New(oe::NewOrder),
     Cancel(oe::Cancel),
 }
@@ -77,10 +77,10 @@ struct Pair {
     session: Session,
     received: Vec<u8>,
     /// Requests of this version, by number.
-    asked: BTreeMap<u64, Asked>,
+    asked: BTreeMap<u64, SentRequest>,
     orders: u64,
     /// Reports of this version, in the order in which the library returned them.
-    heard: Vec<sbe_client::Report>,
+    received_reports: Vec<sbe_client::Report>,
     ended: bool,
     fault: Option<Fault>,
     played: Played,
@@ -127,7 +127,7 @@ impl Pair {
             received: Vec::new(),
             asked: BTreeMap::new(),
             orders: 0,
-            heard: Vec::new(),
+            received_reports: Vec::new(),
             ended: true,
             fault,
             played: Played::default(),
@@ -141,8 +141,8 @@ impl Pair {
             Op::Order { buys } if self.session.is_established() => self.order(buys),
             Op::Cancel if self.session.is_established() && self.orders > 0 => self.cancel(),
             Op::Order { .. } | Op::Cancel => {}
-            Op::Up(bytes) => self.venue.hear(bytes),
-            Op::Down(bytes) => self.hear(bytes),
+            Op::Up(bytes) => self.venue.receive(bytes),
+            Op::Down(bytes) => self.receive(bytes),
             Op::Pump => self.venue.pump(),
             Op::OtherTrades { buys } => {
                 self.venue.other_trades(if buys { Side::Buy } else { Side::Sell });
@@ -198,7 +198,7 @@ impl Pair {
             min_qty: Decimal8Null::NULL,
             ..oe::NewOrder::ZERO
         };
-        self.send(None, Asked::New(order));
+        self.send(None, SentRequest::New(order));
     }
 
     fn cancel(&mut self) {
@@ -211,19 +211,19 @@ impl Pair {
             side: Side::Buy.into(),
             ..oe::Cancel::ZERO
         };
-        self.send(None, Asked::Cancel(cancel));
+        self.send(None, SentRequest::Cancel(cancel));
     }
 
-    fn send(&mut self, number: Option<u64>, request: Asked) {
+    fn send(&mut self, number: Option<u64>, request: SentRequest) {
         let (now, mut out) = (self.venue.now, Vec::new());
         let sent = match (number, request) {
-            (None, Asked::New(m)) => self.session.send(now, m, &mut out),
-            (None, Asked::Cancel(m)) => self.session.send(now, m, &mut out),
-            (Some(number), Asked::New(m)) => {
+            (None, SentRequest::New(m)) => self.session.send(now, m, &mut out),
+            (None, SentRequest::Cancel(m)) => self.session.send(now, m, &mut out),
+            (Some(number), SentRequest::New(m)) => {
                 self.session.repeat(now, number, m, &mut out);
                 number
             }
-            (Some(number), Asked::Cancel(m)) => {
+            (Some(number), SentRequest::Cancel(m)) => {
                 self.session.repeat(now, number, m, &mut out);
                 number
             }
@@ -232,7 +232,7 @@ impl Pair {
         self.venue.up.send(&out);
     }
 
-    fn hear(&mut self, bytes: usize) {
+    fn receive(&mut self, bytes: usize) {
         if self.fault == Some(Fault::LostReport) {
             self.lose_a_report();
         }
@@ -270,15 +270,15 @@ impl Pair {
     fn begin_version(&mut self) {
         self.played.versions += 1;
         self.asked.clear();
-        self.heard.clear();
+        self.received_reports.clear();
     }
 
     fn on_heard(&mut self, received: Received) {
         match received {
             Received::Report(report) => {
-                let number = self.heard.len() as u64 + 1;
+                let number = self.received_reports.len() as u64 + 1;
                 assert_eq!(report.head.msg_seq_num.get(), number, "once, and in order");
-                self.heard.push(report);
+                self.received_reports.push(report);
                 self.played.reports += 1;
             }
             Received::Established { last_taken } => {
@@ -296,7 +296,7 @@ impl Pair {
                 self.ended = true;
             }
             Received::EstablishRejected(EstablishRejectReason::Unnegotiated) => {
-                // The answer to our Negotiate was lost.
+                // The response to our Negotiate was lost.
                 self.session = session(Memory::default());
                 self.ended = true;
             }
@@ -320,9 +320,9 @@ impl Pair {
             self.connect(false);
             for _ in 0..100 {
                 self.venue.notice();
-                self.venue.hear(usize::MAX);
+                self.venue.receive(usize::MAX);
                 self.venue.pump();
-                self.hear(usize::MAX);
+                self.receive(usize::MAX);
             }
             if self.session.is_established() && !self.ended {
                 return;
@@ -335,8 +335,8 @@ impl Pair {
         let (generation, next) = self.venue.next_report();
         let message_store = self.venue.outbox.range((generation, 1)..(generation, next));
         let message_store: Vec<_> = message_store.map(|(_, event)| event).collect();
-        assert_eq!(message_store.len(), self.heard.len());
-        for (event, report) in message_store.iter().zip(&self.heard) {
+        assert_eq!(message_store.len(), self.received_reports.len());
+        for (event, report) in message_store.iter().zip(&self.received_reports) {
             let wire = frame(event);
             assert_eq!(wire[6..8], report.template_id().to_le_bytes());
             assert_eq!(event.head.seq, report.head.seq);
@@ -348,20 +348,20 @@ impl Pair {
     }
 
     /// Requests that were not executed were never sent; sent requests are executed once.
-    fn is_answered_once(&self, request: &Asked) {
+    fn is_answered_once(&self, request: &SentRequest) {
         let of = |report: &&sbe_client::Report| match request {
-            Asked::New(m) => {
+            SentRequest::New(m) => {
                 report.get::<oe::ExecutionReportNew>().is_some_and(|r| r.cl_ord_id == m.cl_ord_id)
             }
-            Asked::Cancel(m) => {
+            SentRequest::Cancel(m) => {
                 report.get::<oe::CancelReject>().is_some_and(|r| r.cl_ord_id == m.cl_ord_id)
                     || report
                         .get::<oe::ExecutionReportCanceled>()
                         .is_some_and(|r| r.cl_ord_id == m.cl_ord_id)
             }
         };
-        let responses = self.heard.iter().filter(of).count();
-        assert_eq!(responses, 1, "of a request in {} reports", self.heard.len());
+        let responses = self.received_reports.iter().filter(of).count();
+        assert_eq!(responses, 1, "of a request in {} reports", self.received_reports.len());
     }
 }
 
@@ -421,7 +421,7 @@ fn planted_faults_are_found() {
     assert!(missed.is_empty(), "not found: {missed:?}");
 }
 
-/// More reports are missing than one request may ask for, so the client sends several requests.
+/// More reports are missing than one request may request, so the client sends several requests.
 #[test]
 fn a_request_that_was_rejected_is_made_again() {
     let mut session = session(Memory { version_id: 1, ..Memory::default() });
@@ -438,7 +438,7 @@ fn a_request_that_was_rejected_is_made_again() {
     let ack = oe::EstablishAck { next_seq_no: 2001.into(), ..oe::EstablishAck::ZERO };
     let sequence = oe::Sequence { next_seq_no: 2001.into(), ..oe::Sequence::ZERO };
     assert_eq!(request(venue::session(&ack)), Some((1, 1000)));
-    // The first request is still being answered between its pieces.
+    // The first request is still being served between its pieces.
     assert_eq!(request(venue::session(&sequence)), None);
     for number in 1..=1000 {
         let mut event = engine::Event::of(&oe::NotApplied::ZERO);

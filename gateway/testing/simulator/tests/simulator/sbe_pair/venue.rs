@@ -207,7 +207,7 @@ impl Venue {
     }
 
     /// So many bytes of the client arrive.
-    pub fn hear(&mut self, bytes: usize) {
+    pub fn receive(&mut self, bytes: usize) {
         let bytes = bytes.min(self.up.bytes.len());
         let arrived: Vec<u8> = self.up.bytes.drain(..bytes).collect();
         if let Some(live) = &mut self.live {
@@ -216,7 +216,7 @@ impl Venue {
         while self.read_some() {}
     }
 
-    /// `false`: it waits for more bytes or for an answer.
+    /// `false`: it waits for more bytes or for a response.
     fn read_some(&mut self) -> bool {
         let (mut scanner, mut slot) = (Scanner::new(), Slot::EMPTY);
         let Some(live) = self.live.as_mut().filter(|live| !live.closing) else { return false };

@@ -108,9 +108,14 @@ impl<'a> Cursor<'a> {
 
     /// A decimal that often equals an earlier one.
     #[inline(always)]
-    pub(super) fn decimal_like<const TAG: u16>(&mut self, units: i64, earlier: (i64, Written)) {
-        if units == earlier.0 {
-            self.copy::<TAG>(earlier.1);
+    pub(super) fn decimal_like<const TAG: u16>(
+        &mut self,
+        units: i64,
+        earlier_units: i64,
+        earlier: Written,
+    ) {
+        if units == earlier_units {
+            self.copy::<TAG>(earlier);
         } else {
             self.decimal::<TAG>(units);
         }

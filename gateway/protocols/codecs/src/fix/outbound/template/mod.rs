@@ -40,16 +40,17 @@ const TRADE: u8 = b'F';
 #[inline]
 pub(super) fn write(
     version: FixVersion,
-    report: (&Event, Option<&Event>),
+    event: &Event,
+    details: Option<&Event>,
     envelope: &Envelope<'_>,
     directory: &Directory,
     buffer: &mut [u8],
 ) -> Option<usize> {
     macro_rules! templates {
         ($($message:ident)*) => {
-            match MessageHeader::ref_from_prefix(&report.0.message).ok()?.0.template_id.get() {
+            match MessageHeader::ref_from_prefix(&event.message).ok()?.0.template_id.get() {
                 $(oe::$message::TEMPLATE_ID => write_one::<{ oe::$message::TEMPLATE_ID }>(
-                    version, report, envelope, directory, buffer,
+                    version, event, details, envelope, directory, buffer,
                 ),)*
                 _ => None,
             }
@@ -65,7 +66,8 @@ pub(super) fn write(
 #[inline(never)]
 fn write_one<const TEMPLATE_ID: u16>(
     version: FixVersion,
-    (event, details): (&Event, Option<&Event>),
+    event: &Event,
+    details: Option<&Event>,
     envelope: &Envelope<'_>,
     directory: &Directory,
     buffer: &mut [u8],
@@ -189,7 +191,7 @@ fn order(
         c.decimal::<{ tag::PRICE }>(price);
     }
     c.char::<{ tag::TIME_IN_FORCE }>(r.time_in_force);
-    c.decimal_like::<{ tag::LEAVES_QTY }>(r.leaves_qty, (r.order_qty, order_qty));
+    c.decimal_like::<{ tag::LEAVES_QTY }>(r.leaves_qty, r.order_qty, order_qty);
     [c.decimal::<{ tag::CUM_QTY }>(r.cum_qty), c.decimal::<{ tag::AVG_PX }>(r.avg_px)]
 }
 
@@ -256,8 +258,8 @@ fn trade(
     flags: EventFlags,
     directory: &Directory,
 ) -> Option<Written> {
-    c.decimal_like::<{ tag::LAST_QTY }>(m.last_qty.get(), (m.cum_qty.get(), cum_qty));
-    c.decimal_like::<{ tag::LAST_PX }>(m.last_px.get(), (m.avg_px.get(), avg_px));
+    c.decimal_like::<{ tag::LAST_QTY }>(m.last_qty.get(), m.cum_qty.get(), cum_qty);
+    c.decimal_like::<{ tag::LAST_PX }>(m.last_px.get(), m.avg_px.get(), avg_px);
     let mut trade_id = None;
     if version != Fix42 {
         trade_id = Some(c.uint::<{ tag::SECONDARY_EXEC_ID }>(m.trade_id.get()));
@@ -268,9 +270,9 @@ fn trade(
     if m.fee.get() != 0 && version == Fix42 && flags.has(EventFlags::FEE_IN_BASE) {
         c.decimal::<{ tag::COMMISSION }>(in_quote_asset(m.fee, m.last_px).get());
         c.char::<{ tag::COMM_TYPE }>(ABSOLUTE);
-        let (mut words, asset) =
+        let (mut text, asset) =
             ([0; 64], accounts::fee_asset(m.instrument.get(), flags, directory));
-        c.text::<{ tag::TEXT }>(fee_text(m.fee, asset, &mut words));
+        c.text::<{ tag::TEXT }>(fee_text(m.fee, asset, &mut text));
     } else if m.fee.get() != 0 {
         c.decimal::<{ tag::COMMISSION }>(m.fee.get());
         c.char::<{ tag::COMM_TYPE }>(ABSOLUTE);
@@ -297,15 +299,15 @@ fn parties(c: &mut Cursor<'_>, order: &OrderEcho<'_>) {
     }
     // Not a loop, so that each role is a constant.
     let [first, second, third, fourth, fifth] = PARTY_ROLES;
-    party(c, order, first);
-    party(c, order, second);
-    party(c, order, third);
-    party(c, order, fourth);
-    party(c, order, fifth);
+    party(c, order, first.0, first.1);
+    party(c, order, second.0, second.1);
+    party(c, order, third.0, third.1);
+    party(c, order, fourth.0, fourth.1);
+    party(c, order, fifth.0, fifth.1);
 }
 
 #[inline(always)]
-fn party(c: &mut Cursor<'_>, order: &OrderEcho<'_>, (role, code): (PartyRoles, &'static [u8])) {
+fn party(c: &mut Cursor<'_>, order: &OrderEcho<'_>, role: PartyRoles, code: &'static [u8]) {
     if !order.parties.has(role) {
         return;
     }

@@ -113,7 +113,7 @@ fn a_buffer_of_any_size_gets_the_result_of_the_general_encoder() {
     for (size, version) in (0..=MESSAGE_BYTES_MAX).flat_map(|n| FixVersion::ALL.map(|v| (n, v))) {
         assert_eq!(
             message_in(version, report, &envelope, &directory, &mut vec![0; size]),
-            general(version, report, &envelope, &directory, &mut vec![0; size]),
+            general(version, report.0, report.1, &envelope, &directory, &mut vec![0; size]),
             "{size} bytes, {version:?}"
         );
     }
@@ -170,12 +170,13 @@ impl Case {
         for version in FixVersion::ALL {
             // A send buffer has the bytes of earlier messages.
             let [mut first, mut second] = [[0xA5; MESSAGE_BYTES_MAX]; 2];
-            let Some(length) = super::write(version, report, &envelope, directory, &mut first)
+            let Some(length) =
+                super::write(version, report.0, report.1, &envelope, directory, &mut first)
             else {
                 used = false;
                 continue;
             };
-            let wanted = general(version, report, &envelope, directory, &mut second);
+            let wanted = general(version, report.0, report.1, &envelope, directory, &mut second);
             let wanted = wanted.ok().flatten().unwrap_or_default();
             if first[..length] != *wanted {
                 let show = |bytes| String::from_utf8_lossy(bytes).replace('\x01', "|");
@@ -491,15 +492,14 @@ impl Venue {
     }
 }
 
-/// Source: SplitMix64, Steele, Lea, Flood 2014.
 struct Rng(u64);
 
 impl Rng {
     fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let z = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        let z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-        z ^ (z >> 31)
+        let mut dice = engine::log::simulated::Dice(self.0);
+        let number = dice.roll();
+        self.0 = dice.0;
+        number
     }
 
     fn below(&mut self, n: usize) -> usize {

@@ -2,10 +2,10 @@
 
 use super::Migration;
 use crate::database::Database;
+use crate::facts::codes::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::facts::money::{CANDLE_SECONDS, DAY_NS, SECOND_NS};
 use crate::facts::stored::{FILLS_STORED, SessionAccount};
 use crate::facts::table::table;
-use crate::facts::words::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::failure::Failure;
 use crate::stores::sql::partitions;
 use std::collections::BTreeMap;
@@ -30,11 +30,11 @@ pub(super) fn next_chunk(
     state: &mut Migration,
 ) -> Result<bool, Failure> {
     if let Some(which) =
-        chunk(database, ("orders", "order_id"), &mut state.order_id, &mut state.rows_copied)?
+        chunk(database, "orders", "order_id", &mut state.order_id, &mut state.rows_copied)?
     {
         copy_orders(database, &which)?;
     } else if let Some(which) =
-        chunk(database, ("fills", "trade_id"), &mut state.trade_id, &mut state.rows_copied)?
+        chunk(database, "fills", "trade_id", &mut state.trade_id, &mut state.rows_copied)?
     {
         copy_fills(database, &which)?;
         add_trade_ids(database, &which)?;
@@ -47,7 +47,8 @@ pub(super) fn next_chunk(
 /// SQL for the next rows of a table. Advances `after` and `copied` over them.
 fn chunk(
     database: &mut dyn Database,
-    (table, id): (&str, &str),
+    table: &str,
+    id: &str,
     after: &mut i64,
     copied: &mut u64,
 ) -> Result<Option<String>, Failure> {
@@ -65,7 +66,7 @@ fn chunk(
 fn copy_orders(database: &mut dyn Database, which: &str) -> Result<(), Failure> {
     let same = "order_id, account, instrument, entered_ns, trailing_bps, list_order_id, changed_seq, changed_ns,
         display_e8, filled_e8, average_price_e8, session, conditions, reason, list_type, list_id";
-    let words = [
+    let columns = [
         SIDES.encoded("side"),
         SELF_TRADES.encoded("self_trade"),
         STATUSES.encoded("status"),
@@ -76,7 +77,7 @@ fn copy_orders(database: &mut dyn Database, which: &str) -> Result<(), Failure> 
         "INSERT INTO orders_stored ({same}, last_price_e8, last_stop_price_e8, last_quantity_e8, last_cl_ord_id,
             side, self_trade, status, last_type, last_time_in_force)
          SELECT {same}, price_e8, stop_price_e8, quantity_e8, cl_ord_id, {} FROM orders WHERE {which}",
-        words.join(", ")
+        columns.join(", ")
     ))?;
     let accounts = database.all::<SessionAccount>(&format!(
         "SELECT session, account, MAX(order_id % 4294967296) FROM orders

@@ -8,9 +8,9 @@ use super::command::{Command, MassQuote, OrderList};
 use super::commands::{Generator, text};
 use super::names::Target;
 use super::order::{Order, has_price, is_stop, opposite};
+use super::output::Text;
 use super::setup::{AROUND, LOTS_MAX, PRICE_MAX, STEPS, boolean};
 use super::stops::rises;
-use super::told::Text;
 use super::venue::MS;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -55,7 +55,7 @@ impl Generator {
     pub(crate) fn new_order(&mut self, oracle: &Oracle, at: usize) -> Command {
         let mut c = self.new_terms(oracle, at);
         for _ in 0..TRIES {
-            if !oracle.would_refuse(at, &c) || self.random.chance(70) {
+            if !oracle.would_reject(at, &c) || self.random.chance(70) {
                 break;
             }
             c = self.new_terms(oracle, at);
@@ -73,7 +73,7 @@ impl Generator {
     pub(crate) fn new_order_list(&mut self, oracle: &Oracle, at: usize) -> Command {
         let mut c = self.list_terms(oracle, at);
         for _ in 0..TRIES {
-            if !oracle.would_refuse_list(at, &c) || self.random.chance(70) {
+            if !oracle.would_reject_list(at, &c) || self.random.chance(70) {
                 break;
             }
             c = self.list_terms(oracle, at);
@@ -284,7 +284,7 @@ impl Generator {
         };
         let mut c = self.replace_terms(oracle, at, order);
         for _ in 0..TRIES {
-            if !oracle.would_refuse_replace(order.slot(), &c) || self.random.chance(100) {
+            if !oracle.would_reject_replace(order.slot(), &c) || self.random.chance(100) {
                 break;
             }
             c = self.replace_terms(oracle, at, order);

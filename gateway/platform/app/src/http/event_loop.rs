@@ -1,19 +1,16 @@
-//! The event loop of the health endpoint: accepts, evicts and expires connections.
+//! The event loop of the server: accepts, evicts and expires connections.
 //!
 //! It knows no HTTP; see `exchange.rs`.
 
 use super::exchange::Exchange;
-use super::{CONNECTIONS_MAX, HealthResponse, Instruction};
+use super::{CONNECTIONS_MAX, Instruction, RequestId, Response, Route};
 use mio::net::{TcpListener, TcpStream};
 use mio::{Events, Interest, Poll, Token, Waker};
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};
-use std::net::SocketAddr;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
-/// Longest life of a connection: Prometheus's default scrape timeout.
-const TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval at which connections expire and a failed `accept` is retried.
 const TICK: Duration = Duration::from_millis(250);
 /// Connections accepted in one turn, so that a burst cannot evict a request before it is read.
@@ -22,12 +19,10 @@ const TURN_ACCEPTS_MAX: usize = 16;
 const LISTENER: Token = Token(0);
 const WAKER: Token = Token(1);
 
-/// Answers the request of a connection by its path; `None`: an [`Instruction`] will.
-type Route = Box<dyn Fn(Token, &str) -> Option<HealthResponse> + Send>;
-
-pub(super) struct Server {
+pub(super) struct EventLoop {
     poll: Poll,
     listener: TcpListener,
+    timeout: Duration,
     route: Route,
     /// Oldest first: tokens only grow.
     connections: BTreeMap<Token, Connection>,
@@ -40,15 +35,17 @@ struct Connection {
     accepted: Instant,
 }
 
-impl Server {
-    pub(super) fn open(address: SocketAddr, route: Route) -> io::Result<(Self, Waker, SocketAddr)> {
-        let (socket, bound) = sys::tcp::listener(address, false)?;
-        socket.set_nonblocking(true)?;
-        let (poll, mut listener) = (Poll::new()?, TcpListener::from_std(socket.into()));
+impl EventLoop {
+    pub(super) fn new(
+        mut listener: TcpListener,
+        timeout: Duration,
+        route: Route,
+    ) -> io::Result<(Self, Waker)> {
+        let poll = Poll::new()?;
         poll.registry().register(&mut listener, LISTENER, Interest::READABLE)?;
         let waker = Waker::new(poll.registry(), WAKER)?;
         let connections = BTreeMap::new();
-        Ok((Self { poll, listener, route, connections, last_token: WAKER }, waker, bound))
+        Ok((Self { poll, listener, timeout, route, connections, last_token: WAKER }, waker))
     }
 
     /// Serves until [`Instruction::Stop`].
@@ -67,15 +64,19 @@ impl Server {
                     Instruction::Stop => return,
                 }
             }
-            self.connections.retain(|_, connection| connection.accepted.elapsed() < TIMEOUT);
+            self.connections.retain(|_, connection| connection.accepted.elapsed() < self.timeout);
         }
     }
 
     fn accept(&mut self) -> io::Result<()> {
-        let (mut stream, _) = self.listener.accept()?;
+        let mut evicted = None;
         if self.connections.len() >= CONNECTIONS_MAX {
             let oldest = self.connections.iter().find(|(_, open)| !open.exchange.awaits_response());
-            let token = *oldest.expect("fewer requests wait than connections are open").0;
+            // If all await a response, new connections stay in the kernel's backlog.
+            evicted = Some(*oldest.ok_or(ErrorKind::WouldBlock)?.0);
+        }
+        let (mut stream, _) = self.listener.accept()?;
+        if let Some(token) = evicted {
             self.connections.remove(&token);
         }
         self.last_token.0 += 1;
@@ -86,14 +87,14 @@ impl Server {
         Ok(())
     }
 
-    fn advance(&mut self, token: Token, response: Option<HealthResponse>) {
+    fn advance(&mut self, token: Token, response: Option<Response>) {
         let Some(Connection { stream, exchange, .. }) = self.connections.get_mut(&token) else {
             return;
         };
         if let Some(response) = response {
             exchange.respond(&response);
         }
-        let result = exchange.advance(stream, |path| (self.route)(token, path));
+        let result = exchange.advance(stream, |request| (self.route)(RequestId(token), request));
         if !result.is_err_and(|error| error.kind() == ErrorKind::WouldBlock) {
             self.connections.remove(&token);
         }

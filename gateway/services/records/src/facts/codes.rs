@@ -1,4 +1,4 @@
-//! The codes under which a database stores words such as `GoodTillCancel`: those of the schema.
+//! The codes under which a database stores names such as `GoodTillCancel`: those of the schema.
 
 use sbe_schemas::types::{OrdStatus, OrdType, SelfTrade, Side, TimeInForce};
 use std::sync::LazyLock;
@@ -8,21 +8,21 @@ pub(crate) const UNKNOWN_CODE: &str = "unknown";
 /// The status of an order that has ended in a gap of the records.
 pub(crate) const UNKNOWN_STATUS: &str = "Unknown";
 
-/// The words of one column.
-pub(crate) struct Words(Vec<(i16, &'static str)>);
+/// The codes of one column, with their names.
+pub(crate) struct Codes(Vec<(i16, &'static str)>);
 
-macro_rules! words {
+macro_rules! codes {
     ($($NAME:ident: $Enum:ident),*) => { $(
-        pub(crate) static $NAME: LazyLock<Words> = LazyLock::new(|| {
+        pub(crate) static $NAME: LazyLock<Codes> = LazyLock::new(|| {
             let known = $Enum::ALL.map(|it| (it as i16, it.schema_name()));
-            Words(known.into_iter().chain([(-2, UNKNOWN_STATUS)]).collect())
+            Codes(known.into_iter().chain([(-2, UNKNOWN_STATUS)]).collect())
         });
     )* };
 }
 
-words!(SIDES: Side, TYPES: OrdType, TIMES_IN_FORCE: TimeInForce, STATUSES: OrdStatus, SELF_TRADES: SelfTrade);
+codes!(SIDES: Side, TYPES: OrdType, TIMES_IN_FORCE: TimeInForce, STATUSES: OrdStatus, SELF_TRADES: SelfTrade);
 
-impl Words {
+impl Codes {
     pub(crate) fn code(&self, word: &str) -> i16 {
         self.0.iter().find(|(_, known)| *known == word).map_or(-1, |(code, _)| *code)
     }

@@ -1,5 +1,5 @@
 //! Events as plain values: every report of an order and every public message, in the order in which
-//! they are sent. [`Told::of`] converts the engine's events to the same form.
+//! they are sent. [`Output::of`] converts the engine's events to the same form.
 //!
 //! Prices and quantities are mantissas of 10^-8, as on the wire. `common/watch.rs` checks `rptSeq`,
 //! sequence numbers and checksums. Next: `mod.rs`.
@@ -51,7 +51,7 @@ pub(crate) struct Report {
 
 /// One event, sent to the owner of an order (`session`), to the public or to the operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Told {
+pub(crate) enum Output {
     New {
         session: u32,
         report: Report,
@@ -120,7 +120,7 @@ pub(crate) enum Told {
         status: OrdStatus,
         /// StopPx, DisplayQty, ExpireTime and conditions of an open order.
         terms: (Option<i64>, Option<i64>, u64, u8),
-        /// An answer to a PossResend.
+        /// A response to a PossResend.
         again: bool,
     },
     /// Side, action and scope as the client sent them.
@@ -254,7 +254,7 @@ macro_rules! report {
     };
 }
 
-impl Told {
+impl Output {
     /// `None`: the event is not about orders (sessions, definitions, checksums, status answers).
     pub(crate) fn of(event: &Event) -> Option<Self> {
         let session = event.head.session.get();

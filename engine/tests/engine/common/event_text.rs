@@ -10,11 +10,11 @@
 //! triggered A                   decremented A to 5
 //! cancelled A by C | ioc | fok | disconnect | minqty | selftrade | band | auction | mass | operator
 //! expired A                     state A New 0 of 10 avg 0            unknown A
-//! again A New 0 of 10 avg 0     the answer to a PossResend (97=Y)
+//! again A New 0 of 10 avg 0     the response to a PossResend (97=Y)
 //! mass M ended 3                mass M rejected InvalidScope
 //! position 1: 5 buys 0 sells 2 @ 100 last for Q         of instrument 1, with the last price
 //! has 90 USD reserved 10 fees 100 200 last for Q        no balances Nothing last for Q
-//! done | done 3 | no OutOfRange the answer to an operator command
+//! done | done 3 | no OutOfRange the response to an operator command
 //! ```
 //! Public messages:
 //! ```text
@@ -55,24 +55,24 @@ pub(crate) fn string(field: &[u8]) -> String {
 
 /// The words for each report and control event, each with its last event: the two reports of a
 /// trade become one line.
-pub(crate) fn words(events: &[Event]) -> Vec<(String, &Event)> {
+pub(crate) fn lines_of(events: &[Event]) -> Vec<(String, &Event)> {
     let mut first = None;
     let mut all = Vec::new();
     for event in events {
         if event.kind() == Some(EventKind::Market) {
             continue;
         }
-        if let Some(words) = copy_words(event) {
-            all.push((words, event));
+        if let Some(text) = copy_text(event) {
+            all.push((text, event));
         } else if let Some(r) = event.get::<oe::ExecutionReportTrade>() {
             match first.take() {
                 None => first = Some(*r),
                 Some(first) => all.push((trade(&first, r), event)),
             }
-        } else if let Some(words) =
-            order_words(event).or_else(|| venue_words(event)).or_else(|| session_words(event))
+        } else if let Some(text) =
+            order_text(event).or_else(|| venue_text(event)).or_else(|| session_text(event))
         {
-            all.push((words, event));
+            all.push((text, event));
         }
     }
     assert!(first.is_none(), "a trade has two sides");
@@ -80,10 +80,10 @@ pub(crate) fn words(events: &[Event]) -> Vec<(String, &Event)> {
 }
 
 /// For an event on a drop copy session: the session it is copied from, and the words of the report.
-pub(crate) fn copy_words(event: &Event) -> Option<String> {
+pub(crate) fn copy_text(event: &Event) -> Option<String> {
     let copy =
-        |session: u32, words: String| (session != 0).then(|| format!("copy {session} {words}"));
-    let other = || order_words(event).expect("a report");
+        |session: u32, text: String| (session != 0).then(|| format!("copy {session} {text}"));
+    let other = || order_text(event).expect("a report");
     if let Some(r) = event.get::<oe::ExecutionReportTrade>() {
         let (id, qty, price) = (string(&r.cl_ord_id), decimal(r.last_qty), decimal(r.last_px));
         return copy(r.copy_of.get(), format!("trade {id} {qty} @ {price}"));
@@ -132,7 +132,7 @@ fn trade(a: &oe::ExecutionReportTrade, b: &oe::ExecutionReportTrade) -> String {
     format!("{subject} {left}x{right} {} @ {}{fees}", decimal(a.last_qty), decimal(a.last_px))
 }
 
-fn order_words(event: &Event) -> Option<String> {
+fn order_text(event: &Event) -> Option<String> {
     if let Some(r) = event.get::<oe::ExecutionReportNew>() {
         let chosen = r.ord_type.known() == Some(OrdType::MarketToLimit)
             || r.conditions.has(Conditions::POST_ONLY_SLIDE);
@@ -281,7 +281,7 @@ fn cancelled(r: &oe::ExecutionReportCanceled) -> String {
     }
 }
 
-fn venue_words(event: &Event) -> Option<String> {
+fn venue_text(event: &Event) -> Option<String> {
     if let Some(m) = event.get::<oe::MassActionReport>() {
         let id = string(&m.cl_ord_id);
         return Some(match m.reason.known().unwrap() {
@@ -319,7 +319,7 @@ fn quoted(r: &oe::QuoteAck) -> String {
 }
 
 /// Words for public messages about phases and auctions.
-pub(crate) fn auction_words(event: &Event) -> Option<String> {
+pub(crate) fn auction_text(event: &Event) -> Option<String> {
     if let Some(m) = event.get::<md::TradingStatus>() {
         let (phase, reason) = (m.phase.known().unwrap(), m.reason.known().unwrap());
         let by = match reason {
@@ -361,7 +361,7 @@ pub(crate) fn phase_word(phase: Phase) -> &'static str {
 }
 
 /// Words for public messages about a book. `name` returns the name of an order by its OrderID.
-pub(crate) fn book_words(event: &Event, name: impl Fn(u64) -> String) -> Option<String> {
+pub(crate) fn book_text(event: &Event, name: impl Fn(u64) -> String) -> Option<String> {
     if let Some(m) = event.get::<md::OrderAdd>() {
         let side = if m.side.known() == Some(Side::Buy) { "buy" } else { "sell" };
         let (id, qty, price) = (name(m.order_id.get()), decimal(m.qty), decimal(m.price));
@@ -385,7 +385,7 @@ pub(crate) fn book_words(event: &Event, name: impl Fn(u64) -> String) -> Option<
     Some(format!("print {} @ {} {by}", decimal(m.qty), decimal(m.price)))
 }
 
-fn session_words(event: &Event) -> Option<String> {
+fn session_text(event: &Event) -> Option<String> {
     if let Some(m) = event.get::<j::LogonAccepted>() {
         let reset = m.reset_seq_num.known() == Some(Boolean::True);
         let reset = if reset { " reset" } else { "" };
