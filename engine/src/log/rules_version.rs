@@ -260,4 +260,7 @@ conditions! {
     /// Web gateways share their decisions as `WebNotice`, and not in TestReqIDs.
     #[doc(hidden)]
     has_web_notices: 16,
+    /// The gateways are notified of every change of the rules, and not only of that to rules 10.
+    #[doc(hidden)]
+    announces_every_change: 16,
 }

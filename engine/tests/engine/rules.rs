@@ -328,6 +328,31 @@ fn the_slice_limit_takes_effect_when_the_last_host_is_upgraded() {
 }
 
 #[test]
+fn gateways_learn_of_the_newest_rules_without_a_new_term() {
+    let announced = |engine: &mut Engine, rules: u32| {
+        let begin = slot_of(&j::RulesBegin { rules: rules.into(), ..j::RulesBegin::ZERO });
+        let mut events: Vec<Event> = Vec::new();
+        let mut step = engine.apply(engine.seq() + 1, &begin, &mut events);
+        while step != Step::Done {
+            step = engine.step(&mut events);
+        }
+        let active = events.iter().filter_map(Event::get::<j::RulesActive>);
+        active.map(|it| u32::from(it.rules.get())).collect::<Vec<_>>()
+    };
+    let newest = u32::from(RULES_VERSION);
+    for earlier in 2..newest {
+        let mut engine = old();
+        announced(&mut engine, earlier);
+        assert_eq!(announced(&mut engine, newest), [newest], "from rules {earlier}");
+        assert!(announced(&mut engine, newest).is_empty());
+    }
+    // Released logs replay to the same events.
+    let mut engine = old();
+    assert_eq!(announced(&mut engine, 14), [14]);
+    assert!(announced(&mut engine, 15).is_empty());
+}
+
+#[test]
 fn instrument_info_has_price_min_from_rules_6_on() {
     let info = |rules: u32, instrument: u32| {
         let mut engine = old();
