@@ -4,8 +4,8 @@ use crate::log_stream::copy::{self, Copy, end_of_log};
 use crate::sbe::client::SbeClient;
 use crate::sbe::schema::{Schema, XML};
 use std::path::PathBuf;
-use std::process::{Command, Output};
-use testkit::{FixClient, Venue, program, wait_until};
+use std::process::Output;
+use testkit::{FixClient, Venue, wait_until};
 
 const LOGOUT_TEXT: &str = "disconnected by the operator";
 
@@ -26,13 +26,7 @@ fn start(snapshot_commands: u64) -> Venue {
 }
 
 fn try_operate(venue: &Venue, command_line: &str) -> Output {
-    let mut command = Command::new(program());
-    command
-        .args(["operate", "--data"])
-        .arg(venue.data())
-        .args(command_line.split(' '))
-        .output()
-        .unwrap()
+    venue.run(&format!("operate --data data {command_line}"))
 }
 
 #[track_caller]

@@ -11,9 +11,7 @@ use testkit::{Venue, wait_until};
 
 /// The response, and whether the exit code says that it was done.
 pub fn operate(venue: &Venue, command_line: &str) -> (serde_json::Value, bool) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_portcullis"));
-    command.args(["operate", "--json", "--data"]).arg(venue.data()).args(command_line.split(' '));
-    let output = command.output().unwrap();
+    let output = venue.run(&format!("operate --json --data data {command_line}"));
     let text = String::from_utf8(output.stdout).unwrap();
     (serde_json::from_str(&text).unwrap_or_default(), output.status.success())
 }

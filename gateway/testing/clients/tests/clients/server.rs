@@ -1,9 +1,8 @@
 //! The venue with constant ports, because QuickFIX reconnects to the port that it knows.
 
 use std::path::PathBuf;
-use std::process::Command;
 use testkit::internal::{Config, Setup, Transport, XDP};
-use testkit::{Venue, Veth, free_port, program};
+use testkit::{Venue, Veth, free_port};
 
 pub struct Server {
     venue: Venue,
@@ -83,9 +82,7 @@ pub fn small(on: Transport) -> Setup {
 
 /// Runs `portcullis operate`. Returns its output, which is an error if the command has failed.
 pub fn operate(venue: &Venue, command: &str) -> Result<String, String> {
-    let mut operate = Command::new(program());
-    operate.args(["operate", "--data"]).arg(venue.data()).args(command.split(' '));
-    let ran = operate.output().unwrap();
+    let ran = venue.run(&format!("operate --data data {command}"));
     let output = String::from_utf8([ran.stdout, ran.stderr].concat()).unwrap();
     if ran.status.success() { Ok(output) } else { Err(output) }
 }
