@@ -77,8 +77,7 @@ pub struct Host {
     /// Time without a commit after which clients are not read.
     #[serde(default = "stall_ms")]
     pub stall_ms: u64,
-    /// Address that responds to HTTP requests with 200 while clients may log on, otherwise with 503;
-    /// absent: none.
+    /// HTTP address of `/ready`, `/live` and `/metrics`; absent: none.
     pub ready: Option<SocketAddr>,
     /// Record how long requests take in each part of the venue.
     #[serde(default = "stage_times")]
@@ -249,8 +248,8 @@ pub enum ReceiveTimestamps {
 pub struct Fix {
     /// Address of order entry.
     pub listen: SocketAddr,
-    /// Connections that may be logged on at the same time. `acceptors/src/admission.rs` has a few more
-    /// places for connections before their logon.
+    /// Connections that may be logged on at the same time. A few more are accepted, for clients
+    /// that have not logged on yet.
     pub connections_max: u16,
     /// Connections from one address, logged on or not; absent: no separate limit.
     pub connections_per_address_max: Option<u16>,
@@ -318,7 +317,7 @@ pub struct Feed {
     pub interface: Ipv4Addr,
     /// Multicast TTL.
     pub ttl: u8,
-    /// Subscribers clear their books when it rises. 0: that of the log (`storage/src/feed_epoch.rs`).
+    /// Subscribers clear their books when it rises. 0: that of the log.
     #[serde(default)]
     pub epoch: u32,
     /// Kernel interface for lines A and B.
@@ -330,7 +329,7 @@ pub struct Feed {
     /// Log batches share a packet for up to this long; 0: at most while requests wait.
     #[serde(default)]
     pub pacing_us: u64,
-    /// Whether lines A and B are sent on a thread of their own; `None`: if a core is free.
+    /// Whether lines A and B are sent on a thread of their own; absent: if a core is free.
     pub own_thread: Option<bool>,
     /// A heartbeat is sent after this long without a packet.
     pub heartbeat_ms: u64,

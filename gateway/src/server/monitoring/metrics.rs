@@ -113,7 +113,7 @@ impl Exporter {
         let (known, mut scrape) = (&self.known, Scrape::new("portcullis"));
         scrape.gauge("ready", "Whether clients may log on here", is_ready);
         scrape.gauge("resident_memory_bytes", "Memory of the process", resident_bytes());
-        let help = "Whether the engine's thread has stopped turning";
+        let help = "Whether the engine's thread is hung";
         scrape.gauge("engine_stalled", help, known.is_engine_stalled.load(Ordering::Relaxed));
         if let Some(has_drift) = known.has_drift.get() {
             let help = "Whether this host's file has unapplied edits, or lacks a key";
@@ -156,7 +156,7 @@ impl Exporter {
 fn write_capacity(scrape: &mut Scrape, capacity: &Capacity) {
     let labels = &[("capacity", capacity.name)];
     scrape.gauge_with("capacity_used", "Use of a bounded resource", labels, capacity.used);
-    let help = "Use at which the resource is exhausted";
+    let help = "Capacity of a bounded resource";
     scrape.gauge_with("capacity_limit", help, labels, capacity.limit);
 }
 
@@ -165,9 +165,14 @@ fn write_link(scrape: &mut Scrape, link: &LinkStatus, now: u64) {
     scrape.gauge_with("link_up", "Whether the link to a partition is up", labels, link.is_up);
     let help = "Entries that the peer has not confirmed";
     scrape.gauge_with("link_queue_bytes", help, labels, link.queue_bytes);
-    scrape.gauge_with("link_queue_bytes_max", "Their limit", labels, link.queue_bytes_max);
+    scrape.gauge_with(
+        "link_queue_bytes_max",
+        "Limit of a link's queue",
+        labels,
+        link.queue_bytes_max,
+    );
     let lag = link.oldest_time.map_or(0, |oldest| now.saturating_sub(oldest)) as f64 / 1e9;
-    scrape.gauge_with("link_lag_seconds", "Age of the oldest of them", labels, lag);
+    scrape.gauge_with("link_lag_seconds", "Age of the oldest entry in a link's queue", labels, lag);
     scrape.counter_with("link_queued_total", "Entries for the peer", labels, link.queued);
     scrape.counter_with("link_received_total", "Entries from the peer", labels, link.received);
 }
@@ -217,7 +222,7 @@ impl Metrics {
             );
             let age =
                 state.approvals_since.map_or(0, |since| now.saturating_sub(since)) as f64 / 1e9;
-            scrape.gauge("approvals_oldest_seconds", "Age of the oldest of them", age);
+            scrape.gauge("approvals_oldest_seconds", "Age of the oldest pending approval", age);
         }
         self.write_files(scrape);
         self.write_queues(scrape);
@@ -260,7 +265,7 @@ impl Metrics {
         let read = |value: &AtomicU64| value.load(Ordering::Relaxed);
         scrape.counter("log_bytes_total", "Length of the log", read(&self.reports.log_bytes));
         let commands = read(&self.reports.snapshot_seq);
-        scrape.gauge("snapshot_commands", "Commands in the newest snapshot", commands);
+        scrape.gauge("snapshot_commands", "Log sequence of the newest snapshot", commands);
         if commands > 0 {
             let at = read(&self.reports.snapshot_time_ns) as f64 / 1e9;
             scrape.gauge("snapshot_timestamp_seconds", "Time of the newest snapshot", at);
@@ -281,7 +286,7 @@ impl Metrics {
     }
 
     fn write_stages(&self, scrape: &mut Scrape) {
-        let (name, help) = ("request_stage_seconds", "Time of requests in each part of the venue");
+        let (name, help) = ("request_stage_seconds", "Request latency by stage");
         for (stage, times) in self.stages.distributions() {
             let buckets = times.up_to.iter().map(|&(end_ns, count)| (end_ns as f64 / 1e9, count));
             let sum = times.sum_ns as f64 / 1e9;

@@ -279,6 +279,15 @@ fn wrong_usage_is_told_apart_from_damage() {
         assert!(String::from_utf8_lossy(&output.stderr).contains("no journal"), "{output:?}");
         assert_eq!(empty.journal(subject, &["--nonsense"]).status.code(), Some(2), "{subject}");
     }
+    std::fs::write(empty.data().join("file"), "").unwrap();
+    for (arguments, problem) in [
+        ("data/file", "data/file is not a directory"),
+        ("data --from 50 --to 40", "--from 50 is above --to 40"),
+    ] {
+        let output = empty.run(&format!("journal dump {arguments}"));
+        assert_eq!(output.status.code(), Some(2), "{output:?}");
+        assert!(String::from_utf8_lossy(&output.stderr).contains(problem), "{output:?}");
+    }
     for subject in ["list", "verify"] {
         assert_eq!(snapshot_json(subject, &empty.data()).0, 2, "{subject}");
         assert_eq!(snapshot_json(subject, &empty.data().join("nothing")).0, 2, "{subject}");
