@@ -16,6 +16,19 @@ fn all_versions_of_dbn_give_the_same_records() {
 }
 
 #[test]
+fn a_dbn_record_of_any_type_may_be_too_short() {
+    for version in 1..=3 {
+        for (rtype, words) in (0..=u8::MAX).flat_map(|rtype| [(rtype, 4), (rtype, 14)]) {
+            let mut record = vec![0; 4 * usize::from(words)];
+            record[..2].copy_from_slice(&[words, rtype]);
+            let file = [dbn(version, 0, CME_DAY), record].concat();
+            let is_read = [22, 160].contains(&rtype); // Symbol mappings and orders.
+            assert!(records(open(file, &[])).is_ok() || is_read, "{version} {rtype}");
+        }
+    }
+}
+
+#[test]
 fn a_lobster_file_may_have_a_header_a_byte_order_mark_crlf_and_a_seventh_column() {
     let plain = records(open(LOBSTER, &[])).unwrap();
     assert_eq!((plain.len(), plain[0].time_ns), (3, 1_340_285_400_500_000_000));

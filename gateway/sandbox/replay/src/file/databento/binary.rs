@@ -11,7 +11,7 @@ use crate::record::{Omission, Side};
 use anyhow::{Context, bail, ensure};
 use dbn::decode::dbn::fsm::{DbnFsm, ProcessResult};
 use dbn::{BidAskPair, MboMsg, Mbp1Msg, Mbp10Msg, TradeMsg};
-use dbn::{Schema, TsSymbolMap, UNDEF_TIMESTAMP, rtype};
+use dbn::{Schema, TsSymbolMap, UNDEF_TIMESTAMP, VersionUpgradePolicy, rtype};
 use rustc_hash::FxHashMap;
 
 /// Magic, version and length of the metadata.
@@ -38,7 +38,8 @@ impl Reader {
         ensure!((1..=3).contains(&version), "DBN version {version} is not supported, only 1 to 3");
         let length = u32::from_le_bytes([prelude[4], prelude[5], prelude[6], prelude[7]]) as usize;
         ensure!(length <= METADATA_BYTES_MAX, "the DBN metadata claims to have {length} bytes");
-        let mut decoder = DbnFsm::builder().build()?;
+        // Its upgrade panics on a record that is too short, and changes none that a replay reads.
+        let mut decoder = DbnFsm::builder().upgrade_policy(VersionUpgradePolicy::AsIs).build()?;
         decoder.write_all(input.need(PRELUDE_BYTES + length, "the DBN metadata")?);
         let metadata = match decoder.process() {
             ProcessResult::Metadata(metadata) => metadata,
@@ -94,6 +95,8 @@ impl Reader {
             (rtype::MBP_1, true) => read!(Mbp1Msg, |m| depth(&m.levels)?),
             (rtype::MBP_10, true) => read!(Mbp10Msg, |m| depth(&m.levels)?),
             (rtype::SYMBOL_MAPPING, _) => {
+                let least = size_of::<dbn::v1::SymbolMappingMsg>();
+                ensure!(length >= least, "a DBN symbol mapping has only {length} bytes");
                 self.names.on_record(decoded)?;
                 self.instruments.clear();
                 None
