@@ -208,6 +208,16 @@ impl Candle {
             ..Self::quiet(begin, price)
         }
     }
+
+    /// Takes a trade out of the sums. Prices stay as they are.
+    pub(crate) fn subtract(&mut self, trade: &Trade) {
+        let part = Self::of(self.begin, trade);
+        self.volume -= part.volume;
+        self.turnover -= part.turnover;
+        self.bought -= part.bought;
+        self.bought_turnover -= part.bought_turnover;
+        self.trades -= 1;
+    }
 }
 
 /// Adds up sorted candles of shorter intervals.
@@ -322,16 +332,12 @@ impl Candles {
     /// Takes a trade back: its quantity no longer counts, prices stay as they are.
     pub fn take_back(&mut self, trade: &Trade) {
         for ((_, interval), series) in INTERVALS.iter().zip(&mut self.series) {
-            let busted = Candle::of(interval.begin(trade.time), trade);
-            let at = series.position(busted.begin);
+            let begin = interval.begin(trade.time);
+            let at = series.position(begin);
             if let Some((candle, _)) = series.candles.get_mut(at)
-                && candle.begin == busted.begin
+                && candle.begin == begin
             {
-                candle.volume -= busted.volume;
-                candle.turnover -= busted.turnover;
-                candle.bought -= busted.bought;
-                candle.bought_turnover -= busted.bought_turnover;
-                candle.trades -= 1;
+                candle.subtract(trade);
             }
         }
     }

@@ -440,10 +440,13 @@ impl Exchange {
         if let Some(gap) = market.trades.gap.as_mut().filter(|_| kept.is_none()) {
             gap.seq = busted.seq;
         }
-        if self.start.is_some_and(|start| busted.id <= start.trade_id) {
+        let is_earlier = self.start.is_some_and(|start| busted.id <= start.trade_id);
+        // High and low of the snapshot's second come from the records, with its later trades.
+        if is_earlier || self.start.is_some_and(|start| busted.time / 1000 == start.time / 1000) {
             self.unseeded = Some(busted.seq);
             market.candles.has_unread_bust = true;
-        } else {
+        }
+        if !is_earlier {
             let busted = Trade { seq: busted.seq, ..kept.unwrap_or(*busted) };
             market.candles.bust(&busted, &market.trades);
         }

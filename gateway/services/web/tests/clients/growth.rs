@@ -42,25 +42,35 @@ fn rows_read(url: &str) -> i64 {
 #[test]
 #[ignore = "full tier: PostgreSQL"]
 fn a_start_does_not_read_the_trades_of_its_snapshots_second() {
+    start_after_a_burst(true);
+    start_after_a_burst(false);
+}
+
+/// The newest snapshot follows the burst, or is among its last 250 trades.
+fn start_after_a_burst(is_snapshot_later: bool) {
     let Some(server) = crate::servers::postgres() else { return };
     let url = format!("postgres://postgres@127.0.0.1:{}/postgres", server.port);
     let setup = setup(MIO).set("host.snapshot_commands", 500).set("host.segment_kib", 256);
     let mut recorded = Recorded::beside(setup.start(), Some(&url));
     let mut members = ["CLIENT1", "CLIENT2"].map(|name| recorded.venue.log_on(name));
-    trade(&mut members, 0..TRADES);
     recorded.age(|| {});
+    trade(&mut members, 0..2 * TRADES);
+    if is_snapshot_later {
+        recorded.age(|| {});
+    }
+    let options = [UNLIMITED, ["--records", &url]].concat();
+    recorded.catch_up_with(&Web::start_with(&recorded.venue, "WEB1", &options));
     recorded.stop_recorder();
     let prepare = "UPDATE progress SET position = position + 1000000; ANALYZE";
     open_postgres(&url).unwrap().batch_execute(prepare).unwrap();
     let before = rows_read(&url);
-    let options = [UNLIMITED, ["--records", &url]].concat();
     let web = Web::start_with(&recorded.venue, "WEB1", &options);
     let candles = web.get("klines?symbol=BTCUSD&interval=1m");
     let trades: u64 = candles.as_array().unwrap().iter().map(|it| it[8].as_u64().unwrap()).sum();
-    assert_eq!(trades, TRADES as u64);
+    assert_eq!(trades, 2 * TRADES as u64);
     drop(web);
     let read = rows_read(&url) - before;
-    assert!(read < TRADES as i64 / 2, "{read} rows");
+    assert!(read < 3 * TRADES as i64 / 2, "{read} rows");
 }
 
 #[test]

@@ -4,6 +4,7 @@ use super::{Cells, NOT_BUSTED, NS_PER_MS, Reader, number, within};
 use crate::decimal::ONE;
 use crate::gap::{Gap, Page};
 use crate::market::candles::{Candle, DAY, Earlier, Interval, MINUTE, WEEK, merged};
+use crate::market::trades::Trade;
 use records::facts::tables::{CANDLES, Table};
 use std::collections::HashMap;
 use std::ops::RangeInclusive;
@@ -54,7 +55,7 @@ impl Reader {
         gap: Gap,
         markets: &[usize],
     ) -> anyhow::Result<HashMap<usize, Earlier>> {
-        // Days, minutes, seconds, and then the trades of the second in which the gap ends.
+        // Days, minutes, seconds, and then the second in which the gap ends.
         let minutes_from = Interval::Fixed(DAY).begin(gap.time - WEEK);
         let days_from = Interval::Month.begin(gap.time).min(minutes_from);
         let [seconds_from, trades_from] =
@@ -80,21 +81,32 @@ impl Reader {
                 parts.append(&mut found);
             }
             if last.time >= trades_from {
-                let second = self.stored(market, SECOND, trades_from..=trades_from, "ASC")?.pop();
-                match second.filter(|candle| candle.last_id == last.id) {
-                    Some(candle) => parts.push(candle),
-                    // The second has trades after the gap too.
-                    None => {
-                        let rest =
-                            Page { start: Some(trades_from), limit: i64::MAX as usize, ..before };
-                        let trades = self.trades(market, &rest)?;
-                        parts.extend(trades.iter().map(|trade| Candle::of(trade.time, trade)));
-                    }
-                }
+                parts.extend(self.second_until(market, &last)?);
             }
             all.insert(market, Earlier::new(gap.time, &parts, last));
         }
         Ok(all)
+    }
+
+    /// The trades of a second up to `last`, as candles. It reads the trades on the shorter side of
+    /// `last`. High and low may include the second's later trades, which the log adds anyway.
+    fn second_until(&mut self, market: usize, last: &Trade) -> anyhow::Result<Vec<Candle>> {
+        let (begin, all) = (Interval::Fixed(SECOND).begin(last.time), i64::MAX as usize);
+        let whole = self.stored(market, SECOND, begin..=begin, "ASC")?.pop().filter(|it| {
+            (it.first_id..=it.last_id).contains(&last.id)
+                && it.last_id - last.id <= last.id - it.first_id
+        });
+        let Some(mut candle) = whole else {
+            let page = Page { start: Some(begin), to_id: last.id, ..Page::newest(all) };
+            let trades = self.trades(market, &page)?;
+            return Ok(trades.iter().map(|trade| Candle::of(trade.time, trade)).collect());
+        };
+        if candle.last_id > last.id {
+            let page =
+                Page { from_id: Some(last.id + 1), to_id: candle.last_id, ..Page::newest(all) };
+            self.trades(market, &page)?.iter().for_each(|later| candle.subtract(later));
+        }
+        Ok(vec![Candle { close: last.price, last_id: last.id, ..candle }])
     }
 
     /// For a recorder of an earlier version, whose candles have none.
