@@ -12,6 +12,10 @@ use std::sync::Arc;
 const PIECE_BYTES: usize = 4096;
 /// Bytes of a handshake that are passed to its thread at once.
 const WIRE_BYTES: usize = 16 << 10;
+/// The receive buffer of rustls begins with this size, and grows to that of a record.
+const FIRST_READ_BYTES: usize = 4096;
+/// More than the longest record.
+const HEAP_RESERVE_BYTES: usize = 24 << 10;
 
 /// Buffer sizes of a connection, as in `TransportLimits`.
 #[derive(Clone, Copy)]
@@ -33,6 +37,9 @@ pub(super) struct Session {
     wanted: usize,
     /// Handshake: bytes from the peer, and after a step those to the peer.
     wire: Vec<u8>,
+    /// Resident memory in the handshake thread's heap, where rustls has its receive buffer. It is
+    /// freed just before that buffer grows, which then takes no page fault.
+    heap_reserve: Vec<u8>,
     /// The peer has ended the stream, or TLS has failed.
     end: Option<CloseReason>,
     /// Decrypting has stopped because the caller does not consume.
@@ -58,6 +65,7 @@ impl Session {
             filled: 0,
             wanted: 0,
             wire: Vec::with_capacity(WIRE_BYTES),
+            heap_reserve: Vec::new(),
             end: None,
             is_full: false,
             sends_close_notify: false,
@@ -105,6 +113,7 @@ impl Session {
             for buffer in [self.received.room(0), &mut self.send] {
                 std::hint::black_box(buffer).fill(0);
             }
+            self.heap_reserve = vec![1; HEAP_RESERVE_BYTES];
         }
         result
     }
@@ -148,6 +157,9 @@ impl Session {
             let wire = inner.received(conn);
             if wire.is_empty() {
                 break;
+            }
+            if wire.len() > FIRST_READ_BYTES {
+                self.heap_reserve = Vec::new();
             }
             let mut rest = wire;
             let read = self.tls.read_tls(&mut rest);
