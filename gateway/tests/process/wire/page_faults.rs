@@ -14,7 +14,7 @@ fn stat(venue: &Venue, name: &str, n: usize) -> String {
     fields.split(' ').nth(n).unwrap().to_owned()
 }
 
-fn faults(venue: &Venue) -> u64 {
+pub(super) fn faults(venue: &Venue) -> u64 {
     stat(venue, "portcullis", 7).parse().unwrap() // The main thread is listed first.
 }
 

@@ -163,6 +163,39 @@ fn orders_and_market_data_go_over_tls() {
 }
 
 #[test]
+#[ignore = "full tier: counts page faults"]
+fn large_records_cause_no_page_faults_on_the_hot_thread() {
+    if !testkit::tier::has_program("openssl") {
+        return;
+    }
+    let authority = Authority::new();
+    authority.sign("venue", 2999);
+    let venue = authority.setup(URING, "venue.crt", "venue.key").start();
+    let exchange = |client: &mut Client, bytes: &[u8]| {
+        client.input.write_all(bytes).unwrap();
+        client.receive().expect("a response")
+    };
+    let mut clients = [1, 2, 3, 4, 5, 6, 7, 8].map(|number| {
+        let name = format!("CLIENT{number}");
+        let route = Route::new(&name, "PORTCULLIS");
+        let logon = format!("98=0|108=600|141=Y|553={name}|554=client{number}|");
+        let mut client = Client::connect(&authority, venue.tls_addresses()[0], &[]);
+        assert!(exchange(&mut client, &route.message("A", 1, now_ns(), &logon)).has("35=A"));
+        // One write of about 15 KiB, with a response to its last message.
+        let mut burst = Vec::from_iter((2..190).flat_map(|n| route.message("0", n, now_ns(), "")));
+        burst.extend(route.message("1", 190, now_ns(), "112=last|"));
+        (client, burst)
+    });
+    let faults = clients.each_mut().map(|(client, burst)| {
+        let before = super::page_faults::faults(&venue);
+        assert!(exchange(client, burst).has("35=0 112=last"));
+        super::page_faults::faults(&venue) - before
+    });
+    // Without the reserve, every connection takes some. The kernel causes a few when it moves pages.
+    assert!(faults.iter().filter(|count| **count == 0).count() >= 4, "{faults:?}");
+}
+
+#[test]
 fn only_clients_with_a_certificate_get_in_if_the_venue_wants_one() {
     if !testkit::tier::has_program("openssl") {
         return;
