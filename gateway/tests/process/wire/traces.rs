@@ -88,5 +88,5 @@ fn a_collector_that_does_not_answer_delays_nobody() {
         client.order(&format!("a{n}"), "1", "1", "5");
         client.expect("35=8 150=0");
     }
-    wait_until("it is logged", || venue.stderr().contains("Traces are lost until it answers"));
+    wait_until("it is logged", || venue.stderr().contains("Traces are lost until it responds"));
 }
