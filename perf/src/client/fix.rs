@@ -438,7 +438,7 @@ mod tests {
             ("8", 2, &[(11, "abc-70n"), (150, "0")], "2 and 1 was due"),
             ("9", 1, &[(58, "unknown order")], "MsgType 9): unknown order"),
             ("3", 1, &[(58, "bad tag")], "MsgType 3): bad tag"),
-            ("5", 1, &[(58, "wrong password")], "refuses the Logon of CLIENT1: wrong password"),
+            ("5", 1, &[(58, "wrong password")], "rejects the Logon of CLIENT1: wrong password"),
         ] {
             let reported = received(&mut client(), kind, number, fields).unwrap_err();
             assert!(reported.contains(reason), "{reported}");

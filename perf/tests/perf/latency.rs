@@ -138,8 +138,8 @@ fn a_reject_or_a_rejected_logon_ends_the_run_with_the_venues_reason() {
     let venue = start_venue();
     for (arguments, reason) in [
         ("--symbol NONE --orders 10", "an order was rejected"),
-        ("--password wrong --orders 10", "refuses the Logon of CLIENT1"),
-        ("--session NOBODY --orders 10", "refuses the Logon of NOBODY"),
+        ("--password wrong --orders 10", "rejects the Logon of CLIENT1"),
+        ("--session NOBODY --orders 10", "rejects the Logon of NOBODY"),
     ] {
         let output = measure(&venue, arguments);
         assert!(!output.status.success() && output.stdout.is_empty(), "{arguments}");

@@ -226,7 +226,7 @@ fn measure(args: &LatencyArgs) -> anyhow::Result<Measured> {
     let mut line = Line::connect(args.address(), args.load.spin, args.trusts.as_ref()).map_err(|error| {
         anyhow!(
             "no venue at {}: {error}\n  fix: start one with `portcullis serve` in another terminal, or \
-             say where it is with --connect",
+             give its address with --connect",
             args.address()
         )
     })?;

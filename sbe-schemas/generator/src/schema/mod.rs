@@ -165,7 +165,7 @@ pub struct Level {
     pub base: u16,
     pub block_length: u16,
     /// Bytes between the start of the block and the fields here: the head of a report
-    /// ([`REPORT_HEAD`]).
+    /// (`REPORT_HEAD`).
     pub head_length: u16,
     pub fields: Vec<Field>,
     pub groups: Vec<Group>,
