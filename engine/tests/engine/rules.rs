@@ -337,7 +337,7 @@ fn gateways_learn_of_the_newest_rules_without_a_new_term() {
             step = engine.step(&mut events);
         }
         let active = events.iter().filter_map(Event::get::<j::RulesActive>);
-        active.map(|it| u32::from(it.rules.get())).collect::<Vec<_>>()
+        active.map(|it| it.rules.get()).collect::<Vec<_>>()
     };
     let newest = u32::from(RULES_VERSION);
     for earlier in 2..newest {

@@ -94,6 +94,13 @@ impl HealthListener {
     }
 }
 
+impl Drop for HealthListener {
+    fn drop(&mut self) {
+        // Before the queue goes, or a request in between would be rejected as one of too many.
+        self.server.stop();
+    }
+}
+
 // Former names.
 
 #[doc(hidden)]

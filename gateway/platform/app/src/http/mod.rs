@@ -100,6 +100,11 @@ impl Server {
         self.instruct(Instruction::Respond(request.0, response));
     }
 
+    pub(crate) fn stop(&mut self) {
+        self.instruct(Instruction::Stop);
+        let _ = self.thread.take().map(JoinHandle::join);
+    }
+
     fn instruct(&self, instruction: Instruction) {
         // Sending fails only after the thread has panicked. Without a wake-up, it has its timer.
         let _ = self.instructions.send(instruction);
@@ -109,7 +114,6 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        self.instruct(Instruction::Stop);
-        let _ = self.thread.take().map(JoinHandle::join);
+        self.stop();
     }
 }

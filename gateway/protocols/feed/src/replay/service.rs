@@ -91,7 +91,7 @@ impl<D: Disk> Viewer<D> {
         let take = |packet: &[u8]| views.on_packet(Line::Tcp, packet, now);
         // Messages that are no longer kept are a gap. The next snapshots restore the books.
         let to = supply
-            .give(&mut self.reader, from, u64::MAX, TURN_VIEW_BYTES, take)
+            .give(&mut self.reader, (from, u64::MAX), TURN_VIEW_BYTES, take)
             .unwrap_or_else(|_| supply.window.first().unwrap_or(from).max(from));
         self.next = Some(to);
         (to - from) as usize

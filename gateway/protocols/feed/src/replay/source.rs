@@ -85,8 +85,7 @@ impl Supply {
     pub fn give<D: Disk>(
         &mut self,
         reader: &mut HistoryReader<D>,
-        from: u64,
-        to: u64,
+        (from, to): (u64, u64),
         bytes: usize,
         mut send: impl FnMut(&[u8]),
     ) -> Result<u64, HistoryError> {

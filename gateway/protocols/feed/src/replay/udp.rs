@@ -150,8 +150,7 @@ impl<D: Disk, U: Datagrams> UdpReplay<D, U> {
             let datagrams = &mut self.datagrams;
             let give = supply.give(
                 &mut self.reader,
-                from,
-                to.min(next - 1),
+                (from, to.min(next - 1)),
                 packets * FRAMED_BYTES_MAX,
                 |packet| {
                     // Counted in bytes, a few more short packets can fit.

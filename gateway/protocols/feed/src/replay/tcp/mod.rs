@@ -334,7 +334,7 @@ impl<D: Disk> TcpReplay<D> {
         self.piece.clear();
         let piece = &mut self.piece;
         let push = |packet: &[u8]| push_framed(packet, piece);
-        let given = supply.give(&mut run.reader, run.next, run.to, allowed as usize, push);
+        let given = supply.give(&mut run.reader, (run.next, run.to), allowed as usize, push);
         run.bucket.give_back(allowed.saturating_sub(self.piece.len() as u64));
         match given {
             Ok(next) => run.next = next,
