@@ -1,5 +1,5 @@
-//! Responds to a client's questions about an account of its firm: positions, balances, trades of the day
-//! (docs/rulebook.md §9).
+//! Responds to a client's questions about an account of its firm: positions, balances, trades of
+//! the day (docs/rulebook.md §9).
 //!
 //! One report for each instrument or asset, a few per step, because there can be thousands. Whoever
 //! subscribes is sent again what a command has changed, once the command is done.

@@ -102,7 +102,8 @@ impl Engine {
         sink.publish();
     }
 
-    /// As [`Engine::report`], in response to the current command: for the third party that it names.
+    /// As [`Engine::report`], in response to the current command: for the third party that it
+    /// names.
     pub(crate) fn reply<M: Message>(
         &mut self,
         session: SessionIndex,

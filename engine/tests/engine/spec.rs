@@ -21,8 +21,9 @@
 //! balance MAIN USD           -> 90 of 100
 //! positions as Q | balances MAIN as Q     what a client asks; also watch-positions, unwatch-balances
 //! ```
-//! Behind the arrow are all events that the command must cause, in the words of `common/event_text.rs`.
-//! Lines after `# wrong today:` have what the rulebook requires but the engine does not do yet.
+//! Behind the arrow are all events that the command must cause, in the words of
+//! `common/event_text.rs`. Lines after `# wrong today:` have what the rulebook requires but the
+//! engine does not do yet.
 
 use crate::play::{Play, Setup};
 use sbe_schemas::types::{AdminResult, CancelCause, CxlRejReason, MassRejReason, OrdRejReason};

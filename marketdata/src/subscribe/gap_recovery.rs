@@ -2,12 +2,13 @@
 //! up.
 //!
 //! ```text
-//! gap ──late──► UDP requests ──no response──► TCP request ──no response──► lost: wait for a snapshot
+//! gap ──late──► UDP requests ──no response──► TCP request ──no response──► lost: wait for a
+//! snapshot
 //!               └─ large gap ───────────────────┘
 //! ```
 //! Without a service, a gap is lost when it has been open for as long as a packet may be late. This
-//! module owns no socket: it returns requests, the driver sends them, and the responses are ordinary
-//! packets.
+//! module owns no socket: it returns requests, the driver sends them, and the responses are
+//! ordinary packets.
 
 /// Protocol of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -171,8 +172,8 @@ impl GapRecovery {
         }
     }
 
-    /// The service requested by `way` does not have the messages, or rejects to send them. Ignored if
-    /// the gap was filled meanwhile.
+    /// The service requested by `way` does not have the messages, or rejects to send them. Ignored
+    /// if the gap was filled meanwhile.
     pub(crate) fn rejected(&mut self, way: Way, is_kept: bool) {
         self.stage = match (way, self.stage) {
             _ if !is_kept => Stage::Rejected,

@@ -1,5 +1,6 @@
-//! The floor of a cluster: an echo that passes the requests to two followers and responds once one of
-//! them has them. Together with the echo itself that is a majority of three, without any protocol.
+//! The floor of a cluster: an echo that passes the requests to two followers and responds once one
+//! of them has them. Together with the echo itself that is a majority of three, without any
+//! protocol.
 
 use rustix::event::{PollFd, PollFlags, poll};
 use std::io::{self, Read, Write};

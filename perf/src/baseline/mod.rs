@@ -1,5 +1,5 @@
-//! The baseline of a venue: what this machine needs for a request and a response without any work on
-//! orders.
+//! The baseline of a venue: what this machine needs for a request and a response without any work
+//! on orders.
 //!
 //! `floor.rs` measures it: a TCP echo, one with two followers (`followers.rs`), the venue's
 //! transport and threads without an engine (`skeleton.rs`), a durable write, a packet, a hop and

@@ -1,5 +1,5 @@
-//! The floor of a FIX server: one thread that responds to every request with an ExecutionReport. It has
-//! no book, checks nothing and keeps nothing, so no server can do much less.
+//! The floor of a FIX server: one thread that responds to every request with an ExecutionReport. It
+//! has no book, checks nothing and keeps nothing, so no server can do much less.
 //!
 //! An order at a price at which the mixes trade also gets a fill. The other side gets none.
 

@@ -7,8 +7,8 @@
 //! The time of a request runs from just before the system call that sends it to just after the one
 //! that receives the end of its response. Requests that are due together leave in one call.
 //!
-//! The loop is *closed*: a slow response delays the next request of its lane. So the times hold for a
-//! given depth, not for a given rate, and a stall counts once per lane, not once per order that
+//! The loop is *closed*: a slow response delays the next request of its lane. So the times hold for
+//! a given depth, not for a given rate, and a stall counts once per lane, not once per order that
 //! would have arrived in the meantime.
 
 use crate::client::line::Line;

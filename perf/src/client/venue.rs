@@ -220,7 +220,8 @@ impl Venue {
         if protocol == Protocol::Fix { fix } else { sbe }
     }
 
-    /// How long requests have taken in each of its parts, as `portcullis operate timings` reports it.
+    /// How long requests have taken in each of its parts, as `portcullis operate timings` reports
+    /// it.
     ///
     /// # Errors
     /// The venue does not respond.

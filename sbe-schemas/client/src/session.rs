@@ -4,8 +4,8 @@
 //! open ─ Negotiate (only for a new version) ─► NegotiateResponse ─ Establish ─► EstablishAck ─► established
 //! ```
 //! After a lost connection the client connects again, and [`Memory`] carries the session over.
-//! Requests that had no response when a connection ended may be sent again with [`Session::repeat`]:
-//! the venue never executes a number twice.
+//! Requests that had no response when a connection ended may be sent again with
+//! [`Session::repeat`]: the venue never executes a number twice.
 
 use crate::wire::{Report, Width, append, append_with, first};
 use ed25519_dalek::Signer;

@@ -1,7 +1,7 @@
 //! Extends cancel on disconnect, the dead man's switch and the end of subscriptions to the venue.
 //!
-//! Their timers run in partition 1, which notifies the others. A partition that loses its link cannot
-//! be notified, so it treats that as a disconnect of every routed session.
+//! Their timers run in partition 1, which notifies the others. A partition that loses its link
+//! cannot be notified, so it treats that as a disconnect of every routed session.
 
 use super::reports::Relayed;
 use crate::log::command::{GRANULE_BYTES, begin_slot, slot_bytes};

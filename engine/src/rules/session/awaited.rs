@@ -1,7 +1,7 @@
-//! Requests that a client must respond to in time. A gap that it does not fill is requested once more,
-//! then the session ends with a Logout that names the missing messages. A client that has vanished
-//! loses its session soon after it tries to log on again, not only when its heartbeats are missed.
-//! Called by `fix/mod.rs`, `fixp.rs` and `rules/timers.rs`.
+//! Requests that a client must respond to in time. A gap that it does not fill is requested once
+//! more, then the session ends with a Logout that names the missing messages. A client that has
+//! vanished loses its session soon after it tries to log on again, not only when its heartbeats are
+//! missed. Called by `fix/mod.rs`, `fixp.rs` and `rules/timers.rs`.
 
 use crate::log::output::Output;
 use crate::state::engine::Engine;

@@ -1,8 +1,8 @@
 //! Random commands that are mostly valid: who sends them, when, and which.
 //!
 //! The generator looks at the oracle's state, so that replaces and cancels mostly name open orders,
-//! closed instruments open again, and blocks and limits are removed after a while. `requests.rs` draws
-//! the orders, `setup.rs` the venue. The same seed gives the same commands.
+//! closed instruments open again, and blocks and limits are removed after a while. `requests.rs`
+//! draws the orders, `setup.rs` the venue. The same seed gives the same commands.
 
 use super::Oracle;
 use super::command::Command;

@@ -1,7 +1,8 @@
 //! Plays scripts of orders: executes a line and returns its events in words.
 //!
 //! This file has the lines of clients. Next: `setup.rs` (`venue`, `client`), `terms.rs` (the words
-//! of an order), `operator.rs` (`instrument`, `operator: …`), `common/event_text.rs` (events as words).
+//! of an order), `operator.rs` (`instrument`, `operator: …`), `common/event_text.rs` (events as
+//! words).
 
 mod operator;
 mod setup;

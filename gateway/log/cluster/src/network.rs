@@ -1,11 +1,11 @@
 //! Messages between the hosts, over encrypted connections.
 //!
 //! Each host connects to each other one and sends its requests there. They arrive at the other's
-//! log stream (`storage/src/log_stream/server.rs`), which passes the connection on. Responses go back
-//! on the same connection: the kernel then confirms a request with its response, and needs no packet
-//! for it. The replica's thread sends and receives itself and never waits: to wake another thread
-//! takes longer than to read a message. A thread for each host only connects. Raft sends again what
-//! is lost, so messages to a host that cannot be reached are dropped.
+//! log stream (`storage/src/log_stream/server.rs`), which passes the connection on. Responses go
+//! back on the same connection: the kernel then confirms a request with its response, and needs no
+//! packet for it. The replica's thread sends and receives itself and never waits: to wake another
+//! thread takes longer than to read a message. A thread for each host only connects. Raft sends
+//! again what is lost, so messages to a host that cannot be reached are dropped.
 
 use protobuf::Message as _;
 use raft::eraftpb::{Message, MessageType};
@@ -62,7 +62,8 @@ pub struct TcpNetwork {
     /// Whether the replica must take `arrived` before the next look: one system call a turn.
     has_looked: bool,
     hosts: HashMap<u64, Host>,
-    /// Connections on which requests arrive, by the host that has made them and reads responses there.
+    /// Connections on which requests arrive, by the host that has made them and reads responses
+    /// there.
     responses: HashMap<u64, ToHost>,
 }
 

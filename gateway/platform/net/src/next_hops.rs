@@ -1,4 +1,5 @@
-//! Queries the kernel's route and neighbour tables where it would send a packet. Source: rtnetlink(7).
+//! Queries the kernel's route and neighbour tables where it would send a packet. Source:
+//! rtnetlink(7).
 
 use std::io;
 use std::net::Ipv4Addr;

@@ -309,8 +309,8 @@ struct Venue {
     version: FixVersion,
 }
 
-/// Each number gets its response at most once, each order is accepted at most once, our own numbers have
-/// no gap, and every response is a FIX message that we would accept ourselves.
+/// Each number gets its response at most once, each order is accepted at most once, our own numbers
+/// have no gap, and every response is a FIX message that we would accept ourselves.
 pub(super) fn responses_to(version: FixVersion, slots: &[Vec<u8>]) -> Responses {
     let mut venue = Venue { version, ..Venue::new() };
     let mut ring = Kept::default();

@@ -101,8 +101,8 @@ impl FixClient {
         self.expect("35=A");
     }
 
-    /// Logs on; the number of the response may be higher than expected, by what was missed. `false`:
-    /// the venue ended the connection instead.
+    /// Logs on; the number of the response may be higher than expected, by what was missed.
+    /// `false`: the venue ended the connection instead.
     pub fn try_log_on(&mut self) -> bool {
         self.response_to_logon().is_some_and(|message| message.has("35=A"))
     }

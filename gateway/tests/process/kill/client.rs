@@ -1,9 +1,9 @@
 //! A FIX client that trades at random, records all messages, and continues after the venue was
 //! killed.
 //!
-//! After a Logon it requests everything from 1. It responds to the venue's ResendRequests with resends
-//! (43=Y) and gap fills. Then it sends unanswered requests, and some answered ones, again with
-//! 97=Y.
+//! After a Logon it requests everything from 1. It responds to the venue's ResendRequests with
+//! resends (43=Y) and gap fills. Then it sends unanswered requests, and some answered ones, again
+//! with 97=Y.
 
 use crate::kill::history::{Got, Logon, Resend, Sent, Session};
 use engine::log::simulated::Dice;

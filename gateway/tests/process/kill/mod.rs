@@ -213,7 +213,8 @@ impl Run {
         self.venue.signal("CONT");
     }
 
-    /// The last life: all open requests get their response, then the venue stops in the ordinary way.
+    /// The last life: all open requests get their response, then the venue stops in the ordinary
+    /// way.
     fn live_and_stop(&mut self) {
         self.venue.launch();
         self.connect();

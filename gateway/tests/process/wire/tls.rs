@@ -191,7 +191,8 @@ fn large_records_cause_no_page_faults_on_the_hot_thread() {
         assert!(exchange(client, burst).has("35=0 112=last"));
         super::page_faults::faults(&venue) - before
     });
-    // Without the reserve, every connection takes some. The kernel causes a few when it moves pages.
+    // Without the reserve, every connection takes some. The kernel causes a few when it moves
+    // pages.
     assert!(faults.iter().filter(|count| **count == 0).count() >= 4, "{faults:?}");
 }
 

@@ -1,8 +1,9 @@
 //! Sends requests in an open or closed loop. `outcome.rs` records how long the responses take.
 //!
 //! ```text
-//! open loop     requests are sent when they are due, whether or not earlier ones get their responses
-//! closed loop   each session has `depth` outstanding requests; every response makes the next one due
+//! open loop     requests are sent when they are due, whether or not earlier ones get their
+//! responses closed loop   each session has `depth` outstanding requests; every response makes the
+//! next one due
 //! ```
 
 use super::audit::{Audit, Party};

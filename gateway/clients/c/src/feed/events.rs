@@ -19,7 +19,8 @@ pub enum pc_feed_event_kind {
     PC_FEED_PHASE = 4,
     /// The instrument is new, or its description has changed.
     PC_FEED_INSTRUMENT = 5,
-    /// Messages are lost for good. Books recover from snapshots; the trades among them are not reported.
+    /// Messages are lost for good. Books recover from snapshots; the trades among them are not
+    /// reported.
     PC_FEED_GAP = 6,
     /// The venue has a new log: all instruments are forgotten.
     PC_FEED_RESET = 7,

@@ -131,8 +131,8 @@ impl Config {
         Err(self.error(key, "host.dedicated chooses all cores", fix))
     }
 
-    /// Whether the hot threads can be placed so. The start checks again, when options and the number
-    /// of cores have decided.
+    /// Whether the hot threads can be placed so. The start checks again, when options and the
+    /// number of cores have decided.
     #[doc(hidden)]
     pub fn check_placement(&self, placement: Placement) -> Result<(), ConfigError> {
         let host = &self.host;

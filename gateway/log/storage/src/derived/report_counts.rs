@@ -1,5 +1,5 @@
-//! What the shadow engine reports for monitoring: how many reports of each kind and rejects of each reason
-//! there were, how long the log is, and how old the newest snapshot.
+//! What the shadow engine reports for monitoring: how many reports of each kind and rejects of each
+//! reason there were, how long the log is, and how old the newest snapshot.
 
 use engine::{Engine, Event};
 use sbe_schemas::order_entry as oe;

@@ -1,6 +1,6 @@
 //! Checks secrets on a cold thread, behind a bounded queue in which each address has its share
-//! (`waiting.rs`). The same thread logs every Logon that is rejected without a response, because the
-//! client does not learn the reason.
+//! (`waiting.rs`). The same thread logs every Logon that is rejected without a response, because
+//! the client does not learn the reason.
 //!
 //! The check of a password costs tens of milliseconds by design (argon2), so it never runs on a hot
 //! thread; signatures are checked here as well. An unknown CompID costs as much time as a wrong

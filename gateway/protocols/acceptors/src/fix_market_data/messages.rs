@@ -42,8 +42,8 @@ pub struct Envelope<'a> {
     pub venue_tags: bool,
 }
 
-/// Responses to one message or to a timer. Their number is bounded, and they are sent before the next
-/// message is read.
+/// Responses to one message or to a timer. Their number is bounded, and they are sent before the
+/// next message is read.
 pub struct Replies {
     bytes: Box<[u8; REPLY_BYTES_MAX]>,
     len: usize,

@@ -1,5 +1,5 @@
-//! The FIX session of a market data client: bytes and time in, responses out. No socket, no clock, no
-//! log.
+//! The FIX session of a market data client: bytes and time in, responses out. No socket, no clock,
+//! no log.
 //!
 //! ```text
 //! AwaitLogon ──Logon──► Checking ──secret correct, books complete──► Live ──► Leaving ──► closed

@@ -7,8 +7,8 @@
 //!     └──────────── SBE: NegotiateResponse ───────────────┘
 //! ```
 //! FIX and SBE differ here only in their codecs (`codecs/src/fix`, `codecs/src/sbe`) and in the first
-//! message. Only one message is parsed before the logon gets its response. When the connection is live,
-//! every well-framed message becomes exactly one command, and garbled bytes become none. The
+//! message. Only one message is parsed before the logon gets its response. When the connection is
+//! live, every well-framed message becomes exactly one command, and garbled bytes become none. The
 //! connection knows no sequence numbers: it reports elapsed time (`Due`), and the engine decides
 //! what follows.
 
@@ -57,7 +57,8 @@ pub enum WireProtocol {
     Sbe(Width),
 }
 
-/// Response to a rejected first message. FIX has none, because a Logout would need a sequence number.
+/// Response to a rejected first message. FIX has none, because a Logout would need a sequence
+/// number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rejection {
     /// To a Negotiate.

@@ -22,8 +22,8 @@ pub struct TracedReport {
     pub template: u16,
     /// MsgSeqNum (34), or the number of the binary report.
     pub number: u64,
-    /// When the request came, was in a batch, got its response, and the response was given to the kernel:
-    /// nanoseconds, UTC.
+    /// When the request came, was in a batch, got its response, and the response was given to the
+    /// kernel: nanoseconds, UTC.
     pub times: [u64; 4],
 }
 

@@ -1,6 +1,6 @@
 //! The venue's process, as the driver sees it: starts it, sets its clock and sends admin commands.
 //!
-//! Its other side is `gateway/src/server/simulation.rs`.
+//! Its other side is `gateway/src/server/sandbox_loop.rs`.
 
 pub mod protocol;
 

@@ -1,8 +1,8 @@
 //! The replay's SBE session. It pipelines requests in batches, and gives reports to the verifier.
 //!
 //! A batch ends with a *marker*: a status request for an order that does not exist. The venue
-//! responds to it after all reports of the batch. A bounded number of batches is in flight, so neither
-//! side's socket buffer fills up.
+//! responds to it after all reports of the batch. A bounded number of batches is in flight, so
+//! neither side's socket buffer fills up.
 
 use super::venue::Venue;
 use super::verifier::Verifier;

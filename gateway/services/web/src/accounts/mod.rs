@@ -1,8 +1,9 @@
-//! Accounts behind API keys: who is authorised (`keys.rs`), how requests reach the venue (`entry.rs`),
-//! which reports respond to them (`requests.rs`), and what has become of them (`reports.rs`, `orders.rs`).
-//! `keyring.rs` and `reload.rs` keep the keys current; `funds.rs` follows the ledger;
-//! `customers.rs` has the accounts that have keys instead of a session; `outcomes.rs` recognises
-//! a repeated request, with `notices.rs`; `diagnosis.rs` explains a rejected logon.
+//! Accounts behind API keys: who is authorised (`keys.rs`), how requests reach the venue
+//! (`entry.rs`), which reports respond to them (`requests.rs`), and what has become of them
+//! (`reports.rs`, `orders.rs`). `keyring.rs` and `reload.rs` keep the keys current; `funds.rs`
+//! follows the ledger; `customers.rs` has the accounts that have keys instead of a session;
+//! `outcomes.rs` recognises a repeated request, with `notices.rs`; `diagnosis.rs` explains a
+//! rejected logon.
 
 pub(crate) mod customers;
 pub(crate) mod diagnosis;

@@ -1,7 +1,7 @@
 //! The admin HTTP API under `/admin/v1`: relays requests to the venue (docs/admin-api.md).
 //!
-//! The venue authenticates each request, checks its role and responds to it; only the past comes from
-//! this instance's state and the records. Tokens and bodies are never logged.
+//! The venue authenticates each request, checks its role and responds to it; only the past comes
+//! from this instance's state and the records. Tokens and bodies are never logged.
 //!
 //! | | |
 //! | --- | --- |

@@ -1,5 +1,5 @@
-//! The real process beside a real venue: what it responds to, what becomes of orders while processes are
-//! killed, the page in a browser, and what clients from the registries make of it.
+//! The real process beside a real venue: what it responds to, what becomes of orders while
+//! processes are killed, the page in a browser, and what clients from the registries make of it.
 #![allow(clippy::unwrap_used, missing_docs, reason = "a test")]
 
 mod account_orders;

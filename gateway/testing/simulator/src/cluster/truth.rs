@@ -71,8 +71,8 @@ impl Truth {
     }
 
     /// Whether the history is linearizable: each command has taken effect between its request and its
-    /// answer. The log is one order of all commands, with or without a response, so it is enough that
-    /// none comes before one that was answered before it was sent.
+    /// answer. The log is one order of all commands, with or without a response, so it is enough
+    /// that none comes before one that was answered before it was sent.
     pub fn check_order(&self) -> Result<(), String> {
         let (mut responses, mut latest) = (self.answers.iter().peekable(), 0);
         for (ticket, sent) in (1..).zip(&self.sent) {

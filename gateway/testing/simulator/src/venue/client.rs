@@ -33,7 +33,8 @@ pub trait Client {
     /// Is it logged on?
     fn is_on(&self) -> bool;
 
-    /// Has it received everything below `next_out` of its session, and does it wait for no response?
+    /// Has it received everything below `next_out` of its session, and does it wait for no
+    /// response?
     fn expects(&self, next_out: u64) -> bool;
 
     /// Its state, for the error report of a venue that does not become quiet.

@@ -9,7 +9,8 @@ use crate::multicast::interfaces::{Address, entries};
 /// The remedy for [`problem`].
 pub const FIX: &str = "sysctl net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2";
 
-/// Names those of `others` that respond for foreign addresses. `read` returns a file of `/proc/sys`.
+/// Names those of `others` that respond for foreign addresses. `read` returns a file of
+/// `/proc/sys`.
 pub fn problem(others: &[String], read: impl Fn(&str) -> Option<String>) -> Option<String> {
     let is_set = |interface: &str, key| {
         let value = |of| read(&format!("/proc/sys/net/ipv4/conf/{of}/{key}"));

@@ -242,8 +242,8 @@ impl Tcp {
         Some(id)
     }
 
-    /// Responds to a SYN on an established connection with an ACK (RFC 5961 §4). A peer that has lost
-    /// the connection then resets it, and its next SYN begins a new one.
+    /// Responds to a SYN on an established connection with an ACK (RFC 5961 §4). A peer that has
+    /// lost the connection then resets it, and its next SYN begins a new one.
     fn challenge(&mut self, id: FlowId, syn: &Segment<'_>, device: &mut Device<'_>, now_ns: u64) {
         let (flow, own, peer) = (self.flows.at(id), self.fence.address, *syn.key.peer.ip());
         let is_intact = syn.tcp.verify_checksum(&peer.into(), &own.into());

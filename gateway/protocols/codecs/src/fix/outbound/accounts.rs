@@ -1,5 +1,5 @@
-//! Responses about an account: PositionReport (AP), CollateralReport (BA) and TradeCaptureReport (AE),
-//! or their acknowledgements (AO, BG, AQ) if there is nothing to report.
+//! Responses about an account: PositionReport (AP), CollateralReport (BA) and TradeCaptureReport
+//! (AE), or their acknowledgements (AO, BG, AQ) if there is nothing to report.
 
 use crate::directory::Directory;
 use crate::fix::decimal::Printed;

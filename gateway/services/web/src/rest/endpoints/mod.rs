@@ -151,8 +151,8 @@ super::fields::requests! {
     }
 }
 
-/// Method, path, name in the WebSocket API and summary; then who is authorised, handler, weight, request
-/// and response. Requests other than `GET` have no weight.
+/// Method, path, name in the WebSocket API and summary; then who is authorised, handler, weight,
+/// request and response. Requests other than `GET` have no weight.
 #[rustfmt::skip]
 pub static ENDPOINTS: &[Endpoint] = endpoints! {
     GET "ping" "ping" "Test the connection"

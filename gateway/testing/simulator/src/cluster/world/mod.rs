@@ -499,8 +499,8 @@ impl World {
         while let Ok(message) = life.from_replica.pop() {
             self.network.send(self.now, message, &mut self.dice);
         }
-        // After a response always: a host that starts again may begin at a later snapshot, and nobody
-        // would see what was answered.
+        // After a response always: a host that starts again may begin at a later snapshot, and
+        // nobody would see what was answered.
         if self.dice.hits(300) || has_answered {
             let truth = &mut self.truth;
             let mut wrong = None;
