@@ -47,7 +47,8 @@ typedef enum pc_feed_event_kind {
   PC_FEED_PHASE = 4,
   // The instrument is new, or its description has changed.
   PC_FEED_INSTRUMENT = 5,
-  // Messages are lost for good. Books recover from snapshots; the trades among them are not told.
+  // Messages are lost for good. Books recover from snapshots; the trades among them are not
+  // reported.
   PC_FEED_GAP = 6,
   // The venue has a new log: all instruments are forgotten.
   PC_FEED_RESET = 7,
@@ -456,7 +457,7 @@ struct pc_session_options pc_session_options_default(void);
 // Finds the leader, logs on and reads the instruments. Unless it succeeds, `*session` is NULL.
 enum pc_status pc_session_open(const struct pc_session_options *options, struct pc_session **session);
 
-// Sends what is queued and ends the session in good order. Its last reports can still be polled.
+// Sends what is queued and ends the session gracefully. Its last reports can still be polled.
 enum pc_status pc_session_logout(struct pc_session *session);
 
 // Frees a session; NULL is allowed. Without a logout, the venue sees a disconnect.
