@@ -474,11 +474,16 @@ impl<'a> Fields<'a> {
         value(self.body, slot)
     }
 
+    /// The tags of all fields, including group members.
+    #[inline]
+    pub(super) fn tags(&self) -> impl Iterator<Item = u16> {
+        self.scanner.used().iter().map(|slot| slot.tag)
+    }
+
     /// Whether `tag`, which FIX 4.4 does not define, occurs more than once.
     #[inline]
     pub(super) fn comes_twice(&self, tag: u16) -> bool {
-        let slots = self.scanner.used().iter();
-        self.scanner.has_undefined && slots.filter(|slot| slot.tag == tag).count() > 1
+        self.scanner.has_undefined && self.tags().filter(|other| *other == tag).count() > 1
     }
 
     /// The entries of a group on the top level, by its NumInGroup tag.

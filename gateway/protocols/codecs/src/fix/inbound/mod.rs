@@ -43,6 +43,7 @@ use crate::fix::outbound::description::TAG_INSTRUMENT_DETAILS;
 use crate::fix::outbound::texts::LIST_TOO_LONG;
 use engine::log::command::FOR_CUSTOMER;
 
+use crate::fix::dictionary;
 use crate::fix::fields::{Fields, Reason, Rejection};
 use crate::fix::tables::{msg_type, tag};
 use crate::fix::time::{TimeError, parse_timestamp};
@@ -337,7 +338,9 @@ pub fn check_session(
 /// The dictionary allows user-defined tags to appear twice. The venue's own tags may not, because
 /// they have an effect.
 fn own_tags_once(fields: &Fields<'_>) -> Result<(), Bad> {
-    if !fields.has_undefined() {
+    // One pass spares most messages a pass for each tag.
+    let is_own = |tag: &u16| dictionary::field(*tag).is_none() && OWN_TAGS.contains(tag);
+    if !fields.has_undefined() || fields.tags().filter(is_own).count() < 2 {
         return Ok(());
     }
     // Each order of a list has its own.
@@ -525,5 +528,25 @@ pub fn code(value: Option<&[u8]>) -> u8 {
         Some([digit @ b'0'..=b'9']) => digit - b'0',
         Some([letter]) => *letter,
         _ => u8::MAX,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fix::fields::Scanner;
+
+    #[test]
+    fn each_own_tag_may_appear_once() {
+        let repeated = |tags: &[u16]| {
+            let fields: String = tags.iter().map(|tag| format!("{tag}=1\x01")).collect();
+            let body = format!("35=D\x01{fields}");
+            own_tags_once(&Scanner::new().scan(body.as_bytes())).is_err()
+        };
+        assert!(!repeated(&OWN_TAGS));
+        assert!(!repeated(&[20_000, 20_000, TAG_SELF_TRADE]));
+        for tag in OWN_TAGS {
+            assert!(repeated(&[tag, 20_000, tag]), "{tag}");
+        }
     }
 }
