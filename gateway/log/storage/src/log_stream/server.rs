@@ -98,6 +98,11 @@ impl Followers {
 /// Accepts followers; see the top of this file.
 pub struct LogStreamServer {
     listener: EncryptedListener,
+    shared: Shared,
+}
+
+/// What the thread of a connection shares with the server.
+struct Shared {
     key: SharedKey,
     read_keys: ReadKeys,
     stored: Stored,
@@ -107,11 +112,11 @@ pub struct LogStreamServer {
 }
 
 /// What the server offers beside the log.
-#[derive(Clone, Default)]
+#[derive(Default)]
 struct Services {
-    admin: Option<Arc<AdminHandler>>,
+    admin: Option<Box<AdminHandler>>,
     consumers: Option<Arc<Consumers>>,
-    links: Option<Arc<LinkHandler>>,
+    links: Option<Box<LinkHandler>>,
 }
 
 /// Takes a connection of this kind, [`LINK`] or [`FEED`], from the partition with this number.
@@ -133,18 +138,19 @@ impl LogStreamServer {
     ) -> io::Result<(Self, SocketAddr)> {
         let (listener, bound) = EncryptedListener::open(address)?;
         let (followers, read_keys, services) = Default::default();
-        Ok((Self { listener, key, read_keys, stored, followers, followers_max, services }, bound))
+        let shared = Shared { key, read_keys, stored, followers, followers_max, services };
+        Ok((Self { listener, shared }, bound))
     }
 
     /// Accepts the acknowledgements of named consumers.
     pub fn serve_consumers(&mut self, consumers: Arc<Consumers>) {
-        self.services.consumers = Some(consumers);
+        self.shared.services.consumers = Some(consumers);
     }
 
     /// Passes the connections of other partitions to `take`.
     #[doc(hidden)]
     pub fn serve_links(&mut self, take: impl Fn(u8, u8, Connection) + Send + Sync + 'static) {
-        self.services.links = Some(Arc::new(take));
+        self.shared.services.links = Some(Box::new(take));
     }
 
     /// Has `respond` handle the admin messages of members, each on the thread of its connection.
@@ -160,33 +166,26 @@ impl LogStreamServer {
         &mut self,
         respond: impl Fn(PeerRole, &[u8]) -> Vec<u8> + Send + Sync + 'static,
     ) {
-        self.services.admin = Some(Arc::new(respond));
+        self.shared.services.admin = Some(Box::new(respond));
     }
 
     /// The read-only keys; none at first.
     pub fn read_keys(&self) -> ReadKeys {
-        self.read_keys.clone()
+        self.shared.read_keys.clone()
     }
 
     /// Those who follow, as they come and go.
     pub fn followers(&self) -> Arc<Followers> {
-        Arc::clone(&self.followers)
+        Arc::clone(&self.shared.followers)
     }
 
     /// Serves until `stop` is set and every follower has the end of the log.
     pub fn run(self, stop: &Arc<AtomicBool>) {
+        let shared = Arc::new(self.shared);
         while !stop.load(Ordering::Acquire) {
             let Some((peer, address)) = self.listener.accept(LOOK_FOR_STOP) else { continue };
-            let shared = Shared {
-                key: self.key.clone(),
-                read_keys: self.read_keys(),
-                stored: self.stored.clone(),
-                followers: Arc::clone(&self.followers),
-                followers_max: self.followers_max,
-                services: self.services.clone(),
-                stop: Arc::clone(stop),
-            };
-            thread::spawn("follower", move || match serve(peer, address, &shared) {
+            let (shared, stop) = (Arc::clone(&shared), Arc::clone(stop));
+            thread::spawn("follower", move || match serve(peer, address, &shared, &stop) {
                 Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
                     tracing::warn!("log stream: {address}: {error}");
                 }
@@ -195,26 +194,20 @@ impl LogStreamServer {
             });
         }
         let since = Instant::now();
-        while !self.followers.lock().is_empty() && since.elapsed() < with_slack(STOP_GRACE) {
+        while !shared.followers.lock().is_empty() && since.elapsed() < with_slack(STOP_GRACE) {
             std::thread::sleep(POLL);
         }
     }
 }
 
-/// What the thread of a connection shares with the server.
-struct Shared {
-    key: SharedKey,
-    read_keys: ReadKeys,
-    stored: Stored,
-    followers: Arc<Followers>,
-    followers_max: usize,
-    services: Services,
-    stop: Arc<AtomicBool>,
-}
-
 /// Serves one connection, until it ends.
-fn serve(peer: Unproven, address: SocketAddr, shared: &Shared) -> io::Result<()> {
-    let Shared { key, read_keys, stored, followers, followers_max, services, stop } = shared;
+fn serve(
+    peer: Unproven,
+    address: SocketAddr,
+    shared: &Shared,
+    stop: &AtomicBool,
+) -> io::Result<()> {
+    let Shared { key, read_keys, stored, followers, followers_max, services } = shared;
     let readers = read_keys.lock().clone();
     let (proved, (sender, mut receiver)) = peer.prove_any([key].into_iter().chain(&readers))?;
     let role = if key.accepts(proved) { PeerRole::Member } else { PeerRole::Reader };
