@@ -159,7 +159,17 @@ pub(crate) fn lobster(seed: u64, levels: usize, events: usize) -> (String, Strin
     (messages, rows)
 }
 
-fn dbn_header(version: u8, schema: u16) -> Vec<u8> {
+/// A record of a live session that gives instrument 3 a symbol, without start or end.
+pub(crate) fn dbn_mapping(version: u8, symbol: &str) -> Vec<u8> {
+    let body = match version {
+        1 => [padded("3", 22, 0), padded(symbol, 22, 0), vec![0; 4]].concat(),
+        _ => [vec![0], padded("3", 71, 0), vec![1], padded(symbol, 71, 0)].concat(),
+    };
+    let header = [((32 + body.len()) / 4) as u8, 22, 1, 0, 3, 0, 0, 0];
+    [&header[..], &DAY_START_NS.to_le_bytes(), &body, &[0xFF; 16]].concat()
+}
+
+pub(crate) fn dbn_header(version: u8, schema: u16) -> Vec<u8> {
     let symbol_bytes = if version == 1 { 22 } else { 71 };
     let mut body = padded("GLBX.MDP3", 16, 0);
     body.extend(schema.to_le_bytes());

@@ -1,6 +1,8 @@
 //! The three formats, their variants, and files that are damaged or foreign.
 
-use crate::files::{CME_DAY, DAY_START_NS, LEVELS, dbn, dbn_csv, itch, itch_day};
+use crate::files::{
+    CME_DAY, DAY_START_NS, LEVELS, dbn, dbn_csv, dbn_header, dbn_mapping, itch, itch_day,
+};
 use crate::{NAME, open, properties, records};
 use replay::history::History;
 use replay::record::{Action, Omission, Shown, Side};
@@ -13,6 +15,19 @@ fn all_versions_of_dbn_give_the_same_records() {
     let shown = Shown { side: Side::Buy, price: 10_100_000_000, qty: 5 };
     assert_eq!((one[0].time_ns, one[0].action), (DAY_START_NS, Action::Add { id: 1, shown }));
     assert!(one == two && two == three);
+}
+
+#[test]
+fn a_symbol_mapping_names_an_instrument_in_all_versions_of_dbn() {
+    for version in 1..=3 {
+        let mut file = dbn(version, 0, "#3 A B 1 5 10");
+        let first = dbn_header(version, 0).len();
+        let symbols =
+            |file| History::new(open(file, &[]).unwrap()).unwrap().file().symbols().to_vec();
+        assert_eq!(symbols(file.clone()), ["3"]);
+        file.splice(first..first, dbn_mapping(version, "NQH4"));
+        assert_eq!(symbols(file), ["NQH4"], "{version}");
+    }
 }
 
 #[test]
