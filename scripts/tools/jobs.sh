@@ -40,6 +40,7 @@ job() { # NAME COMMAND...
     *) result=FAILED && echo "$name" >>"$logs/failed" ;;
     esac
     printf '%-8s%-28s%s\n' "$result" "$name" "$times"
+    if [[ $result =~ FAILED|TIMEOUT ]]; then warn_of_full_disk "$logs" "${TMPDIR:-/tmp}"; fi
 }
 
 # Appends the tests that the harness has reported as slow, and that have no result.
@@ -78,6 +79,18 @@ await_jobs() {
 stop_jobs() {
     local group
     for group in "${groups[@]}"; do kill -- "-$group" 2>/dev/null || true; done
+}
+
+# Below a few GiB, venues delete logs that their consumers need, so tests fail without an I/O error.
+warn_of_full_disk() { # DIRECTORIES...
+    local directory free_gib
+    for directory in "$@"; do
+        free_gib=$(df --output=avail -BG "$directory" | tail -1 | tr -dc 0-9)
+        if ((free_gib < 4)); then
+            echo "WARNING: $directory has at most $free_gib GiB free, which can fail tests."
+            echo "  fix: free some space, such as target/debug/incremental, and run them again"
+        fi
+    done
 }
 
 # Prints failures, skips and totals. Fails if a job has failed, or if CI has skipped a test.
