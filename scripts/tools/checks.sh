@@ -32,8 +32,8 @@ run_check() { # NAME
     public-api) job "$1" scripts/api ;;
     public-api-checker) job "$1" scripts/api --test ;;
     fuzz-targets)
-        job "$1" cargo check --quiet --locked --manifest-path gateway/testing/fuzz/Cargo.toml --features web \
-            --target-dir "$target"
+        job "$1" cargo check --quiet --locked --manifest-path gateway/testing/fuzz/Cargo.toml \
+            --no-default-features --features web --target-dir "$target"
         ;;
     loom) job "$1" env RUSTFLAGS="--cfg loom" cargo test --quiet -p loom-tests --target-dir "$target/loom" ;;
     lint) job "$1" scripts/lint ;;

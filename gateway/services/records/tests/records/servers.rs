@@ -6,6 +6,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use testkit::{free_port, scratch, wait_until};
 
+/// No run gains from the optimising JIT.
+const QUICK_JIT: &str = "-XX:TieredStopAtLevel=1";
+
 /// A process that listens on `port`.
 pub struct Server {
     child: Child,
@@ -171,7 +174,7 @@ pub fn kafka(tls: Option<u16>) -> Option<Server> {
     std::fs::write(&settings, text).unwrap();
     let java = move |class: &str| {
         let mut command = Command::new("java");
-        command.args(["-Xmx512m", "-cp", &format!("{}/*", libraries.display()), class]);
+        command.args(["-Xmx512m", QUICK_JIT, "-cp", &format!("{}/*", libraries.display()), class]);
         command
     };
     let mut format = java("kafka.tools.StorageTool");
@@ -190,7 +193,13 @@ pub fn restrict_kafka(server: &Server) {
     let here = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/records");
     let libraries = format!("{}/*", testkit::install(&["maven", here]).unwrap().display());
     let mut java = Command::new("java");
-    java.args(["-cp", &libraries, &format!("{here}/Restrict.java"), &server.port.to_string()]);
+    java.args([
+        QUICK_JIT,
+        "-cp",
+        &libraries,
+        &format!("{here}/Restrict.java"),
+        &server.port.to_string(),
+    ]);
     let output = java.output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }

@@ -49,7 +49,7 @@ fn nautilus_trader_freqtrade_and_xchange_trade_behind_the_proxy() {
     for script in ["bots/with_nautilus.py", "bots/with_freqtrade.py"] {
         bots.extend(python.iter().map(|environment| {
             let mut command = Command::new(environment.join("bin/python"));
-            command.arg("-B").arg(path(script)).arg(&address).arg(venue.directory());
+            command.arg(path(script)).arg(&address).arg(venue.directory());
             command
         }));
     }
@@ -81,6 +81,6 @@ fn responses_conform_to_the_openapi_document() {
     let Some(python) = testkit::python(&["schemathesis"]) else { return };
     let (venues, web) = crate::partitions::start();
     let mut command = Command::new(python);
-    command.arg("-B").arg(path("scripts/openapi.py")).arg(&web.address);
+    command.arg(path("scripts/openapi.py")).arg(&web.address);
     assert_success(&command.current_dir(venues[0].directory()).output().unwrap());
 }

@@ -38,7 +38,7 @@ impl Browser {
     fn run(&self, script: &str, addresses: [&str; 2], mut on_request: impl FnMut(&str)) {
         let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/scripts");
         let mut command = Command::new(&self.python);
-        command.arg("-B").arg(scripts.join(script)).args([&self.chromium, TOKEN]).args(addresses);
+        command.arg(scripts.join(script)).args([&self.chromium, TOKEN]).args(addresses);
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
         let mut responses = child.stdin.take().unwrap();
         for request in BufReader::new(child.stdout.take().unwrap()).lines() {

@@ -40,7 +40,7 @@ fn clients_from_the_registries_need_only_another_address() {
         let script = scripts.join(script);
         python.map(|python| {
             // `-B`: nothing is written beside the scripts.
-            Command::new(python).arg("-B").arg(script).arg(&web.address).output().unwrap()
+            Command::new(python).arg(script).arg(&web.address).output().unwrap()
         })
     });
     let of_node = node(&scripts, &web.address);
