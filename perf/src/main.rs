@@ -4,14 +4,10 @@
 //! change from one minute to the next. So each venue is compared with its *floor*, measured in the
 //! same run: the same client, message sizes and loop against a peer that does no work on orders.
 //!
-//! Matching is measured without a venue, on a *flow*: a file of orders that is the same on every
-//! machine. Its trades have a checksum, so a fast but wrong result is noticed.
+//! The commands that need no venue are in the crate `microbench` (`../micro`).
 //!
 //! - `measure/`: the measurements of a venue and of its parts
-//! - `matching/`: the engine, or its book alone, on a flow
-//! - `instructions/`: the instructions of one operation on the order path, by `callgrind.rs`
-//! - `work_count/`: how the instructions of each command grow with the size of the venue
-//! - `workload/`: the flow, generated and replayed; the requests of a client
+//! - `workload/`: the requests of a client
 //! - `client/`: FIX and SBE clients, the loop that times them, the venue that `--start` starts
 //! - `baseline/`: the floor
 //! - `report/`: distributions as text and JSON, and as an HTML page
@@ -19,13 +15,9 @@
 #![forbid(unsafe_code)]
 
 mod baseline;
-mod callgrind;
 mod client;
-mod instructions;
-mod matching;
 mod measure;
 mod report;
-mod work_count;
 mod workload;
 
 use app::VERSION;
@@ -33,9 +25,10 @@ use app::manual::{ManualArgs, write};
 use baseline::{floor, responder, skeleton};
 use clap::{CommandFactory, Parser, Subcommand};
 use measure::{codec, failover, feed, latency, load, worst_case};
+use microbench::flow::recorded;
+use microbench::{instructions, matching, work_count};
 use report::page;
 use std::process::ExitCode;
-use workload::flow::recorded;
 
 /// Benchmark a venue end to end, or its components in isolation.
 ///
@@ -82,7 +75,7 @@ enum Command {
     WorstCase(worst_case::WorstCaseArgs),
     /// Check that no command's instruction count grows faster than its output. Requires valgrind.
     WorkCount(work_count::WorkCountArgs),
-    /// Count the instructions of matching, decoding and encoding. Used by `scripts/instructions`.
+    /// Count the instructions of matching, decoding and encoding.
     #[command(hide = true)]
     Instructions(instructions::InstructionsArgs),
     Manual(ManualArgs),

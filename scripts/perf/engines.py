@@ -19,7 +19,7 @@ FLOWS = {
 }
 PAGE_FLOWS = list(FLOWS)[:2]
 OPERATIONS = 2_000_000
-# Minimal engines; see perf/src/matching/floor_layer.rs.
+# Minimal engines; see perf/micro/src/matching/floor_layer.rs.
 FLOORS = ("sessions", "limits", "names", "floor")
 # Keys in the results, and the modes of perf/rival/exchange-core/Rival.java.
 PIPELINES = {"rival pipe": "yielding", "rival pipe, blocking": "blocking"}
@@ -57,7 +57,7 @@ def measure(bench: Bench, flows: Iterable[str] = FLOWS, *, parts: bool) -> Resul
                 if len(checksums) > 1:
                     fail(
                         f"the engines' trades differ on the flow of {name}: {sorted(checksums)}",
-                        "make perf/rival/exchange-core/Rival.java follow the rules in perf/src/workload/flow",
+                        "make perf/rival/exchange-core/Rival.java follow the rules in perf/micro/src/flow",
                     )
     return results
 

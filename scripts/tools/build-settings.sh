@@ -8,7 +8,7 @@ export CMAKE_TOOLCHAIN_FILE=$PWD/scripts/tools/unoptimised.cmake
 # shellcheck disable=SC2016 # Make expands them: the headers of the compression libraries that Cargo builds.
 export GNUMAKEFLAGS='CFLAGS=-O0\ -g0\ -I$$(DEP_ZSTD_ROOT)/include\ -I$$(DEP_Z_ROOT)/include'
 
-full_tier_only=(perf c-client fix-oracle quickfix-clients loom-tests)
+full_tier_only=(perf microbench c-client fix-oracle quickfix-clients loom-tests)
 # Kafka's client and the archive take minutes to build.
 default_tier=(--workspace "${full_tier_only[@]/#/--exclude=}" --no-default-features --features records/databases)
 full_tier=(--workspace --features records/kafka-tls)

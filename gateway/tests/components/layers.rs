@@ -76,6 +76,7 @@ fn only_sys_and_net_may_use_unsafe() {
         "gateway/services/records/src",
         "gateway/sandbox/driver/src",
         "perf/src",
+        "perf/micro/src",
     ];
     for folder in GATEWAY_SOURCES[2..].iter().chain(&others) {
         let roots = ["lib.rs", "main.rs"].map(|file| root().join(folder).join(file));
@@ -252,7 +253,7 @@ fn the_top_level_has_only_the_agreed_entries() {
 
 #[test]
 fn every_file_opens_with_a_map() {
-    for folder in ["sbe-schemas/src", "engine/src", "marketdata/src", "perf/src"]
+    for folder in ["sbe-schemas/src", "engine/src", "marketdata/src", "perf/src", "perf/micro/src"]
         .into_iter()
         .chain(GATEWAY_SOURCES)
     {
@@ -320,8 +321,9 @@ fn imports(folder: &str) -> BTreeMap<String, BTreeSet<String>> {
 fn files_of_different_folders_import_each_other_in_no_circle() {
     let folder =
         |module: &str| module.rsplit_once("::").map_or("", |(folder, _)| folder).to_owned();
-    for crate_folder in
-        ["engine/src", "marketdata/src", "perf/src"].into_iter().chain(GATEWAY_SOURCES)
+    for crate_folder in ["engine/src", "marketdata/src", "perf/src", "perf/micro/src"]
+        .into_iter()
+        .chain(GATEWAY_SOURCES)
     {
         let imports = imports(crate_folder);
         let reached = |from: &String| {

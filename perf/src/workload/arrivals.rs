@@ -1,7 +1,7 @@
 //! When the requests of an open loop are due. Nothing here depends on a response or a clock, so a
 //! venue and its floor get the same times.
 
-use super::random::Rng;
+use microbench::random::Rng;
 
 const NS_PER_S: u64 = 1_000_000_000;
 
@@ -65,7 +65,7 @@ impl Schedule {
             }
             Arrivals::Poisson => {
                 // Above 0, so that its logarithm is finite.
-                let uniform = ((self.rng.next() >> 11) + 1) as f64 / (1_u64 << 53) as f64;
+                let uniform = ((self.rng.next_u64() >> 11) + 1) as f64 / (1_u64 << 53) as f64;
                 let mean_ns = (self.sessions * NS_PER_S) as f64 / rate as f64;
                 self.due_ns += (-uniform.ln() * mean_ns).round() as u64;
             }

@@ -15,7 +15,7 @@
 //! the venue's reports.
 
 use super::mix::{Act, MEETING, ONE};
-use super::random::Rng;
+use microbench::random::Rng;
 use std::collections::BTreeMap;
 
 const TICK: i64 = ONE / 100;

@@ -9,7 +9,7 @@
 //! every buy order follows a sell order of its own session. So there is always a resting order to
 //! trade with, however many sessions share the book, and after all rounds the book is empty again.
 
-use super::random::Rng;
+use microbench::random::Rng;
 
 /// Requests of a round.
 pub(crate) const STEPS: usize = 2;
@@ -63,7 +63,7 @@ impl Mix {
             Self::Trade => (step == 1, 0),
             Self::Market => unreachable!("a market has no rounds"),
             Self::LimitCancel => {
-                let drawn = Rng(round.wrapping_mul(sys::internal::SPLIT_MIX_STEP)).next();
+                let drawn = Rng(round.wrapping_mul(sys::internal::SPLIT_MIX_STEP)).next_u64();
                 (drawn & 1 == 0, (drawn >> 1) as usize % instruments.max(1))
             }
         };

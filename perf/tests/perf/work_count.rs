@@ -18,5 +18,5 @@ fn every_command_has_a_case_that_produces_its_events() {
     assert_eq!(names.len(), SCHEMA.matches("type=\"CommandHead\"").count());
     assert!(names.contains(&"NewOrder"));
     names.retain(|name| !cases.lines().any(|case| case.starts_with(&format!("{name} ("))));
-    assert!(names.is_empty(), "add cases to perf/src/work_count/cases for {names:?}");
+    assert!(names.is_empty(), "add cases to perf/micro/src/work_count/cases for {names:?}");
 }

@@ -6,14 +6,14 @@
 //! another thread. It joins line A with default buffers, builds every book and compares every
 //! checksum. It does not recover lost packets.
 
-use crate::matching::feed_events;
-use crate::workload::flow::generate::{FlowArgs, draw};
 use anyhow::{Context, anyhow, ensure};
 use clap::{Args, ValueEnum};
 use engine::Event;
 use marketdata::packer::Packer;
 use marketdata::packet::{PACKET_BYTES_MAX, Packet};
 use marketdata::{Line, Statistics, Subscriber, SubscriberLimits};
+use microbench::flow::generate::FlowArgs;
+use microbench::matching::feed_events;
 use net::multicast::burst::SocketSender;
 use net::multicast::datagram::{DatagramKind, DatagramRoute, DatagramTransport, open_datagrams};
 use net::multicast::udp::{MulticastReceiver, MulticastSender};
@@ -141,7 +141,7 @@ impl Published {
             depth: 20,
             symbols: args.symbols,
         };
-        let events = in_batches_of(args.commands, feed_events(&draw(&flow).flow)?);
+        let events = in_batches_of(args.commands, feed_events(&flow)?);
         let mut packets = Vec::new();
         let mut packer = Packer::new(1, 1);
         events.iter().for_each(|event| packer.on_event(event, |p| packets.push(p.to_vec())));

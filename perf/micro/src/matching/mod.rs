@@ -4,7 +4,7 @@
 //! Each repetition starts with a new layer: prefill (not timed), measured segment (timed), sweep
 //! (not timed). The measured segment is timed in chunks; commands are made and results read between
 //! chunks, while the timer is stopped. Trades and final books of every repetition must have the
-//! checksums of the reference (`workload/flow/reference.rs`), or there is no result. Times of
+//! checksums of the reference (`flow/reference.rs`), or there is no result. Times of
 //! single operations come from an extra repetition, so that their timers do not change the ns/op.
 //! Next: `engine_layer.rs`, `book_layer.rs`, `floor_layer.rs`, `report.rs`.
 
@@ -13,14 +13,16 @@ pub(crate) mod counted;
 mod engine_layer;
 mod floor_layer;
 mod memory;
-pub(crate) mod recover;
+#[cfg(feature = "files")]
+pub mod recover;
 mod report;
 #[cfg(test)]
 mod tests;
 mod watch;
 
-use crate::workload::flow::reference::{Books, Size};
-use crate::workload::flow::{Flow, Kind, Op, Tape, Trade};
+use crate::flow::generate::{FlowArgs, draw};
+use crate::flow::reference::{Books, Size};
+use crate::flow::{Flow, Kind, Op, Tape, Trade};
 use anyhow::ensure;
 use book_layer::BookLayer;
 use clap::{Args, ValueEnum};
@@ -63,7 +65,7 @@ Timings drift on a shared machine, so compare only runs made back to back.";
 /// How to replay which file.
 #[derive(Args, Debug)]
 #[command(after_long_help = HELP)]
-pub(crate) struct MatchArgs {
+pub struct MatchArgs {
     /// Workload file from `portcullis-perf flow`.
     flow: PathBuf,
     /// Layer to measure.
@@ -117,7 +119,7 @@ enum LayerName {
 ///
 /// # Errors
 /// The file is not a valid flow, or the trades differ from the reference.
-pub(crate) fn run(args: &MatchArgs) -> anyhow::Result<String> {
+pub fn run(args: &MatchArgs) -> anyhow::Result<String> {
     ensure!(
         !args.funded || args.layer == LayerName::Engine,
         "only the layer `engine` has balances\n  fix: omit --funded or --layer"
@@ -256,7 +258,8 @@ fn measure<L: Layer>(args: &MatchArgs, flow: &Flow) -> anyhow::Result<MatchRepor
 ///
 /// # Errors
 /// The engine rejects an order of the flow.
-pub(crate) fn feed_events(flow: &Flow) -> anyhow::Result<Vec<engine::Event>> {
+pub fn feed_events(args: &FlowArgs) -> anyhow::Result<Vec<engine::Event>> {
+    let flow = &draw(args).flow;
     let segments = Segments::of(flow, u64::MAX);
     let script = EngineLayer::script(flow, plan(flow, &segments))?;
     let mut layer = EngineLayer::that_hears(&script)?;

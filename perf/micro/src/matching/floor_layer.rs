@@ -15,8 +15,8 @@
 
 use super::watch::Watch;
 use super::{CHUNK_OPS, Layer, Plan, SPARE};
+use crate::flow::{Flow, Kind, Op, Tape, Trade};
 use crate::matching::engine_layer::{CANCEL_NAME, LOT, TICK, account, firm, name, order_name};
-use crate::workload::flow::{Flow, Kind, Op, Tape, Trade};
 use engine::collections::hash::{mix, order_sum};
 use engine::state::book::{Books, Kind as Resting, Left, NextMatch};
 use engine::state::indices::{InstrumentIndex, SessionIndex};

@@ -36,7 +36,7 @@ struct Group {
 
 /// Options of `instructions`.
 #[derive(Args, Debug)]
-pub(crate) struct InstructionsArgs {
+pub struct InstructionsArgs {
     /// Count only these groups of cases. Default: all.
     #[arg(value_name = "GROUP", value_parser = PossibleValuesParser::new(GROUPS.map(|group| group.name)))]
     groups: Vec<String>,
@@ -49,7 +49,7 @@ pub(crate) struct InstructionsArgs {
 ///
 /// # Errors
 /// A case has a wrong output, or valgrind fails.
-pub(crate) fn run(args: &InstructionsArgs) -> anyhow::Result<String> {
+pub fn run(args: &InstructionsArgs) -> anyhow::Result<String> {
     let is_chosen = |name| args.groups.is_empty() || args.groups.iter().any(|one| one == name);
     let mut lines = Vec::new();
     for group in GROUPS.iter().filter(|group| is_chosen(group.name)) {

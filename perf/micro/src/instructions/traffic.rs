@@ -1,7 +1,7 @@
 //! The orders in the codec cases. Like a real client's, they differ from one to the next in symbol,
 //! side, quantity, price and time in force, and in the number of digits.
 
-use crate::workload::random::Rng;
+use crate::random::Rng;
 use codecs::directory::{Directory, Specification};
 use codecs::fix::versions::FixVersion;
 use engine::Event;

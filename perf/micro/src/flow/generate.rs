@@ -10,7 +10,7 @@
 
 use super::reference::{Books, opposite};
 use super::{Flow, Header, Kind, Op, SYMBOLS_MAX, Tape};
-use crate::workload::random::Rng;
+use crate::random::Rng;
 use clap::Args;
 use sbe_schemas::types::Side;
 use std::path::{Path, PathBuf};
@@ -42,24 +42,24 @@ The file holds 24 bytes per operation. `match` must reproduce the printed checks
 /// The defaults draw a busy book of ten thousand orders (52 MB).
 #[derive(Args, Clone, Debug)]
 #[command(after_long_help = HELP)]
-pub(crate) struct FlowArgs {
+pub struct FlowArgs {
     /// Output file; overwritten if it exists.
-    pub(crate) file: PathBuf,
+    pub file: PathBuf,
     /// Random seed.
     #[arg(long, value_name = "N", default_value_t = 1)]
-    pub(crate) seed: u64,
+    pub seed: u64,
     /// Total open orders across all order books; at least 20 per symbol.
     #[arg(long, value_name = "N", default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(0..=50_000_000))]
-    pub(crate) live: u32,
+    pub live: u32,
     /// Number of measured operations.
     #[arg(long, value_name = "N", default_value_t = 2_000_000, value_parser = clap::value_parser!(u32).range(0..=1_000_000_000))]
-    pub(crate) ops: u32,
+    pub ops: u32,
     /// Mean distance from the fair price, in ticks, of orders that are not at the best price.
     #[arg(long, value_name = "TICKS", default_value_t = 20, value_parser = clap::value_parser!(u32).range(0..=10_000_000))]
-    pub(crate) depth: u32,
+    pub depth: u32,
     /// Number of symbols. The nth symbol receives 1/n as many orders as the first.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=SYMBOLS_MAX as i64))]
-    pub(crate) symbols: u32,
+    pub symbols: u32,
 }
 
 /// Generates the flow, writes the file, and returns the text to print.
@@ -128,7 +128,7 @@ impl Rng {
     /// A roughly geometric distance: the probability halves every `mean × ln 2` ticks.
     fn distance(&mut self, mean: u32) -> i32 {
         let half = (mean * 7 / 10).max(1);
-        let run = self.next().trailing_zeros();
+        let run = self.next_u64().trailing_zeros();
         (run * half + self.below(half)).min(DISTANCE_MAX) as i32
     }
 }
@@ -243,7 +243,7 @@ impl Venue {
 
     fn draw_symbol(&mut self, prefill: bool) -> usize {
         let total = self.weights.last().expect("a symbol at least");
-        let pick = self.rng.next() % total;
+        let pick = self.rng.next_u64() % total;
         let at = self.weights.partition_point(|sum| *sum <= pick);
         if prefill && self.symbols[at].missing() == 0 {
             let first = self.symbols.iter().position(|symbol| symbol.missing() > 0);

@@ -8,7 +8,7 @@
 
 use super::watch::Watch;
 use super::{CHUNK_OPS, Layer, Plan, SPARE};
-use crate::workload::flow::{Flow, Kind, Op, Tape, Trade};
+use crate::flow::{Flow, Kind, Op, Tape, Trade};
 use engine::state::book::{Books, Kind as Resting, Left, NextMatch};
 use engine::state::orders::table::{OrderId, Slot};
 use sbe_schemas::types::{SelfTrade, SelfTradeScope, Side};

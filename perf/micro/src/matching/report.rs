@@ -2,7 +2,7 @@
 
 use super::watch::Figures;
 use super::{Checksums, LayerName};
-use crate::workload::flow::reference::Size;
+use crate::flow::reference::Size;
 use serde_json::{Value, json};
 
 /// The result of `portcullis-perf match`.
@@ -133,7 +133,7 @@ fn hundredths(ops: u64, ns: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::workload::flow::Tape;
+    use crate::flow::Tape;
 
     fn report() -> MatchReport {
         MatchReport {

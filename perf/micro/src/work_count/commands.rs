@@ -2,10 +2,10 @@
 //!
 //! Prices are in ticks and quantities in lots; a tick and a lot are both 1.
 
-use crate::workload::mix::ONE;
 use engine::GRANULE_BYTES;
 use engine::log::command::{seal_slot, slot_bytes, write_slot};
 use sbe_schemas::header::Message;
+use sbe_schemas::internal::ONE;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{
     Conditions, Decimal8, Decimal8Null, MassActionScope, MassActionType, OrdType, Phase, Protocol,

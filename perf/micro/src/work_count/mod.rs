@@ -28,7 +28,7 @@ const SIZE_DEFAULT: u32 = 300;
 
 /// Options of `work-count`.
 #[derive(Args, Debug)]
-pub(crate) struct WorkCountArgs {
+pub struct WorkCountArgs {
     /// The smaller of the two sizes. The larger one is ten times as large.
     #[arg(long, value_name = "N", default_value_t = SIZE_DEFAULT, value_parser = clap::value_parser!(u32).range(10..=400))]
     size: u32,
@@ -48,7 +48,7 @@ pub(crate) struct WorkCountArgs {
 /// # Errors
 /// A count grows too much, a planted scan is not found, a case does not produce its expected
 /// events, or valgrind fails.
-pub(crate) fn run(args: &WorkCountArgs) -> anyhow::Result<String> {
+pub fn run(args: &WorkCountArgs) -> anyhow::Result<String> {
     let dimensions = args.dimension.map_or(Dimension::ALL.to_vec(), |one| vec![one]);
     let mut runs = Vec::new();
     for dimension in dimensions {

@@ -17,8 +17,9 @@ use std::path::PathBuf;
 /// The files have no accounts, so orders take turns among these.
 const ACCOUNTS: u32 = 1000;
 
+/// Options of `flow`.
 #[derive(Args, Clone, Debug)]
-pub(crate) struct FlowCommand {
+pub struct FlowCommand {
     #[command(flatten)]
     flow: FlowArgs,
     /// Convert this DBN, LOBSTER or ITCH file instead, up to --ops measured operations.
@@ -33,7 +34,7 @@ pub(crate) struct FlowCommand {
 ///
 /// # Errors
 /// The recording cannot be read or does not fit a flow, or the file cannot be written.
-pub(crate) fn run(args: &FlowCommand) -> anyhow::Result<String> {
+pub fn run(args: &FlowCommand) -> anyhow::Result<String> {
     let Some(from) = &args.from else { return generate::run(&args.flow) };
     let mut history = History::new(MarketFile::of_path(from, &args.symbol)?)?;
     let drawn = convert(&mut history, args.flow.ops as usize)?;

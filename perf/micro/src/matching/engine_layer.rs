@@ -8,7 +8,7 @@
 
 use super::watch::Watch;
 use super::{CHUNK_OPS, Layer, Plan, Replaced, SPARE};
-use crate::workload::flow::{Flow, Header, Kind, Op, SYMBOLS_MAX, Tape, Trade};
+use crate::flow::{Flow, Header, Kind, Op, SYMBOLS_MAX, Tape, Trade};
 use anyhow::{bail, ensure};
 use engine::{
     CommandBuffer, Commands, Conn, Engine, Event, GRANULE_BYTES, LOOK_AHEAD, Limits, SINK_FREE_MIN,

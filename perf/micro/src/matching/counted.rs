@@ -7,10 +7,10 @@ use super::book_layer::BookLayer;
 use super::engine_layer::{EngineLayer, finished_kept};
 use super::watch::Total;
 use super::{Checksums, Layer, Plan, Segments, check, plan};
+use crate::flow::generate::{FlowArgs, draw};
+use crate::flow::reference::Books;
+use crate::flow::{Flow, Op, Tape};
 use crate::instructions::Cases;
-use crate::workload::flow::generate::{FlowArgs, draw};
-use crate::workload::flow::reference::Books;
-use crate::workload::flow::{Flow, Op, Tape};
 use anyhow::ensure;
 use std::path::PathBuf;
 

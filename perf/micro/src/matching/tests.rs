@@ -1,9 +1,9 @@
 //! Plays small flows on all layers and compares them with a very simple matcher.
 
 use super::*;
-use crate::workload::flow::Header;
-use crate::workload::flow::generate::tests::small;
-use crate::workload::flow::reference::opposite;
+use crate::flow::Header;
+use crate::flow::generate::tests::small;
+use crate::flow::reference::opposite;
 use sbe_schemas::types::Side;
 use std::collections::{BTreeMap, VecDeque};
 

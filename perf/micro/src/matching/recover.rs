@@ -9,7 +9,7 @@
 
 use super::engine_layer::EngineLayer;
 use super::{Layer, Segments, Total, plan};
-use crate::workload::flow::{Flow, Tape};
+use crate::flow::{Flow, Tape};
 use anyhow::{Context, anyhow, ensure};
 use clap::Args;
 use engine::log::Tail;
@@ -41,7 +41,7 @@ The directory must be empty. It is kept for inspection, e.g. with `portcullis jo
 /// Which flow, and where.
 #[derive(Args, Debug)]
 #[command(after_long_help = HELP)]
-pub(crate) struct RecoverArgs {
+pub struct RecoverArgs {
     /// Workload file from `portcullis-perf flow`.
     flow: PathBuf,
     /// Data directory. Requires about 300 bytes per operation and per open order.
@@ -56,7 +56,7 @@ pub(crate) struct RecoverArgs {
 ///
 /// # Errors
 /// The file is not a valid flow, the directory is not empty, or the states differ.
-pub(crate) fn run(args: &RecoverArgs) -> anyhow::Result<String> {
+pub fn run(args: &RecoverArgs) -> anyhow::Result<String> {
     let flow = Flow::read(&args.flow)?;
     ensure!(
         !args.data.join("journal").exists(),

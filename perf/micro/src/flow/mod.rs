@@ -22,8 +22,9 @@
 //! Next: `generate.rs` generates a flow, `recorded.rs` converts a real market into one,
 //! `reference.rs` plays one, and `matching/` measures with it.
 
-pub(crate) mod generate;
-pub(crate) mod recorded;
+pub mod generate;
+#[cfg(feature = "files")]
+pub mod recorded;
 pub(crate) mod reference;
 
 use anyhow::{Context, bail, ensure};
