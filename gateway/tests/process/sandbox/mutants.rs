@@ -1,6 +1,8 @@
 //! Each mutant of the manual's clients fails the case for its bug, and each case has a mutant.
 
 use crate::sandbox::certify::{CLIENT, FIX_BOOK, SBE_BOOK, SBE_CLIENT, certify};
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// Its case, the correct code, the wrong code, and a part of the failure.
 type Mutant = (&'static str, &'static str, &'static str, &'static str);
@@ -103,11 +105,18 @@ const SBE_BOOK_TIMED_OUT: &[Mutant] = &[
     ("market-data-gap", "self.books, self.buffered, self.snapshot, self.complete_from = {}, {},", "self.snapshot, self.complete_from =", "reports bid=100."),
 ];
 
+/// Mutants that run at once, over all tests. Each starts a venue and an interpreter, and all of
+/// them together would starve the tests that run beside these.
+const RUNNING_MAX: usize = 12;
+
 fn each_fails(client: &str, protocol: &str, mutants: &[Mutant], timeout: &str) {
+    static TURNS: [Mutex<()>; RUNNING_MAX] = [const { Mutex::new(()) }; RUNNING_MAX];
+    static STARTED: AtomicUsize = AtomicUsize::new(0);
     std::thread::scope(|scope| {
         for (case, right, wrong, cause) in mutants {
             assert_eq!(client.matches(right).count(), 1, "{right}");
             scope.spawn(move || {
+                let _turn = TURNS[STARTED.fetch_add(1, Ordering::Relaxed) % RUNNING_MAX].lock();
                 let options = ["--protocol", protocol, "--case", case, "--timeout", timeout];
                 let (code, text) = certify(&options, &client.replace(right, wrong));
                 let is_found = text.starts_with(&format!("FAIL {case}")) && text.contains(cause);
