@@ -9,7 +9,7 @@
 //! - `work_count/`: how the instructions of each command grow with the size of the venue
 
 #![forbid(unsafe_code)]
-#![cfg_attr(not(feature = "files"), allow(dead_code, reason = "the other modules' helpers"))]
+#![cfg_attr(not(feature = "files"), allow(dead_code, reason = "only `files` uses some helpers"))]
 
 mod callgrind;
 pub mod flow;

@@ -105,8 +105,8 @@ const SBE_BOOK_TIMED_OUT: &[Mutant] = &[
     ("market-data-gap", "self.books, self.buffered, self.snapshot, self.complete_from = {}, {},", "self.snapshot, self.complete_from =", "reports bid=100."),
 ];
 
-/// Mutants that run at once, over all tests. Each starts a venue and an interpreter, and all of
-/// them together would starve the tests that run beside these.
+/// Limit on the mutants that run at once, shared by the tests of this file. Each mutant starts a
+/// venue and Python; without a limit, they starve other tests of CPU time.
 const RUNNING_MAX: usize = 12;
 
 fn each_fails(client: &str, protocol: &str, mutants: &[Mutant], timeout: &str) {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use testkit::{free_port, scratch, wait_until};
 
-/// No run gains from the optimising JIT.
+/// Turns off the optimising JIT, which costs more than it saves in a short test.
 const QUICK_JIT: &str = "-XX:TieredStopAtLevel=1";
 
 /// A process that listens on `port`.

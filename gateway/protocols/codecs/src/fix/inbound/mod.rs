@@ -338,7 +338,7 @@ pub fn check_session(
 /// The dictionary allows user-defined tags to appear twice. The venue's own tags may not, because
 /// they have an effect.
 fn own_tags_once(fields: &Fields<'_>) -> Result<(), Bad> {
-    // One pass spares most messages a pass for each tag.
+    // Most messages have fewer than two own fields, and skip the search for each tag below.
     let is_own = |tag: &u16| dictionary::field(*tag).is_none() && OWN_TAGS.contains(tag);
     if !fields.has_undefined() || fields.tags().filter(is_own).count() < 2 {
         return Ok(());
