@@ -25,6 +25,11 @@ fn trade(members: &mut [FixClient; 2], names: std::ops::Range<usize>) {
     }
 }
 
+fn await_next_second() {
+    let second = now_ms() / 1000;
+    wait_until("the next second", || now_ms() / 1000 > second);
+}
+
 /// Rows that were read of the tables that grow with each trade. A server process reports its counts
 /// at the latest when it ends.
 fn rows_read(url: &str) -> i64 {
@@ -46,15 +51,22 @@ fn a_start_does_not_read_the_trades_of_its_snapshots_second() {
     start_after_a_burst(false);
 }
 
-/// The newest snapshot follows the burst, or is among its last 250 trades.
+/// The newest snapshot follows the burst, or is before at most 100 more trades.
 fn start_after_a_burst(is_snapshot_later: bool) {
     let Some(server) = crate::servers::postgres() else { return };
     let url = format!("postgres://postgres@127.0.0.1:{}/postgres", server.port);
     let setup = setup(MIO).set("host.snapshot_commands", 500).set("host.segment_kib", 256);
     let mut recorded = Recorded::beside(setup.start(), Some(&url));
     let mut members = ["CLIENT1", "CLIENT2"].map(|name| recorded.venue.log_on(name));
+    await_next_second();
+    trade(&mut members, 0..2 * TRADES - 100);
     recorded.age(|| {});
-    trade(&mut members, 0..2 * TRADES);
+    // One at a time: for the many open orders of a snapshot, PostgreSQL scans such small tables.
+    for n in 0..100 {
+        for (side, client) in (1..).zip(&mut members) {
+            order(client, &format!("last{n}"), side, "0.001", "100");
+        }
+    }
     if is_snapshot_later {
         recorded.age(|| {});
     }
@@ -70,7 +82,7 @@ fn start_after_a_burst(is_snapshot_later: bool) {
     assert_eq!(trades, 2 * TRADES as u64);
     drop(web);
     let read = rows_read(&url) - before;
-    assert!(read < 3 * TRADES as i64 / 2, "{read} rows");
+    assert!(read < TRADES as i64 / 2, "{read} rows");
 }
 
 #[test]
@@ -92,8 +104,7 @@ fn a_start_and_each_query_read_as_many_rows_after_ten_times_the_trades() {
     for names in [0..TRADES, TRADES..10 * TRADES] {
         trade(&mut members, names.clone());
         // Times are found to the second, so the last trades get one of their own.
-        let busy_until = now_ms() / 1000;
-        wait_until("the next second", || now_ms() / 1000 > busy_until);
+        await_next_second();
         let late = now_ms();
         (1..).zip(&mut members).for_each(|(side, client)| {
             order(client, &format!("last{}", names.end), side, "1", "100")

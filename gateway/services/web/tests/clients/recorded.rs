@@ -1,9 +1,12 @@
 //! A venue with small log files, and `portcullis-records` beside it.
 
+use crate::request::now_ms;
 use crate::web::{Running, Web, setup};
 use records::facts::Value;
 use records::facts::tables::{Column, Kind, Merge, Table};
 use records::history::History;
+use storage::derived::snapshots::Snapshots;
+use sys::RealDisk;
 use testkit::internal::{LOG_KEY, Transport};
 use testkit::{Venue, built, wait_until};
 
@@ -93,11 +96,12 @@ impl Recorded {
         let (first, mut client) =
             (self.venue.data().join("journal/000000000000.log"), self.venue.connect("CLIENT6"));
         client.log_on_with("141=Y|");
-        let start = self.await_position(1);
+        let (start, begun_ms) = (self.await_position(1), now_ms());
         for sent in (0..).step_by(10) {
             if sent > 1500 && !first.exists() {
+                let snapshot = self.await_snapshot_after(begun_ms);
                 // A query waits only briefly for the recorder to reach that snapshot.
-                self.await_position(start + sent);
+                self.await_position(snapshot.max(start + sent));
                 return;
             }
             let requests: Vec<_> = (0..10).flat_map(|_| client.message("1", "112=a|")).collect();
@@ -108,5 +112,16 @@ impl Recorded {
                 keep_up();
             }
         }
+    }
+
+    /// Returns its log sequence. Snapshots are written at low priority, so on a busy machine they
+    /// lag far behind the log.
+    fn await_snapshot_after(&self, time_ms: u64) -> i128 {
+        let (snapshots, mut newest) = (Snapshots::on(RealDisk, &self.venue.data()), None);
+        wait_until("a later snapshot", || {
+            newest = snapshots.list().unwrap().first().and_then(|it| snapshots.position(it).ok());
+            newest.is_some_and(|tail| tail.time / 1_000_000 > time_ms)
+        });
+        (newest.unwrap().next_seq - 1).into()
     }
 }

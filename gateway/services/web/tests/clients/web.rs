@@ -150,8 +150,19 @@ impl Web {
     }
 
     pub(crate) fn await_ready(&self) {
-        let status = || http::try_get(&self.address, "/ready").map(|response| response.status);
-        wait_until("it is ready", || status().is_ok_and(|status| status == 200));
+        let mut reason = String::new();
+        wait_until("it is ready", || match http::try_get(&self.address, "/ready") {
+            Ok(response) if response.status == 200 => true,
+            Ok(response) => {
+                // Shown if the test fails.
+                if response.body != reason {
+                    println!("{} is not ready: {}", self.address, response.body);
+                    reason = response.body;
+                }
+                false
+            }
+            Err(_) => false,
+        });
     }
 
     pub(crate) fn pid(&self) -> u32 {
@@ -211,6 +222,12 @@ impl Web {
 
 impl Drop for Web {
     fn drop(&mut self) {
+        if std::thread::panicking() {
+            let log = std::fs::read_to_string(&self.log_file).unwrap_or_default();
+            let lines = Vec::from_iter(log.lines());
+            let last = lines[lines.len().saturating_sub(10)..].join("\n");
+            println!("{}, exit status {:?}:\n{last}", self.address, self.child.try_wait());
+        }
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
