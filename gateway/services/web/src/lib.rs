@@ -403,6 +403,11 @@ fn follow(app: &App, source: Source) -> anyhow::Result<()> {
                 );
                 start_again();
             }
+            if let (Next::Begin(engine), Some(trading)) = (&next, &app.trading)
+                && engine.seq() > 0
+            {
+                trading.entry.forget_mark();
+            }
             let mut exchange = app.exchange_mut();
             exchange.collect_responses(app.trading.as_ref().is_some_and(|t| t.entry.has_in_flight()));
             // The lock is held for the whole batch, so no request sees half a command.

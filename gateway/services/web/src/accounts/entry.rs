@@ -109,6 +109,7 @@ struct State {
     sent: BTreeMap<u64, Sent>,
     /// By log sequence, because each connection reuses MsgSeqNums.
     postponed: BTreeMap<u64, Sent>,
+    /// Empty until it has been sent.
     mark: String,
     is_marked: bool,
     /// The log has rules with `WebNotice`.
@@ -202,6 +203,13 @@ impl Entry {
 
     pub(crate) fn set_rules(&self, rules: Rules) {
         self.state().has_web_notices = rules.has_web_notices();
+    }
+
+    /// Has another mark sent. Also for a state that begins at a snapshot, which hides earlier marks.
+    pub(crate) fn forget_mark(&self) {
+        let mut state = self.state();
+        (state.mark, state.is_marked) = (String::new(), false);
+        self.marked.notify_one();
     }
 
     /// Takes in what the log shows. Called by the thread that follows it.
@@ -300,19 +308,14 @@ impl Entry {
         if !logon.map_err(|error| io::Error::new(LOGON_REJECTED, error))?.contains(&Kind::Logon) {
             return Err(io::Error::new(LOGON_REJECTED, "refused"));
         }
-        let mark = format!("{:016x}", RandomState::new().hash_one(now_ns()));
-        {
-            let mut state = self.state();
-            (state.mark, state.is_marked) = (mark.clone(), false);
-        }
-        connection.begin(msg_type::TEST_REQUEST, |w| w.text(tag::TEST_REQ_ID, mark.as_bytes()));
-        connection.flush(&mut socket).await?;
+        self.forget_mark();
         while !self.state().is_marked {
+            self.send_mark_if_none(connection);
+            connection.flush(&mut socket).await?;
             tokio::select! {
                 () = self.marked.notified() => {}
                 read = connection.read(&mut socket, &mut received) => drop(read?),
             }
-            connection.flush(&mut socket).await?;
         }
         tracing::info!("orders go to {host}");
         let unsure = std::mem::take(&mut self.state().sent);
@@ -335,6 +338,14 @@ impl Entry {
                 }
             }
             connection.flush(&mut socket).await?;
+        }
+    }
+
+    fn send_mark_if_none(&self, connection: &mut Connection<'_>) {
+        let mark = &mut self.state().mark;
+        if mark.is_empty() {
+            *mark = format!("{:016x}", RandomState::new().hash_one(now_ns()));
+            connection.begin(msg_type::TEST_REQUEST, |w| w.text(tag::TEST_REQ_ID, mark.as_bytes()));
         }
     }
 

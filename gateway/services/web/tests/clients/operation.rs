@@ -1,5 +1,6 @@
 //! Rate limits, readiness, shutdown and TLS.
 
+use crate::recorded::Recorded;
 use crate::request::{Request, now_ms, signed};
 use crate::socket::{close_code, logged_on, next, try_connect};
 use crate::trading::LIMIT;
@@ -9,7 +10,7 @@ use serde_json::json;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::sync::Arc;
-use testkit::internal::{MIO, http};
+use testkit::internal::{Cable, MIO, http};
 use testkit::wait_until;
 use tungstenite::Message;
 use tungstenite::protocol::frame::coding::CloseCode;
@@ -55,6 +56,30 @@ fn an_instance_that_is_cut_off_is_not_ready() {
     assert_eq!(try_connect(&web, "ws").err(), Some(503));
     venue.launch();
     wait_until("it follows again", || ready() == 200);
+}
+
+#[test]
+fn an_instance_gets_ready_if_its_logon_precedes_the_snapshot_that_it_starts_from() {
+    let recorded = Recorded::start(MIO, None);
+    let venue = &recorded.venue;
+    let await_session = |is_connected: bool| {
+        wait_until("the venue has noticed", || {
+            let sessions = venue.operate_ok("show sessions");
+            let mut rows = sessions["rows"].as_array().unwrap().iter();
+            rows.any(|it| it["session"] == "WEB1" && it["connected"] == is_connected)
+        })
+    };
+    let (mut web, cable) = (Web::start(venue), Cable::to(venue.log_stream()));
+    web.signal("KILL");
+    await_session(false);
+    cable.cut();
+    web.respawn_from(&cable.address);
+    await_session(true);
+    recorded.age(|| {});
+    cable.mend();
+    web.await_ready();
+    let order = format!("{LIMIT}&side=BUY&quantity=1&price=1");
+    assert_eq!(web.request("POST", "CLIENT1", "order", &order).0, 200);
 }
 
 #[test]

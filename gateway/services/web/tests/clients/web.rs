@@ -128,6 +128,18 @@ impl Web {
         web
     }
 
+    /// Starts again with other log streams, without waiting until it is ready.
+    pub(crate) fn respawn_from(&mut self, streams: &str) {
+        self.kill_9();
+        let mut arguments = Vec::from_iter(self.command.get_args());
+        let from = arguments.iter().position(|it| *it == "--from").unwrap();
+        arguments[from + 1] = streams.as_ref();
+        let mut command = testkit::internal::command(self.command.get_program());
+        command.args(arguments).stdout(Stdio::null()).stderr(File::create(&self.log_file).unwrap());
+        self.command = command;
+        self.spawn();
+    }
+
     /// Starts again with further options, and with an empty [`Self::log`].
     pub(crate) fn restart_with(&mut self, options: &[&str]) {
         self.kill_9();

@@ -5,9 +5,11 @@
 //! - `cluster.rs`: venues that share a replicated log
 //! - `partitions.rs`: venues of two partitions
 //! - `process.rs`: child processes with long timeouts and deadlines
+//! - `cable.rs`: a TCP connection that can be cut
 //! - `http.rs`: the HTTP client
 //! - `shapes.rs`: the hit rate of a real FIX client
 
+mod cable;
 mod cluster;
 mod config;
 pub mod hosts;
@@ -18,6 +20,7 @@ mod setup;
 pub mod shapes;
 
 pub use crate::__transport_tests as transport_tests;
+pub use cable::Cable;
 pub use cluster::{Cluster, LOG_KEY};
 pub use config::Config;
 pub(crate) use config::DEMO;
