@@ -11,11 +11,14 @@ use sbe_schemas::order_entry as oe;
 use serde_json::{Value, json};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+use sys::internal::with_slack;
 
 /// Interval at which reports are collected and sent.
 const SEND_EVERY: Duration = Duration::from_millis(200);
 /// Reports in one request.
 const REPORTS_MAX: usize = 1000;
+/// Longest wait for the CompID of a new session.
+const NAME_TIMEOUT: Duration = Duration::from_secs(5);
 /// Shortest time between two lines about a collector that does not respond.
 const LOGGED_EVERY: Duration = Duration::from_secs(60);
 
@@ -41,6 +44,7 @@ impl TraceSender {
             let is_last = stop.load(Ordering::Acquire);
             let reports: Vec<TracedReport> =
                 std::iter::from_fn(|| self.reports.pop().ok()).take(REPORTS_MAX).collect();
+            self.await_names(&reports, stop);
             if !reports.is_empty()
                 && let Err(error) = self.collector.send(&self.request(&reports).to_string())
                 && logged.is_none_or(|at| at.elapsed() > LOGGED_EVERY)
@@ -57,6 +61,18 @@ impl TraceSender {
                 (false, true) => return,
                 (false, false) => std::thread::sleep(SEND_EVERY),
             }
+        }
+    }
+
+    /// CompIDs come from the shadow engine, which may not have reached a new session yet.
+    fn await_names(&self, reports: &[TracedReport], stop: &AtomicBool) {
+        let Some(newest) = reports.iter().map(|report| report.session).max() else { return };
+        let deadline = Instant::now() + with_slack(NAME_TIMEOUT);
+        while (self.comp_id)(newest).is_none()
+            && Instant::now() < deadline
+            && !stop.load(Ordering::Acquire)
+        {
+            std::thread::sleep(SEND_EVERY);
         }
     }
 
@@ -103,4 +119,42 @@ impl TraceSender {
 
 fn text(key: &str, value: &str) -> Value {
     json!({"key": key, "value": {"stringValue": value}})
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::io::Read;
+    use std::net::TcpListener;
+
+    #[test]
+    fn a_report_waits_for_the_name_of_a_new_session() {
+        let collector = TcpListener::bind("127.0.0.1:0").unwrap();
+        let (mut gateway, reports) = rtrb::RingBuffer::new(1);
+        let report =
+            TracedReport { order_id: 1, session: 7, template: 0, number: 2, times: [1; 4] };
+        gateway.push(report).unwrap();
+        let lookups = std::cell::Cell::new(0);
+        let sender = TraceSender {
+            reports,
+            collector: HttpPost::to(format!("http://{}", collector.local_addr().unwrap())),
+            log: (1, 1),
+            comp_id: Box::new(move |_| {
+                (lookups.replace(lookups.get() + 1) >= 2).then(|| "NEWCOMER".into())
+            }),
+        };
+        let stop = AtomicBool::new(false);
+        let request = std::thread::scope(|scope| {
+            scope.spawn(|| sender.run(&stop));
+            let (mut socket, mut request) = (collector.accept().unwrap().0, Vec::new());
+            stop.store(true, Ordering::Release);
+            while !request.ends_with(b"]}]}]}") {
+                let mut byte = [0];
+                socket.read_exact(&mut byte).unwrap();
+                request.extend(byte);
+            }
+            String::from_utf8(request).unwrap()
+        });
+        assert!(request.contains("NEWCOMER"), "{request}");
+    }
 }
