@@ -22,7 +22,8 @@ const NAMESPACE: &str = "http://fixprotocol.io/2016/sbe";
 /// The schema is invalid or uses unsupported features. The message has `file:line` and a fix.
 pub fn read(file: &str, xml: &str) -> Result<Schema> {
     let document = Document::parse(xml).with_context(|| format!("{file}: not well-formed XML"))?;
-    let mut root = Element { node: document.root_element(), file, version: 0 };
+    let line_ends = &Vec::from_iter(xml.match_indices('\n').map(|(at, _)| at));
+    let mut root = Element { node: document.root_element(), file, line_ends, version: 0 };
     let good = root.tag() == "messageSchema" && root.node.tag_name().namespace() == Some(NAMESPACE);
     root.must(good, &format!("the root must be messageSchema of {NAMESPACE}"))?;
     root.attributes()?;

@@ -34,6 +34,8 @@ const ATTRIBUTES: [(&str, &str); 13] = [
 pub(crate) struct Element<'a> {
     pub(crate) node: Node<'a, 'a>,
     pub(crate) file: &'a str,
+    /// Offset of each line feed in the file.
+    pub(crate) line_ends: &'a [usize],
     /// Version of the schema.
     pub(crate) version: u16,
 }
@@ -41,7 +43,7 @@ pub(crate) struct Element<'a> {
 impl<'a> Element<'a> {
     /// `file:line`.
     pub(crate) fn place(self) -> String {
-        let row = self.node.document().text_pos_at(self.node.range().start).row;
+        let row = 1 + self.line_ends.partition_point(|end| *end < self.node.range().start);
         format!("{}:{row}", self.file)
     }
 
