@@ -9,6 +9,9 @@
 /// about 100 µs, and waking the processor would add half of that.
 const AWAKE_FOR_DEVICE_NS: u64 = 500_000;
 
+/// Most yields between two sleeps without work. An idle thread wakes for its timers 100 times a second.
+const YIELDS_AFTER_SLEEP: u32 = 5;
+
 /// How a hot thread waits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Waiting {
@@ -95,7 +98,8 @@ impl Idle {
             std::thread::yield_now();
             return false;
         }
-        self.turns = self.waiting.spins; // Only work is a reason to spin again.
+        // Only work is a reason to stay awake for long again.
+        self.turns = self.waiting.spins + self.waiting.yields.saturating_sub(YIELDS_AFTER_SLEEP);
         true
     }
 }
@@ -106,10 +110,10 @@ mod tests {
 
     #[test]
     fn a_thread_spins_after_work_but_not_after_a_sleep() {
-        let mut idle = Idle::new(Waiting { spins: 100, yields: 2 });
+        let mut idle = Idle::new(Waiting { spins: 100, yields: 20 });
         let awake = |idle: &mut Idle| (0..).take_while(|_| !idle.should_sleep(0, false)).count();
-        assert_eq!([awake(&mut idle), awake(&mut idle)], [102, 2]);
+        assert_eq!([awake(&mut idle), awake(&mut idle)], [120, 5]);
         idle.worked(0);
-        assert_eq!(awake(&mut idle), 102);
+        assert_eq!(awake(&mut idle), 120);
     }
 }
