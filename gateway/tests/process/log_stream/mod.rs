@@ -44,7 +44,8 @@ fn a_copy_has_the_same_log_and_takes_over_from_a_lost_host() {
         let (mut one, mut other) = clients(&lost);
         trade(&mut one, &mut other, 0..40);
         if snapshot_commands > 0 {
-            wait_until("there is a snapshot", || lost.data().join("snapshots").read_dir().is_ok());
+            let snapshots = storage::derived::snapshots::Snapshots::on(sys::RealDisk, &lost.data());
+            wait_until("there is a snapshot", || !snapshots.list().unwrap().is_empty());
         }
 
         // Its data directory is where the copy goes.

@@ -34,6 +34,10 @@ fn traded_with(options: Options, orders: u32) -> Venue {
     for n in 0..orders {
         a.order(&format!("a{n}"), if n % 2 == 0 { "1" } else { "2" }, "5", "10.25");
         a.expect_skipping(&format!("35=8 150=0 11=a{n}"));
+        if n == orders / 2 {
+            // A read waits for the shadow engine, which writes fewer snapshots while it lags.
+            venue.operate_ok("get venue");
+        }
     }
     // A ClOrdID with every printable byte, and a decimal with all places.
     a.send("D", "11=\"q\\u\"{=}~|55=BTC-USD|54=1|60=NOW|38=0.00001|40=2|44=12345.67|59=1|18=6|");

@@ -9,7 +9,8 @@
 /// about 100 µs, and waking the processor would add half of that.
 const AWAKE_FOR_DEVICE_NS: u64 = 500_000;
 
-/// Most yields between two sleeps without work. An idle thread wakes for its timers 100 times a second.
+/// Most yields between two sleeps without work. An idle thread wakes for its timers 100 times a
+/// second. At least 3: a logon on one gateway waits for four turns of each other one.
 const YIELDS_AFTER_SLEEP: u32 = 5;
 
 /// How a hot thread waits.
