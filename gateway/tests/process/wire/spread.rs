@@ -174,12 +174,25 @@ fn record_by_unicast() -> (std::path::PathBuf, u16) {
     a.order("after", "1", "4", "10");
     let id = a.expect("35=8 150=0");
     listener.wait_for_order("OrderAdd", id.get("37").unwrap());
+    await_checksum(&mut a, &mut listener);
     listener.wait_until("two seconds, one with a delay", |lines| {
         let seconds = || lines.iter().filter(|line| line["type"] == "second");
         seconds().count() >= 2 && seconds().any(|line| line["delayUsMax"].as_u64().unwrap() > 0)
     });
     assert_eq!(orders(&listener.finish(), "ACME").len(), 2);
     (file, free.port())
+}
+
+/// `--verify` fails if it has compared nothing. A checksum follows every 64 messages of a book.
+fn await_checksum(client: &mut testkit::FixClient, listener: &mut testkit::Listener) {
+    let mut id = String::new();
+    for n in 0..33 {
+        client.order(&format!("add{n}"), "1", "1", "1");
+        id = client.expect("35=8 150=0").get("37").unwrap().to_owned();
+        client.send("F", &format!("11=cancel{n}|41=add{n}|55=ACME|54=1|60=NOW|"));
+        client.expect("35=8 150=4");
+    }
+    listener.wait_for_order("OrderDelete", &id);
 }
 
 /// Wireshark with the published dissector decodes every message without an error.
@@ -252,6 +265,7 @@ fn a_subscriber_begins_anew_when_the_venue_has_a_new_log() {
             .iter()
             .all(|symbol| after.iter().any(|line| is_live(line, symbol)))
     });
+    await_checksum(&mut a, &mut listener);
     let lines = listener.finish();
     let resets: Vec<_> = lines.iter().filter(|line| line["type"] == "reset").collect();
     assert_eq!(resets.len(), 1, "{lines:?}");
