@@ -9,8 +9,8 @@
 /// about 100 µs, and waking the processor would add half of that.
 const AWAKE_FOR_DEVICE_NS: u64 = 500_000;
 
-/// Most yields between two sleeps without work. An idle thread wakes for its timers 100 times a
-/// second. At least 3: a logon on one gateway waits for four turns of each other one.
+/// A thread that wakes and finds no work yields at most this often before it sleeps again. Keep it
+/// at 3 or more: a logon wakes the other gateways once, and waits for four turns of each.
 const YIELDS_AFTER_SLEEP: u32 = 5;
 
 /// How a hot thread waits.
@@ -99,7 +99,7 @@ impl Idle {
             std::thread::yield_now();
             return false;
         }
-        // Only work is a reason to stay awake for long again.
+        // Only work restores the spins and the full number of yields.
         self.turns = self.waiting.spins + self.waiting.yields.saturating_sub(YIELDS_AFTER_SLEEP);
         true
     }

@@ -205,7 +205,8 @@ impl Entry {
         self.state().has_web_notices = rules.has_web_notices();
     }
 
-    /// Has another mark sent. Also for a state that begins at a snapshot, which hides earlier marks.
+    /// Makes the connection send a new mark. Called after each logon, and when the state starts
+    /// from a snapshot: a mark that was logged before the snapshot would never be seen.
     pub(crate) fn forget_mark(&self) {
         let mut state = self.state();
         (state.mark, state.is_marked) = (String::new(), false);

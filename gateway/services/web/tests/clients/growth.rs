@@ -51,7 +51,7 @@ fn a_start_does_not_read_the_trades_of_its_snapshots_second() {
     start_after_a_burst(false);
 }
 
-/// The newest snapshot follows the burst, or is before at most 100 more trades.
+/// The newest snapshot follows the burst, or at most 100 trades follow the snapshot.
 fn start_after_a_burst(is_snapshot_later: bool) {
     let Some(server) = crate::servers::postgres() else { return };
     let url = format!("postgres://postgres@127.0.0.1:{}/postgres", server.port);
@@ -61,7 +61,8 @@ fn start_after_a_burst(is_snapshot_later: bool) {
     await_next_second();
     trade(&mut members, 0..2 * TRADES - 100);
     recorded.age(|| {});
-    // One at a time: for the many open orders of a snapshot, PostgreSQL scans such small tables.
+    // One trade at a time, so that a snapshot has at most one open order. To look up many,
+    // PostgreSQL would scan these small tables whole.
     for n in 0..100 {
         for (side, client) in (1..).zip(&mut members) {
             order(client, &format!("last{n}"), side, "0.001", "100");

@@ -114,8 +114,8 @@ impl Recorded {
         }
     }
 
-    /// Returns its log sequence. Snapshots are written at low priority, so on a busy machine they
-    /// lag far behind the log.
+    /// Waits for a snapshot later than `time_ms`, and returns its log sequence. Snapshots are
+    /// written at low priority, so on a busy machine they lag far behind the log.
     fn await_snapshot_after(&self, time_ms: u64) -> i128 {
         let (snapshots, mut newest) = (Snapshots::on(RealDisk, &self.venue.data()), None);
         wait_until("a later snapshot", || {
