@@ -4,7 +4,7 @@
 default_checks=(examples features)
 # These share the lock of target/debug.
 compiler_checks=(doc-tests rustfmt clippy public-api public-api-checker fuzz-targets)
-computing_checks=(loom lint alert-rules benchmark-rules instructions-growth instructions)
+computing_checks=(loom lint alert-rules benchmark-rules test-runner instructions-growth instructions)
 # These run the programs of target/debug.
 program_checks=(examples feed-examples codecs quickfix-adapters c-client-programs python-client lifecycle package aws)
 program_checks+=(perf-hosts lifecycle-partitions tutorial manual)
@@ -39,6 +39,7 @@ run_check() { # NAME
     lint) job "$1" scripts/lint ;;
     alert-rules) job_with promtool "$1" promtool test rules docs/examples/alerts_test.yml ;;
     benchmark-rules) job "$1" python3 -B -m unittest scripts.perf.test_rules ;;
+    test-runner) job "$1" python3 -B -m unittest scripts.tools.test_runner ;;
     instructions-growth) job_with valgrind "$1" scripts/instructions-growth ;;
     instructions)
         if [ "$(uname -m)" = x86_64 ]; then

@@ -1,0 +1,115 @@
+"""Tests .ci/run and scripts/test, on a copy whose PATH has stubs for Cargo, apt and the other tools."""
+
+import json
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+REAL_PROGRAMS = """
+    awk bash cat chmod chrt cp cut df dirname env grep head mkdir mktemp mv realpath rm sed sleep sort tail timeout
+    touch tr
+""".split()
+SILENT_STUBS = """
+    apt-get c++ cc chromium cmake curl dpkg-deb ethtool faketime git gzip haproxy ip jq kcat kill make micromamba
+    mmdebstrap mount mvn nft nginx npm openssl pkg-config prlimit prometheus promtool psql redis-server setpriv sqlite3
+    strip systemd-nspawn tar tshark valgrind zstd
+""".split()
+STUBS = {
+    "id": "echo 0",
+    "nproc": "echo 2",
+    "uname": "echo x86_64",
+    "node": "echo v18.19.0",
+    "javac": "echo javac 17",
+    "go": "echo go version go1.19.8 linux/amd64",
+    "rustdoc": """echo '{"format_version":57}'""",
+    "python3": f'[ "$1" = -c ] || exec "{sys.executable}" -S "$@"',
+    "cargo": "case $1 in metadata | test) cat $1.json ;; esac",
+}
+
+
+class Checkout(unittest.TestCase):
+    """A workspace with one test binary, `engine-lib`, and no checks, on a host with every tool."""
+
+    def setUp(self) -> None:
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.logs = self.root / "target/test-logs"
+        shutil.copytree(ROOT / ".ci", self.root / ".ci")
+        shutil.copytree(ROOT / "scripts/tools", self.root / "scripts/tools")
+        shutil.copy(ROOT / "scripts/test", self.root / "scripts")
+        self.write("scripts/tools/checks.sh", "run_checks() { :; }")
+        self.write("scripts/public-api/surface.py", "FORMAT_VERSION = 57")
+
+        for name in [*SILENT_STUBS, *STUBS, "engine-lib"]:
+            self.stub(name, STUBS.get(name, ""))
+        for name in REAL_PROGRAMS:
+            (self.root / "bin" / name).symlink_to(shutil.which(name) or self.fail(f"{name} is missing"))
+
+        target = {"kind": ["lib"], "name": "engine", "test": True}
+        artifact = {
+            "package_id": "engine",
+            "target": target,
+            "profile": {"test": True},
+            "manifest_path": f"{self.root}/Cargo.toml",
+            "executable": f"{self.root}/bin/engine-lib",
+        }
+        self.write("metadata.json", json.dumps({"packages": [{"id": "engine", "name": "engine", "targets": [target]}]}))
+        self.write("test.json", json.dumps(artifact))
+
+    def write(self, name: str, text: str) -> Path:
+        file = self.root / name
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(f"{text}\n")
+        return file
+
+    def stub(self, program: str, script: str) -> None:
+        self.write(f"bin/{program}", f"#!/usr/bin/env bash\n{script}").chmod(0o755)
+
+    def uninstall(self, *programs: str) -> None:
+        for program in programs:
+            (self.root / "bin" / program).unlink()
+
+    def output_of(self, *command: str, status: int = 0) -> str:
+        environment = {"PATH": f"{self.root}/bin", "PORTCULLIS_SCRATCH": str(self.root)}
+        result = subprocess.run(
+            command, cwd=self.root, env=environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+        )
+        self.assertEqual(result.returncode, status, result.stdout)
+        return result.stdout
+
+
+class Requirements(Checkout):
+    def test_all_problems_are_named_with_a_fix_before_the_build(self) -> None:
+        self.uninstall("cargo", "micromamba", "git", "nft")
+        self.stub("python3", "echo Python 3.9.2")
+        self.stub("id", "echo 1000")
+        output = self.output_of(".ci/run", status=1)
+        for problem in ["cargo is", "micromamba is", "python3 3.11 or newer", "need root"]:
+            self.assertRegex(output, f"{problem}.*\n  fix: ")
+        self.assertIn("apt-get install git nftables", output)
+        self.assertFalse(self.logs.exists())
+
+    def test_root_needs_an_apt_that_has_the_packages(self) -> None:
+        self.uninstall("kcat")
+        self.stub("apt-get", '[ "$1" = update ]')
+        self.assertIn("apt-get install kcat", self.output_of(".ci/run", status=1))
+        self.uninstall("apt-get")
+        self.assertIn("apt-get install kcat", self.output_of(".ci/run", status=1))
+        self.assertFalse(self.logs.exists())
+
+    def test_another_rustdoc_format_is_rejected(self) -> None:
+        self.stub("rustdoc", """echo '{"format_version":570}'""")
+        self.assertIn("RUSTUP_TOOLCHAIN", self.output_of(".ci/run", status=1))
+
+    def test_the_default_tier_waits_for_its_own_tools(self) -> None:
+        self.uninstall("cc")
+        self.stub("apt-get", "if [[ $* = *gcc* && $* != *--simulate* ]]; then sleep 0.3; cp bin/make bin/cc; fi")
+        self.assertIn("both tiers passed", self.output_of(".ci/run"))
+
+    def test_a_failed_background_installation_fails_the_run(self) -> None:
+        self.uninstall("kcat")
+        self.stub("apt-get", "if [[ $* = *kcat* && $* != *--simulate* ]]; then echo no space >&2; exit 100; fi")
+        self.assertRegex(self.output_of(".ci/run", status=1), "no space\nFAILED: .*system-packages$")
