@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Parallel jobs for scripts/test: a log and a result line for each, and a summary with every skip.
+# Parallel jobs for scripts/test: a log and a result line for each, and a summary.
 
 logs=
 groups=()
@@ -93,6 +93,38 @@ warn_of_full_disk() { # DIRECTORIES...
     done
 }
 
+# Prints `SKIPPED (KIND) TEST: REASON` for each skipped test.
+list_skips() {
+    local log job
+    for log in "$logs"/*.log; do
+        job=${log##*/}
+        sed -nE "s/^test (\S+) \.\.\. ignored(, (full tier: )?(.*))?/SKIPPED (full tier) ${job%.log} \1: \4/p" "$log"
+    done
+    cat "$PORTCULLIS_SKIPS"
+}
+
+# Prints one line for each reason to skip, and writes the names of the tests to a file.
+summarise_skips() {
+    local names=$logs/skipped-tests.txt
+    list_skips | sort -u >"$names"
+    [ -s "$names" ] || return 0
+    awk '{
+            kind = substr($0, 1, index($0, ")"))
+            reason = substr($0, index($0, ": ") + 2)
+            if (kind ~ /full tier/) reason = "add --full"
+            # The arguments of a failed command name a namespace, which differs for each test.
+            sub(/^ip [^:]*:/, "ip:", reason)
+            counts[kind, substr(reason, 1, 200)]++
+        }
+        END {
+            for (key in counts) {
+                split(key, parts, SUBSEP)
+                printf "%s %d %s: %s\n", parts[1], counts[key], (counts[key] == 1 ? "test" : "tests"), parts[2]
+            }
+        }' "$names" | sort
+    echo "The skipped tests are listed in $names"
+}
+
 # Prints failures, skips and totals. Fails if a job has failed, or if CI has skipped a test.
 summarise() {
     local name status=0
@@ -103,8 +135,7 @@ summarise() {
     done <"$logs/failed"
 
     step "summary; logs are in $logs"
-    sed -nE 's/^test (\S+) \.\.\. ignored(, (full tier: )?(.*))?/SKIPPED (full tier) \1: \4/p' "$logs"/*.log |
-        sort -u - "$PORTCULLIS_SKIPS"
+    summarise_skips
     if [ "${CI:-}" = true ] && grep -q '^SKIPPED (missing)' "$PORTCULLIS_SKIPS"; then
         echo "FAILED: CI may skip only the tests of features that the kernel lacks"
         status=1

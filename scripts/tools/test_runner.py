@@ -113,3 +113,40 @@ class Requirements(Checkout):
         self.uninstall("kcat")
         self.stub("apt-get", "if [[ $* = *kcat* && $* != *--simulate* ]]; then echo no space >&2; exit 100; fi")
         self.assertRegex(self.output_of(".ci/run", status=1), "no space\nFAILED: .*system-packages$")
+
+
+class Skips(Checkout):
+    def skip_at_run_time(self, *lines: str) -> None:
+        self.write("skips", "\n".join(f"SKIPPED {line}" for line in lines))
+        self.stub("engine-lib", 'cat skips >>"$PORTCULLIS_SKIPS"')
+
+    def summary(self) -> list[str]:
+        output = self.output_of("scripts/test")
+        self.assertIn("test-logs/skipped-tests.txt", output)
+        return [line for line in output.splitlines() if line.startswith("SKIPPED")]
+
+    def test_the_full_tier_is_one_reason_and_the_names_are_in_a_file(self) -> None:
+        self.stub("engine-lib", 'for n in {1..210}; do echo "test kill::case_$n ... ignored, full tier: $n"; done')
+        self.assertEqual(self.summary(), ["SKIPPED (full tier) 210 tests: add --full"])
+        self.assertEqual((self.logs / "skipped-tests.txt").read_text().count("engine-lib kill::case_"), 210)
+
+    def test_each_program_and_kernel_feature_is_a_reason(self) -> None:
+        self.skip_at_run_time(
+            "(missing) tls::a: openssl is not installed",
+            "(missing) tls::b: openssl is not installed",
+            "(missing) lifecycle, clock: no libfaketime (Debian package faketime)",
+            "(kernel) namespaces::a: ip link add a type veth: Unknown device type",
+            "(kernel) namespaces::b: ip link add b type veth: Unknown device type",
+        )
+        expected = [
+            "SKIPPED (kernel) 2 tests: ip: Unknown device type",
+            "SKIPPED (missing) 1 test: no libfaketime (Debian package faketime)",
+            "SKIPPED (missing) 2 tests: openssl is not installed",
+        ]
+        self.assertEqual(self.summary(), expected)
+
+    def test_ci_accepts_a_missing_kernel_feature_but_no_missing_program(self) -> None:
+        self.skip_at_run_time("(kernel) xdp::a: no AF_XDP")
+        self.output_of(".ci/run")
+        self.skip_at_run_time("(missing) tls::a: openssl is not installed")
+        self.assertIn("FAILED: CI may skip only", self.output_of(".ci/run", status=1))
