@@ -66,7 +66,7 @@ class Api(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         package = '[package]\nname = "{}"\nedition = "2024"\n'
-        self.write("Cargo.toml", '[workspace]\nresolver = "3"\nmembers = ["base", "top"]\n')
+        self.write("Cargo.toml", '[workspace]\nresolver = "3"\nmembers = ["base", "top"]\npackage.version = "1.0.0"\n')
         self.write("base/Cargo.toml", package.format("base"))
         self.write("top/Cargo.toml", package.format("top") + '[dependencies]\nbase.path = "../base"\n')
         self.write("docs/upgrading.md", NOTES)
@@ -126,6 +126,10 @@ class Api(unittest.TestCase):
         expected = ["break: top::Kind::C is new in a closed type", "break: top::Table is gone"]
         self.assertEqual(self.api("pub enum Kind { A, B, C }", "--update")[:-1], expected)
         self.assertEqual(self.api("pub enum Kind { A, B } pub struct Table { pub a: u8 }", "--update"), [])
+
+    def test_the_listing_of_a_release_is_never_replaced(self) -> None:
+        self.assertEqual(self.api("pub struct A;", "--release"), [])
+        self.assertIn("1.0.0 is already released", self.api("pub struct A;", "--release"))
 
     def test_a_warning_of_rustdoc_fails(self) -> None:
         self.assertIn("error: unresolved link to `Missing`", self.api("/// [`Missing`]\npub struct A;", "--release"))
