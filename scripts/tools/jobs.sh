@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Parallel jobs for scripts/test: a log and a result line for each, and a summary.
+# Parallel jobs for scripts/test: a log, a result line and the CPU time of each, and a summary.
 
 logs=
 groups=()
@@ -13,6 +13,7 @@ open_logs() { # DIRECTORY KEEP
     mkdir -p "$logs"
     export PORTCULLIS_SKIPS=$logs/skipped # Tests append to it: gateway/testing/testkit/src/tier.rs.
     touch "$PORTCULLIS_SKIPS" "$logs/failed" "$logs/passed"
+    printf '%-36s%10s%10s\n' "# job" "CPU s" "wall s" >"$logs/cpu-times.txt"
 }
 
 has_passed() { grep -qsx "$1" "$logs.before/passed"; } # JOB
@@ -27,12 +28,32 @@ passed_before() { # JOB
 step() { printf '\n== %s (%d s so far)\n' "$*" "$SECONDS"; }
 skip() { echo "SKIPPED (missing) $*" >>"$PORTCULLIS_SKIPS"; }
 
+# Runs a command, and appends its row to cpu-times.txt. The CPU time is user plus system time, and
+# includes the descendants that were waited for.
+timed() { # NAME COMMAND...
+    local status=0 times TIMEFORMAT='%U %S %R'
+    # Descriptors 3 and 4 carry the command's output past the capture.
+    { times=$({ time "${@:2}" >&3 2>&4 3>&- 4>&-; } 2>&1) || status=$?; } 3>&1 4>&2
+    # The shell reports a fatal signal on a line before the times. Some locales have a decimal comma.
+    LC_ALL=C awk -v name="$1" 'END { printf "%-36s%10.1f%10.1f\n", name, $1 + $2, $3 }' \
+        <<<"${times//,/.}" >>"$logs/cpu-times.txt"
+    if ((status > 128)); then echo "$1 ended with signal $((status - 128))" >&2; fi
+    return $status
+}
+
+# The table is informational, so an error in it does not fail the run.
+print_cpu_times() {
+    step "CPU time"
+    scripts/tools/cpu-times || true
+}
+
 # Runs a command with its output in a log. Exit code 75 means that it cannot run on this host.
 # After `job_timeout_s` it is ended, and fails.
 job() { # NAME COMMAND...
-    local name=$1 status=0 result=ok times TIMEFORMAT='%0R s (CPU: %0U s user, %0S s system)'
+    local name=$1 status=0 result=ok times
     local limited=(timeout --foreground --kill-after=10 "$job_timeout_s")
-    times=$({ time "${limited[@]}" "${@:2}" >"$logs/$name.log" 2>&1 </dev/null; } 2>&1) || status=$?
+    timed "$name" "${limited[@]}" "${@:2}" >"$logs/$name.log" 2>&1 </dev/null || status=$?
+    times=$(awk -v name="$name" '$1 == name { print $3 " s (CPU: " $2 " s)" }' "$logs/cpu-times.txt")
     case $status in
     0) echo "$name" >>"$logs/passed" ;;
     75) result=skipped && skip "$name: $(tail -1 "$logs/$name.log")" ;;
@@ -125,9 +146,15 @@ summarise_skips() {
     echo "The skipped tests are listed in $names"
 }
 
+is_ci() { [ "${CI:-}" = true ]; }
+has_forbidden_skips() { is_ci && grep -q '^SKIPPED (missing)' "$PORTCULLIS_SKIPS"; }
+has_failed() { [ -s "$logs/failed" ] || has_forbidden_skips; }
+
 # Prints failures, skips and totals. Fails if a job has failed, or if CI has skipped a test.
 summarise() {
     local name status=0
+    # .ci/run prints the table after a success. After a failure it must precede the causes.
+    if is_ci && has_failed; then print_cpu_times; fi
     while read -r name; do
         step "output of $name"
         sed -E '/^test .* \.\.\. (ok|ignored.*)$/d' "$logs/$name.log"
@@ -136,7 +163,7 @@ summarise() {
 
     step "summary; logs are in $logs"
     summarise_skips
-    if [ "${CI:-}" = true ] && grep -q '^SKIPPED (missing)' "$PORTCULLIS_SKIPS"; then
+    if has_forbidden_skips; then
         echo "FAILED: CI may skip only the tests of features that the kernel lacks"
         status=1
     fi

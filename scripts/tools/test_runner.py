@@ -41,6 +41,7 @@ class Checkout(unittest.TestCase):
         shutil.copytree(ROOT / "scripts/tools", self.root / "scripts/tools")
         shutil.copy(ROOT / "scripts/test", self.root / "scripts")
         self.write("scripts/tools/checks.sh", "run_checks() { :; }")
+        self.write("scripts/tools/cpu-times.txt", "# header")
         self.write("scripts/public-api/surface.py", "FORMAT_VERSION = 57")
 
         for name in [*SILENT_STUBS, *STUBS, "engine-lib"]:
@@ -150,3 +151,38 @@ class Skips(Checkout):
         self.output_of(".ci/run")
         self.skip_at_run_time("(missing) tls::a: openssl is not installed")
         self.assertIn("FAILED: CI may skip only", self.output_of(".ci/run", status=1))
+
+
+class CpuTimes(Checkout):
+    def test_ci_ends_with_the_times_of_builds_and_tests(self) -> None:
+        self.stub("engine-lib", f"'{sys.executable}' -c 'import time\nwhile time.process_time() < 0.2: pass'")
+        table = self.output_of(".ci/run").partition("== CPU time of both tiers\n")[2]
+        rows = [line.split() for line in table.splitlines()[1:-1]]
+        cpu_s = {row[0]: float(row[1]) for row in rows}
+        self.assertEqual(set(cpu_s), {"engine-lib", "build-default", "build-full", "build-programs", "total"})
+        self.assertGreaterEqual(cpu_s["engine-lib"], 0.4)
+
+    def test_times_are_summed_sorted_and_compared_with_the_record(self) -> None:
+        self.write("target/test-logs/cpu-times.txt", "build-full 4 2\nengine-lib 3 1")
+        self.assertIn("both tiers", self.output_of("scripts/tools/cpu-times", "--record", status=1))
+        self.write("target/test-logs.before/cpu-times.txt", "build-default 1 1\nengine-lib 2 1")
+        self.output_of("scripts/tools/cpu-times", "--record")
+        self.write("target/test-logs/cpu-times.txt", "lint 4 2\nengine-lib 30 1")
+        rows = [" ".join(line.split()) for line in self.output_of("scripts/tools/cpu-times").splitlines()]
+        expected = ["engine-lib 32.0 5.0 2.0", "lint 4.0 - 2.0", "build-default 1.0 1.0 1.0", "total 37.0 10.0"]
+        self.assertEqual(rows[1:], expected)
+
+    def test_the_cause_of_a_failure_follows_the_table(self) -> None:
+        self.stub("engine-lib", "echo 'thread panicked at book.rs' >&2; exit 101")
+        output = self.output_of(".ci/run", status=1)
+        self.assertIn("\ntotal ", output)
+        self.assertEqual(output.splitlines()[-3:-1], ["FAILED: engine-lib", "thread panicked at book.rs"])
+
+    def test_a_killed_job_fails_and_has_a_row(self) -> None:
+        self.stub("engine-lib", "kill -KILL $$")
+        self.assertIn("signal 9", self.output_of("scripts/test", "engine", status=1))
+        self.assertIn("engine-lib", self.output_of("scripts/tools/cpu-times"))
+
+    def test_a_failed_build_ends_the_run_with_its_error(self) -> None:
+        self.stub("cargo", f'if [ "$1" = test ]; then echo mismatched types >&2; exit 101; fi\n{STUBS["cargo"]}')
+        self.assertRegex(self.output_of(".ci/run", status=101), "mismatched types$")
