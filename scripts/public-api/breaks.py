@@ -8,6 +8,13 @@ from listing import Surface
 
 PATH = re.compile(r"\w+(?:::\w+)+")
 MEMBER = re.compile(r"variant (\w+)|(\w+): ")
+UNNAMED = "::_::"
+# The types without a path in a release that cannot be found by their name.
+RENAMED = {
+    "admin::_::AdminCommand": "admin::command::Command",
+    "admin::_::AdminOperation": "admin::envelope::Operation",
+    "admin::_::AdminRequest": "admin::envelope::Request",
+}
 
 
 class Break(NamedTuple):
@@ -59,7 +66,47 @@ def follow_paths(old: Surface, new: Surface, moved: dict[str, str]) -> Iterator[
                     waiting.append((f"{path}::", before, after))
             elif moved.setdefault(before, after) != after:
                 yield Break(path, f"is no longer the same item as {moved[before]}")
-    moved |= {path: path for path in old.items if "::_::" in path and path in new.items}
+    for path in old.items:
+        if UNNAMED in path and (successor := successor_of_unnamed(path, new)):
+            moved[path] = successor
+
+
+def successor_of_unnamed(path: str, new: Surface) -> str | None:
+    """Today's main path of a type that a release had in a signature, but under no path."""
+    if path in new.items:
+        return path
+    crate, _, name = path.partition(UNNAMED)
+    namesakes = [it for it in new.items if it.startswith(f"{crate}::") and it.endswith(f"::{name}")]
+    return namesakes[0] if len(namesakes) == 1 else RENAMED.get(path)
+
+
+def mentioned_paths(surface: Surface) -> set[str]:
+    """The paths in signatures whose items this surface lacks."""
+    paths = {path for facts in surface.items.values() for fact in facts for path in PATH.findall(fact)}
+    return paths - surface.items.keys()
+
+
+def resolve_mentioned(old: Surface, new: Surface) -> dict[str, str]:
+    """Today's main paths of the items of hidden crates that the libraries' signatures mention."""
+    names = new.names()
+    resolved = {}
+    for path in mentioned_paths(old):
+        target = ""
+        for segment in path.split("::"):
+            target = names.get(target, {}).get(segment, "?")
+        if target != "?":
+            resolved[path] = expanded(new, target)
+    return resolved
+
+
+def unguarded_types(releases: list[Surface], new: Surface) -> list[str]:
+    """The types of hidden crates that a library's signature has, but no listing."""
+    guarded: set[str] = set()
+    for release in releases:
+        moved: dict[str, str] = {}
+        list(follow_paths(release, new, moved))
+        guarded |= set(moved.values())
+    return sorted(path for path in mentioned_paths(new.of_libraries()) - guarded if not new.is_in_library(path))
 
 
 def facts_of(surface: Surface, path: str, own: str, moved: dict[str, str]) -> set[str]:
@@ -93,8 +140,13 @@ def compare(path: str, before: set[str], after: set[str]) -> Iterator[Break]:
 def find(old: Surface, new: Surface) -> list[Break]:
     moved: dict[str, str] = {}
     found = list(follow_paths(old, new, moved))
+    renamed = resolve_mentioned(old, new) | moved
     for before, after in moved.items():
-        found += compare(before, facts_of(old, before, after, moved), facts_of(new, after, after, {}))
+        promised = facts_of(old, before, after, renamed)
+        if UNNAMED in before:
+            # Without a path, a program can neither construct nor match the type.
+            promised = {fact for fact in promised if fact.split(" ")[0] not in ("closed", "variant")}
+        found += compare(before, promised, facts_of(new, after, after, {}))
     return sorted(found)
 
 

@@ -13,7 +13,7 @@ because a module may have the same name.
 
 from dataclasses import dataclass, field
 
-HEADER = "# The public Rust API. Written by `scripts/api --update`; see docs/libraries.md.\n"
+HEADER = "# The public API of the libraries. Written by `scripts/api --update`; see docs/libraries.md.\n"
 INDENT = "    "
 
 
@@ -24,6 +24,18 @@ class Surface:
     # Main paths by other paths.
     aliases: dict[str, str] = field(default_factory=dict)
     deprecated: set[str] = field(default_factory=set)
+    # The crates that are hidden as a whole, because they are parts of the programs.
+    hidden_crates: set[str] = field(default_factory=set)
+
+    def is_in_library(self, path: str) -> bool:
+        return path.partition("::")[0] not in self.hidden_crates
+
+    def of_libraries(self) -> "Surface":
+        """The items that the libraries define or re-export."""
+        aliases = {path: target for path, target in self.aliases.items() if self.is_in_library(path)}
+        exported = set(aliases.values())
+        items = {path: facts for path, facts in self.items.items() if self.is_in_library(path) or path in exported}
+        return Surface(items, aliases, self.deprecated)
 
     def names(self) -> dict[str, dict[str, str]]:
         """The content of each module: main paths by name. The crates are in the module ""."""
@@ -42,7 +54,7 @@ class Surface:
 
 def parse(text: str) -> Surface:
     surface, facts = Surface(), list[str]()
-    for line in text.removeprefix(HEADER).splitlines():
+    for line in text.splitlines()[1:]:
         if line.startswith(INDENT):
             facts.append(line.removeprefix(INDENT))
         elif line.startswith("use "):

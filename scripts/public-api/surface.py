@@ -127,7 +127,8 @@ class Workspace:
         """Prefers a current path to a deprecated one, and the definition's to a re-export's."""
         definitions = {ref: "::".join(key[1:]) for key, ref in self.defined.items()}
         roots = {name: Ref(name, crate["root"]) for name, crate in self.crates.items()}
-        waiting = [(name, Name(root, False)) for name, root in roots.items() if not is_hidden(self.item(root))]
+        surface.hidden_crates = {name for name, root in roots.items() if is_hidden(self.item(root))}
+        waiting = [(name, Name(root, False)) for name, root in roots.items()]
 
         def rank(entry: tuple[str, Name]) -> tuple[bool, bool, bool, int, str]:
             path, (target, is_old) = entry

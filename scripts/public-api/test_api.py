@@ -127,6 +127,25 @@ class Api(unittest.TestCase):
         self.assertEqual(self.api("pub enum Kind { A, B, C }", "--update")[:-1], expected)
         self.assertEqual(self.api("pub enum Kind { A, B } pub struct Table { pub a: u8 }", "--update"), [])
 
+    def test_a_hidden_crate_keeps_its_released_items_and_promises_no_new_ones(self) -> None:
+        library = "pub fn take(_: base::Shared) {}"
+        self.assertEqual(self.api(library, "--release"), [])
+        self.write("base/src/lib.rs", f"#![doc(hidden)] {BASE} pub struct New;")
+        self.assertEqual(self.api(library, "--update"), [])
+        self.assertNotIn("New", self.listing.read_text())
+        self.assertRegex(self.api(f"{library} pub fn leak(_: base::New) {{}}")[0], "^unguarded: base::New ")
+
+        moved = "pub mod tools { pub struct Shared; } #[doc(hidden)] pub use tools::Shared;"
+        self.write("base/src/lib.rs", f"#![doc(hidden)] {moved}")
+        problems = self.api("pub fn take(_: base::tools::Shared) {}", "--update")
+        self.assertEqual(problems[:-1], ["break: base::tools::tool() is gone"])
+
+    def test_what_a_library_re_exports_from_a_hidden_crate_is_promised(self) -> None:
+        self.write("base/src/lib.rs", "#![doc(hidden)] pub struct New(pub u8);")
+        self.assertEqual(self.api("pub use base::New;", "--release"), [])
+        self.write("base/src/lib.rs", "#![doc(hidden)] pub struct New(pub i8);")
+        self.assertIn("break: base::New lost `0: u8`", self.api("pub use base::New;"))
+
     def test_the_listing_of_a_release_is_never_replaced(self) -> None:
         self.assertEqual(self.api("pub struct A;", "--release"), [])
         self.assertIn("1.0.0 is already released", self.api("pub struct A;", "--release"))

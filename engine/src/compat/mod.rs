@@ -1,7 +1,7 @@
 //! Deprecated paths and names. Existing programs keep compiling; our own code does not use them.
 //!
 //! An enum is re-exported, because its variants cannot be imported through a type alias.
-#![allow(deprecated, missing_docs, reason = "each item points to its replacement")]
+#![allow(deprecated, reason = "each item points to its replacement")]
 
 mod risk_methods;
 
@@ -63,5 +63,34 @@ pub mod earlier_names {
     #[deprecated(note = "use `state::sessions::session`")]
     pub mod session {
         pub use crate::state::sessions::session::{Blocked, Bound, Session};
+    }
+}
+
+pub(crate) mod in_batch {
+    #[deprecated(note = "use `is_recorded_durable`")]
+    pub use crate::log::batch::is_recorded_durable as says_durable;
+}
+
+mod in_turn {
+    use crate::log::Log;
+    use crate::partition::reference_data::ReferenceDataError;
+    use crate::partition::turn::Partition;
+
+    impl<L: Log> Partition<L> {
+        #[deprecated(note = "use `rejection`")]
+        pub fn refused(&self) -> Option<&ReferenceDataError> {
+            self.rejection()
+        }
+    }
+}
+
+mod in_session {
+    use crate::state::sessions::session::Session;
+
+    impl Session {
+        #[deprecated(note = "use `last_received_ns`")]
+        pub fn last_heard(&self) -> u64 {
+            self.last_received_ns()
+        }
     }
 }

@@ -75,23 +75,17 @@ pub(crate) fn next_entry<'a>(data: &mut &'a [u8]) -> Option<(&'a [u8], &'a [u8])
     Some((field()?, field()?))
 }
 
-/// For the journal tools. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    use super::{DATA_AT, Message, j, next_entry};
+/// The bytes that an `AdminData` carries; `None`: it is another command.
+pub fn data_of(slot: &[u8]) -> Option<&[u8]> {
+    let bytes = j::AdminData::read(slot).ok()?.bytes.get();
+    slot.get(DATA_AT..)?.get(..bytes as usize)
+}
 
-    /// The bytes that an `AdminData` carries; `None`: it is another command.
-    pub fn data_of(slot: &[u8]) -> Option<&[u8]> {
-        let bytes = j::AdminData::read(slot).ok()?.bytes.get();
-        slot.get(DATA_AT..)?.get(..bytes as usize)
-    }
-
-    /// The audit notes in the data of one commit. Its catalog entries, which hold credentials,
-    /// are left out.
-    pub fn notes_in(mut data: &[u8]) -> impl Iterator<Item = &[u8]> {
-        let entries = std::iter::from_fn(move || next_entry(&mut data));
-        entries.filter_map(|(key, value)| key.is_empty().then_some(value))
-    }
+/// The audit notes in the data of one commit. Its catalog entries, which hold credentials,
+/// are left out.
+pub fn notes_in(mut data: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let entries = std::iter::from_fn(move || next_entry(&mut data));
+    entries.filter_map(|(key, value)| key.is_empty().then_some(value))
 }
 
 /// Encodes changes as runs of slots, all with this head. No run may be split between batches.

@@ -54,12 +54,12 @@ impl Rules {
 
 /// Defines a method for each `condition: first version in which it holds`.
 macro_rules! conditions {
-    ($visibility:vis, $($(#[$doc:meta])* $name:ident: $since:literal,)*) => {
+    ($($(#[$doc:meta])* $name:ident: $since:literal,)*) => {
         impl Rules {$(
             $(#[$doc])*
             #[doc = concat!("\n\nSince rules ", $since, ".")]
             #[inline(always)]
-            $visibility const fn $name(self) -> bool {
+            pub const fn $name(self) -> bool {
                 const { assert!($since <= RULES_VERSION) };
                 self.0 >= $since
             }
@@ -68,7 +68,6 @@ macro_rules! conditions {
 }
 
 conditions! {
-    pub,
     /// The state hash includes the rules version.
     hashes_rules_version: 2,
     /// An order is also found by the ClOrdIDs it had before a replace.
@@ -166,6 +165,8 @@ conditions! {
     pads_batches_to_sectors: 11,
     /// The report of a replace shows an active order of a one-cancels-other pair as working.
     reports_replaced_pairs_as_working: 11,
+    /// The fast path takes orders in an instrument with a collar.
+    has_fast_path_with_collars: 11,
 
     /// Snapshots and the state hash have only the balances, positions and volumes in use.
     has_sparse_accounts: 12,
@@ -204,14 +205,8 @@ conditions! {
     controls_money: 15,
     /// An old ledger entry is kept only as hashes of its reference and content.
     compacts_ledger: 15,
-}
-
-conditions! {
-    pub(crate),
     /// The fast path takes orders with Parties or for another account.
     has_fast_path_for_all_accounts: 15,
-    /// The fast path takes orders in an instrument with a collar.
-    has_fast_path_with_collars: 11,
 
     /// Under a used SBE sequence number, only the listed queries are executed.
     repeats_only_queries: 16,
@@ -231,36 +226,22 @@ conditions! {
     keeps_recaps: 16,
     /// A rename restates open orders, and the former symbol still names them.
     keeps_former_symbols: 16,
-}
-
-// The server needs these too.
-conditions! {
-    pub,
     /// A third party has SubID and LocationID, and a session reset releases the unused ones.
-    #[doc(hidden)]
     routes_third_parties: 16,
     /// A venue can have several partitions, joined by links.
-    #[doc(hidden)]
     has_partitions: 16,
     /// The feed has InstrumentDescription and TickBand.
-    #[doc(hidden)]
     describes_instruments: 16,
     /// A BusinessMessageReject has the type and the id of every FIX request.
-    #[doc(hidden)]
     names_rejected_requests: 16,
     /// A hold can be settled into a debt, and funds that are held or reserved cover no debt.
-    #[doc(hidden)]
     settles_uncovered_holds: 16,
     /// Approvals expire and have a history, and cover daily sums and the loosening of controls.
-    #[doc(hidden)]
     tracks_approvals: 16,
     /// Instruments can be archived and report their expiry, assets renamed, and balances rebuilt.
-    #[doc(hidden)]
     completes_lifecycle: 16,
     /// Web gateways share their decisions as `WebNotice`, and not in TestReqIDs.
-    #[doc(hidden)]
     has_web_notices: 16,
     /// The gateways are notified of every change of the rules, and not only of that to rules 10.
-    #[doc(hidden)]
     announces_every_change: 16,
 }

@@ -3,7 +3,6 @@
 
 use crate::log::event::CONTROL;
 use crate::log::output::Output;
-use crate::state::admin::internal::expiry_time;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use sbe_schemas::header::Message;
@@ -51,7 +50,7 @@ impl Engine {
             price_max: Decimal8::new(i.price(i.ticks_max)),
             notional_min: Decimal8::new(i.notional_min),
             notional_max: Decimal8::new(self.risk.instrument(at.0).notional_max),
-            expires_at: expiry_time(&self.admin, at.place()).unwrap_or(0).into(),
+            expires_at: self.admin.expiry_time(at.place()).unwrap_or(0).into(),
             base_name: self.full_asset_name(&base),
             quote_name: self.full_asset_name(&quote),
             ..Message::ZERO

@@ -2,7 +2,7 @@
 
 use crate::common::commands::{conn, head, logon, order};
 use crate::common::{Rig, limits, session, venue};
-use engine::state::admin::internal::FIRST_GROUP;
+use engine::state::admin::calendar::FIRST_GROUP;
 use engine::{Engine, Event};
 use sbe_schemas::header::Message;
 use sbe_schemas::types::Phase::{Closed, Continuous, OpeningAuction, PreOpen};

@@ -3,7 +3,7 @@
 use crate::common::commands::slot_of;
 use crate::common::{limits, newest_rules, session, venue};
 use engine::log::admin_request::{Change, encode};
-use engine::state::admin::internal::{old_booking, open_holds, pending};
+use engine::state::admin::references::{old_booking, open_holds};
 use engine::state::admin::requests::RETENTION_NS;
 use engine::{Commands, Engine, Event, Step};
 use sbe_schemas::header::{Message, fill_text};
@@ -107,7 +107,8 @@ fn an_approval_permits_only_its_own_command_once_and_not_to_its_author() {
         assert_eq!(venue.request("user:ann@a", &large), R::Forbidden);
     }
     venue.restore();
-    let [id] = pending(venue.engine.admin()).keys().copied().collect::<Vec<_>>()[..] else {
+    let [id] = venue.engine.admin().pending_approvals().keys().copied().collect::<Vec<_>>()[..]
+    else {
         panic!("a repeat waits under the same id")
     };
     let approve = |venue: &mut Venue, author, command: &j::LedgerPost| {

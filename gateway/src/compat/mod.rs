@@ -1,6 +1,6 @@
 //! Deprecated paths of what is now in other crates, and the former operator service. Existing
 //! programs keep compiling; our own code does not use them.
-#![allow(deprecated, missing_docs, reason = "each item points to its replacement")]
+#![allow(deprecated, reason = "each item points to its replacement")]
 
 pub(crate) mod operator_service;
 
@@ -85,3 +85,54 @@ pub use {
         fix_market_data as fix_feed, order_entry as gateway,
     },
 };
+
+pub(crate) mod in_startup {
+    use crate::server::startup::{Start, run};
+    use config::Config;
+    use std::io::Write;
+
+    #[deprecated(note = "use `run`")]
+    pub fn serve(config: &Config, out: &mut impl Write) -> anyhow::Result<()> {
+        serve_host(config, false, out)
+    }
+
+    #[deprecated(note = "use `run`")]
+    pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyhow::Result<()> {
+        let gateways = config::compat::gateway_count(&config.host);
+        run(config, Start { is_first, gateways, simulated: None }, out)
+    }
+}
+
+pub(crate) mod in_journal {
+    pub use crate::cli::snapshot::{SnapshotArgs, run as run_snapshot};
+}
+
+pub(crate) mod in_operate {
+    pub use {crate::cli::top, app::operator::request as ask};
+}
+
+pub(crate) mod in_operator {
+    use crate::server::operator::Question;
+    use engine::Engine;
+
+    #[deprecated(note = "use `QuerySender`")]
+    pub use crate::server::operator::QuerySender as Asker;
+
+    impl Question {
+        #[deprecated(note = "use `respond`")]
+        pub fn answer(self, engine: &Engine) {
+            self.respond(engine)
+        }
+    }
+}
+
+#[test]
+fn the_deprecated_field_says_whether_the_file_has_a_number_of_gateways() {
+    use ::config::{Config, GatewayCount};
+    let open = testkit::rig::Config::demo().set("host.dedicated", true);
+    let set = open.clone().set("host.gateways", 1);
+    for (file, count) in [(open, GatewayCount::Open), (set, GatewayCount::Set)] {
+        let host = Config::parse(&file.to_string(), "venue.toml").unwrap().host;
+        assert_eq!(::config::compat::gateway_count(&host), count);
+    }
+}

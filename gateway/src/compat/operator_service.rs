@@ -100,7 +100,7 @@ impl Operator {
             ("log-level", level) => host::done(set_level(level)).into_json(),
             ("show", arguments) => {
                 let of =
-                    admin::internal::StateTable::parse(arguments).map_err(anyhow::Error::msg)?;
+                    admin::state_table::StateTable::parse(arguments).map_err(anyhow::Error::msg)?;
                 let table = self.asker.with(COMMAND_TIMEOUT, move |e| {
                     show::table(&of, e, show::Cursor::default(), show::ROWS_MAX)
                 })?;
@@ -141,7 +141,7 @@ impl Operator {
     }
 
     fn act(&mut self, line: &str) -> anyhow::Result<Response> {
-        let step = actions::encode(&admin::words::market_command(line)?.into(), &self.names)?;
+        let step = actions::encode(&admin::words::parse_market_command(line)?, &self.names)?;
         self.ticket += 1;
         let head = CommandHead {
             gateway: OPERATOR.into(),

@@ -5,17 +5,11 @@ pub mod monitoring;
 pub mod operator;
 mod sandbox_loop;
 pub mod startup;
-mod supervisor;
+pub mod supervisor;
 pub mod threads;
 
 #[doc(hidden)]
 pub use startup::{fix_market_data, open_feed};
-
-/// For the `portcullis` program. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::supervisor::{generate_link_key, pin_to_own_cores, stop_with, supervise};
-}
 
 /// The configuration: this host, and the exchange's reference data.
 pub mod config {

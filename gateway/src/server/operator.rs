@@ -88,16 +88,5 @@ impl QuerySender {
     }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `QuerySender`")]
-pub use self::QuerySender as Asker;
-
-impl Question {
-    /// The former name of [`Self::respond`].
-    #[deprecated(note = "use `respond`")]
-    pub fn answer(self, engine: &Engine) {
-        self.respond(engine)
-    }
-}
+pub use crate::compat::in_operator::*;

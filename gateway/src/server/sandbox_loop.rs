@@ -7,8 +7,7 @@ use acceptors::fix_market_data::FixFeed;
 use engine::Engine;
 use engine::state::book::slot::OrderId;
 use feed::publisher::Lines;
-use sandbox::venue::protocol::internal::Instruction;
-use sandbox::venue::protocol::{Addresses, Clock, Queue};
+use sandbox::venue::protocol::{Addresses, Clock, Instruction, Queue};
 use sbe_schemas::types::Side;
 use serde_json::json;
 use std::cmp::Ordering;
@@ -54,19 +53,20 @@ pub(super) fn run<L: Lines>(
         }
         match settings.try_recv() {
             Ok(None) => {}
-            Ok(Some(Instruction { setting, holds_market_data })) => {
-                (clock, is_market_data_held) = (setting.clock, holds_market_data);
-                if setting.is_step {
+            Ok(Some(instruction)) => {
+                clock = instruction.clock;
+                is_market_data_held = instruction.holds_market_data;
+                if instruction.is_step {
                     venue.fire_timers(clock.time_ns);
                     venue.edge.gateway.on_clock_step();
                 }
                 venue.catch_up(clock);
-                match setting.is_step {
+                match instruction.is_step {
                     true => market_data.on_clock_step(venue.now),
                     false => publish(&mut market_data, venue.now),
                 }
                 let engine = venue.engine.partition.engine();
-                let queue = setting.order_id.and_then(|id| queue_ahead_of(engine, OrderId(id)));
+                let queue = instruction.order_id.and_then(|id| queue_ahead_of(engine, OrderId(id)));
                 response = Some(json!(queue.unwrap_or_default()));
             }
             Err(TryRecvError::Empty) => venue.edge.gateway.transport_mut().wait(SLEEP_MAX),

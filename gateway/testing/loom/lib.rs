@@ -1,5 +1,6 @@
 //! Event ring and doorbell without the rest of the gateway, so that loom tries every interleaving of
 //! their threads after a short build: `RUSTFLAGS="--cfg loom" cargo test -p loom-tests`.
+#![doc(hidden)]
 
 #[path = "../../platform/sys/src/threads/doorbell.rs"]
 pub mod doorbell;

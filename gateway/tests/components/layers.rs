@@ -252,6 +252,27 @@ fn the_top_level_has_only_the_agreed_entries() {
 }
 
 #[test]
+fn a_crate_is_a_documented_library_or_hidden_as_a_whole() {
+    let manual = fs::read_to_string(root().join("docs/libraries.md")).expect("the page");
+    let folders = ["sbe-schemas", "engine", "marketdata", "gateway", "perf"];
+    for (file, text) in folders.into_iter().flat_map(sources) {
+        let Some(folder) = file.strip_suffix("/src/lib.rs") else { continue };
+        // No Rust program can depend on these two.
+        if ["gateway/clients/c", "gateway/testing/fuzz"].contains(&folder) {
+            continue;
+        }
+        let manifest = fs::read_to_string(root().join(folder).join("Cargo.toml")).expect("text");
+        let manifest: toml::Table = manifest.parse().expect("TOML");
+        let name = manifest["package"]["name"].as_str().expect("a name");
+        let is_library = manual.contains(&format!("\n| `{name}` |"));
+        assert_eq!(text.contains("#![doc(hidden)]"), !is_library, "{file}");
+        if !is_library {
+            must_not_say(&format!("{folder}/src"), &[], &["mod internal"]);
+        }
+    }
+}
+
+#[test]
 fn every_file_opens_with_a_map() {
     for folder in ["sbe-schemas/src", "engine/src", "marketdata/src", "perf/src", "perf/micro/src"]
         .into_iter()

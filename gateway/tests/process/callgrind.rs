@@ -1,7 +1,7 @@
 //! The venue runs under callgrind, so that its hot thread can be counted (docs/performance.md).
 
 use std::process::Command;
-use testkit::internal::{MIO, Setup, Transport, URING};
+use testkit::rig::{MIO, Setup, Transport, URING};
 use testkit::{FixClient, free_address, program, tier};
 
 const TRADES: u64 = 50;

@@ -13,7 +13,7 @@
 use codecs::fix::frame::checksum;
 use std::path::Path;
 use testkit::FixClient;
-use testkit::internal::{MIO, Setup};
+use testkit::rig::{MIO, Setup};
 
 /// Fields that this test fills in.
 const FILLED: [&str; 8] = ["8", "9", "35", "49", "56", "34", "52", "10"];

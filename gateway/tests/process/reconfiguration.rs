@@ -1,6 +1,6 @@
 //! Settings that change between two starts on the same data.
 
-use testkit::internal::{AUTO, Config, Setup};
+use testkit::rig::{AUTO, Config, Setup};
 use testkit::{FixClient, Venue};
 
 /// Restarts with a changed configuration, and logs on as CLIENT1.

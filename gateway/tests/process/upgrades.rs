@@ -7,7 +7,7 @@ mod administered;
 use engine::log::RULES_VERSION;
 use serde_json::Value;
 use std::net::TcpListener;
-use testkit::internal::{Cluster, Setup, URING};
+use testkit::rig::{Cluster, Setup, URING};
 use testkit::{FixClient, Venue, free_address, unpack_fixture, wait_until};
 
 #[test]

@@ -185,8 +185,5 @@ fn add_trade(summary: &mut md::TradeSummary, message: &[u8]) {
     summary.trades += 1;
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `Published`")]
-pub use self::Published as Told;
+pub use crate::compat::in_event_assembler::*;

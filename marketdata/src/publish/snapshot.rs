@@ -7,7 +7,8 @@
 use crate::packet::PacketBuffer;
 use engine::Engine;
 use engine::collections::hash::order_sum;
-use engine::internal::{description, foreign_home, tick_bands};
+use engine::rules::description::{description, tick_bands};
+use engine::state::partitions::foreign_home;
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, PacketFlags};

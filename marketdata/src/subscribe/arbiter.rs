@@ -237,16 +237,5 @@ impl Arbiter {
     }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `PacketOutcome`")]
-pub use self::PacketOutcome as Fate;
-
-impl Arbiter {
-    /// The former name of [`Self::on_rejected`].
-    #[deprecated(note = "use `on_rejected`")]
-    pub fn refused(&mut self, way: Way, is_kept: bool) {
-        self.on_rejected(way, is_kept)
-    }
-}
+pub use crate::compat::in_arbiter::*;

@@ -221,12 +221,5 @@ impl GapRecovery {
     }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `GapRequest`")]
-pub type Ask = GapRequest;
-
-#[doc(hidden)]
-#[deprecated(note = "use `GapRequestLimits`")]
-pub type AskLimits = GapRequestLimits;
+pub use crate::compat::in_gap_recovery::*;

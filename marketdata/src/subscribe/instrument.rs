@@ -17,7 +17,7 @@ use super::recap::RecapTracker;
 use crate::book::{Book, BookError, BookMessage};
 use crate::feed_event::{FeedEvent, SnapshotUse, State};
 use crate::pieces::Piece;
-use engine::internal::Recap;
+use engine::state::market::recap::Recap;
 use sbe_schemas::description::Description;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{BandPrices, FeedFlags, Phase, PhaseCode};

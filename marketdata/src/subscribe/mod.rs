@@ -19,4 +19,4 @@ pub mod subscriber;
 pub(crate) mod venue;
 
 #[doc(hidden)]
-pub use gap_recovery as asking;
+pub use crate::compat::in_subscribe::*;

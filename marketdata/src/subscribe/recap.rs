@@ -3,7 +3,7 @@
 //! A snapshot can be older than the last messages, so each part remembers when it last changed.
 
 use crate::AuctionQuantities;
-use engine::internal::Recap;
+use engine::state::market::recap::Recap;
 use sbe_schemas::Amount;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{AuctionRecap, Decimal8, Decimal8Null, Phase};
@@ -121,7 +121,7 @@ pub(crate) fn auction_recap(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use engine::internal::RESULT;
+    use engine::state::market::recap::RESULT;
     use sbe_schemas::header::Message;
 
     #[test]

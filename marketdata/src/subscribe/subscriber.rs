@@ -16,7 +16,7 @@ use crate::gap_recovery::{GapRequest, GapRequestLimits, Way};
 use crate::instrument::{Instrument, Memory};
 use crate::packet::Packet;
 use crate::recovery::{Collected, Collector};
-use engine::internal::{INDICATIVE, RESULT};
+use engine::state::market::recap::{INDICATIVE, RESULT};
 use sbe_schemas::header::Message;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{AuctionRecap, PacketFlags, PacketHeader, ReplayRefusal};
@@ -502,21 +502,5 @@ impl Books {
         let after = instrument.memory();
         self.used.orders = self.used.orders - before.orders + after.orders;
         self.used.waiting = self.used.waiting - before.waiting + after.waiting;
-    }
-}
-
-// Former names.
-
-impl Subscriber {
-    /// The former name of [`Self::take_gap_request`].
-    #[deprecated(note = "use `take_gap_request`")]
-    pub fn take_ask(&mut self) -> Option<GapRequest> {
-        self.take_gap_request()
-    }
-
-    /// The former name of [`Self::on_unavailable`].
-    #[deprecated(note = "use `on_unavailable`")]
-    pub fn cannot_ask(&mut self, way: Way) {
-        self.on_unavailable(way)
     }
 }

@@ -1,8 +1,8 @@
 //! Packets that span batches: a leader on a log with slow commits, and a host that replays it.
 
 use crate::venue::{CHANNEL, EPOCH, LOT, NOON_NS, TICK};
-use engine::internal::PacketRule;
 use engine::log::simulated::{Dice, FakeLog, Faults};
+use engine::partition::pacing::PacketRule;
 use engine::{CommandBuffer, Event, Inputs, Limits, NoSink, Partition, ReferenceData};
 use marketdata::packer::Packer;
 use marketdata::packet::{PACKET_BYTES_MAX, Packet};

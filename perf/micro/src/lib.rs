@@ -7,7 +7,7 @@
 //! - `matching/`: the engine, or its book alone, on a flow
 //! - `instructions/`: the instructions of one operation on the order path, by `callgrind.rs`
 //! - `work_count/`: how the instructions of each command grow with the size of the venue
-
+#![doc(hidden)]
 #![forbid(unsafe_code)]
 #![cfg_attr(not(feature = "files"), allow(dead_code, reason = "only `files` uses some helpers"))]
 

@@ -12,7 +12,7 @@ impl Rng {
 
     /// The next 64 bits.
     pub fn next_u64(&mut self) -> u64 {
-        sys::internal::split_mix(&mut self.0)
+        sys::split_mix::split_mix(&mut self.0)
     }
 
     /// A number from 0 to n - 1.

@@ -5,7 +5,7 @@
 use rustix::event::{PollFd, PollFlags, poll};
 use std::io::{self, Read, Write};
 use std::net::{TcpListener, TcpStream};
-use sys::internal::uninterrupted;
+use sys::interrupts::uninterrupted;
 
 /// Bytes that a follower reads in one call.
 const READ_BYTES: usize = 64 << 10;

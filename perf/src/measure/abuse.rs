@@ -21,7 +21,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
-use sys::internal::uninterrupted;
+use sys::interrupts::uninterrupted;
 
 /// An abuser: its name, its pause after each act, and its implementation.
 type Abuser = (&'static str, Duration, fn(SocketAddr) -> Box<dyn Act>);

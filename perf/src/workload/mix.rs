@@ -63,7 +63,7 @@ impl Mix {
             Self::Trade => (step == 1, 0),
             Self::Market => unreachable!("a market has no rounds"),
             Self::LimitCancel => {
-                let drawn = Rng(round.wrapping_mul(sys::internal::SPLIT_MIX_STEP)).next_u64();
+                let drawn = Rng(round.wrapping_mul(sys::split_mix::SPLIT_MIX_STEP)).next_u64();
                 (drawn & 1 == 0, (drawn >> 1) as usize % instruments.max(1))
             }
         };

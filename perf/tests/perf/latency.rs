@@ -4,7 +4,7 @@
 use serde_json::Value;
 use std::process::{Command, Output};
 use testkit::Venue;
-use testkit::internal::{Setup, URING};
+use testkit::rig::{Setup, URING};
 
 use crate::common::PERF;
 

@@ -224,25 +224,6 @@ fn is_transient(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut | ErrorKind::Interrupted)
 }
 
-// Former names.
-
-impl Driver {
-    /// The former name of [`Self::send_session_message`].
-    #[deprecated(note = "use `send_session_message`")]
-    pub fn say(
-        &mut self,
-        write_message: impl FnOnce(&mut Session, u64, &mut Vec<u8>),
-    ) -> io::Result<()> {
-        self.send_session_message(write_message)
-    }
-
-    /// The former name of [`Self::receive`].
-    #[deprecated(note = "use `receive`")]
-    pub fn hear(&mut self, timeout: Duration) -> io::Result<Option<Received>> {
-        self.receive(timeout)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -10,6 +10,7 @@
 
 #![forbid(unsafe_code)]
 
+mod compat;
 mod driver;
 mod session;
 mod wire;

@@ -460,8 +460,5 @@ fn get<M: Message>(message: &[u8]) -> Result<&M, String> {
     read.map_err(|error| format!("{} cannot be read: {error:?}", M::NAME))
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `Received`")]
-pub use self::Received as Heard;
+pub use crate::compat::in_session::*;

@@ -9,6 +9,7 @@
 //! - `pages/`: the model as Markdown pages, and as a Wireshark dissector
 //! - `names.rs`: converts names of the XML to Rust names
 //! - `main.rs`: the command
+#![doc(hidden)]
 
 /// Appends one formatted line. Writing to a `String` cannot fail.
 macro_rules! line {
@@ -18,16 +19,7 @@ macro_rules! line {
 mod names;
 mod pages;
 mod rust;
-#[doc(hidden)]
-mod schema;
-
-/// The model of a schema, for the other crates of portcullis; not a stable interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::schema::{
-        Choice, Data, Def, Field, Group, Level, Message, Prim, Schema, Shape, read,
-    };
-}
+pub mod schema;
 
 use std::fs;
 use std::io::Write;

@@ -7,14 +7,14 @@
 //! `reversals.rs`, `approvals.rs`, `sessions.rs`, `cancel.rs`, `rename.rs`, `audit.rs`,
 //! `preview.rs`.
 
-pub(crate) mod approvals;
+pub mod approvals;
 pub(crate) mod audit;
-mod cancel;
-pub(crate) mod gate;
-mod ledger;
+pub mod cancel;
+pub mod gate;
+pub mod ledger;
 mod preview;
-pub(crate) mod rename;
-mod reversals;
+pub mod rename;
+pub mod reversals;
 mod sessions;
 mod status;
 mod terms;
@@ -30,18 +30,6 @@ use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean};
 use validation::Validator;
-
-/// For the server's planner. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::approvals::{Need, is_same_author, needs_approval};
-    pub use super::cancel::order_to_cancel;
-    pub use super::gate::{Flow, Gate};
-    pub use super::ledger::{check_transfer, need_of, takes_opening_balances};
-    pub use super::reversals::{check_reversal, reversed_posting};
-    pub use crate::rules::market::trade_busts::check_bust;
-    pub use crate::rules::partitions::transfers::check_partition_transfer;
-}
 
 impl Engine {
     /// Applies the commands that exist only for admin requests, and vets the other steps. `false`:

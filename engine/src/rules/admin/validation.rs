@@ -296,7 +296,11 @@ impl<'a> Validator<'a> {
         self.add_asset(code)
     }
 
-    fn asset_code(&self, name: &[u8], rules: Rules) -> Result<[u8; 8], ReferenceDataError> {
+    /// The code that an asset has after the commands so far, or would get from the next one.
+    ///
+    /// # Errors
+    /// These rules have no code for it.
+    pub fn asset_code(&self, name: &[u8], rules: Rules) -> Result<[u8; 8], ReferenceDataError> {
         let is_of_another = |code: &[u8; 8]| match self.asset_names.get(code) {
             Some(owner) => owner != name,
             // An instrument or a status has created it, with the code as its name.
@@ -357,24 +361,6 @@ impl<'a> Validator<'a> {
             return self.add_firm(firm);
         }
         self.add_firm(firm).and(self.add_account(firm, define.account))
-    }
-}
-
-/// For the server's planner. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    use super::{ReferenceDataError, Rules, Validator};
-
-    /// The code that an asset has after the commands so far, or would get from the next one.
-    ///
-    /// # Errors
-    /// These rules have no code for it.
-    pub fn asset_code(
-        validator: &Validator<'_>,
-        name: &str,
-        rules: Rules,
-    ) -> Result<[u8; 8], ReferenceDataError> {
-        validator.asset_code(name.as_bytes(), rules)
     }
 }
 

@@ -9,9 +9,9 @@
 mod gather;
 mod merge;
 mod reports;
-pub(crate) mod routing;
+pub mod routing;
 mod sessions;
-pub(crate) mod transfers;
+pub mod transfers;
 
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;

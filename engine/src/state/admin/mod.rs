@@ -2,96 +2,31 @@
 //!
 //! Orders never read or write it, so it allocates as it grows. Next: `rules/admin/`.
 
-pub(crate) mod approvals;
-pub(crate) mod calendar;
+pub mod approvals;
+pub mod calendar;
 pub mod catalog;
-pub(crate) mod controls;
+pub mod controls;
 mod daily_sums;
 pub mod ledger;
 mod old_references;
-pub(crate) mod references;
+pub mod references;
 pub mod requests;
-pub(crate) mod subject;
-pub(crate) mod trading;
+pub mod subject;
+pub mod trading;
 
 use crate::log::Rules;
 use crate::snapshot::{Counts, Reader, SnapshotError, Writer};
+use approvals::{Decision, Pending};
 use calendar::Calendar;
 use catalog::Catalog;
-use controls::Controls;
+use controls::{AssetControls, Controls};
 use ledger::Ledger;
 use old_references::OldReferences;
 use references::LedgerIndex;
 use requests::Requests;
 use sbe_schemas::types::{EntityStatus, EntityStatusCode};
 use std::collections::{BTreeMap, BTreeSet};
-use trading::Trading;
-
-/// For the other crates of the server. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::approvals::{
-        APPROVAL_HOURS_DEFAULT, APPROVAL_HOURS_MAX, Approvable, Decision, Ending, Pending,
-    };
-    pub use super::calendar::{FIRST_GROUP, SCHEDULE_LINES_MAX};
-    pub use super::controls::AssetControls;
-    pub use super::references::{old_booking, open_holds, reversal};
-    pub use super::subject::{Subject, approval_in, decision_in, is_of_engine};
-    pub use super::trading::PhaseFacts;
-
-    /// The commands that wait for an approval, by id.
-    pub fn pending(admin: &super::Admin) -> &std::collections::BTreeMap<u64, Pending> {
-        &admin.controls.approvals.pending
-    }
-
-    /// Those that have waited in the last 30 days.
-    pub fn decided(admin: &super::Admin) -> &std::collections::BTreeMap<u64, (Pending, Decision)> {
-        &admin.controls.approvals.decided
-    }
-
-    /// When the first pending command expires.
-    pub fn next_approval_expiry(admin: &super::Admin) -> u64 {
-        admin.controls.approvals.next_expiry().map_or(u64::MAX, |(time, _)| time)
-    }
-
-    /// What one author may move in an asset, by index, within a day without an approval.
-    pub fn daily_limit(admin: &super::Admin, asset: u32) -> Option<i128> {
-        admin.controls.daily.limits.get(&asset).copied()
-    }
-
-    /// Whether an instrument, by index, is archived.
-    pub fn is_archived(admin: &super::Admin, instrument: usize) -> bool {
-        admin.archived.contains(&(instrument as u32))
-    }
-
-    /// When an instrument, by index, closes permanently.
-    pub fn expiry_time(admin: &super::Admin, instrument: usize) -> Option<u64> {
-        admin.calendar.expiry_times.get(&(instrument as u32)).copied()
-    }
-
-    /// The controls of an asset, by index.
-    pub fn asset_controls(admin: &super::Admin, asset: u32) -> AssetControls {
-        admin.controls.of_asset(asset)
-    }
-
-    /// Whether the whole venue is blocked.
-    pub fn is_venue_blocked(admin: &super::Admin) -> bool {
-        admin.trading.is_blocked
-    }
-
-    /// Whether the operator or the member has set one of these blocks.
-    pub fn is_switched_off(blocks: crate::state::risk::accounts::Blocks) -> bool {
-        use crate::state::risk::accounts::Blocker::{Member, Operator};
-        blocks.has(Operator) || blocks.has(Member)
-    }
-
-    /// The facts of an instrument, by index, or of the whole market.
-    pub fn phase_facts(admin: &super::Admin, instrument: Option<usize>) -> PhaseFacts {
-        let trading = &admin.trading;
-        instrument
-            .map_or(trading.market, |at| trading.instruments.get(at).copied().unwrap_or_default())
-    }
-}
+use trading::{PhaseFacts, Trading};
 
 /// Everything that only admin requests change.
 #[derive(Default)]
@@ -133,6 +68,53 @@ impl Statuses {
 }
 
 impl Admin {
+    /// The commands that wait for an approval, by id.
+    pub fn pending_approvals(&self) -> &BTreeMap<u64, Pending> {
+        &self.controls.approvals.pending
+    }
+
+    /// The commands whose wait for an approval has ended in the last 30 days.
+    pub fn decided_approvals(&self) -> &BTreeMap<u64, (Pending, Decision)> {
+        &self.controls.approvals.decided
+    }
+
+    /// When the first pending command expires.
+    pub fn next_approval_expiry(&self) -> u64 {
+        self.controls.approvals.next_expiry().map_or(u64::MAX, |(time, _)| time)
+    }
+
+    /// What one author may move in an asset, by index, within a day without an approval.
+    pub fn daily_limit(&self, asset: u32) -> Option<i128> {
+        self.controls.daily.limits.get(&asset).copied()
+    }
+
+    /// Whether an instrument, by index, is archived.
+    pub fn is_archived(&self, instrument: usize) -> bool {
+        self.archived.contains(&(instrument as u32))
+    }
+
+    /// When an instrument, by index, closes permanently.
+    pub fn expiry_time(&self, instrument: usize) -> Option<u64> {
+        self.calendar.expiry_times.get(&(instrument as u32)).copied()
+    }
+
+    /// The controls of an asset, by index.
+    pub fn asset_controls(&self, asset: u32) -> AssetControls {
+        self.controls.of_asset(asset)
+    }
+
+    /// Whether the whole venue is blocked.
+    pub fn is_venue_blocked(&self) -> bool {
+        self.trading.is_blocked
+    }
+
+    /// The facts of an instrument, by index, or of the whole market.
+    pub fn phase_facts(&self, instrument: Option<usize>) -> PhaseFacts {
+        let trading = &self.trading;
+        instrument
+            .map_or(trading.market, |at| trading.instruments.get(at).copied().unwrap_or_default())
+    }
+
     pub(crate) fn save(&self, rules: Rules, w: &mut Writer<'_>) {
         let Self {
             catalog,

@@ -6,10 +6,10 @@
 //! `transfers.rs`, `save.rs` and `rules/partitions/`.
 
 pub(crate) mod gather;
-pub(crate) mod link;
+pub mod link;
 pub(crate) mod routed;
 mod save;
-pub(crate) mod transfers;
+pub mod transfers;
 
 use crate::collections::extent::{Extent, Tables};
 use crate::collections::hash::{mix, mix_bytes};

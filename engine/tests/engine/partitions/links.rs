@@ -3,9 +3,11 @@
 use super::venue::{DROP_COPIES, Planted, TRADERS, Venue, instrument, partition, session};
 use crate::common::commands::{cancel, order, slot_of};
 use engine::Event;
-use engine::internal::{LINK_CONGESTED, LOG_ON_AT_FIRST, LinkError, RELAYED};
 use engine::log::command::{COMMAND_HEAD_BYTES, head};
+use engine::log::event::RELAYED;
 use engine::log::simulated::Faults;
+use engine::partition::carrier::LinkError;
+use engine::rules::partitions::routing::{LINK_CONGESTED, LOG_ON_AT_FIRST};
 use sbe_schemas::header::Message;
 use sbe_schemas::types::{CancelCause, Decimal8Null, EventFlags, EventKind, Side};
 use sbe_schemas::{journal as j, order_entry as oe};

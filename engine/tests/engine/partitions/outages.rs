@@ -3,10 +3,11 @@
 use super::script::{Output, extended, mass_action, quote};
 use super::venue::{Venue, boolean, instrument, partition, session};
 use crate::common::commands::{cancel, disconnected, name, on_behalf_of, order, slot_of};
-use engine::internal::{
-    DELAYED, LINK_TIMEOUT_NS, NOT_IN_PARTITION, PARTITION_DOWN, PARTLY_EXECUTED, SEVERAL_PARTITIONS,
-};
 use engine::log::simulated::Faults;
+use engine::partition::carrier::LINK_TIMEOUT_NS;
+use engine::rules::partitions::routing::{
+    DELAYED, NOT_IN_PARTITION, PARTITION_DOWN, PARTLY_EXECUTED, SEVERAL_PARTITIONS,
+};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{

@@ -3,10 +3,10 @@
 use super::links::FAULTS;
 use super::venue::{Planted, Venue, partition};
 use crate::common::commands::slot_of;
-use engine::internal::{credit_booking, in_transit, net_received};
 use engine::log::admin_request::{Change, encode};
 use engine::log::command::head;
 use engine::log::simulated::Faults;
+use engine::state::partitions::transfers::{credit_booking, in_transit, net_received};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::types::{AdminResult, Boolean, CommandHead};
 use sbe_schemas::{Amount, journal as j};

@@ -4,9 +4,11 @@
 
 use crate::common::commands::{conn, head, logon, slot_of};
 use crate::common::{self, MORNING, Narrow, Queue};
-use engine::internal::{Carrier, LINK_TIMEOUT_NS, LinkError, LinkStatus, RELAYED, links};
+use engine::log::event::RELAYED;
 use engine::log::simulated::{Dice, FakeLog, Faults};
 use engine::log::{Tail, scan};
+use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS, LinkError};
+use engine::state::partitions::{LinkStatus, links};
 use engine::{CommandBuffer, Commands, Engine, Event, Inputs, Limits, Partition, Sink};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::types::{Boolean, CommandHead, Protocol};

@@ -2,8 +2,7 @@
 //!
 //! Any host accepts a request and forwards it to the leader. The calls block.
 
-use crate::envelope::{AdminOperation, AdminRequest};
-use crate::request::{Operation, Request};
+use crate::envelope::{Operation, Request};
 use crate::response::{Outcome, Response};
 use app::operator::{POLL_INTERVAL, SOCKET};
 use sbe_schemas::types::AdminResult;
@@ -14,9 +13,9 @@ use std::borrow::Borrow;
 use std::io;
 use std::path::Path;
 use std::time::{Duration, Instant};
-use sys::internal::with_slack;
 use sys::local::LocalStream;
 use sys::tcp::encrypted::{MESSAGE_BYTES_MAX, SharedKey, connect};
+use sys::timeouts::with_slack;
 
 /// First byte of an admin message on the log stream port (docs/wire/log-stream.md).
 pub const MESSAGE_KIND: u8 = 10;
@@ -56,18 +55,6 @@ impl Failure {
 }
 
 impl Request {
-    /// Whether it can change the exchange.
-    pub fn is_command(&self) -> bool {
-        !self.dry_run
-            && match &self.operation {
-                Operation::Command(_) => true,
-                Operation::Query(_) => false,
-                Operation::Words(line) => !crate::words::is_unlogged(line),
-            }
-    }
-}
-
-impl AdminRequest {
     fn failed(&self, failure: Failure) -> Response {
         Response {
             request_id: self.is_command().then(|| self.id.clone()),
@@ -78,20 +65,14 @@ impl AdminRequest {
 
 /// Sends a request to the host with this data directory. The result is a [`Response`], except that
 /// `show` and the commands for the host itself have objects of their own.
-pub fn local(data: &Path, request: &Request) -> Value {
-    send_local(data, &request.clone().into())
-}
-
-/// The same for any request.
-#[doc(hidden)]
-pub fn send_local(data: &Path, request: &AdminRequest) -> Value {
+pub fn send_local(data: &Path, request: &Request) -> Value {
     local_encoded(data, request, encode(request))
 }
 
 /// The same for a request whose JSON is `line`.
 pub(crate) fn local_encoded(
     data: &Path,
-    request: &AdminRequest,
+    request: &Request,
     line: Result<String, Failure>,
 ) -> Value {
     let mut result = line.and_then(|line| call_socket(data, &line));
@@ -101,7 +82,7 @@ pub(crate) fn local_encoded(
         && response["outcome"].is_null()
     {
         result = match &request.operation {
-            AdminOperation::Words(line) if !request.dry_run && !request.is_id_given => {
+            Operation::Words(line) if !request.dry_run && !request.is_id_given => {
                 // No id is returned, because a retry would not be safe.
                 return call_socket(data, line)
                     .unwrap_or_else(|failure| json!(failure.response(request.is_command())));
@@ -145,21 +126,8 @@ fn connect_socket(path: &Path) -> io::Result<LocalStream> {
 }
 
 /// Sends a request to the first of these log stream addresses that responds.
-pub fn remote(hosts: &[String], key: &SharedKey, request: &Request) -> Response {
-    remote_as(hosts, key, request)
-}
-
-/// The same with the caller's own representation of a response.
-pub fn remote_as<T>(hosts: &[String], key: &SharedKey, request: &Request) -> T
-where
-    T: DeserializeOwned + From<Response> + Borrow<Response>,
-{
-    send_remote(hosts, key, &request.clone().into())
-}
-
-/// The same for any request.
-#[doc(hidden)]
-pub fn send_remote<T>(hosts: &[String], key: &SharedKey, request: &AdminRequest) -> T
+/// `T` is [`Response`], or the caller's own representation of one.
+pub fn send_remote<T>(hosts: &[String], key: &SharedKey, request: &Request) -> T
 where
     T: DeserializeOwned + From<Response> + Borrow<Response>,
 {
@@ -205,6 +173,9 @@ fn encode(message: &impl Serialize) -> Result<String, Failure> {
         .filter(|text| text.len() <= REQUEST_BYTES_MAX)
         .ok_or(Failure::TooLarge)
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_client::*;
 
 #[cfg(test)]
 mod tests {

@@ -1,37 +1,48 @@
 //! Every command that changes the exchange, with its role and its name in the audit trail.
-//!
-//! A new command is a new variant. The public [`Command`] cannot grow, and converts into this.
 
 use crate::entity::{Fields, Key, Kind, fields_of, redacted};
 use crate::partitions::PartitionTransfer;
 use crate::properties::Property;
 use crate::request::{
-    Bust, Command, Disconnect, Funds, LedgerEntry, MassAction, SetPhase, SetPosition,
-    SetReferencePrice, SetSequence,
+    Bust, Disconnect, Funds, LedgerEntry, MassAction, SetPhase, SetPosition, SetReferencePrice,
+    SetSequence,
 };
 use crate::tables::Role;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-/// A change of the exchange. The variants of [`Command`] have its JSON and its documentation.
+/// A change of the exchange.
 #[derive(Clone, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "see `Command`")]
-pub enum AdminCommand {
+pub enum Command {
+    /// Creates an entity. The fields include its id.
     Create(Kind, Fields),
+    /// Changes the given fields, `status` included. A null restores the default.
     Set(Key, Fields),
+    /// Creates or replaces every entity in these tables, which are laid out as in a TOML file.
     Apply(Fields),
+    /// Creates the entities in these tables or changes the given fields, and raises the limits to fit.
     Import(Fields),
+    /// Adjusts a position, or settles positions.
     Position(SetPosition),
+    /// Books a ledger entry.
     Ledger(LedgerEntry),
+    /// Credits an account, without a reference.
     Deposit(Funds),
+    /// Debits an account, without a reference.
     Withdraw(Funds),
+    /// Sets a trading phase.
     Phase(SetPhase),
+    /// Sets a reference price.
     Reference(SetReferencePrice),
+    /// Cancels orders, or sets or lifts a block.
     MassAction(MassAction),
+    /// Busts a trade.
     Bust(Bust),
+    /// Disconnects a session.
     Disconnect(Disconnect),
+    /// Disconnects a session and sets its sequence numbers.
     Sequence(SetSequence),
     /// Cancels one order.
     CancelOrder(CancelOrder),
@@ -79,28 +90,7 @@ pub struct Decision {
     pub approval: u64,
 }
 
-impl From<Command> for AdminCommand {
-    fn from(command: Command) -> Self {
-        match command {
-            Command::Create(kind, fields) => Self::Create(kind, fields),
-            Command::Set(key, fields) => Self::Set(key, fields),
-            Command::Apply(tables) => Self::Apply(tables),
-            Command::Import(tables) => Self::Import(tables),
-            Command::Position(it) => Self::Position(it),
-            Command::Ledger(it) => Self::Ledger(it),
-            Command::Deposit(it) => Self::Deposit(it),
-            Command::Withdraw(it) => Self::Withdraw(it),
-            Command::Phase(it) => Self::Phase(it),
-            Command::Reference(it) => Self::Reference(it),
-            Command::MassAction(it) => Self::MassAction(it),
-            Command::Bust(it) => Self::Bust(it),
-            Command::Disconnect(it) => Self::Disconnect(it),
-            Command::Sequence(it) => Self::Sequence(it),
-        }
-    }
-}
-
-impl AdminCommand {
+impl Command {
     /// The roles that may send it, besides the administrator. A decision also needs the role of
     /// its command.
     pub fn roles(&self) -> &'static [Role] {
@@ -193,7 +183,7 @@ impl AdminCommand {
         #[derive(Serialize)]
         #[serde(untagged)]
         enum Content<'a> {
-            Tagged(&'a AdminCommand),
+            Tagged(&'a Command),
             CancelOrder(&'a CancelOrder),
             Resume(&'a Resume),
             Entry(&'a LedgerEntry),

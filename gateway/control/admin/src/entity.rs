@@ -30,7 +30,6 @@ macro_rules! kinds {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[derive(Deserialize, Serialize, JsonSchema)]
         #[serde(rename_all = "kebab-case")]
-        #[expect(missing_docs, reason = "each has its type in `tables`")]
         pub enum Kind { $($kind),* }
 
         impl Kind {

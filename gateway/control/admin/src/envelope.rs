@@ -1,33 +1,37 @@
-//! A request as the service executes it, and its JSON. The public [`Request`] converts into it.
+//! A request to a venue, and its JSON.
 //!
 //! A host of an earlier version reads only `operation`. So what that cannot express travels as
 //! `typed`, beside the nearest thing that such a host understands.
 
-use crate::command::AdminCommand;
+use crate::command::Command;
 use crate::entity::fields_of;
-use crate::request::{Caller, Operation, Paging, Query, Request};
+use crate::request::{Caller, Paging, Query};
 use crate::state_table::StateTable;
 use serde::{Deserialize, Serialize, Serializer};
 
-/// Like [`Request`]. It has no `Debug`, because it can contain secrets.
+/// A request to a venue. It has no `Debug`, because it can contain secrets.
 #[derive(Clone, Deserialize)]
-#[serde(from = "Wire<String, Caller, AdminOperation>")]
-#[expect(missing_docs, reason = "see `Request`")]
-pub struct AdminRequest {
+#[serde(from = "Wire<String, Caller, Operation>")]
+pub struct Request {
+    /// Makes retries of a command safe: 1 to 64 printable ASCII characters.
     pub id: String,
+    /// The caller chose the id, so this may be a retry.
     pub is_id_given: bool,
+    /// Who sends it.
     pub caller: Caller,
+    /// Validate and preview the command, but log nothing.
     pub dry_run: bool,
-    pub operation: AdminOperation,
+    /// What to do.
+    pub operation: Operation,
 }
 
 /// The content of a request.
 #[derive(Clone, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum AdminOperation {
+pub enum Operation {
     /// Changes the exchange.
-    Command(AdminCommand),
-    /// Reads it.
+    Command(Command),
+    /// Reads it, and sees every command that was confirmed before.
     Query(Query),
     /// Reads a table of the trading state.
     Show(StateTable, Paging),
@@ -57,24 +61,30 @@ struct Wire<I, C, O> {
     typed: Option<O>,
 }
 
-impl AdminRequest {
+impl Request {
     /// A request with this id, or else with a random one.
-    pub fn new(id: Option<String>, caller: Caller, operation: AdminOperation) -> Self {
-        Self { operation, ..Request::new(id, caller, Operation::Query(Query::Status)).into() }
+    pub fn new(id: Option<String>, caller: Caller, operation: Operation) -> Self {
+        Self {
+            is_id_given: id.is_some(),
+            id: id.unwrap_or_else(crate::secrets::random_id),
+            caller,
+            dry_run: false,
+            operation,
+        }
     }
 
     /// Whether it can change the exchange.
     pub fn is_command(&self) -> bool {
         !self.dry_run
             && match &self.operation {
-                AdminOperation::Command(_) => true,
-                AdminOperation::Words(line) => !crate::words::is_unlogged(line),
+                Operation::Command(_) => true,
+                Operation::Words(line) => !crate::words::is_unlogged(line),
                 _ => false,
             }
     }
 }
 
-impl AdminOperation {
+impl Operation {
     /// What a host of an earlier version gets in its place; `None`: it knows this form.
     fn for_earlier_hosts(&self) -> Option<Self> {
         Some(match self {
@@ -91,7 +101,7 @@ impl AdminOperation {
     }
 }
 
-impl AdminCommand {
+impl Command {
     /// The line as which a host of an earlier version takes it; `None`: it needs none. The error
     /// says why no line can express it.
     pub fn command_line(&self) -> Option<Result<String, &'static str>> {
@@ -116,7 +126,7 @@ impl AdminCommand {
     }
 }
 
-impl Serialize for AdminRequest {
+impl Serialize for Request {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let Self { id, is_id_given, caller, dry_run, operation } = self;
         let earlier = operation.for_earlier_hosts();
@@ -127,60 +137,9 @@ impl Serialize for AdminRequest {
     }
 }
 
-impl From<Wire<String, Caller, AdminOperation>> for AdminRequest {
-    fn from(wire: Wire<String, Caller, AdminOperation>) -> Self {
+impl From<Wire<String, Caller, Operation>> for Request {
+    fn from(wire: Wire<String, Caller, Operation>) -> Self {
         let Wire { id, is_id_given, caller, dry_run, operation, typed } = wire;
         Self { id, is_id_given, caller, dry_run, operation: typed.unwrap_or(operation) }
-    }
-}
-
-impl From<Request> for AdminRequest {
-    fn from(Request { id, is_id_given, caller, dry_run, operation }: Request) -> Self {
-        Self { id, is_id_given, caller, dry_run, operation: operation.into() }
-    }
-}
-
-impl From<Operation> for AdminOperation {
-    fn from(operation: Operation) -> Self {
-        match operation {
-            Operation::Command(command) => Self::Command(command.into()),
-            Operation::Query(query) => Self::Query(query),
-            Operation::Words(line) => Self::Words(line),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::words::later_command;
-    use serde_json::json;
-
-    #[test]
-    fn a_later_command_arrives_typed_and_reaches_an_earlier_host_as_its_line() {
-        for line in [
-            "cancel order 7",
-            "resume *",
-            "approve 5",
-            "reject 5",
-            "reverse transfer 1.5 USD from=1/A hold=h reference=r to=1/B",
-        ] {
-            let command = later_command(line).unwrap().unwrap();
-            let operation = AdminOperation::Command(command.clone());
-            let mut wire = json!(AdminRequest::new(None, Caller::Local("a".into()), operation));
-            let earlier = Request::deserialize(&wire).unwrap().operation;
-            assert!(matches!(earlier, Operation::Words(words) if words == line), "{line}");
-            wire["operation"]["words"] = "not read".into();
-            let typed = AdminRequest::deserialize(&wire).unwrap().operation;
-            assert!(matches!(typed, AdminOperation::Command(it) if it == command), "{line}");
-        }
-    }
-
-    #[test]
-    fn a_retry_has_the_digest_of_earlier_versions() {
-        let content = |command: AdminCommand| json!(command.content()).to_string();
-        assert_eq!(content(later_command("approve 5").unwrap().unwrap()), r#"{"approval":5}"#);
-        let bust = crate::words::market_command("bust 5").unwrap();
-        assert_eq!(content(bust.clone().into()), json!(bust).to_string());
     }
 }

@@ -7,8 +7,9 @@
 
 use crate::entity::FIRST_ORDERS_MAX;
 use engine::Engine;
-use engine::internal::{first_order_id, partition_of, slot_of};
+use engine::state::book::slot::{first_order_id, slot_of};
 use engine::state::orders::table::OrderId;
+use engine::state::partitions::partition_of;
 use std::ops::RangeInclusive;
 
 /// Start of the second range, and its number of slots.

@@ -1,42 +1,15 @@
-//! Admin requests: commands, which are logged, and queries. Next: `response.rs`.
+//! The parts of admin requests: callers, queries and the arguments of commands.
+//!
+//! Next: `command.rs` and `envelope.rs`, which combine them, and `response.rs`.
 
-use crate::command::AdminCommand;
-use crate::entity::{Fields, Key, Kind};
+use crate::entity::{Key, Kind};
 use crate::inspect::Search;
-use crate::tables::{Phase, Role};
+use crate::tables::Phase;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Largest page of a list.
 pub const PAGE_MAX: usize = 1000;
-
-/// A request to a venue. It has no `Debug`, because it can contain secrets.
-#[derive(Clone, Deserialize, Serialize)]
-pub struct Request {
-    /// Makes retries of a command safe: 1 to 64 printable ASCII characters.
-    pub id: String,
-    /// The caller chose the id, so this may be a retry.
-    pub is_id_given: bool,
-    /// Who sends it.
-    pub caller: Caller,
-    /// Validate and preview the command, but log nothing.
-    pub dry_run: bool,
-    /// What to do.
-    pub operation: Operation,
-}
-
-impl Request {
-    /// A request with this id, or else with a random one.
-    pub fn new(id: Option<String>, caller: Caller, operation: Operation) -> Self {
-        Self {
-            is_id_given: id.is_some(),
-            id: id.unwrap_or_else(crate::secrets::random_id),
-            caller,
-            dry_run: false,
-            operation,
-        }
-    }
-}
 
 /// The sender of a request.
 #[derive(Clone, Deserialize, Serialize)]
@@ -48,65 +21,6 @@ pub enum Caller {
     Token(String),
 }
 
-/// The content of a request.
-#[derive(Clone, Deserialize, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Operation {
-    /// Changes the exchange.
-    Command(Command),
-    /// Reads it, and sees every command that was confirmed before.
-    Query(Query),
-    /// A line of text from a local caller: a [market command](crate::words::market_command),
-    /// `show`, or a command for the host itself.
-    Words(String),
-}
-
-/// A change of the exchange.
-#[derive(Clone, PartialEq, Deserialize, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Command {
-    /// Creates an entity. The fields include its id.
-    Create(Kind, Fields),
-    /// Changes the given fields, `status` included. A null restores the default.
-    Set(Key, Fields),
-    /// Creates or replaces every entity in these tables, which are laid out as in a TOML file.
-    Apply(Fields),
-    /// Creates the entities in these tables or changes the given fields, and raises the limits to fit.
-    Import(Fields),
-    /// Adjusts a position, or settles positions.
-    Position(SetPosition),
-    /// Books a ledger entry.
-    Ledger(LedgerEntry),
-    /// Credits an account, without a reference.
-    Deposit(Funds),
-    /// Debits an account, without a reference.
-    Withdraw(Funds),
-    /// Sets a trading phase.
-    Phase(SetPhase),
-    /// Sets a reference price.
-    Reference(SetReferencePrice),
-    /// Cancels orders, or sets or lifts a block.
-    MassAction(MassAction),
-    /// Busts a trade.
-    Bust(Bust),
-    /// Disconnects a session.
-    Disconnect(Disconnect),
-    /// Disconnects a session and sets its sequence numbers.
-    Sequence(SetSequence),
-}
-
-impl Command {
-    /// Whether a key with this role may send it.
-    pub fn is_permitted(&self, role: Role) -> bool {
-        role == self.role() || role == Role::Administrator
-    }
-
-    /// The least role that may send it.
-    pub fn role(&self) -> Role {
-        AdminCommand::from(self.clone()).role()
-    }
-}
-
 /// A read. Each variant names the type of the response's `data`.
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -115,15 +29,15 @@ pub enum Query {
     Get(Key),
     /// A [`Page`](crate::response::Page) of entities, ordered by id.
     List(Kind, Paging),
-    /// A page of [`AuditEntry`](crate::audit::AuditEntry), oldest first.
+    /// A page of [`AuditEntry`](crate::audit_entry::AuditEntry), oldest first.
     Audit(Paging),
     /// The audit entry of the request with this id.
     Request(String),
-    /// The [`Booking`](crate::response::Booking) with this reference.
+    /// The [`Booking`](crate::booking::Booking) with this reference.
     Ledger(String),
     /// A [`Table`](crate::response::Table) of the trading state, by the words after `show`.
     Show(String, Paging),
-    /// All entities without their credentials, as tables for [`Command::Apply`].
+    /// All entities without their credentials, as tables for [`Apply`](crate::command::Command::Apply).
     Export,
     /// The [`Drift`](crate::response::Drift) of the hosts' files.
     Drift,
@@ -320,3 +234,6 @@ pub struct SetSequence {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_out: Option<u64>,
 }
+
+#[doc(hidden)]
+pub use crate::compat::requests::*;

@@ -1,7 +1,6 @@
 //! Responses to admin requests, and the data of queries.
 
 use crate::entity::{Fields, Key, redacted};
-use crate::request::LedgerEntry;
 use crate::result_code::ResultCode;
 use crate::stored_names::result_name;
 use sbe_schemas::types::AdminResult;
@@ -248,20 +247,6 @@ pub struct Table {
     pub sequence: u64,
 }
 
-/// A booked ledger entry.
-#[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
-pub struct Booking {
-    /// What was booked.
-    pub entry: LedgerEntry,
-    /// Of a hold: the amount that is still held.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub held: Option<String>,
-    /// Its sequence in the log.
-    pub sequence: u64,
-    /// When it was booked, RFC 3339.
-    pub time: String,
-}
-
 /// How the hosts' files differ from the log.
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
 pub struct Drift {
@@ -288,3 +273,6 @@ pub struct HostDrift {
 pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_response::*;

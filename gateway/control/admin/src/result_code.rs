@@ -58,7 +58,6 @@ impl ResultCode {
     }
 }
 
-#[doc(hidden)]
 impl Response {
     /// Its result; `None`: a later version has added it.
     pub fn code(&self) -> Option<ResultCode> {

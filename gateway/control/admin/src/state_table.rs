@@ -18,7 +18,6 @@ pub struct StateTable {
 /// A table of the trading state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "the names are those of `show`")]
 pub enum TableName {
     Instruments,
     Sessions,

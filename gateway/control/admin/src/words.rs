@@ -1,11 +1,12 @@
 //! Parses the words of `portcullis operate` into commands and queries. Reads no file.
 
-use crate::command::{AdminCommand, CancelOrder, Decision, Resume};
+use crate::command::{CancelOrder, Command, Decision, Resume};
 use crate::entity::{Fields, Key, Kind};
+use crate::envelope::Operation;
 use crate::partitions::PartitionTransfer;
 use crate::request::{
-    Action, Bust, Command, Disconnect, Funds, LedgerEntry, MassAction, Operation, Paging, Query,
-    Scope, SetPhase, SetPosition, SetReferencePrice, SetSequence,
+    Action, Bust, Disconnect, Funds, LedgerEntry, MassAction, Paging, Query, Scope, SetPhase,
+    SetPosition, SetReferencePrice, SetSequence,
 };
 use anyhow::{Context, anyhow, bail, ensure};
 use serde::de::DeserializeOwned;
@@ -23,7 +24,7 @@ pub fn is_unlogged(line: &str) -> bool {
 ///
 /// # Errors
 /// The word that is not valid, and the valid ones.
-pub fn operation(arguments: &[&str]) -> anyhow::Result<Operation> {
+pub fn parse_operation(arguments: &[&str]) -> anyhow::Result<Operation> {
     if let Some(query) = query(arguments)? {
         return Ok(Operation::Query(query));
     }
@@ -88,8 +89,8 @@ fn query(arguments: &[&str]) -> anyhow::Result<Option<Query>> {
 /// Parses the commands that act on the market and need no secret.
 ///
 /// # Errors
-/// See [`operation`].
-pub fn market_command(line: &str) -> anyhow::Result<Command> {
+/// See [`parse_operation`].
+pub fn parse_market_command(line: &str) -> anyhow::Result<Command> {
     let arguments: Vec<&str> = line.split_whitespace().collect();
     Ok(match arguments[..] {
         ["phase", symbol, phase] => {
@@ -111,24 +112,21 @@ pub fn market_command(line: &str) -> anyhow::Result<Command> {
     })
 }
 
-/// Parses the commands that [`Command`] lacks. `None`: the line is none of them.
-#[doc(hidden)]
-pub fn later_command(line: &str) -> Option<anyhow::Result<AdminCommand>> {
+/// Parses the commands that reach a host of 0.1.0 as a line. `None`: the line is none of them.
+pub fn later_command(line: &str) -> Option<anyhow::Result<Command>> {
     let arguments: Vec<&str> = line.split_whitespace().collect();
     let decision = |id| number(id).map(|approval| Decision { approval });
     Some(match arguments[..] {
         ["cancel", "order", ref rest @ ..] => match rest.join(" ").parse() {
-            Ok(order_id) => Ok(AdminCommand::CancelOrder(CancelOrder { order_id })),
+            Ok(order_id) => Ok(Command::CancelOrder(CancelOrder { order_id })),
             Err(_) => Err(anyhow!("write: cancel order ORDERID; `show orders` lists them")),
         },
-        ["resume", symbol] => Ok(AdminCommand::Resume(Resume { instrument: symbol.into() })),
+        ["resume", symbol] => Ok(Command::Resume(Resume { instrument: symbol.into() })),
         ["resume", ..] => Err(anyhow!("write: resume SYMBOL|*")),
-        ["reverse", ref rest @ ..] => ledger("reverse", rest).map(AdminCommand::Reverse),
-        ["ledger", ref rest @ ..] if names_partition(rest) => {
-            transfer(rest).map(AdminCommand::Transfer)
-        }
-        ["approve", id] => decision(id).map(AdminCommand::Approve),
-        ["reject", id] => decision(id).map(AdminCommand::Reject),
+        ["reverse", ref rest @ ..] => ledger("reverse", rest).map(Command::Reverse),
+        ["ledger", ref rest @ ..] if names_partition(rest) => transfer(rest).map(Command::Transfer),
+        ["approve", id] => decision(id).map(Command::Approve),
+        ["reject", id] => decision(id).map(Command::Reject),
         [verb @ ("approve" | "reject"), ..] => {
             Err(anyhow!("write: {verb} ID; `show approvals` lists them"))
         }
@@ -341,3 +339,6 @@ fn choice<T: DeserializeOwned>(word: &str, subject: &str) -> anyhow::Result<T> {
 fn number<T: std::str::FromStr>(word: &str) -> anyhow::Result<T> {
     word.parse().ok().with_context(|| format!("{word} is not a number"))
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_words::*;

@@ -154,7 +154,6 @@ impl Host {
     }
 
     /// Where traces are sent.
-    #[doc(hidden)]
     pub fn traces(&self) -> Option<HttpPost> {
         let collector = self.traces.as_ref()?;
         Some(HttpPost::to(format!("{}/v1/traces", collector.trim_end_matches('/'))))
@@ -466,9 +465,9 @@ fn followers_max() -> usize {
 
 impl Config {
     /// `host.trusted_proxies`.
-    #[doc(hidden)]
     pub fn trusted_proxies(&self) -> Result<Vec<ipnet::IpNet>, ConfigError> {
-        let all = self.host.trusted_proxies.iter().map(|text| admin::internal::network(text));
+        let all =
+            self.host.trusted_proxies.iter().map(|text| admin::key_restrictions::network(text));
         let all: Result<_, _> = all.collect();
         all.map_err(|[problem, fix]| self.error("host.trusted_proxies", problem, &fix))
     }

@@ -3,8 +3,6 @@
 //! One TOML file. Unknown keys are errors, and every error names the file, the key and the fix. The
 //! built-in demo venue is `demo.toml` in this folder; `serve --print-config` prints it. The
 //! log owns the reference data: `planning/file.rs` merges edits of the file into it.
-//!
-//! The supported paths are those of `gateway::server::config`.
 #![doc(hidden)]
 #![forbid(unsafe_code)]
 
@@ -212,7 +210,6 @@ impl Config {
         Err(mistakes.into_iter().map(|mistake| mistake.found_in(text)).collect())
     }
 
-    #[doc(hidden)]
     pub fn error(
         &self,
         key: impl Into<String>,
@@ -367,7 +364,6 @@ impl Config {
     }
 
     /// The same with so many gateways.
-    #[doc(hidden)]
     pub fn open_files_with(&self, gateways: u16) -> u64 {
         let data = self.fix_market_data.as_ref().map_or(0, |table| table.connections_max);
         let replay = self.feed.replay.map_or(0, |_| self.feed.replay_connections_max);
@@ -394,7 +390,6 @@ impl Config {
     }
 
     /// Name and address of every listener for clients.
-    #[doc(hidden)]
     pub fn client_addresses(&self) -> Vec<(&'static str, SocketAddr)> {
         let others = [
             ("fix_market_data.listen", self.fix_market_data.as_ref().map(|table| table.listen)),
@@ -407,7 +402,6 @@ impl Config {
 
     /// Why this host could not listen for clients now. Not an error on a follower: the leader may
     /// hold an address that moves with the leadership.
-    #[doc(hidden)]
     pub fn unusable_addresses(&self) -> Vec<String> {
         let problem = |(key, address)| {
             let error = sys::tcp::free_address(address).err()?;

@@ -11,7 +11,7 @@ use admin::tables::{
 };
 use engine::partition::ReferenceDataError;
 use engine::partition::reference_data::{AS_KNOWN, AS_KNOWN_OR_UNFUNDED, BY_CALENDAR};
-use engine::state::admin::internal::{FIRST_GROUP, SCHEDULE_LINES_MAX};
+use engine::state::admin::calendar::{FIRST_GROUP, SCHEDULE_LINES_MAX};
 use engine::state::market::instrument::NARROW_TICKS_MAX;
 use engine::state::market::timetable::LINES_MAX;
 use engine::state::risk::assets::NAME_BYTES_MAX;
@@ -91,7 +91,6 @@ impl Config {
     }
 
     /// Why reference data does not fit the log.
-    #[doc(hidden)]
     pub fn rejection_error(&self, rejected: &ReferenceDataError) -> ConfigError {
         use ReferenceDataError as Refused;
         let instrument = |symbol: &String, problem: &str, fix: &str| {
@@ -480,7 +479,6 @@ impl Config {
     }
 
     /// All lines of the engine's timetable; lines after the last one of the file are cleared.
-    #[doc(hidden)]
     pub fn define_schedule(
         &self,
         index: &TableIndex<'_>,

@@ -1,7 +1,7 @@
 //! Valid configurations, and the errors of invalid ones.
 
 use crate::*;
-use testkit::internal::Config as Builder;
+use testkit::rig::Config as Builder;
 
 /// The demo with edits that fail if they name nothing.
 fn edited(change: impl FnOnce(Builder) -> Builder) -> String {

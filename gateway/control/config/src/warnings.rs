@@ -20,7 +20,6 @@ impl Config {
     }
 
     /// A warning if an instrument that is not closed has expired by this time.
-    #[doc(hidden)]
     pub fn passed_expiries(&self, now_ns: u64) -> Option<String> {
         let has_passed = |i: &&Instrument| {
             i.status != Some(Status::Closed)

@@ -1,7 +1,8 @@
 //! Encodes the commands that change no reference data. Each is one command of the log, which the
 //! engine validates, so they never wait for the shadow engine or for each other.
 
-use admin::internal::{AdminCommand as Command, PartitionTransfer};
+use admin::command::Command;
+use admin::partitions::PartitionTransfer;
 use admin::request::{
     Action, Funds, LedgerEntry, LedgerKind, MassAction, Scope, SetSequence, Side,
 };

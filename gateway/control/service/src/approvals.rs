@@ -8,16 +8,16 @@ use crate::planned::{Planned, Rejection};
 use crate::preview::preview;
 use admin::audit::{Note, timestamp};
 use admin::entity::{fields_of, status_of};
-use admin::internal::ResultCode;
 use admin::response::Table;
+use admin::result_code::ResultCode;
 use admin::tables::{Role, Status};
 use admin::{Fields, Key, Kind, Response};
 use config::planning::plan::loosened;
 use config::planning::store::{Store, document, name_of};
 use engine::Engine;
 use engine::log::admin_request::Change;
-use engine::rules::admin::internal::is_same_author;
-use engine::state::admin::internal::{Approvable, Decision, Ending, Pending, decided, pending};
+use engine::rules::admin::approvals::is_same_author;
+use engine::state::admin::approvals::{Approvable, Decision, Ending, Pending};
 use sbe_schemas::header::Message;
 use sbe_schemas::types::{AdminResult, Boolean};
 use sbe_schemas::{Amount, journal as j};
@@ -49,10 +49,16 @@ pub fn table(engine: &Engine, is_decided: bool, after: u64, limit: usize) -> Tab
     };
     let (admin, ids) = (engine.admin(), (Excluded(after), Unbounded));
     if is_decided {
-        let rows = decided(admin).range(ids).map(|(id, (it, end))| row(*id, it, Some(end)));
+        let rows =
+            admin.decided_approvals().range(ids).map(|(id, (it, end))| row(*id, it, Some(end)));
         return page(engine, &COLUMNS, rows, limit);
     }
-    page(engine, &COLUMNS, pending(admin).range(ids).map(|(id, it)| row(*id, it, None)), limit)
+    page(
+        engine,
+        &COLUMNS,
+        admin.pending_approvals().range(ids).map(|(id, it)| row(*id, it, None)),
+        limit,
+    )
 }
 
 /// Approves a command, or without an `approver` rejects it. Its own author may do that, too.
@@ -63,11 +69,11 @@ pub(super) fn plan(
     store: &Store,
     engine: &Engine,
 ) -> Result<Planned, Rejection> {
-    let not_found = || match decided(engine.admin()).get(&id) {
+    let not_found = || match engine.admin().decided_approvals().get(&id) {
         Some((_, decision)) => format!("it no longer waits: {}", ended(decision)),
         None => "no command with this id waits for an approval".into(),
     };
-    let waiting = pending(engine.admin()).get(&id);
+    let waiting = engine.admin().pending_approvals().get(&id);
     let waiting = waiting.ok_or_else(|| (AdminResult::NotFound, not_found()))?;
     let needed = match waiting.command {
         Approvable::Bust(_) => Role::MarketOperations,
@@ -131,9 +137,9 @@ pub(super) enum State {
 }
 
 pub(super) fn state(engine: &Engine, id: u64) -> State {
-    match decided(engine.admin()).get(&id) {
+    match engine.admin().decided_approvals().get(&id) {
         Some((_, decision)) => State::Decided(decision.clone()),
-        None if pending(engine.admin()).contains_key(&id) => State::Pending,
+        None if engine.admin().pending_approvals().contains_key(&id) => State::Pending,
         None => State::Gone,
     }
 }

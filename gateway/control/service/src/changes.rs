@@ -4,7 +4,7 @@ use crate::catalog::{Catalog, Fixed};
 use crate::commands::{Header, UPGRADE_FIRST};
 use crate::queries::CHANGES_MAX;
 use crate::{Core, Handled, bounds};
-use admin::internal::AdminCommand;
+use admin::command::Command;
 use admin::secrets::fingerprint;
 use admin::{Key, Problem, Response};
 use config::planning::draft::Draft;
@@ -28,19 +28,19 @@ impl Catalog {
     /// `problems` are those of the command's credentials.
     pub(crate) fn draft(
         &self,
-        command: &AdminCommand,
+        command: &Command,
         problems: Vec<Problem>,
         engine: &Engine,
     ) -> Draft {
         let (Self { store, fixed, .. }, mut draft) = (self, Draft::default());
         draft.problems = problems;
         match command {
-            AdminCommand::Create(kind, fields) => draft.create(store, *kind, fields),
-            AdminCommand::Set(key, fields) => draft.set(store, key, fields),
-            AdminCommand::Apply(tables) => {
+            Command::Create(kind, fields) => draft.create(store, *kind, fields),
+            Command::Set(key, fields) => draft.set(store, key, fields),
+            Command::Apply(tables) => {
                 draft.apply(store, tables, |key, new, old| fixed.is_same_secret(key, new, old));
             }
-            AdminCommand::Import(tables) => draft.import(store, engine, tables),
+            Command::Import(tables) => draft.import(store, engine, tables),
             _ => unreachable!("it changes no reference data"),
         }
         draft

@@ -12,7 +12,8 @@ use crate::queries::audit_entry;
 use crate::request::{LIGHT_BYTES_MAX, Parsed};
 use crate::{Core, Handled, positions};
 use admin::audit::Note;
-use admin::internal::{AdminCommand as Command, AdminRequest as Request};
+use admin::command::Command;
+use admin::envelope::Request;
 use admin::request::{Disconnect, SetPosition, SetSequence};
 use admin::secrets::sha256;
 use admin::tables::Role;
@@ -21,10 +22,10 @@ use anyhow::anyhow;
 use config::planning::plan::mixed_versions::has_wide_amount;
 use config::planning::store::{document, name_of};
 use engine::Engine;
-use engine::internal::is_remote;
 use engine::log::admin_request::Change;
-use engine::state::admin::internal::approval_in;
-use engine::state::admin::internal::reversal;
+use engine::state::admin::references::reversal;
+use engine::state::admin::subject::approval_in;
+use engine::state::partitions::is_remote;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::AdminResult;
@@ -336,8 +337,8 @@ impl Core {
         let Some((stored, approval)) = stored.await.map_err(behind)? else { return Ok(response) };
         let is_heavy = stored.notes.len() > LIGHT_NOTES_MAX
             || stored.notes.iter().any(|note| Note::json_bytes(note) > LIGHT_BYTES_MAX);
-        let stored = self.io.work_if(is_heavy, move || audit_entry(&stored)).await;
-        let (entry, response) = (stored.entry, named_in(response, &stored.approvals, approval));
+        let entry = self.io.work_if(is_heavy, move || audit_entry(&stored)).await;
+        let response = named_in(response, &entry.approvals, approval);
         Ok(Response { changes: entry.changes, changes_omitted: entry.changes_omitted, ..response }
             .with_problems(entry.problems))
     }

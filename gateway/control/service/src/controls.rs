@@ -3,16 +3,16 @@
 use crate::commands::{Header, UPGRADE_FIRST};
 use crate::planned::{Planned, Rejection};
 use crate::{Core, Handled, approvals, ledger};
-use admin::internal::AdminCommand;
+use admin::command::Command;
 use admin::tables::Role;
 use admin::{Problem, Response};
 use config::Config;
 use config::planning::phases::{Scheduled, phase_after};
 use config::planning::store::{Store, name_of};
 use engine::Engine;
-use engine::rules::admin::internal::order_to_cancel;
+use engine::rules::admin::cancel::order_to_cancel;
 use engine::state::book::slot::OrderId;
-use engine::state::internal::has_expired;
+use engine::state::inspection::has_expired;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean, EntityStatus, Phase};
@@ -23,7 +23,7 @@ const SYMBOLS_MAX: usize = 10;
 /// # Errors
 /// It is not permitted or not valid.
 pub fn plan(
-    command: &AdminCommand,
+    command: &Command,
     author: &str,
     role: Role,
     store: &Store,
@@ -31,13 +31,11 @@ pub fn plan(
     host: &Config,
 ) -> Result<Planned, Rejection> {
     match command {
-        AdminCommand::CancelOrder(cancel) => Ok(plan_cancel(cancel.order_id, engine)),
-        AdminCommand::Resume(resume) => plan_resume(&resume.instrument, store, engine, host),
-        AdminCommand::Reverse(entry) => ledger::plan_reversal(entry, author, &store.names, engine),
-        AdminCommand::Approve(it) => {
-            approvals::plan(it.approval, Some(author), role, store, engine)
-        }
-        AdminCommand::Reject(it) => approvals::plan(it.approval, None, role, store, engine),
+        Command::CancelOrder(cancel) => Ok(plan_cancel(cancel.order_id, engine)),
+        Command::Resume(resume) => plan_resume(&resume.instrument, store, engine, host),
+        Command::Reverse(entry) => ledger::plan_reversal(entry, author, &store.names, engine),
+        Command::Approve(it) => approvals::plan(it.approval, Some(author), role, store, engine),
+        Command::Reject(it) => approvals::plan(it.approval, None, role, store, engine),
         _ => unreachable!("it is no control"),
     }
 }
@@ -47,7 +45,7 @@ impl Core {
         &self,
         header: Header,
         dry_run: bool,
-        command: AdminCommand,
+        command: Command,
         role: Role,
     ) -> Handled<Response> {
         if !self.rules().derives_trading_state() {
@@ -82,14 +80,12 @@ impl Core {
 }
 
 /// Replaces the general explanation of a rejection, if this command has a more exact one.
-fn explain(command: &AdminCommand, response: Response) -> Response {
+fn explain(command: &Command, response: Response) -> Response {
     let error = match (command, response.logged_result()) {
-        (AdminCommand::CancelOrder(_), Some(AdminResult::NotActive)) => {
+        (Command::CancelOrder(_), Some(AdminResult::NotActive)) => {
             "the order was filled or cancelled, or expired"
         }
-        (AdminCommand::CancelOrder(_), Some(AdminResult::NotFound)) => {
-            "no order has had this OrderID"
-        }
+        (Command::CancelOrder(_), Some(AdminResult::NotFound)) => "no order has had this OrderID",
         _ => return response,
     };
     Response { error: Some(error.into()), ..response }

@@ -1,7 +1,7 @@
 //! Replaces the secrets in a command by their stored form, before anything else sees it.
 
+use admin::command::Command;
 use admin::entity::{CREDENTIALS, REDACTED};
-use admin::internal::AdminCommand as Command;
 use admin::secrets::{SecretsKey, fingerprint, sha256, token_hash};
 use admin::{Fields, Key, Kind, Problem};
 use argon2::{Argon2, PasswordHasher};

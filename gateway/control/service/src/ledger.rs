@@ -4,18 +4,17 @@ use super::actions::{LEDGER_KINDS, account, ledger_post, result_of};
 use crate::planned::{Planned, Rejection};
 use crate::preview::preview;
 use admin::audit::{decimal, timestamp};
+use admin::booking::Booking;
 use admin::entity::fields_of;
-use admin::internal::LedgerRecord;
 use admin::request::{LedgerEntry, LedgerKind};
 use admin::response::Table;
 use admin::{Fields, Response};
 use anyhow::Context;
 use config::planning::store::{Names, name_of};
 use engine::Engine;
-use engine::internal::destination_of;
-use engine::internal::{in_transit, return_booking};
-use engine::state::admin::internal::{old_booking, open_holds, reversal};
 use engine::state::admin::ledger::Posting;
+use engine::state::admin::references::{old_booking, open_holds, reversal};
+use engine::state::partitions::transfers::{destination_of, in_transit, return_booking};
 use sbe_schemas::header::text;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::Boolean;
@@ -26,12 +25,12 @@ const HOLD_COLUMNS: [&str; 7] =
     ["sequence", "time", "reference", "account", "asset", "amount", "held"];
 
 /// `None`: the reference was never booked.
-pub(super) fn record(engine: &Engine, reference: &str) -> Option<LedgerRecord> {
+pub(super) fn record(engine: &Engine, reference: &str) -> Option<Booking> {
     let (admin, key) = (engine.admin(), reference.as_bytes());
     let booked = admin.ledger.get(key);
     let is_hold = booked.is_some_and(|booked| booked.posting.kind == types::LedgerKind::Hold);
     let to_partition = booked.and_then(|booked| destination_of(&booked.posting));
-    Some(LedgerRecord {
+    Some(Booking {
         to_partition,
         state: to_partition.map(|peer| TransferState::of(engine, peer, key).name().into()),
         sequence: booked.map(|booked| booked.seq).or_else(|| old_booking(admin, key))?,

@@ -5,10 +5,11 @@ use admin::Response;
 use admin::audit::decimal;
 use config::planning::store::name_of;
 use engine::Engine;
-use engine::rules::admin::internal::{
-    Need, check_bust, check_partition_transfer, check_reversal, check_transfer, need_of,
-    needs_approval,
-};
+use engine::rules::admin::approvals::{Need, needs_approval};
+use engine::rules::admin::ledger::{check_transfer, need_of};
+use engine::rules::admin::reversals::check_reversal;
+use engine::rules::market::trade_busts::check_bust;
+use engine::rules::partitions::transfers::check_partition_transfer;
 use engine::state::admin::ledger::Posting;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;

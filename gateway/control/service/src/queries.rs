@@ -3,10 +3,11 @@
 use super::{Catalog, Core, Handled, bounds};
 use crate::operator::show;
 use admin::audit::Note;
+use admin::audit_entry::AuditEntry;
 use admin::entity::{redacted, status_of};
-use admin::internal::{AttributedEntry, StateTable};
 use admin::request::{PAGE_MAX, Paging};
 use admin::response::{Page, Table};
+use admin::state_table::StateTable;
 use admin::tables::Role;
 use admin::{Fields, Kind, Query, Response};
 use config::planning::draft::not_found;
@@ -208,13 +209,12 @@ fn requests(engine: &Engine, after: u64, limit: usize) -> Page<Request> {
     Page { items, next: None }
 }
 
-pub(super) fn audit_entry(request: &Request) -> AttributedEntry {
-    let AttributedEntry { mut entry, values, approvals, decisions } =
-        AttributedEntry::of(request).expect("a leader wrote the notes");
+pub(super) fn audit_entry(request: &Request) -> AuditEntry {
+    let mut entry = AuditEntry::of(request).expect("a leader wrote the notes");
     entry.changes_omitted = entry.changes.len().saturating_sub(CHANGES_MAX);
     entry.changes.truncate(CHANGES_MAX);
     // Earlier versions have logged them whole.
     bounds::bound_arguments(&mut entry.arguments, bounds::ARGUMENTS_BYTES_MAX);
     entry.problems.iter_mut().for_each(bounds::shorten_problem);
-    AttributedEntry { entry, values, approvals, decisions }
+    entry
 }

@@ -9,7 +9,7 @@ use crate::io::NEVER;
 use crate::reply::Body;
 use crate::request::Tables;
 use crate::{Catalog, Core, ENGINE_TIMEOUT, Handled, busy};
-use admin::internal::AdminRequest;
+use admin::envelope::Request;
 use admin::response::{Change, HostDrift};
 use admin::{Fields, Key, Kind, Problem, Response};
 use app::operator::COMMAND_TIMEOUT;
@@ -18,7 +18,6 @@ use config::planning::file::HostFile;
 use config::planning::store::{Document, fields};
 use engine::Engine;
 use engine::log::admin_request;
-use engine::state::admin::internal::next_approval_expiry;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::AdminResult;
@@ -49,7 +48,7 @@ impl Core {
             self.io.pause(TURN_INTERVAL).await;
             let follow = |catalog: &mut Catalog, engine: &Engine| {
                 catalog.follow(engine);
-                (next_approval_expiry(engine.admin()), engine.now())
+                (engine.admin().next_approval_expiry(), engine.now())
             };
             let Some((expiry, now)) = self.io.on_engine(COMMAND_TIMEOUT, follow).await else {
                 continue;
@@ -169,7 +168,7 @@ impl Core {
     /// `reload-secrets` and `add-instruments`: merges that part of one host's file at once.
     pub(crate) async fn reload(
         &self,
-        request: &AdminRequest,
+        request: &Request,
         author: String,
         tables: Arc<Tables>,
     ) -> Handled<Body> {

@@ -5,7 +5,7 @@ use crate::partitions::messages::Polled;
 use crate::peers::Report;
 use admin::Response;
 use admin::inspect::Follower;
-use admin::internal::PartitionOutcome;
+use admin::partitions::PartitionOutcome;
 use admin::response::{HostDrift, Table};
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -5,9 +5,12 @@
 use crate::operator::cluster::ClusterCommand;
 use crate::partitions::messages::Poll;
 use crate::reply::Reply;
-use admin::internal::{AdminCommand, AdminOperation, AdminRequest, StateTable, check_size};
+use admin::command::Command;
+use admin::envelope::{Operation, Request};
 use admin::request::Paging;
-use admin::words::{later_command, market_command, paging};
+use admin::request_size::check_size;
+use admin::state_table::StateTable;
+use admin::words::{later_command, paging, parse_market_command};
 use admin::{Caller, Fields, Kind, Response};
 use sbe_schemas::types::AdminResult;
 use serde::de::DeserializeOwned;
@@ -36,8 +39,8 @@ pub(crate) enum Source {
 
 pub(crate) struct Parsed {
     /// As it was sent, because a leader of another version parses the text itself.
-    pub(crate) request: AdminRequest,
-    /// The meaning of [`AdminOperation::Words`], unless the caller may not send them.
+    pub(crate) request: Request,
+    /// The meaning of [`Operation::Words`], unless the caller may not send them.
     pub(crate) line: Option<Line>,
     /// It can change the exchange.
     pub(crate) is_command: bool,
@@ -57,7 +60,7 @@ pub(crate) enum Line {
     /// `reload-secrets` or `add-instruments`.
     Reload(Kind),
     Show(StateTable, Paging),
-    Command(AdminCommand),
+    Command(Command),
     /// The leader rejects it, unless it has a newer version.
     Invalid(String),
 }
@@ -94,7 +97,7 @@ impl Serialize for Routed {
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Message<F> {
     /// From a web gateway.
-    Request(AdminRequest),
+    Request(Request),
     Forwarded(F),
     /// Requests a [`Report`](crate::peers::Report).
     Report,
@@ -114,11 +117,7 @@ impl Inbound {
         let request = if line.starts_with('{') {
             decode(line.as_bytes())?
         } else {
-            AdminRequest::new(
-                None,
-                Caller::Local("socket".into()),
-                AdminOperation::Words(line.into()),
-            )
+            Request::new(None, Caller::Local("socket".into()), Operation::Words(line.into()))
         };
         Ok(Self(Source::Client(Parsed::new(request, line.len()))))
     }
@@ -126,8 +125,8 @@ impl Inbound {
     /// A message from a peer that has a key of the log stream.
     pub fn from_peer(role: PeerRole, message: &[u8]) -> Result<Self, Reply> {
         let unauthorized = || Err(Response::unauthorized().into());
-        Ok(Self(match decode::<Message<Envelope<AdminRequest, Tables>>>(message)? {
-            Message::Request(request @ AdminRequest { caller: Caller::Token(_), .. }) => {
+        Ok(Self(match decode::<Message<Envelope<Request, Tables>>>(message)? {
+            Message::Request(request @ Request { caller: Caller::Token(_), .. }) => {
                 Source::Client(Parsed::new(request, message.len()))
             }
             Message::Request(_) => return unauthorized(),
@@ -159,11 +158,11 @@ fn decode<T: DeserializeOwned>(json: &[u8]) -> Result<T, Reply> {
 }
 
 impl Parsed {
-    pub(crate) fn new(request: AdminRequest, bytes: usize) -> Arc<Self> {
+    pub(crate) fn new(request: Request, bytes: usize) -> Arc<Self> {
         let line = match (&request.operation, &request.caller) {
-            (AdminOperation::Words(text), Caller::Local(_)) => Some(Line::parse(text)),
+            (Operation::Words(text), Caller::Local(_)) => Some(Line::parse(text)),
             // The only lines of an admin key are those of an earlier web gateway.
-            (AdminOperation::Words(text), Caller::Token(_)) => Line::later_command(text),
+            (Operation::Words(text), Caller::Token(_)) => Line::later_command(text),
             _ => None,
         };
         Arc::new(Self {
@@ -174,11 +173,9 @@ impl Parsed {
         })
     }
 
-    pub(crate) fn command(&self) -> Option<&AdminCommand> {
+    pub(crate) fn command(&self) -> Option<&Command> {
         match (&self.request.operation, &self.line) {
-            (AdminOperation::Command(command), _) | (_, Some(Line::Command(command))) => {
-                Some(command)
-            }
+            (Operation::Command(command), _) | (_, Some(Line::Command(command))) => Some(command),
             _ => None,
         }
     }
@@ -209,7 +206,7 @@ impl Line {
                 }
             }
             _ => Self::later_command(text).unwrap_or_else(|| {
-                market_command(text).map(Into::into).map_or_else(Self::invalid, Self::Command)
+                parse_market_command(text).map_or_else(Self::invalid, Self::Command)
             }),
         }
     }

@@ -8,7 +8,7 @@ use crate::reply::{Body, Relayed, Reply};
 use crate::request::{Inbound, Line, Message, Parsed, Routed, Source};
 use crate::{Core, Handled, Host, Leading};
 use admin::client::{self, Failure};
-use admin::internal::AdminOperation as Operation;
+use admin::envelope::Operation;
 use admin::secrets::token_hash;
 use admin::tables::Role;
 use admin::{Caller, Kind, Outcome, Query, Response};

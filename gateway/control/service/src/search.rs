@@ -6,16 +6,18 @@
 use super::queries::{PageSize, audit_entry, cursor, limit, position, shown, state_table};
 use super::{Core, Handled, Host};
 use crate::operator::show;
+use admin::audit_entry::AuditEntry;
 use admin::inspect::{LoggedMessage, Messages, Search, Subject};
-use admin::internal::{AttributedEntry, ResultCode, result_name};
 use admin::response::{Page, Table};
+use admin::result_code::ResultCode;
+use admin::stored_names::result_name;
 use admin::{Fields, Key, Kind, Response};
 use codecs::fix::versions::tag_name;
 use config::planning::draft::not_found;
 use config::planning::store::{Store, entity, fields, firm_of};
 use engine::Engine;
-use engine::state::admin::internal::approval_in;
 use engine::state::admin::requests::Request;
+use engine::state::admin::subject::approval_in;
 use sbe_schemas::types::AdminResult;
 use serde_json::Value;
 use std::collections::VecDeque;
@@ -122,12 +124,11 @@ fn logged_messages(
     Ok((lines.iter().map(|line| logged_message(line)).collect(), more))
 }
 
-fn short_entry(request: &Request) -> AttributedEntry {
-    let mut short = audit_entry(request);
-    let entry = &mut short.entry;
+fn short_entry(request: &Request) -> AuditEntry {
+    let mut entry = audit_entry(request);
     entry.changes_omitted += entry.changes.len().saturating_sub(ENTRY_CHANGES_MAX);
     entry.changes.truncate(ENTRY_CHANGES_MAX);
-    short
+    entry
 }
 
 fn logged_message(line: &str) -> LoggedMessage {

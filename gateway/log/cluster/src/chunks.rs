@@ -5,7 +5,7 @@
 
 use bytes::{Bytes, BytesMut};
 use std::collections::VecDeque;
-use sys::internal::populate::allocations_of;
+use sys::populate::allocations_of;
 
 pub(super) struct Chunks {
     chunk_bytes: usize,

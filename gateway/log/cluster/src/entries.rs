@@ -21,7 +21,7 @@ use sbe_schemas::header::Message;
 use sbe_schemas::journal::{HostChange, Tick};
 use std::collections::VecDeque;
 use storage::membership::Member;
-use sys::internal::populate;
+use sys::populate;
 
 /// A huge page.
 const CHUNK_BYTES_MAX: usize = 2 << 20;

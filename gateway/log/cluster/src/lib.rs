@@ -13,6 +13,7 @@
 //! | `conf_change.rs` | membership changes as Raft entries |
 //! | `raft_log.rs` | the `raft` crate's own log lines |
 //! | `venue_log.rs` | the log that the engine sees: one journal, or a replica |
+#![doc(hidden)]
 #![forbid(unsafe_code)]
 
 mod chunks;

@@ -101,16 +101,5 @@ impl Drop for HealthListener {
     }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `HealthResponse`")]
-pub type Answer = HealthResponse;
-
-impl HealthListener {
-    /// The former name of [`Self::respond`].
-    #[deprecated(note = "use `respond`")]
-    pub fn answer(&self, respond_to: impl Fn(&str) -> HealthResponse) {
-        self.respond(respond_to)
-    }
-}
+pub use crate::compat::in_health::*;

@@ -3,8 +3,8 @@
 use anyhow::Context;
 use std::path::Path;
 use std::time::Duration;
-use sys::internal::with_slack;
 use sys::local::LocalStream;
+use sys::timeouts::with_slack;
 
 /// Name of the Unix socket in the data directory.
 pub const SOCKET: &str = "operator.sock";

@@ -2,7 +2,7 @@
 
 use std::fmt;
 use std::time::Duration;
-use sys::internal::with_slack;
+use sys::timeouts::with_slack;
 
 /// Longest time for one request and its response.
 const TIMEOUT: Duration = Duration::from_secs(2);

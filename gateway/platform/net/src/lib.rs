@@ -3,7 +3,9 @@
 //! Connections: `stream/transport.rs` is the trait; io_uring, mio, AF_XDP and a simulator implement
 //! it, and `stream/tls/` adds TLS to any of them. Datagrams: `multicast/datagram.rs` is the trait
 //! of the feed's transports, which use sockets (`burst.rs`) or AF_XDP (`af_xdp.rs`).
+#![doc(hidden)]
 
+mod compat;
 pub mod multicast;
 mod next_hops;
 mod socket_option;
@@ -14,14 +16,6 @@ pub use stream::transport::{
     WhenFull,
 };
 use stream::{mio, uring};
-
-/// For the other crates of this workspace; unsupported.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::stream::proxied::{behind_proxies, proxy_headers_rejected};
-    pub use crate::stream::xdp::arp::{FIX as ARP_FIX, problem as arp_problem};
-    pub use crate::stream::xdp::status::{XdpStatus, xdp_outage, xdp_statuses};
-}
 
 /// Implementation of the transport for client connections.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

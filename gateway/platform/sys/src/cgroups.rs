@@ -2,7 +2,7 @@
 //!
 //! Source: Linux, Documentation/admin-guide/cgroup-v2.rst and cgroup-v1/cgroups.rst.
 
-use crate::fs::internal::Mount;
+use crate::fs::mounts::Mount;
 use crate::threads::topology::read_if_present;
 use std::io;
 use std::path::{Path, PathBuf};

@@ -70,7 +70,6 @@ impl Health {
     }
 
     /// FIX orders, cancels and replaces that a learned shape has decoded, and the others.
-    #[doc(hidden)]
     pub fn shape_counts(&self) -> [u64; 2] {
         [self.sum(|gateway| &gateway.shape_hits), self.sum(|gateway| &gateway.shape_misses)]
     }

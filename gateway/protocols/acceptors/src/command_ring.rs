@@ -3,7 +3,7 @@
 
 use crate::back_pressure::GATEWAYS_MAX;
 use crate::links::Links;
-use codecs::fix::inbound::internal::SHAPED_BYTES_MAX;
+use codecs::fix::inbound::shapes::SHAPED_BYTES_MAX;
 use engine::log::command::{CommandBuffer, GRANULE_BYTES, head};
 use engine::{Event, Inputs, Sink};
 use sbe_schemas::header::Message;
@@ -199,13 +199,11 @@ impl CommandReceivers {
     }
 
     /// The links to other partitions take their turn like a ring.
-    #[doc(hidden)]
     pub fn add_links(&mut self, links: Links) {
         self.links = Some(Box::new(links));
     }
 
     /// `None`: the venue has one partition.
-    #[doc(hidden)]
     #[inline]
     pub fn links(&mut self) -> Option<&mut Links> {
         self.links.as_deref_mut()
@@ -252,7 +250,6 @@ pub trait Ring {
 
     /// Offers the command of a recognized shape, which `write` puts into `bytes` bytes. `false`:
     /// the ring is full, or `write` has failed.
-    #[doc(hidden)]
     fn offer_in_place(&mut self, bytes: usize, write: impl FnOnce(&mut [u8]) -> Option<()>) -> bool
     where
         Self: Sized,

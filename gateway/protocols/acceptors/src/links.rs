@@ -4,19 +4,19 @@
 //! gets its connections from its log stream, the others from a thread that dials it.
 
 use crate::back_pressure::Health;
-use engine::internal::{
-    Carrier, FRAME_BYTES_MAX, LINK_TIMEOUT_NS, LinkError, LinkStatus, PARTITIONS_MAX, links,
-};
+use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS, LinkError};
+use engine::partition::frame::FRAME_BYTES_MAX;
+use engine::state::partitions::{LinkStatus, PARTITIONS_MAX, links};
 use engine::{CommandBuffer, Engine, Inputs};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use storage::log_stream::entrance::Connection;
 use storage::log_stream::messages::LINK;
-use sys::Doorbell;
-use sys::internal::{populate, with_slack_ns};
 use sys::tcp::encrypted::Sender;
 use sys::tcp::inbox::Inbox;
+use sys::timeouts::with_slack_ns;
+use sys::{Doorbell, populate};
 
 /// Passes new connections to the engine's thread.
 #[derive(Clone)]

@@ -23,12 +23,5 @@ pub struct OperatorResponse {
     pub repeated: bool,
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `RESPONSES_MAX`")]
-pub const ANSWERS_MAX: usize = RESPONSES_MAX;
-
-#[doc(hidden)]
-#[deprecated(note = "use `OperatorResponse`")]
-pub type Answer = OperatorResponse;
+pub use crate::compat::in_operator_responses::*;

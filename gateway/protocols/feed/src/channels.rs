@@ -31,7 +31,6 @@ impl OutLines {
     ///
     /// # Errors
     /// Out of descriptors.
-    #[doc(hidden)]
     pub fn on_own_thread(
         self,
         waiting: Waiting,

@@ -9,13 +9,13 @@
 //! `replay/service.rs` the thread's turn. `channels.rs` sends the packets, `unicast.rs` sends them
 //! to single addresses, and `gateway/src/cli/relay.rs` forwards a feed from another process. Wire
 //! format: docs/wire/feed-replay.md.
+#![doc(hidden)]
 #![forbid(unsafe_code)]
 
 pub mod channels;
 pub mod publisher;
 pub mod relay;
 pub mod replay;
-#[doc(hidden)]
 pub mod sending_thread;
 pub mod tap;
 pub mod unicast;

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
-use sys::internal::populate::{self, allocations_of};
+use sys::populate::{self, allocations_of};
 use sys::threads::idle::{Idle, Waiting};
 use sys::{Doorbell, Sleeper};
 

@@ -9,7 +9,7 @@ use crate::publisher::Lines;
 use marketdata::packet::PACKET_BYTES_MAX;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use sys::internal::populate;
+use sys::populate;
 
 const GRANULE_BYTES: usize = 64;
 /// Bytes of the length before a packet.
@@ -69,7 +69,6 @@ impl Lines for TapIn {
 
 impl TapIn {
     /// Whether so many packets of any size can be sent now without a loss.
-    #[doc(hidden)]
     pub fn has_room(&self, packets: usize) -> bool {
         let is_read = self.shared.is_open.load(Ordering::Acquire) && !self.ring.is_abandoned();
         !is_read || self.ring.slots() >= packets * GRANULES_MAX

@@ -5,7 +5,7 @@ use crate::driver::Sandbox;
 use crate::options::{DEFAULT_SEED, Options, Service};
 use crate::{access, directory, http};
 use anyhow::{Context, ensure};
-use app::internal::http::Listener;
+use app::http::Listener;
 use serde_json::json;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use std::io::{IsTerminal, Write};

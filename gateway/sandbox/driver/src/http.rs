@@ -5,7 +5,7 @@
 use crate::access::{Claims, is_own_user};
 use crate::controls::Control;
 use anyhow::{Context, anyhow, bail, ensure};
-use app::internal::http::{Listener, Request, RequestId, Response, Server};
+use app::http::{Listener, Request, RequestId, Response, Server};
 use mio::Waker;
 use serde_json::{Value, json};
 use std::sync::mpsc::{Receiver, channel};

@@ -20,11 +20,13 @@
 //! | `proxy/`, `feed.rs`, `wire/` | faults on connections and on the feed |
 //! | `members.rs`, `listing.rs` | create the members, accounts and instruments that a client uses |
 //! | `venue/`, `web.rs` | the child processes |
+#![doc(hidden)]
 #![forbid(unsafe_code)]
 
 mod access;
 pub mod certify;
 pub mod command;
+mod compat;
 mod controls;
 mod directory;
 mod driver;

@@ -2,7 +2,7 @@
 
 use crate::values::Decimal;
 use crate::venue::Venue;
-use admin::request::Command;
+use admin::command::Command;
 use admin::{Fields, Kind};
 use anyhow::ensure;
 use sbe_schemas::internal::ONE;

@@ -5,8 +5,10 @@
 
 use crate::controls::{Access, Port};
 use crate::venue::{MEMBER_SECRET, PASSWORD_HASH, Venue};
+use admin::command::Command;
 use admin::entity::{Fields, Key, Kind};
-use admin::request::{Command, Operation, Paging, Query};
+use admin::envelope::Operation;
+use admin::request::{Paging, Query};
 use admin::response::Page;
 use anyhow::{Context, bail, ensure};
 use serde_json::{Value, json};

@@ -7,11 +7,12 @@ use crate::options::{ClockMode, Options};
 use crate::values::{NS_PER_S, format_time};
 use crate::venue::Venue;
 use crate::venue::protocol::Clock;
-use admin::{Operation, Response};
+use admin::Response;
+use admin::envelope::Operation;
 use anyhow::{Context, ensure};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 use replay::Player;
-use replay::internal::{SHARE_MIN_PERCENT, Verdict};
+use replay::verdict::{SHARE_MIN_PERCENT, Verdict};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::io::Write;
@@ -65,7 +66,7 @@ pub(crate) struct ReplayOptions {
 impl ReplayOptions {
     fn open(&self) -> anyhow::Result<Option<Player>> {
         let options = replay::Options { symbols: self.symbol.clone() };
-        (!self.files.is_empty()).then(|| replay::internal::open(&self.files, &options)).transpose()
+        (!self.files.is_empty()).then(|| Player::new(&self.files, &options)).transpose()
     }
 }
 
@@ -132,7 +133,7 @@ pub(crate) fn verify(options: Options, stop: &AtomicBool) -> anyhow::Result<Exit
         replay.step(&mut sandbox.venue, VERIFY_RECORDS)?;
     }
     replay.bar.finish_and_clear();
-    let mut verdict = replay::internal::finish(replay.player)?;
+    let mut verdict = replay.player.verify()?;
     verdict.share_min_percent = replay.share_min_percent;
     let text = if prints_json { verdict.json().to_string() } else { verdict.to_string() };
     writeln!(std::io::stdout(), "{text}")?;
@@ -250,7 +251,7 @@ impl Replay {
     }
 
     fn verdict(&self) -> Verdict {
-        let mut verdict = replay::internal::verdict(&self.player);
+        let mut verdict = self.player.verdict();
         verdict.share_min_percent = self.share_min_percent;
         verdict
     }
@@ -287,7 +288,7 @@ impl Sandbox {
 }
 
 impl replay::Venue for Venue {
-    fn admin(&mut self, operation: Operation) -> anyhow::Result<Response> {
+    fn execute(&mut self, operation: Operation) -> anyhow::Result<Response> {
         Self::admin(self, operation)
     }
 

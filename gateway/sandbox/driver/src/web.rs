@@ -2,7 +2,7 @@
 
 use crate::members::{DEMO, Members, WEB_SESSION};
 use crate::venue::{MEMBER_SECRET, Venue};
-use admin::{Kind, request};
+use admin::Kind;
 use anyhow::{Context, ensure};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -40,7 +40,10 @@ impl Web {
     ) -> anyhow::Result<Self> {
         members.add_demo(venue)?;
         let key = json!({"name": "console", "role": "administrator", "token": token});
-        venue.command(request::Command::Create(Kind::AdminKey, serde_json::from_value(key)?))?;
+        venue.command(admin::command::Command::Create(
+            Kind::AdminKey,
+            serde_json::from_value(key)?,
+        ))?;
         let Addresses { listen, fix, control, is_public } = addresses;
         let beside = std::env::current_exe()?.with_file_name(PROGRAM);
         let accounts = format!(

@@ -15,23 +15,18 @@
 //! | `findings`, `verdict` | how much of the file was reproduced, and whether that suffices |
 //!
 //! Pacing is the caller's job: it calls [`Player::step`] or [`Player::advance_to`].
+#![doc(hidden)]
 #![forbid(unsafe_code)]
 
+mod compat;
 pub mod file;
 mod findings;
 pub mod history;
 pub mod play;
 pub mod record;
 pub mod report;
-mod verdict;
+pub mod verdict;
 
 pub use play::venue::Venue;
 pub use play::{Options, Player, Progress};
 pub use report::Report;
-
-/// For the sandbox and for tests. Unsupported.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::play::internal::{finish, open, verdict};
-    pub use crate::verdict::{SHARE_MIN_PERCENT, Verdict};
-}

@@ -40,7 +40,6 @@ pub struct Shown {
 
 /// What a record says. `id` is the file's order id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants describe their fields")]
 pub enum Action {
     /// An order joins the back of its price.
     Add { id: u64, shown: Shown },
@@ -107,7 +106,6 @@ pub enum Status {
 /// What the replay does not reproduce, or must infer. docs/replay.md has the consequences.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[expect(missing_docs, reason = "`describe` explains them")]
 pub enum Omission {
     OtherSymbol,
     OtherRecord,

@@ -27,7 +27,6 @@ impl History {
     }
 
     /// The rows of a partition, if `place` has those of partition 1.
-    #[doc(hidden)]
     pub fn of_partition(place: String, partition: u8) -> Self {
         Self { place, partition, open: None }
     }

@@ -21,24 +21,24 @@
 //!
 //! Without the feature `databases` only the tables and `history.rs` are built;
 //! `archive`, `kafka` and `redis` each add one store, and `stores` adds all three.
+#![doc(hidden)]
 #![forbid(unsafe_code)]
 #![cfg_attr(
     not(feature = "stores"),
     allow(dead_code, reason = "shared with the stores that are left out")
 )]
 
+mod compat;
 mod database;
 pub mod facts;
 mod failure;
 pub mod history;
-mod indexes;
+pub mod indexes;
 
 #[cfg(feature = "archive")]
 pub mod archive;
 #[cfg(feature = "databases")]
 mod backoff;
-#[cfg(feature = "databases")]
-mod compat;
 #[cfg(feature = "databases")]
 pub mod config;
 #[cfg(feature = "databases")]
@@ -46,7 +46,7 @@ pub mod health;
 #[cfg(feature = "databases")]
 pub mod log;
 #[cfg(feature = "databases")]
-mod partitions;
+pub mod partitions;
 #[cfg(feature = "databases")]
 pub mod position;
 #[cfg(feature = "databases")]
@@ -59,13 +59,3 @@ pub mod repair;
 pub mod report;
 #[cfg(feature = "databases")]
 pub mod stores;
-
-/// For the programs of this workspace. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::indexes::{FILL_KEY, ORDER_KEY, fills_within, orders_within};
-    #[cfg(feature = "databases")]
-    pub use crate::partitions::with_store;
-    #[cfg(feature = "databases")]
-    pub use crate::report::statements::{Recipients, write_for};
-}

@@ -8,7 +8,8 @@ use clap::{Args, CommandFactory, Parser, Subcommand};
 #[cfg(feature = "archive")]
 use records::archive::{restore, verify};
 use records::config::{Config, DEMO};
-use records::internal::{Recipients, with_store, write_for};
+use records::partitions::with_store;
+use records::report::statements::{Recipients, write_for};
 use records::{health, repair};
 use std::io::IsTerminal;
 use std::path::PathBuf;

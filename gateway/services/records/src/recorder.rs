@@ -16,8 +16,8 @@ use std::sync::mpsc::{Receiver, sync_channel};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use sys::fs::file::DataDir;
-use sys::internal::with_slack;
 use sys::threads::thread::spawn;
+use sys::timeouts::with_slack;
 
 const POLL: Duration = Duration::from_millis(20);
 const VIEWS_INTERVAL: Duration = Duration::from_millis(500);

@@ -4,7 +4,7 @@ use crate::history::Unavailable;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use sys::internal::with_slack;
+use sys::timeouts::with_slack;
 use tokio::sync::watch;
 
 /// The state is stale when it has not been at the end of the venue's log for this long.

@@ -17,6 +17,7 @@
 //! | `streams/` | WebSocket |
 //! | `admin_api/` | the admin API, relayed to the venue |
 //! | `page/` | the page at `/` |
+#![doc(hidden)]
 #![forbid(unsafe_code)]
 
 pub mod accounts;
@@ -26,7 +27,6 @@ mod compat;
 mod connections;
 pub mod decimal;
 mod dispatch;
-#[doc(hidden)]
 pub mod fuzzing;
 mod gap;
 mod health;
@@ -38,7 +38,6 @@ pub mod page;
 mod partitions;
 mod proxies;
 pub mod rest;
-#[doc(hidden)]
 pub mod sandbox;
 pub mod streams;
 mod tls;
@@ -103,16 +102,12 @@ pub struct ClientSettings {
     /// Whether `session.logon` with an HMAC key permits unsigned orders and cancels.
     pub hmac_logon_trades: bool,
     /// Connections of HTTP and WebSocket, on all listeners together.
-    #[doc(hidden)]
     pub connections_max: usize,
     /// Bytes that they may hold; `None`: a quarter of the memory that is available at the start.
-    #[doc(hidden)]
     pub buffer_bytes_max: Option<usize>,
     /// The file that gets a line for each request.
-    #[doc(hidden)]
     pub request_log: Option<PathBuf>,
     /// Number and log streams of each further partition.
-    #[doc(hidden)]
     pub partitions: Vec<(u8, Vec<String>)>,
 }
 
@@ -374,7 +369,7 @@ fn start_partition(
 
 /// Fails if a log is that of another partition than the options say.
 fn check_partition(app: &App, source: &Source) -> anyhow::Result<()> {
-    let known = app.exchange().engine().and_then(engine::internal::partition_of);
+    let known = app.exchange().engine().and_then(engine::state::partitions::partition_of);
     let ((found, count), hosts) = (known.unwrap_or((1, 1)), source.hosts.join(","));
     if app.number == 1 && app.partitions().len() < count.into() {
         tracing::warn!(

@@ -89,7 +89,7 @@ impl App {
     pub(crate) fn venue_readiness(&self) -> Result<(), &'static str> {
         let is_loading = |it: &Self| !it.is_current() && it.exchange().engine().is_some();
         let is_starting = |it: &&Arc<Self>| {
-            it.health.since_start() < sys::internal::with_slack(START_TIMEOUT)
+            it.health.since_start() < sys::timeouts::with_slack(START_TIMEOUT)
                 && it.health.staleness().is_none()
                 || is_loading(it)
         };

@@ -6,7 +6,7 @@
 use crate::cli::doctor::Finding;
 use crate::cli::doctor::facts::Facts;
 use std::path::Path;
-use sys::fs::internal::Mount;
+use sys::fs::mounts::Mount;
 
 const SUBJECT: &str = "file system";
 

@@ -3,7 +3,7 @@
 use crate::cli::doctor::Finding;
 use crate::cli::doctor::facts::Facts;
 use crate::cli::doctor::system::{limit, process_file};
-use net::internal::{ARP_FIX, arp_problem};
+use net::stream::xdp::arp;
 
 const SUBJECT: &str = "xdp capabilities";
 /// Names and bits. Source: capabilities(7), linux/capability.h.
@@ -20,8 +20,8 @@ pub(super) fn look(facts: &impl Facts) -> Vec<Finding> {
 fn arp(facts: &impl Facts) -> Finding {
     let mut names = facts.names("/proc/sys/net/ipv4/conf");
     names.retain(|name| !["all", "default", "lo"].contains(&name.as_str()));
-    match arp_problem(&names, |path| facts.file(path)).filter(|_| names.len() > 1) {
-        Some(problem) => Finding::warn("xdp arp", problem, ARP_FIX),
+    match arp::problem(&names, |path| facts.file(path)).filter(|_| names.len() > 1) {
+        Some(problem) => Finding::warn("xdp arp", problem, arp::FIX),
         None => Finding::pass("xdp arp", "no interface answers for another"),
     }
 }

@@ -3,10 +3,10 @@
 //! It reads only notes, which contain no credential. Without an engine it cannot tell whether a
 //! request succeeded, or repeated an earlier one.
 
-use admin::audit::AuditEntry;
+use admin::audit_entry::AuditEntry;
 use admin::response::Change;
 use admin::{Fields, Problem};
-use engine::log::admin_request::internal::{data_of, notes_in};
+use engine::log::admin_request::{data_of, notes_in};
 use engine::log::command::head;
 use engine::state::admin::requests::Request;
 use sbe_schemas::header::{Message, header, text};

@@ -2,7 +2,8 @@
 
 use super::{OperateArgs, caller, fail};
 use admin::Response;
-use admin::internal::{AdminOperation, AdminRequest, ExportPage, send_local};
+use admin::client::send_local;
+use admin::envelope::{ExportPage, Operation, Request};
 use admin::request::Paging;
 use anyhow::bail;
 use serde_json::{Value, json};
@@ -19,8 +20,8 @@ pub(super) fn run(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Exit
     let (mut paging, mut toml, mut json) =
         (Paging::default(), String::new(), JsonTables::default());
     loop {
-        let operation = AdminOperation::Export(ExportPage { paging: paging.clone(), has_balances });
-        let mut response = send_local(&args.data, &AdminRequest::new(None, caller(), operation));
+        let operation = Operation::Export(ExportPage { paging: paging.clone(), has_balances });
+        let mut response = send_local(&args.data, &Request::new(None, caller(), operation));
         let is_ok = response["ok"] == true;
         let (true, Some(Value::Object(tables))) = (is_ok, response.get_mut("data")) else {
             return Ok(fail(args, &response));

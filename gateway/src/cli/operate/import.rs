@@ -3,8 +3,8 @@
 //! Next: `admin/src/import/parts.rs` explains how the check of a part covers the earlier ones.
 
 use super::{EXIT_UNKNOWN, OperateArgs, caller, input};
-use admin::import::internal::{self, Added, File, PART, Part, PartResult, Tally, json_of};
-use admin::import::{FILE_BYTES_MAX, Fault, Import, Row};
+use admin::import::parts::{Added, PART, Part, PartResult, Tally, send};
+use admin::import::{FILE_BYTES_MAX, Fault, File, Import, Row};
 use admin::response::Change;
 use admin::{Kind, Problem};
 use anyhow::{bail, ensure};
@@ -124,7 +124,7 @@ fn import(args: &OperateArgs, arguments: &[&str]) -> anyhow::Result<Summary> {
     ensure!(bytes <= FILE_BYTES_MAX, "the file exceeds 1 GiB; split it");
     let rejected = |faults| Ok(Summary { faults, ..Summary::default() });
     let File { import, mut bad_rows, skips_bad_rows } =
-        match internal::read(kind, &sys::fs::file::read(path.as_ref())?, options) {
+        match File::read(kind, &sys::fs::file::read(path.as_ref())?, options) {
             Ok(file) if file.skips_bad_rows || file.bad_rows.is_empty() => file,
             Ok(file) => return rejected(file.bad_rows),
             Err(fault) => return rejected(vec![fault]),
@@ -228,7 +228,7 @@ impl<'a> Pass<'a> {
             Err(faults) => return Ok(Err(faults)),
         };
         let sent = Some(part).filter(|_| self.has_parts);
-        let response = internal::send(&self.args.data, caller(), self.dry_run, kind, &json, sent);
+        let response = send(&self.args.data, caller(), self.dry_run, kind, &json, sent);
         if response["ok"] != true {
             self.summary.is_unknown = response["outcome"] == "unknown";
             let Some(problems) = Option::<Vec<Problem>>::deserialize(&response["problems"])? else {
@@ -279,7 +279,7 @@ fn encode<'a>(kind: Kind, rows: &[&'a Row]) -> Result<String, Faults<'a>> {
             }
             json += &Value::Object(fields).to_string();
         } else {
-            json += json_of(row);
+            json += row.json();
         }
         json.push(',');
     }

@@ -1,10 +1,12 @@
 //! Reads the files and secrets that a command line names. The venue never opens them.
 
 use admin::client::REQUEST_BYTES_MAX;
+use admin::command::Command;
 use admin::entity::REDACTED;
-use admin::internal::check_size;
+use admin::envelope::Operation;
+use admin::request_size::check_size;
 use admin::words::json_of;
-use admin::{Command, Fields, Kind, Operation};
+use admin::{Fields, Kind};
 use anyhow::{Context, anyhow};
 use app::keys::key_at;
 use config::is_place;
@@ -32,7 +34,7 @@ pub(super) fn read(arguments: &[&str]) -> anyhow::Result<Input> {
     if let ["apply", file] = arguments {
         return tables(Path::new(file)).with_context(|| (*file).to_owned());
     }
-    let mut operation = admin::words::operation(arguments)?;
+    let mut operation = admin::words::parse_operation(arguments)?;
     if let Operation::Command(Command::Create(_, fields) | Command::Set(_, fields)) = &mut operation
     {
         read_secrets(fields)?;

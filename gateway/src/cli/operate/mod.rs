@@ -7,16 +7,14 @@ mod parts;
 mod print;
 
 use crate::cli::end_with_reader;
-use admin::{Caller, Request, Response};
+use admin::envelope::Request;
+use admin::{Caller, Response};
 use config::partitions::{PARTITIONS_MAX, directory_of};
 use input::Input;
 use sbe_schemas::types::AdminResult;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::process::ExitCode;
-
-#[doc(hidden)]
-pub use {crate::cli::top, app::operator::request as ask};
 
 /// The command may have been executed.
 const EXIT_UNKNOWN: u8 = 3;
@@ -84,7 +82,7 @@ pub fn run(args: &OperateArgs) -> anyhow::Result<ExitCode> {
         dry_run: args.dry_run,
         ..Request::new(args.request_id.clone(), caller(), operation)
     };
-    let response = admin::client::local(&args.data, &request);
+    let response = admin::client::send_local(&args.data, &request);
     end_with_reader();
     if response["ok"] != true {
         return Ok(fail(args, &response));
@@ -123,3 +121,6 @@ fn fail(args: &OperateArgs, response: &Value) -> ExitCode {
     }
     if is_unknown { ExitCode::from(EXIT_UNKNOWN) } else { ExitCode::FAILURE }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_operate::*;

@@ -2,7 +2,11 @@
 //! after those that it refers to.
 
 use super::{OperateArgs, caller, fail, input};
-use admin::internal::{AdminCommand, AdminOperation, AdminRequest, Balance, Property, send_local};
+use admin::balance::Balance;
+use admin::client::send_local;
+use admin::command::Command;
+use admin::envelope::{Operation, Request};
+use admin::properties::Property;
 use admin::{Fields, Kind, Response};
 use anyhow::{Context, ensure};
 use serde_json::json;
@@ -54,8 +58,8 @@ pub(super) fn apply(args: &OperateArgs, text: &str) -> anyhow::Result<ExitCode> 
     let (mut changes, mut warnings) = (0, Vec::new());
     for (number, (part, deferred)) in (1..).zip(&all) {
         let id = args.request_id.as_ref().map(|id| format!("{id}.{number}"));
-        let operation = AdminOperation::Command(AdminCommand::Apply(part.tables(*deferred)?));
-        let mut reply = send_local(&args.data, &AdminRequest::new(id, caller(), operation));
+        let operation = Operation::Command(Command::Apply(part.tables(*deferred)?));
+        let mut reply = send_local(&args.data, &Request::new(id, caller(), operation));
         if reply["ok"] != true {
             eprintln!(
                 "portcullis: part {number} of {} has failed; run the command again to continue",

@@ -1,11 +1,11 @@
 //! Prints the responses of `portcullis operate` for people.
 
 use acceptors::order_entry::stage_times::{RECEIVE_STAGE, STAGES};
-use admin::audit::{AuditEntry, ValueChange};
-use admin::internal::AttributedEntry;
+use admin::audit_entry::{AuditEntry, ValueChange};
+use admin::envelope::Operation;
 use admin::response::{Change, Drift, Page};
 use admin::words::type_of;
-use admin::{Fields, Kind, Operation, Query};
+use admin::{Fields, Kind, Query};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -32,7 +32,7 @@ pub(super) fn response(operation: &Operation, response: &Value) -> anyhow::Resul
 }
 
 fn print_result(operation: &Operation, response: &Value) -> anyhow::Result<()> {
-    use admin::Command::{Apply, Set};
+    use admin::command::Command::{Apply, Set};
     let changes = Option::<Vec<Change>>::deserialize(&response["changes"])?.unwrap_or_default();
     let waiting = response["data"]["approvals"].as_array().filter(|_| response["repeated"] != true);
     if let Some(ids) = waiting {
@@ -107,10 +107,10 @@ fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
             }
         }
         Query::Audit(_) => {
-            Page::<AttributedEntry>::deserialize(data)?.items.iter().for_each(print_audit)
+            Page::<AuditEntry>::deserialize(data)?.items.iter().for_each(print_audit)
         }
         Query::Search(_) | Query::Status => println!("{data:#}"),
-        Query::Request(_) => print_audit(&AttributedEntry::deserialize(data)?),
+        Query::Request(_) => print_audit(&AuditEntry::deserialize(data)?),
         Query::Drift => print_drift(&Drift::deserialize(data)?),
     }
     if let Some(next) = data["next"].as_str() {
@@ -119,21 +119,21 @@ fn print_data(query: &Query, data: &Value) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn print_audit(AttributedEntry { entry, values, approvals, decisions }: &AttributedEntry) {
+fn print_audit(entry: &AuditEntry) {
     let AuditEntry { sequence, time, author, request_id, command, arguments, result, .. } = entry;
     println!(
         "{sequence}  {time}  {author}  {request_id}  {result}\n    {command}{}",
         assignments(arguments)
     );
     print_changes(&entry.changes, "    ");
-    for value in values {
-        let ValueChange { name, before, after } = &value.change;
+    for value in &entry.values {
+        let ValueChange { name, before, after, .. } = value;
         let subject = value.subject().join(", ");
         let subject = if subject.is_empty() { subject } else { format!(" ({subject})") };
         println!("    {name}: {before} -> {after}{subject}");
     }
-    approvals.iter().for_each(|id| println!("    waits for approval {id}"));
-    decisions.iter().for_each(|it| println!("    approval {} is {}", it.approval, it.state));
+    entry.approvals.iter().for_each(|id| println!("    waits for approval {id}"));
+    entry.decisions.iter().for_each(|it| println!("    approval {} is {}", it.approval, it.state));
     // A rejected request can contain any text.
     entry.problems.iter().for_each(|p| {
         println!("    {}", format!("{}: {}", p.key, p.problem).replace(char::is_control, "?"))

@@ -61,7 +61,7 @@ pub(super) struct Driver {
 impl Driver {
     pub(super) fn run(mut self, stop: &AtomicBool) {
         let mut service = Service::new(&mut self.catalog.lock());
-        service.lengthen_timeouts(sys::internal::timeout_slack());
+        service.lengthen_timeouts(sys::timeouts::timeout_slack());
         let mut callers: HashMap<Ticket, SyncSender<Reply>> = HashMap::new();
         loop {
             // Read before the turn, which then sees every response from before the stop.

@@ -33,8 +33,8 @@ use std::sync::mpsc::{channel, sync_channel};
 use std::time::{Duration, Instant};
 use storage::log_stream::read_keys::PeerRole;
 use storage::membership::Shared;
-use sys::internal::with_slack;
 use sys::threads::thread::spawn;
+use sys::timeouts::with_slack;
 use sys::{Doorbell, Sleeper};
 
 const FIRST_COPY_TIMEOUT: Duration = Duration::from_secs(2);

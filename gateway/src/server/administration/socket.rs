@@ -11,9 +11,9 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use sys::internal::with_slack;
 use sys::local::LocalListener;
 use sys::threads::thread::spawn;
+use sys::timeouts::with_slack;
 
 /// Further connections wait in the kernel's backlog.
 const CONNECTIONS_MAX: usize = 32;

@@ -26,7 +26,6 @@ pub fn begin(format: LogFormat) {
 }
 
 /// The same. Each line names the `partition`, because the others write to the same place.
-#[doc(hidden)]
 pub fn begin_for(format: LogFormat, partition: Option<u16>) {
     let (level, handle) = reload::Layer::new(LevelFilter::INFO);
     let lines = fmt::layer()

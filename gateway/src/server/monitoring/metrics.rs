@@ -11,9 +11,8 @@ use acceptors::back_pressure::Health;
 use acceptors::order_entry::stage_times::StageReader;
 use app::metrics::Scrape;
 use engine::Engine;
-use engine::internal::{LinkStatus, links};
-use engine::state::admin::internal::pending;
-use engine::state::internal::{Capacity, capacities};
+use engine::state::inspection::{Capacity, capacities};
+use engine::state::partitions::{LinkStatus, links};
 use parking_lot::Mutex;
 use sbe_schemas::types::OrdRejReasonCode;
 use std::cell::RefCell;
@@ -27,8 +26,8 @@ use storage::log_stream::server::Followers;
 use storage::membership::Shared;
 use storage::membership::internal::DiskSpace;
 use sys::host::resident_bytes;
-use sys::internal::with_slack;
 use sys::threads::clock::utc_now_ns;
+use sys::timeouts::with_slack;
 
 /// After this timeout, a scrape repeats the engine's values of the previous one.
 const ENGINE_QUERY_TIMEOUT: Duration = Duration::from_millis(500);
@@ -86,8 +85,13 @@ impl State {
             feed_messages: engine.feed_seq(),
             capacities: capacities(engine),
             links: links(engine).collect(),
-            approvals: pending(engine.admin()).len(),
-            approvals_since: pending(engine.admin()).values().next().map(|oldest| oldest.time),
+            approvals: engine.admin().pending_approvals().len(),
+            approvals_since: engine
+                .admin()
+                .pending_approvals()
+                .values()
+                .next()
+                .map(|oldest| oldest.time),
         }
     }
 }
@@ -253,7 +257,7 @@ impl Metrics {
         scrape.counter(
             "proxy_headers_rejected_total",
             help,
-            net::internal::proxy_headers_rejected(),
+            net::stream::proxied::proxy_headers_rejected(),
         );
         let help = "Whether the log commits nothing although commands wait";
         scrape.gauge("journal_stalled", help, self.health.is_stalled());

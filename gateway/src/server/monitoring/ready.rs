@@ -74,7 +74,7 @@ impl Readiness {
             _ if is_set(&self.stop) => Some("stopping"),
             (_, Some(cluster)) if is_set(&cluster.has_lost_lead) => Some("leadership lost"),
             _ if is_set(&self.known.is_engine_stalled) => Some("engine stalled"),
-            _ if net::internal::xdp_outage().is_some() => Some("order interface down"),
+            _ if net::stream::xdp::status::xdp_outage().is_some() => Some("order interface down"),
             (Some(venue), _) => venue.health.is_stalled().then_some("journal stalled"),
             (None, Some(_)) => Some("not the leader"),
             (None, None) => Some("starting"),

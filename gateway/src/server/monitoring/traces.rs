@@ -11,7 +11,7 @@ use sbe_schemas::order_entry as oe;
 use serde_json::{Value, json};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
-use sys::internal::with_slack;
+use sys::timeouts::with_slack;
 
 /// Interval at which reports are collected and sent.
 const SEND_EVERY: Duration = Duration::from_millis(200);

@@ -1,7 +1,7 @@
 //! The metrics of order entry over AF_XDP. A process that does not use it has none.
 
 use app::metrics::Scrape;
-use net::internal::xdp_statuses;
+use net::stream::xdp::status::xdp_statuses;
 
 pub(super) fn write(scrape: &mut Scrape) {
     let Some(status) = xdp_statuses().pop() else { return };

@@ -2,22 +2,22 @@
 
 use crate::server::config::Config;
 use acceptors::auth::{AuthClient, Checker, SecretsSender, auth_way, auth_ways_of};
+use acceptors::fix_market_data::remote::FeedEntrance;
 use acceptors::fix_market_data::{FixFeed, Packets, Stop, transport_limits};
-use acceptors::internal::FeedEntrance;
 use acceptors::reference::Reference;
 use anyhow::{Context, anyhow};
 use feed::tap::{TapIn, tap};
 use net::TransportKind;
-use net::internal::behind_proxies;
+use net::stream::proxied::behind_proxies;
 use net::stream::tls::TlsTransport;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::thread::JoinHandle;
 use sys::Doorbell;
-use sys::internal::with_slack_ns;
 use sys::threads::clock::SteadyClock;
 use sys::threads::thread::spawn;
+use sys::timeouts::with_slack_ns;
 
 /// Packets that may wait for the thread, which polls every millisecond.
 const TAP_PACKETS: usize = 4096;

@@ -3,8 +3,8 @@
 
 use crate::server::config::Config;
 use acceptors::fix_market_data::Packets;
-use acceptors::internal::Forwarder;
-use acceptors::internal::LinkEntrance;
+use acceptors::fix_market_data::forward::Forwarder;
+use acceptors::links::LinkEntrance;
 use acceptors::reference::Reference;
 use feed::channels::OutLines;
 use feed::tap::tap;
@@ -14,10 +14,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use storage::log_stream::entrance::Connection;
 use storage::log_stream::messages::{FEED, LINK};
-use sys::internal::with_slack;
 use sys::tcp::encrypted::{SharedKey, connect};
 use sys::threads::clock::SteadyClock;
 use sys::threads::thread::spawn;
+use sys::timeouts::with_slack;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 /// Pause after each round of the hosts.

@@ -32,7 +32,6 @@ use crate::server::config::Config;
 use crate::server::threads::EnginePart;
 use anyhow::Context;
 use config::GatewayCount;
-use internal::Start;
 use leader::Leader;
 use process::{ColdThreads, Process};
 use sandbox::venue::protocol::Clock;
@@ -40,58 +39,31 @@ use standby::Standby;
 use std::io::Write;
 use std::sync::atomic::Ordering;
 
+/// Runs a sandbox's venue on the clock of its driver, until that one has gone.
+///
+/// # Errors
+/// See [`run`].
+pub(crate) fn serve_simulated(config: &Config, clock: Clock) -> anyhow::Result<()> {
+    let start = Start { is_first: false, gateways: GatewayCount::Set, simulated: Some(clock) };
+    run(config, start, &mut std::io::sink())
+}
+
+/// What a start depends on besides the keys of the configuration.
+#[derive(Clone, Copy)]
+pub struct Start {
+    /// This host begins the cluster of the configuration.
+    pub is_first: bool,
+    /// Whether a dedicated host may choose the number of gateways.
+    pub gateways: GatewayCount,
+    /// The clock of a sandbox.
+    pub simulated: Option<Clock>,
+}
+
 /// Runs the venue until SIGTERM or SIGINT, then stops it gracefully.
 ///
 /// # Errors
 /// What prevents the start, or ends the venue because a commit can no longer be guaranteed.
-pub fn serve(config: &Config, out: &mut impl Write) -> anyhow::Result<()> {
-    serve_host(config, false, out)
-}
-
-/// The same. `is_first`: this host begins the cluster of the configuration.
-///
-/// # Errors
-/// See [`serve`].
-pub fn serve_host(config: &Config, is_first: bool, out: &mut impl Write) -> anyhow::Result<()> {
-    let gateways = config::compat::gateway_count(&config.host);
-    serve_on(config, Start { is_first, gateways, simulated: None }, out)
-}
-
-/// Runs a sandbox's venue on the clock of its driver, until that one has gone.
-///
-/// # Errors
-/// See [`serve`].
-pub(crate) fn serve_simulated(config: &Config, clock: Clock) -> anyhow::Result<()> {
-    let start = Start { is_first: false, gateways: GatewayCount::Set, simulated: Some(clock) };
-    serve_on(config, start, &mut std::io::sink())
-}
-
-/// For the `portcullis` program. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    use super::{Clock, Config, GatewayCount, Write};
-
-    /// What a start depends on besides the keys of the configuration.
-    #[derive(Clone, Copy)]
-    pub struct Start {
-        /// This host begins the cluster of the configuration.
-        pub is_first: bool,
-        /// Whether a dedicated host may choose the number of gateways.
-        pub gateways: GatewayCount,
-        /// The clock of a sandbox.
-        pub simulated: Option<Clock>,
-    }
-
-    /// See [`serve`](super::serve).
-    ///
-    /// # Errors
-    /// The same.
-    pub fn serve_as(config: &Config, start: Start, out: &mut impl Write) -> anyhow::Result<()> {
-        super::serve_on(config, start, out)
-    }
-}
-
-fn serve_on(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Result<()> {
+pub fn run(config: &Config, start: Start, mut out: &mut dyn Write) -> anyhow::Result<()> {
     let (Start { is_first, gateways, simulated }, out) = (start, &mut out);
     let channel = config.venue.partitions.map_or(1, |_| 2 * config.venue.partition as u16 - 1);
     let (mut process, loaded) = Process::start(config, gateways, channel)?;
@@ -135,3 +107,6 @@ fn lock_memory(config: &Config) -> anyhow::Result<()> {
             .into()
     })
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_startup::*;

@@ -8,7 +8,7 @@ use crate::server::monitoring::ready::serve_ready;
 use crate::server::monitoring::{disk, hang, watchdog};
 use crate::server::threads::Flags;
 use acceptors::back_pressure::Health;
-use acceptors::internal::FeedEntrance;
+use acceptors::fix_market_data::remote::FeedEntrance;
 use anyhow::{Context, anyhow, bail};
 use config::GatewayCount;
 use service::Loaded;

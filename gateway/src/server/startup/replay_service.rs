@@ -75,7 +75,8 @@ pub(super) fn open_replay(
     let retries = if wanted.port() == 0 { PORT_RETRIES_MAX } else { 0 };
     let bound: std::io::Result<_> = (0..retries).fold(bind(), |bound, _| bound.or_else(|_| bind()));
     let (transport, address, mut datagrams) = bound.map_err(rejected)?;
-    let transport = net::internal::behind_proxies(transport, limits, config.trusted_proxies()?);
+    let transport =
+        net::stream::proxied::behind_proxies(transport, limits, config.trusted_proxies()?);
     let has_unicast = !feed.unicast.is_empty() || feed.unicast_leases_max > 0;
     if has_unicast && feed.transport == FeedTransport::Xdp {
         // A queue takes one socket, and that of the lines belongs to another thread.

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 use sys::threads::cpu::allowed_cores;
-use sys::threads::cpu::internal::read_topology;
+use sys::threads::topology::read_topology;
 
 /// The CPUs of one partition's process.
 #[derive(Debug, PartialEq)]

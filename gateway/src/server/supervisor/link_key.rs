@@ -4,7 +4,7 @@ use crate::server::config::Config;
 use admin::secrets::random_id;
 use anyhow::Context;
 use config::partitions::generated_key_of;
-use sys::fs::internal::create_secret_once;
+use sys::fs::secret::create_secret_once;
 
 /// `first` is partition 1. Any number of partitions may call this at once.
 ///

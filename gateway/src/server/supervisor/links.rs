@@ -3,7 +3,7 @@
 use app::operator::request;
 use std::path::Path;
 use std::time::{Duration, Instant};
-use sys::internal::with_slack;
+use sys::timeouts::with_slack;
 
 /// A cluster may have no leader until its other hosts start.
 const TIMEOUT: Duration = Duration::from_secs(5);

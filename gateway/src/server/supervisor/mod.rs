@@ -22,7 +22,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Sender, channel};
 use std::time::{Duration, Instant};
 use sys::fs::file::DataDir;
-use sys::internal::with_slack;
+use sys::timeouts::with_slack;
 
 /// How often signals and the partitions' processes are checked.
 const POLL: Duration = Duration::from_millis(20);

@@ -2,11 +2,13 @@
 //! when they are read back.
 #![no_main]
 
-use admin::{Command, Operation, words};
+use admin::command::Command;
+use admin::envelope::Operation;
+use admin::words;
 
 libfuzzer_sys::fuzz_target!(|line: &str| {
-    let _ = words::market_command(line);
-    let operation = words::operation(&line.split(' ').collect::<Vec<_>>());
+    let _ = words::parse_market_command(line);
+    let operation = words::parse_operation(&line.split(' ').collect::<Vec<_>>());
     if let Ok(Operation::Command(Command::Create(kind, fields))) = operation
         && let Ok(stored) = kind.normalize(&fields)
     {

@@ -1,7 +1,7 @@
 //! Whatever a peer sends on a link, the carrier rejects it or passes it on, and partition 1 applies it.
 
-use engine::internal::{Carrier, LINK_TIMEOUT_NS};
 use engine::log::RULES_VERSION;
+use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS};
 use engine::{CommandBuffer, Commands, Engine, Inputs, Limits, NoSink, Step};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;

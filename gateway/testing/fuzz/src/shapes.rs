@@ -8,7 +8,7 @@ use codecs::command_slot::Slot;
 use codecs::directory::{Directory, Specification};
 use codecs::fix::SOH;
 use codecs::fix::fields::Scanner;
-use codecs::fix::inbound::internal::{Shapes, can_have_shape};
+use codecs::fix::inbound::shapes::{Shapes, can_have_shape};
 use codecs::fix::inbound::{Expected, command, msg_type_of};
 use codecs::fix::versions::FixVersion;
 use codecs::trading_day::TradingDay;

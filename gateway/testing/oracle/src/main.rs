@@ -52,13 +52,11 @@ fn tables(model: &Model) -> anyhow::Result<String> {
     writeln!(out, "\n/// The highest tag of FIX 4.4.\npub const TAG_MAX: u16 = {tag_max};")?;
 
     writeln!(out, "\n/// Every tag, by its FIX name.")?;
-    writeln!(out, "#[allow(missing_docs, reason = \"the names are FIX 4.4's\")]")?;
     writeln!(out, "pub mod tag {{")?;
     for (tag, field) in &model.fields {
         writeln!(out, "    pub const {}: u16 = {tag};", screaming(&field.name))?;
     }
     writeln!(out, "}}\n\n/// Every value of MsgType (35), by the name of the message.")?;
-    writeln!(out, "#[allow(missing_docs, reason = \"the names are FIX 4.4's\")]")?;
     writeln!(out, "pub mod msg_type {{")?;
     for (msg_type, message) in &model.messages {
         writeln!(out, "    pub const {}: &[u8] = b\"{msg_type}\";", screaming(&message.name))?;

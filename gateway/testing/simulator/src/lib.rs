@@ -1,14 +1,10 @@
 //! Deterministic simulators: production code on a simulated clock, network and disk, with faults
 //! from a seed. [`venue`] has one host with its clients, [`cluster`] three replicas. Both
 //! start their partitions through the admin service, as the server does (`administration/`).
-#![allow(clippy::unwrap_used, clippy::expect_used, missing_docs, reason = "a test")]
+#![doc(hidden)]
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test")]
 
-mod administration;
+pub mod administration;
 pub mod cluster;
 mod stop;
 pub mod venue;
-
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::administration::{AdminFault, Summary};
-}

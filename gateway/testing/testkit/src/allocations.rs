@@ -63,8 +63,6 @@ pub fn during(work: impl FnOnce()) -> u64 {
 }
 
 /// Bytes that the calling thread has allocated and not freed, with the allocator's overhead.
-#[doc(hidden)]
-#[doc(hidden)]
 pub fn live_bytes() -> i64 {
     LIVE_BYTES.get()
 }

@@ -1,4 +1,4 @@
-//! Items of earlier releases, which the rig in `internal` has replaced.
+//! Items of earlier releases, which `rig/` has replaced.
 #![allow(deprecated)]
 
 use crate::{Venue, tier};
@@ -48,7 +48,7 @@ impl Venue {
     pub fn new(name: &str, arguments: &[&str], change: impl Fn(String) -> String) -> Self {
         let venue = Self::in_new_directory(name, arguments.iter().map(|&a| a.into()).collect());
         let group = venue.group(0).ip().octets();
-        let demo = crate::internal::DEMO
+        let demo = crate::rig::DEMO
             .replace("127.0.0.1:9001", "127.0.0.1:0")
             .replace("127.0.0.1:9002", "127.0.0.1:0")
             .replace("127.0.0.1:9003", "127.0.0.1:0")
@@ -64,4 +64,12 @@ impl Venue {
         let file = self.config_file();
         std::fs::write(&file, change(std::fs::read_to_string(&file).unwrap())).unwrap();
     }
+}
+
+pub(crate) mod in_root {
+    use crate::WAIT_TIMEOUT;
+    use std::time::Duration;
+
+    #[deprecated(note = "use `WAIT_TIMEOUT`")]
+    pub const PATIENCE: Duration = WAIT_TIMEOUT;
 }

@@ -202,7 +202,6 @@ impl FixClient {
     }
 
     /// Proves that the venue has sent nothing more: the response to a TestRequest comes next.
-    #[doc(hidden)]
     pub fn expect_silence(&mut self) {
         let marker = format!("112=marker{}", self.next_out);
         self.send("1", &format!("{marker}|"));

@@ -4,8 +4,9 @@
 //! socket; [`Venue`] is the `portcullis` binary as a child process with ports and data of its own,
 //! [`Listener`] a subscriber of its feed. [`allocations`] counts what a thread allocates,
 //! [`python`] installs third-party programs, and [`tier`] selects seeds and reports skips. The rig
-//! that configures venues and clusters is in `internal`. Nothing here depends on the venue's code,
+//! that configures venues and clusters is in [`rig`]. Nothing here depends on the venue's code,
 //! so an error in its codec cannot hide behind the same error in a test client.
+#![doc(hidden)]
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test fails where it stands")]
 
 pub mod allocations;
@@ -14,11 +15,10 @@ pub mod fix;
 mod fix_client;
 mod fixtures;
 mod install;
-#[doc(hidden)]
-pub mod internal;
 mod listener;
 mod ports;
 mod python;
+pub mod rig;
 pub mod sandbox;
 pub mod tier;
 mod venue;
@@ -40,9 +40,6 @@ use std::time::{Duration, Instant};
 /// How long a test waits for what must happen. Long enough for a host that is ten times slower than
 /// ours and busy; a test that passes never waits for the end of it.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
-#[doc(hidden)]
-#[deprecated(note = "use `WAIT_TIMEOUT`")]
-pub const PATIENCE: Duration = WAIT_TIMEOUT;
 
 /// Waits until `is_so`, and fails the test if that takes longer than [`WAIT_TIMEOUT`].
 #[track_caller]
@@ -61,3 +58,6 @@ pub fn patterned(stream: u64, range: std::ops::Range<usize>) -> Vec<u8> {
     let mixed = |at| (at as u64 ^ stream << 40).wrapping_mul(0x9E37_79B9_7F4A_7C15);
     range.map(|at| (mixed(at) >> 56) as u8).collect()
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_root::*;

@@ -2,7 +2,7 @@
 //! time to pass.
 
 use crate::WAIT_TIMEOUT;
-use crate::internal::Deadline;
+use crate::rig::Deadline;
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};

@@ -1,6 +1,6 @@
 //! `portcullis sandbox` as a child process, controlled through its command line.
 
-use crate::internal::{Deadline, command, output};
+use crate::rig::{Deadline, command, output};
 use crate::{FixClient, Listener, program};
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
@@ -49,7 +49,6 @@ impl Sandbox {
     }
 
     /// Runs `portcullis operate` on its venue, which must succeed.
-    #[doc(hidden)]
     #[track_caller]
     pub fn operate(&self, arguments: &str) {
         let mut command = command(program());

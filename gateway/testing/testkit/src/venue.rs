@@ -1,7 +1,7 @@
 //! The `portcullis` binary as a child process with ports, multicast groups and a data directory of
 //! its own.
 
-use crate::internal::{Config, Deadline, command, output, real_timeouts};
+use crate::rig::{Config, Deadline, command, output, real_timeouts};
 use crate::{FixClient, Listener, wait_until};
 use std::ffi::OsStr;
 use std::fs::File;
@@ -107,19 +107,16 @@ impl Venue {
     }
 
     /// The path of `venue.toml`.
-    #[doc(hidden)]
     pub fn config_file(&self) -> PathBuf {
         self.directory.join("venue.toml")
     }
 
     /// The configuration that the next start reads.
-    #[doc(hidden)]
     pub fn config(&self) -> Config {
         Config::read(&self.config_file())
     }
 
     /// Changes that configuration.
-    #[doc(hidden)]
     pub fn configure(&mut self, change: impl FnOnce(Config) -> Config) {
         self.set_config(&change(self.config()));
     }
@@ -140,7 +137,6 @@ impl Venue {
     }
 
     /// `serve` for this venue with another program.
-    #[doc(hidden)]
     pub fn serve_with(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = command(program);
         command.arg("serve").arg(self.config_file());
@@ -156,14 +152,12 @@ impl Venue {
     }
 
     /// Begins to start in its directory, with further options. All output goes to [`Self::log`].
-    #[doc(hidden)]
     pub fn spawn_with(&mut self, options: &str) {
         let mut command = self.command();
         self.spawn_command(command.args(options.split_whitespace()).current_dir(&self.directory));
     }
 
     /// The same with any command that becomes the venue.
-    #[doc(hidden)]
     pub fn spawn_command(&mut self, command: &mut Command) {
         let log = self.open_log();
         self.child = Some(command.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap());
@@ -176,19 +170,16 @@ impl Venue {
     }
 
     /// The log of the latest start.
-    #[doc(hidden)]
     pub fn log(&self) -> String {
         self.stderr().split_off(self.log_start)
     }
 
     /// Waits until the log of the latest start has this text.
-    #[doc(hidden)]
     pub fn await_log(&self, text: &str) {
         wait_until(text, || self.log().contains(text));
     }
 
     /// `portcullis` with these arguments, separated by spaces, in the venue's directory.
-    #[doc(hidden)]
     pub fn run(&self, arguments: &str) -> Output {
         let mut command = command(program());
         command.args(arguments.split_whitespace()).current_dir(&self.directory);
@@ -198,7 +189,6 @@ impl Venue {
     }
 
     /// The response to `portcullis operate --json` with these arguments; null if there is none.
-    #[doc(hidden)]
     pub fn operate(&self, arguments: &str) -> serde_json::Value {
         let partition =
             self.further_partition().map_or(String::new(), |it| format!("--partition {it}"));
@@ -212,7 +202,6 @@ impl Venue {
     }
 
     /// The same, and it must succeed.
-    #[doc(hidden)]
     #[track_caller]
     pub fn operate_ok(&self, arguments: &str) -> serde_json::Value {
         let response = self.operate(arguments);
@@ -221,7 +210,6 @@ impl Venue {
     }
 
     /// Sends `TERM`, and waits for a clean exit.
-    #[doc(hidden)]
     #[track_caller]
     pub fn stop(&mut self) {
         self.signal("TERM");
@@ -384,7 +372,6 @@ impl Venue {
     }
 
     /// Sends `STOP`, and waits until no thread runs any more.
-    #[doc(hidden)]
     pub fn pause(&self) {
         self.signal("STOP");
         wait_until("every thread has stopped", || {

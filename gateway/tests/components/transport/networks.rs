@@ -4,10 +4,10 @@ use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::sync::atomic::{AtomicU8, Ordering};
 use std::time::Duration;
 
-use net::internal::{XdpStatus, xdp_statuses};
+use net::stream::xdp::status::{XdpStatus, xdp_statuses};
 use net::{ConnId, TransportKind};
 use socket2::{Domain, SockRef, Socket, Type};
-use testkit::internal::hosts::Host;
+use testkit::rig::hosts::Host;
 use testkit::{Veth, patterned};
 
 use crate::transport::bench::Bench;

@@ -3,7 +3,7 @@
 use std::io::{ErrorKind, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::time::{Duration, Instant};
-use sys::internal::uninterrupted;
+use sys::interrupts::uninterrupted;
 
 use net::{StreamTransport, TransportKind, TransportLimits};
 use socket2::{Domain, Protocol, Socket, Type};

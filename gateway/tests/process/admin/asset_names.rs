@@ -2,7 +2,7 @@
 
 use super::*;
 use std::collections::BTreeMap;
-use testkit::internal::{Cluster, MIO, Setup};
+use testkit::rig::{Cluster, MIO, Setup};
 
 /// Two shares of the London Stock Exchange whose names have the same hash.
 const FIRST: &str = "GB00BK1PKQ95";

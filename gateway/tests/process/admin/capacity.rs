@@ -1,7 +1,7 @@
 //! Every host reports its capacities and its disk, and a low disk hands over only to a better one.
 
 use super::*;
-use testkit::internal::{Cluster, MIO, http};
+use testkit::rig::{Cluster, MIO, http};
 use testkit::wait_until;
 
 /// More than any disk has.

@@ -1,7 +1,7 @@
 //! Administration of three hosts: failovers change nothing, and files apply when all agree.
 
 use super::*;
-use testkit::internal::{Cluster, MIO};
+use testkit::rig::{Cluster, MIO};
 use testkit::wait_until;
 
 #[test]

@@ -227,12 +227,12 @@ fn no_value_of_any_field_stops_the_venue_or_spoils_its_log() {
         .zip(["", "", "H", "BTC-USD", "BTC", "70", "70/MAIN", "NEW", "", "", "K", "A"])
     {
         let send = |command| {
-            let request = ::admin::Request::new(
+            let request = ::admin::envelope::Request::new(
                 None,
                 ::admin::Caller::Local("test".into()),
-                ::admin::Operation::Command(command),
+                ::admin::envelope::Operation::Command(command),
             );
-            let response = ::admin::client::local(&venue.data(), &request);
+            let response = ::admin::client::send_local(&venue.data(), &request);
             assert!(
                 response["sequence"].is_u64(),
                 "{}: {response} {}",
@@ -251,11 +251,14 @@ fn no_value_of_any_field_stops_the_venue_or_spoils_its_log() {
             {
                 let field = [(name.clone(), value.clone())];
                 match kind.id_fields().contains(&name.as_str()) {
-                    true => send(::admin::Command::Create(
+                    true => send(::admin::command::Command::Create(
                         *kind,
                         original.clone().into_iter().chain(field).collect(),
                     )),
-                    false => send(::admin::Command::Set(key.clone(), field.into_iter().collect())),
+                    false => send(::admin::command::Command::Set(
+                        key.clone(),
+                        field.into_iter().collect(),
+                    )),
                 }
             }
         }

@@ -1,7 +1,7 @@
 //! The three-way merge of a single host's file, and `portcullis check`.
 
 use super::*;
-use testkit::internal::{AUTO, Config, Setup};
+use testkit::rig::{AUTO, Config, Setup};
 
 #[test]
 fn a_restart_applies_only_the_fields_that_were_edited() {

@@ -1,7 +1,7 @@
 //! `import`, and paging through what it has created.
 
 use super::*;
-use ::admin::import::internal::{Added, Part, send};
+use ::admin::import::parts::{Added, Part, send};
 use ::admin::{Caller, Kind};
 use std::fmt::Write;
 

@@ -21,7 +21,7 @@ mod session_accounts;
 use crate::kill::venue::small;
 use serde_json::Value;
 use std::process::{Command, Output};
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::{FixClient, Venue, program};
 
 const WIDGET: &str = "instrument WIDGET tick=0.01 lot=1 quantity_max=100 price_max=100";

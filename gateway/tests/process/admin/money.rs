@@ -2,7 +2,7 @@
 
 use super::*;
 use serde_json::json;
-use testkit::internal::{Cluster, MIO};
+use testkit::rig::{Cluster, MIO};
 
 /// The response to a command of another user.
 pub(super) fn as_checker(host: &Venue, command_line: &str) -> Value {

@@ -1,7 +1,7 @@
 //! A field that other changes have made invalid does not prevent a change of its entity.
 
 use super::*;
-use testkit::internal::{MIO, Setup};
+use testkit::rig::{MIO, Setup};
 
 const USUAL: &str = "{maker_ppm=0,taker_ppm=0}";
 const WELCOME: &str = "{plan='welcome',maker_ppm=0,taker_ppm=0}";

@@ -1,7 +1,7 @@
 //! Only a configuration file gives a session an implicit account, which has no balance checks.
 
 use super::*;
-use testkit::internal::{MIO, Setup};
+use testkit::rig::{MIO, Setup};
 
 const MISSING: &str = "run `create account 20/MAIN` first";
 const UNNAMED: &str = "it has no account to trade for";

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
-use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, URING};
+use testkit::rig::{MIO, MIO_SPLIT, Setup, Transport, URING};
 use testkit::{FixClient, Venue, WAIT_TIMEOUT};
 
 const ALL: &str = "263=1|264=0|265=1|267=3|269=0|269=1|269=2|146=1|55=ACME|";

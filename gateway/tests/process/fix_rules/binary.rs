@@ -9,9 +9,9 @@ use std::net::{Shutdown, TcpStream};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
-use sys::internal::uninterrupted;
+use sys::interrupts::uninterrupted;
 use testkit::Venue;
-use testkit::internal::Setup;
+use testkit::rig::Setup;
 
 /// Cases that run at the same time; they mostly wait.
 const PLAYERS: usize = 24;

@@ -16,7 +16,7 @@ use crate::fix_rules::script::{Case, Of, Who};
 use argon2::{Algorithm, Argon2, Params, PasswordHasher, Version};
 use std::fmt::Write;
 use std::sync::OnceLock;
-use testkit::internal::Config;
+use testkit::rig::Config;
 
 pub const VENUE: &str = "PORTCULLIS";
 

@@ -21,9 +21,8 @@ use binary::{Binary, at_once, play_through};
 use neighbour::Neighbour;
 use play::Play;
 use script::Case;
-use testkit::internal::{
-    MIO, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS, transport_tests,
-};
+use testkit::rig::{MIO, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS};
+use testkit::transport_tests;
 
 /// The directories of the scripts.
 const SCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/process/fix_rules");

@@ -11,7 +11,7 @@ use history::History;
 use std::net::TcpStream;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
-use testkit::internal::{Cluster, MIO, Setup, URING, http};
+use testkit::rig::{Cluster, MIO, Setup, URING, http};
 use testkit::{Venue, WAIT_TIMEOUT, wait_until};
 
 const HOSTS: usize = 3;

@@ -2,7 +2,7 @@
 
 use super::story;
 use testkit::fix::Message;
-use testkit::internal::{MIO, Setup};
+use testkit::rig::{MIO, Setup};
 use testkit::{FixClient, Venue};
 
 const ORDERS: usize = 1000;

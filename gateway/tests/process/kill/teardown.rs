@@ -3,7 +3,7 @@
 
 use super::venue::small;
 use std::fs::{read_dir, read_link, read_to_string};
-use testkit::internal::{Cluster, MIO, URING};
+use testkit::rig::{Cluster, MIO, URING};
 use testkit::{Venue, wait_until};
 
 /// A field of `/proc/PID/status`; `None`: there is no such process.

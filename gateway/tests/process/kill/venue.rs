@@ -1,7 +1,7 @@
 //! The ways in which a venue runs that is killed, stopped and started again on the same data.
 
 use testkit::Venue;
-use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, URING, URING_GATEWAYS};
+use testkit::rig::{MIO, MIO_SPLIT, Setup, Transport, URING, URING_GATEWAYS};
 
 /// Settings of a venue.
 #[derive(Clone, Copy, Debug)]

@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
-use testkit::internal::{LOG_KEY, Setup, URING};
+use testkit::rig::{LOG_KEY, Setup, URING};
 use testkit::{Venue, program, wait_until};
 
 /// The value of [`LOG_KEY`].

@@ -3,7 +3,8 @@
 use super::copy::{Copy, KEY, end_of_log, venue};
 use crate::kill::venue::small;
 use crate::tools::truncate::{assert_has, rest_orders};
-use admin::{Caller, Operation, Query, Request};
+use admin::envelope::{Operation, Request};
+use admin::{Caller, Query};
 use serde_json::{Value, json};
 use std::io;
 use std::process::Command;
@@ -12,7 +13,7 @@ use storage::log_stream::subscription::status_of;
 use storage::membership::members::Hello;
 use storage::membership::status::Status;
 use sys::tcp::encrypted::{SharedKey, connect};
-use testkit::internal::{Cluster, MIO};
+use testkit::rig::{Cluster, MIO};
 use testkit::{WAIT_TIMEOUT, program, wait_until};
 
 const READER: &str = "the key of a log consumer";

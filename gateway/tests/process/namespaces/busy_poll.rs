@@ -1,7 +1,7 @@
 //! With `host.waiting = "poll"` the gateway fetches packets from the receive queue itself.
 
 use super::*;
-use testkit::internal::{MIO, OwnedChild, Setup, Transport, URING};
+use testkit::rig::{MIO, OwnedChild, Setup, Transport, URING};
 use testkit::tier;
 
 /// Gives the venue's end a NAPI queue. Its interrupts are deferred, so that packets wait for the

@@ -7,7 +7,7 @@ use crate::namespaces::{alone, move_to, must, run};
 use std::io::{Read, Write};
 use std::process::{Command, Stdio};
 use std::time::Duration;
-use testkit::internal::{Cluster, OwnedChild, URING};
+use testkit::rig::{Cluster, OwnedChild, URING};
 use testkit::{program, wait_until};
 
 const NAMES: [&str; 3] = ["a", "b", "c"];

@@ -16,7 +16,7 @@ use std::process::{Command, Output, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use testkit::fix::{Route, now_ns};
-use testkit::internal::{Config, Setup, URING};
+use testkit::rig::{Config, Setup, URING};
 use testkit::{Venue, is_live, program, wait_until};
 
 /// Two network namespaces connected by a cable; dropping this removes them.

@@ -13,7 +13,7 @@ use std::time::Duration;
 use storage::derived::feed_history::{HistoryReader, Limit};
 use sys::RealDisk;
 use testkit::Venue;
-use testkit::internal::{Setup, URING};
+use testkit::rig::{Setup, URING};
 
 const PCAP_HEADER: usize = 24;
 const RECORD_HEADER: usize = 16;

@@ -7,9 +7,9 @@ use std::io::ErrorKind;
 use std::net::{TcpStream, UdpSocket};
 use std::process::Command;
 use std::time::{Duration, Instant};
-use sys::internal::uninterrupted;
-use testkit::internal::hosts::Host;
-use testkit::internal::{AUTO, Cluster, Config, Setup, Transport, URING, XDP, http};
+use sys::interrupts::uninterrupted;
+use testkit::rig::hosts::Host;
+use testkit::rig::{AUTO, Cluster, Config, Setup, Transport, URING, XDP, http};
 use testkit::{Veth, WAIT_TIMEOUT, program, wait_until};
 
 /// Moves the listeners to the server's side, with FIX order entry at this port.

@@ -2,8 +2,8 @@
 
 use super::{assert_rejected, bid, log_on, outcomes, start};
 use serde_json::Value;
-use testkit::internal::partitions::{await_link, clusters, further, second, start_both};
-use testkit::internal::{LOG_KEY, MIO, Setup, URING};
+use testkit::rig::partitions::{await_link, clusters, further, second, start_both};
+use testkit::rig::{LOG_KEY, MIO, Setup, URING};
 use testkit::{FixClient, Venue, free_address, wait_until};
 
 const NEW_SESSION: &str = "create session NEW firm=1 account=CLIENT1 password=text:new";

@@ -1,9 +1,9 @@
 //! One drop copy session at partition 1 gets the executions of partition 2 exactly once.
 
 use super::{log_on, start};
-use testkit::internal::partitions::{await_link, clusters, first, link_metric, second};
-use testkit::internal::{MIO_SPLIT, Setup, Transport, URING, transport_tests};
-use testkit::{FixClient, Venue, wait_until};
+use testkit::rig::partitions::{await_link, clusters, first, link_metric, second};
+use testkit::rig::{MIO_SPLIT, Setup, Transport, URING};
+use testkit::{FixClient, Venue, transport_tests, wait_until};
 
 /// The ExecID before the first one of partition 2.
 const EXEC_IDS: u64 = 1 << 49;

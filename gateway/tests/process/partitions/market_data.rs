@@ -3,8 +3,8 @@
 use super::{log_on, start};
 use std::collections::BTreeMap;
 use testkit::fix::Message;
-use testkit::internal::partitions::{await_link, clusters};
-use testkit::internal::{Setup, URING};
+use testkit::rig::partitions::{await_link, clusters};
+use testkit::rig::{Setup, URING};
 use testkit::{FixClient, Venue, free_address};
 
 const SYMBOLS: [&str; 2] = ["BTC-USD", "ACME"];

@@ -8,8 +8,8 @@ mod supervisor;
 mod transfers;
 
 use serde_json::Value;
-use testkit::internal::partitions::{await_link, first, second};
-use testkit::internal::{Cable, Setup};
+use testkit::rig::partitions::{await_link, first, second};
+use testkit::rig::{Cable, Setup};
 use testkit::{FixClient, Venue};
 
 /// Logs on with new sequence numbers.

@@ -6,9 +6,9 @@ use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{AccountPart, Decimal8, Decimal8Null, OrdType, Side, TimeInForce};
 use std::collections::BTreeMap;
-use testkit::internal::partitions::{await_link, clusters};
-use testkit::internal::{MIO_SPLIT, Setup, Transport, URING, transport_tests};
-use testkit::{FixClient, Venue, WAIT_TIMEOUT};
+use testkit::rig::partitions::{await_link, clusters};
+use testkit::rig::{MIO_SPLIT, Setup, Transport, URING};
+use testkit::{FixClient, Venue, WAIT_TIMEOUT, transport_tests};
 
 const SYMBOLS: [&str; 2] = ["BTC-USD", "ACME"];
 

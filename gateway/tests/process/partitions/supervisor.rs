@@ -3,7 +3,7 @@
 use serde_json::json;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
-use testkit::internal::{MIO, Setup, command};
+use testkit::rig::{MIO, Setup, command};
 use testkit::{FixClient, Listener, Venue, free_address, program, wait_until};
 
 /// The second partition, which has ACME.

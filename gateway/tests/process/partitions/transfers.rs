@@ -1,8 +1,8 @@
 //! `ledger transfer` between partitions moves funds exactly once, and shows where they are.
 
 use super::{assert_rejected, outcomes, start};
-use testkit::internal::partitions::await_link;
-use testkit::internal::{Setup, URING};
+use testkit::rig::partitions::await_link;
+use testkit::rig::{Setup, URING};
 use testkit::{Venue, wait_until};
 
 /// The USD of 1/CLIENT1 in the demo.
@@ -71,8 +71,8 @@ fn a_transfer_passes_the_controls_of_a_ledger_entry() {
     assert_rejected(&one, &transfer(11, "to_partition=2 reference=b"), "ApprovalPending");
     let id = &one.operate_ok("show approvals")["rows"][0]["approval"];
     let approve = format!("operate --data data approve {id}");
-    let mut other = testkit::internal::command(testkit::program());
+    let mut other = testkit::rig::command(testkit::program());
     other.args(approve.split(' ')).env("SUDO_USER", "second").current_dir(one.directory());
-    assert!(testkit::internal::output(&mut other).status.success());
+    assert!(testkit::rig::output(&mut other).status.success());
     wait_until("it has arrived", || balance(&two) == 16);
 }

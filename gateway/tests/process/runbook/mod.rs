@@ -10,7 +10,7 @@ use serde_json::Value;
 use std::ops::{Deref, DerefMut};
 use std::path::PathBuf;
 use std::process::Command;
-use testkit::internal::{Cluster, URING};
+use testkit::rig::{Cluster, URING};
 use testkit::{free_address, program, wait_until};
 
 /// A cluster with the number of orders that it must have.

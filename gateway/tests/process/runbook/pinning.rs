@@ -5,7 +5,7 @@ use super::*;
 use std::collections::BTreeSet;
 use std::path::Path;
 use sys::threads::cpu;
-use testkit::internal::Setup;
+use testkit::rig::Setup;
 
 /// The first and the last core of this process.
 fn two_cores() -> Option<(usize, usize)> {
@@ -34,9 +34,9 @@ fn threads_on(rig: &Rig, name: &str, core: usize) -> usize {
 
 /// What the banner says of a process with these CPUs.
 fn cores_in_banner(cpus: &[usize]) -> String {
-    let cpus = cpu::internal::read_topology(Path::new("/"), cpus).unwrap();
+    let cpus = sys::threads::topology::read_topology(Path::new("/"), cpus).unwrap();
     let cores = BTreeSet::from_iter(cpus.iter().map(|cpu| cpu.core)).len();
-    let quota = cpu::internal::read_quota(Path::new("/")).unwrap();
+    let quota = sys::threads::quota::read_quota(Path::new("/")).unwrap();
     format!("· {} cores ·", cores.min(quota.unwrap_or(cores)))
 }
 

@@ -1,7 +1,7 @@
 //! The simulated market, the clock, and the controls of orders and trades.
 
 use crate::sandbox::MANUAL;
-use testkit::internal::{Setup, URING};
+use testkit::rig::{Setup, URING};
 use testkit::sandbox::Sandbox;
 use testkit::{FixClient, program};
 

@@ -11,7 +11,7 @@ use std::io::Write;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use testkit::internal::{Config, Setup, URING};
+use testkit::rig::{Config, Setup, URING};
 use testkit::sandbox::Sandbox;
 use testkit::{FixClient, program, wait_until};
 

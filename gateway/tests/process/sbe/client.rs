@@ -5,7 +5,7 @@ use hmac::{Hmac, KeyInit, Mac};
 use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
-use sys::internal::uninterrupted;
+use sys::interrupts::uninterrupted;
 use testkit::{WAIT_TIMEOUT, fix::now_ns};
 
 pub const KEY: &[u8] = b"secret-key";

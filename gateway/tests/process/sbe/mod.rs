@@ -13,7 +13,7 @@ use script::Play;
 use std::fmt::Write;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, RwLock};
-use testkit::internal::{MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS};
+use testkit::rig::{MIO, MIO_SPLIT, Setup, TRANSPORTS, Transport, URING, URING_GATEWAYS};
 use wireshark::Frame;
 
 /// Number of instruments in the demo venue; those of the scripts follow.

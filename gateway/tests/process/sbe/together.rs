@@ -10,7 +10,7 @@ use sbe_schemas::types::{Decimal8, Decimal8Null, OrdType, Side, TimeInForce};
 use std::io::ErrorKind;
 use std::net::TcpStream;
 use std::time::Duration;
-use testkit::internal::{MIO, Transport, URING};
+use testkit::rig::{MIO, Transport, URING};
 use testkit::sandbox::Sandbox;
 use testkit::{Venue, WAIT_TIMEOUT, wait_until};
 

@@ -1,7 +1,7 @@
 //! Snapshots become due by events and by log bytes, unless they are disabled.
 
 use super::truncate::{rest_orders, stop};
-use testkit::internal::{Setup, URING};
+use testkit::rig::{Setup, URING};
 
 /// Snapshots on disk after these orders, each in its own batch of 512 bytes.
 fn snapshots_with(orders: u32, settings: &str) -> usize {

@@ -9,7 +9,7 @@ use hmac::{Hmac, KeyInit, Mac};
 use serde_json::Value;
 use std::net::TcpListener;
 use std::process::Stdio;
-use testkit::internal::{Cluster, LOG_KEY, OwnedChild, Setup, URING, http};
+use testkit::rig::{Cluster, LOG_KEY, OwnedChild, Setup, URING, http};
 use testkit::{FixClient, Venue, free_address, wait_until};
 
 const SHARE: &str = "GB00BK1PKQ95";
@@ -94,7 +94,7 @@ fn check_web_credentials(host: &Venue) {
     let (address, accounts) = (free_address(), host.directory().join("accounts.toml"));
     let venue = format!("hosts = ['{}']\nsession = 'WEB1'\npassword = 'text:web1'", host.address());
     std::fs::write(&accounts, format!("[venue]\n{venue}")).unwrap();
-    let mut command = testkit::internal::command(testkit::built("web", "portcullis-web"));
+    let mut command = testkit::rig::command(testkit::built("web", "portcullis-web"));
     command.args(["--listen", &address, "--key", LOG_KEY, "--from", host.log_stream()]);
     command.args(["--secrets-key", &host.config().text("host.secrets_key")]);
     let _web =

@@ -9,7 +9,7 @@ use std::net::{SocketAddr, TcpStream};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 use testkit::fix::{Route, now_ns};
-use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, URING};
+use testkit::rig::{MIO, MIO_SPLIT, Setup, Transport, URING};
 use testkit::{FixClient, Venue, WAIT_TIMEOUT, wait_until};
 
 /// Connections of order entry, and the same number for market data.
@@ -169,7 +169,7 @@ fn guessing_passwords_delays_only_the_address_that_guesses() {
     const GUESSES: usize = 60;
     let slow_hash = "session[CLIENT2].password_hash";
     let venue =
-        Setup::on(URING).set(slow_hash, testkit::internal::Config::demo().text(slow_hash)).start();
+        Setup::on(URING).set(slow_hash, testkit::rig::Config::demo().text(slow_hash)).start();
     let logon = Route::new("CLIENT2", "PORTCULLIS");
     let logon = logon.message("A", 1, now_ns(), "98=0|108=30|553=CLIENT2|554=guess|");
     let guess = |_| {

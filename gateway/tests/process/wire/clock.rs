@@ -6,7 +6,7 @@ use crate::tools::truncate;
 use crate::wire::operator::operate;
 use std::path::PathBuf;
 use testkit::fix::{Message, Route, now_ns, timestamp};
-use testkit::internal::{MIO_SPLIT, Setup, URING};
+use testkit::rig::{MIO_SPLIT, Setup, URING};
 use testkit::{FixClient, Venue, wait_until};
 
 const NS_PER_S: i64 = 1_000_000_000;

@@ -4,8 +4,8 @@
 use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
-use testkit::internal::{MIO, Setup};
 use testkit::python;
+use testkit::rig::{MIO, Setup};
 
 /// Books and trades that the library finds in a file.
 fn read(python: &Path, file: &Path) -> Value {

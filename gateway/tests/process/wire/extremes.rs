@@ -1,6 +1,6 @@
 //! `serve` starts with what `check` accepts, unless that warns of this host.
 
-use testkit::internal::{AUTO, Setup};
+use testkit::rig::{AUTO, Setup};
 
 /// The output of `check`, or the error.
 fn check(venue: &testkit::Venue) -> Result<String, String> {

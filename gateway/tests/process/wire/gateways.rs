@@ -1,6 +1,6 @@
 //! Several gateways on one host: a client does not notice which one it has got.
 
-use testkit::internal::{Setup, Transport, URING_GATEWAYS};
+use testkit::rig::{Setup, Transport, URING_GATEWAYS};
 use testkit::{FixClient, wait_until};
 
 const CLIENTS: [&str; 4] = ["CLIENT1", "CLIENT2", "CLIENT3", "CLIENT4"];

@@ -2,7 +2,7 @@
 
 use crate::admin_sessions::operate;
 use std::process::Command;
-use testkit::internal::{Setup, URING};
+use testkit::rig::{Setup, URING};
 use testkit::{FixClient, Venue, program, wait_until};
 
 /// The output of `portcullis messages`, once it has `last`.

@@ -3,7 +3,7 @@
 
 use std::io::Write;
 use std::process::{Command, Stdio};
-use testkit::internal::{OwnedChild, Setup, URING, http};
+use testkit::rig::{OwnedChild, Setup, URING, http};
 use testkit::{Venue, free_address, scratch, wait_until};
 
 fn value(metrics: &str, name: &str) -> f64 {

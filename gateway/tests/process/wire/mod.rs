@@ -23,8 +23,8 @@ mod tls;
 mod traces;
 
 use std::os::unix::fs::PermissionsExt;
-use testkit::internal::{AUTO, MIO, MIO_SPLIT, Setup, Transport, URING, transport_tests};
-use testkit::{FixClient, is_live, orders, wait_until};
+use testkit::rig::{AUTO, MIO, MIO_SPLIT, Setup, Transport, URING};
+use testkit::{FixClient, is_live, orders, transport_tests, wait_until};
 
 /// A venue that takes orders as fast as a client can send them.
 fn unthrottled(on: Transport) -> Setup {

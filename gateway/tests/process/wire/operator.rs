@@ -6,8 +6,8 @@ use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::ExitStatusExt;
 use std::process::Command;
-use testkit::internal::{Setup, Transport, URING, transport_tests};
-use testkit::{Venue, wait_until};
+use testkit::rig::{Setup, Transport, URING};
+use testkit::{Venue, transport_tests, wait_until};
 
 /// The response, and whether the exit code says that it was done.
 pub fn operate(venue: &Venue, command_line: &str) -> (serde_json::Value, bool) {

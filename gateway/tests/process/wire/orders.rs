@@ -2,7 +2,7 @@
 //! shows the order.
 
 use testkit::fix::Message;
-use testkit::internal::{MIO, Setup, URING};
+use testkit::rig::{MIO, Setup, URING};
 use testkit::sandbox::Sandbox;
 
 #[test]

@@ -8,8 +8,8 @@ use sbe_schemas::types::{PacketFlags, PacketHeader};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::time::Instant;
-use testkit::internal::{Cluster, MIO_SPLIT, Setup, Transport, transport_tests};
-use testkit::{FixClient, Venue, WAIT_TIMEOUT};
+use testkit::rig::{Cluster, MIO_SPLIT, Setup, Transport};
+use testkit::{FixClient, Venue, WAIT_TIMEOUT, transport_tests};
 
 const PACING_US: u64 = 1000;
 const ORDERS: usize = 50;

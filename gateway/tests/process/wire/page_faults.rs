@@ -1,6 +1,6 @@
 //! The hot thread finds its memory resident, however the engine's tables grow.
 
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::{FixClient, Venue, wait_until};
 
 const BURST: usize = 100;

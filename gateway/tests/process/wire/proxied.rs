@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::net::TcpStream;
 use std::process::Command;
-use testkit::internal::{OwnedChild, Setup, TRANSPORTS, URING, http};
+use testkit::rig::{OwnedChild, Setup, TRANSPORTS, URING, http};
 use testkit::{FixClient, Venue, free_address, wait_until};
 
 /// Of the client 192.0.2.`host`.

@@ -14,9 +14,9 @@ use std::net::{Ipv4Addr, TcpStream, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
-use sys::internal::uninterrupted;
-use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, transport_tests};
-use testkit::{FixClient, Venue, WAIT_TIMEOUT, wait_until};
+use sys::interrupts::uninterrupted;
+use testkit::rig::{MIO, MIO_SPLIT, Setup, Transport};
+use testkit::{FixClient, Venue, WAIT_TIMEOUT, transport_tests, wait_until};
 
 type Published = BTreeMap<u64, Vec<u8>>;
 

@@ -4,7 +4,7 @@ use base64ct::{Base64, Encoding};
 use ed25519_dalek::{Signer, SigningKey};
 use testkit::FixClient;
 use testkit::fix::{frame, now_ns, timestamp};
-use testkit::internal::{Setup, URING};
+use testkit::rig::{Setup, URING};
 
 /// Fields 95 and 96 of a Logon with the next number.
 fn signed(key: &SigningKey, client: &FixClient, time: &str) -> String {

@@ -12,8 +12,8 @@ use std::io::{BufRead, BufReader};
 use std::net::{Ipv4Addr, UdpSocket};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
-use sys::internal::uninterrupted;
-use testkit::internal::{MIO, Setup};
+use sys::interrupts::uninterrupted;
+use testkit::rig::{MIO, Setup};
 use testkit::{Venue, WAIT_TIMEOUT, is_live, orders};
 
 /// Is this a packet of the lines with messages? Heartbeats depend on time, and snapshots never end.

@@ -1,7 +1,7 @@
 //! The statistics of the trading day in FIX market data.
 
 use crate::admin_sessions::operate;
-use testkit::internal::{Setup, URING};
+use testkit::rig::{Setup, URING};
 use testkit::{FixClient, Venue};
 
 /// Subscribes to full refreshes, and waits for open, high, low, average price and volume.

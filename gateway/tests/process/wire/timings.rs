@@ -1,8 +1,8 @@
 //! Stage times with receive timestamps, and hot threads that never sleep.
 
 use super::operator::operate;
-use testkit::internal::{MIO, Setup, Transport, URING, transport_tests};
-use testkit::wait_until;
+use testkit::rig::{MIO, Setup, Transport, URING};
+use testkit::{transport_tests, wait_until};
 
 #[test]
 fn no_stage_of_a_request_reads_zero() {

@@ -9,7 +9,7 @@ use std::io::{BufReader, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use testkit::fix::{Message, Reader, Route, now_ns};
-use testkit::internal::{Setup, TRANSPORTS, Transport, URING};
+use testkit::rig::{Setup, TRANSPORTS, Transport, URING};
 use testkit::{scratch, wait_until};
 
 /// An issuer, and the certificates that it has signed: PEM files in a folder.

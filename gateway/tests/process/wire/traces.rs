@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use testkit::internal::{Setup, URING};
+use testkit::rig::{Setup, URING};
 use testkit::{Venue, free_address, python, scratch, wait_until};
 
 /// Rotel, which prints what it gets.

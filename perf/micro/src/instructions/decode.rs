@@ -12,7 +12,7 @@ use codecs::directory::Directory;
 use codecs::fix::decimal::Printed;
 use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{Frame, checksum, next_of};
-use codecs::fix::inbound::internal::{SHAPED_BYTES_MAX, Shapes, can_have_shape};
+use codecs::fix::inbound::shapes::{SHAPED_BYTES_MAX, Shapes, can_have_shape};
 use codecs::fix::inbound::{Expected, command, msg_type_of};
 use codecs::fix::time::{Precision, Stamp};
 use codecs::fix::versions::FixVersion;

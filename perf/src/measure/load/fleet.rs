@@ -14,7 +14,7 @@ use anyhow::{Context, bail, ensure};
 use mio::net::TcpStream;
 use mio::unix::SourceFd;
 use mio::{Events, Interest, Poll, Token};
-use net::stream::timestamps::internal as timestamps;
+use net::stream::timestamps::TimestampSource;
 use rustix::fd::{AsRawFd, OwnedFd};
 use rustix::time::{
     Itimerspec, TimerfdClockId, TimerfdFlags, TimerfdTimerFlags, Timespec, timerfd_create,
@@ -166,7 +166,9 @@ impl Fleet {
         stream.set_nonblocking(true)?;
         let utc_offset_ns = self.utc_offset_ns;
         if utc_offset_ns.is_some() {
-            timestamps::enable(&stream).context("cannot request receive timestamps")?;
+            TimestampSource::Software
+                .enable(&stream)
+                .context("cannot request receive timestamps")?;
         }
         let mut stream = TcpStream::from_std(stream);
         let interest = Interest::READABLE | Interest::WRITABLE;
@@ -342,7 +344,8 @@ impl Seat {
             ensure!(!room.is_empty(), "{INBOUND_BYTES} bytes came and are no whole message");
             let wanted = room.len();
             let read = match self.utc_offset_ns {
-                Some(offset) => timestamps::read(&self.stream, room)
+                Some(offset) => TimestampSource::Software
+                    .read(&self.stream, room)
                     .map(|(bytes, utc)| (bytes, utc.and_then(|utc| utc.checked_sub(offset)))),
                 None => self.stream.read(room).map(|bytes| (bytes, None)),
             };

@@ -12,7 +12,7 @@ use codecs::fix::write::Writer;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, UNIX_EPOCH};
-use sys::internal::uninterrupted;
+use sys::interrupts::uninterrupted;
 
 const MESSAGE_BYTES_MAX: usize = 1024;
 const TIMEOUT: Duration = Duration::from_secs(60);

@@ -6,7 +6,7 @@
 
 mod cells;
 mod exchange_info;
-mod parts;
+pub mod parts;
 mod sheet;
 mod text;
 
@@ -73,27 +73,22 @@ struct Reader<'a> {
     reinterpreted: BTreeMap<String, (usize, usize)>,
 }
 
-/// For `portcullis operate` and the venue. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::parts::{Added, PART, Part, PartResult, Tally, send};
-    use super::{Fault, Import, Kind, Options, Reader, Row, exchange_info, sheet, text};
+/// A file that has been read.
+pub struct File {
+    /// Its good rows.
+    pub import: Import,
+    /// The others.
+    pub bad_rows: Vec<Fault>,
+    /// `on_error=skip` was given.
+    pub skips_bad_rows: bool,
+}
 
-    /// A file that has been read.
-    pub struct File {
-        /// Its good rows.
-        pub import: Import,
-        /// The others.
-        pub bad_rows: Vec<Fault>,
-        /// `on_error=skip` was given.
-        pub skips_bad_rows: bool,
-    }
-
+impl File {
     /// Reads a CSV file, or Binance's `exchangeInfo`.
     ///
     /// # Errors
     /// No row can be read with certainty.
-    pub fn read(kind: Kind, file: &[u8], arguments: &[&str]) -> Result<File, Fault> {
+    pub fn read(kind: Kind, file: &[u8], arguments: &[&str]) -> Result<Self, Fault> {
         let whole = |error: anyhow::Error| Fault::of_file(format!("{error:#}"));
         let options = Options::parse(kind, arguments).map_err(whole)?;
         let text = text::decode(file, options.encoding).map_err(whole)?;
@@ -106,12 +101,14 @@ pub mod internal {
         if bad_rows.is_empty() && import.rows.is_empty() {
             return Err(Fault::of_file(format!("the file has no {}", kind.name())));
         }
-        Ok(File { import, bad_rows, skips_bad_rows: options.skips_bad_rows })
+        Ok(Self { import, bad_rows, skips_bad_rows: options.skips_bad_rows })
     }
+}
 
-    /// The fields of a row as a JSON object.
-    pub fn json_of(row: &Row) -> &str {
-        &row.fields
+impl Row {
+    /// The fields as a JSON object.
+    pub fn json(&self) -> &str {
+        &self.fields
     }
 }
 
@@ -121,7 +118,7 @@ impl Import {
     /// # Errors
     /// All faults, by line.
     pub fn read(kind: Kind, file: &[u8], words: &[&str]) -> Result<Self, Vec<Fault>> {
-        let file = internal::read(kind, file, words).map_err(|fault| vec![fault])?;
+        let file = File::read(kind, file, words).map_err(|fault| vec![fault])?;
         if file.bad_rows.is_empty() { Ok(file.import) } else { Err(file.bad_rows) }
     }
 }

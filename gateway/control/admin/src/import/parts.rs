@@ -3,8 +3,10 @@
 //! with. The dry run of the last part thus checks the whole file.
 
 use crate::client::{Failure, REQUEST_BYTES_MAX, local_encoded};
+use crate::command::Command;
+use crate::envelope::{Operation, Request};
 use crate::response::Change;
-use crate::{Caller, Command, Fields, Kind, Operation, Request};
+use crate::{Caller, Fields, Kind};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,7 +30,6 @@ pub struct Part {
 
 /// New entries of the venue's bounded tables.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
-#[expect(missing_docs, reason = "each counts what it names")]
 pub struct Added {
     pub instruments: u32,
     pub assets: u32,
@@ -152,5 +153,5 @@ pub fn send(
     let (table, empty) = (kind.table(), json!(request).to_string());
     let line = empty.replacen(&format!("\"{table}\":[]"), &format!("\"{table}\":[{rows}]"), 1);
     let line = Some(line).filter(|line| line.len() <= REQUEST_BYTES_MAX);
-    local_encoded(data, &request.into(), line.ok_or(Failure::TooLarge))
+    local_encoded(data, &request, line.ok_or(Failure::TooLarge))
 }

@@ -156,7 +156,7 @@ fn a_sheet_reports_what_it_does_not_take_as_written() {
 fn skipping_lists_every_bad_row_and_keeps_neither_of_two_duplicates() {
     let bad: String = (0..1500).map(|n| format!("BAD{n},x\n")).collect();
     let file = format!("symbol,lot\nTWICE,1\n{bad}TWICE,2\nGOOD,1\n");
-    let read = |option| internal::read(Kind::Instrument, file.as_bytes(), &[option]);
+    let read = |option| File::read(Kind::Instrument, file.as_bytes(), &[option]);
     let file = read("on_error=skip").unwrap();
     assert!(file.bad_rows.iter().map(|fault| fault.line.unwrap()).eq(2..=1503));
     assert!(file.import.rows.iter().map(|row| &row.id).eq(["GOOD"]));

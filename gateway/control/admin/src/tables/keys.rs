@@ -48,7 +48,6 @@ pub struct AdminKey {
 /// Role of an admin key. Every role can read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "`Command::is_permitted` defines them")]
 pub enum Role {
     Viewer,
     MarketOperations,

@@ -20,7 +20,6 @@ use std::collections::BTreeMap;
 /// Lifecycle state of reference data (docs/administration.md).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "their effects depend on the kind")]
 pub enum Status {
     #[default]
     Active,
@@ -179,7 +178,6 @@ pub enum BandAction {
 /// Phase of an instrument (docs/rulebook.md §4).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "the names are those of the rulebook")]
 pub enum Phase {
     Closed,
     PreOpen,
@@ -311,7 +309,6 @@ pub enum SessionProtocol {
 /// Action when an order would trade with one of the same owner (docs/rulebook.md §6).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "the names are those of the rulebook")]
 pub enum SelfTrade {
     #[default]
     Allow,
@@ -324,7 +321,6 @@ pub enum SelfTrade {
 /// Scope of self-trade prevention.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "the names are those of the rulebook")]
 pub enum SelfTradeScope {
     #[default]
     Account,
@@ -438,7 +434,6 @@ pub struct ScheduleLine {
 /// A day of the week.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "the names are those of the days")]
 pub enum Weekday {
     Monday,
     Tuesday,

@@ -10,7 +10,6 @@ macro_rules! terms {
         $(#[$doc])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
         #[serde(rename_all = "kebab-case")]
-        #[expect(missing_docs, reason = "the names are those of the rulebook")]
         pub enum $name { $($term),* }
 
         impl $name {

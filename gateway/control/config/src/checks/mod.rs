@@ -6,8 +6,8 @@
 use crate::{Config, Cores, Placement};
 use acceptors::admission;
 use acceptors::back_pressure::GATEWAYS_MAX;
-use engine::internal::{EPOCH_MAX, QUEUE_MIB_MAX};
-use engine::state::admin::internal::APPROVAL_HOURS_MAX;
+use engine::state::admin::approvals::APPROVAL_HOURS_MAX;
+use engine::state::partitions::{EPOCH_MAX, QUEUE_MIB_MAX};
 use feed::channels::FeedTransport;
 use sbe_schemas::header::fill_text;
 use std::fmt;
@@ -119,7 +119,6 @@ impl Config {
         self.check_placement(host.placement)
     }
 
-    #[doc(hidden)]
     pub fn check_dedicated(&self) -> Result<(), ConfigError> {
         let key = match &self.host {
             host if !host.dedicated => return Ok(()),
@@ -133,7 +132,6 @@ impl Config {
 
     /// Whether the hot threads can be placed so. The start checks again, when options and the
     /// number of cores have decided.
-    #[doc(hidden)]
     pub fn check_placement(&self, placement: Placement) -> Result<(), ConfigError> {
         let host = &self.host;
         if placement == Placement::Fused && host.gateways > 1 {
@@ -348,7 +346,7 @@ pub(crate) fn text_of(path: &Path) -> Result<(String, String), ConfigError> {
                    one to start from";
         error(cause.to_string(), fix)
     };
-    let bytes = sys::internal::read_at_most(path, FILE_BYTES_MAX);
+    let bytes = sys::bounded_read::read_at_most(path, FILE_BYTES_MAX);
     let bytes = bytes.map_err(|cause| unreadable(&cause))?.ok_or_else(|| {
         let fix = "load accounts and instruments in such numbers with `portcullis operate import`";
         error(format!("the file exceeds {} MiB", FILE_BYTES_MAX >> 20), fix)

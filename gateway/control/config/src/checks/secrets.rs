@@ -26,7 +26,6 @@ impl Config {
     }
 
     /// The read-only keys of `[log_stream]`.
-    #[doc(hidden)]
     pub fn read_keys(&self, table: &LogStream) -> Result<Vec<SharedKey>, ConfigError> {
         let keys: Result<Vec<_>, _> =
             table.read_keys.iter().map(|at| log_stream_keys(at)).collect();

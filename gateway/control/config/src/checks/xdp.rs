@@ -5,7 +5,6 @@ use crate::{Config, ConfigError, ReceiveTimestamps, Transport};
 impl Config {
     /// Also called at startup, because options override the file. It does not look at interfaces: a
     /// follower may get its address only with the leadership.
-    #[doc(hidden)]
     pub fn check_xdp(&self) -> Result<(), ConfigError> {
         if self.host.transport != Transport::Xdp {
             return Ok(());

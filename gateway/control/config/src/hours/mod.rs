@@ -113,7 +113,6 @@ fn plus(date: Date, days: i64) -> Option<Date> {
 
 impl Config {
     /// Source of the windows and of local trading phases; `None` if there are none.
-    #[doc(hidden)]
     pub fn calendar(&self) -> Result<Option<Arc<dyn Calendar>>, ConfigError> {
         if self.hours.len() > HOURS_MAX {
             let problem = format!("{} tables", self.hours.len());

@@ -156,7 +156,7 @@ impl Config {
 mod tests {
     use crate::{Config, DEMO};
     use jiff::Timestamp;
-    use testkit::internal::Config as Builder;
+    use testkit::rig::Config as Builder;
 
     /// US equities: a half day on the day after Thanksgiving, Christmas, and the change of the clocks.
     const YEAR: &str = r#"

@@ -15,7 +15,7 @@ pub use demo::demo_with_partitions;
 use std::path::{Path, PathBuf};
 
 /// Most partitions of a venue.
-pub const PARTITIONS_MAX: u16 = engine::internal::PARTITIONS_MAX as u16;
+pub const PARTITIONS_MAX: u16 = engine::state::partitions::PARTITIONS_MAX as u16;
 
 /// The default data directory of a partition, given that of the first.
 pub fn directory_of(data: &Path, number: u16) -> PathBuf {
@@ -29,7 +29,6 @@ pub fn generated_key_of(data: &Path) -> PathBuf {
 
 impl Config {
     /// Whether it is a partition that takes its reference data from partition 1.
-    #[doc(hidden)]
     pub fn is_further_partition(&self) -> bool {
         self.venue.partitions.is_some() && self.venue.partition != 1
     }

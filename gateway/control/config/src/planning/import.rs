@@ -5,8 +5,8 @@
 use super::draft::{Draft, Edit, Origin};
 use super::store::{Store, firm_of, is_drop_copy};
 use admin::entity::CREDENTIALS;
-use admin::import::internal::{Added, PART, Part, PartResult};
-use admin::internal::Property;
+use admin::import::parts::{Added, PART, Part, PartResult};
+use admin::properties::Property;
 use admin::response::{Change, difference};
 use admin::{Fields, Key, Kind, Problem};
 use engine::Engine;

@@ -1,7 +1,7 @@
 //! Merges a list or table that both a host's file and commands have changed, entry by entry.
 
 use admin::Fields;
-use engine::state::admin::internal::SCHEDULE_LINES_MAX;
+use engine::state::admin::calendar::SCHEDULE_LINES_MAX;
 use sbe_schemas::Amount;
 use serde_json::Value;
 use std::collections::BTreeMap;

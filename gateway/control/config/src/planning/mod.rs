@@ -7,7 +7,6 @@
 //! It is in this crate because `Config::check` plans a file's first start.
 
 mod check;
-#[doc(hidden)]
 pub mod copy;
 pub mod draft;
 pub mod export;

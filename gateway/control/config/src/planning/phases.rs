@@ -6,8 +6,7 @@
 use crate::Config;
 use admin::tables::{Instrument, ScheduleLine};
 use engine::Engine;
-use engine::state::admin::internal::phase_facts;
-use engine::state::internal::has_expired;
+use engine::state::inspection::has_expired;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, Phase};
 
@@ -22,7 +21,7 @@ pub struct Scheduled<'a> {
 
 impl<'a> Scheduled<'a> {
     pub fn new(settings: &'a Config, engine: &Engine) -> Self {
-        let market = phase_facts(engine.admin(), None).scheduled;
+        let market = engine.admin().phase_facts(None).scheduled;
         Self { lines: settings.past_lines(engine.now()), market }
     }
 
@@ -65,7 +64,7 @@ pub fn phase_after(engine: &Engine, at: usize, update: &j::PhaseUpdate) -> Phase
     if has_expired(engine, at) {
         return Phase::Closed;
     }
-    let [own, market] = [Some(at), None].map(|of| phase_facts(engine.admin(), of));
+    let [own, market] = [Some(at), None].map(|of| engine.admin().phase_facts(of));
     let is_set = |flag| flag == Boolean::True.into();
     let (lifts, is_of_market) = (is_set(update.lifts_halt), update.instrument == 0);
     let is_halted =

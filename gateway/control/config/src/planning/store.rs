@@ -7,8 +7,8 @@ use admin::entity::status_of;
 use admin::tables::{Fees, Schedule, Status};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
-use engine::internal::{foreign_home, partition_of};
 use engine::state::admin::catalog::Entry;
+use engine::state::partitions::{foreign_home, partition_of};
 use sbe_schemas::header::{fill_text, text};
 use serde::Serializer;
 use serde::de::DeserializeOwned;
@@ -93,23 +93,16 @@ pub fn name_of(padded: &[u8]) -> String {
 /// Numbers of instruments and sessions, and codes of assets, by name.
 #[derive(Clone, Default)]
 pub struct Names {
-    #[doc(hidden)]
     pub instruments: HashMap<String, u32>,
-    #[doc(hidden)]
     pub sessions: HashMap<String, u32>,
     /// CompIDs by number, from session 1 on.
-    #[doc(hidden)]
     pub comp_ids: Vec<String>,
-    #[doc(hidden)]
     pub assets: HashMap<String, [u8; 8]>,
     /// The partitions of foreign instruments, by their number.
-    #[doc(hidden)]
     pub foreign: HashMap<u32, u8>,
     /// Current names of assets by former ones.
-    #[doc(hidden)]
     pub former_assets: BTreeMap<String, String>,
     /// This partition's number and that of all.
-    #[doc(hidden)]
     pub partitions: Option<(u8, u8)>,
 }
 
@@ -122,7 +115,6 @@ impl Names {
     }
 
     /// Adds long asset names that the log of a partition without the admin service lacks.
-    #[doc(hidden)]
     pub fn with_assets(mut self, codes: BTreeMap<String, [u8; 8]>) -> Self {
         self.assets.extend(codes);
         self

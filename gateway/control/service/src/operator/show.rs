@@ -3,14 +3,13 @@
 //! Queries read the shadow engine between two batches, so no order waits for them. Decimals are
 //! text, as exact as the venue has them.
 
-use admin::internal::OrderNumbers;
-use admin::internal::{StateTable, TableName as Name};
+use admin::order_numbers::OrderNumbers;
+use admin::state_table::{StateTable, TableName as Name};
 use engine::Engine;
-use engine::state::admin::internal::{expiry_time, is_archived};
 use engine::state::book::Kind;
 use engine::state::book::slot::OrderId;
 use engine::state::indices::SessionIndex;
-use engine::state::internal::{OrdersOf, orders_from};
+use engine::state::inspection::{OrdersOf, orders_from};
 use engine::state::orders::table::Order;
 use engine::state::risk::Blocked;
 use engine::state::risk::accounts::{Account, RiskLimits};
@@ -184,7 +183,7 @@ fn fees(engine: &Engine, page: &Page) -> Table {
 
 /// The links to other partitions.
 fn links(engine: &Engine, page: &Page) -> Table {
-    let all = Vec::from_iter(engine::internal::links(engine));
+    let all = Vec::from_iter(engine::state::partitions::links(engine));
     let row = |at: u32| {
         let link = all[at as usize];
         vec![
@@ -211,14 +210,14 @@ fn instruments(engine: &Engine, page: &Page) -> Table {
             json!(price(i.last)),
             json!(price(i.reference)),
             json!(engine.book(at as usize).map_or(0, |book| book.orders)),
-            json!(expiry_time(engine.admin(), at as usize).map(admin::audit::timestamp)),
+            json!(engine.admin().expiry_time(at as usize).map(admin::audit::timestamp)),
         ]
     };
     let columns =
         &["symbol", "phase", "bid", "offer", "last", "reference", "shownOrders", "expiresAt"];
     let own = (0..engine.instruments().len() as u32)
-        .filter(|at| engine::internal::foreign_home(engine, *at as usize).is_none())
-        .filter(|at| !is_archived(engine.admin(), *at as usize));
+        .filter(|at| engine::state::partitions::foreign_home(engine, *at as usize).is_none())
+        .filter(|at| !engine.admin().is_archived(*at as usize));
     (columns, page.of(own, row))
 }
 

@@ -5,14 +5,13 @@
 //! every partition, so an equal entry means that it is done.
 
 use crate::ledger::account_id;
-use admin::internal::{AdminCommand as Command, Resume};
+use admin::command::{Command, Resume};
 use admin::request::{Action, MassAction, Scope, SetPhase};
 use admin::tables::Phase;
 use config::planning::store::{Names, document, name_of};
 use engine::Engine;
-use engine::internal::{partition_of_order, partition_of_trade};
 use engine::log::admin_request::Change;
-use engine::state::admin::internal::{is_switched_off, is_venue_blocked, phase_facts};
+use engine::state::partitions::{partition_of_order, partition_of_trade};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -88,7 +87,7 @@ impl SharedAction {
     pub(super) fn read(stored: &[u8], engine: &Engine) -> Self {
         let action: Self = serde_json::from_slice(stored).expect("a leader wrote it");
         let is_outdated = matches!(&action.command, Command::Phase(set) if set.phase != Phase::Halted
-            && phase_facts(engine.admin(), None).scheduled != Some(set.phase.known()));
+            && engine.admin().phase_facts(None).scheduled != Some(set.phase.known()));
         Self { is_outdated, ..action }
     }
 
@@ -119,21 +118,21 @@ impl SharedAction {
 /// The commands that give a new partition the blocks and the market's phase of this one.
 pub(super) fn in_force(engine: &Engine, has_schedule: bool) -> Vec<Command> {
     let (accounts, sessions) = (engine.risk().accounts(), engine.sessions());
-    let own = sessions.iter().filter(|it| is_switched_off(it.blocks));
-    let users = sessions.iter().filter(|it| is_switched_off(it.user_blocks)).map(|it| it.user);
-    let firms = accounts.firms().iter().filter(|it| is_switched_off(it.party.blocks));
+    let own = sessions.iter().filter(|it| it.blocks.is_switched_off());
+    let users = sessions.iter().filter(|it| it.user_blocks.is_switched_off()).map(|it| it.user);
+    let firms = accounts.firms().iter().filter(|it| it.party.blocks.is_switched_off());
     let blocked =
-        (0..accounts.count()).filter(|at| is_switched_off(accounts.get(*at).party.blocks));
+        (0..accounts.count()).filter(|at| accounts.get(*at).party.blocks.is_switched_off());
     let targets = (own.map(|it| (Scope::Session, Some(name_of(&it.comp_id)))))
         .chain(BTreeSet::from_iter(users).into_iter().map(|it| (Scope::User, Some(it.to_string()))))
         .chain(firms.map(|it| (Scope::Firm, Some(it.number.to_string()))))
         .chain(blocked.map(|at| (Scope::Account, Some(account_id(engine, at)))))
-        .chain(is_venue_blocked(engine.admin()).then_some((Scope::Everyone, None)));
+        .chain(engine.admin().is_venue_blocked().then_some((Scope::Everyone, None)));
     let block = |(scope, target)| {
         let action = Action::Block;
         Command::MassAction(MassAction { action, scope, target, instrument: None, side: None })
     };
-    let market = phase_facts(engine.admin(), None);
+    let market = engine.admin().phase_facts(None);
     let lasting = [Phase::Closed, Phase::PreOpen, Phase::OpeningAuction, Phase::ClosingAuction];
     let phase =
         lasting.into_iter().find(|it| !has_schedule && market.scheduled == Some(it.known()));

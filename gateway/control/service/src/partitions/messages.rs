@@ -1,7 +1,8 @@
 //! What a further partition and partition 1 exchange, as JSON on the log stream port.
 
 use super::actions::SharedAction;
-use admin::internal::{AdminCommand, AdminRequest};
+use admin::command::Command;
+use admin::envelope::Request;
 use admin::tables::Role;
 use config::planning::copy::{Copied, Trial};
 use serde::{Deserialize, Serialize};
@@ -67,16 +68,16 @@ pub(super) enum Job {
 pub(super) struct Forwarded {
     pub(super) id: String,
     pub(super) dry_run: bool,
-    pub(super) command: AdminCommand,
+    pub(super) command: Command,
     pub(super) author: String,
     pub(super) role: Role,
 }
 
 impl Forwarded {
-    pub(super) fn request(&self) -> AdminRequest {
-        let operation = admin::internal::AdminOperation::Command(self.command.clone());
+    pub(super) fn request(&self) -> Request {
+        let operation = admin::envelope::Operation::Command(self.command.clone());
         let caller = admin::Caller::Local(self.author.clone());
-        let request = AdminRequest::new(Some(self.id.clone()), caller, operation);
-        AdminRequest { dry_run: self.dry_run, ..request }
+        let request = Request::new(Some(self.id.clone()), caller, operation);
+        Request { dry_run: self.dry_run, ..request }
     }
 }

@@ -39,7 +39,7 @@ impl Core {
     /// Whether this partition has logged that its link to another is up.
     async fn is_linked(&self, peer: u8) -> bool {
         let is_up = self.on_engine(move |_, engine| {
-            engine::internal::links(engine).any(|link| link.peer == peer && link.is_up)
+            engine::state::partitions::links(engine).any(|link| link.peer == peer && link.is_up)
         });
         is_up.await.is_ok_and(|is_up| is_up)
     }

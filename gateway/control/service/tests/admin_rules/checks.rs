@@ -7,8 +7,7 @@ use admin::entity::status_of;
 use admin::tables::Status;
 use admin::{Key, Kind};
 use config::planning::store::name_of;
-use engine::state::admin::internal::{asset_controls, daily_limit, is_archived};
-use engine::state::internal::has_expired;
+use engine::state::inspection::has_expired;
 use sbe_schemas::types::AdminResult;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -71,13 +70,13 @@ fn in_engine(venue: &Venue) -> BTreeMap<Key, String> {
             true => (Status::Closed.known(), 0),
             false => (admin.instruments.get(at), i.quantity_max),
         };
-        let settings = (status, i.tick_size, quantity_max, assets, is_archived(admin, at as usize));
+        let settings = (status, i.tick_size, quantity_max, assets, admin.is_archived(at as usize));
         all.insert(Key::new(Kind::Instrument, name_of(&i.symbol)), format!("{settings:?}"));
     }
     for at in 0..money.assets_len() {
         let balances = crate::steps::ACCOUNTS
             .map(|id| find_account(engine, id).map(|it| money.balance(it, at).total));
-        let controls = (asset_controls(admin, at), daily_limit(admin, at));
+        let controls = (admin.asset_controls(at), admin.daily_limit(at));
         let settings = (admin.assets.get(at), money.rate(at), controls, balances);
         all.insert(Key::new(Kind::Asset, name_of(&money.full_name(at))), format!("{settings:?}"));
     }

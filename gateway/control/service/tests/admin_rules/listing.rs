@@ -3,7 +3,6 @@
 
 use crate::venue::{HOUR_NS, START_NS, Venue};
 use admin::audit::timestamp;
-use engine::state::admin::internal::is_archived;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::{AdminResult as R, Phase};
 
@@ -76,7 +75,7 @@ impl Listing {
 
     pub(crate) fn check(&self, hours: u64, venue: &Venue) -> Result<(), String> {
         let (engine, all) = (&venue.engine, venue.engine.instruments());
-        let archived = Vec::from_iter((0..all.len()).filter(|at| is_archived(engine.admin(), *at)));
+        let archived = Vec::from_iter((0..all.len()).filter(|at| engine.admin().is_archived(*at)));
         if archived.len() != self.archived
             || archived.iter().any(|at| all[*at].phase != Phase::Closed)
         {

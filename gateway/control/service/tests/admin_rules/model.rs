@@ -7,7 +7,6 @@ use crate::venue::{HOUR_NS, START_NS};
 use admin::{Fields, Key, Kind};
 use config::planning::store::name_of;
 use engine::Engine;
-use engine::state::admin::internal::pending;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::{AdminResult as R, Phase};
 use serde_json::Value;
@@ -339,7 +338,7 @@ impl Model {
     }
 
     fn check_money(&self, engine: &Engine) -> Result<(), String> {
-        if pending(engine.admin()).len() != self.pending.len() {
+        if engine.admin().pending_approvals().len() != self.pending.len() {
             return Err(format!("{} commands should be pending", self.pending.len()));
         }
         let money = engine.risk().money();

@@ -1,10 +1,12 @@
 //! A venue in memory: the planner's steps go straight to an engine.
 
 use crate::steps::{Path, RENAMED, Step, required};
+use admin::command::Command;
 use admin::entity::fields_of;
+use admin::envelope::Operation;
 use admin::tables::Role;
-use admin::words::{later_command, market_command, operation};
-use admin::{Command, Fields, Key, Kind, Operation};
+use admin::words::{later_command, parse_market_command, parse_operation};
+use admin::{Fields, Key, Kind};
 use config::Config;
 use config::planning::draft::Draft;
 use config::planning::export::Export;
@@ -13,7 +15,6 @@ use config::planning::plan::Plan;
 use config::planning::store::{Store, document};
 use engine::log::RULES_VERSION;
 use engine::log::admin_request::{Change, encode};
-use engine::state::admin::internal::{next_approval_expiry, pending};
 use engine::{Commands, Engine, Event, Limits};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
@@ -85,7 +86,8 @@ impl Venue {
             Step::Words(line) => {
                 return Ok(match line.split_once(' ') {
                     Some((verb @ ("approve" | "reject"), key)) => {
-                        let oldest = pending(self.engine.admin()).keys().next().unwrap_or(&0);
+                        let oldest =
+                            self.engine.admin().pending_approvals().keys().next().unwrap_or(&0);
                         self.command_line(&format!("{verb} {oldest}"), &format!("key:{key}"))
                     }
                     _ => self.command_line(line, "key:first"),
@@ -99,7 +101,7 @@ impl Venue {
                 for _ in 0..*hours {
                     self.now += HOUR_NS;
                     self.send(&j::Tick::ZERO);
-                    if next_approval_expiry(self.engine.admin()) <= self.now {
+                    if self.engine.admin().next_approval_expiry() <= self.now {
                         let mut step = Change::default();
                         step.push(&j::ApprovalsExpire::ZERO);
                         self.log("venue", vec![step]);
@@ -182,7 +184,7 @@ impl Venue {
     /// A line that creates or changes an entity.
     pub(crate) fn command(&mut self, line: &str) -> Result<AdminResult, String> {
         let mut draft = Draft::default();
-        match operation(&Vec::from_iter(line.split(' '))).unwrap() {
+        match parse_operation(&Vec::from_iter(line.split(' '))).unwrap() {
             Operation::Command(Command::Create(kind, it)) => draft.create(&self.store, kind, &it),
             Operation::Command(Command::Set(key, it)) => draft.set(&self.store, &key, &it),
             _ => unreachable!("{line}"),
@@ -253,12 +255,11 @@ impl Venue {
             }
             planned.map(|planned| planned.step).map_err(|(result, _)| result)
         } else {
-            let command = match operation(&line.split(' ').collect::<Vec<_>>()).unwrap() {
+            let command = match parse_operation(&line.split(' ').collect::<Vec<_>>()).unwrap() {
                 Operation::Command(command) => command,
-                _ => market_command(line).unwrap(),
+                _ => parse_market_command(line).unwrap(),
             };
-            service::actions::encode(&command.into(), &self.store.names)
-                .map_err(|_| AdminResult::NotFound)
+            service::actions::encode(&command, &self.store.names).map_err(|_| AdminResult::NotFound)
         };
         step.map_or_else(|result| result, |step| self.log(author, vec![step]))
     }

@@ -9,4 +9,4 @@ pub mod snapshot_interval;
 pub mod snapshots;
 
 #[doc(hidden)]
-pub use message_store as outbox;
+pub use crate::compat::in_derived::*;

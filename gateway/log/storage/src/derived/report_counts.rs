@@ -34,7 +34,7 @@ impl Default for ReportCounts {
 impl ReportCounts {
     /// Adds a report.
     pub(super) fn add(&self, report: &Event) {
-        if report.head.flags.has(engine::internal::RELAYED) {
+        if report.head.flags.has(engine::log::event::RELAYED) {
             return; // Its own partition counts it.
         }
         let (_, template) = report.template();

@@ -519,24 +519,5 @@ fn piece<D: Disk>(
     Ok((piece.count > 0).then_some(piece))
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `message_store_channel`")]
-pub use self::message_store_channel as outbox_way;
-
-#[doc(hidden)]
-#[deprecated(note = "use `MessageStoreClient`")]
-pub type OutboxClient = MessageStoreClient;
-
-#[doc(hidden)]
-#[deprecated(note = "use `MessageStoreServer`")]
-pub type OutboxServer = MessageStoreServer;
-
-impl MessageStoreClient {
-    /// The former name of [`Self::request`].
-    #[deprecated(note = "use `request`")]
-    pub fn ask(&mut self, request: PieceRequest) -> bool {
-        self.request(request)
-    }
-}
+pub use crate::compat::in_shadow_engine::*;

@@ -15,10 +15,9 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use sys::RealDisk;
-use sys::internal::with_slack;
-use sys::internal::with_slack_ns;
 use sys::tcp::encrypted::{SharedKey, connect};
 use sys::threads::clock::utc_now_ns;
+use sys::timeouts::{with_slack, with_slack_ns};
 
 const FILE: &str = "consumers.json";
 const NAMES_MAX: usize = 64;

@@ -25,8 +25,8 @@
 use crate::log_stream::batches::{Batches, Next};
 use crate::log_stream::messages::StartAt;
 use crate::log_stream::subscription::{Source, StreamError};
-use engine::internal::RELAYED;
 use engine::log::BatchRef;
+use engine::log::event::RELAYED;
 use engine::{Commands, Engine, Event, LOOK_AHEAD, NoSink, SINK_FREE_MIN, Sink, Step};
 use std::time::Duration;
 use zerocopy::FromZeros;

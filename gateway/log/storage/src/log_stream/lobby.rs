@@ -9,9 +9,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
-use sys::internal::with_slack;
 use sys::tcp::encrypted::{EncryptedListener, SharedKey, Unproven};
 use sys::threads::thread::spawn;
+use sys::timeouts::with_slack;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);

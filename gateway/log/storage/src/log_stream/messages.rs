@@ -314,8 +314,5 @@ impl<'a> Message<'a> {
     }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `Rejection`")]
-pub use self::Rejection as Refusal;
+pub use crate::compat::in_messages::*;

@@ -29,6 +29,8 @@ pub mod read_keys;
 pub mod server;
 pub mod subscription;
 
+#[doc(inline)]
+pub use engine::Engine;
 pub use follower::{Follower, Update};
 #[doc(hidden)]
 pub use messages::Refusal;

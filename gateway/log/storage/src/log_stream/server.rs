@@ -22,9 +22,9 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use sys::internal::with_slack;
 use sys::tcp::encrypted::{EncryptedListener, Sender, SharedKey, Unproven};
 use sys::threads::{clock, thread};
+use sys::timeouts::with_slack;
 use sys::{Access, Blocks, Disk, DiskFile, RealDisk};
 use zerocopy::IntoBytes;
 

@@ -4,8 +4,8 @@ use crate::log_stream::messages::{Begin, Kind, Message, Rejection, Request, Star
 use crate::membership::status::Status;
 use std::io;
 use std::time::{Duration, Instant};
-use sys::internal::with_slack;
 use sys::tcp::encrypted::{Receiver, Sender, SharedKey, connect};
+use sys::timeouts::with_slack;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);

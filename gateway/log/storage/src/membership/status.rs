@@ -309,28 +309,5 @@ impl Shared {
     }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `MembershipRequest`")]
-pub use self::MembershipRequest as Asked;
-
-impl Shared {
-    /// The former name of [`Self::has_requests`].
-    #[deprecated(note = "use `has_requests`")]
-    pub fn has_asked(&self) -> bool {
-        self.has_requests()
-    }
-
-    /// The former name of [`Self::request`].
-    #[deprecated(note = "use `request`")]
-    pub fn ask(&self, request: MembershipRequest) {
-        self.request(request)
-    }
-
-    /// The former name of [`Self::take_requests`].
-    #[deprecated(note = "use `take_requests`")]
-    pub fn take_asked(&self) -> Vec<MembershipRequest> {
-        self.take_requests()
-    }
-}
+pub use crate::compat::in_status::*;

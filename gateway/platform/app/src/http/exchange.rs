@@ -5,7 +5,7 @@ use anyhow::{anyhow, ensure};
 use mio::net::TcpStream;
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, SocketAddr};
-use sys::internal::ProxyHeader;
+use sys::tcp::proxy_header::ProxyHeader;
 use ureq::http::{StatusCode, Uri};
 
 const HEAD_BYTES_MAX: usize = 16 << 10;

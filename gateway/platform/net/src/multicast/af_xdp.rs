@@ -247,11 +247,8 @@ impl<E: fmt::Debug> fmt::Display for Displayed<E> {
     }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `XdpUnavailable`")]
-pub use self::XdpUnavailable as XdpRefused;
+pub use crate::compat::in_af_xdp::*;
 
 #[cfg(test)]
 mod tests {

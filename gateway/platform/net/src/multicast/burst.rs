@@ -169,7 +169,7 @@ mod tests {
     use crate::multicast::udp::MulticastReceiver;
     use std::net::{Ipv4Addr, SocketAddrV4};
     use std::time::Duration;
-    use sys::tcp::internal::ReservedPort;
+    use sys::tcp::reserved_port::ReservedPort;
 
     #[test]
     fn a_link_that_is_down_is_no_rejection() {

@@ -11,7 +11,7 @@ use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::os::fd::AsRawFd;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
-use sys::internal::uninterrupted;
+use sys::interrupts::uninterrupted;
 
 use crate::socket_option;
 use socket2::{Domain, MsgHdr, Protocol, SockAddr, Socket, Type};
@@ -306,7 +306,7 @@ fn forbid_fragments(socket: impl std::os::fd::AsFd) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sys::tcp::internal::ReservedPort;
+    use sys::tcp::reserved_port::ReservedPort;
 
     /// A free port. Parallel tests must not share a port, but may share groups.
     fn free_port() -> u16 {

@@ -5,7 +5,7 @@ pub(crate) mod buffers;
 mod busy_poll;
 pub(crate) mod connections;
 pub mod mio;
-pub(crate) mod proxied;
+pub mod proxied;
 pub mod sim;
 pub mod timestamps;
 pub mod tls;

@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use sys::fs::disk::{DiskWrite, DiskWritten};
 use sys::fs::file::RealFile;
-use sys::internal::ProxyHeader;
+use sys::tcp::proxy_header::ProxyHeader;
 use sys::threads::clock;
 use sys::threads::doorbell::Doorbell;
 

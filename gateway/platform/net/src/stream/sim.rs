@@ -56,7 +56,7 @@ struct Wire {
 impl Wire {
     /// Size of a piece: 1 to `most`, and in half of the cases `most`.
     fn piece(&mut self, most: usize) -> usize {
-        let z = sys::internal::split_mix(&mut self.random);
+        let z = sys::split_mix::split_mix(&mut self.random);
         if most < 2 || z & 1 == 0 { most } else { 1 + (z >> 1) as usize % most }
     }
 }

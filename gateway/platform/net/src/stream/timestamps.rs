@@ -20,7 +20,7 @@ pub enum TimestampSource {
 
 impl TimestampSource {
     /// Requests timestamps. Accepted sockets inherit this from their listener.
-    pub(super) fn enable(self, socket: impl AsFd) -> io::Result<()> {
+    pub fn enable(self, socket: impl AsFd) -> io::Result<()> {
         let mut flags = libc::SOF_TIMESTAMPING_RX_SOFTWARE | libc::SOF_TIMESTAMPING_SOFTWARE;
         if self == Self::Hardware {
             flags |= libc::SOF_TIMESTAMPING_RX_HARDWARE | libc::SOF_TIMESTAMPING_RAW_HARDWARE;
@@ -29,11 +29,7 @@ impl TimestampSource {
     }
 
     /// Reads into `buffer`. Returns the number of bytes, and when the last of them arrived.
-    pub(super) fn read(
-        self,
-        socket: impl AsFd,
-        buffer: &mut [u8],
-    ) -> io::Result<(usize, Option<u64>)> {
+    pub fn read(self, socket: impl AsFd, buffer: &mut [u8]) -> io::Result<(usize, Option<u64>)> {
         #[repr(align(8))]
         struct Control([u8; CONTROL_BYTES]);
         let mut control = Control([0; CONTROL_BYTES]);
@@ -78,26 +74,4 @@ pub(super) const fn message_header() -> libc::msghdr {
     let mut header: libc::msghdr = unsafe { std::mem::zeroed() };
     header.msg_controllen = CONTROL_BYTES as _;
     header
-}
-
-/// For the load generator. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    use super::{AsFd, TimestampSource, io};
-
-    /// Requests the kernel's receive timestamps.
-    ///
-    /// # Errors
-    /// An error of the kernel.
-    pub fn enable(socket: impl AsFd) -> io::Result<()> {
-        TimestampSource::Software.enable(socket)
-    }
-
-    /// Reads into `buffer`. Returns the number of bytes, and when the last of them arrived, UTC.
-    ///
-    /// # Errors
-    /// Those of `recvmsg`.
-    pub fn read(socket: impl AsFd, buffer: &mut [u8]) -> io::Result<(usize, Option<u64>)> {
-        TimestampSource::Software.read(socket, buffer)
-    }
 }

@@ -40,3 +40,14 @@ fn unescape(path: &str) -> PathBuf {
     let escapes = [("\\040", " "), ("\\011", "\t"), ("\\012", "\n"), ("\\134", "\\")];
     escapes.iter().fold(path.to_owned(), |path, (octal, plain)| path.replace(octal, plain)).into()
 }
+
+/// Used and free bytes of the file system that holds `path`. Space that only root may use is
+/// in neither.
+///
+/// # Errors
+/// An error of the kernel.
+pub fn used_and_free_bytes(path: &std::path::Path) -> std::io::Result<(u64, u64)> {
+    let stat = rustix::fs::statvfs(path)?;
+    let used = stat.f_blocks.saturating_sub(stat.f_bfree);
+    Ok((used * stat.f_frsize, stat.f_bavail * stat.f_frsize))
+}

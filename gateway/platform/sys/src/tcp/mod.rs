@@ -5,11 +5,10 @@ pub mod client;
 pub mod encrypted;
 pub mod fence;
 pub mod inbox;
-#[doc(hidden)]
-pub mod internal;
 mod listener;
 mod noise_crypto;
-pub(crate) mod proxy_header;
+pub mod proxy_header;
 mod readiness;
+pub mod reserved_port;
 
 pub use listener::{free_address, listener, listener_number};

@@ -104,59 +104,51 @@ pub(crate) fn release_all() {
     restore(UNRESERVED.get().copied());
 }
 
-/// For the server. Not supported.
-#[doc(hidden)]
-pub mod internal {
-    use super::{CpuSet, Pid, UNPINNED, UNRESERVED, io, sched_getaffinity, sched_setaffinity};
-    pub use crate::threads::quota::read_quota;
-    pub use crate::threads::topology::{Cpu, read_topology};
+/// The online cores to which a thread can be pinned, including those outside its mask.
+///
+/// # Errors
+/// An error of the kernel.
+pub fn cpuset() -> io::Result<Vec<usize>> {
+    let (before, mut all) = (sched_getaffinity(None)?, CpuSet::new());
+    (0..CpuSet::MAX_CPU).for_each(|core| all.set(core));
+    // The kernel reduces a mask to the cpuset, even where no control group is mounted.
+    sched_setaffinity(None, &all)?;
+    let granted = allowed_cores();
+    sched_setaffinity(None, &before)?;
+    granted
+}
 
-    /// The online cores to which a thread can be pinned, including those outside its mask.
-    ///
-    /// # Errors
-    /// An error of the kernel.
-    pub fn cpuset() -> io::Result<Vec<usize>> {
-        let (before, mut all) = (sched_getaffinity(None)?, CpuSet::new());
-        (0..CpuSet::MAX_CPU).for_each(|core| all.set(core));
-        // The kernel reduces a mask to the cpuset, even where no control group is mounted.
-        sched_setaffinity(None, &all)?;
-        let granted = super::allowed_cores();
-        sched_setaffinity(None, &before)?;
-        granted
+/// The mask for threads that work for the calling one: its own, as it was before pinning.
+///
+/// # Errors
+/// An error of the kernel.
+pub fn helper_mask() -> io::Result<libc::cpu_set_t> {
+    let mask = UNPINNED.get().map_or_else(|| sched_getaffinity(None), Ok)?;
+    Ok(for_libc(&mask))
+}
+
+/// Removes `cores` from the mask of every thread of this process, and so from those that start
+/// later. Only a thread that is [pinned](pin) afterwards runs there. `false`: no other
+/// core would remain, and nothing has changed.
+///
+/// # Errors
+/// An error of the kernel.
+pub fn reserve(cores: &[usize]) -> io::Result<bool> {
+    let whole = sched_getaffinity(None)?;
+    let mut rest = whole;
+    cores.iter().filter(|core| **core < CpuSet::MAX_CPU).for_each(|core| rest.unset(*core));
+    if rest.count() == 0 || rest == whole {
+        return Ok(rest == whole);
     }
-
-    /// The mask for threads that work for the calling one: its own, as it was before pinning.
-    ///
-    /// # Errors
-    /// An error of the kernel.
-    pub fn helper_mask() -> io::Result<libc::cpu_set_t> {
-        let mask = UNPINNED.get().map_or_else(|| sched_getaffinity(None), Ok)?;
-        Ok(super::for_libc(&mask))
-    }
-
-    /// Removes `cores` from the mask of every thread of this process, and so from those that start
-    /// later. Only a thread that is [pinned](super::pin) afterwards runs there. `false`: no other
-    /// core would remain, and nothing has changed.
-    ///
-    /// # Errors
-    /// An error of the kernel.
-    pub fn reserve(cores: &[usize]) -> io::Result<bool> {
-        let whole = sched_getaffinity(None)?;
-        let mut rest = whole;
-        cores.iter().filter(|core| **core < CpuSet::MAX_CPU).for_each(|core| rest.unset(*core));
-        if rest.count() == 0 || rest == whole {
-            return Ok(rest == whole);
+    UNRESERVED.get_or_init(|| whole);
+    for task in std::fs::read_dir("/proc/self/task")? {
+        let id = task?.file_name().to_str().and_then(|id| Pid::from_raw(id.parse().ok()?));
+        match sched_setaffinity(id, &rest) {
+            Ok(()) | Err(rustix::io::Errno::SRCH) => {} // The thread has ended.
+            Err(error) => return Err(error.into()),
         }
-        UNRESERVED.get_or_init(|| whole);
-        for task in std::fs::read_dir("/proc/self/task")? {
-            let id = task?.file_name().to_str().and_then(|id| Pid::from_raw(id.parse().ok()?));
-            match sched_setaffinity(id, &rest) {
-                Ok(()) | Err(rustix::io::Errno::SRCH) => {} // The thread has ended.
-                Err(error) => return Err(error.into()),
-            }
-        }
-        Ok(true)
     }
+    Ok(true)
 }
 
 /// The mask for a thread that the calling one starts; `None`: the inherited one.
@@ -256,7 +248,7 @@ mod tests {
     fn the_cpuset_is_found_from_a_narrower_mask_which_stays() {
         let before = allowed_cores().unwrap();
         pin(before[0]).unwrap();
-        let cpuset = internal::cpuset().unwrap();
+        let cpuset = cpuset().unwrap();
         assert!(before.iter().all(|core| cpuset.contains(core)));
         assert_eq!(allowed_cores().unwrap(), [before[0]]);
         unpin();

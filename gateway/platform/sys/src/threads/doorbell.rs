@@ -80,7 +80,6 @@ impl Doorbell {
     }
 
     /// The descriptor of [`Self::watch`], if there is one.
-    #[doc(hidden)]
     pub fn watched(&self) -> Option<&OwnedFd> {
         self.0.watched.get()
     }

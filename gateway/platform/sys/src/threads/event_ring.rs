@@ -159,7 +159,6 @@ impl<T: Copy> EventWriter<T> {
 
     /// The free slots from the next one to the end of the ring, to be written in place.
     #[cfg(not(loom))]
-    #[doc(hidden)]
     #[inline]
     pub fn free_slots(&mut self) -> &mut [T] {
         let (free, first) = (self.free(), self.written as usize & (self.capacity() - 1));
@@ -173,7 +172,6 @@ impl<T: Copy> EventWriter<T> {
     }
 
     /// Publishes the next `count` slots, which were written.
-    #[doc(hidden)]
     #[inline]
     pub fn publish_slots(&mut self, count: usize) {
         assert!(

@@ -354,35 +354,8 @@ fn check_signature(secret: Option<&Secret>, bytes: &[u8], signature: &[u8; 64]) 
     right && !key.is_empty()
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `RejectedLogon`")]
-pub type RefusedLogon = RejectedLogon;
-
-#[doc(hidden)]
-#[deprecated(note = "use `CheckResult`")]
-pub type Answer = CheckResult;
-
-impl AuthClient {
-    /// The former name of [`Self::request`].
-    #[deprecated(note = "use `request`")]
-    pub fn ask(&mut self, conn: ConnId, address: IpAddr, credentials: Credentials) -> bool {
-        self.request(conn, address, credentials)
-    }
-
-    /// The former name of [`Self::log_rejected`].
-    #[deprecated(note = "use `log_rejected`")]
-    pub fn log_refused(&self, address: IpAddr, rejected: RejectedLogon) {
-        self.log_rejected(address, rejected)
-    }
-
-    /// The former name of [`Self::next_result`].
-    #[deprecated(note = "use `next_result`")]
-    pub fn answer(&mut self) -> Option<CheckResult> {
-        self.next_result()
-    }
-}
+pub use crate::compat::in_auth::*;
 
 #[cfg(test)]
 mod tests {

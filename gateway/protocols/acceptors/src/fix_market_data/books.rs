@@ -21,7 +21,7 @@ use sbe_schemas::market_data as md;
 use sbe_schemas::types::{AuctionRecap, Decimal8, Phase, PhaseCode, PhaseReason, Side};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, HashMap, VecDeque};
-use sys::internal::with_slack_ns;
+use sys::timeouts::with_slack_ns;
 
 /// Changes kept per instrument. A client that is further behind gets a snapshot instead, unless it
 /// has subscribed to trades: then the ring grows while it catches up.
@@ -804,8 +804,5 @@ fn price_of(side: Side, rank: i64) -> Decimal8 {
     Decimal8::new(if side == Side::Buy { !rank } else { rank })
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `ChangeKind`")]
-pub use self::ChangeKind as What;
+pub use crate::compat::in_books::*;

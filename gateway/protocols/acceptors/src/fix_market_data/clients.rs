@@ -11,7 +11,7 @@ use crate::fix_market_data::session::{Rules, Session};
 use crate::fix_market_data::streams::{Due, MESSAGE_ENTRIES_MAX};
 use crate::message_log::Tap;
 use crate::reference::Grant;
-use codecs::internal::Entry as InstrumentEntry;
+use codecs::fix::outbound::description::Entry as InstrumentEntry;
 use net::{ConnId, StreamTransport};
 use std::collections::{HashMap, HashSet};
 use std::net::IpAddr;

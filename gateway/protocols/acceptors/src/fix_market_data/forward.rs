@@ -16,8 +16,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use sys::internal::with_slack;
 use sys::tcp::encrypted::Sender;
+use sys::timeouts::with_slack;
 
 /// Packets that are sent at once.
 const TURN_PACKETS_MAX: usize = 256;

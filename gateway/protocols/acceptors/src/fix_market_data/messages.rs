@@ -4,12 +4,12 @@
 
 use crate::fix_market_data::books::{Listed, Status};
 use codecs::fix::outbound::TAG_LOG_SEQ;
+use codecs::fix::outbound::description::Entry as InstrumentEntry;
 use codecs::fix::outbound::instruments::{phase_name, session_state, trading_status};
 use codecs::fix::outbound::session::{self, Header, join};
 use codecs::fix::tables::{msg_type, tag};
 use codecs::fix::time::{Precision, Stamp};
 use codecs::fix::write::{Full, Writer};
-use codecs::internal::Entry as InstrumentEntry;
 use sbe_schemas::types::FixVersion;
 use sbe_schemas::types::PhaseReason;
 

@@ -17,10 +17,10 @@
 
 pub mod books;
 mod clients;
-pub(crate) mod forward;
+pub mod forward;
 mod gaps;
 pub mod messages;
-pub(crate) mod remote;
+pub mod remote;
 pub mod requests;
 pub mod session;
 mod statistics;
@@ -254,7 +254,6 @@ impl FixFeed {
     }
 
     /// A simulated clock stands still: the next turn does what otherwise waits for an interval.
-    #[doc(hidden)]
     pub fn expire_intervals(&mut self) {
         self.next_tick = 0;
         self.gaps.expire_interval();
@@ -263,7 +262,6 @@ impl FixFeed {
     }
 
     /// A simulated clock has jumped to `now`. That time is not the clients' silence.
-    #[doc(hidden)]
     pub fn on_clock_step(&mut self, now: u64) {
         self.clients.iter_mut().flatten().for_each(|client| client.session.on_bytes(now));
     }
@@ -274,7 +272,6 @@ impl FixFeed {
     }
 
     /// For the feeds of the other partitions.
-    #[doc(hidden)]
     pub fn entrance(&self) -> FeedEntrance {
         self.remotes.entrance()
     }

@@ -12,8 +12,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::Duration;
-use sys::internal::with_slack;
 use sys::tcp::encrypted;
+use sys::timeouts::with_slack;
 
 pub(super) type Connection = (encrypted::Sender, encrypted::Receiver);
 

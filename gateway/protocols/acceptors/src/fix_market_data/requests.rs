@@ -11,8 +11,8 @@ use crate::fix_market_data::streams::{DEPTH_MAX, Kinds, Stream, Wants};
 use codecs::fix::decimal::{parse_int, parse_uint};
 use codecs::fix::fields::{Fields, Level};
 use codecs::fix::inbound::DAY_SESSION;
+use codecs::fix::outbound::description::TAG_INSTRUMENT_DETAILS;
 use codecs::fix::tables::{msg_type, tag};
-use codecs::internal::TAG_INSTRUMENT_DETAILS;
 use std::collections::VecDeque;
 
 /// Longest MDReqID and other request identifiers.
@@ -387,12 +387,5 @@ fn unsubscribe(id: &[u8], subscriptions: &mut Subscriptions) -> Result<(), Rejec
     Err((b'4', b"no subscription with this MDReqID"))
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `UpdateKind`")]
-pub use self::UpdateKind as Answers;
-
-#[doc(hidden)]
-#[deprecated(note = "use `Subscriptions`")]
-pub type Desk = Subscriptions;
+pub use crate::compat::in_requests::*;

@@ -716,13 +716,3 @@ fn short(kind: &[u8]) -> &[u8] {
 fn number_of(fields: &Fields<'_>) -> Option<u64> {
     fields.get(tag::MSG_SEQ_NUM).and_then(|value| parse_uint(value).ok())
 }
-
-// Former names.
-
-impl Session {
-    /// The former name of [`Self::take_rejected`].
-    #[deprecated(note = "use `take_rejected`")]
-    pub fn take_refused(&mut self) -> Option<RejectedLogon> {
-        self.take_rejected()
-    }
-}

@@ -28,15 +28,15 @@ use codecs::command_slot::Slot;
 use codecs::directory::Directory;
 use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{self, Frame};
-use codecs::fix::inbound::internal::{Shapes, can_have_shape};
+use codecs::fix::inbound::shapes::{Shapes, can_have_shape};
 use codecs::fix::inbound::{self, TAG_VENUE_TAGS, msg_type_of};
 use codecs::fix::outbound::texts::reject_text;
 use codecs::fix::tables::{msg_type, tag};
 use codecs::fix::versions::{FixVersion, version_of};
-use codecs::internal::Peer;
 use codecs::sbe;
 use codecs::sbe::frame::Width;
 use codecs::sbe::inbound::Entering;
+use codecs::sbe::peer::Peer;
 use sbe_schemas::header::header;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
@@ -525,7 +525,6 @@ impl Connection {
 
     /// Orders, cancels and replaces since the last call: those that a shape has decoded, and the
     /// others.
-    #[doc(hidden)]
     pub fn take_shape_counts(&mut self) -> [u64; 2] {
         [&mut self.shape_hits, &mut self.shape_misses].map(std::mem::take)
     }
@@ -708,28 +707,5 @@ fn is_printable(value: &[u8]) -> bool {
     value.iter().all(u8::is_ascii_graphic)
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `Rejection`")]
-pub use self::Rejection as Refusal;
-
-impl Connection {
-    /// The former name of [`Self::take_rejected`].
-    #[deprecated(note = "use `take_rejected`")]
-    pub fn take_refused(&mut self) -> Option<RejectedLogon> {
-        self.take_rejected()
-    }
-
-    /// The former name of [`Self::rejection`].
-    #[deprecated(note = "use `rejection`")]
-    pub fn refusal(&self) -> Option<Rejection> {
-        self.rejection()
-    }
-
-    /// The former name of [`Self::waits_for_response`].
-    #[deprecated(note = "use `waits_for_response`")]
-    pub fn waits_for_answer(&self) -> bool {
-        self.waits_for_response()
-    }
-}
+pub use crate::compat::in_connection::*;

@@ -251,7 +251,6 @@ impl Gateway {
     }
 
     /// Rings this doorbell with each response to the operator.
-    #[doc(hidden)]
     pub fn wake_for_responses(&mut self, bell: sys::Doorbell) {
         self.operator_bell = Some(bell);
     }
@@ -295,7 +294,6 @@ impl Gateway {
 
     /// The first half of a turn: reads requests, and offers them as commands. An engine on this
     /// thread runs between the halves.
-    #[doc(hidden)]
     pub fn receive(&mut self, now: u64) -> usize {
         if let Some(stages) = &mut self.stages {
             stages.begin_turn(now);
@@ -325,7 +323,6 @@ impl Gateway {
     }
 
     /// The second half of a turn: encodes events and resends, runs timers, and sends.
-    #[doc(hidden)]
     pub fn respond(&mut self, now: u64) -> usize {
         let done = self.write_events(now) + self.write_pieces(now);
         if now >= self.next_tick {
@@ -371,14 +368,4 @@ impl Gateway {
 /// Generation of a connection in the log. Never 0, which means no connection.
 fn log_generation(conn: ConnId) -> u32 {
     conn.generation.wrapping_add(1).max(1)
-}
-
-// Former names.
-
-impl Gateway {
-    /// The former name of [`Self::set_operator_responses`].
-    #[deprecated(note = "use `set_operator_responses`")]
-    pub fn answers(&mut self, operator: rtrb::Producer<OperatorResponse>) {
-        self.set_operator_responses(operator)
-    }
 }

@@ -27,7 +27,9 @@ impl Gateway {
 fn reason(event: &Event) -> Option<&'static str> {
     let rejected = event.get::<j::LogonRefused>().map(|rejected| rejected.reason);
     match rejected.or_else(|| event.get::<j::LogoutSent>().map(|sent| sent.reason)) {
-        Some(engine::internal::LOG_ON_AT_FIRST) => return Some("it must log on at partition 1"),
+        Some(engine::rules::partitions::routing::LOG_ON_AT_FIRST) => {
+            return Some("it must log on at partition 1");
+        }
         Some(reason) => return reason.known().and_then(fix),
         None => {}
     }

@@ -214,16 +214,6 @@ impl ResendCursor {
     }
 }
 
-// Former names.
-
-impl ResendCursor {
-    /// The former name of [`Self::request_resend`].
-    #[deprecated(note = "use `request_resend`")]
-    pub fn ask_again(&mut self, from: u64, to: u64) -> bool {
-        self.request_resend(from, to)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

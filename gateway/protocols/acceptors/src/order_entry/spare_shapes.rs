@@ -3,7 +3,7 @@
 //! It is allocated with the gateway, which makes it resident (`sys/src/populate.rs`). So neither a
 //! logon nor a first order takes a page fault on the hot thread.
 
-use codecs::fix::inbound::internal::Shapes;
+use codecs::fix::inbound::shapes::Shapes;
 
 /// More than the connections whose buffers are resident; about 4 MiB. Each further connection
 /// allocates at its logon, and leaves the memory here.

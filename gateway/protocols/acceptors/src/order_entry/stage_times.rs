@@ -220,7 +220,7 @@ impl StageClock {
     /// A report is about to be written.
     pub fn on_report(&mut self, report: &Event) {
         let (received, batch) = (report.head.received.get(), report.head.time.get());
-        if received == 0 || report.head.flags.has(engine::internal::RELAYED) {
+        if received == 0 || report.head.flags.has(engine::log::event::RELAYED) {
             return; // A timer or another partition has caused it.
         }
         if self.begun == 0 {

@@ -25,7 +25,7 @@ pub mod fields;
 pub mod frame;
 pub mod inbound;
 pub mod outbound;
-mod syntax;
+pub(crate) mod syntax;
 pub mod validate;
 pub mod values;
 mod vectors;

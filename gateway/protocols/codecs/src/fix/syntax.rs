@@ -89,8 +89,5 @@ pub fn is_session_message(kind: &[u8]) -> bool {
     matches!(kind, [b'0'..=b'5' | b'A'])
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `Rejection`")]
-pub type Refusal = Rejection;
+pub use crate::compat::in_syntax::*;

@@ -22,4 +22,4 @@ mod earlier;
 pub mod frame;
 pub mod inbound;
 pub mod outbound;
-pub(crate) mod peer;
+pub mod peer;

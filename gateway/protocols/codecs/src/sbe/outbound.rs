@@ -4,8 +4,7 @@
 use crate::sbe::earlier::NULL;
 use crate::sbe::frame::{self, Width};
 use engine::Event;
-use engine::internal::RELAYED;
-use engine::log::event::EVENT_BYTES;
+use engine::log::event::{EVENT_BYTES, RELAYED};
 use sbe_schemas::header::{self, Message, MessageHeader};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{OrdTypeCode, ReportHead, SideCode, TimeInForceCode};

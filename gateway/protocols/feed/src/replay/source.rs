@@ -26,7 +26,6 @@ impl Repacker {
     }
 
     /// Sends message `from` and those after it, within `limit`. Returns how many.
-    #[doc(hidden)]
     pub fn read<D: Disk>(
         &mut self,
         reader: &mut HistoryReader<D>,

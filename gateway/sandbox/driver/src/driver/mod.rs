@@ -22,7 +22,7 @@ use crate::web::{self, Web};
 use anyhow::ensure;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
-use sys::tcp::internal::ReservedPort;
+use sys::tcp::reserved_port::ReservedPort;
 
 /// Longest sleep, which bounds how late a signal or the end of the venue is noticed.
 const SLEEP_MAX: Duration = Duration::from_millis(50);

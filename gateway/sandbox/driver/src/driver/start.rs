@@ -14,15 +14,15 @@ use crate::values::NS_PER_S;
 use crate::venue::protocol::Clock;
 use crate::venue::{MEMBER_SECRET, Settings, Venue};
 use crate::web::{self, Web};
+use admin::command::Command;
 use admin::entity::Fields;
-use admin::request::Command;
 use anyhow::{Context, ensure};
 use sbe_client::Wants;
 use serde_json::Value;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::time::{Duration, Instant};
-use sys::tcp::internal::ReservedPort;
+use sys::tcp::reserved_port::ReservedPort;
 use sys::threads::clock::{monotonic_ns, utc_now_ns};
 
 const NS_PER_DAY: u64 = 86_400 * NS_PER_S;

@@ -22,7 +22,7 @@ impl Random {
     }
 
     pub(super) fn next(&mut self) -> u64 {
-        sys::internal::split_mix(&mut self.0)
+        sys::split_mix::split_mix(&mut self.0)
     }
 
     /// From 0 to below 1.

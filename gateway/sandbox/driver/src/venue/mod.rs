@@ -4,12 +4,12 @@
 
 pub mod protocol;
 
-use admin::request::{Caller, Operation, Paging, Query, Request};
+use admin::envelope::{Operation, Request};
+use admin::request::{Caller, Paging, Query};
 use admin::response::{Outcome, Response, Table};
 use anyhow::{Context, bail};
 use argon2::{Argon2, Params, PasswordHasher};
-use protocol::internal::Instruction;
-use protocol::{Addresses, Clock, Queue, Setting, Start};
+use protocol::{Addresses, Clock, Instruction, Queue, Start};
 use serde::Serialize;
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Write};
@@ -63,7 +63,7 @@ pub(crate) struct Venue {
     input: ChildStdin,
     output: BufReader<ChildStdout>,
     clock: Clock,
-    /// As in [`Instruction`], from the next setting on.
+    /// As in [`Instruction`], from the next instruction on.
     pub(crate) holds_market_data: bool,
     pub(crate) addresses: Addresses,
     pub(crate) data: PathBuf,
@@ -111,21 +111,29 @@ impl Venue {
     /// Sets the clock, and waits until the venue has done what is due by then. The venue never
     /// goes back in time.
     pub(crate) fn set_clock(&mut self, clock: Clock) -> anyhow::Result<()> {
-        self.send(Setting { clock, is_step: true, order_id: None }).map(drop)
+        self.send(Instruction { is_step: true, ..self.instruction(clock) }).map(drop)
     }
 
     /// The same, but the time counts towards the heartbeat timeouts of clients.
     pub(crate) fn pass_time(&mut self, clock: Clock) -> anyhow::Result<()> {
-        self.send(Setting { clock, is_step: false, order_id: None }).map(drop)
+        self.send(self.instruction(clock)).map(drop)
     }
 
     pub(crate) fn queue_ahead_of(&mut self, order_id: u64) -> anyhow::Result<Queue> {
-        self.send(Setting { clock: self.clock, is_step: false, order_id: Some(order_id) })
+        self.send(Instruction { order_id: Some(order_id), ..self.instruction(self.clock) })
     }
 
-    fn send(&mut self, setting: Setting) -> anyhow::Result<Queue> {
-        self.clock = setting.clock;
-        let instruction = Instruction { setting, holds_market_data: self.holds_market_data };
+    fn instruction(&self, clock: Clock) -> Instruction {
+        Instruction {
+            clock,
+            is_step: false,
+            order_id: None,
+            holds_market_data: self.holds_market_data,
+        }
+    }
+
+    fn send(&mut self, instruction: Instruction) -> anyhow::Result<Queue> {
+        self.clock = instruction.clock;
         Ok(serde_json::from_str(&exchange(&mut self.input, &mut self.output, &instruction)?)?)
     }
 
@@ -160,7 +168,7 @@ impl Venue {
         );
         let deadline = Instant::now() + ADMIN_TIMEOUT;
         loop {
-            let response = admin::client::local(&self.data, &request);
+            let response = admin::client::send_local(&self.data, &request);
             let response: Response = serde_json::from_value(response)?;
             match response.outcome {
                 // On a busy host. A retry with the same request id has no second effect.
@@ -172,7 +180,7 @@ impl Venue {
         }
     }
 
-    pub(crate) fn command(&self, command: admin::request::Command) -> anyhow::Result<Response> {
+    pub(crate) fn command(&self, command: admin::command::Command) -> anyhow::Result<Response> {
         self.admin(Operation::Command(command))
     }
 

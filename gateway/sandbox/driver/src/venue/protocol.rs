@@ -1,8 +1,8 @@
 //! What the driver and the venue's process tell each other: one line of JSON for each message.
 //!
-//! The driver writes a [`Start`], and then a [`Setting`] whenever the venue must catch up. The
-//! venue responds with its [`Addresses`], and then with a [`Queue`] to each setting, once it has
-//! processed everything that was sent to it before.
+//! The driver writes a [`Start`], and then an [`Instruction`] whenever the venue must catch up.
+//! The venue responds with its [`Addresses`], and then with a [`Queue`] to each instruction, once
+//! it has processed everything that was sent to it before.
 
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
@@ -38,13 +38,17 @@ pub struct Clock {
 
 /// A later message to the venue.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
-pub struct Setting {
+pub struct Instruction {
     /// The clock from now on.
     pub clock: Clock,
     /// It has jumped, and clients had no chance to send anything meanwhile.
     pub is_step: bool,
     /// OrderID of the order that the response is about.
     pub order_id: Option<u64>,
+    /// FIX market data is sent only with the next instruction that is no step. What a control does
+    /// is then conflated in the same way in every run.
+    #[serde(default)]
+    pub holds_market_data: bool,
 }
 
 /// The public quantity that trades before an order, in units of 10^-8. No admin query shows it.
@@ -70,7 +74,6 @@ impl Clock {
 
 /// Where the venue listens.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
-#[expect(missing_docs, reason = "named after their tables in the configuration")]
 pub struct Addresses {
     pub fix: SocketAddr,
     pub sbe: SocketAddr,
@@ -79,20 +82,5 @@ pub struct Addresses {
     pub log_stream: SocketAddr,
 }
 
-/// For the `portcullis` program. Unsupported.
 #[doc(hidden)]
-pub mod internal {
-    use serde::{Deserialize, Serialize};
-
-    /// A [`Setting`](super::Setting) as the driver writes it.
-    #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
-    pub struct Instruction {
-        /// Its released fields.
-        #[serde(flatten)]
-        pub setting: super::Setting,
-        /// FIX market data is sent only with the next setting that is no step. What a control does
-        /// is then conflated in the same way in every run.
-        #[serde(default)]
-        pub holds_market_data: bool,
-    }
-}
+pub use crate::compat::in_protocol::*;

@@ -59,7 +59,6 @@ impl Protocol {
 /// What a message means.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "docs/test-your-client.md has their names in each protocol")]
 pub enum Kind {
     Negotiate,
     Logon,

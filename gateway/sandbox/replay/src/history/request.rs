@@ -31,7 +31,6 @@ pub enum Lifetime {
 
 /// One step of the replay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the variants describe their fields")]
 pub enum Request {
     /// Enters an order; without a price, a market order.
     New { handle: Handle, side: Side, price: Option<Price>, qty: u64, lifetime: Lifetime },

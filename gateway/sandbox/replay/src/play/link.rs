@@ -7,7 +7,8 @@
 use super::venue::Venue;
 use super::verifier::Verifier;
 use crate::history::Expected;
-use admin::{Command, Operation};
+use admin::command::Command;
+use admin::envelope::Operation;
 use anyhow::{Context, bail};
 use sbe_client::{Driver, Key, Memory, Received, Report, Request, Session, Wants, Width};
 use sbe_schemas::header::{Message, fill_text, text};
@@ -52,9 +53,9 @@ impl Link {
                 "protocol": "sbe", "hmac_key": key,
             }],
         });
-        venue.admin(Operation::Command(Command::Import(serde_json::from_value(tables)?)))?;
+        venue.execute(Operation::Command(Command::Import(serde_json::from_value(tables)?)))?;
         let settings = admin::Query::Get(admin::Key::new(admin::Kind::Venue, ""));
-        let settings = venue.admin(Operation::Query(settings))?.data.unwrap_or_default();
+        let settings = venue.execute(Operation::Query(settings))?.data.unwrap_or_default();
         // It sends nothing while the replay is paused.
         let keepalive_s = settings["heartbeat_max_s"].as_u64().context("no heartbeat_max_s")?;
         let wants = Wants { keepalive_ms: (keepalive_s * 1000).try_into()?, ..Wants::default() };

@@ -9,9 +9,11 @@ use super::venue::Venue;
 use crate::file::MarketFile;
 use crate::history::{History, Request};
 use crate::record::{ONE, Price};
+use admin::command::Command;
+use admin::envelope::Operation;
 use admin::request::{SetPhase, SetReferencePrice};
 use admin::tables::Phase;
-use admin::{Command, Fields, Key, Kind, Operation, Query};
+use admin::{Fields, Key, Kind, Query};
 use anyhow::Context;
 use sbe_schemas::amount::Amount;
 use serde_json::{Value, json};
@@ -186,7 +188,7 @@ impl Listings {
             return Ok(());
         }
         let key = Key::new(Kind::Limits, "");
-        let limits = venue.admin(Operation::Query(Query::Get(key.clone())))?.data;
+        let limits = venue.execute(Operation::Query(Query::Get(key.clone())))?.data;
         let limits = limits.context("the venue has no limits")?;
         self.orders_max = orders.next_power_of_two();
         // A page has 64 prices. Far from the market an order may have one to itself.
@@ -228,7 +230,7 @@ pub(super) fn set_reference_price(
 fn execute(command: Command, link: &mut Link, venue: &mut dyn Venue) -> anyhow::Result<()> {
     link.sync()?;
     link.expect_reports();
-    venue.admin(Operation::Command(command)).map(drop)
+    venue.execute(Operation::Command(command)).map(drop)
 }
 
 fn decimal(price: Price) -> String {

@@ -26,7 +26,7 @@ use anyhow::{Context, bail};
 use link::Link;
 use listings::Listings;
 use serde::Serialize;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use sys::threads::clock::monotonic_ns;
 use venue::Venue;
 
@@ -70,12 +70,14 @@ pub struct Player {
 }
 
 impl Player {
-    /// Opens a file and reads its first events.
+    /// Opens files that are played in the order of their times, and reads their first events.
     ///
     /// # Errors
-    /// The file is foreign, damaged or empty, or has none of the symbols.
-    pub fn open(path: &Path, options: &Options) -> anyhow::Result<Self> {
-        internal::open(&[path.to_owned()], options)
+    /// A file is foreign, damaged or empty, the formats differ, or no file has one of the symbols.
+    pub fn new(paths: &[PathBuf], options: &Options) -> anyhow::Result<Self> {
+        let history = History::open(MarketFile::of_paths(paths, &options.symbols)?, true)?;
+        let listings = Listings::new(history.file());
+        Ok(Self { history, listings, link: None, requests: Vec::new(), records: 0, busy_ns: 0 })
     }
 
     /// Lists the instruments of the first events, creates the replay's session, and logs on.
@@ -163,13 +165,35 @@ impl Player {
         }
     }
 
+    /// The judgement so far, without a comparison of the books.
+    pub fn verdict(&self) -> Verdict {
+        let file = self.history.file();
+        Verdict {
+            report: self.report(),
+            layout: file.layout(),
+            findings: self.history.findings(),
+            reproduced: self.link.as_ref().map(|it| it.verifier.reproduced).unwrap_or_default(),
+            book_rows: file.book_rows,
+            plausibility: file.plausibility,
+            is_finished: self.next_time_ns().is_none(),
+            share_min_percent: SHARE_MIN_PERCENT,
+        }
+    }
+
     /// Compares the venue's books with the file's, and returns the result. It reads the order of
     /// the queues by trading with every order, which empties the books.
     ///
     /// # Errors
     /// The venue has failed, or a requested symbol was not in the file.
-    pub fn finish(self) -> anyhow::Result<Report> {
-        internal::finish(self).map(|verdict| verdict.report)
+    pub fn verify(mut self) -> anyhow::Result<Verdict> {
+        if let Some(missing) = self.history.file().missing_symbols() {
+            bail!("{}: {missing}", self.history.file().name());
+        }
+        let mut verdict = self.verdict();
+        let mut link = self.link.take().context("the replay has not started")?;
+        final_book::compare(&mut self.history, &self.listings, &mut link)?;
+        verdict.report.comparison = link.verifier.result;
+        Ok(verdict)
     }
 
     fn play_events(
@@ -210,49 +234,5 @@ impl Player {
         }
         link.sync()?;
         if time_ns > clock_ns { venue.set_clock(time_ns) } else { Ok(()) }
-    }
-}
-
-pub(crate) mod internal {
-    use super::*;
-
-    /// As [`Player::open`], for files that are played in the order of their times.
-    ///
-    /// # Errors
-    /// As [`Player::open`], or the files have different formats.
-    pub fn open(paths: &[PathBuf], options: &Options) -> anyhow::Result<Player> {
-        let history = History::open(MarketFile::of_paths(paths, &options.symbols)?, true)?;
-        let listings = Listings::new(history.file());
-        Ok(Player { history, listings, link: None, requests: Vec::new(), records: 0, busy_ns: 0 })
-    }
-
-    /// As [`Player::report`], with the judgement.
-    pub fn verdict(player: &Player) -> Verdict {
-        let file = player.history.file();
-        Verdict {
-            report: player.report(),
-            layout: file.layout(),
-            findings: player.history.findings(),
-            reproduced: player.link.as_ref().map(|it| it.verifier.reproduced).unwrap_or_default(),
-            book_rows: file.book_rows,
-            plausibility: file.plausibility,
-            is_finished: player.next_time_ns().is_none(),
-            share_min_percent: SHARE_MIN_PERCENT,
-        }
-    }
-
-    /// As [`Player::finish`], with the judgement.
-    ///
-    /// # Errors
-    /// As [`Player::finish`].
-    pub fn finish(mut player: Player) -> anyhow::Result<Verdict> {
-        if let Some(missing) = player.history.file().missing_symbols() {
-            bail!("{}: {missing}", player.history.file().name());
-        }
-        let mut verdict = verdict(&player);
-        let mut link = player.link.take().context("the replay has not started")?;
-        final_book::compare(&mut player.history, &player.listings, &mut link)?;
-        verdict.report.comparison = link.verifier.result;
-        Ok(verdict)
     }
 }

@@ -1,6 +1,7 @@
 //! What a replay needs from the venue that it plays into.
 
-use admin::{Operation, Response};
+use admin::Response;
+use admin::envelope::Operation;
 use std::net::SocketAddr;
 
 /// A venue with a settable clock, without rate limits, and with a `secrets_key`.
@@ -9,7 +10,16 @@ pub trait Venue {
     ///
     /// # Errors
     /// It was rejected, or the venue did not respond.
-    fn admin(&mut self, operation: Operation) -> anyhow::Result<Response>;
+    #[expect(deprecated, reason = "earlier programs implement only `admin`")]
+    fn execute(&mut self, operation: Operation) -> anyhow::Result<Response> {
+        self.admin(operation.try_into()?)
+    }
+
+    #[deprecated(note = "implement `execute`")]
+    #[allow(deprecated, reason = "the released signature")]
+    fn admin(&mut self, _operation: crate::compat::ClosedOperation) -> anyhow::Result<Response> {
+        anyhow::bail!("this venue does not implement `execute`")
+    }
 
     /// The address of SBE order entry.
     fn sbe_address(&self) -> SocketAddr;

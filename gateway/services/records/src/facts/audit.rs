@@ -2,14 +2,13 @@
 
 use crate::facts::Changes;
 use crate::facts::tables::{Audit, AuditChange};
-use admin::internal::AttributedEntry;
+use admin::audit_entry::AuditEntry;
 use engine::state::admin::requests::Request;
 use serde::Serialize;
 
 /// A request that has its result.
 pub(crate) fn request(to: &mut Changes, request: &Request) {
-    let AttributedEntry { entry, values, approvals, decisions } =
-        AttributedEntry::of(request).expect("a leader wrote the notes");
+    let entry = AuditEntry::of(request).expect("a leader wrote the notes");
     let seq = entry.sequence;
     to.push(Audit {
         seq,
@@ -30,21 +29,21 @@ pub(crate) fn request(to: &mut Changes, request: &Request) {
         effects: Some(json(change.effects)),
         ..AuditChange::default()
     });
-    let values = values.into_iter().map(|value| AuditChange {
+    let values = entry.values.into_iter().map(|value| AuditChange {
         kind: "value".into(),
         effects: Some(value.subject()).filter(|subject| !subject.is_empty()).map(json),
-        name: value.change.name,
-        value_before: Some(json(value.change.before)),
-        value_after: json(value.change.after),
+        name: value.name,
+        value_before: Some(json(value.before)),
+        value_after: json(value.after),
         ..AuditChange::default()
     });
-    let approvals = approvals.into_iter().map(|id| AuditChange {
+    let approvals = entry.approvals.into_iter().map(|id| AuditChange {
         kind: "approval".into(),
         name: id.to_string(),
         value_after: json("pending"),
         ..AuditChange::default()
     });
-    let decisions = decisions.into_iter().map(|decided| AuditChange {
+    let decisions = entry.decisions.into_iter().map(|decided| AuditChange {
         kind: "approval".into(),
         name: decided.approval.to_string(),
         value_before: Some(json("pending")),

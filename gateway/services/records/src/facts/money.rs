@@ -3,9 +3,9 @@
 use crate::facts::tables::{Balance, Booking, LedgerEntry, NetPosition, PositionChange};
 use crate::facts::{Changes, text_of};
 use engine::Engine;
-use engine::internal::{credit_booking, net_received};
-use engine::rules::admin::internal::reversed_posting;
-use engine::state::admin::internal::reversal;
+use engine::rules::admin::reversals::reversed_posting;
+use engine::state::admin::references::reversal;
+use engine::state::partitions::transfers::{credit_booking, net_received};
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{Boolean, LedgerKind};

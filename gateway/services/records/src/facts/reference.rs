@@ -3,8 +3,7 @@
 use crate::facts::money::{Moment, assets_of};
 use crate::facts::tables::{Account, Auction, Instrument, Numbering, OperatorAction, Session};
 use crate::facts::{Changes, days, text_of};
-use admin::internal::OrderNumbers;
-use engine::state::admin::internal::{expiry_time, is_archived};
+use admin::order_numbers::OrderNumbers;
 use engine::{Engine, Event};
 use marketdata::BookMessage;
 use sbe_schemas::header::Message;
@@ -55,7 +54,7 @@ impl Known {
         mut on_chunk: impl FnMut(&mut T, &Engine),
     ) {
         let known = (0..self.instruments).take_while(|_| self.may_lack_expiries);
-        let expiring = known.filter(|at| expiry_time(engine.admin(), *at).is_some());
+        let expiring = known.filter(|at| engine.admin().expiry_time(*at).is_some());
         for at in expiring.chain(self.instruments..engine.instruments().len()) {
             instrument(to.borrow_mut(), engine, at as u32 + 1);
         }
@@ -161,8 +160,8 @@ pub fn instrument(to: &mut Changes, engine: &Engine, number: u32) {
         lot_e8: money.lot_size,
         phase: i.phase.schema_name().into(),
         changed_seq: engine.seq(),
-        expires_ns: Some(expiry_time(engine.admin(), at as usize).unwrap_or(0)),
-        archived: Some(is_archived(engine.admin(), at as usize)),
+        expires_ns: Some(engine.admin().expiry_time(at as usize).unwrap_or(0)),
+        archived: Some(engine.admin().is_archived(at as usize)),
     });
 }
 

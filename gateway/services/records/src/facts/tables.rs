@@ -333,36 +333,36 @@ table! {
     }
 }
 
-/// The first of [`all`]. The length is part of its type, so it cannot grow.
-pub static ALL: [&Table; 16] = [
-    &INSTRUMENTS,
-    &ACCOUNTS,
-    &SESSIONS,
-    &ORDERS,
-    &EXECUTIONS,
-    &FILLS,
-    &BUSTS,
-    &LEDGER,
-    &BALANCES,
-    &POSITIONS,
-    &CANDLES,
-    &AUCTIONS,
-    &OPERATOR_ACTIONS,
-    &AUDIT,
-    &AUDIT_CHANGES,
-    &BOOKINGS,
-];
-
 /// All tables that are derived from the log.
 pub fn all() -> impl Iterator<Item = &'static Table> + Clone {
-    ALL.into_iter().chain([
+    [
+        &INSTRUMENTS,
+        &ACCOUNTS,
+        &SESSIONS,
+        &ORDERS,
+        &EXECUTIONS,
+        &FILLS,
+        &BUSTS,
+        &LEDGER,
+        &BALANCES,
+        &POSITIONS,
+        &CANDLES,
+        &AUCTIONS,
+        &OPERATOR_ACTIONS,
+        &AUDIT,
+        &AUDIT_CHANGES,
+        &BOOKINGS,
         &POSITION_CHANGES,
         &TRADING_DAYS,
         &DAY_ENDS,
         &FORMER_SYMBOLS,
         &NUMBERING,
-    ])
+    ]
+    .into_iter()
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_tables::*;
 
 #[cfg(test)]
 mod tests {

@@ -4,8 +4,6 @@
 
 mod http;
 
-#[doc(hidden)]
-pub use http::request_status as ask;
 pub(crate) use http::respond;
 pub use http::{listen, request_status, statuses, table};
 
@@ -186,3 +184,6 @@ fn describe_differences(findings: &Findings) -> String {
         "balances and positions that differ from the venue's: {differences}; {first_difference}{fix}"
     )
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_health::*;

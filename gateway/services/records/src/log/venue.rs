@@ -10,8 +10,8 @@ use storage::identity::Identity;
 use storage::log_stream::Source;
 use storage::log_stream::consumers::{Acknowledgement, Receipt};
 use storage::log_stream::messages::Committed;
-use sys::internal::with_slack;
 use sys::threads::clock::utc_now_ns;
+use sys::timeouts::with_slack;
 
 pub(crate) const ACKNOWLEDGE_INTERVAL: Duration = Duration::from_secs(1);
 /// Longer than a failover. The venue counts as unreachable, or a host as stale, after this time.

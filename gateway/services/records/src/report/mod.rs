@@ -12,7 +12,7 @@
 mod day;
 mod queries;
 mod sheet;
-pub(crate) mod statements;
+pub mod statements;
 
 use crate::config::Config;
 use jiff::civil::Date;

@@ -20,8 +20,6 @@ pub mod writer;
 #[allow(deprecated)]
 pub use crate::compat::own_directory;
 pub use crate::failure::Failure;
-#[doc(hidden)]
-pub use crate::health as status;
 pub use crate::health::{Progress, Status};
 
 use crate::config::{Config, StoreTable};
@@ -101,7 +99,6 @@ pub trait Store: Send {
     }
 
     /// For this crate only.
-    #[doc(hidden)]
     fn as_sql(&mut self) -> Option<&mut sql::SqlStore> {
         None
     }
@@ -188,3 +185,6 @@ pub(crate) fn connector(config: &Config, store: &StoreTable) -> anyhow::Result<C
         store.name
     )
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_stores::*;

@@ -4,7 +4,7 @@
 use crate::books::Books;
 use crate::recorder::{Recorder, from_fixture};
 use testkit::Venue;
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 
 const FIXTURE: &str = "records-135b187a";
 

@@ -9,7 +9,7 @@ use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use storage::identity::Identity;
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::{Venue, python, wait_until};
 
 /// Restores the archive, and compares it with the venue's own log.

@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use std::collections::BTreeMap;
 use std::path::Path;
 use testkit::Venue;
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 
 /// Days count from the midnight before the test.
 struct Calendar {

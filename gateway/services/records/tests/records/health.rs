@@ -2,7 +2,7 @@
 
 use crate::books::Books;
 use crate::recorder::{Members, Recorder, venue};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 
 #[test]
 fn a_changed_balance_and_an_unreachable_venue_are_reported_until_they_are_corrected() {

@@ -2,7 +2,7 @@
 
 use crate::books::Books;
 use crate::recorder::{Members, Recorder, from_fixture, last_command, venue, venue_of_partition};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 
 #[test]
 fn a_store_rejects_a_second_writer_another_log_and_another_partition() {

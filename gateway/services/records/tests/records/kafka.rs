@@ -4,7 +4,7 @@ use crate::recorder::{Members, Recorder, fork, trade_large_amounts, venue, venue
 use crate::servers::{Server, kafka, restrict_kafka};
 use serde_json::{Value, json};
 use std::process::Command;
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::wait_until;
 
 /// All committed messages of a topic.

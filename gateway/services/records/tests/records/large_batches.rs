@@ -2,7 +2,7 @@
 
 use crate::load::{crossed_auction, peak_rss_mib, set_phase, setup};
 use crate::recorder::Recorder;
-use testkit::internal::Transport;
+use testkit::rig::Transport;
 use testkit::wait_until;
 
 const TRADES: i64 = 30_000;

@@ -1,7 +1,7 @@
 //! A venue for followers of its log, large order books, and the memory that they cost. The tests of
 //! `portcullis-web` use this too.
 
-use testkit::internal::{LOG_KEY, Setup, Transport};
+use testkit::rig::{LOG_KEY, Setup, Transport};
 use testkit::{FixClient, Venue, free_address};
 
 /// The demo venue with a log stream on a fixed port, and without rate limits.

@@ -3,8 +3,8 @@
 use crate::recorder::{Recorder, last_command};
 use crate::servers::postgres;
 use std::collections::BTreeSet;
-use testkit::internal::partitions::{await_link, start_both};
-use testkit::internal::{Setup, URING};
+use testkit::rig::partitions::{await_link, start_both};
+use testkit::rig::{Setup, URING};
 use testkit::{FixClient, Venue, wait_until};
 
 const ROUNDS: usize = 6;

@@ -8,7 +8,7 @@ use crate::servers::postgres;
 use postgres::{Client, NoTls};
 use records::facts::tables::{Column, Kind, Merge, Table};
 use std::process::Command;
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::wait_until;
 
 fn url(port: u16, database: &str) -> String {

@@ -4,7 +4,7 @@ use crate::load::setup;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
-use testkit::internal::{Config, LOG_KEY, Setup, Transport, http};
+use testkit::rig::{Config, LOG_KEY, Setup, Transport, http};
 use testkit::{FixClient, Venue, free_address, scratch, unpack_fixture, wait_until};
 
 pub fn venue(transport: Transport) -> Venue {
@@ -90,7 +90,7 @@ impl Recorder {
     }
 
     pub fn command(&self) -> Command {
-        let mut command = testkit::internal::command(env!("CARGO_BIN_EXE_portcullis-records"));
+        let mut command = testkit::rig::command(env!("CARGO_BIN_EXE_portcullis-records"));
         command.current_dir(&self.directory).envs(self.environment.iter().cloned());
         command
     }
@@ -112,7 +112,7 @@ impl Recorder {
 
     /// Runs a subcommand in its directory. Returns the output; `Err` if it fails.
     pub fn run(&self, command_line: &str) -> Result<String, String> {
-        let output = testkit::internal::output(self.command().args(command_line.split(' ')));
+        let output = testkit::rig::output(self.command().args(command_line.split(' ')));
         let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         if output.status.success() { Ok(text) } else { Err(text) }
     }

@@ -5,7 +5,7 @@ use crate::servers::{certificate, redis, redis_with};
 use ::redis::{Client, ConnectionLike, cmd};
 use serde_json::{Value, json};
 use std::process::Command;
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::{free_port, wait_until};
 
 fn get(connection: &mut dyn ConnectionLike, key: &str) -> Value {

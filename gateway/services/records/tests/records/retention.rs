@@ -3,7 +3,7 @@
 use crate::books::Books;
 use crate::recorder::{Members, Recorder, forgetful};
 use serde_json::Value;
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::{Venue, wait_until};
 
 fn consumer(venue: &Venue) -> Value {

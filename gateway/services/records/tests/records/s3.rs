@@ -6,7 +6,7 @@ use crate::recorder::{Members, Recorder, fork, venue};
 use crate::servers::{Minio, minio};
 use serde_json::json;
 use std::process::Command;
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::{Venue, python, wait_until};
 
 const PLACE: &str = "s3://records/venue";

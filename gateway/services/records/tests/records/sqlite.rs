@@ -7,7 +7,7 @@ use crate::load::{crossed_auction, set_phase};
 use crate::recorder::{Members, Recorder, balances, from_fixture, trade_large_amounts, venue};
 use rusqlite::Connection;
 use std::process::Command;
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::wait_until;
 
 fn select(recorder: &Recorder, sql: &str) -> rusqlite::Result<Vec<i64>> {

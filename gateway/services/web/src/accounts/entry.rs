@@ -25,7 +25,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
-use sys::internal::with_slack;
+use sys::timeouts::with_slack;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, mpsc, oneshot};
@@ -492,20 +492,5 @@ fn now_ns() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_nanos() as u64)
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `VenueResponse`")]
-pub type Answer = VenueResponse;
-
-#[doc(hidden)]
-#[deprecated(note = "use `NoResponse`")]
-pub use self::NoResponse as Unanswered;
-
-impl Entry {
-    /// The former name of [`Self::request`].
-    #[deprecated(note = "use `request`")]
-    pub async fn ask(&self, request: Request) -> Result<VenueResponse, NoResponse> {
-        self.request(request).await
-    }
-}
+pub use crate::compat::in_entry::*;

@@ -2,7 +2,7 @@
 
 use super::keyring::KeyError;
 use super::reload::FileVersion;
-use admin::internal::KeyRestrictions;
+use admin::key_restrictions::KeyRestrictions;
 use admin::secrets::SecretsKey;
 use admin::tables::{ApiKey, Status};
 use anyhow::{Context, anyhow, bail, ensure};

@@ -6,7 +6,7 @@
 
 use super::outcomes::Tag;
 use admin::{Key, Kind};
-use codecs::fix::inbound::internal::NOTICE_TAGS;
+use codecs::fix::inbound::notices::NOTICE_TAGS;
 use engine::Engine;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal as j;

@@ -1,7 +1,7 @@
 //! Orders and trades of the sessions, as the reports to them tell it.
 
 use crate::gap::Gap;
-use engine::internal::slot_of;
+use engine::state::book::slot::slot_of;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::lists::ListRole;
 use engine::state::orders::table::{Order as EngineOrder, OrderId};

@@ -5,7 +5,7 @@ use super::{AccountNews, Accounts, customers};
 use crate::gap::Gap;
 use engine::log::event::UNSTORED;
 use engine::state::indices::SessionIndex;
-use engine::state::internal::{OrdersOf, orders_from};
+use engine::state::inspection::{OrdersOf, orders_from};
 use engine::state::orders::lists::ListRole;
 use engine::{Engine, Event};
 use sbe_schemas::order_entry as oe;

@@ -3,8 +3,8 @@
 use super::reply::Reply;
 use super::routes::{Build, Parameter, Route};
 use crate::App;
+use admin::envelope::Request;
 use admin::inspect::{Search, Subject};
-use admin::internal::AdminRequest as Request;
 use admin::request::{PAGE_MAX, Paging};
 use admin::{Caller, Query};
 use axum::body::{Body, Bytes, HttpBody, to_bytes};
@@ -102,7 +102,7 @@ impl Input {
         if !self.body.trim_ascii_start().starts_with(b"{") {
             return Err(Reply::malformed("the body must be a JSON object"));
         }
-        admin::internal::check_size(&self.body).map_err(Reply::malformed)?;
+        admin::request_size::check_size(&self.body).map_err(Reply::malformed)?;
         serde_json::from_slice(&self.body).map_err(Reply::malformed)
     }
 

@@ -28,9 +28,9 @@ mod trades;
 use crate::admission::{Lane, Payer};
 use crate::monitoring::{Api, Handled};
 use crate::{App, dispatch, page};
-use admin::internal::{
-    AdminCommand, AdminOperation, AdminRequest, PartitionOutcome, PartitionTransfer,
-};
+use admin::command::Command;
+use admin::envelope::{self, Operation};
+use admin::partitions::{PartitionOutcome, PartitionTransfer};
 use axum::Router;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, Request, State};
@@ -72,8 +72,8 @@ impl AdminApi {
         let Ok(permit) = relay::queued(self.relay.permit(Lane::AdminCommand)).await else {
             return (admin::Response::unavailable("too many requests are waiting"), false);
         };
-        let operation = AdminOperation::Command(AdminCommand::Transfer(transfer));
-        let request = AdminRequest::new(None, admin::Caller::Token(token), operation);
+        let operation = Operation::Command(Command::Transfer(transfer));
+        let request = envelope::Request::new(None, admin::Caller::Token(token), operation);
         let body = self.relay.send(permit, || Ok(request)).await.body;
         let outcomes = serde_json::from_str::<Outcomes>(&body);
         let is_credited = outcomes.is_ok_and(|it| it.partitions.iter().all(|it| it.applied));

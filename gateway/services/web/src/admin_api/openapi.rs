@@ -4,7 +4,7 @@ use super::PREFIX;
 use super::input::REQUEST_ID_BYTES_MAX;
 use super::reply::FAILURES;
 use super::routes::{ID, Parameter, ROUTES, Route, Shape};
-use admin::internal::PartitionOutcome;
+use admin::partitions::PartitionOutcome;
 use admin::request::PAGE_MAX;
 use admin::response::Page;
 use admin::{Fields, Kind, Response};
@@ -135,7 +135,7 @@ fn schema(shape: Shape, generator: &mut SchemaGenerator) -> Value {
             page
         }
         Shape::Tables => {
-            let balance = generator.subschema_for::<admin::internal::Balance>();
+            let balance = generator.subschema_for::<admin::balance::Balance>();
             let next = "Only in a page of an export: the `after` of the next one.";
             let others = [
                 ("balance".into(), json!({"type": "array", "items": balance})),

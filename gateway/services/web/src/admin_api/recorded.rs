@@ -7,7 +7,7 @@ use crate::history::Unavailable;
 use crate::history::past::{Cells, Reader};
 use crate::json::unpadded;
 use admin::Response;
-use admin::internal::OrderNumbers;
+use admin::order_numbers::OrderNumbers;
 use axum::http::StatusCode;
 use engine::Engine;
 use engine::state::orders::table::OrderId;

@@ -2,13 +2,14 @@
 
 use super::reply::{Relayed, Reply};
 use crate::admission::Lane;
-use admin::internal::{AdminOperation as Operation, AdminRequest as Request, send_remote};
+use admin::client::send_remote;
+use admin::envelope::{Operation, Request};
 use admin::{Caller, Key, Kind, Outcome, Query, Response};
 use std::sync::Arc;
 use std::time::Duration;
 use storage::log_stream::Source;
-use sys::internal::with_slack;
 use sys::tcp::encrypted::SharedKey;
+use sys::timeouts::with_slack;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{sleep, timeout};
 

@@ -1,6 +1,6 @@
 //! Maps admin responses to HTTP. Errors of the gateway itself have the same JSON form.
 
-use admin::internal::ResultCode;
+use admin::result_code::ResultCode;
 use admin::{Outcome, Response};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::IntoResponse;

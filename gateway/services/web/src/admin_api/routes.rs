@@ -7,13 +7,14 @@ use super::reply::Reply;
 use super::trades::{self, RecentTrade};
 use crate::App;
 use crate::admission::Lane;
+use admin::audit_entry::AuditEntry;
+use admin::booking::Booking;
 use admin::client::REQUEST_BYTES_MAX;
+use admin::command::Command;
+use admin::envelope::{ExportPage, Operation};
 use admin::inspect::{Messages, Subject, VenueStatus};
-use admin::internal::{
-    AdminCommand as Command, AdminOperation as Operation, AttributedEntry, ExportPage,
-    LedgerRecord, StateTable, TableName,
-};
 use admin::response::{Drift, Page, Table};
+use admin::state_table::{StateTable, TableName};
 use admin::{Key, Kind, Query};
 use axum::http::Method;
 use futures_util::future::BoxFuture;
@@ -170,10 +171,9 @@ fn queries() -> Vec<Route> {
         Ok(if is_whole { Operation::Query(Query::Export) } else { Operation::Export(page) })
     };
     vec![
-        Route::query("ledger/{id}", "Get ledger entry", Shape::of::<LedgerRecord>(), ledger),
-        Route::query("requests/{id}", "Get request", Shape::of::<AttributedEntry>(), request),
-        Route::query("audit", "List requests", Shape::of::<Page<AttributedEntry>>(), audit)
-            .with(PAGED),
+        Route::query("ledger/{id}", "Get ledger entry", Shape::of::<Booking>(), ledger),
+        Route::query("requests/{id}", "Get request", Shape::of::<AuditEntry>(), request),
+        Route::query("audit", "List requests", Shape::of::<Page<AuditEntry>>(), audit).with(PAGED),
         Route::get(
             "export",
             "Export reference data",
@@ -183,13 +183,8 @@ fn queries() -> Vec<Route> {
         .with(PAGED),
         Route::query("drift", "Get drift", Shape::of::<Drift>(), |_| Query::Drift),
         Route::query("status", "Get status", Shape::of::<VenueStatus>(), |_| Query::Status),
-        Route::query(
-            "audit/recent",
-            "Search requests",
-            Shape::of::<Page<AttributedEntry>>(),
-            recent,
-        )
-        .with(SEARCHED),
+        Route::query("audit/recent", "Search requests", Shape::of::<Page<AuditEntry>>(), recent)
+            .with(SEARCHED),
         Route::query("messages/{id}", "Get messages", Shape::of::<Messages>(), messages)
             .with(&[Parameter::Limit, Parameter::Search]),
         Route::local("trades", "List trades", Shape::of::<Page<RecentTrade>>(), |app, input| {

@@ -95,3 +95,61 @@ pub enum Kind {
     /// `orderList/otoco`: two that wait, and cancel each other.
     Otoco,
 }
+
+pub(crate) mod in_entry {
+    use crate::accounts::entry::{Entry, NoResponse, Request, VenueResponse};
+
+    #[deprecated(note = "use `VenueResponse`")]
+    pub type Answer = VenueResponse;
+
+    #[deprecated(note = "use `NoResponse`")]
+    pub use crate::accounts::entry::NoResponse as Unanswered;
+
+    impl Entry {
+        #[deprecated(note = "use `request`")]
+        pub async fn ask(&self, request: Request) -> Result<VenueResponse, NoResponse> {
+            self.request(request).await
+        }
+    }
+}
+
+mod in_page {
+    use crate::page::File;
+    use axum::http::HeaderMap;
+    use axum::response::Response;
+
+    impl File {
+        #[deprecated(note = "use `respond`")]
+        pub fn answer(&self, request: &HeaderMap) -> Response {
+            self.respond(request)
+        }
+    }
+}
+
+mod in_error {
+    use crate::rest::error::ApiError;
+
+    impl ApiError {
+        #[deprecated(note = "use `rejected_with_text`")]
+        pub fn refused(why: &[u8]) -> Self {
+            Self::rejected_with_text(why)
+        }
+    }
+}
+
+pub(crate) mod in_rest {
+    #[deprecated(note = "use `respond_with_weight`")]
+    pub use crate::rest::respond_with_weight as answer_weighed;
+}
+
+mod in_requests {
+    use crate::streams::requests::Subscriptions;
+    use serde_json::Value;
+
+    impl Subscriptions {
+        #[deprecated(note = "use `respond`")]
+        pub fn answer(&mut self, request: &str) -> Value {
+            self.respond(request)
+        }
+    }
+}

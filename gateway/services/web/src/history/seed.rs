@@ -9,7 +9,7 @@ use crate::App;
 use crate::history::past::Past;
 use std::sync::Arc;
 use std::time::Duration;
-use sys::internal::with_slack;
+use sys::timeouts::with_slack;
 use tokio::time::{Instant, sleep};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);

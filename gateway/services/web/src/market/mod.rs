@@ -12,10 +12,9 @@ use crate::accounts::orders::History;
 use crate::accounts::outcomes::{Outcome, Tag};
 use crate::accounts::{Accounts, Restored, Unseeded};
 use crate::gap::Gap;
-use admin::internal::OrderNumbers;
+use admin::order_numbers::OrderNumbers;
 use candles::{Candles, Earlier};
 use engine::log::BatchRef;
-use engine::state::admin::internal::is_archived;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
 use engine::{Engine, Event};
@@ -91,7 +90,8 @@ impl Exchange {
 
     /// The other partition of this instance that has an instrument.
     pub(crate) fn sibling_of(&self, at: usize) -> Option<u8> {
-        engine::internal::foreign_home(self.engine()?, at).filter(|it| self.siblings.contains(it))
+        engine::state::partitions::foreign_home(self.engine()?, at)
+            .filter(|it| self.siblings.contains(it))
     }
 
     /// Applies what has come from the venue, and returns all its news at once.
@@ -356,7 +356,7 @@ impl Exchange {
     /// The published name of an instrument. Logs a warning if that is not its short name.
     fn announce_name(&self, engine: &Engine, at: usize) -> String {
         let name = self.names.published(at);
-        if !self.names.has_short_name(at) && !is_archived(engine.admin(), at) {
+        if !self.names.has_short_name(at) && !engine.admin().is_archived(at) {
             let symbol = String::from_utf8_lossy(text(&engine.instruments()[at].symbol));
             tracing::warn!("{symbol} has no unique short name and is published as {name}");
         }
@@ -463,7 +463,7 @@ fn describes_instruments(key: &[u8]) -> bool {
 /// See [`Names::add`]. An archived instrument claims no short name.
 fn add_name(names: &mut Names, engine: &Engine, at: usize) -> Vec<usize> {
     let (base, quote) = assets_of(engine, at);
-    let assets = if is_archived(engine.admin(), at) { String::new() } else { base + &quote };
+    let assets = if engine.admin().is_archived(at) { String::new() } else { base + &quote };
     names.add(text(&engine.instruments()[at].symbol), &assets)
 }
 

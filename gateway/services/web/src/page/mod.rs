@@ -140,13 +140,3 @@ pub async fn members(State(app): State<Arc<App>>) -> impl IntoResponse {
     let members = app.lead().trading.as_ref().map(|trading| trading.keys.demo().to_string());
     ([(CONTENT_TYPE, "application/json")], members.unwrap_or_else(|| "[]".into()))
 }
-
-// Former names.
-
-impl File {
-    /// The former name of [`Self::respond`].
-    #[deprecated(note = "use `respond`")]
-    pub fn answer(&self, request: &HeaderMap) -> Response {
-        self.respond(request)
-    }
-}

@@ -434,13 +434,3 @@ impl ApiError {
         Self { status: StatusCode::CONFLICT, data: Some(data), ..error }
     }
 }
-
-// Former names.
-
-impl ApiError {
-    /// The former name of [`Self::rejected_with_text`].
-    #[deprecated(note = "use `rejected_with_text`")]
-    pub fn refused(why: &[u8]) -> Self {
-        Self::rejected_with_text(why)
-    }
-}

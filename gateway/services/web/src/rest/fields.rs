@@ -8,7 +8,6 @@ use crate::market::Exchange;
 use crate::market::candles::{INTERVALS, Interval};
 use crate::market::names::is_name_byte;
 use codecs::fix::decimal::parse;
-use engine::state::admin::internal::is_archived;
 use sbe_schemas::header::fill_text;
 use sbe_schemas::{Amount, AmountError};
 use serde_json::{Value, json};
@@ -365,7 +364,7 @@ impl Selection {
             }
             (None, None) => {
                 let is_listed =
-                    |at: &usize| exchange.engine().is_some_and(|it| !is_archived(it.admin(), *at));
+                    |at: &usize| exchange.engine().is_some_and(|it| !it.admin().is_archived(*at));
                 (0..exchange.markets().len()).filter(is_listed).collect()
             }
         })

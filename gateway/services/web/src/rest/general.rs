@@ -9,8 +9,7 @@ use crate::json::{Decimal, Empty, Time, responses};
 use crate::market::{Exchange, assets_of, status_of};
 use axum::Json;
 use engine::Engine;
-use engine::internal::{description, tick_bands};
-use engine::state::admin::internal::expiry_time;
+use engine::rules::description::{description, tick_bands};
 use sbe_schemas::market_data as md;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -225,7 +224,7 @@ fn symbol(exchange: &Exchange, engine: &Engine, at: usize, shows_sets: bool) -> 
         tick_bands: tick_bands(engine, at).map(band).collect(),
         symbol: exchange.markets()[at].name.clone(),
         status: status_of(instrument.phase),
-        expiry_time: expiry_time(engine.admin(), at).map(|ns| ns / 1_000_000),
+        expiry_time: engine.admin().expiry_time(at).map(|ns| ns / 1_000_000),
         base_asset,
         base_asset_precision: 8,
         quote_asset,

@@ -227,8 +227,5 @@ pub(crate) async fn reply(app: &App, origin: Origin<'_>, call: Call<'_>) -> Repl
     Reply { result: result.map(|(body, _)| body), ..reply }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `respond_with_weight`")]
-pub use self::respond_with_weight as answer_weighed;
+pub use crate::compat::in_rest::*;

@@ -224,13 +224,3 @@ fn is_same(streams: &[Option<Stream>], name: &str) -> impl Fn(&Subscription) -> 
         known.name == name || (streams.iter().any(Option::is_some) && known.streams == streams)
     }
 }
-
-// Former names.
-
-impl Subscriptions {
-    /// The former name of [`Self::respond`].
-    #[deprecated(note = "use `respond`")]
-    pub fn answer(&mut self, request: &str) -> Value {
-        self.respond(request)
-    }
-}

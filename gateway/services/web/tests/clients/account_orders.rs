@@ -6,7 +6,7 @@ use crate::socket::{next, user_stream};
 use crate::web::{Web, order, setup};
 use crate::workload::rows;
 use serde_json::Value;
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::wait_until;
 
 /// A customer's key and a session's key on the account of the session DESK.

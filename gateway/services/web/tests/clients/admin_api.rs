@@ -9,7 +9,7 @@ use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 use std::thread;
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::{free_address, wait_until};
 
 const DEPOSIT: &str = r#"POST ledger {"reference":"a/b+c?%","kind":"deposit","asset":"BTC","amount":"5","to":"1/CLIENT1"}"#;

@@ -3,7 +3,7 @@
 use crate::admin_rig::{Admin, TOKEN, venue};
 use crate::web::{Web, order};
 use serde_json::{Value, json};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::wait_until;
 
 /// One field of every match, through all pages of at most two items.

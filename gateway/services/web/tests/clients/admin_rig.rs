@@ -5,7 +5,7 @@ use crate::web::{Web, setup};
 use crate::workload::UNLIMITED;
 use serde_json::Value;
 use testkit::Venue;
-use testkit::internal::Transport;
+use testkit::rig::Transport;
 
 pub(crate) const TOKEN: &str = "the-token-of-the-administrator-0123";
 pub(crate) const SECRETS_KEY: &str = "text:the-secrets-key-of-the-tests-012345";

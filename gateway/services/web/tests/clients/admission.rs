@@ -8,7 +8,7 @@ use serde_json::json;
 use std::io::Write;
 use std::net::TcpStream;
 use std::time::Duration;
-use testkit::internal::{MIO, command};
+use testkit::rig::{MIO, command};
 use testkit::{Venue, wait_until};
 
 const ORDER: &str = "symbol=BTCUSD&side=BUY&type=LIMIT_MAKER&quantity=1&price=9";

@@ -7,7 +7,7 @@ use crate::socket::{
 };
 use crate::trading::LIMIT;
 use crate::web::{Web, accounts, accounts_file};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::wait_until;
 
 const KEY: &str = "A-KEY-OF-THE-CATALOG";

@@ -4,7 +4,7 @@ use crate::socket::{connect, next, subscribe, user_stream};
 use crate::web::{Web, venue};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 
 /// The parameters of an order of a list. Source: Binance Spot API, "Order lists".
 fn leg(prefix: &str, more: &str) -> String {

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use testkit::internal::{Cluster, URING};
+use testkit::rig::{Cluster, URING};
 use testkit::{free_address, python, wait_until};
 
 struct Browser {

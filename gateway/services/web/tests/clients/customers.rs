@@ -7,7 +7,7 @@ use crate::socket::{next, user_stream};
 use crate::web::Web;
 use crate::workload::{UNLIMITED, catch_up};
 use serde_json::Value;
-use testkit::internal::URING;
+use testkit::rig::URING;
 
 const KEYS: [&str; 2] = ["THE-KEY-OF-CUSTOMER-A", "THE-KEY-OF-CUSTOMER-B"];
 const SYMBOL: &str = "symbol=1000000BABYDOGEUSD";

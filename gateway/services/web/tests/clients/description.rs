@@ -6,7 +6,7 @@ use sbe_schemas::Amount;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{InstrumentStatus, OrdRejReason};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::{FixClient, Venue, WAIT_TIMEOUT, free_address, wait_until};
 
 const ONE: i64 = 100_000_000;

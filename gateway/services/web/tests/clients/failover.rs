@@ -6,7 +6,7 @@ use crate::web::Web;
 use crate::workload::UNLIMITED;
 use serde_json::Value;
 use std::collections::BTreeMap;
-use testkit::internal::{Cluster, Setup, Transport, URING};
+use testkit::rig::{Cluster, Setup, Transport, URING};
 
 pub(crate) fn cluster_setup(transport: Transport) -> Setup {
     crate::load::setup(transport).set("limits.orders_max", 20_000)

@@ -6,7 +6,7 @@ use crate::request::now_ms;
 use crate::web::{Web, order, setup};
 use crate::workload::UNLIMITED;
 use records::history::open_postgres;
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::{FixClient, wait_until};
 
 const TRADES: usize = 1000;

@@ -5,7 +5,7 @@ use crate::api_keys::await_status;
 use crate::socket::{next, user_stream};
 use crate::web::Web;
 use serde_json::{Value, json};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::wait_until;
 
 fn place(web: &Web, key: &str, order: &str) -> Value {

@@ -5,7 +5,7 @@ use crate::socket::{
 };
 use crate::web::{Web, venue};
 use serde_json::{Value, json};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 
 fn order() -> Value {
     json!({"symbol": "BTCUSD", "side": "BUY", "type": "LIMIT_MAKER", "quantity": 1, "price": 9,

@@ -8,7 +8,7 @@ use records::facts::tables::ORDERS;
 use records::history::History;
 use serde_json::json;
 use std::collections::HashSet;
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::wait_until;
 
 fn wait_for_order(web: &Web, member: &str, name: &str) {

@@ -3,7 +3,7 @@
 use crate::request::Request;
 use crate::web::{Web, order, venue};
 use serde_json::{Value, json};
-use testkit::internal::{URING, http};
+use testkit::rig::{URING, http};
 use testkit::wait_until;
 
 #[test]

@@ -5,7 +5,7 @@ use crate::socket::{call, subscribe, try_connect};
 use crate::web::{Web, accounts, accounts_file, venue};
 use serde_json::json;
 use std::process::Command;
-use testkit::internal::{LOG_KEY, MIO};
+use testkit::rig::{LOG_KEY, MIO};
 use testkit::wait_until;
 
 #[test]

@@ -5,7 +5,7 @@ use crate::request::{Request, now_ms, signed};
 use crate::socket::{authenticated, call, close_code, connect, sign};
 use crate::web::Web;
 use serde_json::{Value, json};
-use testkit::internal::{MIO, http};
+use testkit::rig::{MIO, http};
 use testkit::wait_until;
 use tungstenite::protocol::frame::coding::CloseCode;
 

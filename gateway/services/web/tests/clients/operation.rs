@@ -10,7 +10,7 @@ use serde_json::json;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::sync::Arc;
-use testkit::internal::{Cable, MIO, http};
+use testkit::rig::{Cable, MIO, http};
 use testkit::wait_until;
 use tungstenite::Message;
 use tungstenite::protocol::frame::coding::CloseCode;

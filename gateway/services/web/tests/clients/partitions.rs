@@ -9,8 +9,8 @@ use crate::workload::{UNLIMITED, rows};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
-use testkit::internal::partitions::{await_link, clusters, start_both};
-use testkit::internal::{OwnedChild, Setup, URING};
+use testkit::rig::partitions::{await_link, clusters, start_both};
+use testkit::rig::{OwnedChild, Setup, URING};
 use testkit::{Venue, python, wait_until};
 
 fn setup() -> Setup {
@@ -189,7 +189,7 @@ fn each_partition_trades_while_the_other_is_down_also_after_a_start() {
     let (mut venues, mut web) = start();
     let symbols = ["BTCUSD", "ETHUSD"];
     fund(&web, "CLIENT1", "5000 USD");
-    web.command.envs([testkit::internal::real_timeouts()]);
+    web.command.envs([testkit::rig::real_timeouts()]);
     for (down, up) in [(1, 0), (0, 1)] {
         let is_up =
             |web: &Web| web.metric(&format!("partition_up{{partition=\"{}\"}}", down + 1)) == 1.0;

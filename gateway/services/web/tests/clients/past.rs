@@ -7,7 +7,7 @@ use crate::workload::{MEMBERS, UNLIMITED, Workload, catch_up, rows};
 use engine::state::indices::SessionIndex;
 use serde_json::{Value, json};
 use std::process::Command;
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::wait_until;
 use web::market::candles::Interval;
 

@@ -5,7 +5,7 @@ use crate::trading::{LIMIT, assert_all, trade_during};
 use crate::web::{Running, Web, venue};
 use std::path::Path;
 use std::process::{Command, Stdio};
-use testkit::internal::{URING, http};
+use testkit::rig::{URING, http};
 use testkit::{Venue, free_address, wait_until};
 
 /// Starts a proxy with this configuration and waits until it listens. `None`: it is not installed.

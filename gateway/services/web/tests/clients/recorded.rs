@@ -7,7 +7,7 @@ use records::facts::tables::{Column, Kind, Merge, Table};
 use records::history::History;
 use storage::derived::snapshots::Snapshots;
 use sys::RealDisk;
-use testkit::internal::{LOG_KEY, Transport};
+use testkit::rig::{LOG_KEY, Transport};
 use testkit::{Venue, built, wait_until};
 
 pub(crate) struct Recorded {
@@ -82,7 +82,7 @@ impl Recorded {
 
     pub(crate) fn start_recorder(&mut self) {
         let config = self.venue.directory().join("records/records.toml");
-        let mut recorder = testkit::internal::command(built("records", "portcullis-records"));
+        let mut recorder = testkit::rig::command(built("records", "portcullis-records"));
         self.recorder = Some(Running(recorder.arg("run").arg(config).spawn().unwrap()));
     }
 

@@ -6,8 +6,8 @@ use std::process::{Command, Output};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use testkit::internal::URING;
 use testkit::python;
+use testkit::rig::URING;
 
 #[test]
 #[ignore = "full tier: third-party clients"]

@@ -7,7 +7,7 @@ use crate::web::{Web, venue};
 use crate::workload::{UNLIMITED, catch_up, rows};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
-use testkit::internal::URING;
+use testkit::rig::URING;
 
 fn orders(web: &Web) -> Vec<Value> {
     catch_up(web);

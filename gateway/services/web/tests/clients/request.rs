@@ -6,7 +6,7 @@ use sha2::Sha256;
 use std::io::Write;
 use std::net::TcpStream;
 use std::time::{SystemTime, UNIX_EPOCH};
-use testkit::internal::http;
+use testkit::rig::http;
 
 /// The longest `recvWindow`, so that it does not expire on a busy host.
 pub(crate) const RECV_WINDOW_MS: u64 = 60_000;

@@ -6,7 +6,7 @@ use serde_json::Value;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::sandbox::Sandbox;
 use testkit::wait_until;
 

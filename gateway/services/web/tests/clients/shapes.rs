@@ -2,7 +2,7 @@
 
 use crate::web::{Web, setup};
 use testkit::free_address;
-use testkit::internal::{URING, shapes};
+use testkit::rig::{URING, shapes};
 
 #[test]
 fn mixed_orders_of_several_members_hit_learned_shapes() {

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use std::io::{self, Read, Write};
 use std::net::TcpStream;
 use std::time::Instant;
-use sys::internal::uninterrupted;
+use sys::interrupts::uninterrupted;
 use testkit::{Venue, WAIT_TIMEOUT, wait_until};
 use tungstenite::protocol::frame::coding::CloseCode;
 use tungstenite::{Message, WebSocket};

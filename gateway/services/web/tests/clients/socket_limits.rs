@@ -4,7 +4,7 @@ use crate::load::peak_rss_mib;
 use crate::socket::{call, close_code, connect, logged_on, next, send};
 use crate::web::{Web, venue};
 use serde_json::{Value, json};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use tungstenite::Message;
 use tungstenite::protocol::frame::coding::CloseCode;
 

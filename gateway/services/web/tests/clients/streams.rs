@@ -7,7 +7,7 @@ use crate::web::{Web, venue};
 use crate::workload::{Workload, catch_up, rows};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use testkit::internal::{MIO_SPLIT, Transport, URING};
+use testkit::rig::{MIO_SPLIT, Transport, URING};
 use tungstenite::Message;
 
 /// Bids and asks by price.

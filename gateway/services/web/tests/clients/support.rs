@@ -5,7 +5,7 @@ use crate::recorded::Recorded;
 use crate::web::Web;
 use crate::workload::rows;
 use serde_json::{Value, json};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 
 /// These fields of each item, with a space between them.
 fn columns(page: &Value, names: &[&str]) -> Vec<String> {

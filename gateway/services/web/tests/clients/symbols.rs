@@ -3,7 +3,7 @@
 use crate::socket::{next, subscribe};
 use crate::web::{Web, venue};
 use serde_json::{Value, json};
-use testkit::internal::MIO;
+use testkit::rig::MIO;
 use testkit::{Venue, wait_until};
 
 /// Lists an instrument while the venue runs.

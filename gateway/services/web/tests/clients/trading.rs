@@ -5,7 +5,7 @@ use crate::web::{Web, venue};
 use serde_json::{Value, json};
 use std::collections::HashSet;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::wait_until;
 
 pub(crate) const LIMIT: &str = "symbol=BTCUSD&type=LIMIT&timeInForce=GTC";

@@ -6,7 +6,7 @@ use serde_json::Value;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use testkit::internal::{Cluster, Config, LOG_KEY, Setup, Transport, http};
+use testkit::rig::{Cluster, Config, LOG_KEY, Setup, Transport, http};
 use testkit::{FixClient, Venue, free_address, wait_until};
 
 /// A venue with a log stream, which keeps its ports when it starts again.
@@ -120,7 +120,7 @@ impl Web {
         // A port of its own, which it keeps when it starts again.
         let address = free_address();
         let log_file = directory.join(format!("web-{address}.log"));
-        let mut command = testkit::internal::command(env!("CARGO_BIN_EXE_portcullis-web"));
+        let mut command = testkit::rig::command(env!("CARGO_BIN_EXE_portcullis-web"));
         command.args(["--listen", &address, "--key", LOG_KEY, "--from", streams]).args(options);
         command.stdout(Stdio::null()).stderr(File::create(&log_file).unwrap());
         let web = Self { child: command.spawn().unwrap(), address, command, log_file };
@@ -134,7 +134,7 @@ impl Web {
         let mut arguments = Vec::from_iter(self.command.get_args());
         let from = arguments.iter().position(|it| *it == "--from").unwrap();
         arguments[from + 1] = streams.as_ref();
-        let mut command = testkit::internal::command(self.command.get_program());
+        let mut command = testkit::rig::command(self.command.get_program());
         command.args(arguments).stdout(Stdio::null()).stderr(File::create(&self.log_file).unwrap());
         self.command = command;
         self.spawn();
@@ -197,7 +197,7 @@ impl Web {
     }
 
     pub(crate) fn wait_for_exit(&mut self) -> std::process::ExitStatus {
-        let _deadline = testkit::internal::Deadline::of(&self.child);
+        let _deadline = testkit::rig::Deadline::of(&self.child);
         self.child.wait().unwrap()
     }
 

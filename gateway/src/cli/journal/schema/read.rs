@@ -1,7 +1,8 @@
 //! Converts the generator's model of a schema into what `mod.rs` prints from.
 
 use super::{Field, Group, Kind, Level, Prim, Schema};
-use sbe_generator::internal::{self as model, Shape};
+use sbe_generator::schema as model;
+use sbe_generator::schema::Shape;
 
 /// Fields whose JSON name is the one that they had before the schema renamed them.
 const RENAMED: [(&str, &str); 1] = [("baseAsset", "base")];

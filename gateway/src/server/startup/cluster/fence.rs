@@ -35,7 +35,7 @@ pub(in crate::server) fn start(
             }
             shared.is_stuck.store(since.elapsed() > stall, Ordering::Relaxed);
             let Some(ports) = ports.get().filter(|_| !is_fenced) else { continue };
-            match net::internal::xdp_outage() {
+            match net::stream::xdp::status::xdp_outage() {
                 Some(outage) if outage > OUTAGE_MAX * (attempts + 1) => {
                     transfer_leadership(&shared, attempts as usize);
                     attempts += 1;

@@ -31,11 +31,11 @@ use storage::membership::vote_file::HostState;
 use storage::membership::{Member, Part, Shared, Status, StoredVote};
 use storage::truncation::retired_members;
 use sys::host::boot;
-use sys::internal::with_slack;
 use sys::tcp::encrypted::SharedKey;
 use sys::teardown::DeferredTeardown;
 use sys::threads::clock::utc_now_ns;
 use sys::threads::thread::spawn;
+use sys::timeouts::with_slack;
 use sys::{Doorbell, RealDisk};
 
 /// A paused host accepts connections and never responds.

@@ -14,10 +14,10 @@ use storage::membership::members::Hello;
 use storage::membership::status::Fault;
 use storage::membership::{Shared, Status};
 use sys::RealDisk;
-use sys::internal::with_slack;
 use sys::tcp::encrypted::SharedKey;
 use sys::threads::clock::{monotonic_ns, utc_now_ns};
 use sys::threads::thread::spawn;
+use sys::timeouts::with_slack;
 
 const INTERVAL: Duration = Duration::from_millis(250);
 

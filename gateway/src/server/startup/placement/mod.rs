@@ -8,14 +8,16 @@ mod plan;
 use crate::server::config::{Config, ConfigError, Cores, Host, Placement, Transport, WaitingMode};
 use anyhow::Context;
 use config::GatewayCount;
-use engine::internal::PacketRule;
+use engine::partition::pacing::PacketRule;
 use plan::{CORES_BESIDE_HOT, Constraints, Machine, Plan, PlanError, Thread};
 use std::collections::BTreeSet;
 use std::io;
 use std::path::Path;
 use storage::journal::Durability;
-use sys::threads::cpu::internal::{cpuset, read_quota, read_topology, reserve};
+use sys::threads::cpu::{cpuset, reserve};
 use sys::threads::idle::Waiting;
+use sys::threads::quota::read_quota;
+use sys::threads::topology::read_topology;
 use sys::threads::{cpu, stopwatch, thread};
 
 /// Some tens of milliseconds. No other thread needs the core, and a sleep in a short pause of the
@@ -269,7 +271,7 @@ pub(super) fn pin(core: Option<usize>) -> anyhow::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use testkit::internal::Config as Builder;
+    use testkit::rig::Config as Builder;
 
     fn parsed(builder: Builder) -> Result<Config, ConfigError> {
         Config::parse(&builder.to_string(), "venue.toml")
@@ -284,7 +286,6 @@ mod tests {
         let gateways = |builder: Builder| {
             let count = GatewayCount::of(&builder.to_string());
             let host = parsed(builder).unwrap().host;
-            assert_eq!(config::compat::gateway_count(&host), count);
             constraints(&host, count, false).gateways
         };
         assert_eq!(gateways(dedicated()), None);

@@ -7,7 +7,7 @@ use crate::server::config::Placement;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use sys::threads::cpu::internal::Cpu;
+use sys::threads::topology::Cpu;
 
 /// Cores from which the shadow engine gets one of its own.
 const SHADOW_CORES_MIN: usize = 4;
@@ -239,8 +239,8 @@ mod tests {
     use super::*;
     use clap::ValueEnum;
     use std::path::Path;
-    use sys::threads::cpu::internal::read_topology;
     use sys::threads::cpu::parse_core_list;
+    use sys::threads::topology::read_topology;
 
     /// A section of `hosts.txt`.
     struct Example {

@@ -12,7 +12,7 @@ use crate::wireshark;
 use client::{Client, Dictionary, Fix, History};
 use server::{Server, small};
 use std::collections::BTreeMap;
-use testkit::internal::MIO_SPLIT;
+use testkit::rig::MIO_SPLIT;
 
 /// Orders of each trader.
 const ORDERS: usize = 120;

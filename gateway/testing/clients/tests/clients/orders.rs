@@ -13,7 +13,7 @@ use client::{Client, Dictionary, Fix, History};
 use server::{Server, small};
 use std::collections::{HashMap, HashSet};
 use testkit::Veth;
-use testkit::internal::{MIO, MIO_SPLIT, Setup, Transport, URING};
+use testkit::rig::{MIO, MIO_SPLIT, Setup, Transport, URING};
 
 /// Resting orders of each client when the venue is killed.
 const RESTING: usize = 150;

@@ -1,7 +1,7 @@
 //! The venue with constant ports, because QuickFIX reconnects to the port that it knows.
 
 use std::path::PathBuf;
-use testkit::internal::{Config, Setup, Transport, XDP};
+use testkit::rig::{Config, Setup, Transport, XDP};
 use testkit::{Venue, Veth, free_port};
 
 pub struct Server {

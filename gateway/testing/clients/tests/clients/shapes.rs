@@ -3,7 +3,7 @@
 use crate::client::{Client, Dictionary};
 use crate::server::{Server, small};
 use testkit::free_address;
-use testkit::internal::{URING, shapes};
+use testkit::rig::{URING, shapes};
 
 #[test]
 fn quickfix_hits_learned_shapes_with_mixed_orders() {

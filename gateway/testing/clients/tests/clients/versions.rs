@@ -2,7 +2,7 @@
 
 use crate::client::{Client, Dictionary};
 use crate::server::{Server, small};
-use testkit::internal::URING;
+use testkit::rig::URING;
 
 #[test]
 fn quickfix_trades_and_receives_market_data_in_fix_4_2() {

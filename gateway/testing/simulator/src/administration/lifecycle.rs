@@ -2,11 +2,13 @@
 //! only one right result, whatever happens to the hosts.
 
 use super::files::{CUSTOMERS, table};
-use admin::internal::{AdminCommand, AdminOperation, AdminRequest, ResultCode};
-use admin::words::{later_command, operation};
+use admin::command::Command;
+use admin::envelope::{Operation, Request};
+use admin::result_code::ResultCode;
+use admin::words::{later_command, parse_operation};
 use admin::{Caller, Response};
 use engine::Engine;
-use engine::state::admin::internal::{decided, open_holds, pending};
+use engine::state::admin::references::open_holds;
 use sbe_schemas::types::AdminResult::{self, Done, InDebt};
 use serde_json::json;
 
@@ -51,7 +53,7 @@ impl Lifecycle {
         !self.steps.saturating_sub(1).is_multiple_of(ROUND.len())
     }
 
-    pub(super) fn request(&self) -> AdminRequest {
+    pub(super) fn request(&self) -> Request {
         let (round, account) = (self.rounds(), format!("{CUSTOMERS}/LIFE"));
         let Some((author, number, line, _)) = self.step() else {
             // Until an upgrade brings the rules that keep decisions, the daily limit is rejected.
@@ -59,9 +61,9 @@ impl Lifecycle {
                 "asset": {"name": "LIFE0", "approval_above": "100", "approval_daily": "1000000"},
                 "account": {"firm": CUSTOMERS, "name": "LIFE"},
             });
-            let import = AdminOperation::Command(AdminCommand::Import(table(tables)));
+            let import = Operation::Command(Command::Import(table(tables)));
             let id = format!("life-{}", self.early_imports);
-            return AdminRequest::new(Some(id), Caller::Local("maker".into()), import);
+            return Request::new(Some(id), Caller::Local("maker".into()), import);
         };
         let line = (line.replace("$+", &format!("LIFE{}", round + 1)))
             .replace('$', &format!("LIFE{round}"))
@@ -69,11 +71,11 @@ impl Lifecycle {
             .replace('@', &account)
             .replace('?', &self.approval.to_string());
         let operation = match later_command(&line) {
-            Some(command) => AdminOperation::Command(command.unwrap()),
-            None => operation(&Vec::from_iter(line.split(' '))).unwrap().into(),
+            Some(command) => Operation::Command(command.unwrap()),
+            None => parse_operation(&Vec::from_iter(line.split(' '))).unwrap(),
         };
         let id = format!("life-{round}-{number}");
-        AdminRequest::new(Some(id), Caller::Local(author.into()), operation)
+        Request::new(Some(id), Caller::Local(author.into()), operation)
     }
 
     pub(super) fn on_response(&mut self, response: &Response) -> Result<(), String> {
@@ -97,8 +99,8 @@ impl Lifecycle {
         let asset = money.find_named(format!("LIFE{}", self.rounds()).as_bytes());
         let found = (
             asset.map(|asset| money.deposited(asset)),
-            pending(admin).len() + open_holds(admin, None, 0).count(),
-            decided(admin).len(),
+            admin.pending_approvals().len() + open_holds(admin, None, 0).count(),
+            admin.decided_approvals().len(),
         );
         let expected = ((self.steps > 0).then_some(0), 0, DECISIONS_IN_ROUND * self.rounds());
         let error = || format!("funds, open items and decisions are {found:?}, not {expected:?}");

@@ -8,9 +8,10 @@ use super::files::{
 };
 use super::lifecycle::Lifecycle;
 use super::model::{Entry, Model, Summary, check_catalogs};
-use admin::internal::AdminRequest;
+use admin::command::Command;
+use admin::envelope::{Operation, Request};
 use admin::request::Paging;
-use admin::{Caller, Command, Key, Kind, Operation, Outcome, Query, Request, Response};
+use admin::{Caller, Key, Kind, Outcome, Query, Response};
 use config::planning::store::Store;
 use engine::Engine;
 use engine::log::simulated::Dice;
@@ -54,7 +55,7 @@ enum Task {
     /// Reads an entity that was confirmed before.
     Read(Key),
     ShowBalances,
-    Lifecycle(AdminRequest),
+    Lifecycle(Request),
 }
 
 struct Pending {
@@ -285,7 +286,7 @@ fn mark_of(version: u32) -> Key {
 }
 
 impl Pending {
-    fn request(&self, number: u64, planted: Option<AdminFault>) -> AdminRequest {
+    fn request(&self, number: u64, planted: Option<AdminFault>) -> Request {
         let mut id = format!("operation-{number}");
         let operation = match &self.task {
             Task::Book(Entry { reference, amount, from, to }) => {
@@ -331,6 +332,6 @@ impl Pending {
         let mut request = Request::new(Some(id), Caller::Local("operator".into()), operation);
         request.dry_run =
             planted == Some(AdminFault::ConfirmsUnlogged) && matches!(self.task, Task::Import(_));
-        request.into()
+        request
     }
 }

@@ -19,8 +19,8 @@ use acceptors::order_entry::{Gateway, Settings};
 use acceptors::reference::Reference;
 use codecs::trading_day::TradingDay;
 use config::Config;
-use engine::internal::PacketRule;
 use engine::log::simulated::Dice;
+use engine::partition::pacing::PacketRule;
 use engine::{Engine, Event, Limits, Log, Partition, ReferenceData};
 use feed::publisher::{Lines, Publisher};
 use marketdata::packer::Packer;
@@ -301,7 +301,6 @@ impl<S: Store> World<S> {
     }
 
     /// The same while an operator administers the venue.
-    #[doc(hidden)]
     pub fn run_with_operator(mut self, planted: Option<AdminFault>) -> Result<Summary, String> {
         self.operator = Some(Operator::new(self.dice.roll(), PART_ACCOUNTS_MAX, planted));
         self.play_and_check()?;
@@ -563,7 +562,6 @@ impl<S: Store> World<S> {
     }
 
     /// The same with an admin service that merges this file. The world sets its `[limits]`.
-    #[doc(hidden)]
     pub fn of_config(seed: u64, mut config: Config, store: S) -> Self {
         files::resize(&mut config, limits());
         let source = ReferenceSource::File(config.into());

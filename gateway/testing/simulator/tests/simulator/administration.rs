@@ -2,8 +2,8 @@
 //! a password, imports accounts and deploys files. `administration/model.rs` has the checks.
 
 use crate::{number, seeds};
+use simulator::administration::{AdminFault, Summary};
 use simulator::cluster::world as cluster;
-use simulator::internal::{AdminFault, Summary};
 use simulator::venue::real::{Real, Trouble};
 use simulator::venue::world as venue;
 use storage::journal::Durability;

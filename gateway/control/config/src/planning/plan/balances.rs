@@ -2,10 +2,9 @@
 //! not begun, so no repetition pays anything twice.
 
 use super::{Checked, Planner};
-use admin::internal::Balance;
+use admin::balance::Balance;
 use admin::{Key, Kind};
-use engine::rules::admin::internal::takes_opening_balances;
-use engine::state::admin::internal::{asset_controls, daily_limit};
+use engine::rules::admin::ledger::takes_opening_balances;
 use engine::state::risk::balances;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::{Amount, journal as j};
@@ -22,7 +21,7 @@ impl<'a> Planner<'a> {
         };
         let needs_approval = |it: &Balance| {
             money.find_named(it.asset.as_bytes()).is_some_and(|at| {
-                asset_controls(admin, at).approval_above.or(daily_limit(admin, at)).is_some()
+                admin.asset_controls(at).approval_above.or(admin.daily_limit(at)).is_some()
             })
         };
         let obstacle = if !takes_opening_balances(self.engine) {

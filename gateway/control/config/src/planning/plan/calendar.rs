@@ -7,7 +7,7 @@ use super::{Checked, Planner};
 use crate::reference_data::boolean;
 use admin::tables::{Instrument, Status};
 use admin::{Key, Kind};
-use engine::state::internal::{group_members, has_expired, schedule_lines};
+use engine::state::inspection::{group_members, has_expired, schedule_lines};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::Boolean;

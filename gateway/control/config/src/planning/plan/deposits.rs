@@ -7,8 +7,8 @@ use crate::{Account, ConfigError};
 use admin::entity::status_of;
 use admin::tables::{Asset, Status};
 use admin::{Key, Kind};
-use engine::rules::admin::internal::{Flow, Gate};
-use engine::state::admin::internal::{AssetControls, daily_limit};
+use engine::rules::admin::gate::{Flow, Gate};
+use engine::state::admin::controls::AssetControls;
 use sbe_schemas::journal as j;
 
 const NEEDS_APPROVAL: &str = "some first deposits wait for an approval; see `show approvals`";
@@ -77,7 +77,7 @@ impl Planner<'_> {
         let known = || self.engine.risk().money().find_named(asset.as_bytes());
         match self.edits.get(&Key::new(Kind::Asset, asset)) {
             Some(edit) => edit.after.contains_key("approval_daily"),
-            None => known().is_some_and(|at| daily_limit(self.engine.admin(), at).is_some()),
+            None => known().is_some_and(|at| self.engine.admin().daily_limit(at).is_some()),
         }
     }
 

@@ -8,12 +8,12 @@ use crate::ConfigError;
 use crate::reference_data::boolean;
 use crate::warnings::missing_rates;
 use admin::entity::status_of;
-use admin::internal::{Property, phase_name};
+use admin::properties::Property;
+use admin::stored_names::phase_name;
 use admin::tables::{Asset, Fees, Instrument, LimitsTable, Status};
 use admin::{Key, Kind};
 use engine::Rules;
-use engine::rules::admin::validation::internal::asset_code;
-use engine::state::admin::internal::APPROVAL_HOURS_DEFAULT;
+use engine::state::admin::approvals::APPROVAL_HOURS_DEFAULT;
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -356,8 +356,8 @@ impl Planner<'_> {
 
     /// The code that an asset has after the commands so far, or would get from the next one.
     pub(super) fn asset_code(&self, name: &str) -> Result<[u8; 8], ConfigError> {
-        asset_code(&self.validator, name, self.rules).map_err(|error| {
-            if asset_code(&self.validator, name, Rules::NEWEST).is_err() {
+        self.validator.asset_code(name.as_bytes(), self.rules).map_err(|error| {
+            if self.validator.asset_code(name.as_bytes(), Rules::NEWEST).is_err() {
                 return self.settings.rejection_error(&error);
             }
             let key = Key::new(Kind::Asset, name);

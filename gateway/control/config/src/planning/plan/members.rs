@@ -6,13 +6,12 @@ use super::{Checked, Planner};
 use crate::{Account, ConfigError, Firm, Session, SessionProtocol, is_usable, public_key};
 use admin::audit::decimal;
 use admin::entity::{CREDENTIALS, status_of};
-use admin::internal::KeyRestrictions;
-use admin::internal::Property;
+use admin::key_restrictions::KeyRestrictions;
+use admin::properties::Property;
 use admin::secrets::FINGERPRINT;
 use admin::tables::{ApiKey, Status, customer_session};
 use admin::{Fields, Key, Kind};
 use engine::partition::ReferenceDataError;
-use engine::state::admin::internal::pending;
 use engine::state::risk::accounts::Blocks;
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;
@@ -359,7 +358,7 @@ impl Planner<'_> {
         self.check_credential(edit, "it cannot be used, because it has no token")?;
         if edit.before.is_some() && edit.changes(&["status", "token"]) {
             let author = format!("key:{}", edit.key.id);
-            let waiting = pending(self.engine.admin()).values();
+            let waiting = self.engine.admin().pending_approvals().values();
             let count = waiting.filter(|it| *it.author == *author.as_bytes()).count();
             if count > 0 {
                 self.effects

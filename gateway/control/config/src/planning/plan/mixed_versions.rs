@@ -1,7 +1,7 @@
 //! During a rolling upgrade, a host under earlier rules must apply and read each change.
 
 use super::super::draft::Edit;
-use admin::internal::field_newer_than;
+use admin::properties::field_newer_than;
 use admin::{Key, Kind, Problem};
 use engine::Rules;
 use engine::log::admin_request::Change;

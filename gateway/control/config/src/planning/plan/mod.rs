@@ -33,14 +33,14 @@ use super::store::{
 use crate::{Config, ConfigError, Instrument, TableIndex};
 use admin::audit::Note;
 use admin::entity::{FIRST_ORDERS_MAX, status_of};
-use admin::import::internal::PartResult;
+use admin::import::parts::PartResult;
 use admin::response::Change;
 use admin::secrets::SEALED;
 use admin::tables::Status;
 use admin::{Fields, Key, Kind, Problem};
 use engine::log::admin_request as log;
 use engine::partition::ReferenceDataError;
-use engine::rules::admin::internal::Gate;
+use engine::rules::admin::gate::Gate;
 use engine::rules::admin::validation::Validator;
 use engine::{Engine, Rules};
 use sbe_schemas::header::{Message, fill_text};

@@ -2,9 +2,9 @@
 
 use super::super::draft::{Edit, Origin};
 use super::{Checked, Planner};
-use admin::internal::Property;
+use admin::properties::Property;
 use admin::{Key, Kind};
-use engine::internal::{PARTITIONS_MAX, partition_of};
+use engine::state::partitions::{PARTITIONS_MAX, partition_of};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use serde_json::Value;

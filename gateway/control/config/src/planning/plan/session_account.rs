@@ -8,7 +8,7 @@ use super::super::draft::{Edit, Origin};
 use super::super::store::{fields, typed};
 use super::{Checked, Planner};
 use crate::Session;
-use admin::internal::Property;
+use admin::properties::Property;
 use admin::{Fields, Key, Kind};
 use engine::partition::ReferenceDataError;
 use sbe_schemas::journal as j;

@@ -458,15 +458,8 @@ impl<D: Disk> MessageStores<D> {
     }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `MessageStoreId`")]
-pub type OutboxId = MessageStoreId;
-
-#[doc(hidden)]
-#[deprecated(note = "use `MessageStores`")]
-pub use self::MessageStores as Outboxes;
+pub use crate::compat::in_message_store::*;
 
 #[cfg(test)]
 mod tests;

@@ -100,7 +100,7 @@ impl Provided {
         };
         // The offered buffers are used in rotation, and the others only for backlogs.
         let data = provided.data.start.addr().get();
-        sys::internal::populate::request(data..data + usize::from(offered) * BUFFER_BYTES);
+        sys::populate::request(data..data + usize::from(offered) * BUFFER_BYTES);
         let address = provided.ring.start.as_ptr() as u64;
         // WHY: the kernel offers no safe way to share memory.
         // SAFETY: `address` is a page-aligned mapping of exactly `count` entries, which outlives

@@ -133,7 +133,7 @@ fn build(submissions: u32, completions: u32) -> io::Result<IoUring> {
 /// Depending on the kernel, they would get the core of a pinned caller, or all cores. Call it
 /// before the first submission: a worker keeps the mask that it started with.
 pub(super) fn confine_workers(ring: &IoUring) -> io::Result<()> {
-    let mask = cpu::internal::helper_mask()?;
+    let mask = cpu::helper_mask()?;
     // Workers belong to the thread, not to the ring. The kernel knows a thread only once it has
     // submitted something or created a ring.
     let register = |ring: &IoUring| ring.submitter().register_iowq_aff(&mask);

@@ -10,7 +10,7 @@ use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
 use std::sync::atomic::{AtomicI32, AtomicU64};
 use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError, Weak};
 use std::time::Duration;
-use sys::internal::uninterrupted;
+use sys::interrupts::uninterrupted;
 
 use smoltcp::wire::{TCP_HEADER_LEN, TcpPacket, TcpSeqNumber};
 use socket2::{Domain, Protocol, Socket, Type};

@@ -9,7 +9,7 @@
 //! TCP advances only while the caller polls; `fence.rs` disconnects clients if it does not.
 //! Contract: `stream/transport.rs`.
 
-pub(crate) mod arp;
+pub mod arp;
 mod device;
 mod error;
 mod fence;
@@ -19,7 +19,7 @@ mod path;
 mod program;
 mod queue;
 mod stack;
-pub(crate) mod status;
+pub mod status;
 mod streams;
 mod watch;
 

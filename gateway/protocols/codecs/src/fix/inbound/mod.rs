@@ -12,20 +12,13 @@
 mod accounts;
 mod attributes;
 mod lists;
-mod notices;
+pub mod notices;
 mod orders;
 mod parties;
 mod queries;
 mod quotes;
 mod reader;
-mod shapes;
-
-/// For the order entry gateway. Not part of the supported API.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::notices::NOTICE_TAGS;
-    pub use super::shapes::{Recognized, SHAPED_BYTES_MAX, Shapes, can_have_shape};
-}
+pub mod shapes;
 
 pub use crate::fix::dictionary::borrowed::{
     TAG_CONTINGENCY_TYPE, TAG_PEG_PRICE_TYPE, TAG_RULE_80A, TAG_TRIGGER_PRICE_TYPE,

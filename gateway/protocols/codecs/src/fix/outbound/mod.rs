@@ -12,7 +12,7 @@
 
 mod accounts;
 mod attributes;
-pub(crate) mod description;
+pub mod description;
 pub mod instruments;
 mod lists;
 mod quotes;
@@ -34,7 +34,8 @@ use crate::fix::versions::{FixVersion, from_fix44};
 use crate::fix::write::{Full, Writer};
 use description::ENTRY_BYTES_MAX;
 use engine::Event;
-use engine::internal::{LOG_ON_AT_FIRST, RENAMED};
+use engine::rules::admin::rename::RENAMED;
+use engine::rules::partitions::routing::LOG_ON_AT_FIRST;
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;

@@ -13,7 +13,7 @@ use crate::fix::tables::tag;
 use crate::fix::time::Precision;
 use crate::fix::write::Writer;
 use engine::Event;
-use engine::internal::RENAMED;
+use engine::rules::admin::rename::RENAMED;
 use sbe_schemas::header::{Message, text};
 use sbe_schemas::journal::OrderDetails;
 use sbe_schemas::order_entry as oe;

@@ -1,7 +1,7 @@
 //! Every Text (58) that clients can get. docs/fix/reasons.md lists all of them, and a test below
 //! compares both: clients look up on that page what they have received.
 
-use engine::internal::{
+use engine::rules::partitions::routing::{
     DELAYED, LINK_CONGESTED, NOT_IN_PARTITION, OTHER_PARTITION, PARTITION_DOWN, PARTLY_EXECUTED,
     SEVERAL_PARTITIONS,
 };
@@ -297,11 +297,8 @@ pub fn mass_cancel_rejected(reason: MassRejReason) -> &'static [u8] {
     }
 }
 
-// Former names.
-
 #[doc(hidden)]
-#[deprecated(note = "use `mass_cancel_rejected`")]
-pub use self::mass_cancel_rejected as mass_cancel_refused;
+pub use crate::compat::in_texts::*;
 
 #[cfg(test)]
 mod tests {

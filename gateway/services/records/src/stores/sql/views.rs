@@ -8,7 +8,7 @@ use crate::database::Dialect;
 use crate::facts::codes::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::facts::stored::NO_PRICE;
 use crate::facts::tables::EXECUTIONS;
-use admin::internal::OrderNumbers;
+use admin::order_numbers::OrderNumbers;
 
 /// The views that were tables up to version 4.
 pub(super) const FORMER_TABLES: [&str; 5] =

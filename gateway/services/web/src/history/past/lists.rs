@@ -6,7 +6,7 @@ use super::{Cells, NS_PER_MS, PROGRESS, Reader, orders_of, quoted, set_of};
 use crate::accounts::orders::{List, Name, Order};
 use crate::accounts::{Restored, Unseeded};
 use crate::gap::Page;
-use admin::internal::OrderNumbers;
+use admin::order_numbers::OrderNumbers;
 use anyhow::Context;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;

@@ -20,7 +20,7 @@ use records::history::History;
 use std::fmt::{Debug, Write};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
-use sys::internal::with_slack;
+use sys::timeouts::with_slack;
 use tokio::sync::Semaphore;
 
 const CONNECTIONS_MAX: usize = 4;

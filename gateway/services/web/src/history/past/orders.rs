@@ -9,12 +9,12 @@ use super::{Cells, NOT_BUSTED, NS_PER_MS, PROGRESS, Reader, orders_of, quoted, s
 use crate::accounts::orders::{Name, Order, is_requested};
 use crate::gap::Page;
 use crate::history::orders::OrderKey;
-use admin::internal::OrderNumbers;
+use admin::order_numbers::OrderNumbers;
 use anyhow::Context;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
 use records::facts::tables::{EXECUTIONS, FILLS, ORDERS};
-use records::internal::{ORDER_KEY, orders_within};
+use records::indexes::{ORDER_KEY, orders_within};
 use sbe_schemas::header::fill_text;
 use sbe_schemas::types::{
     CancelCause, Conditions, OrdStatus, OrdType, SelfTrade, Side, TimeInForce,

@@ -1,11 +1,11 @@
 //! What support looks up: orders by any of their ids, their executions, and an account's past.
 
 use super::{Cells, Reader, number, quoted, set_of};
-use admin::internal::OrderNumbers;
+use admin::order_numbers::OrderNumbers;
 use records::facts::tables::{
     BUSTS, Column, EXECUTIONS, FILLS, Kind, Merge, ORDERS, POSITIONS, Table,
 };
-use records::internal::{FILL_KEY, fills_within};
+use records::indexes::{FILL_KEY, fills_within};
 use std::collections::HashSet;
 
 const fn text(name: &'static str) -> Column {

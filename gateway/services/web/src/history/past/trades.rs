@@ -9,7 +9,7 @@ use crate::market::trades::Trade;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
 use records::facts::tables::FILLS;
-use records::internal::{FILL_KEY, fills_within};
+use records::indexes::{FILL_KEY, fills_within};
 use sbe_schemas::types::Side;
 
 /// One fill of each trade: the taker's, or in an auction the buyer's.

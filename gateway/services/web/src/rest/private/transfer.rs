@@ -8,7 +8,7 @@ use crate::rest::error::ApiError;
 use crate::rest::fields::{Quantity, requests};
 use crate::rest::parameters::Parameters;
 use admin::Outcome;
-use admin::internal::PartitionTransfer;
+use admin::partitions::PartitionTransfer;
 use sbe_schemas::amount::Amount;
 use sbe_schemas::types::OrdRejReason;
 

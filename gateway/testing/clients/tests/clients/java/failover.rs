@@ -3,7 +3,7 @@
 use super::{SETTINGS, Trader, libraries};
 use crate::server::{operate, small};
 use std::net::SocketAddr;
-use testkit::internal::{Cluster, URING};
+use testkit::rig::{Cluster, URING};
 
 /// CompID, settings file, and how its version reports a partial fill.
 pub(super) const SESSIONS: [(&str, &str, &str); 3] = [

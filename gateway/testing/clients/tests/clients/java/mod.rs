@@ -16,7 +16,7 @@ use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::OnceLock;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
-use testkit::internal::{URING, shapes};
+use testkit::rig::{URING, shapes};
 use testkit::{FixClient, free_address};
 
 const WAIT_TIMEOUT: Duration = Duration::from_secs(60);

@@ -5,8 +5,8 @@ use super::failover::{SESSIONS, expect_all, send_all};
 use super::{Trader, libraries};
 use crate::server::small;
 use std::net::SocketAddr;
-use testkit::internal::URING;
-use testkit::internal::partitions::{await_link, clusters};
+use testkit::rig::URING;
+use testkit::rig::partitions::{await_link, clusters};
 
 #[test]
 fn quickfix_j_trades_and_queries_two_partitions_through_their_failovers() {

@@ -3,7 +3,7 @@
 use super::{arguments, libraries, matches};
 use crate::server::{Server, small};
 use std::process::Command;
-use testkit::internal::URING;
+use testkit::rig::URING;
 
 #[test]
 fn philadelphia_logs_on_and_trades_with_its_defaults() {
@@ -47,7 +47,7 @@ fn philadelphia_recovers_a_missed_fill_while_it_trades() {
         let mut client = Command::new("java");
         client.args(arguments(libraries, "PhiladelphiaRecovery"));
         client.args([server.port.into(), next_in, next_out].map(|number| number.to_string()));
-        let ran = testkit::internal::output(client.arg(sends_789.to_string()));
+        let ran = testkit::rig::output(client.arg(sends_789.to_string()));
         assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
         let reports = String::from_utf8(ran.stdout).unwrap();
         let count = |fields| reports.lines().filter(|line| matches(line, "35=8", fields)).count();

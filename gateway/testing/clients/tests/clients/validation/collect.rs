@@ -4,7 +4,7 @@ use super::Sample;
 use crate::server::{operate, small};
 use std::collections::BTreeMap;
 use testkit::fix::{Message, now_ns, timestamp};
-use testkit::internal::URING;
+use testkit::rig::URING;
 use testkit::{FixClient, Venue};
 
 const SCRIPT: &str = include_str!("script.txt");

@@ -234,7 +234,6 @@ impl World {
     }
 
     /// The same while an operator administers the venue.
-    #[doc(hidden)]
     pub fn run_with_operator(mut self, planted: Option<AdminFault>) -> Result<Summary, String> {
         let operator = Operator::new(self.seed, PART_ACCOUNTS_MAX, planted);
         let mut admin = Administration::new(self.seed, Some(operator));

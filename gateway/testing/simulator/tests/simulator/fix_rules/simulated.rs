@@ -20,9 +20,8 @@ pub struct Simulated(Rc<RefCell<World<Fake>>>);
 
 impl Simulated {
     pub fn new(index: usize, case: &Case) -> Self {
-        let text =
-            cast::config(testkit::internal::Config::demo(), std::iter::once((index, case)), 0)
-                .to_string();
+        let text = cast::config(testkit::rig::Config::demo(), std::iter::once((index, case)), 0)
+            .to_string();
         let mut config = Config::parse(&text, "(a case)").unwrap_or_else(|error| panic!("{error}"));
         // No case trades the instruments of the demo. Memory for their prices would cost each start
         // more time than the case itself.

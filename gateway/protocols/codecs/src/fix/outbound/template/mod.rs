@@ -22,7 +22,7 @@ use crate::fix::versions::FixVersion::{self, Fix42, Fix44, Fix50Sp2};
 use crate::fix::versions::{TAG_AGGRESSOR_INDICATOR, TAG_DISPLAY_QTY, TAG_EXEC_TRANS_TYPE};
 use cursor::{Cursor, Written};
 use engine::Event;
-use engine::internal::RELAYED;
+use engine::log::event::RELAYED;
 use report::{Kind, Report};
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::journal::OrderDetails;

@@ -7,7 +7,7 @@ use crate::fix::fields::Scanner;
 use crate::fix::inbound::{Expected, command, msg_type_of};
 use crate::fix::outbound::{Envelope, MESSAGE_BYTES_MAX, general, message_in};
 use crate::fix::versions::FixVersion;
-use engine::internal::RELAYED;
+use engine::log::event::RELAYED;
 use engine::{Engine, Event, Limits, Step};
 use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::journal as j;

@@ -1,4 +1,4 @@
-//! Loopback ports for a child process that is restarted on the same address. Not supported.
+//! Loopback ports for a child process that is restarted on the same address.
 //!
 //! A port that the kernel chose is unsafe for that: while the process is down, the kernel may give
 //! it to any other socket. These ports lie below the default ephemeral range, and an abstract Unix

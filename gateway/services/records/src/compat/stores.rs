@@ -1,7 +1,4 @@
-//! Deprecated items. Existing programs keep compiling; our own code does not use them.
-//!
-//! Each is re-exported at its former path.
-#![allow(deprecated)]
+//! The former interfaces of the stores.
 
 use crate::config::StoreTable;
 use crate::facts::table::{Merge, Table};
@@ -127,4 +124,12 @@ pub fn on_conflict(table: &Table, (least, greatest): (&str, &str)) -> String {
     });
     let assignments = assignments.collect::<Vec<_>>().join(", ");
     format!(" ON CONFLICT ({}) DO UPDATE SET {assignments}", crate::database::key_list(table))
+}
+
+pub(crate) mod in_health {
+    pub use crate::health::request_status as ask;
+}
+
+pub(crate) mod in_stores {
+    pub use crate::health as status;
 }

@@ -6,8 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// A booked ledger entry. After 30 days, only the records have its content.
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize, JsonSchema)]
-#[schemars(rename = "Booking")]
-pub struct LedgerRecord {
+pub struct Booking {
     /// What was booked; absent: it is older.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entry: Option<LedgerEntry>,

@@ -1,4 +1,4 @@
-//! The test rig. It is not part of the supported API.
+//! The test rig: configures and starts venues and clusters.
 //!
 //! - `config.rs`: a configuration that is edited by key
 //! - `setup.rs`: a configuration with a transport and options, from which venues are made
@@ -19,7 +19,6 @@ mod process;
 mod setup;
 pub mod shapes;
 
-pub use crate::__transport_tests as transport_tests;
 pub use cable::Cable;
 pub use cluster::{Cluster, LOG_KEY};
 pub use config::Config;

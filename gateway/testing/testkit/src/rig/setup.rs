@@ -29,41 +29,40 @@ pub const MIO_SPLIT: Transport = Transport { name: "mio", placement: "split", ga
 pub const XDP: Transport = Transport { name: "xdp", placement: "fused", gateways: 1 };
 /// The venue's own choice, for tests of that choice.
 pub const AUTO: Transport = Transport { name: "auto", placement: "auto", gateways: 1 };
-/// What [`transport_tests`](super::transport_tests) covers.
+/// What [`transport_tests`](crate::transport_tests) covers.
 pub const TRANSPORTS: [Transport; 4] = [URING, URING_GATEWAYS, MIO, MIO_SPLIT];
 
 /// `transport_tests!(function, MIO)` makes a test of `function(Transport)` for each of
 /// [`TRANSPORTS`]. The named one is in the default tier, and the others are in the full tier.
-#[doc(hidden)]
 #[macro_export]
-macro_rules! __transport_tests {
+macro_rules! transport_tests {
     ($test:ident, URING) => {
-        $crate::__transport_tests!(@ $test, uring URING;
+        $crate::transport_tests!(@ $test, uring URING;
             uring_gateways URING_GATEWAYS, mio MIO, mio_split MIO_SPLIT);
     };
     ($test:ident, URING_GATEWAYS) => {
-        $crate::__transport_tests!(@ $test, uring_gateways URING_GATEWAYS;
+        $crate::transport_tests!(@ $test, uring_gateways URING_GATEWAYS;
             uring URING, mio MIO, mio_split MIO_SPLIT);
     };
     ($test:ident, MIO) => {
-        $crate::__transport_tests!(@ $test, mio MIO;
+        $crate::transport_tests!(@ $test, mio MIO;
             uring URING, uring_gateways URING_GATEWAYS, mio_split MIO_SPLIT);
     };
     ($test:ident, MIO_SPLIT) => {
-        $crate::__transport_tests!(@ $test, mio_split MIO_SPLIT;
+        $crate::transport_tests!(@ $test, mio_split MIO_SPLIT;
             uring URING, uring_gateways URING_GATEWAYS, mio MIO);
     };
     (@ $test:ident, $name:ident $default:ident; $($other_name:ident $other:ident),*) => {
         mod $test {
             #[test]
             fn $name() {
-                super::$test($crate::internal::$default);
+                super::$test($crate::rig::$default);
             }
             $(
                 #[test]
                 #[ignore = "full tier: another transport"]
                 fn $other_name() {
-                    super::$test($crate::internal::$other);
+                    super::$test($crate::rig::$other);
                 }
             )*
         }
