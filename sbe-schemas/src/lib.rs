@@ -9,6 +9,7 @@
 #![forbid(unsafe_code)]
 
 pub mod amount;
+mod command_head;
 pub mod description;
 mod generated;
 pub mod header;

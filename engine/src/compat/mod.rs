@@ -94,3 +94,10 @@ mod in_session {
         }
     }
 }
+
+pub(crate) mod in_command {
+    #[deprecated(note = "use `CommandHead::extension_offset`")]
+    pub fn extension_offset(head: &sbe_schemas::types::CommandHead) -> usize {
+        head.extension_offset()
+    }
+}

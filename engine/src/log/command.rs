@@ -37,7 +37,7 @@ pub fn head(command: &[u8]) -> Option<&CommandHead> {
 
 /// Number of the session for which the command's session sends it; 0: for itself, or for a customer.
 pub fn sent_for(head: &CommandHead) -> u32 {
-    if customer_of(head).is_some() { 0 } else { head.reserved.get() }
+    if customer_of(head).is_some() { 0 } else { head.on_behalf_of() }
 }
 
 /// In the place of [`sent_for`]: the other bits are the number of a customer's account.
@@ -45,18 +45,13 @@ pub const FOR_CUSTOMER: u32 = 1 << 31;
 
 /// Index of the account for whose customer the command's session sends it.
 pub fn customer_of(head: &CommandHead) -> Option<u32> {
-    head.reserved.get().checked_sub(FOR_CUSTOMER + 1)
-}
-
-/// Offset in its slot of the first message that extends a command; 0: there is none.
-pub fn extension_offset(head: &CommandHead) -> usize {
-    head.unused.get().into()
+    head.on_behalf_of().checked_sub(FOR_CUSTOMER + 1)
 }
 
 /// The extensions of a command that are an `M`, in their order. They are stored without trailing
 /// zeros, and end at a template of 0 or with the slot.
 pub fn extensions<M: Message>(command: &[u8]) -> impl Iterator<Item = M> {
-    let offset = head(command).map(extension_offset).filter(|offset| *offset != 0);
+    let offset = head(command).map(CommandHead::extension_offset).filter(|offset| *offset != 0);
     let messages = std::iter::successors(offset.and_then(|offset| command.get(offset..)), |rest| {
         let header = header(rest).ok().filter(|header| header.template_id.get() != 0)?;
         rest.get(HEADER_BYTES + usize::from(header.block_length.get())..)
@@ -213,3 +208,6 @@ impl<'a> Iterator for Commands<'a> {
         Some(command)
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_command::*;

@@ -187,7 +187,7 @@ impl Carrier {
         }
         for head in Commands::new(entries).filter_map(head) {
             c.arrived += 1;
-            if head.conn_generation.get() != c.arrived as u32
+            if head.link_entry_number() != c.arrived as u32
                 || head.session.get() > counts[0].get()
                 || c.arrived > link.received.count + WINDOW_ENTRIES
             {

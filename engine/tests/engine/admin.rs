@@ -238,7 +238,7 @@ pub(crate) fn step<M: Message>(command: &M) -> Change {
 
 fn runs(id: &str, digest: u64, steps: &[Change]) -> Vec<Vec<u8>> {
     let request = j::AdminRequest { request_id: text(id), digest: digest.into(), ..Message::ZERO };
-    encode(CommandHead { conn_generation: 1.into(), ..CommandHead::ZERO }, Some(&request), steps)
+    encode(CommandHead::for_admin_ticket(1), Some(&request), steps)
 }
 
 /// The result, and whether it is that of an earlier request.

@@ -156,7 +156,7 @@ impl Venue {
     fn log(&mut self, author: &str, step: Change) -> R {
         let request_id = text(&format!("{:09}", self.engine.seq()));
         let request = j::AdminRequest { request_id, author: text(author), ..Message::ZERO };
-        let head = CommandHead { conn_generation: 1.into(), ..CommandHead::ZERO };
+        let head = CommandHead::for_admin_ticket(1);
         let events = self.send(&encode(head, Some(&request), &[step]).concat());
         events.iter().find_map(|it| it.get::<j::AdminFinished>()).unwrap().result.known().unwrap()
     }

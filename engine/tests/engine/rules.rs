@@ -195,7 +195,8 @@ fn a_session_acts_for_others_from_rules_4_on() {
     let other = |number| head(3, conn(3, 1), number);
     send(&mut engine, &logon(other(1), 30));
     let sent = |number| {
-        let head = CommandHead { reserved: 1.into(), ..other(number) };
+        let mut head = other(number);
+        head.set_on_behalf_of(1);
         order(head, "for1", Side::Buy, "1", "90")
     };
     assert_eq!(send(&mut engine, &sent(2)), ["business 2 35=D  380=6"]);

@@ -143,11 +143,8 @@ impl Operator {
     fn act(&mut self, line: &str) -> anyhow::Result<Response> {
         let step = actions::encode(&admin::words::parse_market_command(line)?, &self.names)?;
         self.ticket += 1;
-        let head = CommandHead {
-            gateway: OPERATOR.into(),
-            conn_generation: self.ticket.into(),
-            ..CommandHead::ZERO
-        };
+        let head =
+            CommandHead { gateway: OPERATOR.into(), ..CommandHead::for_admin_ticket(self.ticket) };
         self.offer(&encode(head, None, &[step]).concat())?;
         let since = Instant::now();
         while since.elapsed() < COMMAND_TIMEOUT {

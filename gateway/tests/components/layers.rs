@@ -188,6 +188,17 @@ fn the_venue_calls_nothing_that_crashes_under_valgrind() {
 }
 
 #[test]
+fn the_misnamed_fields_of_a_command_head_are_used_only_through_accessors() {
+    let others = ["engine/src", "gateway/services/web/src", "gateway/services/records/src"];
+    for folder in GATEWAY_SOURCES.into_iter().chain(others) {
+        must_not_say(folder, &[], &[".unused.", "head.unused", "head.reserved", ".reserved.set("]);
+    }
+    for folder in ["engine/src/rules/partitions", "engine/src/state", "gateway/control"] {
+        must_not_say(folder, &[], &["conn_generation", "head.slot"]);
+    }
+}
+
+#[test]
 fn sys_and_net_know_no_message() {
     for folder in &GATEWAY_SOURCES[..2] {
         must_not_say(folder, &["event_sink.rs"], &["engine::", "sbe_schemas"]);

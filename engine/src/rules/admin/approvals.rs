@@ -179,7 +179,7 @@ impl Engine {
     /// Empty outside a request.
     fn current_author(&self) -> &[u8] {
         let requests = &self.admin.requests;
-        let open = requests.open.get(&self.operator_conn.generation);
+        let open = requests.open.get(&self.operator_conn.admin_ticket());
         open.and_then(|open| requests.at(open.seq)).map_or(&[], |request| &request.author)
     }
 }

@@ -128,7 +128,7 @@ impl Engine {
     }
 
     fn open_request(&mut self) -> Option<&mut Open> {
-        self.admin.requests.open.get_mut(&self.operator_conn.generation)
+        self.admin.requests.open.get_mut(&self.operator_conn.admin_ticket())
     }
 
     fn current_request(&mut self) -> Option<&mut Request> {
@@ -137,7 +137,7 @@ impl Engine {
     }
 
     fn begin_request(&mut self, begin: &j::AdminRequest, sink: &mut Output<'_>) {
-        let (ticket, steps_left) = (self.operator_conn.generation, begin.steps.get());
+        let (ticket, steps_left) = (self.operator_conn.admin_ticket(), begin.steps.get());
         assert!(ticket != 0 && steps_left != 0, "a request has a ticket and steps");
         let (id, digest) = (text(&begin.request_id), begin.digest.get());
         if self.rules.compacts_ledger() {
@@ -232,7 +232,7 @@ impl Engine {
             }
         }
         if outcome.is_some() {
-            self.admin.requests.open.remove(&self.operator_conn.generation);
+            self.admin.requests.open.remove(&self.operator_conn.admin_ticket());
         }
         true
     }

@@ -1,6 +1,6 @@
 //! Independent orders of one message. Each is admitted and executed as if it had come alone.
 
-use crate::log::command::{Commands, extension_offset};
+use crate::log::command::Commands;
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
@@ -13,7 +13,7 @@ impl Engine {
         let tasks = self.tasks_mut();
         tasks.batched.clear();
         tasks.batched.extend_from_slice(m.bytes);
-        tasks.batch = Some((session, extension_offset(m.head)));
+        tasks.batch = Some((session, m.head.extension_offset()));
     }
 
     pub(crate) fn execute_next_of_batch(

@@ -97,7 +97,7 @@ impl Engine {
         }
         let Some(sender) = sender_of(m.head) else { return false };
         let is_next = |link: &&mut Link| {
-            link.is_up && m.head.conn_generation.get() == (link.received.count + 1) as u32
+            link.is_up && m.head.link_entry_number() == (link.received.count + 1) as u32
         };
         let Some(link) = self.partitions.link_mut(sender).filter(is_next) else { return true };
         link.received = link.received.after(m.bytes);

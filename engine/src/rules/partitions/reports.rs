@@ -50,7 +50,7 @@ impl<'a> Relayed<'a> {
         (message.len().max(details.len()) <= Event::MESSAGE_BYTES_MAX).then_some(Self {
             session: SessionIndex::from_number(m.head.session.get())?,
             partition: sender_of(m.head)?,
-            part: m.head.slot.get(),
+            part: m.head.gather_number(),
             time: m.head.received.get(),
             flags: report.flags.with(RELAYED).with(if is_resend {
                 EventFlags::POSS_RESEND
@@ -106,12 +106,12 @@ impl Engine {
         let route = relayed.route.map_or(&[][..], |route| route.as_flattened());
         let pieces = [relayed.message, relayed.details, route];
         let length = BYTES_AT + pieces.iter().map(|piece| piece.len()).sum::<usize>();
-        let head = CommandHead {
+        let mut head = CommandHead {
             session: relayed.session.number().into(),
-            slot: relayed.part.into(),
             received: relayed.time.into(),
             ..CommandHead::ZERO
         };
+        head.set_gather_number(relayed.part);
         let partitions = &mut *self.partitions;
         partitions.links[0].push(
             partitions.number,

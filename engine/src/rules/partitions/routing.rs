@@ -2,7 +2,7 @@
 //!
 //! The rejects are `BusinessReject`s, which claim nothing about the state of an order.
 
-use crate::log::command::{Commands, extension_offset};
+use crate::log::command::Commands;
 use crate::log::output::Output;
 use crate::rules::session::inbound::Inbound;
 use crate::state::backlog::request::instruments_of;
@@ -224,7 +224,7 @@ impl Engine {
         if self.backlog.has_overdue_timers {
             self.fire_overdue_timers_of(session, sink);
         }
-        if !self.begin_part(session, m, m.head.slot.get(), sink) {
+        if !self.begin_part(session, m, m.head.gather_number(), sink) {
             return;
         }
         let link = &self.partitions.links[0];
@@ -274,7 +274,7 @@ impl Engine {
     ) -> impl Iterator<Item = InstrumentIndex> + use<'m> {
         let known = self.instruments.len();
         let batched = (m.template == j::OrderBatch::TEMPLATE_ID)
-            .then(|| m.bytes.get(extension_offset(m.head)..));
+            .then(|| m.bytes.get(m.head.extension_offset()..));
         let commands = Commands::new(batched.flatten().unwrap_or_default()).chain([m.bytes]);
         let queried = InstrumentIndex::from_number(self.queried_instrument(m));
         let queried = queried.filter(|at| at.place() < known);
@@ -303,7 +303,8 @@ pub(super) fn queue_request(link: &mut Link, command: &[u8], part: u16, flags: C
     link.push(FIRST, command.len(), |slot| {
         slot.copy_from_slice(command);
         let head = head_mut(slot);
-        (head.slot, head.flags) = (part.into(), head.flags.with(flags));
+        head.set_gather_number(part);
+        head.flags = head.flags.with(flags);
     });
 }
 
@@ -313,7 +314,7 @@ pub(super) fn is_valid_request(m: &Inbound<'_>) -> bool {
         M::decode(m.bytes).is_ok()
     }
     let is_order = |command| Inbound::of(command).is_some_and(|m| is::<j::NewOrder>(&m));
-    let batch = || Commands::new(m.bytes.get(extension_offset(m.head)..).unwrap_or_default());
+    let batch = || Commands::new(m.bytes.get(m.head.extension_offset()..).unwrap_or_default());
     let is_known = match m.template {
         j::NewOrder::TEMPLATE_ID => is::<j::NewOrder>(m),
         j::CancelOrder::TEMPLATE_ID => is::<j::CancelOrder>(m),

@@ -90,7 +90,7 @@ pub struct Requests {
     pub(crate) by_seq: BTreeMap<u64, Request>,
     /// The latest request with each id. Only an interrupted request shares its id with a later one.
     by_id: BTreeMap<Arc<[u8]>, u64>,
-    /// By ticket: the `connGeneration` of their commands.
+    /// By the admin ticket of their commands.
     pub(crate) open: BTreeMap<u32, Open>,
 }
 

@@ -116,7 +116,7 @@ impl Link {
         let head = head_mut(&mut self.bytes[at..]);
         (head.length, head.gateway) =
             ((length as u16).into(), (LINK_GATEWAY + u16::from(sender)).into());
-        head.conn_generation = (self.queued as u32).into();
+        head.set_link_entry_number(self.queued as u32);
     }
 
     /// Drops the entries up to a position that the peer has confirmed.
@@ -158,7 +158,7 @@ impl Link {
         while at < self.bytes.len() {
             let head = head_mut(&mut self.bytes[at..]);
             self.queued += 1;
-            head.conn_generation = (self.queued as u32).into();
+            head.set_link_entry_number(self.queued as u32);
             head.flags = head.flags.with(CommandFlags::POSS_RESEND);
             at += usize::from(head.length.get());
         }

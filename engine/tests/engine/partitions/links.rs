@@ -109,7 +109,7 @@ fn each_report_is_relayed_once_through_cuts_crashes_and_failovers() {
 }
 
 fn is_entry(command: &[u8], number: u32) -> bool {
-    j::LinkReport::decode(command).is_ok_and(|(it, ..)| it.head.conn_generation.get() == number)
+    j::LinkReport::decode(command).is_ok_and(|(it, ..)| it.head.link_entry_number() == number)
 }
 
 #[test]

@@ -143,7 +143,7 @@ pub(super) fn extended(command: &impl Message, extension: &impl Message) -> Vec<
     let written = offset + extension.encode(&mut slot[offset..]).unwrap();
     slot.truncate(written.next_multiple_of(64));
     seal_slot(&mut slot, written);
-    slot[14..16].copy_from_slice(&(offset as u16).to_le_bytes()); // `head.unused`
+    slot[14..16].copy_from_slice(&(offset as u16).to_le_bytes()); // The extension offset.
     slot
 }
 

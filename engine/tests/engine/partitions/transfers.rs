@@ -25,8 +25,7 @@ fn text<const N: usize>(text: &str) -> [u8; N] {
 /// Sends a request. It is lost if the partition does not lead.
 fn request(venue: &mut Venue, at: usize, step: Change) -> String {
     let ticket = venue.dice.roll() as u32 | 1;
-    let (id, head) =
-        (ticket.to_string(), CommandHead { conn_generation: ticket.into(), ..CommandHead::ZERO });
+    let (id, head) = (ticket.to_string(), CommandHead::for_admin_ticket(ticket));
     let request = j::AdminRequest { request_id: text(&id), ..Message::ZERO };
     if venue.hosts[at].partition.is_live() {
         venue.hosts[at].partition.submit(encode(head, Some(&request), &[step]));
@@ -176,7 +175,7 @@ fn a_planted_double_credit_is_found() {
     let repeat = move |command: &mut Vec<u8>| {
         let Ok(credit) = j::LinkCredit::read(command) else { return };
         match earlier.replace(credit) {
-            Some(earlier) if head(command).unwrap().conn_generation == 20 => {
+            Some(earlier) if head(command).unwrap().link_entry_number() == 20 => {
                 *command = slot_of(&j::LinkCredit {
                     head: credit.head,
                     reference: text("again"),

@@ -88,7 +88,7 @@ impl Link {
 }
 
 pub(crate) fn head(ticket: u32) -> CommandHead {
-    CommandHead { gateway: OPERATOR.into(), conn_generation: ticket.into(), ..CommandHead::ZERO }
+    CommandHead { gateway: OPERATOR.into(), ..CommandHead::for_admin_ticket(ticket) }
 }
 
 impl Core {

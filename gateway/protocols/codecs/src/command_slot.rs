@@ -1,8 +1,7 @@
 //! A command for a ring: the padded bytes of one message of journal.xml.
 
 use engine::log::command::{
-    COMMAND_BYTES_MAX, GRANULE_BYTES, begin_slot, extension_offset, seal_slot, slot_bytes,
-    write_slot,
+    COMMAND_BYTES_MAX, GRANULE_BYTES, begin_slot, seal_slot, slot_bytes, write_slot,
 };
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::types::{CommandHead, Route, Verdict};
@@ -76,8 +75,8 @@ impl Slot {
     fn append(&mut self, parts: &[&[u8]]) {
         let (head, _) = CommandHead::mut_from_prefix(&mut self.bytes[size_of::<MessageHeader>()..])
             .expect("a slot is longer");
-        if extension_offset(head) == 0 {
-            head.unused.set(self.written as u16);
+        if head.extension_offset() == 0 {
+            head.set_extension_offset(self.written as u16);
         }
         for part in parts {
             self.bytes[self.written..][..part.len()].copy_from_slice(part);

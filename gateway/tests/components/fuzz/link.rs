@@ -7,8 +7,8 @@ use sbe_schemas::types::CommandHead;
 
 #[test]
 fn a_changed_entry_is_rejected_or_applied() {
-    let (session, gateway, conn_generation) = (1.into(), 0xFFE2.into(), 1.into());
-    let head = CommandHead { session, gateway, conn_generation, ..CommandHead::ZERO };
+    let mut head = CommandHead { session: 1.into(), gateway: 0xFFE2.into(), ..CommandHead::ZERO };
+    head.set_link_entry_number(1);
     let mut entry = [0; 64];
     begin_slot::<j::LinkReport>(&head, &mut entry).report_bytes = 8;
     assert!(frames(&entry));

@@ -1,7 +1,6 @@
 //! The fast path of a cancel, and the search for the order that a cancel or replace names.
 
 use super::{count_request, is_next, sender};
-use crate::log::command::extension_offset;
 use crate::log::emitter::emitter;
 use crate::log::output::Output;
 use crate::rules::orders::entry::plain_exposure;
@@ -43,7 +42,7 @@ impl Engine {
         prepared: &Prepared<'_>,
         sink: &mut Output<'_>,
     ) -> Option<()> {
-        if extension_offset(&cancel.head) != 0 {
+        if cancel.head.extension_offset() != 0 {
             return None;
         }
         let reference = Reference {

@@ -2,7 +2,6 @@
 
 use super::terms::{Placement, has_special_checks, limit_price, tradable_lots};
 use super::{count_request, is_next, sender};
-use crate::log::command::extension_offset;
 use crate::log::emitter::emitter;
 use crate::log::event::{Event, write_message};
 use crate::log::output::Output;
@@ -263,6 +262,6 @@ fn write_confirmation(event: &mut Event, new: &j::NewOrder, confirmed: Confirmed
 fn has_rare_terms(new: &j::NewOrder) -> bool {
     let given = |value: Decimal8Null| (value.get().unwrap_or(i64::MIN) ^ i64::MIN) as u64;
     given(new.stop_px) | given(new.display_qty) | given(new.min_qty) | new.expire_time.get() != 0
-        || extension_offset(&new.head) != 0
+        || new.head.extension_offset() != 0
         || new.unsupported != Boolean::False.into()
 }

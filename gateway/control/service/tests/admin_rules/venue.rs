@@ -271,7 +271,7 @@ impl Venue {
             ..Message::ZERO
         };
         steps.insert(0, Change::rejection(AdminResult::Done));
-        let head = CommandHead { conn_generation: 1.into(), ..CommandHead::ZERO };
+        let head = CommandHead::for_admin_ticket(1);
         let events = self.send_slots(&encode(head, Some(&request), &steps).concat());
         let finished = events.iter().find_map(|event| event.get::<j::AdminFinished>());
         finished.unwrap().result.known().unwrap()

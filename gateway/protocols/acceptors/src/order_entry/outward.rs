@@ -200,7 +200,7 @@ impl Gateway {
             (request, finished.result.known(), &mut self.operator)
         {
             let (ticket, affected, seq) =
-                (request.generation, finished.affected.get(), finished.seq.get());
+                (request.admin_ticket(), finished.affected.get(), finished.seq.get());
             let repeated = finished.repeated.known() == Some(Boolean::True);
             let _ = operator.push(OperatorResponse { ticket, result, affected, seq, repeated });
             self.operator_bell.iter().for_each(sys::Doorbell::ring);

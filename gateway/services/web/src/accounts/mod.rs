@@ -283,7 +283,7 @@ impl Accounts {
             None => {}
         }
         // Only a session that acts for others can have verified a signature.
-        earlier.filter(|(next, _)| *next == number && head.reserved.get() != 0).map(|(_, tag)| tag)
+        earlier.filter(|(next, _)| *next == number && head.on_behalf_of() != 0).map(|(_, tag)| tag)
     }
 
     /// The engine has applied this command. An admin step may have been skipped, so its effects are

@@ -19,8 +19,8 @@ const CLIENT: u32 = 1;
 
 /// Command `seq`, which is also its MsgSeqNum. Mass cancels are for instrument 1.
 fn command(kind: &str, seq: u64) -> Vec<u8> {
-    let (session, reserved) = (9.into(), CLIENT.into());
-    let head = CommandHead { session, reserved, msg_seq_num: seq.into(), ..CommandHead::ZERO };
+    let mut head = CommandHead { session: 9.into(), msg_seq_num: seq.into(), ..CommandHead::ZERO };
+    head.set_on_behalf_of(CLIENT);
     let list_type = ListType::OneCancelsOther.into();
     let mut bytes = vec![0; 512];
     let written = match kind {

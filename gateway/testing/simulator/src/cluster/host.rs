@@ -84,11 +84,8 @@ impl Inputs for Offers {
     fn take(&mut self, batch: &mut CommandBuffer) -> usize {
         let mut taken = 0;
         for ticket in self.0.iter().take(BATCH_COMMANDS_MAX) {
-            let head = CommandHead {
-                gateway: GATEWAY.into(),
-                conn_generation: (*ticket).into(),
-                ..CommandHead::ZERO
-            };
+            let head =
+                CommandHead { gateway: GATEWAY.into(), ..CommandHead::for_admin_ticket(*ticket) };
             let deposit = j::Transfer {
                 head,
                 account: fill_text(b"A").unwrap(),

@@ -43,7 +43,7 @@ impl Truth {
         }
         for (seq, command) in (first_seq..).zip(batch.commands()) {
             let Ok((transfer, ..)) = Transfer::decode(command) else { continue };
-            let ticket = transfer.head.conn_generation.get();
+            let ticket = transfer.head.admin_ticket();
             if transfer.head.gateway.get() == GATEWAY && self.commands.insert(ticket, seq).is_some()
             {
                 return Err(format!("command {ticket} was executed twice"));

@@ -4,7 +4,7 @@ use super::*;
 use sbe_schemas::types::{CommandHead, EntityKind, LedgerKind, SessionAction};
 
 pub(super) fn request(rig: &mut Rig, Roles { taker, book, .. }: Roles) {
-    let head = CommandHead { conn_generation: 1.into(), ..CommandHead::ZERO };
+    let head = CommandHead::for_admin_ticket(1);
     rig.case("new").operate(command!(AdminRequest {
         head: head,
         request_id: text::<64>(1),

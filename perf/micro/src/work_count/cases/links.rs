@@ -16,11 +16,14 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, .. }: Roles) {
     let up = command!(LinkState { number: 1_u64, epoch: 1_u32, peer: 2_u8, is_up: Boolean::True });
     rig.case("up").operate(up).linear_in(Sessions, "each can have a notice or a gather");
     rig.case("confirmation").operate(j::LinkState { number: 2.into(), ..up });
-    let entry = |number: u32, session: u32| CommandHead {
-        gateway: SECOND_PARTITION.into(),
-        conn_generation: number.into(),
-        session: session.into(),
-        ..CommandHead::ZERO
+    let entry = |number: u32, session: u32| {
+        let mut head = CommandHead {
+            gateway: SECOND_PARTITION.into(),
+            session: session.into(),
+            ..CommandHead::ZERO
+        };
+        head.set_link_entry_number(number);
+        head
     };
     let mut report = [0; 256];
     let length = Accepted::ZERO.encode(&mut report).expect("it fits");
@@ -38,7 +41,7 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, .. }: Roles) {
     let asset_name = fill_text(&asset).expect("a code is shorter");
     let credit = command!(LinkCredit { head: entry(2, 0), to_account: account, to_firm: taker });
     rig.case("credited").operate(j::LinkCredit { reference, asset_name, amount, ..credit });
-    let head = CommandHead { conn_generation: 1.into(), ..CommandHead::ZERO };
+    let head = CommandHead::for_admin_ticket(1);
     rig.operate(command!(AdminRequest { head: head, request_id: text::<64>(9), steps: 1 }));
     let transfer = command!(PartitionTransfer {
         head: head,

@@ -130,7 +130,7 @@ mod tests {
         let plan = Plan::new(draft, &store, engine, &host_part(&Config::demo()));
         assert_eq!(plan.problems, []);
         let request = j::AdminRequest { request_id: [b'0' + hour as u8; 64], ..Message::ZERO };
-        let head = CommandHead { conn_generation: 1.into(), ..CommandHead::ZERO };
+        let head = CommandHead::for_admin_ticket(1);
         for slots in encode(head, Some(&request), &plan.steps) {
             Commands::new(&slots).for_each(|slot| run(engine, hour, slot));
         }

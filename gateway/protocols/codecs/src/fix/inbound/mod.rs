@@ -210,7 +210,7 @@ fn name_third_party(
         let customer = customer_number(sbe_schemas::header::text(&comp_id))
             .map(|number| FOR_CUSTOMER + number);
         let named = customer.or_else(|| directory.session(&comp_id));
-        head.reserved.set(named.unwrap_or(0)); // `engine::log::command::sent_for`
+        head.set_on_behalf_of(named.unwrap_or(0));
         let is_unknown = named.is_none() && is_given(tag::ON_BEHALF_OF_COMP_ID);
         return if is_unknown {
             Err(reject(Reason::ValueIsIncorrect, tag::ON_BEHALF_OF_COMP_ID))

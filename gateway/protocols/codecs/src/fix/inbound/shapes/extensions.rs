@@ -54,7 +54,7 @@ pub(super) fn rewrite(
     out.get_mut(length - tail.len()..)?.copy_from_slice(tail);
     let (head, _) =
         CommandHead::mut_from_prefix(out.get_mut(size_of::<MessageHeader>()..)?).ok()?;
-    head.unused.set(if written > block { block as u16 } else { 0 });
+    head.set_extension_offset(if written > block { block as u16 } else { 0 });
     Some(length)
 }
 

@@ -29,7 +29,7 @@ use crate::fix::inbound::{Expected, TAG_TRIGGER_PRICE_TYPE};
 use crate::fix::syntax::split_tag;
 use crate::fix::tables::tag;
 use crate::fix::window::END;
-use engine::log::command::{extension_offset, extensions, head};
+use engine::log::command::{extensions, head};
 use sbe_schemas::header::{Message, fill_text, header};
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{CommandFlags, Conditions, TimeInForceCode};
@@ -130,7 +130,7 @@ fn find_extensions(shape: &mut Shape, command: &[u8]) -> Option<()> {
     if shape.msg_type == b'G' {
         shape.in_extensions |= shape.written & TERMS;
         // An extension is stored without its trailing zeros.
-        let terms = || header(command.get(extension_offset(head)..)?).ok();
+        let terms = || header(command.get(head.extension_offset()..)?).ok();
         let is_last = account != 0 && usize::from(terms()?.block_length.get()) <= ACCOUNT_BYTES;
         let is_followed = extensions::<j::OrderDetails>(command).next().is_some()
             || head.flags.has(CommandFlags::ON_BEHALF_OF);

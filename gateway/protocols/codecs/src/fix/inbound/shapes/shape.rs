@@ -218,7 +218,7 @@ impl Shape {
             *field = Decimal8Null::new(units(variable).or(field.get()));
         };
         if self.writes(Variable::OnBehalfOfCompId) {
-            message::<CommandHead>(out)?.reserved.set(values.sent_for);
+            message::<CommandHead>(out)?.set_on_behalf_of(values.sent_for);
         }
         if self.msg_type == b'D' {
             let order = message::<j::NewOrder>(out)?;
