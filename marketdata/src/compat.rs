@@ -1,15 +1,18 @@
 //! Deprecated names. Existing programs keep compiling; our own code does not use them.
 #![allow(deprecated, missing_docs, reason = "each item points to its replacement")]
 
+#[cfg(feature = "publisher")]
 pub use gatherer::{Gathered, Gatherer};
 
 #[deprecated(note = "use `event_assembler`")]
+#[cfg(feature = "publisher")]
 pub mod gatherer {
     pub use crate::event_assembler::{Assembled as Gathered, Told, ends_event};
     #[deprecated(note = "use `EventAssembler`")]
     pub type Gatherer = crate::event_assembler::EventAssembler;
 }
 
+#[cfg(feature = "publisher")]
 pub(crate) mod in_event_assembler {
     #[deprecated(note = "use `Published`")]
     pub use crate::publish::event_assembler::Published as Told;

@@ -9,12 +9,14 @@
 #![forbid(unsafe_code)]
 
 pub mod amount;
+pub mod checksum;
 mod command_head;
 pub mod description;
 mod generated;
 pub mod header;
 #[doc(hidden)]
 pub mod macros;
+mod recap;
 pub mod show;
 pub mod tail;
 
@@ -24,6 +26,15 @@ pub use generated::{journal, market_data, order_entry, types};
 /// For the other crates of portcullis; not a stable interface.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::recap::{INDICATIVE, RESULT, Recap};
+
+    /// Most partitions of a venue.
+    pub const PARTITIONS_MAX: u8 = 16;
+
+    /// Odd constants for hashes: the fractional parts of the golden ratio and of sqrt 2.
+    pub const K0: u64 = 0x9E37_79B9_7F4A_7C15;
+    pub const K1: u64 = 0x6A09_E667_F3BC_C909;
+
     /// The mantissa of 1: prices, quantities and amounts count 10⁻⁸.
     pub const ONE: i64 = 100_000_000;
 }

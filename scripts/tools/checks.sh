@@ -3,7 +3,7 @@
 
 default_checks=(examples features)
 # These share the lock of target/debug.
-compiler_checks=(doc-tests rustfmt clippy public-api public-api-checker fuzz-targets)
+compiler_checks=(doc-tests rustfmt clippy subscriber public-api public-api-checker fuzz-targets)
 computing_checks=(loom lint alert-rules benchmark-rules test-runner instructions-growth instructions)
 # These run the programs of target/debug.
 program_checks=(examples feed-examples codecs quickfix-adapters c-client-programs python-client lifecycle package aws)
@@ -29,6 +29,8 @@ run_check() { # NAME
     doc-tests) job "$1" cargo test --quiet --locked --doc "${full_tier[@]}" ;;
     rustfmt) job "$1" cargo fmt --all --check ;;
     clippy) job "$1" cargo clippy --quiet --locked "${full_tier[@]}" --all-targets -- -D warnings ;;
+    # A whole tier turns on marketdata's publisher, which the C library must do without.
+    subscriber) job "$1" cargo clippy --quiet --locked --package=c-client -- -D warnings ;;
     public-api) job "$1" scripts/api ;;
     public-api-checker) job "$1" scripts/api --test ;;
     fuzz-targets)

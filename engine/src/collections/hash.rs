@@ -2,16 +2,8 @@
 //! ClOrdID table. None is cryptographic. Tests fix their values, because logs and clients depend on
 //! them.
 
-/// Odd constants with well-mixed bits (the fractional parts of the golden ratio and of sqrt 2).
-const K0: u64 = 0x9E37_79B9_7F4A_7C15;
-const K1: u64 = 0x6A09_E667_F3BC_C909;
-
-/// Mixes one word into a hash: multiplies to 128 bits and folds.
-#[inline]
-pub const fn mix(hash: u64, word: u64) -> u64 {
-    let product = ((hash ^ word) as u128).wrapping_mul((K0 | 1) as u128);
-    ((product >> 64) as u64) ^ (product as u64).rotate_left(23) ^ K1
-}
+pub use sbe_schemas::checksum::{mix, order_sum};
+use sbe_schemas::internal::{K0, K1};
 
 /// Mixes a wide number into a state hash.
 pub fn mix_i128(hash: u64, value: i128) -> u64 {
@@ -61,17 +53,6 @@ pub fn name_hash(seed: u64, session: u32, name: &[u8; 36]) -> u64 {
 const fn fold(a: u64, b: u64) -> u64 {
     let product = (a as u128).wrapping_mul(b as u128);
     (product >> 64) as u64 ^ product as u64
-}
-
-/// Contribution of a resting order to the checksum of its book (docs/wire/feed.md). The checksum is
-/// the wrapping sum over all orders, so every change of an order costs the same.
-///
-/// `side` is 1 or 2, `price` and `qty` are mantissas of 10^-8, and `priority` is the `rptSeq` of
-/// the message that gave the order its place.
-#[inline(always)]
-pub const fn order_sum(order_id: u64, side: u8, price: i64, qty: i64, priority: u64) -> u64 {
-    let hash = mix(mix(K1, order_id), side as u64);
-    mix(mix(mix(hash, price as u64), qty as u64), priority)
 }
 
 #[cfg(test)]

@@ -2,7 +2,8 @@
 
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
-use crate::state::market::recap::{NewestTrade, Recap};
+use crate::state::market::trades::NewestTrade;
+use sbe_schemas::internal::Recap;
 use sbe_schemas::types::Decimal8;
 
 impl Engine {

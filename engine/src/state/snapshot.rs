@@ -10,11 +10,11 @@ use crate::state::book::Identity;
 use crate::state::engine::{Engine, Venue};
 use crate::state::indices::SessionIndex;
 use crate::state::market::instrument::Instrument;
-use crate::state::market::recap::Recap;
 use crate::state::market::timetable::Line;
 use crate::state::partitions::FIRST;
 use crate::state::work_limits::WorkLimits;
 use sbe_schemas::header::Message;
+use sbe_schemas::internal::Recap;
 use sbe_schemas::journal as j;
 
 impl Engine {

@@ -8,32 +8,19 @@
 //! sequence for the summary of these trades. The output depends only on the log, so the publisher
 //! (`packer.rs`) and the shadow engine (feed history) produce the same bytes.
 
+use crate::flags::{FLAGS_AT, has};
 use engine::log::event::HEAD_BYTES;
 use engine::{EVENT_BYTES, Event, SUMMARY_MESSAGES_MAX};
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::journal::BatchEnd;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, EventKind, FeedFlags, Side, SideCode};
-use std::mem::offset_of;
+
+pub use crate::flags::ends_event;
 
 const MESSAGE_BYTES_MAX: usize = EVENT_BYTES - HEAD_BYTES;
 /// Each held message follows its length, a u16.
 const LENGTH_BYTES: usize = 2;
-/// Offset of the flags in every message of the incremental channel, from its SBE header on.
-const FLAGS_AT: usize = size_of::<MessageHeader>() + offset_of!(md::OrderAdd, flags);
-
-macro_rules! same_place {
-    ($($message:ident)*) => { $(
-        const _: () = assert!(offset_of!(md::$message, flags) == offset_of!(md::OrderAdd, flags));
-    )* };
-}
-
-same_place! {
-    InstrumentDefinition TradingStatus PriceBands OrderAdd OrderReduce OrderDelete OrderExecute Trade TradeBust
-    AuctionIndicative AuctionResult AuctionTotals TradeSummary BookClear BookChecksum
-    InstrumentDescription TickBand
-}
-
 /// A message of the incremental channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Published<'a> {
@@ -146,16 +133,6 @@ impl EventAssembler {
         }
         self.held.clear();
     }
-}
-
-/// Whether this message of the incremental channel (SBE header and body) is the last of its event.
-/// False if it is too short to have flags.
-pub fn ends_event(message: &[u8]) -> bool {
-    has(message, FeedFlags::END_OF_EVENT)
-}
-
-fn has(message: &[u8], flag: FeedFlags) -> bool {
-    message.get(FLAGS_AT).is_some_and(|flags| FeedFlags(*flags).has(flag))
 }
 
 /// Adds a trade to the summary, if the message has one. The first trade sets instrument and

@@ -7,7 +7,7 @@
 //! the uncross. The caller first checks whether a message is the next one ([`Book::rpt_seq`]):
 //! `instrument.rs`.
 
-use engine::collections::hash::order_sum;
+use sbe_schemas::checksum::order_sum;
 use sbe_schemas::header::{self, Message};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, Side, SideCode};

@@ -3,8 +3,8 @@
 //! A snapshot can be older than the last messages, so each part remembers when it last changed.
 
 use crate::AuctionQuantities;
-use engine::state::market::recap::Recap;
 use sbe_schemas::Amount;
+use sbe_schemas::internal::Recap;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{AuctionRecap, Decimal8, Decimal8Null, Phase};
 
@@ -121,8 +121,8 @@ pub(crate) fn auction_recap(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use engine::state::market::recap::RESULT;
     use sbe_schemas::header::Message;
+    use sbe_schemas::internal::RESULT;
 
     #[test]
     fn an_older_snapshot_adds_only_what_has_not_changed_since() {

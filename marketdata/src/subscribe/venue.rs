@@ -6,7 +6,7 @@
 use crate::feed_event::{FeedEvent, Statistics};
 use crate::instrument::Instrument;
 use crate::subscriber::{Line, Subscriber, SubscriberLimits};
-use engine::state::partitions::PARTITIONS_MAX;
+use sbe_schemas::internal::PARTITIONS_MAX;
 use sbe_schemas::types::PacketHeader;
 use std::collections::BTreeMap;
 use zerocopy::FromBytes;

@@ -24,8 +24,7 @@ use routed::Routed;
 use std::collections::BTreeMap;
 use zerocopy::FromZeros;
 
-/// Most partitions of a venue.
-pub const PARTITIONS_MAX: u8 = 16;
+pub use sbe_schemas::internal::PARTITIONS_MAX;
 
 /// Largest `link_queue_mib`.
 pub const QUEUE_MIB_MAX: u32 = 2048;

@@ -1,10 +1,10 @@
 //! Messages of the incremental channel for `show.rs`: their instrument, their JSON, and their
 //! trades.
 
-use marketdata::internal::RESULT;
 use marketdata::{BookMessage, Instrument};
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
+use sbe_schemas::internal::RESULT;
 use sbe_schemas::market_data as md;
 use sbe_schemas::show::Text;
 use sbe_schemas::types::{BandPrices, Decimal8, Decimal8Null, Side, SideCode};

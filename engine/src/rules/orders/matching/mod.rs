@@ -19,7 +19,7 @@ use crate::state::book::{Kind, Left, Match, NextMatch, Taker};
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::market::instrument::NOT_TRADED;
-use crate::state::market::recap::NewestTrade;
+use crate::state::market::trades::NewestTrade;
 use crate::state::orders::table::Order;
 use crate::state::risk::exposure::Role;
 pub(crate) use crate::state::tasks::{Summary, Working};

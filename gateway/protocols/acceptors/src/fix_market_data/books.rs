@@ -9,7 +9,6 @@
 
 use super::gaps::Follower;
 use super::statistics::Figures;
-use marketdata::internal::{RESULT, Recap};
 use marketdata::{
     AuctionQuantities, AuctionReader, BookMessage, FeedEvent, Line, State, Subscriber,
     SubscriberLimits,
@@ -17,6 +16,7 @@ use marketdata::{
 use sbe_schemas::Amount;
 use sbe_schemas::description::Description;
 use sbe_schemas::header::{Message, text};
+use sbe_schemas::internal::{RESULT, Recap};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{AuctionRecap, Decimal8, Phase, PhaseCode, PhaseReason, Side};
 use std::collections::btree_map::Entry;

@@ -3,10 +3,9 @@
 //!
 //! The engine updates it as it publishes these, and a subscriber as it receives them.
 
-use super::instrument::is_auction;
-use sbe_schemas::header::Message;
-use sbe_schemas::market_data::SnapshotRecap;
-use sbe_schemas::types::{AuctionRecap, Decimal8, Phase, PhaseReasonCode};
+use crate::header::Message;
+use crate::market_data::SnapshotRecap;
+use crate::types::{AuctionRecap, Decimal8, Phase, PhaseReasonCode};
 
 /// Values of [`AuctionRecap::state`].
 const NO_AUCTION: u8 = 0;
@@ -14,18 +13,6 @@ const NO_AUCTION: u8 = 0;
 pub const INDICATIVE: u8 = 1;
 /// It has ended.
 pub const RESULT: u8 = 2;
-
-/// What matching keeps of a trade. It enters the recap only when that is read, which is cheaper.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct NewestTrade {
-    pub(crate) id: u64,
-    pub(crate) lots: i64,
-    pub(crate) time: u64,
-}
-
-impl NewestTrade {
-    pub(crate) const NONE: Self = Self { id: 0, lots: 0, time: 0 };
-}
 
 /// The message, without instrument and sequence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,9 +58,11 @@ impl Recap {
     /// Whether an auction price ends when this phase begins: an indicative price with its auction,
     /// and a result with the next auction of its kind.
     pub fn ends(is_result: bool, is_closing: bool, phase: Option<Phase>) -> bool {
-        let runs = phase.is_some_and(|phase| {
-            is_auction(phase) && is_closing == (phase == Phase::ClosingAuction)
-        });
+        let runs = match phase {
+            Some(Phase::OpeningAuction | Phase::VolatilityAuction) => !is_closing,
+            Some(Phase::ClosingAuction) => is_closing,
+            _ => false,
+        };
         is_result == runs
     }
 
