@@ -254,12 +254,19 @@ fn the_top_level_has_only_the_agreed_entries() {
         "perf",
         "scripts",
         "docs",
-        "target",
-        "portcullis-data",
     ];
-    for entry in fs::read_dir(root()).expect("the tree") {
-        let name = entry.expect("an entry").file_name().to_string_lossy().into_owned();
-        assert!(name.starts_with('.') || agreed.contains(&name.as_str()), "{name} is not expected");
+    if !root().join(".git").exists() {
+        return testkit::tier::skip("this is not a Git checkout");
+    }
+    // The checkout may belong to another user, as in a container.
+    let mut git = Command::new("git");
+    git.args(["--git-dir=.git", "ls-files", "-z"]).current_dir(root());
+    let Ok(output) = git.output() else { return testkit::tier::skip("git is not installed") };
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let tracked = String::from_utf8(output.stdout).expect("text");
+    for path in tracked.split_terminator('\0') {
+        let name = path.split('/').next().unwrap_or(path);
+        assert!(name.starts_with('.') || agreed.contains(&name), "{name} is not expected");
     }
 }
 

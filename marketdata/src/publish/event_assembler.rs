@@ -11,7 +11,7 @@
 use crate::flags::{FLAGS_AT, has};
 use engine::log::event::HEAD_BYTES;
 use engine::{EVENT_BYTES, Event, SUMMARY_MESSAGES_MAX};
-use sbe_schemas::header::{Message, MessageHeader};
+use sbe_schemas::header::Message;
 use sbe_schemas::journal::BatchEnd;
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{Decimal8, EventKind, FeedFlags, Side, SideCode};

@@ -2,7 +2,7 @@
 //!
 //! Only timeouts that declare a failure use this. Intervals and configured timeouts do not. The
 //! slack is added, because a stall takes the same time from every timeout, and nested timeouts keep
-//! their order.
+//! their order. A build without debug assertions has no slack, and does not read the variable.
 
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -15,6 +15,9 @@ const VARIABLE: &str = "PORTCULLIS_TEST_SLACK_S";
 /// # Panics
 /// If the rig has set an invalid value.
 pub fn timeout_slack() -> Duration {
+    if !cfg!(debug_assertions) {
+        return Duration::ZERO;
+    }
     static SLACK: LazyLock<Duration> = LazyLock::new(|| {
         let Some(text) = std::env::var_os(VARIABLE) else { return Duration::ZERO };
         let seconds = text.to_str().and_then(|text| text.parse::<u16>().ok());
