@@ -1,8 +1,12 @@
 # shellcheck shell=bash disable=SC2034 # The scripts that source this file use its variables.
 # The environment and the packages of the builds for tests. Scripts that share them share artifacts.
 
-# CI builds once, so it has no use for the incremental cache.
-if [ "${CI:-}" = true ]; then export CARGO_INCREMENTAL=${CARGO_INCREMENTAL:-0}; fi
+# CI builds once, so it has no use for the incremental cache. With one codegen unit, an inlined
+# function is compiled once, and an optimised crate needs no second pass to join its units.
+if [ "${CI:-}" = true ]; then
+    export CARGO_INCREMENTAL=${CARGO_INCREMENTAL:-0}
+    export CARGO_PROFILE_DEV_CODEGEN_UNITS=1
+fi
 # The build scripts of QuickFIX and librdkafka optimise regardless of Cargo's profile.
 export CMAKE_TOOLCHAIN_FILE=$PWD/scripts/tools/unoptimised.cmake
 # shellcheck disable=SC2016 # Make expands them: the headers of the compression libraries that Cargo builds.
@@ -16,3 +20,6 @@ full_tier=(--workspace --features records/kafka-tls)
 # With these beside `-p NAME`, Cargo resolves the same features as for the whole tier.
 default_tier_features=(-p test-features --no-default-features)
 full_tier_features=(-p test-features "${full_tier_only[@]/#/--package=}" --features test-features/full)
+
+# The full tier builds only these. It takes all other packages from the default tier's build.
+full_tier_builds=(records "${full_tier_only[@]}")

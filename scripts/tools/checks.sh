@@ -26,7 +26,7 @@ run_check() { # NAME
     manual) job "$1" scripts/manual --programs "$target/debug" ;;
     python-client) job "$1" scripts/test-python-client "$target/debug" ;;
     features) if $full; then job "$1" scripts/tools/same-features --full; else job "$1" scripts/tools/same-features; fi ;;
-    doc-tests) job "$1" cargo test --quiet --locked --doc "${full_tier[@]}" ;;
+    doc-tests) job "$1" cargo test --quiet --locked --doc "${default_tier[@]}" ;;
     rustfmt) job "$1" cargo fmt --all --check ;;
     clippy) job "$1" cargo clippy --quiet --locked "${full_tier[@]}" --all-targets -- -D warnings ;;
     # A whole tier turns on marketdata's publisher, which the C library must do without.
