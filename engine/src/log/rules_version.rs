@@ -1,7 +1,7 @@
 //! Maps rules versions to named conditions. No other file compares a rules version with a number.
 //!
 //! A log replays under the rules it was written under, byte for byte. So every change to an event,
-//! a hash or a snapshot needs a condition here, under a new version: a version that has a fixture
+//! a hash or a snapshot needs a condition here, under a new version: a version that has been released
 //! never changes. `engine/tests/fixtures/README.md` lists the steps.
 
 use crate::log::event::Event;
@@ -10,7 +10,7 @@ use sbe_schemas::order_entry as oe;
 
 /// The newest rules that this program knows. An engine applies commands under the rules of its log,
 /// which [`RulesBegin`](sbe_schemas::journal::RulesBegin) changes.
-pub const RULES_VERSION: u16 = 16;
+pub const RULES_VERSION: u16 = 17;
 
 /// A rules version. Newer rules compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
