@@ -26,6 +26,7 @@ mod postgres;
 mod recorder;
 #[cfg(feature = "redis")]
 mod redis;
+mod released_partitions;
 mod retention;
 #[cfg(feature = "archive")]
 mod s3;

@@ -78,7 +78,7 @@ impl Recorder {
         Self::named(venue, "test", store)
     }
 
-    fn named(venue: &Venue, name: &str, store: &str) -> Self {
+    pub fn named(venue: &Venue, name: &str, store: &str) -> Self {
         let (directory, address, log) = (scratch("records"), free_address(), venue.log_stream());
         let config = format!(
             "data = \"data\"\nlisten = \"{address}\"\n[venue]\nhosts = [\"{log}\"]\nkey = \"{LOG_KEY}\""
