@@ -255,8 +255,12 @@ fn the_top_level_has_only_the_agreed_entries() {
         "scripts",
         "docs",
     ];
+    for name in agreed {
+        assert!(root().join(name).exists(), "{name} is missing");
+    }
+    // A source archive has no tracked files.
     if !root().join(".git").exists() {
-        return testkit::tier::skip("this is not a Git checkout");
+        return;
     }
     // The checkout may belong to another user, as in a container.
     let mut git = Command::new("git");
