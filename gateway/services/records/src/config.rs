@@ -93,6 +93,19 @@ pub struct StoreTable {
     /// Longest wait for a response.
     #[serde(default = "timeout_s")]
     pub timeout_s: u64,
+    /// The layout of a new database; absent: plain. An existing database keeps its own.
+    pub layout: Option<Layout>,
+}
+
+/// How a database stores orders, fills, executions and the ledger.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Layout {
+    /// Each is a table.
+    #[default]
+    Plain,
+    /// They are views of tables that have each fact once.
+    Compact,
 }
 
 fn data_mib() -> u64 {
@@ -210,6 +223,10 @@ impl StoreTable {
                 "archive: expected a directory or s3://BUCKET/PREFIX\n  fix: for a directory with this name, begin with ./"
             );
         }
+        ensure!(
+            self.layout.is_none() || self.is_database(),
+            "layout is for sqlite and postgres\n  fix: remove it"
+        );
         if self.keep_days.is_some() && !self.is_database() {
             tracing::warn!("store {}: keep_days applies only to databases", self.name);
         }

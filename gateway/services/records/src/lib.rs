@@ -40,6 +40,8 @@ pub mod archive;
 #[cfg(feature = "databases")]
 mod backoff;
 #[cfg(feature = "databases")]
+pub mod compaction;
+#[cfg(feature = "databases")]
 pub mod config;
 #[cfg(feature = "databases")]
 pub mod health;

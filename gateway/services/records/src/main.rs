@@ -39,6 +39,8 @@ enum Command {
     Rewind(Rewind),
     /// Continue stores after commands that neither the venue nor an archive has any more
     SkipGap(Repair),
+    /// Convert databases to the compact layout, unless that would break something in them
+    Compact(Compact),
     /// Restore a data directory for `portcullis serve` from an archive
     #[cfg(feature = "archive")]
     Restore(Restore),
@@ -134,6 +136,16 @@ impl Repair {
     }
 }
 
+/// The recorder may be running. It waits for the conversion, and then catches up.
+#[derive(Args)]
+struct Compact {
+    #[command(flatten)]
+    stores: Stores,
+    /// Rehearse the change, and list each object that would stop working
+    #[arg(long)]
+    dry_run: bool,
+}
+
 #[derive(Args)]
 struct Rewind {
     #[command(flatten)]
@@ -211,6 +223,10 @@ fn run() -> anyhow::Result<()> {
                 "--to is a sequence of one partition\n  fix: add --store"
             );
             all.iter().try_for_each(|it| repair::rewind(it, args.scope(), to, out))?;
+        }
+        Command::Compact(Compact { stores, dry_run }) => {
+            let scope = repair::Scope { store: stores.store.as_deref(), dry_run };
+            records::compaction::compact(&stores.file.read()?, scope, out)?;
         }
         Command::SkipGap(args) => {
             args.stores

@@ -124,7 +124,7 @@ pub fn retry(config: &Config, store: Option<&str>, out: &mut dyn Write) -> anyho
         database.set_timeout(LONG_TIMEOUT)?;
         let (letters, mut rejected) = (dead_letters::list(&mut *database)?, Vec::new());
         for (first, last) in &letters {
-            match dead_letters::retry(&mut *database, *first) {
+            match dead_letters::retry(&mut *database, *first, store.keep_days) {
                 Err(Failure::Refused(why)) => {
                     rejected.push(format!("commands {first} to {last}: {why}"))
                 }

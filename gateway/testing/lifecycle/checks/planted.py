@@ -51,9 +51,9 @@ def lost_fill(world: World) -> Iterator[list[Compare]]:
 @contextmanager
 def deleted_record(world: World) -> Iterator[list[Compare]]:
     trade_id, side = world.random.choice(list(world.trading.fills))
-    (row,) = records.sql(world, "DELETE FROM fills_stored WHERE trade_id = ? AND side = ? RETURNING *", trade_id, side)
+    (row,) = records.sql(world, "DELETE FROM fills WHERE trade_id = ? AND side = ? RETURNING *", trade_id, side)
     yield [records.trades]
-    records.sql(world, f"INSERT INTO fills_stored VALUES ({', '.join('?' * len(row))})", *row)
+    records.sql(world, f"INSERT INTO fills VALUES ({', '.join('?' * len(row))})", *row)
 
 
 @contextmanager

@@ -100,6 +100,44 @@ impl dyn Database + '_ {
         Ok(self.all(sql)?.pop())
     }
 
+    /// The values of a query with one text column.
+    pub(crate) fn texts(&mut self, sql: &str) -> Result<Vec<String>, Failure> {
+        Ok(self.all(sql)?.into_iter().map(|(text,)| text).collect())
+    }
+
+    /// Whether there is such a row. `from` is the SQL after FROM.
+    pub(crate) fn exists(&mut self, from: &str) -> Result<bool, Failure> {
+        Ok(self.one::<(u32,)>(&format!("SELECT 1 FROM {from} LIMIT 1"))?.is_some())
+    }
+
+    /// Runs the statements that a query returns.
+    pub(crate) fn execute_each(&mut self, sql: &str) -> Result<(), Failure> {
+        self.texts(sql)?.iter().try_for_each(|statement| self.execute(statement))
+    }
+
+    /// Sets PostgreSQL's `lock_timeout` for the rest of the transaction; "0": none.
+    pub(crate) fn limit_lock_wait(&mut self, timeout: &str) -> Result<(), Failure> {
+        match self.dialect() {
+            Dialect::Postgres => self.execute(&format!("SET LOCAL lock_timeout = '{timeout}'")),
+            Dialect::Sqlite => Ok(()),
+        }
+    }
+
+    /// Runs `work` within a transaction. If it fails, it is undone, and the transaction continues.
+    pub(crate) fn attempt<T>(
+        &mut self,
+        work: impl FnOnce(&mut dyn Database) -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        self.execute("SAVEPOINT attempt")?;
+        let done = work(self);
+        if done.is_err() {
+            // If this fails too, the transaction is lost, and the first error says why.
+            let _ = self.execute("ROLLBACK TO attempt; RELEASE attempt");
+            return done;
+        }
+        self.execute("RELEASE attempt").and(done)
+    }
+
     /// Rows of a table. `rest` is the SQL after its name.
     pub(crate) fn select<R: Record>(&mut self, rest: &str) -> Result<Vec<R>, Failure> {
         self.all(&format!("SELECT {} FROM {} {rest}", R::table().column_list(), R::table().name))
@@ -129,14 +167,13 @@ impl dyn Database + '_ {
 
     /// The columns that a table has in the database; none if it does not exist.
     pub(crate) fn columns_of(&mut self, table: &str) -> Result<Vec<String>, Failure> {
-        let names: Vec<(String,)> = self.all(&match self.dialect() {
+        self.texts(&match self.dialect() {
             Dialect::Sqlite => format!("SELECT name FROM pragma_table_info('{table}')"),
             Dialect::Postgres => format!(
                 "SELECT attname FROM pg_attribute \
-                 WHERE attrelid = to_regclass('{table}') AND attnum > 0 AND NOT attisdropped"
+                 WHERE attrelid = to_regclass('{table}') AND attnum > 0 AND NOT attisdropped ORDER BY attnum"
             ),
-        })?;
-        Ok(names.into_iter().map(|(name,)| name).collect())
+})
     }
 }
 

@@ -1,4 +1,4 @@
-//! Collects orders and trades for a database, as the typed rows of `stored.rs`.
+//! Collects orders and trades for the compact layout, as the typed rows of `stored.rs`.
 //!
 //! Nothing is allocated for a row, and sums are added up before they become rows. Everything else,
 //! and everything for other stores, is in [`Changes`].

@@ -4,7 +4,7 @@
 //! adds them up without an error; the names of their columns end in `_e8`.
 //!
 //! `events.rs` applies a batch. `tables.rs` has the tables that readers see, and `stored.rs` the
-//! smaller ones in which a database keeps orders and trades.
+//! smaller ones of the compact layout.
 
 pub(crate) mod audit;
 pub(crate) mod codes;

@@ -1,4 +1,4 @@
-//! The tables in which a database stores orders, executions, fills and the ledger: each fact once.
+//! The tables of the compact layout, which stores each fact about orders and trades once.
 //!
 //! ```text
 //! orders_stored ─────┬─► orders
@@ -18,7 +18,7 @@ use crate::facts::encoding::encoded;
 use crate::facts::table::{Table, table};
 use crate::facts::tables::{Fill, LEDGER, Order, TRADING_DAYS};
 use crate::facts::text::{AssetName, ClOrdId, Text};
-use sbe_schemas::types::{ListType, OrdStatus, Side};
+use sbe_schemas::types::{ListType, Side};
 
 /// In `order_price_e8`: the order has no price.
 pub(crate) const NO_PRICE: i64 = i64::MIN;
@@ -148,15 +148,6 @@ table! {
         /// The highest lower half of their OrderIDs.
         slot_max: u32 = Greatest,
     }
-}
-
-/// The tables that have a partition for each day.
-pub(crate) static BY_DAY: [&Table; 3] =
-    [&FILLS_STORED.table, &EXECUTIONS_STORED.table, &LEDGER_STORED];
-
-/// SQL for the rows of `orders_stored` that can still trade.
-pub(crate) fn is_open() -> String {
-    format!("status IN ({}, {})", OrdStatus::New as i16, OrdStatus::PartiallyFilled as i16)
 }
 
 /// For a session's number, or the bits of `Conditions`.

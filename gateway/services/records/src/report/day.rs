@@ -2,6 +2,7 @@
 //!
 //! Each day begins where the one before it was sealed, so every command is in exactly one.
 
+use crate::config::Layout;
 use crate::database::Database;
 use crate::facts::money::DAY_NS;
 use crate::facts::table::timestamp;
@@ -31,7 +32,12 @@ impl std::fmt::Display for BeginsLater {
 }
 
 impl Day {
-    pub(super) fn find(database: &mut dyn Database, date: Date) -> anyhow::Result<Self> {
+    pub(super) fn find(
+        database: &mut dyn Database,
+        layout: Layout,
+        date: Date,
+    ) -> anyhow::Result<Self> {
+        let ledger = layout.ledger().name;
         let (last_ns, kept_from_ns, differences, is_migrated): (
             Option<u64>,
             Option<u64>,
@@ -51,7 +57,7 @@ impl Day {
             days.iter().find(|it| it.0 >= date).expect("it has an end");
         // An earlier version has not noted when its opening entries were made.
         let first: Option<(u64, String)> =
-            database.one("SELECT time_ns, cause FROM ledger_stored ORDER BY seq LIMIT 1")?;
+            database.one(&format!("SELECT time_ns, cause FROM {ledger} ORDER BY seq LIMIT 1"))?;
         let opened_ns = first.filter(|(_, cause)| cause == "opening").map(|(time_ns, _)| time_ns);
         let complete_from_ns = kept_from_ns.max(opened_ns).unwrap_or(0);
         ensure!(
@@ -61,7 +67,7 @@ impl Day {
         );
         // The first row of the records is one of these.
         let mut first_ns = last_ns;
-        for table in ["ledger_stored", "operator_actions"] {
+        for table in [ledger, "operator_actions"] {
             let first =
                 database.one(&format!("SELECT time_ns FROM {table} ORDER BY seq LIMIT 1"))?;
             first_ns = first.map_or(first_ns, |(time_ns,)| first_ns.min(time_ns));
@@ -90,7 +96,7 @@ impl Day {
     }
 }
 
-/// A row of the view `trading_days`: date, end, whether it is sealed, and its accounts.
+/// A row of `trading_days`: date, end, whether it is sealed, and its accounts.
 type Known = (Date, u64, bool, Option<u32>);
 
 /// The end of a day that has not ended.

@@ -5,6 +5,7 @@
 
 use super::day::Day;
 use super::sheet::{Sheets, text};
+use crate::config::Layout;
 use crate::database::Database;
 use crate::facts::Row;
 use crate::facts::table::{FromRow, decimal, timestamp};
@@ -19,6 +20,9 @@ pub(super) struct Scope {
     /// `None`: all.
     pub(super) account: Option<i64>,
     pub(super) is_by_account: bool,
+    pub(super) layout: Layout,
+    /// Fills from before an upgrade may not have their ClOrdID yet.
+    pub(super) lacks_cl_ord_ids: bool,
 }
 
 impl Scope {
@@ -42,10 +46,20 @@ impl Scope {
         )
     }
 
+    /// SQL that selects a column of the fills `f`.
+    fn column_of_fill(&self, name: &str) -> String {
+        if name == "cl_ord_id" && self.lacks_cl_ord_ids {
+            let reported = "SELECT r.cl_ord_id FROM executions r
+                WHERE r.order_id = f.order_id AND r.seq = f.seq AND r.what = 'trade' LIMIT 1";
+            return format!("COALESCE(f.cl_ord_id, ({reported})) AS cl_ord_id");
+        }
+        format!("f.{name}")
+    }
+
     /// The fills of the day, and the busts of the day with the opposite amounts, as `e`.
     fn fills_and_busts(&self) -> String {
         let columns =
-            Vec::from_iter(FILLS.columns.iter().map(|column| format!("f.{}", column.name)))
+            Vec::from_iter(FILLS.columns.iter().map(|column| self.column_of_fill(column.name)))
                 .join(", ");
         let ([of_fill, of_bust], own) =
             (["f", "x"].map(|it| self.day.contains(it)), self.owns("f.account"));
@@ -140,12 +154,13 @@ fn fees(database: &mut dyn Database, scope: &Scope, to: &mut Sheets) -> Result<(
 
 /// Everything but trades, busts and their fees. A hold and its release change no balance.
 fn movements(database: &mut dyn Database, scope: &Scope, to: &mut Sheets) -> Result<(), Failure> {
+    let ledger = scope.layout.ledger().name;
     let [of_ledger, of_booking] = ["l", "b"].map(|table| scope.day.contains(table));
     let sql = format!(
         "SELECT m.time_ns, a.firm, a.name, m.asset, m.kind, m.amount_e8, m.reference, m.hold FROM
             (SELECT l.time_ns, l.seq, l.entry, l.account, l.asset, l.cause AS kind, l.amount_e8, b.reference,
                 CASE WHEN b.from_account = l.account THEN b.hold END AS hold
-             FROM ledger_stored l LEFT JOIN bookings b ON b.seq = l.seq AND b.kind = l.cause
+             FROM {ledger} l LEFT JOIN bookings b ON b.seq = l.seq AND b.kind = l.cause
              WHERE {of_ledger} AND {} AND l.trade_id IS NULL AND l.cause NOT IN ('carried forward', 'opening')
              UNION ALL SELECT time_ns, seq, 0, from_account, asset, kind, amount_e8, reference, hold
              FROM bookings b WHERE {of_booking} AND {} AND kind IN ('hold', 'release')) m

@@ -4,11 +4,11 @@ use super::Report;
 use super::day::{BeginsLater, Day};
 use super::queries::{SHEETS, Scope};
 use super::sheet::{Sheets, folder};
-use crate::config::Config;
+use crate::config::{Config, Layout};
 use crate::database::{Database, Dialect};
 use crate::facts::table::timestamp;
 use crate::failure::Failure;
-use crate::stores::sql::{LONG_TIMEOUT, VERSION, connection, schema};
+use crate::stores::sql::{LONG_TIMEOUT, VERSION, backfill, connection, schema};
 use anyhow::{Context, ensure};
 use jiff::civil::Date;
 use std::path::{Path, PathBuf};
@@ -88,7 +88,9 @@ fn open_parts(
             Dialect::Postgres => "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY",
             Dialect::Sqlite => "BEGIN",
         })?;
-        let day = match Day::find(&mut *database, date) {
+        let layout = Layout::of(&mut *database, VERSION)?;
+        let lacks_cl_ord_ids = backfill::is_pending(&mut *database)?;
+        let day = match Day::find(&mut *database, layout, date) {
             Err(error) if partition > 1 && error.is::<BeginsLater>() => continue,
             day => day.with_context(|| format!("{}: {date}", store.name))?,
         };
@@ -98,7 +100,13 @@ fn open_parts(
             ),
             _ => None,
         };
-        let scope = Scope { day, account, is_by_account: *recipients != Recipients::Firms };
+        let scope = Scope {
+            day,
+            account,
+            layout,
+            lacks_cl_ord_ids,
+            is_by_account: *recipients != Recipients::Firms,
+        };
         parts.push(Part { partition, database, scope });
     }
     let count = partition_count(&mut *parts[0].database)?;

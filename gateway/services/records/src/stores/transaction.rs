@@ -3,6 +3,7 @@
 //! A store's position only moves between batches, so parts stay uncommitted until the batch ends.
 //! Used by `writer.rs`.
 
+use crate::config::Layout;
 use crate::facts::compact::{Collected, Compact};
 use crate::log::reading::Reading;
 use crate::position::Position;
@@ -43,7 +44,8 @@ impl Transaction {
         reading: &Reading<'_>,
         may_be_rejected: bool,
     ) -> Self {
-        let collected = Collected::new(store.wants(), store.as_sql().is_some() && !may_be_rejected);
+        let collected =
+            Collected::new(store.wants(), takes_compact_rows(store) && !may_be_rejected);
         let (tail, log, rows_max) = (reading.tail(), reading.position().log, store.pace().rows);
         let (batches, rejection, part_rows, failure) = Default::default();
         Self { from, tail, log, collected, rows_max, batches, rejection, part_rows, failure }
@@ -131,7 +133,7 @@ impl Transaction {
     }
 }
 
-/// [`Store::write`] with the rows that only a database takes.
+/// [`Store::write`] with the rows that only the compact layout takes.
 pub(super) fn write(
     store: &mut dyn Store,
     part: &Part<'_>,
@@ -141,6 +143,10 @@ pub(super) fn write(
     let Some(database) = store.as_sql() else { return store.write(part, end) };
     let end = end.map(|end| &end.position);
     database.write_rows(part.from, part.tail, part.changes, compact, part.refusal, end)
+}
+
+pub(super) fn takes_compact_rows(store: &mut dyn Store) -> bool {
+    store.as_sql().is_some_and(|database| database.layout == Layout::Compact)
 }
 
 fn size(collected: &Collected) -> usize {

@@ -15,7 +15,7 @@ use crate::log::reading::Reading;
 use crate::position::Position;
 use crate::progress_bar::progress_bar;
 use crate::stores::sql::SqlStore;
-use crate::stores::transaction::{Transaction, write};
+use crate::stores::transaction::{Transaction, takes_compact_rows, write};
 use crate::stores::{Connect, End, Failure, Progress, Store, overlap};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -127,15 +127,15 @@ impl<'a> StoreWriter<'a> {
     /// Migrates the tables of a database, if they are of an earlier version. `false`: the process stops.
     fn migrate(&mut self, store: &mut dyn Store) -> Result<bool, Failure> {
         let (name, mut bar) = (self.name, None);
-        while let Some((copied, total)) = store.as_sql().map_or(Ok(None), SqlStore::migrate)? {
-            let percent = (100 * copied / total.max(1)).min(99);
+        while let Some((read, total)) = store.as_sql().map_or(Ok(None), SqlStore::migrate)? {
+            let percent = (100 * read / total.max(1)).min(99);
             if bar.is_none() || self.logged.elapsed() > FAR_BEHIND.1 {
                 self.logged = Instant::now();
-                tracing::info!("{name}: migrating the tables, {percent} % of {total} rows");
+                tracing::info!("{name}: migrating the tables, {percent} %");
             }
             self.progress.on_migrating(percent);
-            bar.get_or_insert_with(|| progress_bar(format!("{name}: migrating"), total))
-                .set_position(copied);
+            bar.get_or_insert_with(|| progress_bar(format!("{name}: migrating"), 100))
+                .set_position(percent);
             if self.is_stopping() {
                 return Ok(false);
             }
@@ -173,8 +173,10 @@ impl<'a> StoreWriter<'a> {
             };
             let is_inspection_due =
                 |at: Option<Instant>| at.is_none_or(|at| at.elapsed() >= INSPECT_INTERVAL);
-            let overlaps =
-                transaction.is_compact() && transaction.is_full() && !is_inspection_due(inspected);
+            let overlaps = !self.is_careful(&from)
+                && transaction.rejection.is_none()
+                && transaction.is_full()
+                && !is_inspection_due(inspected);
             if let Some(database) = store.as_sql().filter(|_| overlaps) {
                 from = self.commit_and_collect(database, transaction)?;
             } else if transaction.batches > 0 {
@@ -199,11 +201,13 @@ impl<'a> StoreWriter<'a> {
     }
 
     /// Brings the engine to the store's position. `false`: the process stops.
-    fn resume(&mut self, store: &dyn Store, found: &Position) -> Result<bool, Failure> {
+    fn resume(&mut self, store: &mut dyn Store, found: &Position) -> Result<bool, Failure> {
         let end = self.reading.as_ref().map(Reading::position);
         let is_same = |own: &Position| (own.seq, own.chain) == (found.seq, found.chain);
         let fits = |until| end.as_ref().is_some_and(|end| end.seq == until);
         self.unsent.take_if(|it| !is_same(&it.from) || !store.pace().until.is_none_or(fits));
+        // The database may have come back from a backup of its plain layout.
+        self.unsent.take_if(|it| it.is_compact() && !takes_compact_rows(store));
         if self.unsent.is_some() || found.seq > 0 && end.as_ref().is_some_and(is_same) {
             return Ok(true);
         }
@@ -364,7 +368,7 @@ impl<'a> StoreWriter<'a> {
         why: String,
     ) -> Result<Position, Failure> {
         let is_single = rejected.batches == 1;
-        if is_single && rejected.is_whole() && !rejected.is_compact() {
+        if is_single && rejected.is_whole() && !rejected.is_compact() && self.reading.is_some() {
             rejected.rejection = Some(why);
             return self.commit(store, rejected);
         }

@@ -42,6 +42,7 @@ fn a_database_of_135b187a_is_continued_without_gap_or_duplicate() {
         books.rows("SELECT reference FROM bookings ORDER BY seq"),
         ["custody", "wire", "payout", "payout-reduced", "paid", "other"]
     );
+    books.await_backfill();
     books.assert_equal(&Books::sqlite(&fresh, "fresh.db"));
 }
 

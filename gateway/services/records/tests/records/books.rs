@@ -1,12 +1,15 @@
 //! Scenarios that SQLite and PostgreSQL must pass alike.
 
 use crate::recorder::{Members, Recorder, fork};
+use crate::servers::Server;
 use postgres::{Client, NoTls, SimpleQueryMessage};
 use rusqlite::types::ValueRef;
 use std::path::PathBuf;
 use testkit::{Venue, wait_until};
 
-const DAY_NS: u64 = 86_400_000_000_000;
+pub const DAY_NS: u64 = 86_400_000_000_000;
+/// What a `[[store]]` gains for the plain and for the compact layout.
+pub const LAYOUTS: [&str; 2] = ["", "\nlayout = \"compact\""];
 
 /// The recorder is not started yet, and its store is the empty database.
 pub type Scenario = fn(Venue, Recorder, &Books);
@@ -20,6 +23,63 @@ pub enum Books {
 impl Books {
     pub fn sqlite(recorder: &Recorder, file: &str) -> Self {
         Self::Sqlite(recorder.directory.join(file))
+    }
+
+    pub fn in_new_database(server: &Server) -> Self {
+        let named = |name: &str| {
+            Self::Postgres(format!("postgres://postgres@127.0.0.1:{}/{name}", server.port))
+        };
+        let first = named("postgres");
+        let name = first.rows("SELECT 'd' || COUNT(*) FROM pg_database").remove(0);
+        first.rows(&format!("CREATE DATABASE {name}"));
+        named(&name)
+    }
+
+    /// Its line in a `[[store]]`.
+    pub fn store(&self) -> String {
+        match self {
+            Self::Sqlite(path) => format!("sqlite = {path:?}"),
+            Self::Postgres(url) => format!("postgres = {url:?}"),
+        }
+    }
+
+    /// The table that has the rows of `orders`, `fills`, `executions` or `ledger`.
+    pub fn stored(&self, name: &str) -> String {
+        let views = self.rows(match self {
+            Self::Sqlite(_) => "SELECT name FROM sqlite_master WHERE type = 'view'",
+            Self::Postgres(_) => "SELECT viewname FROM pg_views WHERE schemaname = 'public'",
+        });
+        if views.iter().any(|view| view == name) { format!("{name}_stored") } else { name.into() }
+    }
+
+    pub fn await_backfill(&self) {
+        wait_until("earlier rows are complete", || {
+            self.rows("SELECT backfill_trade_id FROM progress") == ["null"]
+        });
+    }
+
+    pub fn client(&self) -> Client {
+        let Self::Postgres(url) = self else { panic!("it is a SQLite file") };
+        Client::connect(url, NoTls).unwrap()
+    }
+
+    /// PostgreSQL's error for statements that must fail.
+    pub fn rejection(&self, sql: &str) -> String {
+        let error = self.client().batch_execute(sql).expect_err(sql);
+        error.as_db_error().unwrap().to_string()
+    }
+
+    pub fn plan(&self, query: &str) -> String {
+        let option = if matches!(self, Self::Sqlite(_)) { "QUERY PLAN" } else { "ANALYZE" };
+        self.rows(&format!("EXPLAIN {option} {query}")).join("\n")
+    }
+
+    /// Each of our tables in PostgreSQL can be published with its deletions.
+    pub fn assert_replica_identities(&self) {
+        let sql = "SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace
+            AND relkind IN ('r', 'p') AND relreplident <> 'f' AND relname <> 'notes'
+            AND NOT EXISTS (SELECT 1 FROM pg_index WHERE indrelid = oid AND indisprimary)";
+        assert_eq!(self.rows(sql), [""; 0]);
     }
 
     /// The rows of one statement, with their cells between spaces.
@@ -66,6 +126,12 @@ impl Books {
             // Reference data is written again after a restart, and a sum of 0 may have a row.
             let is_compared = |name: &&str| *name != "changed_seq" || table.name == "orders";
             let names = table.columns.iter().map(|column| column.name).filter(is_compared);
+            let of_databases = match table.name {
+                "orders" | "fills" => Some("web_order_id"),
+                "trading_days" => Some("is_sealed"),
+                _ => None,
+            };
+            let names = names.chain(of_databases);
             let mut sql =
                 format!("SELECT {} FROM {}", names.collect::<Vec<_>>().join(", "), table.name);
             if ["balances", "positions"].contains(&table.name) {
@@ -165,7 +231,7 @@ pub fn dead_letters(venue: Venue, mut recorder: Recorder, books: &Books) {
     recorder.start();
     recorder.await_current(&venue);
     recorder.kill();
-    books.refuse("fills_stored", "cl_ord_id = 'bad2'");
+    books.refuse(&books.stored("fills"), "cl_ord_id = 'bad2'");
     let mut members = Members::of(&venue);
     members.trade_at("bad", "300");
     members.trade_at("good", "200");
@@ -183,7 +249,7 @@ pub fn dead_letters(venue: Venue, mut recorder: Recorder, books: &Books) {
     assert_eq!(books.rows("SELECT COUNT(*) FROM trades"), ["1"]);
     assert!(recorder.run("status records.toml").unwrap_err().contains("portcullis-records retry"));
     assert!(recorder.run("retry records.toml").unwrap_err().contains("0 of 1 dead letters"));
-    books.accept("fills_stored");
+    books.accept(&books.stored("fills"));
     assert!(recorder.run("retry records.toml").unwrap().contains("1 of 1"));
     assert!(recorder.run("retry records.toml").unwrap().contains("0 of 0"));
     recorder.await_current(&venue);
@@ -231,13 +297,17 @@ pub fn reports(venue: Venue, mut recorder: Recorder, books: &Books) {
     // So far everything has happened three days ago.
     let ends_ns = format!("(SELECT MAX(time_ns) + 1 FROM fills) - 3 * {DAY_NS}");
     books.rows(&format!("INSERT INTO day_ends (ends_ns, day) VALUES ({ends_ns}, '{}')", day(3)));
-    books.rows(&format!("UPDATE orders_stored SET entered_ns = entered_ns - 3 * {DAY_NS}"));
-    for table in ["fills_stored", "executions_stored", "ledger_stored"] {
+    books.rows(&format!(
+        "UPDATE {} SET entered_ns = entered_ns - 3 * {DAY_NS}",
+        books.stored("orders")
+    ));
+    for table in ["fills", "executions", "ledger"].map(|name| books.stored(name)) {
         if let Books::Postgres(_) = books {
             for day in books.rows(&format!("SELECT DISTINCT time_ns / {DAY_NS} - 3 FROM {table}")) {
                 let bounds = format!("FROM ({day} * {DAY_NS}) TO (({day} + 1) * {DAY_NS})");
                 books.rows(&format!(
-                    "CREATE TABLE {table}_{day} PARTITION OF {table} FOR VALUES {bounds}"
+                    "CREATE TABLE {table}_{day} PARTITION OF {table} FOR VALUES {bounds};
+                     ALTER TABLE {table}_{day} REPLICA IDENTITY FULL"
                 ));
             }
         }

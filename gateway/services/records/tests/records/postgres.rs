@@ -52,7 +52,7 @@ fn every_row_is_there_once_whoever_is_killed() {
     wait_for(port, "SELECT COUNT(*) FROM orders WHERE status = 'Filled'", 48);
     let unequal = "SELECT COUNT(*) FROM (SELECT 1 FROM ledger GROUP BY seq, asset HAVING SUM(amount_e8) <> 0) u";
     wait_for(port, unequal, 0);
-    let partitions = "SELECT COUNT(*) FROM pg_inherits WHERE inhparent = 'fills_stored'::regclass";
+    let partitions = "SELECT COUNT(*) FROM pg_inherits WHERE inhparent = 'fills'::regclass";
     assert!(query(port, partitions).unwrap() >= 1);
 
     // A backup is put back while the recorder writes.
@@ -80,19 +80,19 @@ fn every_row_is_there_once_whoever_is_killed() {
 #[ignore = "full tier: PostgreSQL"]
 fn rewinds_dead_letters_busts_reports_and_migrations_work_as_in_sqlite() {
     let Some(server) = postgres() else { return };
-    let scenarios = [
-        books::rewind,
-        books::dead_letters,
-        books::busts,
-        books::reports,
-        layouts::retried_rows,
-        layouts::migration,
-    ];
-    for (number, scenario) in scenarios.iter().enumerate() {
-        execute(server.port, &format!("CREATE DATABASE d{number}"));
-        let (venue, url) = (venue(URING), url(server.port, &format!("d{number}")));
-        let recorder = Recorder::new(&venue, &format!("postgres = \"{url}\""));
-        scenario(venue, recorder, &Books::Postgres(url));
+    let scenarios =
+        [books::rewind, books::dead_letters, books::busts, books::reports, layouts::retried_rows];
+    let in_both = scenarios.map(|scenario| books::LAYOUTS.map(|layout| (scenario, layout)));
+    for (scenario, layout) in
+        in_both.into_iter().flatten().chain([(layouts::upgrade as books::Scenario, "")])
+    {
+        let books = Books::in_new_database(&server);
+        if !layout.is_empty() {
+            books.rows("CREATE PUBLICATION replica FOR ALL TABLES");
+        }
+        let venue = venue(URING);
+        let recorder = Recorder::new(&venue, &(books.store() + layout));
+        scenario(venue, recorder, &books);
     }
 }
 
@@ -128,16 +128,17 @@ fn partitions_share_a_database_by_namespace_and_a_second_writer_is_rejected() {
 fn a_long_reader_stops_nothing_and_a_silent_server_is_reported() {
     let Some(server) = postgres() else { return };
     let (port, venue) = (server.port, venue(URING));
-    let store = format!("postgres = \"{}\"\ntimeout_s = 3", url(port, "postgres"));
+    let store = format!("postgres = \"{}\"\ntimeout_s = 3\nkeep_days = 5", url(port, "postgres"));
     let (mut recorder, mut members) = (Recorder::new(&venue, &store), Members::of(&venue));
     recorder.start();
-    let ahead = "SELECT COUNT(*) FROM pg_inherits WHERE inhparent = 'fills_stored'::regclass HAVING COUNT(*) >= 8";
+    let ahead =
+        "SELECT COUNT(*) FROM pg_inherits WHERE inhparent = 'fills'::regclass HAVING COUNT(*) >= 8";
     wait_until("partitions are created ahead", || query(port, ahead).is_some());
     recorder.stop();
     let books = Books::Postgres(url(port, "postgres"));
-    for partition in books.rows(
-        "SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = 'fills_stored'::regclass",
-    ) {
+    for partition in
+        books.rows("SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = 'fills'::regclass")
+    {
         books.rows(&format!("DROP TABLE {partition}"));
     }
     let mut reader = Client::connect(&url(port, "postgres"), NoTls).unwrap();
@@ -195,9 +196,7 @@ fn a_published_database_with_minimal_rights_survives_each_class_of_errors() {
         client.batch_execute(&sql).unwrap();
     };
     raise("");
-    books.rows(
-        "CREATE TRIGGER fail AFTER INSERT ON fills_stored FOR EACH ROW EXECUTE FUNCTION fail()",
-    );
+    books.rows("CREATE TRIGGER fail AFTER INSERT ON fills FOR EACH ROW EXECUTE FUNCTION fail()");
     for code in codes.split(' ') {
         raise(code);
         members.trade(code);
@@ -287,7 +286,7 @@ fn large_amounts_are_exact_in_a_migrated_database() {
     wait_for(port, "SELECT COUNT(*) FROM instruments", 3);
     recorder.kill();
     layouts::downgrade(&Books::Postgres(url(port, "postgres")));
-    let version_2 = "ALTER TABLE fills DROP COLUMN fee_asset; UPDATE progress SET version = 2;
+    let version_2 = "ALTER TABLE fills DROP COLUMN fee_asset CASCADE; UPDATE progress SET version = 2;
         ALTER TABLE progress DROP COLUMN time_ns, DROP COLUMN history, DROP COLUMN kept_from_ns, DROP COLUMN differences;
         ALTER TABLE progress DROP COLUMN lists_from_ns; ALTER TABLE orders DROP COLUMN list_order_id, DROP COLUMN conditions;
         ALTER TABLE executions DROP COLUMN side, DROP COLUMN trade_id; DROP TABLE trading_days, position_changes;
@@ -297,7 +296,7 @@ fn large_amounts_are_exact_in_a_migrated_database() {
     Client::connect(&url(port, "postgres"), NoTls).unwrap().batch_execute(version_2).unwrap();
     recorder.start();
     crate::recorder::trade_large_amounts(&venue);
-    wait_for(port, "SELECT COUNT(*) FROM pg_indexes WHERE indexname = 'orders_by_list'", 1);
+    wait_for(port, "SELECT COUNT(*) FROM pg_indexes WHERE indexname = 'orders_in_list'", 1);
     wait_for(port, "SELECT COUNT(*) FROM account_balances WHERE balance = 99999999850000000000", 1);
     wait_for(
         port,

@@ -43,7 +43,16 @@ fn every_row_is_there_once_whoever_is_killed() {
 
     // The questions of the manual have answers.
     let manual = include_str!("../../../../../docs/records.md");
-    let questions = manual.split("```sql").nth(1).unwrap().split("```").next().unwrap();
+    let questions = manual
+        .split_once("\n## Queries\n")
+        .unwrap()
+        .1
+        .split("```sql")
+        .nth(1)
+        .unwrap()
+        .split("```")
+        .next()
+        .unwrap();
     let connection = Connection::open(recorder.directory.join("records.db")).unwrap();
     for question in questions.split_inclusive(";\n").filter(|question| !question.trim().is_empty())
     {
@@ -193,7 +202,7 @@ fn a_rejected_part_makes_its_whole_batch_a_dead_letter() {
     recorder.start();
     let _members = crossed_auction(&venue, 5000);
     wait_for(&recorder, "SELECT COUNT(*) FROM orders", 10_000);
-    let reject = "CREATE TRIGGER refuse BEFORE INSERT ON fills_stored WHEN NEW.cl_ord_id = 'o2500' \
+    let reject = "CREATE TRIGGER refuse BEFORE INSERT ON fills WHEN NEW.cl_ord_id = 'o2500' \
                   BEGIN SELECT RAISE(ABORT, 'refused'); END";
     select(&recorder, reject).unwrap();
     set_phase(&venue, "continuous");
@@ -277,8 +286,14 @@ fn admin_requests_and_ledger_entries_are_recorded_once() {
 }
 
 fn in_a_file(scenario: books::Scenario) {
+    for layout in books::LAYOUTS {
+        with_layout(scenario, layout);
+    }
+}
+
+fn with_layout(scenario: books::Scenario, layout: &str) {
     let venue = venue(URING);
-    let recorder = Recorder::new(&venue, "sqlite = \"records.db\"");
+    let recorder = Recorder::new(&venue, &format!("sqlite = \"records.db\"{layout}"));
     let books = Books::sqlite(&recorder, "records.db");
     scenario(venue, recorder, &books);
 }
@@ -309,6 +324,6 @@ fn compact_rows_equal_those_of_dead_letters() {
 }
 
 #[test]
-fn a_migration_keeps_every_row_and_the_users_views() {
-    in_a_file(layouts::migration);
+fn an_upgraded_database_equals_a_new_one() {
+    with_layout(layouts::upgrade, "");
 }

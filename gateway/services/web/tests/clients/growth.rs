@@ -40,7 +40,8 @@ fn rows_read(url: &str) -> i64 {
     });
     number(
         "SELECT SUM(n)::BIGINT FROM (SELECT relname, seq_tup_read AS n FROM pg_stat_user_tables UNION ALL
-         SELECT relname, idx_tup_read FROM pg_stat_user_indexes) counts WHERE relname LIKE '%\\_stored%'",
+         SELECT relname, idx_tup_read FROM pg_stat_user_indexes) counts
+         WHERE relname ~ '^(orders|fills|executions|ledger)'",
     )
 }
 
@@ -88,12 +89,17 @@ fn start_after_a_burst(is_snapshot_later: bool) {
 
 #[test]
 #[ignore = "full tier: PostgreSQL"]
-#[expect(clippy::too_many_lines, reason = "one scenario")]
 fn a_start_and_each_query_read_as_many_rows_after_ten_times_the_trades() {
+    compare_rows_read("");
+    compare_rows_read("layout = \"compact\"");
+}
+
+#[expect(clippy::too_many_lines, reason = "one scenario")]
+fn compare_rows_read(layout: &str) {
     let Some(server) = crate::servers::postgres() else { return };
     let url = format!("postgres://postgres@127.0.0.1:{}/postgres", server.port);
     let setup = setup(MIO).set("host.snapshot_commands", 500).set("host.segment_kib", 256);
-    let mut recorded = Recorded::beside(setup.start(), Some(&url));
+    let mut recorded = Recorded::with_tables(setup.start(), Some(&url), layout);
     create_admin_key(&recorded.venue);
     let mut members = ["CLIENT1", "CLIENT2"].map(|name| recorded.venue.log_on(name));
     // An instrument that is traded once, and then never again.

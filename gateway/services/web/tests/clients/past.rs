@@ -364,7 +364,7 @@ fn lists_that_an_earlier_recorder_has_omitted_are_an_error_but_open_ones_are_who
     recorded.age(|| drop(catch_up(&old)));
     // As the migration leaves them.
     let sql = "UPDATE progress SET lists_from_ns = (SELECT MAX(entered_ns) + 1 FROM orders);
-               UPDATE orders_stored SET list_order_id = NULL, list_type = NULL, list_id = NULL";
+               UPDATE orders SET list_order_id = NULL, list_type = NULL, list_id = NULL";
     let script = "import sqlite3, sys; sqlite3.connect(sys.argv[1], 60).executescript(sys.argv[2])";
     let python = Command::new("python3").args(["-c", script, &recorded.database, sql]).status();
     assert!(python.unwrap().success());

@@ -38,7 +38,8 @@ impl Recorded {
         )
     }
 
-    fn with_tables(venue: Venue, postgres: Option<&str>, more: &str) -> Self {
+    /// `more` follows the lines of the `[[store]]`.
+    pub(crate) fn with_tables(venue: Venue, postgres: Option<&str>, more: &str) -> Self {
         let folder = venue.directory().join("records");
         let (log, here) = (venue.log_stream(), folder.display());
         let database = postgres.map_or(format!("{here}/records.db"), str::to_owned);

@@ -3,8 +3,9 @@
 //! A retry needs neither the log nor the writer's lock, so it works while the recorder runs.
 
 use super::partitions::Partitions;
+use super::rows::RowWriter;
 use super::schema::{DeadLetter, DeadLetterPart};
-use super::{candles, rows};
+use super::{candles, schema};
 use crate::database::{Arrival, Database};
 use crate::facts::money::SECOND_NS;
 use crate::facts::tables::{self, Bust, Fill};
@@ -40,17 +41,21 @@ pub(crate) fn list(database: &mut dyn Database) -> Result<Vec<(u64, u64)>, Failu
 }
 
 /// Adds the rows of the dead letter that begins at `first_seq` and deletes it, or does nothing.
-pub(crate) fn retry(database: &mut dyn Database, first_seq: u64) -> Result<(), Failure> {
+pub(crate) fn retry(
+    database: &mut dyn Database,
+    first_seq: u64,
+    keep_days: Option<u32>,
+) -> Result<(), Failure> {
     let of_letter = format!("WHERE after_seq = {}", first_seq - 1);
     database.transaction(|database| {
-        // Takes turns with the writer, and with another retry.
-        database.execute("UPDATE progress SET position = position")?;
+        let layout = schema::take_turn(database)?;
         let Some(letter) = database.select::<DeadLetter>(&of_letter)?.pop() else { return Ok(()) };
         if letter.reason.ends_with(INCOMPLETE) {
             let why = "an earlier version has kept only some of its rows; fill an empty database";
             return Err(Failure::Refused(why.into()));
         }
-        let (mut partitions, mut trades) = (Partitions::default(), BTreeMap::new());
+        let mut partitions = Partitions::new(keep_days);
+        let mut trades = BTreeMap::new();
         let mut busted = Vec::new();
         let mut add = |database: &mut dyn Database, json: &str| {
             let changes = parse(json).ok_or(Failure::Refused("its rows are damaged".into()))?;
@@ -58,7 +63,8 @@ pub(crate) fn retry(database: &mut dyn Database, first_seq: u64) -> Result<(), F
                 |fill: Fill| ((fill.instrument, fill.time_ns / SECOND_NS), fill.trade_id);
             trades.extend(changes.records().map(second_of));
             busted.extend(changes.records().map(|bust: Bust| bust.trade_id));
-            rows::insert(database, &mut partitions, &changes, Arrival::Late)
+            RowWriter { database, partitions: &mut partitions, layout }
+                .insert(&changes, Arrival::Late)
         };
         for part in 0..parts(database, letter.after_seq)? {
             for found in

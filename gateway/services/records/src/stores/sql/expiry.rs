@@ -1,9 +1,9 @@
 //! `keep_days`: deletes old rows, and carries their movements forward so that statements add up.
 
-use super::partitions::{self, Partitions};
-use crate::database::{Arrival, Database, Dialect};
-use crate::facts::money::DAY_NS;
-use crate::facts::stored::{LEDGER_STORED, is_open};
+use super::partitions;
+use super::rows::RowWriter;
+use crate::config::Layout;
+use crate::database::{Arrival, Database};
 use crate::facts::table::Record;
 use crate::facts::tables::LedgerEntry;
 use crate::failure::Failure;
@@ -17,7 +17,9 @@ type Totals = BTreeMap<(i64, String), i128>;
 
 /// Deletes what is before a midnight, within a transaction. Balances, positions, open orders and
 /// candles of a minute and longer stay.
-pub(super) fn delete_before(database: &mut dyn Database, before_ns: u64) -> Result<(), Failure> {
+pub(super) fn delete_before(rows: RowWriter<'_>, before_ns: u64) -> Result<(), Failure> {
+    let RowWriter { database, partitions, layout } = rows;
+    let before_ns = partitions::expiry_limit(database, &layout.partitioned(), before_ns)?;
     let (kept_from_ns,): (Option<u64>,) =
         database.one("SELECT kept_from_ns FROM progress")?.unwrap_or_default();
     if kept_from_ns.is_some_and(|kept| kept >= before_ns) {
@@ -35,17 +37,22 @@ pub(super) fn delete_before(database: &mut dyn Database, before_ns: u64) -> Resu
         }
     };
     let (seq,): (Option<u64>,) = database
-        .one(&format!("SELECT MAX(seq) FROM ledger WHERE time_ns < {before_ns}"))?
+        .one(&format!("SELECT MAX(seq + 0) FROM ledger WHERE time_ns < {before_ns}"))?
         .unwrap_or_default();
     let seq = seq.unwrap_or(0);
     database.execute(&format!(
-        "DELETE FROM orders_stored WHERE COALESCE(changed_ns, entered_ns) < {before_ns} AND NOT {};
-         UPDATE orders_stored SET exec_id = NULL WHERE entered_ns < {before_ns} AND exec_id IS NOT NULL;
+        "DELETE FROM {} WHERE COALESCE(changed_ns, entered_ns) < {before_ns} AND NOT {};
          DELETE FROM candles WHERE seconds < 60 AND begins_ns < {before_ns};
          UPDATE progress SET kept_from_ns = {before_ns}",
-        is_open()
+        layout.orders().name,
+        layout.is_open()
     ))?;
-    Partitions::default().add(database, before_ns / DAY_NS)?;
+    if layout == Layout::Compact {
+        // The execution `new` of an order that stays expires like all others.
+        database.execute(&format!(
+            "UPDATE orders_stored SET exec_id = NULL WHERE entered_ns < {before_ns} AND exec_id IS NOT NULL"
+        ))?;
+    }
     // The entries of the new rows must follow those of the deleted ones, which still exist.
     let (entries,): (Option<u64>,) = database
         .one(&format!("SELECT MAX(entry) FROM ledger WHERE seq = {seq}"))?
@@ -58,13 +65,11 @@ pub(super) fn delete_before(database: &mut dyn Database, before_ns: u64) -> Resu
             LedgerEntry { seq, entry, time_ns, account, asset, amount_e8, cause, trade_id }
                 .into_row()
         });
-        database.insert(&LEDGER_STORED, &Vec::from_iter(rows), Arrival::New)?;
+        partitions.cover(database, layout.ledger().name, [before_ns])?;
+        database.insert(layout.ledger(), &Vec::from_iter(rows), Arrival::New)?;
     }
-    // Last, and without waiting: readers queue behind the exclusive lock of a DROP.
-    if database.dialect() == Dialect::Postgres {
-        database.execute("SET LOCAL lock_timeout = '100ms'")?;
-    }
-    partitions::delete_before(database, before_ns)
+    partitions.clear_cache();
+    partitions::delete_before(database, &layout.partitioned(), before_ns)
 }
 
 fn totals(database: &mut dyn Database, from: &str) -> Result<Totals, Failure> {

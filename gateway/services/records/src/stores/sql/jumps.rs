@@ -4,12 +4,12 @@
 
 use super::schema::Gap;
 use super::{SqlStore, candles, dead_letters, reconcile};
+use crate::config::Layout;
 use crate::database::Database;
-use crate::facts::codes::{STATUSES, UNKNOWN_STATUS};
+use crate::facts::codes::UNKNOWN_STATUS;
 use crate::facts::money::Cause;
 use crate::facts::money::{Ledger, change_position};
 use crate::facts::reference::Known;
-use crate::facts::stored::{BY_DAY, ORDERS_STORED, is_open};
 use crate::facts::tables::{Balance, Execution, Merge, NetPosition, Order};
 use crate::facts::{Changes, orders, state};
 use crate::failure::Failure;
@@ -75,7 +75,7 @@ impl SqlStore {
             let (account, instrument) = (it.account, it.key);
             changes.push(NetPosition { account, instrument, quantity_e8: it.actual - it.recorded });
         })?;
-        restore_orders(database, engine, &mut changes)?;
+        restore_orders(database, self.layout, engine, &mut changes)?;
         let traded: Vec<(u32, u64)> = database.all(&format!(
             "SELECT instrument, MIN(trade_id) FROM fills WHERE {} GROUP BY 1",
             after(engine, "fills")
@@ -85,14 +85,15 @@ impl SqlStore {
              WHERE x.seq > {seq} AND f.seq <= {seq} AND f.side = 'Buy'"
         ))?;
         Known::default().add_new(&mut changes, engine, |_, _| {});
-        database.execute(&deletions(engine))?;
+        database.execute(&deletions(self.layout, engine))?;
         self.insert(&changes, None)?;
         let database = &mut *self.database;
         database.execute(&format!(
-            "DELETE FROM orders_stored WHERE status IS NULL;
+            "DELETE FROM {orders} WHERE status IS NULL;
              DELETE FROM balances WHERE amount_e8 = 0 AND account > {accounts};
              DELETE FROM positions WHERE account > {accounts} OR instrument > {}",
             engine.instruments().len(),
+            orders = self.layout.orders().name,
             accounts = engine.risk().accounts().count(),
         ))?;
         let mut differences = 0;
@@ -129,11 +130,12 @@ impl SqlStore {
             change_position(&mut changes, at, it.account, it.key, it.actual - it.recorded, "gap");
         })?;
         database.execute(&format!(
-            "UPDATE orders_stored SET status = {}, changed_seq = {}, changed_ns = {} WHERE {}",
-            STATUSES.code(UNKNOWN_STATUS),
+            "UPDATE {} SET status = {}, changed_seq = {}, changed_ns = {} WHERE {}",
+            self.layout.orders().name,
+            self.layout.status(UNKNOWN_STATUS),
             at.seq,
             at.time,
-            is_open()
+            self.layout.is_open()
         ))?;
         orders::open(&mut changes, at, engine);
         Known::default().add_new(&mut changes, engine, |_, _| {});
@@ -157,6 +159,7 @@ fn require_no_dead_letter(database: &mut dyn Database, seq: u64) -> Result<(), F
 /// The others are left without a status.
 fn restore_orders(
     database: &mut dyn Database,
+    layout: Layout,
     engine: &Engine,
     to: &mut Changes,
 ) -> Result<(), Failure> {
@@ -190,21 +193,22 @@ fn restore_orders(
             None => order,
         });
     }
-    let columns = ORDERS_STORED.table.columns.iter().filter(|column| column.merge == Merge::Last);
+    let columns = layout.orders().columns.iter().filter(|column| column.merge == Merge::Last);
     let reset = Vec::from_iter(columns.map(|column| format!("{} = NULL", column.name))).join(", ");
     database.execute(&format!(
-        "UPDATE orders_stored SET {reset} WHERE COALESCE(changed_seq, entered_seq) > {seq}"
+        "UPDATE {} SET {reset} WHERE order_id IN (SELECT order_id FROM orders {changed})",
+        layout.orders().name
     ))
 }
 
 /// Deletes the rows after a state from all other tables.
-fn deletions(engine: &Engine) -> String {
+fn deletions(layout: Layout, engine: &Engine) -> String {
     let seq = engine.seq();
     let requests = engine.admin().requests.after(0);
     let unfinished = requests.filter(|request| request.result == AdminResult::InProgress);
     let unfinished: String =
         unfinished.map(|request| format!(" OR seq = {}", request.seq)).collect();
-    let by_day = BY_DAY.map(|table| (table.name, after(engine, table.name)));
+    let by_day = layout.partitioned().map(|table| (table, after(engine, table)));
     let by_seq =
         ["busts", "auctions", "operator_actions", "bookings", "position_changes", "former_symbols"];
     let by_seq = by_seq.map(|table| (table, format!("seq > {seq}")));
@@ -214,7 +218,7 @@ fn deletions(engine: &Engine) -> String {
         ("set_aside", format!("after_seq >= {seq}")),
         ("set_aside_parts", format!("after_seq >= {seq}")),
         ("gaps", format!("after_seq >= {seq}")),
-        ("trading_days_stored", format!("changed_seq > {seq}")),
+        (layout.planned_days().name, format!("changed_seq > {seq}")),
         ("day_ends", format!("ends_ns > {}", engine.now())),
         ("candles", format!("begins_ns > {}", engine.now())),
         ("instruments", format!("instrument > {}", engine.instruments().len())),

@@ -3,26 +3,39 @@
 //! | file | job |
 //! | --- | --- |
 //! | `connection.rs` | connects as the only writer |
-//! | `schema.rs`, `views.rs`, `views.sql` | creates tables and views |
-//! | `migration/` | migrates those of earlier versions |
-//! | `rows.rs` | adds rows |
-//! | `partitions.rs`, `expiry.rs` | partitions by day; `keep_days` |
+//! | `store.rs`, `rows.rs` | transactions; their rows |
+//! | `layout.rs` | the tables of the plain and the compact layout |
+//! | `schema.rs`, `indexes.rs`, `views.rs`, `views.sql`, `trading_days.rs` | tables, indexes and views |
+//! | `access.rs` | applies readers' rights in the compact layout |
+//! | `upgrade/`, `backfill.rs` | upgrades the tables of earlier versions; completes their rows |
+//! | `conversion/` | from the plain layout to the compact one |
+//! | `chunks.rs`, `triggers.rs` | walks through large tables; suspends users' triggers |
+//! | `housekeeping.rs`, `partitions.rs`, `expiry.rs` | work between writes; partitions; `keep_days` |
 //! | `candles.rs` | corrects candles |
 //! | `reconcile.rs` | compares balances with the engine's |
 //! | `dead_letters.rs` | rejected rows, and their retry |
 //! | `jumps.rs` | `rewind` and `skip-gap` |
 
+mod access;
+pub(crate) mod backfill;
 mod candles;
+mod chunks;
 pub(crate) mod connection;
+pub(crate) mod conversion;
 pub(crate) mod dead_letters;
 mod expiry;
+mod housekeeping;
+mod indexes;
 mod jumps;
-pub(crate) mod migration;
+mod layout;
 mod partitions;
 mod reconcile;
 mod rows;
 pub(crate) mod schema;
 mod store;
+mod trading_days;
+mod triggers;
+mod upgrade;
 pub(crate) mod venue_views;
 pub(crate) mod views;
 

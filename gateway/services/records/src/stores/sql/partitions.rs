@@ -1,97 +1,185 @@
-//! PostgreSQL's tables by day have a partition for each day, such as `fills_stored_20813`.
+//! PostgreSQL's partitions by time. Each is named after its first day since 1970: `fills_20813`.
 //!
-//! They are created days ahead, and attached: unlike `PARTITION OF`, that waits for no reader.
+//! A query without a time plans and locks every partition and its indexes, so there are only a few.
+//! They are created ahead, and attached: unlike `PARTITION OF`, that waits for no reader.
 
+use super::triggers;
 use crate::database::{Database, Dialect};
 use crate::facts::money::DAY_NS;
-use crate::facts::stored::BY_DAY;
-use crate::facts::{Changes, Value};
 use crate::failure::Failure;
-use std::collections::BTreeSet;
+use std::collections::HashMap;
+use std::ops::Range;
 
 /// Days after the current one that have their partitions.
 pub(super) const DAYS_AHEAD: u64 = 7;
+const SPAN_DAYS_MAX: u32 = 366;
+/// Up to this `keep_days`, each day has a partition.
+const DAILY_KEEP_DAYS_MAX: u32 = 8;
+/// A longer retention is divided into this many partitions.
+const PARTITIONS_KEPT: u32 = 4;
 
-/// The days since 1970 that are known to have partitions.
-#[derive(Default)]
-pub(super) struct Partitions(BTreeSet<u64>);
+pub(super) struct Partition {
+    /// As an identifier of SQL.
+    pub(super) name: String,
+    times_ns: Range<u64>,
+}
+
+/// Creates the partitions that rows need.
+pub(super) struct Partitions {
+    span_ns: u64,
+    /// The times that are known to have a partition, by table.
+    covered: HashMap<&'static str, Vec<Range<u64>>>,
+}
 
 impl Partitions {
-    /// Creates those that these rows need.
-    pub(super) fn add_for(
+    pub(super) fn new(keep_days: Option<u32>) -> Self {
+        let span_days = match keep_days {
+            None => SPAN_DAYS_MAX,
+            Some(..=DAILY_KEEP_DAYS_MAX) => 1,
+            Some(days) => days.div_ceil(PARTITIONS_KEPT).min(SPAN_DAYS_MAX),
+        };
+        Self { span_ns: u64::from(span_days) * DAY_NS, covered: HashMap::new() }
+    }
+
+    /// For a rollback or a deletion, which may have removed partitions.
+    pub(super) fn clear_cache(&mut self) {
+        self.covered.clear();
+    }
+
+    /// Makes sure that a table has partitions for these times, within a transaction.
+    pub(super) fn cover(
         &mut self,
         database: &mut dyn Database,
-        changes: &Changes,
+        table: &'static str,
+        times_ns: impl IntoIterator<Item = u64>,
     ) -> Result<(), Failure> {
-        for (table, rows) in changes.tables().filter(|(table, _)| table.by_day) {
-            let at = table.index_of("time_ns").expect("a table by day has it");
-            for row in rows {
-                if let Value::Int(time_ns) = row[at] {
-                    self.add(database, time_ns as u64 / DAY_NS)?;
-                }
-            }
+        if database.dialect() == Dialect::Sqlite {
+            return Ok(());
         }
-        Ok(())
-    }
-
-    pub(super) fn has(&self, day: u64) -> bool {
-        self.0.contains(&day)
-    }
-
-    /// Creates those of one day, within a transaction.
-    pub(super) fn add(&mut self, database: &mut dyn Database, day: u64) -> Result<(), Failure> {
-        if self.0.insert(day) {
-            BY_DAY.iter().try_for_each(|table| create(database, table.name, day))?;
+        let covered = self.covered.entry(table).or_default();
+        for time_ns in times_ns {
+            if !covered.iter().rev().any(|times| times.contains(&time_ns)) {
+                covered.push(find_or_create(database, table, time_ns, self.span_ns)?);
+            }
         }
         Ok(())
     }
 }
 
-/// Creates the partition of a day, if it is missing.
-pub(super) fn create(database: &mut dyn Database, name: &str, day: u64) -> Result<(), Failure> {
-    if database.dialect() == Dialect::Sqlite
-        || !database.columns_of(&format!("{name}_{day}"))?.is_empty()
-    {
-        return Ok(());
+/// Returns the times of the partition that has `time_ns`. A new one ends where the next begins.
+fn find_or_create(
+    database: &mut dyn Database,
+    table: &str,
+    time_ns: u64,
+    span_ns: u64,
+) -> Result<Range<u64>, Failure> {
+    let day = time_ns / DAY_NS;
+    let mut from = day * DAY_NS;
+    let mut to = from + span_ns;
+    for Partition { times_ns, .. } in list(database, table)? {
+        if times_ns.contains(&time_ns) {
+            return Ok(times_ns);
+        } else if times_ns.start > time_ns {
+            to = to.min(times_ns.start);
+        } else {
+            from = from.max(times_ns.end);
+        }
     }
-    let (from, to) = (day * DAY_NS, (day + 1) * DAY_NS);
     database.execute(&format!(
-        "CREATE TABLE {name}_{day} (LIKE {name} INCLUDING CONSTRAINTS INCLUDING GENERATED);
-         ALTER TABLE {name} ATTACH PARTITION {name}_{day} FOR VALUES FROM ({from}) TO ({to})"
-    ))
+        "CREATE TABLE {table}_{day} (LIKE {table} INCLUDING CONSTRAINTS INCLUDING GENERATED)"
+    ))?;
+    // A partition does not inherit the replica identity.
+    if database
+        .exists(&format!("pg_class WHERE oid = '{table}'::regclass AND relreplident = 'f'"))?
+    {
+        database.execute(&format!("ALTER TABLE {table}_{day} REPLICA IDENTITY FULL"))?;
+    }
+    database.execute(&format!(
+        "ALTER TABLE {table} ATTACH PARTITION {table}_{day} FOR VALUES FROM ({from}) TO ({to})"
+    ))?;
+    Ok(from..to)
 }
 
 /// Renames a table with its partitions.
-pub(super) fn rename(database: &mut dyn Database, name: &str, to: &str) -> Result<(), Failure> {
-    for (partition, day) in list(database, name)? {
-        database.execute(&format!("ALTER TABLE {partition} RENAME TO {to}_{day}"))?;
+pub(super) fn rename(database: &mut dyn Database, table: &str, to: &str) -> Result<(), Failure> {
+    for Partition { name, times_ns } in list(database, table)? {
+        database
+            .execute(&format!("ALTER TABLE {name} RENAME TO {to}_{}", times_ns.start / DAY_NS))?;
     }
-    database.execute(&format!("ALTER TABLE {name} RENAME TO {to}"))
+    database.execute(&format!("ALTER TABLE {table} RENAME TO {to}"))
 }
 
-/// Deletes the rows of the tables by day that are before a midnight.
-pub(super) fn delete_before(database: &mut dyn Database, before_ns: u64) -> Result<(), Failure> {
-    for name in BY_DAY.map(|table| table.name) {
-        if database.dialect() == Dialect::Sqlite {
-            database.execute(&format!("DELETE FROM {name} WHERE time_ns < {before_ns}"))?;
-        }
-        for (partition, day) in list(database, name)? {
-            if day < before_ns / DAY_NS {
-                database.execute(&format!("DROP TABLE {partition}"))?;
+/// The latest time up to `before_ns` before which the rows of these tables can expire.
+///
+/// Subscribers keep the rows of a partition that is dropped, but would repeat a `DELETE`. So a
+/// published table loses only whole partitions.
+pub(super) fn expiry_limit(
+    database: &mut dyn Database,
+    tables: &[&str],
+    mut before_ns: u64,
+) -> Result<u64, Failure> {
+    let mut published = Vec::new();
+    for table in tables {
+        for Partition { name, times_ns } in list(database, table)? {
+            let name = name.replace('\'', "''");
+            let publications = format!(
+                "pg_publication_tables JOIN pg_publication USING (pubname) WHERE pubdelete
+                 AND schemaname = current_schema() AND quote_ident(tablename) IN ('{table}', '{name}')"
+            );
+            if times_ns.start < before_ns && database.exists(&publications)? {
+                published.push(times_ns);
             }
         }
     }
-    Ok(())
+    while let Some(cut) = published.iter().find(|it| it.start < before_ns && before_ns < it.end) {
+        before_ns = cut.start;
+    }
+    Ok(before_ns)
 }
 
-/// The partitions of a table, with their days.
-fn list(database: &mut dyn Database, name: &str) -> Result<Vec<(String, u64)>, Failure> {
+/// Deletes the rows of these tables that are before a time, at the end of a transaction.
+pub(super) fn delete_before(
+    database: &mut dyn Database,
+    tables: &[&str],
+    before_ns: u64,
+) -> Result<(), Failure> {
+    let mut drops = String::new();
+    for table in tables {
+        let delete_from = |name: &str| format!("DELETE FROM {name} WHERE time_ns < {before_ns}");
+        if database.dialect() == Dialect::Sqlite {
+            database.execute(&delete_from(table))?;
+        }
+        for Partition { name, times_ns } in list(database, table)? {
+            if times_ns.end <= before_ns {
+                drops += &format!("DROP TABLE {name};");
+            } else if times_ns.start < before_ns {
+                // The rows of a dropped partition fire no trigger either.
+                triggers::suspended(database, table, |it| it.execute(&delete_from(&name)))?;
+            }
+        }
+    }
+    if drops.is_empty() {
+        return Ok(());
+    }
+    // Last, and without waiting: readers queue behind the exclusive lock of a DROP.
+    database.limit_lock_wait("100ms")?;
+    database.execute(&drops)
+}
+
+/// The partitions of a table, except for a default one.
+pub(super) fn list(database: &mut dyn Database, table: &str) -> Result<Vec<Partition>, Failure> {
     if database.dialect() == Dialect::Sqlite {
         return Ok(Vec::new());
     }
-    let sql =
-        format!("SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = '{name}'::regclass");
-    let with_day =
-        |(name,): (String,)| Some((name.clone(), name.rsplit('_').next()?.parse().ok()?));
-    Ok(database.all(&sql)?.into_iter().filter_map(with_day).collect())
+    // A bound without a number is MINVALUE or MAXVALUE.
+    let rows: Vec<(String, Option<u64>, Option<u64>)> = database.all(&format!(
+        "SELECT oid::regclass, substring(bounds FROM 'FROM [(]''?([0-9]+)'), substring(bounds FROM 'TO [(]''?([0-9]+)')
+         FROM pg_inherits JOIN pg_class ON oid = inhrelid, pg_get_expr(relpartbound, 0) bounds
+         WHERE inhparent = '{table}'::regclass AND bounds <> 'DEFAULT'"
+    ))?;
+    let partitions = rows.into_iter().map(|(name, from, to)| Partition {
+        name,
+        times_ns: from.unwrap_or(0)..to.unwrap_or(u64::MAX),
+    });
+    Ok(partitions.collect())
 }

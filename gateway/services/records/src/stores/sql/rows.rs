@@ -1,89 +1,193 @@
-//! Adds rows to the tables in which they are stored, within a transaction.
+//! Adds rows to the tables in which a layout stores them, within a transaction.
 
 use super::partitions::Partitions;
+use super::{backfill, trading_days};
+use crate::config::Layout;
 use crate::database::{Arrival, Database};
-use crate::facts::Changes;
 use crate::facts::compact::Compact;
-use crate::facts::encoding::{Encode, TypedTable};
-use crate::facts::money::DAY_NS;
-use crate::facts::stored::{
-    EXECUTIONS_STORED, FILLS_STORED, LEDGER_STORED, ORDERS_STORED, SessionAccount, StoredFill,
-    StoredOrder, TRADING_DAYS_STORED,
+use crate::facts::encoding::Encode;
+use crate::facts::stored::{SessionAccount, StoredFill, StoredOrder};
+use crate::facts::table::{Cell, Table};
+use crate::facts::tables::{
+    DAY_ENDS, EXECUTIONS, FILLS, LEDGER, NUMBERING, Numbering, ORDERS, TRADING_DAYS,
 };
-use crate::facts::table::Table;
-use crate::facts::tables::{EXECUTIONS, FILLS, LEDGER, ORDERS, TRADING_DAYS};
+use crate::facts::{Changes, Row, Value};
 use crate::failure::Failure;
+use admin::order_numbers::OrderNumbers;
+use engine::state::orders::table::OrderId;
 use std::collections::BTreeMap;
 
-/// Rows of the tables that readers see. Each of them stays a row of its own.
-pub(super) fn insert(
-    database: &mut dyn Database,
-    partitions: &mut Partitions,
-    changes: &Changes,
-    arrival: Arrival,
-) -> Result<(), Failure> {
-    partitions.add_for(database, changes)?;
-    let too_long = || Failure::Refused("a text is too long".into());
-    for (table, rows) in changes.tables() {
-        let is = |other: &Table| std::ptr::eq(table, other);
-        if is(&ORDERS) {
-            let orders = changes.records().map(|order| StoredOrder::of(&order));
-            let orders = orders.collect::<Option<Vec<_>>>().ok_or_else(too_long)?;
-            add_session_accounts(database, orders.iter())?;
-            insert_typed(database, &ORDERS_STORED, orders.iter(), arrival)?;
-        } else if is(&FILLS) {
-            let fills = changes.records().map(|fill| StoredFill::of(&fill));
-            let fills = fills.collect::<Option<Vec<_>>>().ok_or_else(too_long)?;
-            insert_typed(database, &FILLS_STORED, fills.iter(), Arrival::New)?;
-        } else {
-            let renamed = [
-                (&EXECUTIONS, &EXECUTIONS_STORED.table),
-                (&LEDGER, &LEDGER_STORED),
-                (&TRADING_DAYS, &TRADING_DAYS_STORED),
-            ];
-            let stored = renamed.into_iter().find(|(shown, _)| is(shown));
-            database.insert(stored.map_or(table, |(_, stored)| stored), rows, arrival)?;
+/// The one writer of both layouts.
+pub(super) struct RowWriter<'a> {
+    pub(super) database: &'a mut dyn Database,
+    pub(super) partitions: &'a mut Partitions,
+    pub(super) layout: Layout,
+}
+
+impl RowWriter<'_> {
+    /// Adds rows of the tables that readers see. Each of them stays a row of its own.
+    pub(super) fn insert(&mut self, changes: &Changes, arrival: Arrival) -> Result<(), Failure> {
+        // The orders of these changes already have the new numbering.
+        if let Some(Numbering { slots, partition_bits, .. }) = changes.records().last() {
+            self.set_numbering(OrderNumbers { slots, partition_bits })?;
+        }
+        let mut has_days = false;
+        for (table, rows) in changes.tables() {
+            let is = |other: &Table| std::ptr::eq(table, other);
+            let stored = self.stored_table(table);
+            if table.by_day {
+                let times = column::<u64>(table, rows, "time_ns").flatten();
+                self.partitions.cover(self.database, stored.name, times)?;
+            }
+            if is(&ORDERS) {
+                self.insert_orders(changes, rows, arrival)?;
+            } else if is(&FILLS) {
+                self.insert_fills(changes, rows)?;
+            } else if !is(&NUMBERING) {
+                self.database.insert(stored, rows, arrival)?;
+            }
+            has_days |= is(&TRADING_DAYS) || is(&DAY_ENDS);
+        }
+        if has_days && self.layout == Layout::Plain {
+            trading_days::refresh(self.database)?;
+        }
+        Ok(())
+    }
+
+    /// Adds the rows that stand for several, which only the compact layout has.
+    pub(super) fn insert_compact(&mut self, compact: &Compact) -> Result<(), Failure> {
+        let Compact { orders, fills, executions, .. } = compact;
+        let layout = Layout::Compact;
+        self.partitions.cover(
+            self.database,
+            layout.fills().name,
+            fills.iter().map(|fill| fill.time_ns),
+        )?;
+        self.partitions.cover(
+            self.database,
+            layout.executions().name,
+            executions.iter().map(|report| report.time_ns),
+        )?;
+        self.add_session_accounts(orders.iter().filter_map(|order| {
+            Some((order.session.unsigned_abs(), order.account?, order.order_id))
+        }))?;
+        let orders =
+            |are_new| orders.iter().filter(move |order| order.exec_id.is_some() == are_new);
+        self.insert_typed(layout.orders(), orders(true), Arrival::New)?;
+        self.insert_typed(layout.orders(), orders(false), Arrival::InOrder)?;
+        self.insert_typed(layout.fills(), fills.iter(), Arrival::New)?;
+        self.insert_typed(layout.executions(), executions.iter(), Arrival::New)?;
+        self.insert(&compact.sums(), Arrival::InOrder)
+    }
+
+    /// If the numbering differs from the stored one, the rows of plain tables get new web ids.
+    pub(super) fn set_numbering(&mut self, numbers: OrderNumbers) -> Result<(), Failure> {
+        if self.numbering()? == Some(numbers) {
+            return Ok(());
+        }
+        let OrderNumbers { slots, partition_bits } = numbers;
+        self.database.add([Numbering { one: 1, slots, partition_bits }])?;
+        match self.layout {
+            Layout::Plain => backfill::restart(self.database),
+            Layout::Compact => Ok(()),
         }
     }
-    Ok(())
-}
 
-pub(super) fn insert_compact(
-    database: &mut dyn Database,
-    partitions: &mut Partitions,
-    compact: &Compact,
-) -> Result<(), Failure> {
-    let Compact { orders, fills, executions, .. } = compact;
-    let mut times = fills.iter().map(|it| it.time_ns).chain(executions.iter().map(|it| it.time_ns));
-    times.try_for_each(|time_ns| partitions.add(database, time_ns / DAY_NS))?;
-    add_session_accounts(database, orders.iter())?;
-    let orders = |are_new| orders.iter().filter(move |order| order.exec_id.is_some() == are_new);
-    insert_typed(database, &ORDERS_STORED, orders(true), Arrival::New)?;
-    insert_typed(database, &ORDERS_STORED, orders(false), Arrival::InOrder)?;
-    insert_typed(database, &FILLS_STORED, fills.iter(), Arrival::New)?;
-    insert_typed(database, &EXECUTIONS_STORED, executions.iter(), Arrival::New)?;
-    insert(database, partitions, &compact.sums(), Arrival::InOrder)
-}
-
-fn insert_typed<'a>(
-    database: &mut dyn Database,
-    into: &TypedTable,
-    rows: impl Iterator<Item = &'a (impl Encode + 'a)>,
-    arrival: Arrival,
-) -> Result<(), Failure> {
-    let rows: Vec<&dyn Encode> = rows.map(|row| row as _).collect();
-    if rows.is_empty() { Ok(()) } else { database.insert_typed(&into.table, &rows, arrival) }
-}
-
-fn add_session_accounts<'a>(
-    database: &mut dyn Database,
-    orders: impl Iterator<Item = &'a StoredOrder>,
-) -> Result<(), Failure> {
-    let mut slots = BTreeMap::<(u32, i64), u32>::new();
-    for (order, account) in orders.filter_map(|order| Some((order, order.account?))) {
-        let highest = slots.entry((order.session.unsigned_abs(), account)).or_default();
-        *highest = (*highest).max(order.order_id as u32);
+    fn numbering(&mut self) -> Result<Option<OrderNumbers>, Failure> {
+        let row = self.database.one("SELECT slots, partition_bits FROM numbering")?;
+        Ok(row.map(|(slots, partition_bits)| OrderNumbers { slots, partition_bits }))
     }
-    let row = |((session, account), slot_max)| SessionAccount { session, account, slot_max };
-    database.add(slots.into_iter().map(row))
+
+    fn stored_table(&self, shown: &'static Table) -> &'static Table {
+        let places = [
+            (&ORDERS, self.layout.orders()),
+            (&FILLS, self.layout.fills()),
+            (&EXECUTIONS, self.layout.executions()),
+            (&LEDGER, self.layout.ledger()),
+            (&TRADING_DAYS, self.layout.planned_days()),
+        ];
+        let place = places.into_iter().find(|(table, _)| std::ptr::eq(*table, shown));
+        place.map_or(shown, |(_, stored)| stored)
+    }
+
+    fn insert_orders(
+        &mut self,
+        changes: &Changes,
+        rows: &[Row],
+        arrival: Arrival,
+    ) -> Result<(), Failure> {
+        let owners = column(&ORDERS, rows, "session").zip(column(&ORDERS, rows, "account"));
+        let orders = owners.zip(column(&ORDERS, rows, "order_id"));
+        self.add_session_accounts(
+            orders.filter_map(|((session, account), id)| Some((session?, account?, id?))),
+        )?;
+        let table = self.layout.orders();
+        if self.layout == Layout::Plain {
+            return self.insert_with_web_ids(table, rows, arrival);
+        }
+        let orders = changes.records().map(|order| StoredOrder::of(&order));
+        let orders = orders.collect::<Option<Vec<_>>>().ok_or_else(text_too_long)?;
+        self.insert_typed(table, orders.iter(), arrival)
+    }
+
+    fn insert_fills(&mut self, changes: &Changes, rows: &[Row]) -> Result<(), Failure> {
+        let table = self.layout.fills();
+        if self.layout == Layout::Plain {
+            return self.insert_with_web_ids(table, rows, Arrival::New);
+        }
+        let fills = changes.records().map(|fill| StoredFill::of(&fill));
+        let fills = fills.collect::<Option<Vec<_>>>().ok_or_else(text_too_long)?;
+        self.insert_typed(table, fills.iter(), Arrival::New)
+    }
+
+    /// Adds rows that lack the table's last column, `web_order_id`.
+    fn insert_with_web_ids(
+        &mut self,
+        table: &Table,
+        rows: &[Row],
+        arrival: Arrival,
+    ) -> Result<(), Failure> {
+        let numbers = self.numbering()?;
+        let mut completed = Vec::with_capacity(rows.len());
+        for (row, order_id) in rows.iter().zip(column(table, rows, "order_id")) {
+            let web_id = numbers.zip(order_id).map(|(numbers, id)| numbers.number(OrderId(id)));
+            let cells = row.iter().cloned().chain([web_id.map_or(Value::Null, Value::from)]);
+            completed.push(cells.collect());
+        }
+        self.database.insert(table, &completed, arrival)
+    }
+
+    fn insert_typed<'r>(
+        &mut self,
+        table: &Table,
+        rows: impl Iterator<Item = &'r (impl Encode + 'r)>,
+        arrival: Arrival,
+    ) -> Result<(), Failure> {
+        let rows: Vec<&dyn Encode> = rows.map(|row| row as _).collect();
+        if rows.is_empty() { Ok(()) } else { self.database.insert_typed(table, &rows, arrival) }
+    }
+
+    /// `orders`: session, account and OrderID of each.
+    fn add_session_accounts(
+        &mut self,
+        orders: impl Iterator<Item = (u32, i64, u64)>,
+    ) -> Result<(), Failure> {
+        let mut slots = BTreeMap::<(u32, i64), u32>::new();
+        for (session, account, order_id) in orders {
+            let highest = slots.entry((session, account)).or_default();
+            *highest = (*highest).max(order_id as u32);
+        }
+        let row = |((session, account), slot_max)| SessionAccount { session, account, slot_max };
+        self.database.add(slots.into_iter().map(row))
+    }
+}
+
+/// The cells of one column. `None` stands for null.
+fn column<T: Cell>(table: &Table, rows: &[Row], name: &str) -> impl Iterator<Item = Option<T>> {
+    let index = table.index_of(name).expect("a column of the table");
+    rows.iter().map(move |row| T::from_value(row[index].clone()))
+}
+
+fn text_too_long() -> Failure {
+    Failure::Refused("a text is too long".into())
 }

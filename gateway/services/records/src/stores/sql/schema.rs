@@ -1,19 +1,17 @@
-//! Creates the tables. Next: `views.rs`, and `migration/` for those of an earlier version.
+//! Creates the tables. Next: `indexes.rs`, `views.rs`, and `upgrade/` for an earlier version.
 
-use super::views::{self, FORMER_TABLES};
+use super::layout::shown_tables;
+use super::{access, indexes, views};
+use crate::config::Layout;
 use crate::database::{Database, Dialect, key_list};
-use crate::facts::stored::{
-    EXECUTIONS_STORED, FILLS_STORED, LEDGER_STORED, ORDERS_STORED, SESSION_ACCOUNTS,
-    TRADING_DAYS_STORED,
-};
+use crate::facts::stored::{FILLS_STORED, ORDERS_STORED, SESSION_ACCOUNTS};
 use crate::facts::table::{Column, Kind, Table, table};
 use crate::facts::tables;
 use crate::failure::Failure;
-use crate::indexes;
 use crate::stores::lost::{LOST_FILLS, LOST_REQUESTS, LOST_TRANSFERS};
 
 /// Version of the tables. Raise it with each new table, column or view.
-pub const VERSION: i64 = 5;
+pub const VERSION: i64 = 6;
 
 /// SQLite's type for a sum. Unlike INTEGER, it does not turn a number in text into a float.
 pub(super) const SQLITE_SUM: &str = "BLOB";
@@ -21,19 +19,24 @@ pub(super) const SQLITE_SUM: &str = "BLOB";
 const PROGRESS: &str = "CREATE TABLE progress (
     one INTEGER PRIMARY KEY CHECK (one = 1), version BIGINT NOT NULL, position BIGINT NOT NULL);
 INSERT INTO progress VALUES (1, 0, 0);";
-/// Rows are complete from `kept_from_ns` on. It is null until it is known whether an earlier
-/// version has deleted movements. `differences` is the result of the last reconciliation. Orders
-/// have their list and terms from `lists_from_ns` on.
-pub(super) const PROGRESS_OF_VERSION_4: &str = "
-ALTER TABLE progress ADD COLUMN time_ns BIGINT;
-ALTER TABLE progress ADD COLUMN history TEXT;
-ALTER TABLE progress ADD COLUMN kept_from_ns BIGINT;
-ALTER TABLE progress ADD COLUMN differences BIGINT NOT NULL DEFAULT 0;
-ALTER TABLE progress ADD COLUMN lists_from_ns BIGINT;
-UPDATE progress SET kept_from_ns = 0, lists_from_ns = 0 WHERE position = 0;";
-/// `is_migrated`: an earlier version has recorded days, which may lack their ends.
-const PROGRESS_OF_VERSION_5: &str =
-    "ALTER TABLE progress ADD COLUMN is_migrated BIGINT NOT NULL DEFAULT 0;";
+/// Name and type of the columns that later versions have added.
+const PROGRESS_COLUMNS: [(&str, &str); 10] = [
+    ("time_ns", "BIGINT"),
+    ("history", "TEXT"),
+    // Rows are complete from this time on. Null: an earlier version may have deleted movements.
+    ("kept_from_ns", "BIGINT"),
+    // The result of the last reconciliation.
+    ("differences", "BIGINT NOT NULL DEFAULT 0"),
+    // Orders have their list and terms from this time on.
+    ("lists_from_ns", "BIGINT"),
+    // A version before 5 has recorded days, which may lack their ends.
+    ("is_migrated", "BIGINT NOT NULL DEFAULT 0"),
+    ("is_compact", "BIGINT NOT NULL DEFAULT 0"),
+    // The position of `backfill.rs`.
+    ("backfill_order_id", "BIGINT"),
+    ("backfill_trade_id", "BIGINT"),
+    ("backfill_exec_id", "BIGINT"),
+];
 
 table! {
     /// Dead letters: the rows of a batch that the database has rejected, as JSON.
@@ -82,30 +85,66 @@ pub(crate) fn version(database: &mut dyn Database) -> Result<i64, Failure> {
     }
 }
 
+/// Keeps all other writers waiting until the transaction ends. Returns the layout, which one of
+/// them may have changed.
+pub(super) fn take_turn(database: &mut dyn Database) -> Result<Layout, Failure> {
+    database.execute("UPDATE progress SET position = position")?;
+    Layout::of(database, VERSION)
+}
+
 /// Creates everything in an empty database, within a transaction.
-pub(super) fn create(database: &mut dyn Database) -> Result<(), Failure> {
-    database.execute(&[PROGRESS, PROGRESS_OF_VERSION_4].concat())?;
-    for table in plain_tables().filter(|table| !FORMER_TABLES.contains(&table.name)) {
-        add_missing(database, table)?;
+pub(super) fn create(database: &mut dyn Database, layout: Layout) -> Result<(), Failure> {
+    let dialect = database.dialect();
+    database.execute(PROGRESS)?;
+    extend_progress(database)?;
+    untyped_tables(layout).try_for_each(|table| add_missing(database, table))?;
+    if layout == Layout::Compact {
+        create_typed_tables(database)?;
+        for (name, query) in views::of_compact_layout(dialect) {
+            views::replace(database, name, &query)?;
+            access::secure(database, name)?;
+        }
     }
-    for table in [&EXECUTIONS_STORED.table, &LEDGER_STORED, &TRADING_DAYS_STORED] {
-        add_missing(database, table)?;
+    indexes::statements(layout, dialect).try_for_each(|sql| database.execute(&sql))?;
+    for (name, query) in views::derived_for(layout, dialect) {
+        views::replace(database, name, &query)?;
     }
-    create_for_copies(database)?;
-    for (name, definition) in indexes::all(database.dialect()) {
-        database.execute(&format!("CREATE INDEX {name} ON {definition}"))?;
-    }
-    complete(database)
+    set_version(database, layout)
 }
 
-/// The tables of `facts/tables.rs`, and those of the store itself.
-pub(super) fn plain_tables() -> impl Iterator<Item = &'static Table> {
+/// Adds the columns that `progress` lacks.
+pub(super) fn extend_progress(database: &mut dyn Database) -> Result<(), Failure> {
+    let existing = database.columns_of("progress")?;
+    for (name, kind) in PROGRESS_COLUMNS {
+        if !existing.iter().any(|column| column == name) {
+            database.execute(&format!("ALTER TABLE progress ADD COLUMN {name} {kind}"))?;
+        }
+    }
+    database.execute("UPDATE progress SET kept_from_ns = 0, lists_from_ns = 0 WHERE position = 0")
+}
+
+/// What readers see in both layouts: the tables of `facts/tables.rs`, and those of the store itself.
+pub(super) fn readable_tables() -> impl Iterator<Item = &'static Table> {
+    common_tables().chain(shown_tables())
+}
+
+fn common_tables() -> impl Iterator<Item = &'static Table> {
     let own = [&SET_ASIDE, &SET_ASIDE_PARTS, &GAPS, &LOST_FILLS, &LOST_TRANSFERS, &LOST_REQUESTS];
-    tables::all().chain(own)
+    let is_common = |table: &&Table| shown_tables().iter().all(|shown| shown.name != table.name);
+    tables::all().filter(is_common).chain(own)
 }
 
-/// Creates the tables that a migration fills.
-pub(super) fn create_for_copies(database: &mut dyn Database) -> Result<(), Failure> {
+/// The tables of a layout, except for those of [`create_typed_tables`].
+pub(super) fn untyped_tables(layout: Layout) -> impl Iterator<Item = &'static Table> {
+    let own = match layout {
+        Layout::Plain => shown_tables().to_vec(),
+        Layout::Compact => vec![layout.executions(), layout.ledger()],
+    };
+    common_tables().chain(own).chain([layout.planned_days(), &SESSION_ACCOUNTS])
+}
+
+/// Creates `orders_stored` and `fills_stored`, whose columns are as narrow as their values.
+pub(super) fn create_typed_tables(database: &mut dyn Database) -> Result<(), Failure> {
     let dialect = database.dialect();
     let of_fills = match dialect {
         // A key would need the time, and its index three times the space.
@@ -124,13 +163,18 @@ pub(super) fn create_for_copies(database: &mut dyn Database) -> Result<(), Failu
             columns.join(", ")
         ))?;
     }
-    add_missing(database, &SESSION_ACCOUNTS)
+    if dialect == Dialect::Postgres {
+        // Otherwise no row of a table without a key can be deleted while it is published.
+        database.execute("ALTER TABLE fills_stored REPLICA IDENTITY FULL")?;
+    }
+    Ok(())
 }
 
-/// Adds the views and sets the version.
-pub(super) fn complete(database: &mut dyn Database) -> Result<(), Failure> {
-    database.execute(&views::all(database.dialect()))?;
-    database.execute(&format!("{PROGRESS_OF_VERSION_5} UPDATE progress SET version = {VERSION}"))
+pub(super) fn set_version(database: &mut dyn Database, layout: Layout) -> Result<(), Failure> {
+    database.execute(&format!(
+        "UPDATE progress SET version = {VERSION}, is_compact = {}",
+        layout.flag()
+    ))
 }
 
 /// Creates a table, or adds the columns that it lacks.

@@ -1,14 +1,14 @@
-//! Writes to a database in transactions that move its position, and keeps it in order.
+//! Writes to a database in transactions that move its position.
 
-use super::{
-    candles, connection, dead_letters, expiry, jumps, migration, partitions, reconcile, rows,
-    schema,
-};
-use crate::config::StoreTable;
-use crate::database::{Arrival, Database, Dialect};
+use super::housekeeping::Schedule;
+use super::partitions::Partitions;
+use super::rows::RowWriter;
+use super::upgrade::{Share, Upgrade};
+use super::{candles, connection, dead_letters, jumps, reconcile, schema};
+use crate::config::{Layout, StoreTable};
+use crate::database::{Arrival, Database};
 use crate::facts::Changes;
 use crate::facts::compact::Compact;
-use crate::facts::money::DAY_NS;
 use crate::facts::table::decimal;
 use crate::facts::tables::Bust;
 use crate::position::Position;
@@ -17,66 +17,99 @@ use crate::stores::{Connect, End, Failure, Findings, Jump, Part, Store, transact
 use connection::FileLock;
 use engine::Engine;
 use engine::log::Tail;
-use partitions::{DAYS_AHEAD, Partitions};
 use std::time::{Duration, Instant};
 
 /// For statements that read whole tables.
 pub(crate) const LONG_TIMEOUT: Duration = Duration::from_secs(3600);
 /// Balances are compared at this interval, or so rarely that it takes a fiftieth of the time.
 const RECONCILE_INTERVAL: (Duration, u32) = (Duration::from_secs(2), 50);
-/// Pause before housekeeping that has met a lock is tried again.
-const HOUSEKEEPING_RETRY: Duration = Duration::from_secs(60);
 
 /// See the top of this file. Other crates cannot name it.
 pub struct SqlStore {
     pub(super) database: Box<dyn Database>,
-    config: StoreTable,
-    partitions: Partitions,
+    pub(super) config: StoreTable,
+    pub(crate) layout: Layout,
+    pub(super) partitions: Partitions,
     /// A transaction with earlier parts is open.
     has_parts: bool,
-    /// The tables have this version.
-    is_current: bool,
+    /// The version of the tables.
+    version: i64,
+    upgrade: Option<Upgrade>,
     findings: Findings,
     reconcile_at: Instant,
-    /// The last day for which housekeeping was done.
-    kept_day: u64,
-    housekeeping_at: Instant,
+    pub(super) schedule: Schedule,
     lock: Option<FileLock>,
 }
 
 pub(crate) fn connector(config: StoreTable) -> Connect {
     let mut writer = connection::Writer::new(config);
     Box::new(move |_| {
-        let ((database, lock), now) = (writer.connect()?, Instant::now());
+        let (mut database, lock) = writer.connect()?;
+        let now = Instant::now();
+        let version = schema::version(&mut *database)?;
+        let layout = match version {
+            0 => writer.store.layout.unwrap_or_default(),
+            _ => Layout::of(&mut *database, version)?,
+        };
+        warn_of_other_layout(&writer.store, layout);
         let mut store = SqlStore {
             database,
             config: writer.store.clone(),
-            partitions: Partitions::default(),
+            layout,
+            partitions: Partitions::new(writer.store.keep_days),
             has_parts: false,
-            is_current: true,
+            version,
+            upgrade: None,
             findings: Findings::default(),
             reconcile_at: now,
-            kept_day: 0,
-            housekeeping_at: now,
+            schedule: Schedule::new(now),
             lock,
         };
-        match schema::version(&mut *store.database)? {
-            0 => store.in_long_transaction(|store| schema::create(&mut *store.database))?,
-            version => store.is_current = version == schema::VERSION,
+        if version == 0 {
+            store.in_long_transaction(|store| schema::create(&mut *store.database, layout))?;
+            store.version = schema::VERSION;
         }
         Ok(Box::new(store))
     })
 }
 
+fn warn_of_other_layout(store: &StoreTable, actual: Layout) {
+    let advice = match (store.layout, actual) {
+        (Some(Layout::Compact), Layout::Plain) => {
+            "stays plain; `portcullis-records compact` converts it"
+        }
+        (Some(Layout::Plain), Layout::Compact) => {
+            "stays compact; to get plain tables, fill an empty one"
+        }
+        _ => return,
+    };
+    tracing::warn!("{}: `layout` applies to a new database. This one {advice}", store.name);
+}
+
 impl SqlStore {
-    /// Takes one step of a migration. `None`: the tables are current.
-    pub(crate) fn migrate(&mut self) -> Result<Option<migration::Share>, Failure> {
-        if self.is_current {
+    /// Takes one step of an upgrade. `None`: the tables are current.
+    pub(crate) fn migrate(&mut self) -> Result<Option<Share>, Failure> {
+        if self.version == schema::VERSION {
             return Ok(None);
         }
-        let share = self.in_long_transaction(|store| migration::step(&mut *store.database))?;
-        self.is_current = share.is_none();
+        let mut upgrade = match self.upgrade.take() {
+            Some(upgrade) => upgrade,
+            None => Upgrade::plan(&mut *self.database, self.version)?,
+        };
+        let share = self.in_long_transaction(|store| upgrade.step(&mut *store.database))?;
+        match share {
+            Some(_) => self.upgrade = Some(upgrade),
+            None => self.version = schema::VERSION,
+        }
         Ok(share)
+    }
+
+    pub(super) fn rows(&mut self) -> RowWriter<'_> {
+        RowWriter {
+            database: &mut *self.database,
+            partitions: &mut self.partitions,
+            layout: self.layout,
+        }
     }
 
     /// See [`Store::write`].
@@ -100,20 +133,23 @@ impl SqlStore {
         changes: &Changes,
         compact: Option<&Compact>,
     ) -> Result<(), Failure> {
-        let (database, partitions) = (&mut *self.database, &mut self.partitions);
-        rows::insert(database, partitions, changes, Arrival::InOrder)?;
-        compact.map_or(Ok(()), |compact| rows::insert_compact(database, partitions, compact))?;
+        self.rows().insert(changes, Arrival::InOrder)?;
+        if let Some(compact) = compact {
+            self.rows().insert_compact(compact)?;
+        }
+        let database = &mut *self.database;
         changes.records().try_for_each(|bust: Bust| candles::rebuild_for(database, bust.trade_id))
     }
 
-    /// Sets the position within a transaction, if it is still `from`.
+    /// Sets the position within a transaction, if it is still `from` and the layout is unchanged.
     fn move_position(&mut self, from: &Position, to: &Position) -> Result<(), Failure> {
         // The JSON has no text that could end the literal.
         let (history, Position { seq, time_ns, .. }) = (serde_json::to_string(to)?, to);
         let moved: Option<(u32,)> = self.database.one(&format!(
             "UPDATE progress SET position = {seq}, time_ns = {time_ns}, history = '{history}'
-             WHERE position = {} RETURNING one",
-            from.seq
+             WHERE position = {} AND is_compact = {} RETURNING one",
+            from.seq,
+            self.layout.flag()
         ))?;
         moved.map(drop).ok_or(Failure::Conflict)
     }
@@ -147,6 +183,19 @@ impl SqlStore {
         end.map_or(Ok(()), |_| self.database.execute("COMMIT"))
     }
 
+    /// A long transaction that no conversion of the layout can overlap.
+    pub(super) fn in_turn(
+        &mut self,
+        work: impl FnOnce(&mut Self) -> Result<(), Failure>,
+    ) -> Result<(), Failure> {
+        self.in_long_transaction(|store| {
+            if schema::take_turn(&mut *store.database)? != store.layout {
+                return Err(Failure::Conflict);
+            }
+            work(store)
+        })
+    }
+
     fn in_long_transaction<T>(
         &mut self,
         work: impl FnOnce(&mut Self) -> Result<T, Failure>,
@@ -162,28 +211,11 @@ impl SqlStore {
     /// Rolls back after a failure.
     fn settle<T>(&mut self, done: Result<T, Failure>) -> Result<T, Failure> {
         if done.is_err() {
-            self.partitions = Partitions::default();
+            self.partitions.clear_cache();
             // If this fails too, the connection is lost, and the next call says so.
             let _ = self.database.rollback();
         }
         done
-    }
-
-    /// Once a day: the partitions of the next days, and `keep_days`.
-    fn keep_house(&mut self, day: u64) -> Result<(), Failure> {
-        for ahead in day..=day + DAYS_AHEAD {
-            if self.database.dialect() == Dialect::Postgres && !self.partitions.has(ahead) {
-                let partitions = &mut self.partitions;
-                let added = self.database.transaction(|database| {
-                    database.execute("SET LOCAL lock_timeout = '100ms'")?;
-                    partitions.add(database, ahead)
-                });
-                self.settle(added)?;
-            }
-        }
-        let Some(days) = self.config.keep_days else { return Ok(()) };
-        let before_ns = day.saturating_sub(days.into()) * DAY_NS;
-        self.in_long_transaction(|store| expiry::delete_before(&mut *store.database, before_ns))
     }
 
     fn reconcile(&mut self, engine: &Engine) -> Result<(), Failure> {
@@ -217,8 +249,8 @@ impl SqlStore {
     fn witness(&mut self) -> Result<Option<(u64, u64)>, Failure> {
         let mut latest = None;
         for (table, key) in [
-            ("executions_stored", "exec_id"),
-            ("ledger_stored", "seq"),
+            (self.layout.executions().name, "exec_id"),
+            (self.layout.ledger().name, "seq"),
             ("operator_actions", "seq"),
         ] {
             let sql = format!("SELECT seq, time_ns FROM {table} ORDER BY {key} DESC LIMIT 1");
@@ -260,17 +292,7 @@ impl Store for SqlStore {
         if was_retried || Instant::now() >= self.reconcile_at {
             self.reconcile(engine)?;
         }
-        let day = engine.now() / DAY_NS;
-        if day > self.kept_day && Instant::now() >= self.housekeeping_at {
-            match self.keep_house(day) {
-                Ok(()) => self.kept_day = day,
-                Err(failure) if failure.is_lock_timeout() => {
-                    tracing::info!("{}: housekeeping is postponed: {failure}", self.config.name);
-                    self.housekeeping_at = Instant::now() + HOUSEKEEPING_RETRY;
-                }
-                Err(failure) => return Err(failure),
-            }
-        }
+        self.keep_house(engine)?;
         Ok(self.findings.clone())
     }
 

@@ -3,6 +3,7 @@
 //! PostgreSQL has them in a schema of their own. A SQLite file cannot have views of other files, so
 //! it gets a script that attaches them and creates temporary ones.
 
+use super::layout::shown_tables;
 use super::{VERSION, connection, schema, views};
 use crate::config::StoreTable;
 use crate::database::Database;
@@ -43,7 +44,7 @@ pub(crate) fn create(store: &StoreTable, count: u32) -> Result<bool, Failure> {
             first.execute(&format!("SET search_path = \"{schema}\""))?;
             // One at a time, so that no reader of several views deadlocks with it.
             for (name, sql) in views {
-                first.execute(&format!("CREATE OR REPLACE VIEW {name} AS {sql}"))?;
+                views::replace(&mut *first, name, &sql)?;
             }
         }
     }
@@ -55,12 +56,14 @@ fn queries(
     first: &mut dyn Database,
     schemas: &[String],
 ) -> Result<Vec<(&'static str, String)>, Failure> {
-    let tables = schema::plain_tables().map(|table| table.name).chain(["progress"]);
+    let tables = schema::readable_tables().map(|table| table.name).chain(["progress"]);
     let mut all = Vec::new();
     for name in tables.chain(views::derived().map(|(name, _)| name)) {
-        let columns = match name {
-            "progress" => "position, time_ns, differences".into(),
-            _ => first.columns_of(name)?.join(", "),
+        // One partition's plain table may have a user's columns, which the others lack.
+        let columns = match shown_tables().into_iter().find(|table| table.name == name) {
+            Some(table) => table.column_list(),
+            None if name == "progress" => "position, time_ns, differences".into(),
+            None => first.columns_of(name)?.join(", "),
         };
         let part = |(schema, number)| {
             format!("SELECT {number} AS partition, {columns} FROM {schema}.{name}")

@@ -1,34 +1,67 @@
 //! The views that show the tables of `facts/stored.rs` as those of `facts/tables.rs`, and after
 //! them those of `views.sql`.
 //!
-//! A migration replaces each view, and the views of users may depend on them, so columns can only
-//! be appended. Every expression is cast, so that it has the type of the earlier table's column.
+//! An upgrade replaces each view, and the views of users may depend on them, so columns can only
+//! be appended. Every expression is cast, so that it has the type of the plain table's column.
+//!
+//! PostgreSQL passes joins and orderings on to the parts of a union only if those have no WHERE.
+//! So its unions are filtered as a whole.
 
-use crate::database::Dialect;
+use super::{trading_days, triggers};
+use crate::config::Layout;
+use crate::database::{Database, Dialect};
 use crate::facts::codes::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::facts::stored::NO_PRICE;
 use crate::facts::tables::EXECUTIONS;
+use crate::failure::Failure;
 use admin::order_numbers::OrderNumbers;
 
-/// The views that were tables up to version 4.
-pub(super) const FORMER_TABLES: [&str; 5] =
-    ["orders", "fills", "executions", "ledger", "trading_days"];
+/// The column `cl_ord_id` of `orders`. It has an index.
+pub(super) const LATEST_CL_ORD_ID: &str = "CAST(COALESCE(last_cl_ord_id, cl_ord_id) AS TEXT)";
 
-/// Creates or replaces all views.
-pub(super) fn all(dialect: Dialect) -> String {
-    let queries = [orders(), fills(), executions(), ledger(dialect), TRADING_DAYS.into()];
-    let base = FORMER_TABLES.into_iter().zip(queries.iter().map(String::as_str));
-    let create = |(name, sql)| match dialect {
-        Dialect::Postgres => format!("CREATE OR REPLACE VIEW {name} AS {sql};\n"),
-        Dialect::Sqlite => format!("DROP VIEW IF EXISTS {name}; CREATE VIEW {name} AS {sql};\n"),
-    };
-    base.chain(derived()).map(create).collect()
+/// Name and query of each view that is a table in the plain layout.
+pub(super) fn of_compact_layout(dialect: Dialect) -> [(&'static str, String); 5] {
+    [
+        ("orders", orders()),
+        ("fills", fills()),
+        ("executions", executions(dialect)),
+        ("ledger", ledger(dialect)),
+        ("trading_days", trading_days::query(Layout::Compact)),
+    ]
+}
+
+/// Creates or replaces a view. It keeps the options and triggers that a user has given it.
+pub(super) fn replace(database: &mut dyn Database, name: &str, query: &str) -> Result<(), Failure> {
+    if database.dialect() == Dialect::Sqlite {
+        let sql = format!("DROP VIEW IF EXISTS {name}; CREATE VIEW {name} AS {query}");
+        return triggers::suspended(database, name, |database| database.execute(&sql));
+    }
+    let options = database.texts(&format!(
+        "SELECT 'WITH (' || array_to_string(reloptions, ', ') || ')' FROM pg_class
+         WHERE oid = to_regclass('{name}') AND reloptions IS NOT NULL"
+    ))?;
+    database.execute(&format!("CREATE OR REPLACE VIEW {name} {} AS {query}", options.concat()))
 }
 
 /// Name and query of each view of `views.sql`.
 pub(super) fn derived<'a>() -> impl Iterator<Item = (&'a str, &'a str)> {
     let views = include_str!("views.sql").split("\nVIEW ").skip(1);
     views.map(|view| view.trim_end().trim_end_matches(';').split_once(" AS").expect("a view"))
+}
+
+/// The views of `views.sql`, in the form that finds the indexes of a layout.
+pub(super) fn derived_for(
+    layout: Layout,
+    dialect: Dialect,
+) -> impl Iterator<Item = (&'static str, String)> {
+    derived().map(move |(name, query)| match (name, layout, dialect) {
+        // SQLite does not move a join into the union `ledger` if the reader sorts by a column that
+        // it does not select. An empty second part keeps the reader's ORDER BY away from the join.
+        ("statement", Layout::Compact, Dialect::Sqlite) => {
+            (name, format!("{query}\n    UNION ALL {query} AND 0"))
+        }
+        _ => (name, query.into()),
+    })
 }
 
 /// SQL for the `orderId` that the web API gives an order.
@@ -66,7 +99,7 @@ fn orders() -> String {
         (number("session"), "session"),
         (SAME, "account"),
         (SAME, "instrument"),
-        (text("COALESCE(last_cl_ord_id, cl_ord_id)"), "cl_ord_id"),
+        (LATEST_CL_ORD_ID.into(), "cl_ord_id"),
         (SIDES.decoded("side"), "side"),
         (TYPES.decoded("COALESCE(last_type, type)"), "type"),
         (TIMES_IN_FORCE.decoded("COALESCE(last_time_in_force, time_in_force)"), "time_in_force"),
@@ -115,7 +148,7 @@ fn fills() -> String {
     select(&[&same.map(|name| (SAME, name))[..], &others].concat()) + " FROM fills_stored"
 }
 
-fn executions() -> String {
+fn executions(dialect: Dialect) -> String {
     let of_order = |column: &str| match column {
         "seq" => "entered_seq".into(),
         "time_ns" => "entered_ns".into(),
@@ -139,6 +172,15 @@ fn executions() -> String {
     let list = |of: &dyn Fn(&str) -> String| {
         select(&Vec::from_iter(EXECUTIONS.columns.iter().map(|it| (of(it.name), it.name))))
     };
+    if dialect == Dialect::Postgres {
+        return format!(
+            "SELECT * FROM ({} FROM executions_stored UNION ALL {} FROM orders_stored
+             UNION ALL {} FROM fills_stored) reports WHERE exec_id IS NOT NULL",
+            list(&|_| SAME),
+            list(&of_order),
+            list(&of_fill)
+        );
+    }
     format!(
         "{} FROM executions_stored
          UNION ALL SELECT * FROM ({} FROM orders_stored) entered WHERE exec_id IS NOT NULL
@@ -167,29 +209,33 @@ fn ledger(dialect: Dialect) -> String {
         Dialect::Sqlite => format!("+({sql})"),
     };
     let of_fill = |step: &str, account: &str, asset: &str, sum: &str, cause: &str| {
-        let (entry, cause) = (number(&format!("entry + {step}")), text(cause));
-        format!(
-            "\nUNION ALL SELECT seq, {entry}, time_ns, {account}, {asset}, {}, {cause}, trade_id
-             FROM fills_stored WHERE entry IS NOT NULL AND {sum} <> 0",
-            amount(sum)
-        )
+        let entry = number(&format!("entry + {step}"));
+        let rest = format!(
+            "time_ns, {account}, {asset}, {}, {}, trade_id FROM fills_stored",
+            amount(sum),
+            text(cause)
+        );
+        match dialect {
+            Dialect::Postgres => {
+                format!("\nUNION ALL SELECT seq, CASE WHEN {sum} <> 0 THEN {entry} END, {rest}")
+            }
+            Dialect::Sqlite => format!(
+                "\nUNION ALL SELECT seq, {entry}, {rest} WHERE entry IS NOT NULL AND {sum} <> 0"
+            ),
+        }
     };
     let bought = "CASE side WHEN 'Buy' THEN quantity_e8 ELSE -quantity_e8 END";
     let (of_fee, paid) =
         (text("COALESCE(fee_asset, quote)"), "CASE paid_e8 WHEN 0 THEN 0 ELSE 1 END");
-    format!(
+    let union = format!(
         "SELECT seq, entry, time_ns, account, asset, {} AS amount_e8, cause, trade_id FROM ledger_stored",
         amount("amount_e8")
     ) + &of_fill("0", "account", "base", bought, "'trade'")
         + &of_fill("1", "account", "quote", "paid_e8", "'trade'")
         + &of_fill(&format!("1 + {paid}"), "account", &of_fee, "-fee_e8", "'fee'")
-        + &of_fill(&format!("2 + {paid}"), &number("0"), &of_fee, "fee_e8", "'fee'")
+        + &of_fill(&format!("2 + {paid}"), &number("0"), &of_fee, "fee_e8", "'fee'");
+    match dialect {
+        Dialect::Postgres => format!("SELECT * FROM ({union}) entries WHERE entry IS NOT NULL"),
+        Dialect::Sqlite => union,
+    }
 }
-
-/// A date ends once. If the calendar is changed so that it would end again, the next day goes on.
-const TRADING_DAYS: &str = "
-SELECT e.day, e.ends_ns, COALESCE(p.changed_seq, e.last_seq) AS changed_seq, 1 AS is_sealed, e.last_seq, e.accounts
-    FROM day_ends e LEFT JOIN trading_days_stored p ON p.day = e.day
-    WHERE NOT EXISTS (SELECT 1 FROM day_ends x WHERE x.day >= e.day AND x.ends_ns < e.ends_ns)
-UNION ALL SELECT day, ends_ns, changed_seq, 0, NULL, NULL FROM trading_days_stored
-    WHERE day > (SELECT COALESCE(MAX(day), '') FROM day_ends)";

@@ -2,7 +2,9 @@
 VIEW statement AS
     SELECT a.firm, a.name AS account, l.time_ns, l.seq, l.entry, l.asset, l.cause, l.trade_id,
         l.amount_e8 / 1e8 AS amount
-    FROM ledger l JOIN accounts a ON a.account = l.account;
+    FROM ledger l JOIN accounts a ON a.account = l.account
+    -- The condition spares the compact layout a search for the fees of account 0.
+    WHERE l.account <> 0;
 VIEW account_balances AS
     SELECT a.firm, a.name AS account, b.asset, b.amount_e8 / 1e8 AS balance
     FROM balances b JOIN accounts a ON a.account = b.account;

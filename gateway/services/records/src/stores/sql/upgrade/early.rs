@@ -1,19 +1,14 @@
-//! Adds the tables and columns that a database lacks, and brings versions 1 to 3 to version 4.
+//! Brings the rows of versions 1 to 3 to version 4, once all tables and columns exist.
 
 use crate::database::{Database, Dialect};
 use crate::facts::table::{Column, Kind, Table};
 use crate::facts::tables::{self, PositionChange};
 use crate::failure::Failure;
 use crate::stores::sql::candles;
-use crate::stores::sql::schema::{self, PROGRESS_OF_VERSION_4, SQLITE_SUM};
+use crate::stores::sql::schema::SQLITE_SUM;
 use std::fmt::Write as _;
 
-pub(super) fn migrate(database: &mut dyn Database, from: i64) -> Result<(), Failure> {
-    schema::plain_tables().try_for_each(|table| schema::add_missing(database, table))?;
-    if from >= 4 {
-        return Ok(());
-    }
-    database.execute(PROGRESS_OF_VERSION_4)?;
+pub(super) fn reach_version_4(database: &mut dyn Database, from: i64) -> Result<(), Failure> {
     if database.dialect() == Dialect::Sqlite && from < 3 {
         widen_sums(database)?;
     }
