@@ -32,3 +32,4 @@ mod retention;
 mod s3;
 mod servers;
 mod sqlite;
+mod upgrades;
