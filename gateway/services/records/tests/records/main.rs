@@ -11,6 +11,7 @@ mod administered;
 mod archive;
 mod books;
 mod compat;
+mod conversion;
 mod days;
 #[cfg(feature = "archive")]
 mod faulty_http;
