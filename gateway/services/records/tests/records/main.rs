@@ -24,6 +24,7 @@ mod layouts;
 mod load;
 mod partitions;
 mod postgres;
+mod queries;
 mod recorder;
 #[cfg(feature = "redis")]
 mod redis;
