@@ -7,6 +7,7 @@
 #![cfg_attr(not(feature = "stores"), allow(dead_code, reason = "helpers of the other stores"))]
 
 mod administered;
+mod age;
 #[cfg(feature = "archive")]
 mod archive;
 mod books;
