@@ -8,6 +8,7 @@ shadow.py         whether the shadow engine kept up with a load
 waiting.py        the same idle strategy and cores for all servers of a comparison
 processes.py      child processes, errors and progress
 demo.py           the demo venue and a recorder; postgres.py starts its database
+history.py        a log with trades on each of 400 days
 tables.py         Markdown tables and their figures
 page.py           the generated blocks of a Markdown page
 rivals.py         builds the programs in perf/rival; JVM options and warm-up
@@ -21,7 +22,8 @@ components.py     partitions, failover, engine, worst cases and recovery
 instructions.py   the recorded instruction counts
 accounts.py       memory and time as accounts and instruments grow
 web.py            the web gateway; uses http_loop.py
-records.py        the recorder with PostgreSQL
+records.py        the recorder with PostgreSQL and SQLite, in both layouts
+records_age.py    readers of a PostgreSQL database that is 400 days old
 fix_open_loop.py  portcullis beside Philadelphia and Artio in an open loop
 fix_servers.py    portcullis beside other FIX servers in a closed loop
 engines.py        the engine beside exchange-core

@@ -1,19 +1,36 @@
 """The demo venue on free ports with a log stream, and a recorder that reads one."""
 
+import json
 import re
+import time
+from dataclasses import dataclass
 from pathlib import Path
 
-from .processes import Process, Servers, free_port, run, wait_for
+from .processes import Process, Servers, free_port, http_get, run, wait_for
 
 KEY = "text:only for this measurement, on loopback"
+STATUS_INTERVAL_S = 0.01
 
 
-def start_venue(programs: Path, servers: Servers, settings: dict[str, str], instruments: int = 0) -> tuple[int, int]:
-    """Returns the ports of FIX and of the log stream. Each further instrument has an asset of its own.
+@dataclass(frozen=True)
+class Venue:
+    """A running venue, with the ports of FIX and of its log stream."""
+
+    process: Process
+    fix: int
+    stream: int
+
+    def last_command(self) -> int:
+        program = self.process.command[0]
+        replayed = run([program, "journal", "replay", self.process.directory / "venue", "--json"])
+        return int(json.loads(replayed)["seq"])
+
+
+def configuration(programs: Path, fix: int, stream: int, settings: dict[str, str], instruments: int = 0) -> str:
+    """The demo's configuration with these ports. Each further instrument has an asset of its own.
 
     `settings` replaces the values of keys in the demo's configuration, in TOML syntax.
     """
-    fix, stream = free_port(), free_port()
     text = run([programs / "portcullis", "serve", "--print-config"])
     text = re.sub(r"127\.0\.0\.1:900[23]\b", "127.0.0.1:0", text).replace("127.0.0.1:9001", f"127.0.0.1:{fix}")
     limits = dict.fromkeys(("instruments_max", "assets_max"), str(64 + instruments)) if instruments else {}
@@ -23,17 +40,38 @@ def start_venue(programs: Path, servers: Servers, settings: dict[str, str], inst
     for n in range(instruments):
         text += f'[[instrument]]\nsymbol = "C{n}-USD"\nbase = "C{n}"\nquote = "USD"\n'
         text += 'tick = "1"\nlot = "1"\nquantity_max = "100"\nprice_max = "1000"\n'
-    (servers.directory / "venue.toml").write_text(text)
-    venue = servers.start(programs / "portcullis", "serve", "venue.toml", "--data", "venue")
-    wait_for(lambda: "ready\n" in servers.output(), venue)
-    return fix, stream
+    return text
+
+
+def start_venue(programs: Path, servers: Servers, settings: dict[str, str], instruments: int = 0) -> Venue:
+    """Continues the log in the directory `venue`, if there is one."""
+    fix = free_port()
+    stream = free_port()
+    (servers.directory / "venue.toml").write_text(configuration(programs, fix, stream, settings, instruments))
+    earlier_output = len(servers.output())
+    process = servers.start(programs / "portcullis", "serve", "venue.toml", "--data", "venue")
+    wait_for(lambda: "ready\n" in servers.output()[earlier_output:], process)
+    return Venue(process, fix, stream)
 
 
 def start_recorder(programs: Path, servers: Servers, stream: int, store: str) -> tuple[Process, int]:
-    """Also returns the port of its status. `store` is the key and value that name the database."""
+    """Also returns the port of its status. `store` has the keys of the store, as in an inline table."""
     port = free_port()
     (servers.directory / "records.toml").write_text(
         f'data = "records"\nlisten = "127.0.0.1:{port}"\n'
         f'venue = {{ hosts = ["127.0.0.1:{stream}"], key = "{KEY}" }}\nstore = [{{ name = "a", {store} }}]\n'
     )
     return servers.start(programs / "portcullis-records", "run", "records.toml"), port
+
+
+def catch_up(programs: Path, servers: Servers, venue: Venue, store: str, last: int | None = None) -> Process:
+    """Starts a recorder, and waits until its store has command `last`, by default the end of the log."""
+    position = last or venue.last_command()
+    recorder, port = start_recorder(programs, servers, venue.stream, store)
+
+    def has_caught_up() -> bool:
+        time.sleep(STATUS_INTERVAL_S)
+        return bool(json.loads(http_get(port, "/status"))[0]["position"] >= position)
+
+    wait_for(has_caught_up, recorder, venue.process)
+    return recorder

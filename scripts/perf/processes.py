@@ -121,6 +121,11 @@ class Process:
         self.child.kill()
         self.child.wait()
 
+    def stop(self) -> None:
+        """Shuts it down gracefully."""
+        self.child.terminate()
+        self.child.wait(RESPONSE_TIMEOUT_S)
+
     def peak_mib(self) -> int:
         return self.status_mib("VmHWM")
 

@@ -1,59 +1,169 @@
-"""How fast recorders fill an empty PostgreSQL database from the same log, in turns."""
+"""How fast recorders add the same log to databases that are 400 days old, in turns."""
 
-import json
 import shutil
+import sqlite3
 import time
 from collections.abc import Sequence
+from contextlib import closing
+from dataclasses import dataclass
 from pathlib import Path
 
-from . import demo, tables
+from . import demo, history, tables
 from .bench import Bench
 from .postgres import Postgres
-from .processes import Servers, http_get, run, wait_for
+from .processes import Servers, progress, run
 
 MIXES = {"Orders and cancels": "--mix order-cancel", "Funded trades": "--mix trade --funded"}
+LAYOUTS = ("plain", "compact")
 RATE = 20_000
-HEADER = ["commands/s", "recorder CPU, µs per command", "PostgreSQL CPU, µs per command", "recorder, MiB"]
+HEADER = [
+    "commands/s",
+    "recorder CPU, µs per command",
+    "PostgreSQL CPU, µs per command",
+    "recorder, MiB",
+    "bytes per trade",
+]
+# It is in the recorder's data directory, so that both are saved and restored together.
+SQLITE_FILE = "records/records.db"
+
+
+@dataclass(frozen=True)
+class Store:
+    """A recorder's database, with a saved state at which every round begins."""
+
+    # Of the saved state: a directory, and a database in PostgreSQL.
+    name: str
+    programs: Path
+    # None: the default of that release.
+    layout: str | None
+    servers: Servers
+    # None: SQLite.
+    postgres: Postgres | None
+
+    def labels(self) -> list[str]:
+        return ["PostgreSQL" if self.postgres else "SQLite", self.layout or str(self.programs)]
+
+    def settings(self) -> str:
+        place = f'postgres = "{self.postgres.url("records")}"' if self.postgres else f'sqlite = "{SQLITE_FILE}"'
+        return f'{place}, layout = "{self.layout}"' if self.layout else place
+
+    def save_history(self, venue: demo.Venue) -> None:
+        progress(f"recording the history: {', '.join(self.labels())}")
+        data = self.servers.directory / "records"
+        data.mkdir()
+        if self.postgres:
+            self.postgres.execute("CREATE DATABASE records")
+        demo.catch_up(self.programs, self.servers, venue, self.settings()).stop()
+        data.rename(self.servers.directory / self.name)
+        if self.postgres:
+            self.postgres.vacuum("records")
+            self.postgres.execute(f"ALTER DATABASE records RENAME TO {self.name}")
+
+    def restore(self) -> None:
+        copy_directory(self.servers, self.name, "records")
+        if self.postgres:
+            self.postgres.execute("DROP DATABASE IF EXISTS records WITH (FORCE)")
+            self.postgres.execute(f"CREATE DATABASE records TEMPLATE {self.name}", "CHECKPOINT")
+
+    def number(self, query: str) -> int:
+        if self.postgres:
+            return int(self.postgres.execute(query, database="records"))
+        with closing(sqlite3.connect(self.servers.directory / SQLITE_FILE)) as database:
+            return int(database.execute(query).fetchone()[0])
+
+    def trades(self) -> int:
+        return self.number("SELECT COUNT(*) / 2 FROM fills")
+
+    def size_bytes(self) -> int:
+        """Of tables and indexes, without the write-ahead log."""
+        if self.postgres:
+            return self.number("SELECT SUM(pg_total_relation_size(relid)) FROM pg_stat_user_tables")
+        pages = self.number("PRAGMA page_count") - self.number("PRAGMA freelist_count")
+        return pages * self.number("PRAGMA page_size")
+
+    def server_cpu_s(self) -> float:
+        """Waits until the database has no connections."""
+        return self.postgres.cpu_s_after_disconnect("records") if self.postgres else 0
 
 
 def generate(bench: Bench, seconds: float, releases: Sequence[Path] = ()) -> str:
-    """The log has `seconds` of load. `releases` are directories with recorders to compare."""
-    releases = releases or [bench.programs]
+    """The log has `seconds` of load. Compares the layouts, or else several `releases` with their default layouts."""
+    compares_releases = len(releases) > 1
+    variants: list[tuple[Path, str | None]] = [(bench.programs, layout) for layout in LAYOUTS]
+    if compares_releases:
+        variants = [(release, None) for release in releases]
     rows = []
-    for name, mix in MIXES.items():
-        with Servers() as servers:
-            postgres = Postgres(servers)
-            stream, last = fill_log(bench, servers, mix, seconds)
-            runs = [[record(it, servers, postgres, stream, last) for it in releases] for _ in bench.each_round(name)]
-        for release, rounds in zip(releases, zip(*runs, strict=True), strict=True):
-            label = name if len(releases) == 1 else f"{name}: {release}"
-            rows.append([label, *tables.columns(rounds, tables.tenths), ""][: len(HEADER) + 2])
-    table = tables.table(["workload", *HEADER, "bytes per trade"], rows)
-    return f"{table}\n\n{bench.method()}, from a log of {seconds:g} s at {tables.whole(RATE)} requests/s."
+    with Servers() as servers:
+        stores: list[Store] = []
+        for postgres in (Postgres(servers), None):
+            for programs, layout in variants:
+                stores.append(Store(f"saved_{len(stores)}", programs, layout, servers, postgres))
+        save_history(bench, servers, stores)
+        for name, mix in MIXES.items():
+            venue = fill_log(bench, servers, mix, seconds)
+            last = venue.last_command()
+            runs = [[record(store, venue, last) for store in stores] for _ in bench.each_round(name)]
+            venue.process.kill()
+            for store, rounds in zip(stores, zip(*runs, strict=True), strict=True):
+                rows.append([name, *store.labels(), *map(cell, zip(*rounds, strict=True))])
+    table = tables.table(["workload", "database", "release" if compares_releases else "layout", *HEADER], rows)
+    method = tables.paragraph(
+        f"{bench.method()}, from a log of {seconds:g} s at {tables.whole(bench.scaled(RATE))} requests/s.",
+        f"Each database is {history.DAYS} days old; trades per earlier day: {history.trades_per_day(bench)}.",
+    )
+    return f"{table}\n\n{method}"
 
 
-def fill_log(bench: Bench, servers: Servers, mix: str, seconds: float) -> tuple[int, int]:
-    """Returns the port of the venue's log stream, and its last command after the load."""
-    fix, stream = demo.start_venue(bench.programs, servers, {"snapshot_commands": "0", "durability": '"process"'})
-    load = f"--connect 127.0.0.1:{fix} {mix} --sessions 4 --rate {RATE} --seconds {seconds:g}"
+def save_history(bench: Bench, servers: Servers, stores: Sequence[Store]) -> None:
+    history.write(bench, servers)
+    venue = demo.start_venue(bench.programs, servers, history.SETTINGS)
+    for store in stores:
+        store.save_history(venue)
+    venue.process.kill()
+    copy_directory(servers, "venue", "saved_venue")
+
+
+def fill_log(bench: Bench, servers: Servers, mix: str, seconds: float) -> demo.Venue:
+    """Starts a venue at the end of the history, and adds the load to its log."""
+    copy_directory(servers, "saved_venue", "venue")
+    venue = demo.start_venue(bench.programs, servers, history.SETTINGS)
+    load = f"--connect 127.0.0.1:{venue.fix} {mix} --sessions 4 --rate {bench.scaled(RATE)} --seconds {seconds:g}"
     run([bench.perf, "load", *load.split()])
-    replayed = run([bench.portcullis, "journal", "replay", servers.directory / "venue", "--json"])
-    return stream, json.loads(replayed)["seq"]
+    return venue
 
 
-def record(programs: Path, servers: Servers, postgres: Postgres, stream: int, last: int) -> list[float]:
-    """Runs until the database has command `last`. Returns the values of HEADER and, if any, the bytes of a trade."""
-    postgres.ask("DROP DATABASE IF EXISTS records WITH (FORCE)", "CREATE DATABASE records", "CHECKPOINT")
-    shutil.rmtree(servers.directory / "records", ignore_errors=True)
-    server_s, begun = postgres.cpu_s(), time.monotonic()
-    recorder, port = demo.start_recorder(programs, servers, stream, f'postgres = "{postgres.url("records")}"')
-    wait_for(lambda: json.loads(http_get(port, "/status"))[0]["position"] >= last, recorder)
-    seconds, cpu_s, peak_mib = time.monotonic() - begun, recorder.cpu_s(), recorder.peak_mib()
+def record(store: Store, venue: demo.Venue, last: int) -> list[float | None]:
+    """Runs until the database has command `last`. Returns the values of HEADER; None: it does not apply."""
+    store.restore()
+    commands = last - store.number("SELECT position FROM progress")
+    trades_before = store.trades()
+    bytes_before = store.size_bytes()
+    server_s_before = store.server_cpu_s()
+
+    begun = time.monotonic()
+    recorder = demo.catch_up(store.programs, store.servers, venue, store.settings(), last)
+    seconds = time.monotonic() - begun
+    cpu_s = recorder.cpu_s()
+    peak_mib = recorder.peak_mib()
     recorder.kill()
-    wait_for(lambda: postgres.ask("SELECT COUNT(*) FROM pg_stat_activity WHERE datname = 'records'") == "0")
-    time.sleep(0.5)  # Until the server has reaped that process.
-    server_s = postgres.cpu_s() - server_s
-    size = "SELECT SUM(pg_total_relation_size(relid)) FROM pg_stat_user_tables"
-    trades, table_bytes = map(int, postgres.ask("SELECT COUNT(*) / 2 FROM fills", size, database="records").split())
-    figures = [last / seconds, cpu_s / last * 1e6, server_s / last * 1e6, peak_mib]
-    return [*figures, table_bytes / trades] if trades else figures
+
+    server_s = store.server_cpu_s() - server_s_before
+    trades = store.trades() - trades_before
+    return [
+        commands / seconds,
+        cpu_s / commands * 1e6,
+        server_s / commands * 1e6 if store.postgres else None,
+        peak_mib,
+        (store.size_bytes() - bytes_before) / trades if trades else None,
+    ]
+
+
+def cell(rounds: Sequence[float | None]) -> str:
+    values = [value for value in rounds if value is not None]
+    return tables.with_range(values, tables.tenths) if values else ""
+
+
+def copy_directory(servers: Servers, source: str, target: str) -> None:
+    """Replaces `target`. Log segments are mostly zeros, so their copies are sparse."""
+    shutil.rmtree(servers.directory / target, ignore_errors=True)
+    run(["cp", "--archive", "--sparse=always", servers.directory / source, servers.directory / target])

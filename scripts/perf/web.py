@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NoReturn
 
-from . import demo, tables
+from . import demo, history, tables
 from .bench import ROOT, Bench
 from .http_loop import Request, run_open_loop
 from .postgres import Postgres
@@ -68,19 +68,28 @@ def started(bench: Bench, durability: str, instruments: int = 0, has_records: bo
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     with Servers() as servers:
-        fix, stream = demo.start_venue(bench.programs, servers, {"durability": f'"{durability}"'}, instruments)
-        keys = (ROOT / "docs/examples/web-accounts.toml").read_text()
-        (servers.directory / "keys.toml").write_text(keys.replace("127.0.0.1:9001", f"127.0.0.1:{fix}"))
-        options = [f"--from=127.0.0.1:{stream}", f"--key={demo.KEY}", "--accounts=keys.toml"]
-        needed = []
         if has_records:
-            url = Postgres(servers).url()
-            options += [f"--records={url}", "--weight-limit=1000000000", "--history-orders=100"]
-            needed.append(demo.start_recorder(bench.programs, servers, stream, f'postgres = "{url}"')[0])
-        port = free_port()
-        process = servers.start(bench.programs / "portcullis-web", f"--listen=127.0.0.1:{port}", *options)
-        wait_for(lambda: http_get(port, "/ready") is not None, process, *needed)
-        yield Web(process, port)
+            history.write(bench, servers)
+        venue = demo.start_venue(bench.programs, servers, {"durability": f'"{durability}"'}, instruments)
+        url = None
+        if has_records:
+            postgres = Postgres(servers)
+            url = postgres.url()
+            demo.catch_up(bench.programs, servers, venue, f'postgres = "{url}"')
+            postgres.vacuum("postgres")
+        yield start_gateway(bench, servers, venue, url)
+
+
+def start_gateway(bench: Bench, servers: Servers, venue: demo.Venue, records_url: str | None) -> Web:
+    keys = (ROOT / "docs/examples/web-accounts.toml").read_text()
+    (servers.directory / "keys.toml").write_text(keys.replace("127.0.0.1:9001", f"127.0.0.1:{venue.fix}"))
+    options = [f"--from=127.0.0.1:{venue.stream}", f"--key={demo.KEY}", "--accounts=keys.toml"]
+    if records_url:
+        options += [f"--records={records_url}", "--weight-limit=1000000000", "--history-orders=100"]
+    port = free_port()
+    process = servers.start(bench.programs / "portcullis-web", f"--listen=127.0.0.1:{port}", *options)
+    wait_for(lambda: http_get(port, "/ready") is not None, process)
+    return Web(process, port)
 
 
 def sign(text: str) -> str:
@@ -209,7 +218,7 @@ def mixed_request(number: int) -> Request:
 
 
 def mixed(bench: Bench, durability: str) -> str:
-    """With PostgreSQL. Memory keeps 100 orders, so the history comes from the database."""
+    """With 400 days in PostgreSQL. Memory keeps 100 orders, so the history comes from the database."""
     with started(bench, durability, has_records=True) as web:
         times = run_open_loop(web.connect, mixed_request, MIXED_PER_S, MIXED_PER_S * MIXED_SECONDS)
     rows = (

@@ -10,7 +10,7 @@ COMMANDS = {
     "growth": "the engine and whole processes, as orders, instruments and accounts grow",
     "hosts": "open loops from a client host against one venue host or three",
     "quick": "latency and throughput against their goals, in about two minutes",
-    "records": "the recorder with PostgreSQL; compares releases",
+    "records": "the recorder and its databases; compares layouts or releases",
     "rival": "other FIX servers, exchange-core and Aeron Cluster",
     "web": "the web gateway",
 }

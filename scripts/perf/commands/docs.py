@@ -6,7 +6,8 @@ The run continues in both cases, lists these blocks at its end, and exits with s
 
 `readme` copies the README's figures from the page, and also runs whenever one of its sources is measured.
 The plot goes to images/ beside the page. Its veth pair needs root, ip and ethtool; without them, the curves use
-loopback and leave out xdp. `records` needs PostgreSQL, and `benchmark rival --help` lists what the comparisons need.
+loopback and leave out xdp. `records` and `records-age` need PostgreSQL.
+`benchmark rival --help` lists what the comparisons need.
 """
 
 import math
@@ -35,6 +36,7 @@ from .. import (
     page,
     readme,
     records,
+    records_age,
     sustained,
     tables,
     throughput,
@@ -105,10 +107,11 @@ BLOCKS = {
     "worst-cases": Block(45, lambda bench, _: components.worst_cases(bench)),
     "recovery": Block(35, lambda bench, _: components.recovery(bench)),
     "web": Block(50, lambda bench, _: web.generate(bench)),
-    "records": Block(45, lambda bench, _: records.generate(bench, max(4 / bench.scale_down, 0.1))),
+    "records": Block(200, lambda bench, _: records.generate(bench, seconds=4)),
+    "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
     "accounts": Block(60, lambda bench, _: accounts.generate(bench)),
 }
-NEED_SERVICES = {"web", "records", "accounts"}
+NEED_SERVICES = {"web", "records", "records-age", "accounts"}
 
 
 def parse() -> Namespace:
