@@ -1,8 +1,8 @@
 //! Maps rules versions to named conditions. No other file compares a rules version with a number.
 //!
 //! A log replays under the rules it was written under, byte for byte. So every change to an event,
-//! a hash or a snapshot needs a condition here, under a new version: a version that has been released
-//! never changes. `engine/tests/fixtures/README.md` lists the steps.
+//! a hash or a snapshot needs a condition here, under a new version: a version that has been
+//! released never changes. `engine/tests/fixtures/README.md` lists the steps.
 
 use crate::log::event::Event;
 use sbe_schemas::header::Message;

@@ -137,7 +137,8 @@ impl Engine {
     }
 
     fn begin_request(&mut self, begin: &j::AdminRequest, sink: &mut Output<'_>) {
-        let (ticket, steps_left) = (self.operator_conn.admin_ticket(), begin.steps.get());
+        let ticket = self.operator_conn.admin_ticket();
+        let steps_left = begin.steps.get();
         assert!(ticket != 0 && steps_left != 0, "a request has a ticket and steps");
         let (id, digest) = (text(&begin.request_id), begin.digest.get());
         if self.rules.compacts_ledger() {

@@ -56,7 +56,8 @@ impl Trail {
     /// Takes the next command of the log. Returns it if it is a commit within a request.
     pub(super) fn follow(&mut self, command: &[u8]) -> Option<Commit> {
         let head = head(command).filter(|head| head.session.get() == 0)?;
-        let (ticket, template) = (head.admin_ticket(), header(command).ok()?.template_id);
+        let ticket = head.admin_ticket();
+        let template = header(command).ok()?.template_id;
         if let Ok(begin) = j::AdminRequest::read(command) {
             self.open.insert(ticket, Open { begin, steps_left: begin.steps.get(), data: vec![] });
             return None;

@@ -109,7 +109,8 @@ pub(crate) fn release_all() {
 /// # Errors
 /// An error of the kernel.
 pub fn cpuset() -> io::Result<Vec<usize>> {
-    let (before, mut all) = (sched_getaffinity(None)?, CpuSet::new());
+    let before = sched_getaffinity(None)?;
+    let mut all = CpuSet::new();
     (0..CpuSet::MAX_CPU).for_each(|core| all.set(core));
     // The kernel reduces a mask to the cpuset, even where no control group is mounted.
     sched_setaffinity(None, &all)?;

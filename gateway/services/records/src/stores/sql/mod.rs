@@ -5,12 +5,12 @@
 //! | `connection.rs` | connects as the only writer |
 //! | `store.rs`, `rows.rs` | transactions; their rows |
 //! | `layout.rs` | the tables of the plain and the compact layout |
-//! | `schema.rs`, `indexes.rs`, `views.rs`, `views.sql`, `trading_days.rs` | tables, indexes and views |
+//! | `schema.rs`, `indexes.rs`, `views.rs`, `views.sql`, `trading_days.rs` | definitions |
 //! | `access.rs` | applies readers' rights in the compact layout |
 //! | `upgrade/`, `backfill.rs` | upgrades the tables of earlier versions; completes their rows |
 //! | `conversion/` | from the plain layout to the compact one |
 //! | `chunks.rs`, `triggers.rs` | walks through large tables; suspends users' triggers |
-//! | `housekeeping.rs`, `partitions.rs`, `expiry.rs` | work between writes; partitions; `keep_days` |
+//! | `housekeeping.rs`, `partitions.rs`, `expiry.rs` | upkeep, partitions and `keep_days` |
 //! | `candles.rs` | corrects candles |
 //! | `reconcile.rs` | compares balances with the engine's |
 //! | `dead_letters.rs` | rejected rows, and their retry |
