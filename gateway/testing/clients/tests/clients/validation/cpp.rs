@@ -8,6 +8,7 @@ use quickfix::{
     MemoryMessageStoreFactory, NullLogger, SessionSettings,
 };
 use std::fmt::Write;
+use std::time::Duration;
 use testkit::fix::{Message, Route, frame_in, now_ns};
 use testkit::{FixClient, free_port};
 
@@ -29,10 +30,19 @@ fn quickfix_accepts_every_message() {
         (MemoryMessageStoreFactory::new(), LogFactory::try_new(&NullLogger).unwrap());
     let kind = FixSocketServerKind::SingleThreaded;
     let mut acceptor = Acceptor::try_new(&settings, &application, &store, &log, kind).unwrap();
-    acceptor.start().unwrap();
-    assert_only_planted_faults(SAMPLES.iter().flatten().flat_map(|sample| {
-        sample.with_planted_fault().map(move |message| replay(port, sample, &message))
-    }));
+    // `start` would give QuickFIX a thread, which frees the server while `stop` still iterates over
+    // its sockets. So this thread drives it. The first call opens the port.
+    acceptor.poll().unwrap();
+    let client = std::thread::spawn(move || {
+        assert_only_planted_faults(SAMPLES.iter().flatten().flat_map(|sample| {
+            sample.with_planted_fault().map(move |message| replay(port, sample, &message))
+        }));
+    });
+    while !client.is_finished() {
+        acceptor.poll().unwrap();
+        std::thread::sleep(Duration::from_micros(100));
+    }
+    client.join().unwrap();
 }
 
 /// A session for each sample. Validation has its defaults, but the messages may be old.
