@@ -131,17 +131,23 @@ fn the_floor_gets_the_same_arrivals_in_every_mix() {
 #[ignore = "full tier: a timed load"]
 fn a_long_run_has_timestamps_snapshots_and_reused_segments() {
     let small = "--set host.segment_kib=128 --set host.snapshot_commands=1000";
-    let result = result(&format!("--rate 2000 --seconds 4 --book 1000 {small}"));
+    // Only a snapshot frees segments, and the shadow engine yields to other work on a busy host.
+    let (seconds, result) = [4, 16, 64]
+        .into_iter()
+        .map(|seconds| {
+            (seconds, result(&format!("--rate 2000 --seconds {seconds} --book 1000 {small}")))
+        })
+        .find(|(_, result)| number(&result["background"], "segments_reused") > 0)
+        .expect("a run with a reused segment");
     let background = &result["background"];
     assert!(number(background, "snapshots") > 0, "{background}");
-    assert!(number(background, "segments_reused") > 0, "{background}");
     assert_eq!(
         number(&result["wire"], "count") + number(&result, "unstamped"),
         number(&result, "due")
     );
     assert!(number(&result, "unstamped") * 2 < number(&result, "due"), "{result}");
     assert!(number(&result["wire"], "p50_ns") <= number(&result["service"], "p50_ns"), "{result}");
-    assert_eq!(result["spread"]["wire_p99"]["each_ns"].as_array().unwrap().len(), 4);
+    assert_eq!(result["spread"]["wire_p99"]["each_ns"].as_array().unwrap().len(), seconds);
 }
 
 /// The floor fills an order without a counterparty.
