@@ -253,6 +253,14 @@ pub(crate) fn within(column: &str, start: i64, end: i64) -> String {
     format!("{column} >= {first} AND {column} < {after}")
 }
 
+/// SQL for a condition that most rows of a page meet, and that no index should serve.
+///
+/// PostgreSQL expects 0.5 % of the rows to meet a condition without statistics, and then sorts them
+/// all instead of reading a page from an index. Of an inequality it expects 99.5 %.
+fn likely(condition: &str) -> String {
+    format!("CASE WHEN {condition} THEN 1 ELSE 0 END <> 0")
+}
+
 /// SQL for a set of numbers. No row has 0, which keeps an empty set valid.
 fn set_of(numbers: impl IntoIterator<Item = u64>) -> String {
     numbers.into_iter().fold("(0".to_owned(), |sql, number| sql + "," + &number.to_string()) + ")"

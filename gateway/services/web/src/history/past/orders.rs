@@ -5,7 +5,9 @@
 
 use super::shares::{Share, any_of};
 use super::trades::fill;
-use super::{Cells, NOT_BUSTED, NS_PER_MS, PROGRESS, Reader, orders_of, quoted, set_of, within};
+use super::{
+    Cells, NOT_BUSTED, NS_PER_MS, PROGRESS, Reader, likely, orders_of, quoted, set_of, within,
+};
 use crate::accounts::orders::{Name, Order, is_requested};
 use crate::gap::Page;
 use crate::history::orders::OrderKey;
@@ -137,9 +139,11 @@ impl Reader {
         let (own, which, limit, mut rows) = (share.sql(), series.sql(), page.limit, Vec::new());
         for (slots, first) in ranges.filter(|(slots, _)| *slots.start() <= share.slot_max) {
             let (first, (low, high)) = (first.0.min(i64::MAX as u64), slots.into_inner());
+            let filter =
+                likely(&format!("{times} AND order_id % 4294967296 BETWEEN {low} AND {high}"));
             let rest = format!(
-                "WHERE {own} AND {which} AND {times} AND order_id >= {first} \
-                 AND order_id % 4294967296 BETWEEN {low} AND {high} ORDER BY order_id LIMIT {limit}"
+                "WHERE {own} AND {which} AND order_id >= {first} AND {filter} \
+                 ORDER BY order_id LIMIT {limit}"
             );
             rows.extend(self.select(&ORDERS, &rest)?);
         }

@@ -2,7 +2,7 @@
 
 use super::candles::SECOND;
 use super::shares::Share;
-use super::{Cells, NOT_BUSTED, Reader, within};
+use super::{Cells, NOT_BUSTED, Reader, likely, within};
 use crate::accounts::orders::Fill;
 use crate::gap::Page;
 use crate::market::trades::Trade;
@@ -19,7 +19,7 @@ impl Reader {
     /// Oldest first.
     pub(crate) fn trades(&mut self, market: usize, page: &Page) -> anyhow::Result<Vec<Trade>> {
         let Some((page, _)) = self.narrowed(market, page)? else { return Ok(Vec::new()) };
-        let which = format!("instrument = {} AND {ONE_SIDE}", market + 1);
+        let which = format!("instrument = {} AND {}", market + 1, likely(ONE_SIDE));
         self.page_of_fills(&which, "trade_id", &page)?.iter().map(trade).collect()
     }
 
@@ -81,10 +81,11 @@ impl Reader {
     fn page_of_fills(&mut self, which: &str, key: &str, page: &Page) -> anyhow::Result<Vec<Cells>> {
         let (from, to, limit) = (page.from_id.unwrap_or(0), page.to_id, page.limit);
         let times = within("time_ns", page.start.unwrap_or(0), page.end);
-        let id = if key == "trade_id" { key } else { "trade_id + 0" };
+        let ids = format!("trade_id BETWEEN {from} AND {to}");
+        let ids = if key == "trade_id" { ids } else { likely(&ids) };
         let order = if page.is_forward() { "ASC" } else { "DESC" };
         let rest = format!(
-            "WHERE {which} AND {id} BETWEEN {from} AND {to} AND {times} AND {NOT_BUSTED} \
+            "WHERE {which} AND {ids} AND {times} AND {NOT_BUSTED} \
              ORDER BY {key} {order} LIMIT {limit}"
         );
         let mut rows = self.select(&FILLS, &rest)?;
