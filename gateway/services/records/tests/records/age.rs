@@ -88,3 +88,25 @@ fn keep_days_deletes_to_the_day_unless_a_subscriber_would_lose_the_rows() {
         assert_eq!(sum(), before);
     }
 }
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn a_foreign_key_delays_keep_days_only_while_a_row_needs_it_and_never_the_recording() {
+    let Some(server) = postgres() else { return };
+    let books = Books::in_new_database(&server);
+    let venue = venue(URING);
+    let mut recorder = aged(&venue, &books, "");
+    books.rows(
+        "CREATE TABLE notes AS SELECT trade_id, side, time_ns FROM fills ORDER BY time_ns LIMIT 1;
+         ALTER TABLE notes ADD FOREIGN KEY (trade_id, side, time_ns) REFERENCES fills",
+    );
+    recorder.configure(|config| config.add("store[test].keep_days", 20));
+    recorder.start();
+    venue.operate_ok("set fees tiers=[{maker_ppm=1,taker_ppm=2}]");
+    recorder.await_current(&venue);
+    recorder.stop();
+    assert!(days_with_fills(&books) > 21);
+    books.rows("DELETE FROM notes");
+    recorder.start();
+    wait_until("old rows are deleted", || days_with_fills(&books) <= 21);
+}

@@ -4,8 +4,8 @@ use crate::books::Books;
 use crate::layouts::{trade_variously, trade_with_fees};
 use crate::recorder::{Members, Recorder, venue};
 use crate::servers::postgres;
-use testkit::Venue;
 use testkit::rig::URING;
+use testkit::{Venue, wait_until};
 
 /// How an object is created, how the command names it, and how it is dropped.
 type Obstacle = [&'static str; 3];
@@ -97,6 +97,7 @@ fn obstacles_are_listed_and_change_nothing(
 
 fn a_conversion_keeps_rows_and_views(venue: &Venue, recorder: &Recorder, books: &Books) {
     books.rows("CREATE VIEW own AS SELECT status, COUNT(*) FROM orders JOIN fills USING (order_id) GROUP BY 1");
+    books.rows("CREATE VIEW own_days AS SELECT * FROM trading_days");
     let own = || books.rows("SELECT * FROM own ORDER BY 1");
     let before = own();
     assert!(recorder.run("compact records.toml").unwrap().contains("converted to"));
@@ -148,4 +149,53 @@ fn postgres_is_converted_with_its_grants_once_nothing_would_break() {
                 .contains("permission denied")
         );
     }
+}
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn revoked_access_stays_revoked_in_a_converted_database() {
+    let Some(server) = postgres() else { return };
+    let books = Books::in_new_database(&server);
+    books.rows("CREATE ROLE member; CREATE ROLE analyst; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO analyst");
+    let venue = venue(URING);
+    let mut recorder = Recorder::new(&venue, &books.store());
+    recorder.start();
+    trade_with_fees(&venue, &recorder);
+    books.rows("REVOKE SELECT ON orders, executions, order_to_trade FROM analyst; GRANT SELECT ON fills, ledger TO member");
+    recorder.run("compact records.toml").unwrap();
+    let readable = |role: &str, pattern: &str| {
+        books.rows(&format!(
+            "SELECT relname FROM pg_class WHERE relname ~ '{pattern}' AND relkind IN ('r', 'p', 'v')
+             AND has_any_column_privilege('{role}', oid, 'SELECT') ORDER BY 1"
+        ))
+    };
+    assert_eq!(readable("analyst", "^(orders|executions|fills$)"), ["fills"]);
+
+    books.rows("REVOKE SELECT ON ledger FROM member");
+    wait_until("the ledger is closed", || readable("member", "^ledger").is_empty());
+    assert!(!books.rows("SET ROLE member; SELECT * FROM fills").is_empty());
+    books.rows("REVOKE SELECT ON fills FROM member");
+    wait_until("the fills are closed", || readable("member", "^fills").is_empty());
+}
+
+#[test]
+#[ignore = "full tier: PostgreSQL"]
+fn a_dry_run_that_waits_for_a_reader_does_not_stop_the_recording() {
+    let Some(server) = postgres() else { return };
+    let books = Books::in_new_database(&server);
+    let venue = venue(URING);
+    let mut recorder = Recorder::new(&venue, &books.store());
+    recorder.start();
+    recorder.await_current(&venue);
+    let mut reader = books.client();
+    reader.batch_execute("BEGIN; SELECT * FROM fills").unwrap();
+    std::thread::scope(|scope| {
+        let dry_run = scope.spawn(|| recorder.run("compact records.toml --dry-run"));
+        let waiting = "SELECT 1 FROM pg_locks WHERE NOT granted AND mode = 'AccessExclusiveLock'";
+        wait_until("the dry run waits", || !books.rows(waiting).is_empty());
+        Members::of(&venue).trade("meanwhile");
+        recorder.await_current(&venue);
+        reader.batch_execute("COMMIT").unwrap();
+        dry_run.join().unwrap().unwrap();
+    });
 }

@@ -84,6 +84,7 @@ pub fn downgrade(books: &Books) {
         ("orders", "web_order_id"),
         ("fills", "cl_ord_id web_order_id"),
         ("trading_days", "is_sealed last_seq accounts"),
+        ("instruments", "expires_ns archived"),
         ("candles", "first_trade_id last_trade_id"),
         ("progress", "is_migrated is_compact backfill_order_id backfill_trade_id backfill_exec_id"),
     ] {

@@ -16,7 +16,8 @@ const READS_ALL: &str = "It reads all";
 /// It has no index, and shows that the measurement notices a scan.
 const SCAN: &str = "SELECT COUNT(*) FROM fills WHERE quantity_e8 = 7";
 /// Beside those of the manual.
-const OTHERS: [&str; 10] = [
+const OTHERS: [&str; 11] = [
+    "SELECT * FROM ledger WHERE seq > 590 ORDER BY seq, entry LIMIT 100",
     "SELECT exec_id FROM executions ORDER BY exec_id DESC LIMIT 1",
     "SELECT * FROM ledger ORDER BY seq DESC, entry DESC LIMIT 20",
     "SELECT * FROM ledger WHERE account = 1",
@@ -94,6 +95,8 @@ fn no_query_costs_more_after_ten_times_the_trades(
     let mut busy = ["CLIENT3", "CLIENT4"].map(|name| venue.log_on(name));
     let [few, many] = [("few", TRADES), ("many", 9 * TRADES)].map(|(name, count)| {
         trade(&mut busy, name, count);
+        // Among the later fills, a reader of the ledger must not search for fees.
+        venue.operate_ok("set fees tiers=[{maker_ppm=0,taker_ppm=0}]");
         recorder.await_current(&venue);
         let mut costs = Vec::new();
         for books in &databases {

@@ -194,3 +194,19 @@ fn an_upgrade_yields_to_a_reader_and_records_although_earlier_rows_cannot_change
     );
     books.assert_equal_to_new(&venue);
 }
+
+#[test]
+fn an_upgrade_does_not_take_over_a_users_column_or_table() {
+    let (venue, mut recorder) =
+        from_fixture(MIO, &format!("records-{}", RELEASES[0]), "sqlite", "sqlite = \"records.db\"");
+    let books = Books::sqlite(&recorder, "records.db");
+    books.rows("ALTER TABLE orders ADD COLUMN WEB_ORDER_ID DEFAULT 'mine'");
+    books.rows("CREATE TABLE day_ends (remark)");
+    recorder.start();
+    recorder.await_trouble("taken: day_ends, orders.web_order_id");
+    recorder.stop();
+    books.rows("ALTER TABLE orders RENAME COLUMN web_order_id TO own_id");
+    books.rows("ALTER TABLE day_ends RENAME TO own_ends");
+    upgrade_and_trade(&venue, &mut recorder, &books);
+    assert_eq!(books.rows("SELECT DISTINCT own_id FROM orders"), ["mine"]);
+}

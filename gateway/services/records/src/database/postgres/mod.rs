@@ -136,11 +136,19 @@ fn no_response(timeout: Duration) -> Failure {
 impl From<tokio_postgres::Error> for Failure {
     fn from(error: tokio_postgres::Error) -> Self {
         let Some(of_server) = error.as_db_error() else { return Self::away(error) };
+        let mut text = of_server.to_string();
+        // The context names the function of a user's trigger.
+        if let Some(context) = of_server.where_().filter(|context| context.contains("function")) {
+            text += &format!("\nCONTEXT: {context}");
+        }
+        if of_server.detail().is_some_and(|detail| detail.contains("publication")) {
+            text += "\n  fix: `ALTER PUBLICATION NAME SET (publish = 'insert')`, or remove its column list and row filter";
+        }
         // Data, constraints, and exceptions that a trigger raises.
         match of_server.code().code().get(..2) {
-            Some("22" | "23" | "P0") => Self::Refused(of_server.to_string()),
+            Some("22" | "23" | "P0") => Self::Refused(text),
             _ if *of_server.code() == SqlState::LOCK_NOT_AVAILABLE => Self::Away(LOCKED.into()),
-            _ => Self::Away(of_server.to_string()),
+            _ => Self::Away(text),
         }
     }
 }

@@ -9,7 +9,10 @@
 //! | no | any | gets `security_invoker`, and its readers get its stored columns |
 //! | yes | yes | shows only the rows whose addresses the reader can see |
 //! | yes | no | stays as it is, until row security is enabled |
+//!
+//! A reader that loses a view also loses the stored columns that it got with it.
 
+use super::layout::shown_tables;
 use super::views;
 use crate::database::{Database, Dialect};
 use crate::failure::Failure;
@@ -22,6 +25,9 @@ pub(super) const GRANTEE: &str =
 /// SQL that joins each view's rule `r` with its dependencies `d` on other relations.
 pub(super) const VIEW_DEPENDENCIES: &str = "pg_rewrite r JOIN pg_depend d ON d.objid = r.oid
     AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_class'::regclass AND d.refobjid <> r.ev_class";
+/// A grant of this system column marks the roles that read a stored table only for our views.
+/// Unlike a list of our own, it follows a role that is renamed, dropped or restored.
+const MARKER: &str = "cmax";
 
 /// Whether the server is too old to apply a reader's rights in a view.
 pub(super) fn lacks_support(database: &mut dyn Database) -> Result<bool, Failure> {
@@ -59,7 +65,7 @@ pub(super) fn secure(database: &mut dyn Database, view: &str) -> Result<(), Fail
     let restricted = restricted_readers(database, view)?;
     if restricted.is_empty() {
         database.execute_each(&format!(
-            "SELECT format('GRANT SELECT (%s) ON %s TO %s', string_agg(quote_ident(attname), ', '),
+            "SELECT format('GRANT SELECT ({MARKER}, %s) ON %s TO %s', string_agg(quote_ident(attname), ', '),
                 attrelid::regclass, {GRANTEE})
              FROM {VIEW_DEPENDENCIES} JOIN pg_attribute ON attrelid = d.refobjid AND attnum = d.refobjsubid
              JOIN pg_class v ON v.oid = r.ev_class, aclexplode(v.relacl)
@@ -77,6 +83,53 @@ pub(super) fn secure(database: &mut dyn Database, view: &str) -> Result<(), Fail
         );
     }
     Ok(())
+}
+
+/// Takes back the grants of [`secure`] that no view needs any more.
+pub(super) fn revoke_from_former_readers(database: &mut dyn Database) -> Result<(), Failure> {
+    if database.dialect() == Dialect::Sqlite {
+        return Ok(());
+    }
+    let views = shown_ids();
+    database.execute_each(&format!(
+        "SELECT format('REVOKE SELECT (%s) ON %s FROM %s', string_agg(quote_ident(attname), ', '),
+            attrelid::regclass, {GRANTEE})
+         FROM pg_attribute, aclexplode(attacl) granted
+         WHERE attrelid IN (SELECT d.refobjid FROM {VIEW_DEPENDENCIES} WHERE r.ev_class IN ({views}))
+         AND (attnum > 0 OR attname = '{MARKER}') AND privilege_type = 'SELECT'
+         AND granted.grantee IN (SELECT marked.grantee FROM pg_attribute m, aclexplode(m.attacl) marked
+            WHERE m.attrelid = pg_attribute.attrelid AND m.attname = '{MARKER}')
+         AND NOT EXISTS (SELECT 1 FROM {VIEW_DEPENDENCIES} WHERE r.ev_class IN ({views})
+            AND d.refobjid = attrelid AND (d.refobjsubid = attnum OR attnum < 0)
+            AND has_table_privilege(grantee, r.ev_class, 'SELECT'))
+         GROUP BY attrelid, grantee"
+    ))
+}
+
+/// Revokes the grants of a relation and of its partitions from the roles that meet an SQL condition.
+pub(super) fn revoke_where(
+    database: &mut dyn Database,
+    relation: &str,
+    condition: &str,
+) -> Result<(), Failure> {
+    if database.dialect() == Dialect::Sqlite {
+        return Ok(());
+    }
+    database.execute_each(&format!(
+        "SELECT DISTINCT format('REVOKE ALL ON %s FROM %s CASCADE', oid::regclass, {GRANTEE})
+         FROM pg_class, aclexplode(relacl) WHERE grantee <> relowner AND ({condition})
+         AND (oid = '{relation}'::regclass OR oid IN (SELECT relid FROM pg_partition_tree('{relation}')))"
+    ))
+}
+
+/// For [`revoke_where`]: the role may not read all columns of a relation.
+pub(super) fn cannot_read(relation: &str) -> String {
+    format!("NOT has_table_privilege(grantee, '{relation}', 'SELECT')")
+}
+
+/// SQL for the ids of the five relations whose kind depends on the layout.
+pub(super) fn shown_ids() -> String {
+    shown_tables().map(|table| format!("'{}'::regclass", table.name)).join(", ")
 }
 
 /// Lets the roles that may read all of one table read another.

@@ -4,6 +4,7 @@ use super::partitions;
 use super::rows::RowWriter;
 use crate::config::Layout;
 use crate::database::{Arrival, Database};
+use crate::facts::money::DAY_NS;
 use crate::facts::table::Record;
 use crate::facts::tables::LedgerEntry;
 use crate::failure::Failure;
@@ -17,9 +18,16 @@ type Totals = BTreeMap<(i64, String), i128>;
 
 /// Deletes what is before a midnight, within a transaction. Balances, positions, open orders and
 /// candles of a minute and longer stay.
-pub(super) fn delete_before(rows: RowWriter<'_>, before_ns: u64) -> Result<(), Failure> {
+pub(super) fn delete_before(rows: RowWriter<'_>, midnight_ns: u64) -> Result<(), Failure> {
     let RowWriter { database, partitions, layout } = rows;
-    let before_ns = partitions::expiry_limit(database, &layout.partitioned(), before_ns)?;
+    let before_ns = partitions::expiry_limit(database, &layout.partitioned(), midnight_ns)?;
+    if before_ns < midnight_ns {
+        tracing::warn!(
+            "all tables keep {} days more than `keep_days`, because a published table loses only \
+             whole partitions. To delete to the day, publish no deletions",
+            (midnight_ns - before_ns).div_ceil(DAY_NS)
+        );
+    }
     let (kept_from_ns,): (Option<u64>,) =
         database.one("SELECT kept_from_ns FROM progress")?.unwrap_or_default();
     if kept_from_ns.is_some_and(|kept| kept >= before_ns) {

@@ -14,6 +14,8 @@ use std::time::{Duration, Instant};
 
 /// Pause before postponed work is tried again.
 const RETRY: Duration = Duration::from_secs(60);
+/// Pause after `keep_days` has failed, since each attempt reads all expired rows.
+const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(3600);
 /// After this time, the backfill gives way to the recording.
 const BACKFILL_TURN: Duration = Duration::from_secs(1);
 
@@ -32,11 +34,11 @@ impl Schedule {
 }
 
 impl SqlStore {
-    pub(super) fn keep_house(&mut self, engine: &Engine) -> Result<(), Failure> {
+    pub(super) fn keep_house(&mut self, engine: &Engine) {
         if Instant::now() >= self.schedule.layout_at {
             let (task, result) = match self.layout {
                 Layout::Plain => ("completing earlier orders and fills", self.backfill(engine)),
-                Layout::Compact => ("applying row policies in the views", self.secure_views()),
+                Layout::Compact => ("applying readers' rights in the views", self.secure_views()),
             };
             // What a user has built can make these fail, and the recording does not need them.
             if let Err(failure) = result {
@@ -52,10 +54,13 @@ impl SqlStore {
                     tracing::info!("{}: housekeeping is postponed: {failure}", self.config.name);
                     self.schedule.daily_at = Instant::now() + RETRY;
                 }
-                Err(failure) => return Err(failure),
+                // A user's foreign key can forbid a deletion. Writes create their own partitions.
+                Err(failure) => {
+                    tracing::warn!("{}: housekeeping has failed: {failure}", self.config.name);
+                    self.schedule.daily_at = Instant::now() + RETRY_AFTER_FAILURE;
+                }
             }
         }
-        Ok(())
     }
 
     fn backfill(&mut self, engine: &Engine) -> Result<(), Failure> {
@@ -79,7 +84,7 @@ impl SqlStore {
                 })?;
             }
         }
-        Ok(())
+        access::revoke_from_former_readers(&mut *self.database)
     }
 
     /// Creates the partitions of the next days, and applies `keep_days`.

@@ -4,7 +4,7 @@
 //! Of an order's columns that change, only `cl_ord_id` is indexed, so PostgreSQL applies a fill
 //! without writing to an index. A query must repeat the condition of a partial index.
 
-use super::views::LATEST_CL_ORD_ID;
+use super::views::{HAS_ENTRIES, HAS_FEE, LATEST_CL_ORD_ID};
 use crate::config::Layout;
 use crate::database::Dialect;
 use crate::indexes::{FILL_KEY, ORDER_KEY};
@@ -118,7 +118,8 @@ pub(super) fn of_typed_tables(dialect: Dialect) -> Vec<Index> {
         index("fills_by_account", format!("fills_stored (account, {FILL_KEY})")),
         index("fills_by_instrument", "fills_stored (instrument, trade_id)"),
         index("fills_by_order", "fills_stored (order_id)"),
-        index("fills_by_seq", "fills_stored (seq)"),
+        by_range("fills_by_seq", "fills_stored", "seq", dialect),
+        index("fills_with_entries", format!("fills_stored (seq) WHERE {HAS_ENTRIES}")),
         by_range("fills_by_time", "fills_stored", "time_ns", dialect),
         by_range("fills_by_day", "fills_stored", DAY, dialect),
     ];
@@ -127,11 +128,14 @@ pub(super) fn of_typed_tables(dialect: Dialect) -> Vec<Index> {
         Dialect::Postgres => vec![
             index("orders_in_exec_id_order", "orders_stored (exec_id)"),
             index("fills_in_exec_id_order", "fills_stored (exec_id)"),
+            // Where fees are rare, this index also serves the statement of one account.
+            index("fills_with_fees", format!("fills_stored (seq, account) WHERE {HAS_FEE}")),
             index("fills_by_trade", "fills_stored (trade_id)"),
         ],
         Dialect::Sqlite => vec![
             index("orders_by_exec_id", "orders_stored (exec_id)"),
             index("fills_by_exec_id", "fills_stored (exec_id)"),
+            index("fills_with_fees", format!("fills_stored (seq) WHERE {HAS_FEE}")),
         ],
     });
     all

@@ -3,7 +3,7 @@
 //! A query without a time plans and locks every partition and its indexes, so there are only a few.
 //! They are created ahead, and attached: unlike `PARTITION OF`, that waits for no reader.
 
-use super::triggers;
+use super::{access, triggers};
 use crate::database::{Database, Dialect};
 use crate::facts::money::DAY_NS;
 use crate::failure::Failure;
@@ -88,6 +88,8 @@ fn find_or_create(
     database.execute(&format!(
         "CREATE TABLE {table}_{day} (LIKE {table} INCLUDING CONSTRAINTS INCLUDING GENERATED)"
     ))?;
+    // Default privileges must not open the rows to a role that cannot read the table.
+    access::revoke_where(database, &format!("{table}_{day}"), &access::cannot_read(table))?;
     // A partition does not inherit the replica identity.
     if database
         .exists(&format!("pg_class WHERE oid = '{table}'::regclass AND relreplident = 'f'"))?
@@ -151,7 +153,9 @@ pub(super) fn delete_before(
         }
         for Partition { name, times_ns } in list(database, table)? {
             if times_ns.end <= before_ns {
-                drops += &format!("DROP TABLE {name};");
+                // An attached partition cannot be dropped while a foreign key refers to its table.
+                drops +=
+                    &format!("ALTER TABLE {table} DETACH PARTITION {name}; DROP TABLE {name};");
             } else if times_ns.start < before_ns {
                 // The rows of a dropped partition fire no trigger either.
                 triggers::suspended(database, table, |it| it.execute(&delete_from(&name)))?;

@@ -203,6 +203,8 @@ fn definition(column: &Column, dialect: Dialect) -> String {
         (Kind::Sum, Dialect::Postgres) => "NUMERIC(39)",
         (Kind::Sum, Dialect::Sqlite) => SQLITE_SUM,
         (Kind::Number, Dialect::Sqlite) => "INTEGER",
+        // As in the compact layout's view, so that a conversion keeps the views on top of it.
+        (Kind::Number, Dialect::Postgres) if column.name == "is_sealed" => "INTEGER",
         (Kind::Number, Dialect::Postgres) => "BIGINT",
     };
     format!("{} {kind}", column.name)

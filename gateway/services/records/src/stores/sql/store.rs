@@ -285,6 +285,10 @@ impl Store for SqlStore {
 
     fn inspect(&mut self, engine: &Engine) -> Result<Findings, Failure> {
         self.lock.as_ref().map_or(Ok(()), FileLock::check)?;
+        // Without this, only the next write would notice a conversion.
+        if Layout::of(&mut *self.database, self.version)? != self.layout {
+            return Err(Failure::Conflict);
+        }
         let sql = "SELECT COUNT(*), COALESCE(SUM(to_seq - after_seq), 0) FROM set_aside";
         let (dead_letters, set_aside) = self.database.one(sql)?.unwrap_or_default();
         let was_retried = dead_letters < self.findings.dead_letters;
@@ -292,7 +296,7 @@ impl Store for SqlStore {
         if was_retried || Instant::now() >= self.reconcile_at {
             self.reconcile(engine)?;
         }
-        self.keep_house(engine)?;
+        self.keep_house(engine);
         Ok(self.findings.clone())
     }
 

@@ -12,12 +12,16 @@ use crate::config::Layout;
 use crate::database::{Database, Dialect};
 use crate::facts::codes::{SELF_TRADES, SIDES, STATUSES, TIMES_IN_FORCE, TYPES};
 use crate::facts::stored::NO_PRICE;
-use crate::facts::tables::EXECUTIONS;
+use crate::facts::tables::{EXECUTIONS, LEDGER};
 use crate::failure::Failure;
 use admin::order_numbers::OrderNumbers;
 
 /// The column `cl_ord_id` of `orders`. It has an index.
 pub(super) const LATEST_CL_ORD_ID: &str = "CAST(COALESCE(last_cl_ord_id, cl_ord_id) AS TEXT)";
+/// The stored fills that yield entries of the ledger, and those that yield fees. Each condition has
+/// a partial index, so that a reader of the ledger skips the other fills.
+pub(super) const HAS_ENTRIES: &str = "entry IS NOT NULL";
+pub(super) const HAS_FEE: &str = "entry IS NOT NULL AND fee_e8 <> 0";
 
 /// Name and query of each view that is a table in the plain layout.
 pub(super) fn of_compact_layout(dialect: Dialect) -> [(&'static str, String); 5] {
@@ -208,34 +212,38 @@ fn ledger(dialect: Dialect) -> String {
         // Without a column's affinity, in every part. Otherwise no index is used.
         Dialect::Sqlite => format!("+({sql})"),
     };
-    let of_fill = |step: &str, account: &str, asset: &str, sum: &str, cause: &str| {
+    let of_fill = |step: &str, account: &str, asset: &str, sum: &str, cause: &str, exists: &str| {
         let entry = number(&format!("entry + {step}"));
-        let rest = format!(
-            "time_ns, {account}, {asset}, {}, {}, trade_id FROM fills_stored",
+        let part = format!(
+            "\nUNION ALL SELECT seq, {entry}, time_ns, {account}, {asset}, {}, {}, trade_id",
             amount(sum),
             text(cause)
         );
         match dialect {
-            Dialect::Postgres => {
-                format!("\nUNION ALL SELECT seq, CASE WHEN {sum} <> 0 THEN {entry} END, {rest}")
-            }
-            Dialect::Sqlite => format!(
-                "\nUNION ALL SELECT seq, {entry}, {rest} WHERE entry IS NOT NULL AND {sum} <> 0"
-            ),
+            Dialect::Postgres => format!("{part}, {exists} FROM fills_stored"),
+            Dialect::Sqlite => format!("{part} FROM fills_stored WHERE {exists}"),
         }
     };
     let bought = "CASE side WHEN 'Buy' THEN quantity_e8 ELSE -quantity_e8 END";
-    let (of_fee, paid) =
-        (text("COALESCE(fee_asset, quote)"), "CASE paid_e8 WHEN 0 THEN 0 ELSE 1 END");
-    let union = format!(
-        "SELECT seq, entry, time_ns, account, asset, {} AS amount_e8, cause, trade_id FROM ledger_stored",
+    let has_payment = format!("{HAS_ENTRIES} AND paid_e8 <> 0");
+    let payments = "CASE paid_e8 WHEN 0 THEN 0 ELSE 1 END";
+    let fee_asset = text("COALESCE(fee_asset, quote)");
+    let of_fills = [
+        of_fill("0", "account", "base", bought, "'trade'", HAS_ENTRIES),
+        of_fill("1", "account", "quote", "paid_e8", "'trade'", &has_payment),
+        of_fill(&format!("1 + {payments}"), "account", &fee_asset, "-fee_e8", "'fee'", HAS_FEE),
+        of_fill(&format!("2 + {payments}"), &number("0"), &fee_asset, "fee_e8", "'fee'", HAS_FEE),
+    ]
+    .concat();
+    let stored = format!(
+        "SELECT seq, entry, time_ns, account, asset, {} AS amount_e8, cause, trade_id",
         amount("amount_e8")
-    ) + &of_fill("0", "account", "base", bought, "'trade'")
-        + &of_fill("1", "account", "quote", "paid_e8", "'trade'")
-        + &of_fill(&format!("1 + {paid}"), "account", &of_fee, "-fee_e8", "'fee'")
-        + &of_fill(&format!("2 + {paid}"), &number("0"), &of_fee, "fee_e8", "'fee'");
+    );
     match dialect {
-        Dialect::Postgres => format!("SELECT * FROM ({union}) entries WHERE entry IS NOT NULL"),
-        Dialect::Sqlite => union,
+        Dialect::Postgres => format!(
+            "SELECT {} FROM ({stored}, true AS is_entry FROM ledger_stored {of_fills}) entries WHERE is_entry",
+            LEDGER.column_list()
+        ),
+        Dialect::Sqlite => format!("{stored} FROM ledger_stored {of_fills}"),
     }
 }

@@ -29,12 +29,15 @@ pub(crate) enum Outcome {
     Converted,
 }
 
-/// Tries the conversion without rows, and changes nothing.
+/// Tries the conversion without rows, and changes nothing. While it waits for readers, it holds no
+/// lock that the recorder needs.
 pub(crate) fn rehearse(database: &mut dyn Database) -> Result<Outcome, Failure> {
-    database.begin()?;
-    let outcome = change_layout(database, None);
-    let rolled_back = database.rollback();
-    outcome.and_then(|outcome| rolled_back.map(|()| outcome))
+    retry_between_readers(|| {
+        database.begin()?;
+        let outcome = change_layout(database, None);
+        let rolled_back = database.rollback();
+        outcome.and_then(|outcome| rolled_back.map(|()| outcome))
+    })
 }
 
 pub(crate) fn convert(
@@ -62,6 +65,7 @@ fn change_layout(
     }
     access::require_support(database)?;
     schema::create_typed_tables(database)?;
+    let is_rehearsal = partitions.is_none();
     if let Some(partitions) = partitions {
         while backfill::is_pending(database)? {
             backfill::step(database)?;
@@ -71,7 +75,10 @@ fn change_layout(
     for index in indexes::of_typed_tables(database.dialect()) {
         database.execute(&index.statement())?;
     }
-    let obstacles = swap_between_readers(database)?;
+    // The swap gives way to readers long before PostgreSQL would end one of them for a deadlock.
+    database.limit_lock_wait("100ms")?;
+    let mut swap = || database.attempt(swap::replace_tables_by_views);
+    let obstacles = if is_rehearsal { swap()? } else { retry_between_readers(swap)? };
     if !obstacles.is_empty() {
         return Ok(Outcome::Blocked(obstacles));
     }
@@ -79,12 +86,10 @@ fn change_layout(
     Ok(Outcome::Converted)
 }
 
-/// Gives way to readers long before PostgreSQL would end one of them for a deadlock.
-fn swap_between_readers(database: &mut dyn Database) -> Result<Vec<String>, Failure> {
-    database.limit_lock_wait("100ms")?;
+fn retry_between_readers<T>(mut work: impl FnMut() -> Result<T, Failure>) -> Result<T, Failure> {
     let deadline = Instant::now() + SWAP_TIMEOUT;
     loop {
-        match database.attempt(swap::replace_tables_by_views) {
+        match work() {
             Err(failure) if failure.is_lock_timeout() && Instant::now() < deadline => {
                 std::thread::sleep(SWAP_PAUSE)
             }

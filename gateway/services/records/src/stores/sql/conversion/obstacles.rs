@@ -4,14 +4,9 @@
 
 use crate::database::{Database, Dialect};
 use crate::failure::Failure;
-use crate::stores::sql::access::GRANTEE;
+use crate::stores::sql::access::{GRANTEE, shown_ids};
 use crate::stores::sql::indexes;
 use crate::stores::sql::layout::shown_tables;
-
-/// SQL for the ids of the five tables in PostgreSQL.
-pub(super) fn table_ids() -> String {
-    shown_tables().map(|table| format!("'{}'::regclass", table.name)).join(", ")
-}
 
 /// A description of each such object.
 pub(super) fn list(database: &mut dyn Database) -> Result<Vec<String>, Failure> {
@@ -44,7 +39,7 @@ fn in_sqlite(own_indexes: &str) -> String {
 
 /// Leaves out our own objects, and the copies that a partition has of those of its table.
 fn in_postgres(own_indexes: &str) -> String {
-    let tables = table_ids();
+    let tables = shown_ids();
     format!(
         "WITH replaced AS (SELECT c.*, t.typarray FROM pg_class c JOIN pg_type t ON t.oid = c.reltype
             WHERE c.oid IN ({tables}) OR c.oid IN (SELECT inhrelid FROM pg_inherits WHERE inhparent IN ({tables})))

@@ -1,7 +1,7 @@
 //! The end of a conversion: views take the names of the tables, with their readers and the views
 //! that users have built on them.
 
-use super::obstacles::{self, table_ids};
+use super::obstacles;
 use crate::config::Layout;
 use crate::database::{Database, Dialect};
 use crate::failure::Failure;
@@ -24,6 +24,10 @@ pub(super) fn replace_tables_by_views(database: &mut dyn Database) -> Result<Vec
     for (name, query) in views::of_compact_layout(database.dialect()).into_iter().chain(derived) {
         views::replace(database, name, &query)?;
     }
+    // Default privileges must not restore what was revoked on a table.
+    for view in shown_tables() {
+        access::revoke_where(database, view.name, "true")?;
+    }
     for (description, sql) in dependants {
         match database.attempt(|database| database.execute(&sql)) {
             Ok(()) => {}
@@ -36,10 +40,23 @@ pub(super) fn replace_tables_by_views(database: &mut dyn Database) -> Result<Vec
             database.execute(&format!("DROP TABLE {table}_replaced"))?;
         }
         for view in shown_tables() {
+            close_stored_table(database, view.name)?;
+        }
+        for view in shown_tables() {
             access::secure(database, view.name)?;
         }
     }
     Ok(obstacles)
+}
+
+/// Of a view's readers, only those with default privileges, such as a backup, keep its stored table.
+fn close_stored_table(database: &mut dyn Database, view: &str) -> Result<(), Failure> {
+    let condition = format!(
+        "{} OR grantee NOT IN (SELECT d.grantee FROM pg_default_acl, aclexplode(defaclacl) d
+            WHERE defaclobjtype = 'r' AND defaclrole = relowner AND defaclnamespace IN (0, relnamespace))",
+        access::cannot_read(view)
+    );
+    access::revoke_where(database, &format!("{view}_stored"), &condition)
 }
 
 fn rename_tables(database: &mut dyn Database) -> Result<(), Failure> {
@@ -68,7 +85,7 @@ fn working_views(database: &mut dyn Database) -> Result<Vec<(String, String)>, F
 
 /// The views and read permissions on the tables, each with the statement that moves it to our views.
 fn views_and_grants(database: &mut dyn Database) -> Result<Vec<(String, String)>, Failure> {
-    let tables = table_ids();
+    let tables = access::shown_ids();
     database.all(&format!(
         "SELECT 'view ' || oid::regclass, format('CREATE OR REPLACE VIEW %s %s AS %s', oid::regclass,
             'WITH (' || array_to_string(reloptions, ', ') || ')', pg_get_viewdef(oid))

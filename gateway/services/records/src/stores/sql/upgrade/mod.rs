@@ -4,8 +4,9 @@
 //! deadlocks with it. A step can be repeated. Only the last one sets the version, and until then
 //! the earlier recorder can still be used.
 //!
-//! Next: `early.rs` (versions 1 to 3), `summaries.rs`, and `../backfill.rs`, which follows.
+//! Next: `clashes.rs`, `early.rs` (versions 1 to 3), `summaries.rs`, and then `../backfill.rs`.
 
+mod clashes;
 mod early;
 mod summaries;
 
@@ -138,9 +139,10 @@ impl Upgrade {
 }
 
 fn plain_steps(database: &mut dyn Database, from_version: i64) -> Result<Vec<Step>, Failure> {
+    clashes::check(database)?;
     let mut steps = Vec::new();
     // Release 0.2.0 has begun to copy the tables, and has not finished.
-    if database.columns_of("migration")?.iter().any(|column| column == "rows_copied") {
+    if clashes::has_column(database, "migration", "rows_copied")? {
         steps.push(Step::Execute(
             "DROP TABLE migration; DROP TABLE orders_stored; DROP TABLE fills_stored".into(),
         ));
