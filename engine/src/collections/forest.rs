@@ -74,14 +74,18 @@ impl<T: Item> Forest<T> {
 
     /// The first item with this key or a larger one, with all pending updates applied.
     pub(crate) fn first_from(&self, mut tree: Tree, key: T::Key) -> Option<T> {
-        let (mut found, mut parent) = (None, None::<T>);
+        let mut found = None;
+        let mut parent = None::<T>;
         while let Some((&(mut item), children)) = self.root(tree) {
             if let Some(parent) = parent.as_ref() {
                 parent.push_down(&mut item);
             }
             match item.key().cmp(&key) {
                 Ordering::Equal => return Some(item),
-                Ordering::Greater => (found, tree) = (Some(item), children[0]),
+                Ordering::Greater => {
+                    found = Some(item);
+                    tree = children[0];
+                }
                 Ordering::Less => tree = children[1],
             }
             parent = Some(item);
@@ -154,14 +158,16 @@ impl<T: Item> Forest<T> {
         let items = [item(left), item(right)];
         let height = self.height(left).max(self.height(right)) + 1;
         let node = &mut self.nodes[root.index()];
-        (node.children, node.height) = ([left, right], height);
+        node.children = [left, right];
+        node.height = height;
         node.item.summarise(items);
         root
     }
 
     /// Joins subtrees whose heights differ by at most 2.
     fn balance(&mut self, root: Tree, mut children: [Tree; 2]) -> Tree {
-        let (left, right) = (self.height(children[0]), self.height(children[1]));
+        let left = self.height(children[0]);
+        let right = self.height(children[1]);
         if left.abs_diff(right) < 2 {
             return self.join(root, children);
         }
@@ -195,7 +201,9 @@ mod tests {
 
     #[test]
     fn a_tree_agrees_with_the_standard_map_and_stays_balanced() {
-        let (mut forest, mut tree, mut model) = (Forest::default(), Tree::EMPTY, BTreeMap::new());
+        let mut forest = Forest::default();
+        let mut tree = Tree::EMPTY;
+        let mut model = BTreeMap::new();
         for n in 0..20_000_u64 {
             // Rising keys come first: the worst case of an unbalanced tree.
             let key = if n < 1000 { n } else { mix(1, n) % 1000 };

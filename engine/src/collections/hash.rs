@@ -26,7 +26,8 @@ pub fn mix_bytes(mut hash: u64, bytes: &[u8]) -> u64 {
 /// and only the last one depends on the event before.
 #[inline]
 pub fn mix_event(hash: u64, blocks: &[[u8; 32]]) -> u64 {
-    let (mut a, mut b) = (K0, K1);
+    let mut a = K0;
+    let mut b = K1;
     for block in blocks {
         let (words, _) = block.as_chunks::<8>();
         let [w, x, y, z] = [0, 1, 2, 3].map(|at| u64::from_le_bytes(words[at]));

@@ -217,13 +217,16 @@ mod tests {
     #[test]
     fn it_agrees_with_an_ordered_map() {
         for seed in 0..40 {
-            let (mut dice, mut grid) = (Dice(seed), SparseGrid::<u64>::default());
+            let mut dice = Dice(seed);
+            let mut grid = SparseGrid::<u64>::default();
             grid.extend_to(3);
             // With a stride, columns share their low bits.
-            let (stride, columns) = (1 << dice.below(8), 1 + dice.below(200));
+            let stride = 1 << dice.below(8);
+            let columns = 1 + dice.below(200);
             let mut model = BTreeMap::new();
             for _ in 0..1000 {
-                let (row, column) = (dice.below(3) as u32, (dice.below(columns) * stride) as u32);
+                let row = dice.below(3) as u32;
+                let column = (dice.below(columns) * stride) as u32;
                 let value = dice.below(3);
                 *grid.get_mut(row, column) = value;
                 model.insert((row, column), value);

@@ -76,7 +76,8 @@ impl Table {
         while self.slots[slot] != 0 {
             slot = (slot + 1) & (self.slots.len() - 1);
         }
-        (self.slots[slot], self.is_empty) = (at + 1, false);
+        self.slots[slot] = at + 1;
+        self.is_empty = false;
     }
 }
 
@@ -100,7 +101,8 @@ impl<T: Copy + Default> Grid<T> {
         let rows_before = self.cells.len().checked_div(self.columns).unwrap_or(0);
         let mut grown = Self::new(rows.max(rows_before), columns.max(self.columns));
         for row in 0..rows_before {
-            let (from, to) = (row * self.columns, row * grown.columns);
+            let from = row * self.columns;
+            let to = row * grown.columns;
             let cells = &self.cells[from..from + self.columns];
             grown.cells[to..to + self.columns].copy_from_slice(cells);
         }

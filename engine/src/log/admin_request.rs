@@ -118,7 +118,8 @@ pub fn encode(
 }
 
 fn data_slot(data: &[u8]) -> Vec<u8> {
-    let (mut slot, end) = (Vec::new(), DATA_AT + data.len());
+    let mut slot = Vec::new();
+    let end = DATA_AT + data.len();
     append_slot(&j::AdminData { bytes: (data.len() as u32).into(), ..Message::ZERO }, &mut slot);
     slot.resize(end.next_multiple_of(GRANULE_BYTES), 0);
     slot[DATA_AT..end].copy_from_slice(data);

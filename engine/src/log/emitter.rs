@@ -52,7 +52,8 @@ impl Counters {
     #[inline(always)]
     pub(crate) fn market_head(&mut self, instrument: u32, cause: EventHead) -> EventHead {
         self.feed_changed = true;
-        let (kind, number) = (EventKind::Market.into(), self.take_feed_seq().into());
+        let kind = EventKind::Market.into();
+        let number = self.take_feed_seq().into();
         EventHead { kind, session: instrument.into(), number, ..cause }
     }
 
@@ -95,7 +96,9 @@ impl Emitter<'_, '_> {
     /// A head that has only the current command and its times.
     #[inline(always)]
     pub(crate) fn cause(&self) -> EventHead {
-        let (seq, time, received) = (*self.seq, *self.now, *self.received);
+        let seq = *self.seq;
+        let time = *self.now;
+        let received = *self.received;
         EventHead {
             seq: seq.into(),
             time: time.into(),

@@ -87,11 +87,13 @@ struct Connection {
     /// `None` until this side has greeted.
     own: Option<FrameHead>,
     /// The head of the last frame; `None` until the peer has greeted.
-    theirs: Option<FrameHead>,
+    peer_head: Option<FrameHead>,
     /// The peer has accepted the greeting.
     is_up: bool,
-    /// Number of the last entry that was sent, and the offset of the next one in the queue.
-    sent: (u64, u64),
+    /// Number of the last entry that was sent.
+    sent_entries: u64,
+    /// Offset of the next entry in the queue.
+    sent_offset: u64,
     /// Number of the last entry that has arrived.
     arrived: u64,
     /// The entries that the peer had queued when it greeted.
@@ -101,7 +103,7 @@ struct Connection {
 }
 
 impl Carrier {
-    /// Without a connection.
+    /// Creates a carrier that has no connection yet.
     pub fn new(peer: u8, timeout_ns: u64) -> Self {
         let inbound = Vec::with_capacity(4 * ENTRY_BYTES_MAX);
         Self {
@@ -123,21 +125,22 @@ impl Carrier {
             received_ns: now,
             sent_ns: now,
             own: None,
-            theirs: None,
+            peer_head: None,
             is_up: false,
-            sent: (0, 0),
+            sent_entries: 0,
+            sent_offset: 0,
             arrived: 0,
             delayed: 0,
             compared: None,
         });
     }
 
-    /// The connection has ended.
+    /// Drops the connection, and logs that the link is down.
     pub fn close(&mut self) {
         self.connection = None;
         if let Some(last) = self.logged.filter(|last| last.is_up == Boolean::True.into()) {
             let number = (last.number.get() + 1).into();
-            self.log(j::LinkState { number, is_up: Boolean::False.into(), ..last });
+            self.log_state(j::LinkState { number, is_up: Boolean::False.into(), ..last });
         }
     }
 
@@ -161,41 +164,51 @@ impl Carrier {
     /// # Errors
     /// The caller must close the connection.
     pub fn on_frame(&mut self, engine: &Engine, now: u64, frame: &[u8]) -> Result<(), LinkError> {
-        let Some(c) = &mut self.connection else { return Ok(()) };
+        let Some(connection) = &mut self.connection else { return Ok(()) };
         // After a pause of this process, the frame may be as old as the pause.
-        if now > c.received_ns + self.timeout_ns {
+        if now > connection.received_ns + self.timeout_ns {
             return Err(LinkError::Timeout);
         }
-        let (theirs, entries) = parse(frame).ok_or(LinkError::Protocol)?;
-        let link = check_peer(engine, self.peer, theirs)?;
-        let counts = [theirs.definitions.sessions, theirs.definitions.instruments];
-        if c.compared != Some(theirs.definitions) {
-            compare(engine, theirs.definitions)?;
+
+        // 1. Check the peer and its definitions.
+        let (peer_head, entries) = parse(frame).ok_or(LinkError::Protocol)?;
+        let link = check_peer(engine, self.peer, peer_head)?;
+        let counts = [peer_head.definitions.sessions, peer_head.definitions.instruments];
+        if connection.compared != Some(peer_head.definitions) {
+            compare_definitions(engine, peer_head.definitions)?;
             let own = [engine.sessions.len(), engine.instruments.len()];
-            let has_all = counts.iter().zip(own).all(|(theirs, own)| theirs.get() as usize <= own);
-            c.compared = has_all.then_some(theirs.definitions);
+            let has_all =
+                counts.iter().zip(own).all(|(peer_count, own)| peer_count.get() as usize <= own);
+            connection.compared = has_all.then_some(peer_head.definitions);
         }
-        c.received_ns = now;
-        let Some(before) = c.theirs.replace(*theirs) else {
-            let offset = link.offset_after(position_of(theirs)).ok_or(LinkError::SetBack)?;
-            (c.sent, c.delayed) = ((theirs.received.get(), offset), theirs.queued.get());
+        connection.received_ns = now;
+
+        // 2. The first frame is the greeting, which says where to resume.
+        let Some(before) = connection.peer_head.replace(*peer_head) else {
+            let offset = link.offset_after(position_of(peer_head)).ok_or(LinkError::SetBack)?;
+            connection.sent_entries = peer_head.received.get();
+            connection.sent_offset = offset;
+            connection.delayed = peer_head.queued.get();
             return entries.is_empty().then_some(()).ok_or(LinkError::Protocol);
         };
-        let is_possible = (before.received.get()..=c.sent.0).contains(&theirs.received.get());
-        if c.own.is_none() || !is_possible {
+
+        // 3. A later frame confirms only what was sent, and continues the peer's entries.
+        let is_possible =
+            (before.received.get()..=connection.sent_entries).contains(&peer_head.received.get());
+        if connection.own.is_none() || !is_possible {
             return Err(LinkError::Protocol);
         }
         for head in Commands::new(entries).filter_map(head) {
-            c.arrived += 1;
-            if head.link_entry_number() != c.arrived as u32
+            connection.arrived += 1;
+            if head.link_entry_number() != connection.arrived as u32
                 || head.session.get() > counts[0].get()
-                || c.arrived > link.received.count + WINDOW_ENTRIES
+                || connection.arrived > link.received.count + WINDOW_ENTRIES
             {
                 return Err(LinkError::Protocol);
             }
         }
-        if !std::mem::replace(&mut c.is_up, true) {
-            self.log_confirmation(link, now, theirs);
+        if !std::mem::replace(&mut connection.is_up, true) {
+            self.log_confirmation(link, now, peer_head);
         }
         self.inbound.extend_from_slice(entries);
         Ok(())
@@ -211,43 +224,45 @@ impl Carrier {
         now: u64,
         frame: &mut Vec<u8>,
     ) -> Result<bool, LinkError> {
-        let Some(c) = &mut self.connection else { return Ok(false) };
+        let Some(connection) = &mut self.connection else { return Ok(false) };
         let link = engine.partitions.link(self.peer).ok_or(LinkError::UnknownPartition)?;
-        if now > c.received_ns + self.timeout_ns {
+        if now > connection.received_ns + self.timeout_ns {
             return Err(LinkError::Timeout);
         }
         let mut entries: &[u8] = &[];
-        match (c.own, c.theirs) {
+        match (connection.own, connection.peer_head) {
+            // The greeting waits until everything from the previous connection is applied.
             (None, _) if self.logged.is_some_and(|it| it.number.get() != link.last_state) => {
                 return Ok(false);
             }
-            (None, _) => c.arrived = link.received.count,
+            (None, _) => connection.arrived = link.received.count,
             (Some(_), None) => return Ok(false),
-            (Some(own), Some(theirs)) => {
+            (Some(own), Some(peer_head)) => {
                 if own.epoch.get() != engine.partitions.epoch {
                     return Err(LinkError::Epoch);
                 }
-                entries = c.take_entries(link, theirs.received.get());
+                entries = connection.take_entries(link, peer_head.received.get());
                 let unconfirmed = link.received.count - own.received.get();
                 let has_news = own.is_suspended != u8::from(self.is_suspended)
                     || own.definitions.sessions.get() as usize != engine.sessions.len()
                     || own.definitions.instruments.get() as usize != engine.instruments.len();
                 let interval_ns = match unconfirmed {
-                    _ if c.sent_ns == 0 || has_news => 0,
+                    _ if connection.sent_ns == 0 || has_news => 0,
                     0 => HEARTBEAT_NS,
                     1..CONFIRM_ENTRIES => CONFIRM_NS,
                     _ => 0,
                 };
-                if entries.is_empty() && now < c.sent_ns + interval_ns {
+                if entries.is_empty() && now < connection.sent_ns + interval_ns {
                     self.log_confirmation_if_due(link, now);
                     return Ok(false);
                 }
             }
         }
         // The frame after the greeting accepts that of the peer, and is due at once.
-        c.sent_ns = if c.own.is_some() { now } else { 0 };
-        let own = head_for(engine, link, c.own.map(|own| own.definitions));
-        let own = c.own.insert(FrameHead { is_suspended: self.is_suspended.into(), ..own });
+        connection.sent_ns = if connection.own.is_some() { now } else { 0 };
+        let own = head_for(engine, link, connection.own.map(|own| own.definitions));
+        let own =
+            connection.own.insert(FrameHead { is_suspended: self.is_suspended.into(), ..own });
         frame.clear();
         frame.extend_from_slice(own.as_bytes());
         frame.extend_from_slice(entries);
@@ -255,37 +270,41 @@ impl Carrier {
     }
 
     fn log_confirmation_if_due(&mut self, link: &Link, now: u64) {
-        let theirs = self.connection.as_ref().filter(|c| c.is_up).and_then(|c| c.theirs);
-        if let Some((theirs, logged)) = theirs.zip(self.logged)
-            && (j::LinkState { number: logged.number, ..self.state_after(&theirs) }) != logged
+        let peer_head = self
+            .connection
+            .as_ref()
+            .filter(|connection| connection.is_up)
+            .and_then(|connection| connection.peer_head);
+        if let Some((peer_head, logged)) = peer_head.zip(self.logged)
+            && (j::LinkState { number: logged.number, ..self.state_after(&peer_head) }) != logged
             && now >= self.logged_ns + CONFIRM_NS
         {
-            self.log_confirmation(link, now, &theirs);
+            self.log_confirmation(link, now, &peer_head);
         }
     }
 
-    fn log_confirmation(&mut self, link: &Link, now: u64, theirs: &FrameHead) {
+    fn log_confirmation(&mut self, link: &Link, now: u64, peer_head: &FrameHead) {
         self.logged_ns = now;
         let number = (self.logged.map_or(link.last_state, |it| it.number.get()) + 1).into();
-        self.log(j::LinkState { number, ..self.state_after(theirs) });
+        self.log_state(j::LinkState { number, ..self.state_after(peer_head) });
     }
 
-    fn state_after(&self, theirs: &FrameHead) -> j::LinkState {
+    fn state_after(&self, peer_head: &FrameHead) -> j::LinkState {
         j::LinkState {
-            acked: theirs.received,
-            acked_chain: theirs.chain,
-            epoch: theirs.epoch,
+            acked: peer_head.received,
+            acked_chain: peer_head.chain,
+            epoch: peer_head.epoch,
             peer: self.peer,
             is_up: Boolean::True.into(),
-            is_suspended: BooleanCode(theirs.is_suspended),
-            sessions: theirs.definitions.sessions,
-            instruments: theirs.definitions.instruments,
-            delayed: self.connection.as_ref().map_or(0, |c| c.delayed).into(),
+            is_suspended: BooleanCode(peer_head.is_suspended),
+            sessions: peer_head.definitions.sessions,
+            instruments: peer_head.definitions.instruments,
+            delayed: self.connection.as_ref().map_or(0, |connection| connection.delayed).into(),
             ..j::LinkState::ZERO
         }
     }
 
-    fn log(&mut self, state: j::LinkState) {
+    fn log_state(&mut self, state: j::LinkState) {
         append_slot(&state, &mut self.inbound);
         self.logged = Some(state);
     }
@@ -307,14 +326,18 @@ impl Inputs for Carrier {
 impl Connection {
     /// The next entries that fit the window and a frame.
     fn take_entries<'a>(&mut self, link: &'a Link, confirmed: u64) -> &'a [u8] {
-        let (waiting, mut bytes) = (link.entries_from(self.sent.1), 0);
+        let waiting = link.entries_from(self.sent_offset);
+        let mut bytes = 0;
         for entry in Commands::new(waiting) {
-            if self.sent.0 >= confirmed + WINDOW_ENTRIES || bytes + entry.len() > ENTRY_BYTES_MAX {
+            if self.sent_entries >= confirmed + WINDOW_ENTRIES
+                || bytes + entry.len() > ENTRY_BYTES_MAX
+            {
                 break;
             }
-            (self.sent.0, bytes) = (self.sent.0 + 1, bytes + entry.len());
+            self.sent_entries += 1;
+            bytes += entry.len();
         }
-        self.sent.1 += bytes as u64;
+        self.sent_offset += bytes as u64;
         &waiting[..bytes]
     }
 }
@@ -323,32 +346,38 @@ fn position_of(head: &FrameHead) -> Position {
     Position { count: head.received.get(), chain: head.chain.get() }
 }
 
-fn check_peer<'a>(engine: &'a Engine, peer: u8, theirs: &FrameHead) -> Result<&'a Link, LinkError> {
+fn check_peer<'a>(
+    engine: &'a Engine,
+    peer: u8,
+    peer_head: &FrameHead,
+) -> Result<&'a Link, LinkError> {
     let partitions = &engine.partitions;
     match partitions.link(peer) {
-        _ if theirs.version != VERSION => Err(LinkError::Protocol),
-        Some(link) if (theirs.sender, theirs.receiver) == (peer, partitions.number) => {
-            (theirs.epoch.get() == partitions.epoch).then_some(link).ok_or(LinkError::Epoch)
+        _ if peer_head.version != VERSION => Err(LinkError::Protocol),
+        Some(link) if (peer_head.sender, peer_head.receiver) == (peer, partitions.number) => {
+            (peer_head.epoch.get() == partitions.epoch).then_some(link).ok_or(LinkError::Epoch)
         }
         _ => Err(LinkError::UnknownPartition),
     }
 }
 
-/// The side that has more compares the peer's definitions with its first ones.
-fn compare(engine: &Engine, theirs: Definitions) -> Result<(), LinkError> {
-    let [sessions, instruments] = [theirs.sessions, theirs.instruments].map(|it| it.get() as usize);
+/// Compares the peer's definitions with this side's first ones, if this side has at least as many.
+fn compare_definitions(engine: &Engine, of_peer: Definitions) -> Result<(), LinkError> {
+    let [sessions, instruments] =
+        [of_peer.sessions, of_peer.instruments].map(|it| it.get() as usize);
     if sessions > engine.sessions.len() || instruments > engine.instruments.len() {
         let is_first = engine.partitions.number == FIRST;
         return if is_first { Err(LinkError::FirstIsBehind) } else { Ok(()) };
     }
     let is_same =
-        engine.hash_definitions(sessions, instruments) == theirs.hashes.map(|it| it.get());
+        engine.hash_definitions(sessions, instruments) == of_peer.hashes.map(|it| it.get());
     is_same.then_some(()).ok_or(LinkError::Definitions)
 }
 
-/// `known` saves hashing the definitions again.
+/// The head of the next frame. `known` saves hashing the definitions again.
 fn head_for(engine: &Engine, link: &Link, known: Option<Definitions>) -> FrameHead {
-    let (sessions, instruments) = (engine.sessions.len(), engine.instruments.len());
+    let sessions = engine.sessions.len();
+    let instruments = engine.instruments.len();
     let counts = ((sessions as u32).into(), (instruments as u32).into());
     let definitions =
         known.filter(|it| (it.sessions, it.instruments) == counts).unwrap_or_else(|| {

@@ -47,7 +47,7 @@ pub(super) struct FrameHead {
     /// The entries that the sender has applied, and their running hash.
     pub(super) received: U64,
     pub(super) chain: U64,
-    /// The entries that it has ever queued.
+    /// The entries that the sender has ever queued.
     pub(super) queued: U64,
     pub(super) definitions: Definitions,
 }

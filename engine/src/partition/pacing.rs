@@ -13,12 +13,12 @@ pub enum PacketRule {
     /// Every batch ends its own.
     #[default]
     EachBatch,
-    /// Log time is divided into windows of so many nanoseconds. A packet ends before the first batch
-    /// of a later window, and the leader appends a `Tick` if no other batch comes.
+    /// Log time is divided into windows of so many nanoseconds. A packet ends before the first
+    /// batch of a later window, and the leader appends a `Tick` if no other batch comes.
     Windows(u64),
     /// A batch with an odd time continues the packet. The leader appends one only if the packet is
-    /// younger than so many nanoseconds, and ends the packet as soon as no request waits. That needs
-    /// no commit, so only a host without followers can do it.
+    /// younger than so many nanoseconds, and ends the packet as soon as no request waits. That
+    /// needs no commit, so only a host without followers can do it.
     WhileBusy(u64),
 }
 
@@ -44,25 +44,26 @@ impl Pacing {
         }
     }
 
-    /// Before a batch of this time. `false`: the sink is full, call again.
+    /// Ends the held packet unless a batch of this time continues it. `false`: the sink is full,
+    /// call again.
     #[inline]
     pub(super) fn end_packet(&mut self, time: u64, sink: &mut dyn Sink) -> bool {
         let ends = self.held_until.is_some_and(|end| match self.rule {
             PacketRule::WhileBusy(_) => time.is_multiple_of(2),
             _ => time >= end,
         });
-        !ends || self.release(sink)
+        !ends || self.release_packet(sink)
     }
 
-    /// No request waits. Returns whether that has ended a packet.
+    /// Ends the held packet if the rule does so when no request waits. Returns whether it has.
     #[inline]
     pub(super) fn on_idle(&mut self, sink: &mut dyn Sink) -> bool {
         self.held_until.is_some()
             && matches!(self.rule, PacketRule::WhileBusy(_))
-            && self.release(sink)
+            && self.release_packet(sink)
     }
 
-    fn release(&mut self, sink: &mut dyn Sink) -> bool {
+    fn release_packet(&mut self, sink: &mut dyn Sink) -> bool {
         if sink.free() == 0 {
             return false;
         }
@@ -72,9 +73,9 @@ impl Pacing {
         true
     }
 
-    /// After a batch of this time that has market data.
+    /// Holds the packet open after a batch of this time that has market data.
     #[inline]
-    pub(super) fn hold(&mut self, time: u64) {
+    pub(super) fn hold_packet(&mut self, time: u64) {
         self.held_until = self.held_until.or_else(|| match self.rule {
             PacketRule::EachBatch => None,
             PacketRule::Windows(ns) => Some((time + 1).next_multiple_of(ns)),
@@ -84,6 +85,6 @@ impl Pacing {
 
     /// The time from which the packet needs a batch to end it.
     pub(super) fn tick_due(&self) -> Option<u64> {
-        self.held_until.filter(|_| matches!(self.rule, PacketRule::Windows(_)))
+        if matches!(self.rule, PacketRule::Windows(_)) { self.held_until } else { None }
     }
 }

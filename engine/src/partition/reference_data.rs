@@ -83,7 +83,7 @@ impl ReferenceData {
         self.difference_under(Rules::NEWEST, engine)
     }
 
-    /// The same, for a log with these rules from now on.
+    /// [`Self::difference`] for a log that has these rules from now on.
     pub(super) fn difference_under(
         &self,
         rules: Rules,
@@ -102,7 +102,7 @@ impl ReferenceData {
             check_instrument(engine, rules, wanted, known.map_or(0, |at| largest[at]), orders_max)?;
             instruments += usize::from(known.is_none());
             append_slot(wanted, &mut slots);
-            // It was closed below, and is listed again.
+            // An earlier start has closed this instrument, and the configuration lists it again.
             if let Some(at) = known.filter(|at| engine.instruments()[*at].quantity_max == 0) {
                 append_phase(at as u32, wanted.phase, &mut slots);
             }
@@ -137,7 +137,8 @@ impl ReferenceData {
             if is_new(&wanted.account, firm) && !named && !own.contains(&account) {
                 if wanted.account[0] != 0 && firms_with_accounts.contains(&firm) {
                     let name = |padded| String::from_utf8_lossy(text(padded)).into_owned();
-                    let (session, account) = (name(&wanted.comp_id), name(&wanted.account));
+                    let session = name(&wanted.comp_id);
+                    let account = name(&wanted.account);
                     return Err(ReferenceDataError::UnknownAccount { session, account });
                 }
                 own.insert(account);
@@ -199,7 +200,7 @@ impl ReferenceData {
 }
 
 impl ReferenceData {
-    /// The instruments that `engine` has not.
+    /// The instruments that `engine` lacks.
     ///
     /// # Errors
     /// As [`Self::difference`]: the next start would reject this reference data.
@@ -211,7 +212,7 @@ impl ReferenceData {
         let is_known = |symbol| engine.find_instrument(&symbol).is_some();
         let new = self.instruments.iter().filter(|wanted| !is_known(wanted.symbol));
         let new: Vec<_> = new.copied().collect();
-        // Its room changes with the next start only.
+        // The engine's limit changes only with the next start.
         let max = engine.limits().instruments_max;
         if engine.instruments().len() + new.len() > max {
             return Err(ReferenceDataError::TooManyInstruments { max });
@@ -268,9 +269,9 @@ fn append_phase(at: u32, phase: PhaseCode, slots: &mut Vec<u8>) {
 }
 
 /// The session or firm of a definition, if the engine knows it.
-fn holder_of(engine: &Engine, d: &j::PermissionsDefine) -> Option<Holder> {
-    if d.comp_id[0] == 0 {
-        return Some(Holder::Firm(d.firm.get()));
+fn holder_of(engine: &Engine, define: &j::PermissionsDefine) -> Option<Holder> {
+    if define.comp_id[0] == 0 {
+        return Some(Holder::Firm(define.firm.get()));
     }
-    engine.find_session(&d.comp_id).map(Holder::Session)
+    engine.find_session(&define.comp_id).map(Holder::Session)
 }

@@ -16,7 +16,7 @@ const MARGIN_BYTES_MAX: usize = 8 << 20;
 const HUGE_PAGE_BYTES: usize = 2 << 20;
 const TABLES_MAX: usize = 128;
 
-/// What has been requested so far.
+/// The ranges of memory that have been requested so far.
 pub(super) struct Residency {
     /// By table, in the order of their visits.
     requested: [Range<usize>; TABLES_MAX],
@@ -48,11 +48,12 @@ impl Residency {
 
     #[cold]
     fn survey(&mut self, engine: &Engine, mut request: impl FnMut(Range<usize>) -> bool) -> bool {
-        let (mut requested, mut is_complete) = (self.requested.iter_mut(), true);
+        let mut requested = self.requested.iter_mut();
+        let mut is_complete = true;
         engine.visit_tables(&mut |table| {
             let requested = requested.next().expect("no more than TABLES_MAX");
             if requested.start != table.address {
-                *requested = table.address..table.address; // It has moved to a larger allocation.
+                *requested = table.address..table.address; // The table has been reallocated.
             }
             let end = table.address + wanted_bytes(table);
             if end > requested.end {

@@ -42,17 +42,17 @@ impl Engine {
     pub(crate) fn on_account_request(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
-        let requested = *m.get::<j::AccountRequest>();
+        let requested = *command.get::<j::AccountRequest>();
         let (part, subscribing) = self.requested_part(&requested);
         let mut details = j::RequestDetails {
             request_id: requested.request_id,
-            ..self.extension(&m).unwrap_or(Message::ZERO)
+            ..self.extension(&command).unwrap_or(Message::ZERO)
         };
         let Some(account) = self.account_of(session, &requested.account) else {
-            return self.report_none(
+            return self.report_no_rows(
                 session,
                 &requested,
                 &details,
@@ -61,15 +61,18 @@ impl Engine {
                 sink,
             );
         };
-        let (request, firm) = (requested.request_id, self.sessions[session].firm);
+        let request = requested.request_id;
+        let firm = self.sessions[session].firm;
         let is_of_firm = self.rules.has_extensions()
             && self.sessions[session].is_drop_copy
             && requested.account[0] == 0;
         // The connection may have ended while the request was queued.
-        let is_connected = match m.is_from_link() {
+        let is_connected = match command.is_from_link() {
             true => self.partitions.routed[session.place()].is_connected,
-            false => self.is_bound_to(session, m.conn()),
+            false => self.is_bound_to(session, command.conn()),
         };
+
+        // Change the subscriptions. A final result ends the request without rows.
         let final_result = match (subscribing, details.kind.known()) {
             _ if details.objection.tag.get() != 0 => Some(AccountResult::Nothing),
             (Subscribing::Subscribe, _) if is_connected => {
@@ -79,7 +82,7 @@ impl Engine {
                 (!is_added).then_some(AccountResult::TooManySubscriptions)
             }
             (Subscribing::Unsubscribe, _) => {
-                self.unsubscribe(session, account, part);
+                self.unsubscribe_from_account(session, account, part);
                 Some(AccountResult::Unsubscribed)
             }
             (_, Some(RequestKind::Subscribe)) if is_connected => {
@@ -101,8 +104,10 @@ impl Engine {
             _ => None,
         };
         if let Some(result) = final_result {
-            return self.report_none(session, &requested, &details, part, result, sink);
+            return self.report_no_rows(session, &requested, &details, part, result, sink);
         }
+
+        // The rows follow in later steps.
         let mut response = AccountResponse {
             session,
             request,
@@ -115,24 +120,29 @@ impl Engine {
             details,
         };
         if part == Part::Positions && self.gets_details(session) {
-            response.details.total = self.count_positions(session, m).into();
+            response.details.total = self.count_positions(session, command).into();
         }
         self.tasks_mut().account = Some(response);
     }
 
     /// The rows that a request for positions would get now.
-    pub(crate) fn count_positions(&self, session: SessionIndex, m: Inbound<'_>) -> u32 {
-        let details = self.extension(&m).unwrap_or(j::RequestDetails::ZERO);
-        let account = self.account_of(session, &m.get::<j::AccountRequest>().account);
+    pub(crate) fn count_positions(&self, session: SessionIndex, command: Inbound<'_>) -> u32 {
+        let details = self.extension(&command).unwrap_or(j::RequestDetails::ZERO);
+        let account = self.account_of(session, &command.get::<j::AccountRequest>().account);
         account.map_or(0, |account| self.positions_from(account, &details, 0).count() as u32)
     }
 
-    pub(crate) fn unsubscribe(&mut self, session: SessionIndex, account: u32, part: Part) {
+    pub(crate) fn unsubscribe_from_account(
+        &mut self,
+        session: SessionIndex,
+        account: u32,
+        part: Part,
+    ) {
         self.subscriptions.remove(session, account, part);
         self.risk.set_watched(account, self.subscriptions.watches(account));
     }
 
-    /// Hosts with earlier rules take what they do not know for a question about positions.
+    /// The subject of a request. Earlier rules treat a subject that they do not know as positions.
     fn requested_part(&self, request: &j::AccountRequest) -> (Part, Subscribing) {
         match request.part.known() {
             Some(AccountPart::Balances) => (Part::Balances, Subscribing::Once),
@@ -156,13 +166,14 @@ impl Engine {
     }
 
     /// Notifies the subscribers of the next position or balance that the command has changed.
-    pub(crate) fn report_change(&mut self, sink: &mut Output<'_>) {
+    pub(crate) fn report_account_change(&mut self, sink: &mut Output<'_>) {
         let Some((account, before)) = self.risk.next_change() else { return };
-        let (part, at) = match before {
+        let (part, row) = match before {
             Before::Position(instrument, _) => (Part::Positions, instrument),
             Before::Balance(asset, _) => (Part::Balances, asset),
         };
-        let (mut previous, current_part) = (0, std::mem::take(&mut self.part));
+        let mut previous = 0;
+        let current_part = std::mem::take(&mut self.part);
         while let Some((serial, subscription)) = self.subscriptions.after(account, part, previous) {
             previous = serial;
             let Subscription { session, request, .. } = subscription;
@@ -177,25 +188,27 @@ impl Engine {
                 is_of_firm: false,
                 details: Message::ZERO,
             };
-            self.report_row(&response, at, AccountResult::Changed, true, sink);
+            self.report_account_row(&response, row, AccountResult::Changed, true, sink);
         }
         self.part = current_part;
     }
 
-    /// Reports the next row of the response.
-    pub(crate) fn report_some_of_account(
+    /// Reports the next row of the response. Each row is held back until it is known whether it is
+    /// the last.
+    pub(crate) fn continue_account_response(
         &mut self,
         mut response: AccountResponse,
         sink: &mut Output<'_>,
     ) {
-        if self.yields(|| Work::Account(response), sink) {
+        if self.yield_if_over_budget(|| Work::Account(response), sink) {
             return;
         }
         // Between two slices a trade can be busted, or leave the ring.
         if response.part == Part::Trades {
-            response.held = response.held.filter(|at| self.side_of_trade(&response, *at).is_some());
+            response.held =
+                response.held.filter(|row| self.side_of_trade(&response, *row).is_some());
         }
-        let all = match response.part {
+        let row_count = match response.part {
             Part::Positions => self.instruments.len() as u32,
             Part::Balances => self.risk.money().assets_len(),
             // Both sides of each trade that is kept.
@@ -204,26 +217,26 @@ impl Engine {
             }
         };
         for _ in 0..SCAN_MAX {
-            let at = match response.part {
+            let row = match response.part {
                 Part::Positions => self
                     .positions_from(response.account, &response.details, response.next)
                     .next()
-                    .unwrap_or(all),
+                    .unwrap_or(row_count),
                 Part::Balances if self.rules.has_sparse_accounts() => self
                     .risk
                     .money()
                     .first_asset_from(response.account, response.next)
-                    .unwrap_or(all),
+                    .unwrap_or(row_count),
                 Part::Balances | Part::Trades => response.next,
             };
-            if at >= all {
+            if row >= row_count {
                 return self.finish_account_response(&response, sink);
             }
-            response.next = at + 1;
-            if self.has_row(&response, at)
-                && let Some(before) = response.held.replace(at)
+            response.next = row + 1;
+            if self.has_account_row(&response, row)
+                && let Some(before) = response.held.replace(row)
             {
-                self.report_row(&response, before, AccountResult::Found, false, sink);
+                self.report_account_row(&response, before, AccountResult::Found, false, sink);
                 response.details.sent += 1;
                 break;
             }
@@ -241,25 +254,25 @@ impl Engine {
         let (lowest, highest) =
             details.instrument.get().checked_sub(1).map_or((0, u32::MAX), |only| (only, only));
         let positions = self.risk.positions_from(account, first.max(lowest));
-        positions.map(|(at, _)| at).take_while(move |at| *at <= highest)
+        positions.map(|(row, _)| row).take_while(move |row| *row <= highest)
     }
 
     fn finish_account_response(&mut self, response: &AccountResponse, sink: &mut Output<'_>) {
         self.tasks_mut().account = None;
-        let since = self.day_began().max(response.details.from_time.get());
+        let since = self.day_start().max(response.details.from_time.get());
         let is_incomplete = response.part == Part::Trades
             && self.rules.sets_trades_kept()
             && self.trades.may_lack(since, self.trade_id);
         if let Some(last) = response.held {
-            self.report_row(response, last, AccountResult::Found, !is_incomplete, sink);
+            self.report_account_row(response, last, AccountResult::Found, !is_incomplete, sink);
             if !is_incomplete {
                 return;
             }
         }
-        let (request_id, account) =
-            (response.request, self.risk.accounts().get(response.account).name);
+        let request_id = response.request;
+        let account = self.risk.accounts().get(response.account).name;
         let request = j::AccountRequest { request_id, account, ..j::AccountRequest::ZERO };
-        self.report_none(
+        self.report_no_rows(
             response.session,
             &request,
             &response.details,
@@ -269,30 +282,31 @@ impl Engine {
         );
     }
 
-    fn day_began(&self) -> u64 {
+    fn day_start(&self) -> u64 {
         self.day_ends.saturating_sub(NS_PER_DAY)
     }
 
     /// One side of one of the last trades, oldest first; the buyer is first.
-    fn side_of_trade(&self, response: &AccountResponse, at: u32) -> Option<(&Kept, usize)> {
+    fn side_of_trade(&self, response: &AccountResponse, row: u32) -> Option<(&Kept, usize)> {
         let oldest = self.trades.oldest(response.last_trade);
-        let kept = self.trades.get(oldest + u64::from(at / 2))?;
-        Some((kept, at as usize % 2))
+        let kept = self.trades.get(oldest + u64::from(row / 2))?;
+        Some((kept, row as usize % 2))
     }
 
     /// Whether there is anything to report of an instrument, asset or side of a trade.
-    fn has_row(&self, response: &AccountResponse, at: u32) -> bool {
-        let (risk, account) = (&self.risk, response.account);
+    fn has_account_row(&self, response: &AccountResponse, row: u32) -> bool {
+        let risk = &self.risk;
+        let account = response.account;
         match response.part {
             Part::Positions => {
-                risk.position(account, at) != 0
-                    || risk.open_lots(account, at, Side::Buy) != 0
-                    || risk.open_lots(account, at, Side::Sell) != 0
+                risk.position(account, row) != 0
+                    || risk.open_lots(account, row, Side::Buy) != 0
+                    || risk.open_lots(account, row, Side::Sell) != 0
             }
-            Part::Balances => risk.money().balance(account, at) != Balance::default(),
-            Part::Trades => self.side_of_trade(response, at).is_some_and(|(kept, side)| {
-                kept.time >= self.day_began()
-                    && self.is_captured(
+            Part::Balances => risk.money().balance(account, row) != Balance::default(),
+            Part::Trades => self.side_of_trade(response, row).is_some_and(|(kept, side)| {
+                kept.time >= self.day_start()
+                    && self.matches_capture_filter(
                         kept,
                         side,
                         response.session,
@@ -303,40 +317,42 @@ impl Engine {
         }
     }
 
-    fn report_row(
+    /// Sends one row. Its index is that of an instrument, an asset or a side of a kept trade.
+    fn report_account_row(
         &mut self,
         response: &AccountResponse,
-        at: u32,
+        row: u32,
         result: AccountResult,
         is_last: bool,
         sink: &mut Output<'_>,
     ) {
         let AccountResponse { session, request, account, part, .. } = *response;
-        let (name, rates) =
-            (self.risk.accounts().get(account).name, self.risk.rates(account, None));
+        let name = self.risk.accounts().get(account).name;
+        let rates = self.risk.rates(account, None);
         // Positions can come and go between two slices. Only the last report may reach the total.
         let sent = response.details.sent.get() + 1;
         let total = if is_last { sent } else { response.details.total.get().max(sent + 1) };
         let is_last = if is_last { Boolean::True } else { Boolean::False };
         match part {
             Part::Positions => {
-                let i = &self.instruments[InstrumentIndex(at)];
-                let open = |side| self.risk.open_lots(account, at, side);
+                let definition = &self.instruments[InstrumentIndex(row)];
+                let open = |side| self.risk.open_lots(account, row, side);
                 let [net, buying, selling] =
-                    [self.risk.position(account, at), open(Side::Buy), open(Side::Sell)]
-                        .map(|lots| i.amount(lots));
-                let last = if i.last != 0 { i.last } else { i.reference };
+                    [self.risk.position(account, row), open(Side::Buy), open(Side::Sell)]
+                        .map(|lots| definition.amount(lots));
+                let last =
+                    if definition.last != 0 { definition.last } else { definition.reference };
                 let report = oe::PositionReport {
                     request_id: request,
                     account: name,
-                    instrument: InstrumentIndex(at).number().into(),
-                    position: self.narrow(net),
-                    open_buy_qty: self.narrow(buying),
-                    open_sell_qty: self.narrow(selling),
+                    instrument: InstrumentIndex(row).number().into(),
+                    position: self.narrow_amount(net),
+                    open_buy_qty: self.narrow_amount(buying),
+                    open_sell_qty: self.narrow_amount(selling),
                     wide_position: net.wide(),
                     wide_open_buy_qty: buying.wide(),
                     wide_open_sell_qty: selling.wide(),
-                    last_px: Decimal8::new(if last == 0 { 0 } else { i.price(last) }),
+                    last_px: Decimal8::new(if last == 0 { 0 } else { definition.price(last) }),
                     result: result.into(),
                     is_last: is_last.into(),
                 };
@@ -358,14 +374,14 @@ impl Engine {
             }
             Part::Balances => {
                 let Balance { total, reserved, endowed: _ } =
-                    self.risk.money().balance(account, at);
+                    self.risk.money().balance(account, row);
                 let [total, reserved] = [total, reserved].map(Amount::from_mantissa);
                 let report = oe::BalanceReport {
                     request_id: request,
                     account: name,
-                    asset: self.risk.money().asset_name(at),
-                    balance: self.narrow(total),
-                    reserved: self.narrow(reserved),
+                    asset: self.risk.money().asset_name(row),
+                    balance: self.narrow_amount(total),
+                    reserved: self.narrow_amount(reserved),
                     wide_balance: total.wide(),
                     wide_reserved: reserved.wide(),
                     partition: if self.partitions.are_defined() {
@@ -373,7 +389,7 @@ impl Engine {
                     } else {
                         0
                     },
-                    asset_name: self.risk.money().full_name(at),
+                    asset_name: self.risk.money().full_name(row),
                     maker_ppm: i64::from(rates.maker_ppm).into(),
                     taker_ppm: i64::from(rates.taker_ppm).into(),
                     result: result.into(),
@@ -388,20 +404,20 @@ impl Engine {
                 );
             }
             Part::Trades => {
-                let (kept, side) = self.side_of_trade(response, at).expect("it was found before");
+                let (kept, side) = self.side_of_trade(response, row).expect("it was found before");
                 let flags = kept.flags(side);
                 let report = oe::TradeReport {
                     result: result.into(),
                     is_last: is_last.into(),
                     ..self.trade_report(kept, side, session, request)
                 };
-                self.reply(session, &report, flags, sink);
+                self.reply_to_request(session, &report, flags, sink);
             }
         }
     }
 
-    /// The only response to a request that finds nothing.
-    fn report_none(
+    /// Sends the only response to a request that finds nothing.
+    fn report_no_rows(
         &mut self,
         session: SessionIndex,
         request: &j::AccountRequest,
@@ -420,7 +436,7 @@ impl Engine {
     }
 
     /// An amount for a 64-bit field. Earlier rules clamped one that does not fit.
-    pub(crate) fn narrow(&self, amount: Amount) -> Decimal8 {
+    pub(crate) fn narrow_amount(&self, amount: Amount) -> Decimal8 {
         let is_clamped = !self.rules.has_wide_amounts() && amount > Amount::ZERO;
         amount.narrow().unwrap_or(if is_clamped {
             Decimal8::new(i64::MAX)
@@ -432,8 +448,10 @@ impl Engine {
 
 /// The report that says why there is no row.
 pub(crate) fn no_rows(request: &j::AccountRequest, part: Part, result: AccountResult) -> Event {
-    let (request_id, account) = (request.request_id, request.account);
-    let (result, is_last) = (result.into(), Boolean::True.into());
+    let request_id = request.request_id;
+    let account = request.account;
+    let result = result.into();
+    let is_last = Boolean::True.into();
     match part {
         Part::Positions => {
             Event::of(&oe::PositionReport { request_id, account, result, is_last, ..Message::ZERO })

@@ -22,7 +22,7 @@ const WIDE_VERSION: u16 = 8;
 
 impl Engine {
     /// Sends a numbered message to the connection to which the session is bound.
-    pub(crate) fn report<M: Message>(
+    pub(crate) fn send_to_session<M: Message>(
         &mut self,
         session: SessionIndex,
         message: &M,
@@ -39,7 +39,7 @@ impl Engine {
     /// Sends the details of a session's next report, if it is a FIX session. Returns that report's
     /// flags.
     #[inline(never)]
-    pub(crate) fn attach<M: Message>(
+    pub(crate) fn attach_details<M: Message>(
         &mut self,
         session: SessionIndex,
         details: &M,
@@ -51,33 +51,34 @@ impl Engine {
         if self.sessions[session].is_remote {
             self.partitions.details.set_message(details);
         }
-        self.emit(self.details_head(session), details, sink);
+        self.emit_event(self.details_head(session), details, sink);
         DETAILS
     }
 
-    /// The same for a report that is sent with one of the `reply` functions.
+    /// [`Self::attach_details`] for a report that is sent with one of the `reply` functions.
     pub(crate) fn attach_to_reply<M: Message>(
         &mut self,
         session: SessionIndex,
         details: &M,
         sink: &mut Output<'_>,
     ) -> EventFlags {
-        if self.is_in_part(session) && self.gets_details(session) {
+        if self.is_in_gather_part(session) && self.gets_details(session) {
             self.partitions.details.set_message(details);
             return DETAILS;
         }
-        self.attach(session, details, sink)
+        self.attach_details(session, details, sink)
     }
 
+    /// The head of the details that precede a session's next report.
     pub(crate) fn details_head(&self, session: SessionIndex) -> EventHead {
-        let s = &self.sessions[session];
+        let session_state = &self.sessions[session];
         EventHead {
             kind: CONTROL.kind,
-            flags: if s.has_message_store() { DETAILS } else { DETAILS.with(UNSTORED) },
+            flags: if session_state.has_message_store() { DETAILS } else { DETAILS.with(UNSTORED) },
             session: session.number().into(),
-            number: s.next_out.into(),
-            generation: s.generation.into(),
-            ..self.cause()
+            number: session_state.next_out.into(),
+            generation: session_state.generation.into(),
+            ..self.head_of_command()
         }
     }
 
@@ -85,8 +86,8 @@ impl Engine {
         self.rules.has_extensions() && !self.is_binary(session)
     }
 
-    /// As [`Engine::report`], to a connection that is not bound.
-    pub(crate) fn report_to<M: Message>(
+    /// As [`Engine::send_to_session`], to a connection that is not bound.
+    pub(crate) fn send_to_connection<M: Message>(
         &mut self,
         session: SessionIndex,
         conn: Conn,
@@ -102,9 +103,9 @@ impl Engine {
         sink.publish();
     }
 
-    /// As [`Engine::report`], in response to the current command: for the third party that it
-    /// names.
-    pub(crate) fn reply<M: Message>(
+    /// As [`Engine::send_to_session`], in response to the current command: for the third party that
+    /// it names.
+    pub(crate) fn reply_to_request<M: Message>(
         &mut self,
         session: SessionIndex,
         message: &M,
@@ -112,10 +113,10 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         self.third_party = self.on_behalf_of;
-        if self.is_in_part(session) {
+        if self.is_in_gather_part(session) {
             return self.respond_in_part(session, &Event::of(message), flags, sink);
         }
-        self.report(session, message, flags, sink);
+        self.send_to_session(session, message, flags, sink);
     }
 
     /// Responds with the state of an order. Under earlier rules the report ends before the order's
@@ -128,7 +129,7 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         self.third_party = self.on_behalf_of;
-        if self.is_in_part(session) {
+        if self.is_in_gather_part(session) {
             return self.respond_in_part(session, &Event::of(report), flags, sink);
         }
         let event = sink.slot();
@@ -149,7 +150,7 @@ impl Engine {
         flags: EventFlags,
         sink: &mut Output<'_>,
     ) {
-        if self.is_in_part(session) {
+        if self.is_in_gather_part(session) {
             return self.respond_in_part(session, &Event::of(info), flags, sink);
         }
         let event = sink.slot();
@@ -176,13 +177,15 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         self.third_party = self.on_behalf_of;
-        if self.is_in_part(session) {
+        if self.is_in_gather_part(session) {
             return self.respond_in_part(session, &report, flags, sink);
         }
         let event = sink.slot();
         self.begin_report(event, session, flags);
         event.set_encoded(report.message());
-        if let Some(wide_at) = wide_at.filter(|_| !self.rules.has_wide_amounts()) {
+        if let Some(wide_at) = wide_at
+            && !self.rules.has_wide_amounts()
+        {
             event.shorten(wide_at as u16, ACCOUNTS_VERSION);
         } else if !self.rules.has_partitions() && report.get::<oe::BalanceReport>().is_some() {
             event.shorten(offset_of!(oe::BalanceReport, partition) as u16, WIDE_VERSION);
@@ -192,7 +195,7 @@ impl Engine {
     }
 
     /// Sends an event to the gateway of a connection.
-    pub(crate) fn control<M: Message>(
+    pub(crate) fn send_to_gateway<M: Message>(
         &mut self,
         session: SessionIndex,
         conn: Conn,
@@ -202,26 +205,31 @@ impl Engine {
         let generation = self.sessions[session].generation.into();
         let mut head = EventHead { session: session.number().into(), generation, ..CONTROL };
         head.address(conn);
-        self.emit(head, message, sink);
+        self.emit_event(head, message, sink);
     }
 
     /// Publishes one message on the feed.
     #[inline(always)]
-    pub(crate) fn market<M: Message>(
+    pub(crate) fn publish_on_feed<M: Message>(
         &mut self,
         instrument: InstrumentIndex,
         message: &M,
         sink: &mut Output<'_>,
     ) {
         let event = sink.slot();
-        event.head = self.counters.market_head(instrument.number(), self.cause());
+        event.head = self.counters.market_head(instrument.number(), self.head_of_command());
         event.set_message(message);
         self.end_event(event);
         sink.publish();
     }
 
     /// Sends an event with this head.
-    pub(crate) fn emit<M: Message>(&mut self, head: EventHead, message: &M, sink: &mut Output<'_>) {
+    pub(crate) fn emit_event<M: Message>(
+        &mut self,
+        head: EventHead,
+        message: &M,
+        sink: &mut Output<'_>,
+    ) {
         self.write_event(sink.slot(), head, message);
         sink.publish();
     }
@@ -232,7 +240,7 @@ impl Engine {
         head: EventHead,
         message: &M,
     ) {
-        let EventHead { seq, time, received, .. } = self.cause();
+        let EventHead { seq, time, received, .. } = self.head_of_command();
         event.head = EventHead { seq, time, received, ..head };
         event.set_message(message);
         self.end_event(event);
@@ -241,14 +249,16 @@ impl Engine {
     /// The head of a report, with the next number of its session.
     #[inline(always)]
     fn begin_report(&mut self, event: &mut Event, session: SessionIndex, flags: EventFlags) {
-        let cause = self.cause();
+        let cause = self.head_of_command();
         event.head = next_head(&mut self.sessions[session], session, flags, cause);
     }
 
     /// A head that has only the current command and its times.
     #[inline(always)]
-    pub(crate) fn cause(&self) -> EventHead {
-        let (seq, time, received) = (self.seq.into(), self.now.into(), self.received.into());
+    pub(crate) fn head_of_command(&self) -> EventHead {
+        let seq = self.seq.into();
+        let time = self.now.into();
+        let received = self.received.into();
         EventHead { seq, time, received, ..EventHead::ZERO }
     }
 
@@ -256,7 +266,7 @@ impl Engine {
     #[inline(always)]
     pub(crate) fn end_event(&mut self, event: &mut Event) {
         if event.head.flags.has(RELAYED) {
-            self.queue_report(event);
+            self.queue_remote_report(event);
         }
         self.hash_event(event);
     }
@@ -276,26 +286,27 @@ impl Engine {
 /// The head of a session's next report.
 #[inline(always)]
 pub(crate) fn next_head(
-    s: &mut Session,
-    at: SessionIndex,
+    session: &mut Session,
+    session_index: SessionIndex,
     flags: EventFlags,
     cause: EventHead,
 ) -> EventHead {
     let mut head = EventHead {
         kind: EventKind::Report.into(),
         flags,
-        session: at.number().into(),
-        number: s.next_out.into(),
-        generation: s.generation.into(),
+        session: session_index.number().into(),
+        number: session.next_out.into(),
+        generation: session.generation.into(),
         ..cause
     };
-    if let Some(bound) = &s.bound {
+    if let Some(bound) = &session.bound {
         head.address(bound.conn);
-    } else if s.serves_customers {
+    } else if session.serves_customers {
         head.flags = flags.with(UNSTORED);
-    } else if s.is_remote {
-        head.flags = flags.with(UNSTORED).with(RELAYED); // `end_event` takes the second one.
+    } else if session.is_remote {
+        head.flags = flags.with(UNSTORED).with(RELAYED); // `end_event` clears RELAYED.
     }
-    (s.next_out, s.last_out) = (s.next_out + 1, cause.time.get());
+    session.next_out += 1;
+    session.last_out = cause.time.get();
     head
 }

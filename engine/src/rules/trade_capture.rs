@@ -12,7 +12,7 @@ use sbe_schemas::types::{AccountResult, Boolean, EventFlags, Side, SideCode};
 
 impl Engine {
     /// Whether one side of a trade passes a session's filters. `account` `None`: its whole firm.
-    pub(super) fn is_captured(
+    pub(super) fn matches_capture_filter(
         &self,
         kept: &Kept,
         side: usize,
@@ -20,7 +20,8 @@ impl Engine {
         account: Option<u32>,
         filter: &j::RequestDetails,
     ) -> bool {
-        let (trade, booked) = (&kept.reports[side], self.owners.get(kept.owners[side]).account);
+        let trade = &kept.reports[side];
+        let booked = self.owners.get(kept.owners[side]).account;
         account.map_or(trade.firm.get() == self.sessions[session].firm, |account| account == booked)
             && [0, trade.instrument.get()].contains(&filter.instrument.get())
             && [0, trade.side.0].contains(&filter.side)
@@ -69,7 +70,7 @@ impl Engine {
     #[cold]
     pub(crate) fn capture_last_trade(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let kept = *self.trades.get(self.trade_id).expect("it was just kept");
-        self.capture(
+        self.send_trade_capture(
             &kept,
             usize::from(self.orders.get(slot).side == Side::Sell),
             EventFlags::EMPTY,
@@ -77,7 +78,8 @@ impl Engine {
         );
     }
 
-    pub(crate) fn capture(
+    /// Sends one side of a trade to the subscribers whose filters it passes.
+    pub(crate) fn send_trade_capture(
         &mut self,
         kept: &Kept,
         side: usize,
@@ -85,14 +87,25 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         let firm = kept.reports[side].firm.get();
-        for at in 0..self.trade_subscriptions.of_firm(firm).len() {
-            let s = self.trade_subscriptions.of_firm(firm)[at];
-            if self.sessions[s.session].firm == firm
-                && self.is_captured(kept, side, s.session, s.account, &s.request)
+        for index in 0..self.trade_subscriptions.of_firm(firm).len() {
+            let subscription = self.trade_subscriptions.of_firm(firm)[index];
+            if self.sessions[subscription.session].firm == firm
+                && self.matches_capture_filter(
+                    kept,
+                    side,
+                    subscription.session,
+                    subscription.account,
+                    &subscription.request,
+                )
             {
-                self.report(
-                    s.session,
-                    &self.trade_report(kept, side, s.session, s.request.request_id),
+                self.send_to_session(
+                    subscription.session,
+                    &self.trade_report(
+                        kept,
+                        side,
+                        subscription.session,
+                        subscription.request.request_id,
+                    ),
                     flags.with(kept.flags(side)),
                     sink,
                 );

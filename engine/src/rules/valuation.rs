@@ -8,7 +8,7 @@ use sbe_schemas::journal as j;
 use sbe_schemas::types::AdminResult;
 
 impl Engine {
-    pub(crate) fn on_asset(&mut self, define: &j::AssetDefine) -> AdminResult {
+    pub(crate) fn on_asset_define(&mut self, define: &j::AssetDefine) -> AdminResult {
         let had_rates = self.risk.money().has_rates();
         let result = self.risk.define_asset(define);
         if self.risk.money().has_rates() != had_rates {
@@ -22,9 +22,10 @@ impl Engine {
         let firms = (0..accounts.firms().len() as u32).map(Blocked::Firm);
         firms
             .chain((0..accounts.count()).map(Blocked::Account))
-            .for_each(|at| self.update_valuation(at));
+            .for_each(|party| self.update_valuation(party));
     }
 
+    /// Adds the values of a party's open orders, if its valuation has just begun.
     pub(crate) fn update_valuation(&mut self, party: Blocked) {
         if !self.risk.update_valuation(party) {
             return;

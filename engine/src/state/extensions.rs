@@ -89,7 +89,8 @@ impl Engine {
                 Work::QuoteCancel(QuoteCancel { details, .. })
                 | Work::Listing(Listing { details, .. }) => *details = load_message(r)?,
                 Work::Account(response) => {
-                    (response.is_of_firm, response.details) = (r.flag()?, load_message(r)?)
+                    response.is_of_firm = r.flag()?;
+                    response.details = load_message(r)?
                 }
                 Work::Mass(mass) => mass.account = r.u32()?.checked_sub(1),
                 _ => {}

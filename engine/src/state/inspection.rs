@@ -24,7 +24,8 @@ pub struct Capacity {
 
 /// Every such table of the partition. The work grows with the number of sessions only.
 pub fn capacities(engine: &Engine) -> Vec<Capacity> {
-    let (limits, accounts) = (&engine.limits, engine.risk.accounts());
+    let limits = &engine.limits;
+    let accounts = engine.risk.accounts();
     let parked = engine.sessions.iter().map(|session| session.parked.count()).sum();
     let hours = engine.hours.iter().filter(|row| row.now.or(row.next).is_some()).count();
     let (queued, queued_max) = engine.backlog.requests.used_and_max_bytes(limits);
@@ -44,7 +45,7 @@ pub fn capacities(engine: &Engine) -> Vec<Capacity> {
         ("messages_after_gaps", parked, limits.parked_max),
         ("waiting_request_bytes", queued, queued_max),
         ("hours", hours, HOURS_MAX),
-        ("schedule_lines", engine.timetable.iter().flatten().count(), engine.lines_max()),
+        ("schedule_lines", engine.timetable.iter().flatten().count(), engine.schedule_lines_max()),
     ];
     all.map(|(name, used, limit)| Capacity { name, used, limit }).into()
 }

@@ -85,7 +85,8 @@ impl Engine {
 
     /// Adds a session to its groups, or removes it before its definition changes.
     pub(crate) fn index_session(&mut self, at: SessionIndex, is_member: bool) {
-        let (s, lookups) = (&self.sessions[at], &mut self.lookups);
+        let s = &self.sessions[at];
+        let lookups = &mut self.lookups;
         lookups.comp_ids.insert(s.comp_id, at);
         lookups.sessions.set(SessionGroup::User(s.user), at.0, is_member);
         lookups.sessions.set(SessionGroup::Firm(s.firm), at.0, is_member);
@@ -136,9 +137,10 @@ impl Engine {
     pub(crate) fn rebuild_lookups(&mut self) {
         for at in (0..self.instruments.len() as u32).map(InstrumentIndex) {
             self.lookups.symbols.insert(self.instruments[at].symbol, at);
-            self.schedule_instrument(at);
+            self.schedule_instrument_timers(at);
         }
-        (0..self.sessions.len() as u32).for_each(|at| self.schedule_session(SessionIndex(at)));
+        (0..self.sessions.len() as u32)
+            .for_each(|at| self.schedule_session_timers(SessionIndex(at)));
         for owner in 0..self.owners.all().len() as u32 {
             self.index_owner(owner);
             let mut next = self.owners.get(owner).orders.first();
@@ -148,6 +150,6 @@ impl Engine {
                 next = self.orders.own_after(slot);
             }
         }
-        self.find_calendar_due();
+        self.update_calendar_due();
     }
 }

@@ -10,7 +10,8 @@ impl Engine {
     /// The last trade and auction prices of an instrument (number minus 1); `None`: it has none.
     #[doc(hidden)]
     pub fn recap(&self, at: usize) -> Option<Recap> {
-        let (i, mut recap) = (self.instruments.get(at)?, self.recaps[at]);
+        let i = self.instruments.get(at)?;
+        let mut recap = self.recaps[at];
         if let NewestTrade { id: id @ 1.., lots, time } = i.newest_trade {
             recap.on_trade(id, Decimal8::new(i.price(i.last)), Decimal8::new(i.qty(lots)), time);
         }

@@ -13,7 +13,8 @@ pub(crate) fn save_message(w: &mut Writer<'_>, message: &[u8]) {
 pub(crate) fn load_message<M: FromBytes + IntoBytes>(
     r: &mut Reader<'_>,
 ) -> Result<M, SnapshotError> {
-    let (mut message, length) = (M::new_zeroed(), r.u32()? as usize);
+    let mut message = M::new_zeroed();
+    let length = r.u32()? as usize;
     r.known(message.as_mut_bytes().get_mut(..length))?.copy_from_slice(r.bytes(length)?);
     Ok(message)
 }

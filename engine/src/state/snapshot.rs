@@ -73,7 +73,7 @@ impl Engine {
             next_due: _,
             busy,
             allows_short_ways: _,
-            has_short_ways: _,
+            fast_path_enabled: _,
             staging: _,
         } = self;
         assert!(tasks.is_empty() && !busy && !counters.feed_changed, "the batch is not finished");
@@ -132,12 +132,14 @@ impl Engine {
         let header = parts.header;
         header.fits(&limits)?;
         let sizes = header.limits(limits.hash_seed);
-        let (finished_kept, parked_max) = (sizes.finished_kept, sizes.parked_max);
+        let finished_kept = sizes.finished_kept;
+        let parked_max = sizes.parked_max;
         let mut engine = Self::new(Limits { finished_kept, parked_max, ..limits });
         engine.limits = sizes;
-        engine.resize(&j::VenueDefine::ZERO);
+        engine.resize_tables(&j::VenueDefine::ZERO);
         engine.load(&mut parts)?;
-        let (saved, restored) = (header.state_hash.get(), engine.state_hash());
+        let saved = header.state_hash.get();
+        let restored = engine.state_hash();
         if saved != restored {
             return Err(SnapshotError::StateHash { saved, restored });
         }
@@ -230,8 +232,10 @@ impl Engine {
         self.rules = Rules::new(header.rules_version.get());
         self.risk.set_rules(self.rules);
         self.counters.set_rules(self.rules);
-        (self.seq, self.now) = (header.seq.get(), header.time.get());
-        (self.term, self.counters.event_hash) = (header.term.get(), header.event_hash.get());
+        self.seq = header.seq.get();
+        self.now = header.time.get();
+        self.term = header.term.get();
+        self.counters.event_hash = header.event_hash.get();
         parts.section(Section::Venue, |r| self.load_venue(r, counts))?;
         self.begin_trading_day();
         parts.section(Section::Instruments, |r| {
@@ -260,7 +264,8 @@ impl Engine {
         // The limit may have been higher before.
         self.grow_indexes(Limits { orders_max: self.books.used_slots() as usize, ..self.limits });
         let books = &mut self.books;
-        let (rules, instruments) = (self.rules, &self.instruments);
+        let rules = self.rules;
+        let instruments = &self.instruments;
         parts.section(Section::Queues, |r| books.load_queues(r, rules, instruments, counts))?;
         let rows = self.sessions.iter_mut().map(|session| &mut session.finished);
         parts.section(Section::Names, |r| self.ids.load(r, counts, rows))?;
@@ -282,8 +287,10 @@ impl Engine {
         })?;
         let lives = |slot| self.books.lives(slot);
         parts.section(Section::Expiries, |r| self.expiry.load(r, &mut self.orders, lives))?;
-        self.find_quotes();
-        let (trades, instruments, last) = (&mut self.trades, &self.instruments, self.trade_id);
+        self.rebuild_quote_index();
+        let trades = &mut self.trades;
+        let instruments = &self.instruments;
+        let last = self.trade_id;
         parts.section(Section::Trades, |r| {
             trades.load(r, self.rules, counts, last)?;
             let fits = trades.agree(|at, price, qty| {
@@ -312,12 +319,14 @@ impl Engine {
             iceberg_slices_max: if self.rules.limits_iceberg_slices() { r.u32()? } else { 0 },
             work: WorkLimits::NONE,
         };
-        (self.received, self.counters.exec_id) = (r.u64()?, r.u64()?);
-        (self.trade_id, self.counters.feed_seq) = (r.u64()?, r.u64()?);
+        self.received = r.u64()?;
+        self.counters.exec_id = r.u64()?;
+        self.trade_id = r.u64()?;
+        self.counters.feed_seq = r.u64()?;
         self.day_ends = r.u64()?;
         if self.rules.schedules_groups() {
             let lines = r.u32()? as usize;
-            r.check(lines <= self.lines_max(), "too many lines in the schedule")?;
+            r.check(lines <= self.schedule_lines_max(), "too many lines in the schedule")?;
             self.timetable.resize(lines, None);
         }
         for line in &mut self.timetable {

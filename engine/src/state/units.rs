@@ -46,7 +46,8 @@ impl Lots {
 
     /// The lots in a quantity; `None`: they are not whole, or exceed 64 bits.
     pub fn of_amount(qty: Amount, lot_size: i64) -> Option<Self> {
-        let (qty, size) = (qty.mantissa(), i128::from(lot_size));
+        let qty = qty.mantissa();
+        let size = i128::from(lot_size);
         let lots = i64::try_from(qty.checked_div(size)?).ok()?;
         (qty % size == 0).then_some(Self(lots))
     }

@@ -40,7 +40,8 @@ impl WorkLimits {
     }
 
     pub(crate) fn load(r: &mut Reader<'_>) -> Result<Self, SnapshotError> {
-        let (fills_max, slice_steps) = (r.u32()?.into(), r.u32()?.into());
+        let fills_max = r.u32()?.into();
+        let slice_steps = r.u32()?.into();
         r.check(fills_max != 0 && slice_steps != 0, "a limit of 0")?;
         Ok(Self { fills_max, slice_steps, trailing_stops_max: r.u32()?, reserve_percent: r.u32()? })
     }

@@ -14,7 +14,7 @@ use sbe_schemas::{Amount, journal as j};
 /// Pending commands that one `ApprovalsExpire` ends.
 const EXPIRIES_MAX: usize = 100;
 
-/// What decides whether a command needs an approval.
+/// The rule that decides whether a command needs an approval.
 #[derive(Clone, Copy, Debug)]
 pub enum Need {
     /// The venue's settings have decided.
@@ -43,9 +43,13 @@ impl Permit {
 }
 
 impl Engine {
-    pub(super) fn on_asset_controls(&mut self, m: &j::AssetControls) -> Result<(), AdminResult> {
-        let asset = self.risk.money().find_asset(&m.asset).ok_or(AdminResult::UnknownAsset)?;
-        let controls = AssetControls::of(m);
+    pub(super) fn on_asset_controls(
+        &mut self,
+        command: &j::AssetControls,
+    ) -> Result<(), AdminResult> {
+        let asset =
+            self.risk.money().find_asset(&command.asset).ok_or(AdminResult::UnknownAsset)?;
+        let controls = AssetControls::of(command);
         if controls.approval_above.is_some_and(i128::is_negative) {
             return Err(AdminResult::OutOfRange);
         }
@@ -53,12 +57,13 @@ impl Engine {
         Ok(())
     }
 
-    pub(super) fn on_daily_limit(&mut self, m: &j::DailyLimitSet) -> Result<(), AdminResult> {
-        let asset = self.risk.money().find_asset(&m.asset).ok_or(AdminResult::UnknownAsset)?;
+    pub(super) fn on_daily_limit(&mut self, command: &j::DailyLimitSet) -> Result<(), AdminResult> {
+        let asset =
+            self.risk.money().find_asset(&command.asset).ok_or(AdminResult::UnknownAsset)?;
         let limits = &mut self.admin.controls.daily.limits;
-        match Amount::from(m.amount).mantissa() {
+        match Amount::from(command.amount).mantissa() {
             ..0 => return Err(AdminResult::OutOfRange),
-            limit if m.is_limited == Boolean::True.into() => limits.insert(asset, limit),
+            limit if command.is_limited == Boolean::True.into() => limits.insert(asset, limit),
             _ => limits.remove(&asset),
         };
         Ok(())
@@ -66,24 +71,25 @@ impl Engine {
 
     pub(super) fn on_approval_expiry(
         &mut self,
-        m: &j::ApprovalExpirySet,
+        command: &j::ApprovalExpirySet,
     ) -> Result<(), AdminResult> {
-        let hours = Some(m.hours.get()).filter(|hours| (1..=APPROVAL_HOURS_MAX).contains(hours));
+        let hours =
+            Some(command.hours.get()).filter(|hours| (1..=APPROVAL_HOURS_MAX).contains(hours));
         self.admin.controls.approvals.hours = hours.ok_or(AdminResult::OutOfRange)?;
         Ok(())
     }
 
-    pub(super) fn on_approval_set(&mut self, m: &j::ApprovalSet) -> Result<(), AdminResult> {
-        let id = m.approval.get();
-        self.expire_if_due(id);
+    pub(super) fn on_approval_set(&mut self, command: &j::ApprovalSet) -> Result<(), AdminResult> {
+        let id = command.approval.get();
+        self.expire_approval_if_due(id);
         let pending =
             self.admin.controls.approvals.pending.get(&id).ok_or(AdminResult::NotFound)?;
-        if m.approves != Boolean::True.into() {
-            self.end_wait(id, Ending::Rejected);
+        if command.approves != Boolean::True.into() {
+            self.end_pending_approval(id, Ending::Rejected);
             return Ok(());
         }
         let requester = pending.author.clone();
-        let request = self.current_request().expect("it is a step");
+        let request = self.current_admin_request().expect("it is a step");
         if is_same_author(&requester, &request.author) {
             return Err(AdminResult::Forbidden);
         }
@@ -91,10 +97,14 @@ impl Engine {
         Ok(())
     }
 
-    /// Only the wait is the engine's. The leader plans the change itself with the approval.
-    pub(super) fn on_loosen(&mut self, m: &j::ControlLoosen) -> Result<(), AdminResult> {
-        m.control.known().ok_or(AdminResult::OutOfRange)?;
-        let permit = self.permit(Approvable::Loosen(*m), Need::Fixed(true))?;
+    /// Requires an approval for a looser control. The leader plans the change itself with the
+    /// approval.
+    pub(super) fn on_control_loosen(
+        &mut self,
+        command: &j::ControlLoosen,
+    ) -> Result<(), AdminResult> {
+        command.control.known().ok_or(AdminResult::OutOfRange)?;
+        let permit = self.request_permit(Approvable::Loosen(*command), Need::Fixed(true))?;
         self.consume_permit(permit);
         Ok(())
     }
@@ -102,45 +112,52 @@ impl Engine {
     pub(super) fn expire_approvals(&mut self) {
         for _ in 0..EXPIRIES_MAX {
             let Some((_, id)) = self.admin.controls.approvals.next_expiry() else { return };
-            self.expire_if_due(id);
+            self.expire_approval_if_due(id);
         }
     }
 
-    fn expire_if_due(&mut self, id: u64) {
+    fn expire_approval_if_due(&mut self, id: u64) {
         if self.admin.controls.approvals.pending.get(&id).is_some_and(|it| it.expires <= self.now) {
-            self.end_wait(id, Ending::Expired);
+            self.end_pending_approval(id, Ending::Expired);
         }
     }
 
-    /// Lets a command pass if it needs no approval or has one. Otherwise it becomes pending: its result
-    /// is `Forbidden`, and a note of its request has its id.
-    pub(crate) fn permit(
+    /// Lets a command pass if it needs no approval or has one. Otherwise it becomes pending: its
+    /// result is `Forbidden`, and a note of its request has its id.
+    pub(crate) fn request_permit(
         &mut self,
         command: Approvable,
         need: Need,
     ) -> Result<Permit, AdminResult> {
-        let request_seq = self.open_request().map(|open| open.seq);
+        // 1. This request may have approved the command.
+        let request_seq = self.open_admin_request().map(|open| open.seq);
         let approvals = &self.admin.controls.approvals;
         let (granted_to, granted) = approvals.granted;
-        let approved = approvals.pending.get(&granted).filter(|_| request_seq == Some(granted_to));
+        let approved =
+            if request_seq == Some(granted_to) { approvals.pending.get(&granted) } else { None };
         if approved.is_some_and(|approved| approved.command.slot() == command.slot()) {
             return Ok(Permit { ends: Some((granted, Ending::Approved)), need });
         }
+
+        // 2. A command that needs no approval supersedes a pending copy of itself.
         if let Some(id) = approvals.find(&command) {
-            self.expire_if_due(id);
+            self.expire_approval_if_due(id);
         }
         let known = self.admin.controls.approvals.find(&command);
         if !needs_approval(self, self.current_author(), need) {
             return Ok(Permit { ends: known.map(|id| (id, Ending::Superseded)), need });
         }
-        let (id, time, author) =
-            (known.unwrap_or(self.seq), self.now, self.current_author().into());
+
+        // 3. Otherwise the command waits.
+        let id = known.unwrap_or(self.seq);
+        let time = self.now;
+        let author = self.current_author().into();
         let expires = match self.rules.tracks_approvals() {
             true => self.admin.controls.approvals.deadline(time),
             false => u64::MAX,
         };
         let mut pending = Pending { command, time, request_id: Box::default(), author, expires };
-        if let Some(request) = self.current_request() {
+        if let Some(request) = self.current_admin_request() {
             request.notes.push(approval_note(id).into());
             pending.request_id = request.id[..].into();
         }
@@ -150,8 +167,8 @@ impl Engine {
         Err(AdminResult::Forbidden)
     }
 
-    /// The command has been executed, so it no longer waits. Without an approval, it counts towards
-    /// its author's daily sum.
+    /// Ends the wait of an executed command. Without an approval, the command counts towards its
+    /// author's daily sum.
     pub(crate) fn consume_permit(&mut self, permit: Permit) {
         if let Need::Limits { asset, amount } = permit.need
             && !permit.is_approval()
@@ -161,22 +178,23 @@ impl Engine {
             self.admin.controls.daily.add(asset, &author, amount, self.now);
         }
         if let Some((id, ending)) = permit.ends {
-            self.end_wait(id, ending);
+            self.end_pending_approval(id, ending);
         }
     }
 
-    fn end_wait(&mut self, id: u64, ending: Ending) {
-        let (time, author) = (self.now, self.current_author().into());
+    fn end_pending_approval(&mut self, id: u64, ending: Ending) {
+        let time = self.now;
+        let author = self.current_author().into();
         let mut decision = Decision { ending, author, seq: self.seq, time };
         let is_tracked = self.rules.tracks_approvals();
-        if let Some(request) = self.current_request().filter(|_| is_tracked) {
+        if is_tracked && let Some(request) = self.current_admin_request() {
             request.notes.push(decision_note(id, ending).into());
             decision.seq = request.seq;
         }
         self.admin.controls.approvals.end(id, is_tracked.then_some(decision));
     }
 
-    /// Empty outside a request.
+    /// The author of the current admin request; empty outside a request.
     fn current_author(&self) -> &[u8] {
         let requests = &self.admin.requests;
         let open = requests.open.get(&self.operator_conn.admin_ticket());
@@ -202,7 +220,10 @@ pub fn is_same_author(first: &[u8], second: &[u8]) -> bool {
 }
 
 fn without_host(author: &[u8]) -> &[u8] {
-    let host_at = author.iter().rposition(|byte| *byte == b'@');
     // The name of an admin key may contain `@`, and has no host.
-    &author[..host_at.filter(|_| !author.starts_with(b"key:")).unwrap_or(author.len())]
+    if author.starts_with(b"key:") {
+        return author;
+    }
+    let host_at = author.iter().rposition(|byte| *byte == b'@');
+    &author[..host_at.unwrap_or(author.len())]
 }

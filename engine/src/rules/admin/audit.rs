@@ -7,7 +7,7 @@ use crate::state::indices::InstrumentIndex;
 use crate::state::risk::exposure::Busted;
 use sbe_schemas::header::text;
 
-/// What a value is counted in.
+/// The asset or instrument in which a value is counted.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Unit {
     Asset(u32),
@@ -23,46 +23,49 @@ pub(crate) struct Reading {
 
 impl Engine {
     /// Adds a changed value to the audit trail of the current request, if there is one.
-    pub(crate) fn observe(
+    pub(crate) fn audit_value(
         &mut self,
         subject: Observed,
         before: impl Into<i128>,
         after: impl Into<i128>,
     ) {
-        if let Some(request) = self.current_request() {
+        if let Some(request) = self.current_admin_request() {
             request.observed.push((subject, [before.into(), after.into()]));
         }
     }
 
     /// Names the subject of the value that was observed last.
-    pub(crate) fn name_subject(&mut self, account: Option<u32>, unit: Unit) {
+    pub(crate) fn name_audit_subject(&mut self, account: Option<u32>, unit: Unit) {
         let is_named = self.rules.names_audit_subjects();
-        let Some(request) = self.current_request().filter(|_| is_named) else { return };
+        let Some(request) = self.current_admin_request() else { return };
+        if !is_named {
+            return;
+        }
         let mut subject =
             Subject { value: request.observed.len() as u32 - 1, ..Subject::default() };
-        if let Some(at) = account {
+        if let Some(index) = account {
             let accounts = self.risk.accounts();
-            subject.firm = accounts.firm_of(at).number;
-            subject.account = text(&accounts.get(at).name);
+            subject.firm = accounts.firm_of(index).number;
+            subject.account = text(&accounts.get(index).name);
         }
         let asset;
         match unit {
-            Unit::Asset(at) => {
-                asset = self.risk.money().full_name(at);
+            Unit::Asset(index) => {
+                asset = self.risk.money().full_name(index);
                 subject.asset = text(&asset);
             }
-            Unit::Instrument(at) => subject.instrument = text(&self.instruments[at].symbol),
+            Unit::Instrument(index) => subject.instrument = text(&self.instruments[index].symbol),
         }
         let note = subject.note().into();
-        self.current_request().expect("it was found above").notes.push(note);
+        self.current_admin_request().expect("it was found above").notes.push(note);
     }
 
-    pub(crate) fn reading(&self, account: Option<u32>, unit: Unit) -> Reading {
+    pub(crate) fn read_audited_value(&self, account: Option<u32>, unit: Unit) -> Reading {
         let value = match (account, unit) {
-            (Some(account), Unit::Asset(at)) => self.risk.money().balance(account, at).total,
-            (None, Unit::Asset(at)) => self.risk.money().fees(at),
-            (Some(account), Unit::Instrument(at)) => {
-                self.instruments[at].amount(self.risk.position(account, at.0)).mantissa()
+            (Some(account), Unit::Asset(index)) => self.risk.money().balance(account, index).total,
+            (None, Unit::Asset(index)) => self.risk.money().fees(index),
+            (Some(account), Unit::Instrument(index)) => {
+                self.instruments[index].amount(self.risk.position(account, index.0)).mantissa()
             }
             (None, Unit::Instrument(_)) => 0,
         };
@@ -70,9 +73,9 @@ impl Engine {
     }
 
     /// Observes the values that have changed since they were read.
-    pub(crate) fn observe_changes(&mut self, before: impl IntoIterator<Item = Reading>) {
+    pub(crate) fn audit_changes(&mut self, before: impl IntoIterator<Item = Reading>) {
         for Reading { account, unit, value } in before {
-            let after = self.reading(account, unit).value;
+            let after = self.read_audited_value(account, unit).value;
             let subject = match (account, unit) {
                 _ if after == value => continue,
                 (_, Unit::Instrument(_)) => Observed::Position,
@@ -80,14 +83,14 @@ impl Engine {
                 _ if after < value => Observed::FromBalance,
                 _ => Observed::ToBalance,
             };
-            self.observe(subject, value, after);
-            self.name_subject(account, unit);
+            self.audit_value(subject, value, after);
+            self.name_audit_subject(account, unit);
         }
     }
 
-    /// What a bust can change.
+    /// The balances, positions and fees that a bust can change.
     pub(crate) fn readings_of_bust(&mut self, busted: &Busted) -> Vec<Reading> {
-        if !self.rules.names_audit_subjects() || self.current_request().is_none() {
+        if !self.rules.names_audit_subjects() || self.current_admin_request().is_none() {
             return Vec::new();
         }
         let (base, quote) = self.risk.assets_of(busted.instrument);
@@ -97,6 +100,6 @@ impl Engine {
         let distinct = &owners[usize::from(busted.buyer == busted.seller)..];
         let units = assets.into_iter().flatten().chain([position]);
         let pairs = distinct.iter().flat_map(|owner| units.clone().map(|unit| (*owner, unit)));
-        pairs.map(|(owner, unit)| self.reading(owner, unit)).collect()
+        pairs.map(|(owner, unit)| self.read_audited_value(owner, unit)).collect()
     }
 }

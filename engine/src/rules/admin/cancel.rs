@@ -19,9 +19,13 @@ pub fn order_to_cancel(engine: &Engine, id: OrderId) -> Result<Slot, AdminResult
 }
 
 impl Engine {
-    pub(crate) fn on_operator_cancel(&mut self, m: &j::OperatorCancel, sink: &mut Output<'_>) {
+    pub(crate) fn on_operator_cancel(
+        &mut self,
+        command: &j::OperatorCancel,
+        sink: &mut Output<'_>,
+    ) {
         let before = self.books.live();
-        let result = order_to_cancel(self, OrderId(m.order_id.get())).map(|slot| {
+        let result = order_to_cancel(self, OrderId(command.order_id.get())).map(|slot| {
             self.end_order(slot, OrdStatus::Canceled, CancelCause::Operator, None, sink);
         });
         // Other orders of its list may have ended with it.

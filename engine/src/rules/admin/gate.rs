@@ -10,7 +10,7 @@ use sbe_schemas::types::EntityStatus::{self, Closed, Suspended};
 /// A movement of money, by what decides about it. The status of an account includes its firm's.
 #[derive(Clone, Copy, Debug)]
 pub struct Gate {
-    /// Its direction.
+    /// The direction of the movement.
     pub flow: Flow,
     /// The status of the asset.
     pub asset: EntityStatus,
@@ -27,16 +27,17 @@ pub struct Gate {
 pub enum Flow {
     /// Into the venue.
     In,
-    /// Out of it. A hold counts, since its payment can always be settled.
+    /// Out of the venue. A hold counts, since its payment can always be settled.
     Out,
-    /// Within it.
+    /// Within the venue.
     Internal,
     /// Back, to correct an entry. What has happened outside the venue cannot be stopped.
     Reversal,
 }
 
 impl Gate {
-    /// What prevents the movement. A suspension freezes funds, and what is closed can only be emptied.
+    /// The reason why the movement is not permitted. A suspension freezes funds, and a closed
+    /// account or asset can only be emptied.
     pub fn obstacle(self) -> Option<&'static str> {
         match (self.flow, self.asset, self.from, self.to) {
             (.., Some(Closed)) => Some("the account or its firm is closed"),
@@ -54,7 +55,13 @@ impl Gate {
 }
 
 impl Engine {
-    pub(super) fn gate(&self, flow: Flow, asset: u32, from: Option<u32>, to: Option<u32>) -> Gate {
+    pub(super) fn money_gate(
+        &self,
+        flow: Flow,
+        asset: u32,
+        from: Option<u32>,
+        to: Option<u32>,
+    ) -> Gate {
         let [from, to] = [from, to].map(|account| account.map(|at| self.risk.status(at)));
         let controls = self.admin.controls.of_asset(asset);
         Gate { flow, asset: self.admin.assets.get(asset), controls, from, to }

@@ -18,7 +18,8 @@ use sbe_schemas::types::{AdminResult, Boolean, LedgerKind};
 impl Engine {
     pub(super) fn on_ledger_post(&mut self, post: &j::LedgerPost) -> Result<(), AdminResult> {
         let posting = self.check_ledger_post(post)?;
-        let permit = self.permit(Approvable::Post(*post), need_of(&posting))?;
+        let permit = self.request_permit(Approvable::Post(*post), need_of(&posting))?;
+        debug_assert!(posting.amount > 0, "the check rejects other amounts");
         self.move_money(&posting);
         let Posting { kind, asset, amount, from, .. } = posting;
         let held = if kind == LedgerKind::Hold { amount } else { 0 };
@@ -27,8 +28,8 @@ impl Engine {
             None => (held != 0).then_some((0, held)),
         };
         if let Some((before, after)) = change {
-            self.observe(Observed::Held, before, after);
-            self.name_subject(from, Unit::Asset(asset));
+            self.audit_value(Observed::Held, before, after);
+            self.name_audit_subject(from, Unit::Asset(asset));
         }
         let booking = Booking { posting, held, seq: self.seq, time: self.now };
         self.admin.book(text(&post.reference), booking);
@@ -40,13 +41,13 @@ impl Engine {
     pub(crate) fn move_money(&mut self, posting: &Posting) {
         let owners = posting.from.into_iter().chain(posting.to).map(Some).chain([None]);
         let unit = Unit::Asset(posting.asset);
-        let before: Vec<_> = owners.map(|owner| self.reading(owner, unit)).collect();
+        let before: Vec<_> = owners.map(|owner| self.read_audited_value(owner, unit)).collect();
         self.risk.post(posting);
         self.admin.controls.has_only_first_deposits = false;
-        self.observe_changes(before);
+        self.audit_changes(before);
     }
 
-    /// What an entry would book now.
+    /// Checks an entry, and returns the posting that it would book now.
     ///
     /// # Errors
     /// The result with which the engine would reject it.
@@ -65,6 +66,8 @@ impl Engine {
         if kind == LedgerKind::Deposit && !self.risk.money().can_take(asset, amount) {
             return Err(AdminResult::OutOfRange);
         }
+
+        // The amount comes from a hold, from a balance or from the fees.
         let available = match from {
             _ if !hold.is_empty() => {
                 let is_its_hold =
@@ -80,7 +83,7 @@ impl Engine {
         // A reversal, or the orders of an unfunded account, can take what is held.
         let overdraws = kind != LedgerKind::Release
             && !(settles_hold(&posting) && self.rules.settles_uncovered_holds())
-            && from.is_some_and(|at| amount > self.risk.money().balance(at, asset).total);
+            && from.is_some_and(|debited| amount > self.risk.money().balance(debited, asset).total);
         if amount > available || overdraws {
             Err(AdminResult::InsufficientBalance)
         } else {
@@ -111,7 +114,8 @@ impl Engine {
         let to = account(post.to_firm.get(), &post.to_account)?;
         let asset = self.risk.money().find_asset(&post.asset).ok_or(AdminResult::UnknownAsset)?;
         let kind = post.kind.known().ok_or(AdminResult::OutOfRange)?;
-        let (amount, hold) = (post.exact_amount().mantissa(), text(&post.hold));
+        let amount = post.exact_amount().mantissa();
+        let hold = text(&post.hold);
         let is_complete = match (kind, from, to) {
             (LedgerKind::Deposit, None, Some(_))
             | (LedgerKind::Hold, Some(_), None)
@@ -134,32 +138,33 @@ impl Engine {
         from: Option<u32>,
         to: Option<u32>,
     ) -> Result<(), AdminResult> {
-        if self.gate(flow, asset, from, to).obstacle().is_some() {
+        if self.money_gate(flow, asset, from, to).obstacle().is_some() {
             return Err(AdminResult::NotActive);
         }
         let money = self.risk.money();
-        let is_in_debt = |at| match self.rules.settles_uncovered_holds() {
-            true => money.balances_of(at).any(|(_, balance)| balance.available() < 0),
-            false => self.rules.has_customers() && money.is_in_debt(at),
+        let is_in_debt = |account| match self.rules.settles_uncovered_holds() {
+            true => money.balances_of(account).any(|(_, balance)| balance.available() < 0),
+            false => self.rules.has_customers() && money.is_in_debt(account),
         };
         if from.is_some_and(is_in_debt) { Err(AdminResult::InDebt) } else { Ok(()) }
     }
 
-    /// A deposit or withdrawal without a reference.
+    /// Applies a deposit or withdrawal that has no reference.
     pub(crate) fn on_transfer(&mut self, transfer: &j::Transfer) -> AdminResult {
         let account = self.risk.find_account(transfer.firm.get(), &transfer.account);
         let is_first = transfer.initial.known() == Some(Boolean::True);
         let asset = self.risk.money().find_asset(&transfer.asset);
         let is_checked = account.is_some() && (!is_first || self.rules.checks_every_transfer());
-        let Some(asset) = asset.filter(|_| is_checked) else {
+        let (Some(asset), true) = (asset, is_checked) else {
             return self.risk.transfer(transfer);
         };
         let amount = transfer.exact_amount().mantissa();
         let (flow, from, to) =
             if amount < 0 { (Flow::Out, account, None) } else { (Flow::In, None, account) };
-        // What cannot be booked is rejected at once, not after its approval.
-        let is_covered =
-            |at| self.risk.money().balance(at, asset).available() >= amount.saturating_neg();
+        // An uncovered withdrawal is rejected at once, not after its approval.
+        let is_covered = |debited| {
+            self.risk.money().balance(debited, asset).available() >= amount.saturating_neg()
+        };
         let need = match from.is_none_or(is_covered) {
             true => Need::Limits { asset, amount: amount.saturating_abs() },
             false => Need::Fixed(false),
@@ -167,17 +172,19 @@ impl Engine {
         let is_large = self.admin.controls.of_asset(asset).is_above_limit(amount)
             && from.is_none_or(is_covered);
         let checked = self.check_movement(flow, asset, from, to);
-        let permit = match checked.and_then(|()| self.permit(Approvable::Transfer(*transfer), need))
+        let permit = match checked
+            .and_then(|()| self.request_permit(Approvable::Transfer(*transfer), need))
         {
             Ok(permit) => permit,
             Err(result) => return result,
         };
-        // First deposits come by the million, and the change of their account names them. One that
-        // is approved later has no such change.
+        // First deposits can number millions, so the audit trail has them only in the change of
+        // their account. A deposit that is approved later has no such change, and is audited here.
         let is_late = is_large || permit.is_approval() && self.rules.tracks_approvals();
-        let before = (!is_first || is_late).then(|| self.reading(account, Unit::Asset(asset)));
+        let before =
+            (!is_first || is_late).then(|| self.read_audited_value(account, Unit::Asset(asset)));
         let result = self.risk.transfer(transfer);
-        self.observe_changes(before);
+        self.audit_changes(before);
         if result == AdminResult::Done {
             self.admin.controls.has_only_first_deposits &= is_first && !is_late;
             self.consume_permit(permit);
@@ -186,16 +193,17 @@ impl Engine {
     }
 
     /// Rebuilds the balance of another venue. It counts as the first deposit.
-    pub(super) fn on_balance_set(&mut self, m: &j::BalanceSet) -> Result<(), AdminResult> {
-        let account = self.risk.find_account(m.firm.get(), &m.account);
+    pub(super) fn on_balance_set(&mut self, command: &j::BalanceSet) -> Result<(), AdminResult> {
+        let account = self.risk.find_account(command.firm.get(), &command.account);
         let account = account.ok_or(AdminResult::UnknownAccount)?;
-        let asset = self.risk.money().find_asset(&m.asset).ok_or(AdminResult::UnknownAsset)?;
+        let asset =
+            self.risk.money().find_asset(&command.asset).ok_or(AdminResult::UnknownAsset)?;
         if !takes_opening_balances(self) {
             return Err(AdminResult::InUse);
         }
-        let before = self.reading(Some(account), Unit::Asset(asset));
-        self.risk.set_opening_balance(account, asset, Amount::from(m.amount).mantissa())?;
-        self.observe_changes([before]);
+        let before = self.read_audited_value(Some(account), Unit::Asset(asset));
+        self.risk.set_opening_balance(account, asset, Amount::from(command.amount).mantissa())?;
+        self.audit_changes([before]);
         Ok(())
     }
 }
@@ -205,27 +213,30 @@ pub fn takes_opening_balances(engine: &Engine) -> bool {
     engine.admin.controls.has_only_first_deposits && engine.trade_id.is_multiple_of(1 << ID_BITS)
 }
 
-/// What decides about the approval of a transfer.
+/// Checks a transfer, and returns the rule for its approval.
 ///
 /// # Errors
 /// The result with which the engine would reject it now.
-pub fn check_transfer(engine: &Engine, m: &j::Transfer) -> Result<Need, AdminResult> {
-    let (money, amount) = (engine.risk.money(), m.exact_amount().mantissa());
-    let at = engine.account_named(m.firm.get(), &m.account)?;
-    let asset = money.find_asset(&m.asset).ok_or(AdminResult::UnknownAsset)?;
+pub fn check_transfer(engine: &Engine, command: &j::Transfer) -> Result<Need, AdminResult> {
+    let money = engine.risk.money();
+    let amount = command.exact_amount().mantissa();
+    let account = engine.account_named(command.firm.get(), &command.account)?;
+    let asset = money.find_asset(&command.asset).ok_or(AdminResult::UnknownAsset)?;
     match amount {
-        ..0 => engine.check_movement(Flow::Out, asset, Some(at), None)?,
-        _ => engine.check_movement(Flow::In, asset, None, Some(at))?,
+        ..0 => engine.check_movement(Flow::Out, asset, Some(account), None)?,
+        _ => engine.check_movement(Flow::In, asset, None, Some(account))?,
     }
-    money.check_transfer(at, m).map(|_| Need::Limits { asset, amount: amount.saturating_abs() })
+    money
+        .check_transfer(account, command)
+        .map(|_| Need::Limits { asset, amount: amount.saturating_abs() })
 }
 
-/// The payment behind a hold may have been sent already, so it can always be settled.
+/// Whether an entry settles a hold. That is always permitted, since the payment may have been sent.
 fn settles_hold(posting: &Posting) -> bool {
     !posting.hold.is_empty() && posting.to.is_none()
 }
 
-/// What decides about the approval of an entry. That of a hold covers its settlement.
+/// The rule for the approval of an entry. The approval of a hold covers its settlement.
 pub fn need_of(posting: &Posting) -> Need {
     match settles_hold(posting) {
         true => Need::Fixed(false),

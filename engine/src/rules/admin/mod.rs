@@ -34,21 +34,21 @@ use validation::Validator;
 impl Engine {
     /// Applies the commands that exist only for admin requests, and vets the other steps. `false`:
     /// the caller must apply the command.
-    pub(crate) fn on_admin_command(&mut self, m: Inbound<'_>, sink: &mut Output<'_>) -> bool {
-        self.operator_conn = m.conn();
-        let so_far = self.open_request().map(|open| open.result);
-        let result = match (m.template, so_far) {
+    pub(crate) fn on_admin_command(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) -> bool {
+        self.operator_conn = command.conn();
+        let result_so_far = self.open_admin_request().map(|open| open.result);
+        let result = match (command.template, result_so_far) {
             (j::AdminRequest::TEMPLATE_ID, _) => {
-                self.begin_request(m.get(), sink);
+                self.begin_admin_request(command.get(), sink);
                 return true;
             }
             (j::AdminData::TEMPLATE_ID, _) => {
-                self.stage_data(m);
+                self.stage_admin_data(command);
                 return true;
             }
             (j::AdminCommit::TEMPLATE_ID, None) => AdminResult::Done,
             (_, None) => return false,
-            (_, Some(AdminResult::Done)) => match self.apply_step(m, sink) {
+            (_, Some(AdminResult::Done)) => match self.apply_admin_step(command, sink) {
                 Some(result) => result,
                 None => return false,
             },
@@ -57,95 +57,114 @@ impl Engine {
         self.send_admin_result(result, 0, sink);
         // A first deposit or a control that waits must not keep other changes from being stored.
         if result == AdminResult::Forbidden
-            && (j::Transfer::read(m.bytes).is_ok_and(|it| it.initial == Boolean::True.into())
-                || m.template == j::ControlLoosen::TEMPLATE_ID)
-            && let Some(open) = self.open_request()
+            && (j::Transfer::read(command.bytes)
+                .is_ok_and(|transfer| transfer.initial == Boolean::True.into())
+                || command.template == j::ControlLoosen::TEMPLATE_ID)
+            && let Some(open) = self.open_admin_request()
         {
             open.result = AdminResult::Done;
         }
         true
     }
 
-    fn apply_step(&mut self, m: Inbound<'_>, sink: &mut Output<'_>) -> Option<AdminResult> {
-        if let Err(error) = Validator::under(self, self.rules).check(m.bytes) {
+    /// Applies a step that ends at once. `None`: the caller applies the command.
+    fn apply_admin_step(
+        &mut self,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) -> Option<AdminResult> {
+        if let Err(error) = Validator::under(self, self.rules).check(command.bytes) {
             return Some(error.result());
         }
         let done = |result: Result<(), AdminResult>| result.err().unwrap_or(AdminResult::Done);
-        Some(match m.template {
-            j::AdminCommit::TEMPLATE_ID => self.commit_data(m.get()),
+        Some(match command.template {
+            j::AdminCommit::TEMPLATE_ID => self.commit_admin_data(command.get()),
             j::StatusSet::TEMPLATE_ID => {
-                let set = m.get::<j::StatusSet>();
-                let at = fill_text(text(&set.name)).and_then(|name| self.find_instrument(&name));
-                done(self.with_description(at, sink, |it| it.on_status_set(set)))
+                let set = command.get::<j::StatusSet>();
+                let instrument =
+                    fill_text(text(&set.name)).and_then(|name| self.find_instrument(&name));
+                done(self.publishing_description_changes(instrument, sink, |engine| {
+                    engine.on_status_set(set)
+                }))
             }
-            j::LedgerPost::TEMPLATE_ID => done(self.on_ledger_post(&m.read())),
-            j::Transfer::TEMPLATE_ID => self.on_transfer(&m.read()),
-            j::SessionControl::TEMPLATE_ID => done(self.on_session_control(m.get(), sink)),
+            j::LedgerPost::TEMPLATE_ID => done(self.on_ledger_post(&command.read())),
+            j::Transfer::TEMPLATE_ID => self.on_transfer(&command.read()),
+            j::SessionControl::TEMPLATE_ID => done(self.on_session_control(command.get(), sink)),
             _ if !self.rules.values_assets() => return None,
-            j::AssetDefine::TEMPLATE_ID => self.on_asset(m.get()),
+            j::AssetDefine::TEMPLATE_ID => self.on_asset_define(command.get()),
             j::InstrumentTerms::TEMPLATE_ID => {
-                let at = self.find_instrument(&m.get::<j::InstrumentTerms>().symbol);
-                done(self.with_description(at, sink, |it| it.on_instrument_terms(m.get())))
+                let instrument = self.find_instrument(&command.get::<j::InstrumentTerms>().symbol);
+                done(self.publishing_description_changes(instrument, sink, |engine| {
+                    engine.on_instrument_terms(command.get())
+                }))
             }
             j::TickBandDefine::TEMPLATE_ID => {
-                let at = self.find_instrument(&m.get::<j::TickBandDefine>().symbol);
-                done(self.with_description(at, sink, |it| it.on_tick_band(m.get())))
+                let instrument = self.find_instrument(&command.get::<j::TickBandDefine>().symbol);
+                done(self.publishing_description_changes(instrument, sink, |engine| {
+                    engine.on_tick_band(command.get())
+                }))
             }
-            j::PositionLimitDefine::TEMPLATE_ID => done(self.on_position_limit(m.get())),
-            j::PositionAdjust::TEMPLATE_ID => done(self.on_position_adjust(m.get())),
+            j::PositionLimitDefine::TEMPLATE_ID => done(self.on_position_limit(command.get())),
+            j::PositionAdjust::TEMPLATE_ID => done(self.on_position_adjust(command.get())),
             j::InstrumentRename::TEMPLATE_ID if self.rules.renames_instruments() => {
-                done(self.on_rename(m.get(), sink))
+                done(self.on_instrument_rename(command.get(), sink))
             }
             _ if !self.rules.controls_money() => return None,
-            j::AssetControls::TEMPLATE_ID => done(self.on_asset_controls(m.get())),
+            j::AssetControls::TEMPLATE_ID => done(self.on_asset_controls(command.get())),
             j::BustControls::TEMPLATE_ID => {
-                let controls = m.get::<j::BustControls>();
+                let controls = command.get::<j::BustControls>();
                 self.admin.controls.approves_busts =
                     controls.needs_approval == Boolean::True.into();
                 AdminResult::Done
             }
-            j::LedgerReverse::TEMPLATE_ID => done(self.on_ledger_reverse(m.get())),
-            j::ApprovalSet::TEMPLATE_ID => done(self.on_approval_set(m.get())),
+            j::LedgerReverse::TEMPLATE_ID => done(self.on_ledger_reverse(command.get())),
+            j::ApprovalSet::TEMPLATE_ID => done(self.on_approval_set(command.get())),
             _ if !self.rules.tracks_approvals() => return None,
-            j::DailyLimitSet::TEMPLATE_ID => done(self.on_daily_limit(m.get())),
-            j::ApprovalExpirySet::TEMPLATE_ID => done(self.on_approval_expiry(m.get())),
+            j::DailyLimitSet::TEMPLATE_ID => done(self.on_daily_limit(command.get())),
+            j::ApprovalExpirySet::TEMPLATE_ID => done(self.on_approval_expiry(command.get())),
             j::ApprovalsExpire::TEMPLATE_ID => {
                 self.expire_approvals();
                 AdminResult::Done
             }
-            j::ControlLoosen::TEMPLATE_ID => done(self.on_loosen(m.get())),
-            j::BalanceSet::TEMPLATE_ID => done(self.on_balance_set(m.get())),
+            j::ControlLoosen::TEMPLATE_ID => done(self.on_control_loosen(command.get())),
+            j::BalanceSet::TEMPLATE_ID => done(self.on_balance_set(command.get())),
             j::InstrumentArchive::TEMPLATE_ID => {
-                let at = self.known_instrument(m.get::<j::InstrumentArchive>().instrument.get());
-                done(self.with_description(at.ok(), sink, |it| it.on_archive(m.get())))
+                let instrument =
+                    self.known_instrument(command.get::<j::InstrumentArchive>().instrument.get());
+                done(self.publishing_description_changes(instrument.ok(), sink, |engine| {
+                    engine.on_instrument_archive(command.get())
+                }))
             }
-            j::AssetRename::TEMPLATE_ID => {
-                done(self.risk.rename_asset(m.get()).map(|()| self.announce_instruments_again()))
-            }
-            j::PartitionTransfer::TEMPLATE_ID => done(self.on_partition_transfer(m.get())),
+            j::AssetRename::TEMPLATE_ID => done(
+                self.risk.rename_asset(command.get()).map(|()| self.announce_instruments_again()),
+            ),
+            j::PartitionTransfer::TEMPLATE_ID => done(self.on_partition_transfer(command.get())),
             _ => return None,
         })
     }
 
-    fn open_request(&mut self) -> Option<&mut Open> {
+    fn open_admin_request(&mut self) -> Option<&mut Open> {
         self.admin.requests.open.get_mut(&self.operator_conn.admin_ticket())
     }
 
-    fn current_request(&mut self) -> Option<&mut Request> {
-        let seq = self.open_request()?.seq;
+    fn current_admin_request(&mut self) -> Option<&mut Request> {
+        let seq = self.open_admin_request()?.seq;
         self.admin.requests.by_seq.get_mut(&seq)
     }
 
-    fn begin_request(&mut self, begin: &j::AdminRequest, sink: &mut Output<'_>) {
+    fn begin_admin_request(&mut self, begin: &j::AdminRequest, sink: &mut Output<'_>) {
         let ticket = self.operator_conn.admin_ticket();
         let steps_left = begin.steps.get();
         assert!(ticket != 0 && steps_left != 0, "a request has a ticket and steps");
-        let (id, digest) = (text(&begin.request_id), begin.digest.get());
+        let id = text(&begin.request_id);
+        let digest = begin.digest.get();
         if self.rules.compacts_ledger() {
             self.admin.compact_ledger(self.now);
         }
         let requests = &mut self.admin.requests;
         requests.evict_expired(self.now);
+
+        // A known id gets its first result. Only an interrupted request runs again.
         let first = requests
             .find(id)
             .filter(|first| first.digest != digest || first.result != AdminResult::Interrupted);
@@ -153,14 +172,14 @@ impl Engine {
             let mut finished =
                 j::AdminFinished { repeated: Boolean::True.into(), ..finished(first) };
             if first.digest != digest {
-                (finished.result, finished.affected) =
-                    (AdminResult::RequestIdReused.into(), 0.into());
+                finished.result = AdminResult::RequestIdReused.into();
+                finished.affected = 0.into();
             }
             requests.open.insert(
                 ticket,
                 Open { seq: 0, steps_left, result: AdminResult::Skipped, data: Vec::new() },
             );
-            return self.respond(&finished, sink);
+            return self.send_admin_finished(&finished, sink);
         }
         requests.open.insert(
             ticket,
@@ -179,20 +198,23 @@ impl Engine {
         });
     }
 
-    fn stage_data(&mut self, m: Inbound<'_>) {
-        let bytes = m.get::<j::AdminData>().bytes.get() as usize;
-        if let Some(open) = self.open_request().filter(|open| open.result == AdminResult::Done) {
-            open.data.extend(&m.bytes[DATA_AT..][..bytes]);
+    fn stage_admin_data(&mut self, command: Inbound<'_>) {
+        let bytes = command.get::<j::AdminData>().bytes.get() as usize;
+        if let Some(open) =
+            self.open_admin_request().filter(|open| open.result == AdminResult::Done)
+        {
+            open.data.extend(&command.bytes[DATA_AT..][..bytes]);
         }
     }
 
-    fn commit_data(&mut self, commit: &j::AdminCommit) -> AdminResult {
-        let data = std::mem::take(&mut self.open_request().expect("it is a step").data);
+    /// Writes the staged entries to the catalog. An entry without a key is a note of the request.
+    fn commit_admin_data(&mut self, commit: &j::AdminCommit) -> AdminResult {
+        let data = std::mem::take(&mut self.open_admin_request().expect("it is a step").data);
         let mut rest = data.as_slice();
         while let Some((key, value)) = next_entry(&mut rest) {
             if !key.is_empty() {
                 self.admin.catalog.put(key, value);
-            } else if let Some(request) = self.current_request() {
+            } else if let Some(request) = self.current_admin_request() {
                 request.notes.push(value.into());
             }
         }
@@ -201,35 +223,36 @@ impl Engine {
 
     /// Counts an order that the current request cancels.
     pub(crate) fn count_affected(&mut self) {
-        if let Some(request) = self.current_request() {
+        if let Some(request) = self.current_admin_request() {
             request.affected += 1;
         }
     }
 
     /// Reports the result of a step. `false`: the current command belongs to no request.
-    pub(crate) fn finish_step(
+    pub(crate) fn finish_admin_step(
         &mut self,
         result: AdminResult,
         affected: u32,
         sink: &mut Output<'_>,
     ) -> bool {
-        let Some(open) = self.open_request() else { return false };
+        let Some(open) = self.open_admin_request() else { return false };
+        debug_assert!(open.steps_left > 0, "a request is closed with its last step");
         open.steps_left -= 1;
         if open.result == AdminResult::Done {
             open.result = result;
         }
         let outcome = (open.steps_left == 0).then_some(open.result);
-        self.emit(
+        self.emit_event(
             CONTROL,
             &j::AdminAnswer { result: result.into(), affected: affected.into() },
             sink,
         );
-        if let Some(request) = self.current_request() {
+        if let Some(request) = self.current_admin_request() {
             request.affected += affected;
             if let Some(outcome) = outcome {
                 request.result = outcome;
                 let finished = finished(request);
-                self.respond(&finished, sink);
+                self.send_admin_finished(&finished, sink);
             }
         }
         if outcome.is_some() {
@@ -238,21 +261,21 @@ impl Engine {
         true
     }
 
-    fn respond(&mut self, finished: &j::AdminFinished, sink: &mut Output<'_>) {
+    fn send_admin_finished(&mut self, finished: &j::AdminFinished, sink: &mut Output<'_>) {
         let mut head = CONTROL;
         head.address(self.operator_conn);
-        self.emit(head, finished, sink);
+        self.emit_event(head, finished, sink);
     }
 
-    /// A new term begins. A leader logs one request after another and the backlog has been
-    /// finished, so at most one is still open.
-    pub(crate) fn interrupt_requests(&mut self, sink: &mut Output<'_>) {
+    /// Marks the open request as interrupted when a new term begins. There is at most one, because
+    /// a leader logs one request after another and the backlog has been finished.
+    pub(crate) fn interrupt_admin_requests(&mut self, sink: &mut Output<'_>) {
         self.admin.revoked.clear();
         while let Some((_, open)) = self.admin.requests.open.pop_first() {
             if let Some(request) = self.admin.requests.by_seq.get_mut(&open.seq) {
                 request.result = AdminResult::Interrupted;
                 let finished = finished(request);
-                self.emit(CONTROL, &finished, sink);
+                self.emit_event(CONTROL, &finished, sink);
             }
         }
     }

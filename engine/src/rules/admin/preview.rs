@@ -13,43 +13,45 @@ use sbe_schemas::types::MassActionType;
 impl Engine {
     /// Open orders that this command would cancel now, without those that end as a consequence.
     pub fn orders_cancelled_by(&self, command: &[u8]) -> usize {
-        let count = |m: Inbound<'_>| match m.template {
-            j::MassAction::TEMPLATE_ID => self.count_in_scope(m.get()),
-            j::InstrumentDefine::TEMPLATE_ID => self.count_misfits(&m.read()),
-            j::VenueDefine::TEMPLATE_ID => Some(self.count_oversized_icebergs(&m.read())),
+        let count = |inbound: Inbound<'_>| match inbound.template {
+            j::MassAction::TEMPLATE_ID => self.count_orders_in_scope(inbound.get()),
+            j::InstrumentDefine::TEMPLATE_ID => self.count_orders_outside_steps(&inbound.read()),
+            j::VenueDefine::TEMPLATE_ID => Some(self.count_oversized_icebergs(&inbound.read())),
             _ => None,
         };
         Inbound::of(command).and_then(count).unwrap_or(0)
     }
 
-    fn count_in_scope(&self, m: &j::MassAction) -> Option<usize> {
-        m.action
-            .known()
-            .filter(|action| matches!(action, MassActionType::Cancel | MassActionType::Kill))?;
-        let orders = self.slots_in(
-            self.operator_scope(m).ok()?,
-            InstrumentIndex::from_number(m.instrument.get()),
+    fn count_orders_in_scope(&self, command: &j::MassAction) -> Option<usize> {
+        if !matches!(command.action.known()?, MassActionType::Cancel | MassActionType::Kill) {
+            return None;
+        }
+        let orders = self.order_slots_in(
+            self.operator_scope(command).ok()?,
+            InstrumentIndex::from_number(command.instrument.get()),
         );
         Some(
             orders
-                .filter(|slot| m.side == 0 || m.side == self.orders.get(*slot).side.code())
+                .filter(|slot| {
+                    command.side == 0 || command.side == self.orders.get(*slot).side.code()
+                })
                 .count(),
         )
     }
 
-    fn count_misfits(&self, define: &j::InstrumentDefine) -> Option<usize> {
-        let at = self.find_instrument(&define.symbol)?;
-        let steps = Steps::new(&self.instruments[at], define)?;
+    fn count_orders_outside_steps(&self, define: &j::InstrumentDefine) -> Option<usize> {
+        let instrument = self.find_instrument(&define.symbol)?;
+        let steps = Steps::new(&self.instruments[instrument], define)?;
         Some(
-            self.slots_in(Scope::Everyone, Some(at))
-                .filter(|slot| !self.fits_steps(*slot, &steps))
+            self.order_slots_in(Scope::Everyone, Some(instrument))
+                .filter(|slot| !self.order_fits_steps(*slot, &steps))
                 .count(),
         )
     }
 
     fn count_oversized_icebergs(&self, define: &j::VenueDefine) -> usize {
         let slices_max = i64::from(define.iceberg_slices_max.get());
-        let orders = self.slots_in(Scope::Everyone, None).map(|slot| self.orders.get(slot));
+        let orders = self.order_slots_in(Scope::Everyone, None).map(|slot| self.orders.get(slot));
         orders
             .filter(|order| {
                 (1..order.open_lots()).contains(&order.display_lots.saturating_mul(slices_max))
@@ -57,9 +59,13 @@ impl Engine {
             .count()
     }
 
-    fn slots_in(&self, scope: Scope, only: Option<InstrumentIndex>) -> impl Iterator<Item = Slot> {
-        let owners = std::iter::successors(self.owner_from(scope, 0), move |at| {
-            self.owner_from(scope, at + 1)
+    fn order_slots_in(
+        &self,
+        scope: Scope,
+        only: Option<InstrumentIndex>,
+    ) -> impl Iterator<Item = Slot> {
+        let owners = std::iter::successors(self.first_owner_from(scope, 0), move |at| {
+            self.first_owner_from(scope, at + 1)
         });
         owners.flat_map(move |owner| {
             let first = match only {

@@ -18,21 +18,21 @@ use sbe_schemas::types::{AdminResult, RestateCauseCode};
 pub const RENAMED: RestateCauseCode = RestateCauseCode(128);
 
 impl Engine {
-    pub(super) fn on_rename(
+    pub(super) fn on_instrument_rename(
         &mut self,
         rename: &j::InstrumentRename,
         sink: &mut Output<'_>,
     ) -> Result<(), AdminResult> {
-        let at = self.known_instrument(rename.instrument.get())?;
+        let instrument = self.known_instrument(rename.instrument.get())?;
         if rename.symbol[0] == 0 {
             return Err(AdminResult::OutOfRange);
         }
         if self.find_instrument(&rename.symbol).is_some() {
             return Err(AdminResult::AlreadyExists);
         }
-        let old = std::mem::replace(&mut self.instruments[at].symbol, rename.symbol);
+        let old = std::mem::replace(&mut self.instruments[instrument].symbol, rename.symbol);
         self.lookups.symbols.remove(old);
-        self.lookups.symbols.insert(rename.symbol, at);
+        self.lookups.symbols.insert(rename.symbol, instrument);
         if self.rules.keeps_former_symbols() {
             let former = j::FormerSymbol {
                 instrument: rename.instrument,
@@ -40,10 +40,10 @@ impl Engine {
                 until_seq: self.seq.into(),
             };
             self.former_symbols.push(former);
-            self.emit(CONTROL, &former, sink);
-            self.tasks_mut().sweep = self.first_fix_order(at, 0).map(Sweep::Renamed);
+            self.emit_event(CONTROL, &former, sink);
+            self.tasks_mut().sweep = self.first_fix_order(instrument, 0).map(Sweep::Renamed);
         }
-        self.announce_instrument(at, sink);
+        self.announce_instrument(instrument, sink);
         Ok(())
     }
 
@@ -58,20 +58,20 @@ impl Engine {
     }
 
     /// The first order in an instrument of a FIX session, from this owner on.
-    fn first_fix_order(&mut self, at: InstrumentIndex, mut from: u32) -> Option<Slot> {
+    fn first_fix_order(&mut self, instrument: InstrumentIndex, mut from: u32) -> Option<Slot> {
         loop {
-            let owner = self.lookups.orders.owner_from(at, from)?;
+            let owner = self.lookups.orders.owner_from(instrument, from)?;
             if !self.is_binary(self.owners.get(owner).session) {
-                return self.lookups.orders.first(owner, at);
+                return self.lookups.orders.first(owner, instrument);
             }
             from = owner + 1;
         }
     }
 
     /// Whether a FIX client's symbol, which its gateway has resolved to `named`, may be a former
-    /// symbol of `at` that another instrument has taken since.
+    /// symbol of `instrument` that another instrument has taken since.
     #[cold]
-    pub(crate) fn shares_symbol(&self, at: InstrumentIndex, named: u32) -> bool {
+    pub(crate) fn shares_symbol(&self, instrument: InstrumentIndex, named: u32) -> bool {
         let former = |number: u32| {
             self.former_symbols
                 .iter()
@@ -82,7 +82,7 @@ impl Engine {
         current
             .into_iter()
             .chain(former(named))
-            .any(|symbol| former(at.number()).any(|own| own == symbol))
+            .any(|symbol| former(instrument.number()).any(|own| own == symbol))
     }
 
     /// The symbols that instruments have had, oldest first.

@@ -15,13 +15,16 @@ use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, LedgerKind};
 
 impl Engine {
-    pub(super) fn on_ledger_reverse(&mut self, m: &j::LedgerReverse) -> Result<(), AdminResult> {
-        let posting = check_reversal(self, m)?;
+    pub(super) fn on_ledger_reverse(
+        &mut self,
+        command: &j::LedgerReverse,
+    ) -> Result<(), AdminResult> {
+        let posting = check_reversal(self, command)?;
         let need = Need::Limits { asset: posting.asset, amount: posting.amount };
-        let permit = self.permit(Approvable::Reverse(*m), need)?;
+        let permit = self.request_permit(Approvable::Reverse(*command), need)?;
         // The money returns as available, also if it left through a hold.
         self.move_money(&Posting { amount: -posting.amount, hold: Box::default(), ..posting });
-        self.admin.note_reversal(text(&m.reference), &posting, self.seq);
+        self.admin.note_reversal(text(&command.reference), &posting, self.seq);
         self.consume_permit(permit);
         Ok(())
     }
@@ -31,15 +34,16 @@ impl Engine {
 ///
 /// # Errors
 /// The result with which the engine would reject it.
-pub fn check_reversal(engine: &Engine, m: &j::LedgerReverse) -> Result<Posting, AdminResult> {
-    let (posting, reference) = (reversed_posting(engine, m)?, text(&m.reference));
+pub fn check_reversal(engine: &Engine, command: &j::LedgerReverse) -> Result<Posting, AdminResult> {
+    let posting = reversed_posting(engine, command)?;
+    let reference = text(&command.reference);
     let Posting { kind, asset, amount, from, to, .. } = posting;
     match engine.admin.was_booked_as(reference, &posting) {
         None => Err(AdminResult::NotFound),
         Some(false) => Err(AdminResult::ReferenceReused),
         _ if matches!(kind, LedgerKind::Hold | LedgerKind::Release) => Err(AdminResult::Invalid),
         _ if reversal(&engine.admin, reference).is_some() => Err(AdminResult::AlreadyBooked),
-        _ if engine.gate(Flow::Reversal, asset, to, from).obstacle().is_some() => {
+        _ if engine.money_gate(Flow::Reversal, asset, to, from).obstacle().is_some() => {
             Err(AdminResult::NotActive)
         }
         _ if to.is_none() && !engine.risk.money().can_take(asset, amount) => {
@@ -52,20 +56,23 @@ pub fn check_reversal(engine: &Engine, m: &j::LedgerReverse) -> Result<Posting, 
 /// The entry that a command describes, booked or not.
 ///
 /// # Errors
-/// It is incomplete, or names what does not exist.
-pub fn reversed_posting(engine: &Engine, m: &j::LedgerReverse) -> Result<Posting, AdminResult> {
-    let (amount, wide_amount) = Amount::from(m.amount).split();
+/// The command is incomplete, or names an unknown account or asset.
+pub fn reversed_posting(
+    engine: &Engine,
+    command: &j::LedgerReverse,
+) -> Result<Posting, AdminResult> {
+    let (amount, wide_amount) = Amount::from(command.amount).split();
     engine.posting_of(&j::LedgerPost {
-        head: m.head,
-        reference: m.reference,
-        hold: m.hold,
-        asset: m.asset,
+        head: command.head,
+        reference: command.reference,
+        hold: command.hold,
+        asset: command.asset,
         amount,
         wide_amount,
-        from_account: m.from_account,
-        to_account: m.to_account,
-        from_firm: m.from_firm,
-        to_firm: m.to_firm,
-        kind: m.kind,
+        from_account: command.from_account,
+        to_account: command.to_account,
+        from_firm: command.from_firm,
+        to_firm: command.to_firm,
+        kind: command.kind,
     })
 }

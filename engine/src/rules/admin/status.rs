@@ -14,49 +14,59 @@ impl Engine {
     pub(super) fn on_status_set(&mut self, set: &j::StatusSet) -> Result<(), AdminResult> {
         let (kind, status) =
             set.kind.known().zip(set.status.known()).ok_or(AdminResult::OutOfRange)?;
-        let (name, firm) = (text(&set.name), set.firm.get());
+        let name = text(&set.name);
+        let firm = set.firm.get();
         match kind {
             EntityKind::Instrument => {
-                let at = fill_text(name).and_then(|symbol| self.find_instrument(&symbol));
-                self.admin.instruments.set(at.ok_or(AdminResult::UnknownInstrument)?.0, status);
+                let index = fill_text(name).and_then(|symbol| self.find_instrument(&symbol));
+                self.admin.instruments.set(index.ok_or(AdminResult::UnknownInstrument)?.0, status);
             }
             EntityKind::Asset => {
-                let name =
-                    fill_text(name).filter(|_| !name.is_empty()).ok_or(AdminResult::OutOfRange)?;
+                if name.is_empty() {
+                    return Err(AdminResult::OutOfRange);
+                }
+                let name = fill_text(name).ok_or(AdminResult::OutOfRange)?;
                 self.admin.assets.set(self.risk.ensure_asset(name), status);
             }
             EntityKind::Firm => {
-                let at = self.risk.accounts().find_firm(firm).ok_or(AdminResult::UnknownFirm)?;
-                self.risk.set_status(Blocked::Firm(at), status);
+                let index = self.risk.accounts().find_firm(firm).ok_or(AdminResult::UnknownFirm)?;
+                self.risk.set_status(Blocked::Firm(index), status);
             }
             EntityKind::Account => {
-                let at = fill_text(name).and_then(|name| self.risk.find_account(firm, &name));
-                self.risk
-                    .set_status(Blocked::Account(at.ok_or(AdminResult::UnknownAccount)?), status);
+                let index = fill_text(name).and_then(|name| self.risk.find_account(firm, &name));
+                self.risk.set_status(
+                    Blocked::Account(index.ok_or(AdminResult::UnknownAccount)?),
+                    status,
+                );
             }
             EntityKind::Session => {
-                let at = self.find_session(&set.name).ok_or(AdminResult::UnknownSession)?;
-                self.sessions[at].blocks.set_status(status);
+                let index = self.find_session(&set.name).ok_or(AdminResult::UnknownSession)?;
+                self.sessions[index].blocks.set_status(status);
             }
         }
         Ok(())
     }
 
-    pub(super) fn on_archive(&mut self, m: &j::InstrumentArchive) -> Result<(), AdminResult> {
-        let at = self.known_instrument(m.instrument.get())?;
-        if self.admin.instruments.get(at.0) != EntityStatus::Closed
-            || self.risk.has_open_orders(at.0)
+    pub(super) fn on_instrument_archive(
+        &mut self,
+        command: &j::InstrumentArchive,
+    ) -> Result<(), AdminResult> {
+        let instrument = self.known_instrument(command.instrument.get())?;
+        if self.admin.instruments.get(instrument.0) != EntityStatus::Closed
+            || self.risk.has_open_orders(instrument.0)
         {
             return Err(AdminResult::InUse);
         }
-        self.admin.archived.insert(at.0);
+        self.admin.archived.insert(instrument.0);
         Ok(())
     }
 
     /// The only phase that a suspended, closed, expired or foreign instrument can enter.
-    pub(crate) fn forced_phase(&self, at: InstrumentIndex) -> Option<Phase> {
-        match self.admin.instruments.get(at.0) {
-            _ if self.admin.calendar.has_expired(at) || self.is_foreign(at) => Some(Phase::Closed),
+    pub(crate) fn forced_phase(&self, instrument: InstrumentIndex) -> Option<Phase> {
+        match self.admin.instruments.get(instrument.0) {
+            _ if self.admin.calendar.has_expired(instrument) || self.is_foreign(instrument) => {
+                Some(Phase::Closed)
+            }
             EntityStatus::Active => None,
             EntityStatus::Suspended => Some(Phase::Halted),
             EntityStatus::Closed => Some(Phase::Closed),

@@ -14,48 +14,57 @@ type Applied = Result<(), AdminResult>;
 
 impl Engine {
     pub(super) fn on_instrument_terms(&mut self, terms: &j::InstrumentTerms) -> Applied {
-        let at = self.find_instrument(&terms.symbol).ok_or(AdminResult::UnknownInstrument)?;
-        let (price_min, position_max) = (terms.price_min.get(), Amount::from(terms.position_max));
-        let i = &self.instruments[at];
-        if price_min < 0 || position_max < Amount::ZERO || price_min != 0 && i.ticks_below != 0 {
+        let instrument =
+            self.find_instrument(&terms.symbol).ok_or(AdminResult::UnknownInstrument)?;
+        let price_min = terms.price_min.get();
+        let position_max = Amount::from(terms.position_max);
+        let definition = &self.instruments[instrument];
+        if price_min < 0
+            || position_max < Amount::ZERO
+            || price_min != 0 && definition.ticks_below != 0
+        {
             return Err(AdminResult::OutOfRange);
         }
-        if self.changes_terms_of_orders(at, terms) {
+        if self.changes_terms_of_orders(instrument, terms) {
             return Err(AdminResult::InUse);
         }
-        self.instruments[at].tick_table.set_price_min(price_min);
-        self.risk.set_instrument_terms(at.0, terms);
+        self.instruments[instrument].tick_table.set_price_min(price_min);
+        self.risk.set_instrument_terms(instrument.0, terms);
         Ok(())
     }
 
     /// Whether the instrument has orders whose reservation or price would become invalid.
     pub(super) fn changes_terms_of_orders(
         &self,
-        at: InstrumentIndex,
+        instrument: InstrumentIndex,
         new: &j::InstrumentTerms,
     ) -> bool {
-        self.risk.has_open_orders(at.0)
-            && (new.price_min.get() > self.instruments[at].tick_table.price_min()
-                || self.risk.charges_received(at.0)
+        self.risk.has_open_orders(instrument.0)
+            && (new.price_min.get() > self.instruments[instrument].tick_table.price_min()
+                || self.risk.charges_received(instrument.0)
                     != (new.fee_in_received == Boolean::True.into()))
     }
 
     pub(super) fn on_tick_band(&mut self, band: &j::TickBandDefine) -> Applied {
-        let at = self.find_instrument(&band.symbol).ok_or(AdminResult::UnknownInstrument)?;
-        if self.risk.has_open_orders(at.0) {
+        let instrument =
+            self.find_instrument(&band.symbol).ok_or(AdminResult::UnknownInstrument)?;
+        if self.risk.has_open_orders(instrument.0) {
             return Err(AdminResult::InUse);
         }
-        let i = &mut self.instruments[at];
-        let (from, tick) = (band.from_price.get(), band.tick_size.get());
-        let is_set = i.ticks_below == 0
-            && tick % i.tick_size == 0
-            && i.tick_table.set_band(band.band, from, tick);
+        let definition = &mut self.instruments[instrument];
+        let from = band.from_price.get();
+        let tick = band.tick_size.get();
+        let is_set = definition.ticks_below == 0
+            && tick % definition.tick_size == 0
+            && definition.tick_table.set_band(band.band, from, tick);
         is_set.then_some(()).ok_or(AdminResult::OutOfRange)
     }
 
     pub(super) fn on_position_limit(&mut self, limit: &j::PositionLimitDefine) -> Applied {
-        let at = self.find_instrument(&limit.symbol).ok_or(AdminResult::UnknownInstrument)?;
-        let (accounts, firm) = (self.risk.accounts(), limit.firm.get());
+        let instrument =
+            self.find_instrument(&limit.symbol).ok_or(AdminResult::UnknownInstrument)?;
+        let accounts = self.risk.accounts();
+        let firm = limit.firm.get();
         let party = match limit.account {
             [0, ..] => Blocked::Firm(accounts.find_firm(firm).ok_or(AdminResult::UnknownFirm)?),
             name => {
@@ -63,7 +72,7 @@ impl Engine {
             }
         };
         let max = Some(Amount::from(limit.position_max)).filter(|max| *max >= Amount::ZERO);
-        self.risk.set_position_limit(party, at.0, max);
+        self.risk.set_position_limit(party, instrument.0, max);
         Ok(())
     }
 
@@ -74,8 +83,8 @@ impl Engine {
             return Err(AdminResult::OutOfRange);
         }
         let [before, after] = [before, before + lots].map(|lots| self.instruments[at].amount(lots));
-        self.observe(Observed::Position, before.mantissa(), after.mantissa());
-        self.name_subject(Some(account), Unit::Instrument(at));
+        self.audit_value(Observed::Position, before.mantissa(), after.mantissa());
+        self.name_audit_subject(Some(account), Unit::Instrument(at));
         Ok(())
     }
 
@@ -89,14 +98,15 @@ impl Engine {
     ) -> Result<(u32, InstrumentIndex, i64), AdminResult> {
         let account = self.risk.find_account(adjust.firm.get(), &adjust.account);
         let account = account.ok_or(AdminResult::UnknownAccount)?;
-        let at = InstrumentIndex::from_number(adjust.instrument.get());
-        let at = at.filter(|at| at.place() < self.instruments.len());
-        let at = at.ok_or(AdminResult::UnknownInstrument)?;
-        let lots = Lots::of_amount(adjust.quantity.into(), self.instruments[at].lot_size);
+        let instrument = InstrumentIndex::from_number(adjust.instrument.get());
+        let instrument =
+            instrument.filter(|instrument| instrument.place() < self.instruments.len());
+        let instrument = instrument.ok_or(AdminResult::UnknownInstrument)?;
+        let lots = Lots::of_amount(adjust.quantity.into(), self.instruments[instrument].lot_size);
         let lots = lots.filter(|lots| i128::from(lots.0).abs() <= LOTS_MAX);
         let Lots(lots) = lots.ok_or(AdminResult::OutOfRange)?;
         let settles = adjust.settles == Boolean::True.into();
-        let settled = if settles { self.risk.position(account, at.0) } else { 0 };
-        Ok((account, at, lots - settled))
+        let settled = if settles { self.risk.position(account, instrument.0) } else { 0 };
+        Ok((account, instrument, lots - settled))
     }
 }

@@ -5,7 +5,7 @@
 
 use crate::limits::Limits;
 use crate::log::Rules;
-use crate::rules::definitions::has_ratios;
+use crate::rules::definitions::suits_its_price_range;
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
@@ -39,7 +39,8 @@ pub enum ReferenceDataError {
         /// Symbol.
         symbol: String,
     },
-    /// Prices of 0 or below, together with settlement in assets or a distance as a share of the price.
+    /// Prices of 0 or below, together with settlement in assets or a distance as a share of the
+    /// price.
     NegativePrices {
         /// Symbol.
         symbol: String,
@@ -143,7 +144,7 @@ pub struct Validator<'a> {
     limits: Limits,
     /// See [`largest_orders`]; only a finer lot or more orders need them.
     largest: Option<Vec<i64>>,
-    // What the earlier commands have created.
+    // The entities that the earlier commands have created.
     instruments: usize,
     sessions: usize,
     assets: BTreeSet<[u8; 8]>,
@@ -154,7 +155,7 @@ pub struct Validator<'a> {
 }
 
 impl<'a> Validator<'a> {
-    /// For the next commands of this engine.
+    /// Creates a validator for the next commands of this engine.
     pub fn new(engine: &'a Engine) -> Self {
         Self::under(engine, Rules::NEWEST)
     }
@@ -184,36 +185,40 @@ impl<'a> Validator<'a> {
     /// # Errors
     /// Why the engine would reject it.
     pub fn check(&mut self, command: &[u8]) -> Checked {
-        let Some(m) = Inbound::of(command) else { return Ok(()) };
-        match m.template {
-            j::VenueDefine::TEMPLATE_ID => self.venue(&m.read()),
-            j::InstrumentDefine::TEMPLATE_ID => self.instrument(&m.read()),
-            j::FirmDefine::TEMPLATE_ID => self.add_firm(m.get::<j::FirmDefine>().firm.get()),
-            j::AccountDefine::TEMPLATE_ID => self.account(&m.read()),
-            j::SessionDefine::TEMPLATE_ID => self.session(&m.read()),
-            j::AssetDefine::TEMPLATE_ID => self.asset(text(&m.get::<j::AssetDefine>().name)),
+        let Some(inbound) = Inbound::of(command) else { return Ok(()) };
+        match inbound.template {
+            j::VenueDefine::TEMPLATE_ID => self.check_venue(&inbound.read()),
+            j::InstrumentDefine::TEMPLATE_ID => self.check_instrument_define(&inbound.read()),
+            j::FirmDefine::TEMPLATE_ID => self.add_firm(inbound.get::<j::FirmDefine>().firm.get()),
+            j::AccountDefine::TEMPLATE_ID => self.check_account(&inbound.read()),
+            j::SessionDefine::TEMPLATE_ID => self.check_session(&inbound.read()),
+            j::AssetDefine::TEMPLATE_ID => {
+                self.check_asset(text(&inbound.get::<j::AssetDefine>().name))
+            }
             j::InstrumentTerms::TEMPLATE_ID => {
-                let terms = m.get::<j::InstrumentTerms>();
-                self.without_orders(&terms.symbol, |at| {
-                    self.engine.changes_terms_of_orders(at, terms)
+                let terms = inbound.get::<j::InstrumentTerms>();
+                self.require_no_orders(&terms.symbol, |index| {
+                    self.engine.changes_terms_of_orders(index, terms)
                 })
             }
             j::TickBandDefine::TEMPLATE_ID => {
-                let symbol = &m.get::<j::TickBandDefine>().symbol;
-                self.without_orders(symbol, |at| self.engine.risk.has_open_orders(at.0))
+                let symbol = &inbound.get::<j::TickBandDefine>().symbol;
+                self.require_no_orders(symbol, |index| self.engine.risk.has_open_orders(index.0))
             }
             j::StatusSet::TEMPLATE_ID => {
-                let set = m.get::<j::StatusSet>();
-                let asset = fill_text(text(&set.name))
-                    .filter(|_| set.kind.known() == Some(EntityKind::Asset));
-                asset.map_or(Ok(()), |asset| self.add_asset(asset))
+                let set = inbound.get::<j::StatusSet>();
+                if set.kind.known() != Some(EntityKind::Asset) {
+                    return Ok(());
+                }
+                fill_text(text(&set.name)).map_or(Ok(()), |asset| self.add_asset(asset))
             }
             _ => Ok(()),
         }
     }
 
-    fn venue(&mut self, define: &j::VenueDefine) -> Checked {
-        let (engine, before) = (self.engine, self.limits);
+    fn check_venue(&mut self, define: &j::VenueDefine) -> Checked {
+        let engine = self.engine;
+        let before = self.limits;
         let limits = &mut self.limits;
         let accounts = engine.risk.accounts();
         let sizes = [
@@ -251,8 +256,8 @@ impl<'a> Validator<'a> {
             }
         }
         if self.limits.orders_max > before.orders_max && !self.rules.has_tick_tables() {
-            for (at, i) in engine.instruments.iter().enumerate() {
-                let lots = i.quantity_max.max(self.largest_order(at)) / i.lot_size;
+            for (index, i) in engine.instruments.iter().enumerate() {
+                let lots = i.quantity_max.max(self.largest_order(index)) / i.lot_size;
                 if lots.checked_mul(self.limits.orders_max as i64).is_none() {
                     return Err(ReferenceDataError::QuantityTooLarge {
                         symbol: name_of(&i.symbol),
@@ -267,12 +272,15 @@ impl<'a> Validator<'a> {
         self.largest.get_or_insert_with(|| largest_orders(self.engine))[instrument]
     }
 
-    fn instrument(&mut self, define: &j::InstrumentDefine) -> Checked {
+    fn check_instrument_define(&mut self, define: &j::InstrumentDefine) -> Checked {
         let engine = self.engine;
         let known = engine.find_instrument(&define.symbol);
-        let finer = known.filter(|at| define.lot_size.get() < engine.instruments[*at].lot_size);
-        let finer = finer.filter(|_| !self.rules.has_tick_tables());
-        let largest = finer.map_or(0, |at| self.largest_order(at.place()));
+        let finer =
+            known.filter(|index| define.lot_size.get() < engine.instruments[*index].lot_size);
+        let largest = match finer {
+            Some(index) if !self.rules.has_tick_tables() => self.largest_order(index.place()),
+            _ => 0,
+        };
         self.instruments += usize::from(known.is_none());
         check_instrument(engine, self.rules, define, largest, self.limits.orders_max)?;
         let assets = self.add_asset(define.base).and(self.add_asset(define.quote));
@@ -283,14 +291,18 @@ impl<'a> Validator<'a> {
         assets
     }
 
-    fn without_orders(&self, symbol: &[u8; 16], has: impl Fn(InstrumentIndex) -> bool) -> Checked {
+    fn require_no_orders(
+        &self,
+        symbol: &[u8; 16],
+        has: impl Fn(InstrumentIndex) -> bool,
+    ) -> Checked {
         match self.engine.find_instrument(symbol).is_some_and(has) {
             true => Err(ReferenceDataError::InstrumentHasOrders { symbol: name_of(symbol) }),
             false => Ok(()),
         }
     }
 
-    fn asset(&mut self, name: &[u8]) -> Checked {
+    fn check_asset(&mut self, name: &[u8]) -> Checked {
         let code = self.asset_code(name, self.rules)?;
         self.asset_names.insert(code, name.into());
         self.add_asset(code)
@@ -303,7 +315,7 @@ impl<'a> Validator<'a> {
     pub fn asset_code(&self, name: &[u8], rules: Rules) -> Result<[u8; 8], ReferenceDataError> {
         let is_of_another = |code: &[u8; 8]| match self.asset_names.get(code) {
             Some(owner) => owner != name,
-            // An instrument or a status has created it, with the code as its name.
+            // An instrument or a status has created the asset, with the code as its name.
             None if self.assets.contains(code) => text(code) != name,
             None => self.engine.risk.money().is_code_of_another(code, name),
         };
@@ -313,7 +325,8 @@ impl<'a> Validator<'a> {
     }
 
     fn add_asset(&mut self, name: [u8; 8]) -> Checked {
-        let (money, max) = (self.engine.risk.money(), self.limits.assets_max);
+        let money = self.engine.risk.money();
+        let max = self.limits.assets_max;
         if name != [0; 8] && money.find_asset(&name).is_none() {
             self.assets.insert(name);
         }
@@ -322,7 +335,8 @@ impl<'a> Validator<'a> {
     }
 
     fn add_firm(&mut self, number: u32) -> Checked {
-        let (accounts, max) = (self.engine.risk.accounts(), self.limits.accounts_max);
+        let accounts = self.engine.risk.accounts();
+        let max = self.limits.accounts_max;
         if accounts.find_firm(number).is_none() {
             self.firms.insert(number);
         }
@@ -331,7 +345,8 @@ impl<'a> Validator<'a> {
     }
 
     fn add_account(&mut self, firm: u32, name: [u8; 16]) -> Checked {
-        let (accounts, max) = (self.engine.risk.accounts(), self.limits.accounts_max);
+        let accounts = self.engine.risk.accounts();
+        let max = self.limits.accounts_max;
         if accounts.find(firm, &name).is_none() {
             self.accounts.insert((firm, name));
         }
@@ -339,9 +354,10 @@ impl<'a> Validator<'a> {
         fits.then_some(()).ok_or(ReferenceDataError::TooManyAccounts { max })
     }
 
-    fn account(&mut self, define: &j::AccountDefine) -> Checked {
+    fn check_account(&mut self, define: &j::AccountDefine) -> Checked {
         let accounts = self.engine.risk.accounts();
-        let known = accounts.find(define.firm.get(), &define.account).map(|at| accounts.get(at));
+        let known =
+            accounts.find(define.firm.get(), &define.account).map(|index| accounts.get(index));
         let funded = define.funded.known() == Some(Boolean::True);
         if known.is_some_and(|known| known.funded != funded && known.party.open_orders > 0) {
             return Err(ReferenceDataError::AccountHasOrders);
@@ -349,14 +365,15 @@ impl<'a> Validator<'a> {
         self.add_account(define.firm.get(), define.account)
     }
 
-    fn session(&mut self, define: &j::SessionDefine) -> Checked {
+    fn check_session(&mut self, define: &j::SessionDefine) -> Checked {
         let known = self.engine.find_session(&define.comp_id);
         self.sessions += usize::from(known.is_none());
-        let (count, max) = (self.engine.sessions.len() + self.sessions, self.limits.sessions_max);
+        let count = self.engine.sessions.len() + self.sessions;
+        let max = self.limits.sessions_max;
         if count > max {
             return Err(ReferenceDataError::TooManySessions { max });
         }
-        let firm = firm_of(known.map_or(count as u32 - 1, |at| at.0), define);
+        let firm = firm_of(known.map_or(count as u32 - 1, |index| index.0), define);
         if define.customers == Boolean::True.into() {
             return self.add_firm(firm);
         }
@@ -375,27 +392,31 @@ pub(crate) fn check_instrument(
     let symbol = || name_of(&wanted.symbol);
     let is_countable = match rules.has_tick_tables() {
         true => has_countable_book(engine, wanted),
-        false => countable(wanted, open_max, orders_max),
+        false => is_full_book_countable(wanted, open_max, orders_max),
     };
     if !is_countable {
         return Err(ReferenceDataError::QuantityTooLarge { symbol: symbol() });
     }
-    if !has_prices(wanted, rules) {
+    if !has_valid_price_range(wanted, rules) {
         return Err(ReferenceDataError::PricesOutOfRange { symbol: symbol() });
     }
     if !rules.rounds_settlement() && wanted.base != [0; 8] && !is_payable(wanted) {
         return Err(ReferenceDataError::NotPayable { symbol: symbol() });
     }
-    if !has_ratios(wanted) || !rules.has_negative_prices() && wanted.ticks_below.get() != 0 {
+    if !suits_its_price_range(wanted)
+        || !rules.has_negative_prices() && wanted.ticks_below.get() != 0
+    {
         return Err(ReferenceDataError::NegativePrices { symbol: symbol() });
     }
     match engine.find_instrument(&wanted.symbol).map(InstrumentIndex::place) {
         None => Ok(()),
-        Some(at) if same_instrument(engine, at, wanted) => Ok(()),
-        Some(at) if !rules.allows_tick_and_lot_changes() || !same_assets(engine, at, wanted) => {
+        Some(index) if same_instrument(engine, index, wanted) => Ok(()),
+        Some(index)
+            if !rules.allows_tick_and_lot_changes() || !same_assets(engine, index, wanted) =>
+        {
             Err(ReferenceDataError::InstrumentChanged { symbol: symbol() })
         }
-        Some(at) if engine.can_restep(InstrumentIndex(at as u32), wanted) => Ok(()),
+        Some(index) if engine.positions_fit_steps(InstrumentIndex(index as u32), wanted) => Ok(()),
         Some(_) => Err(ReferenceDataError::PositionNotWhole { symbol: symbol() }),
     }
 }
@@ -416,7 +437,7 @@ pub(crate) fn largest_orders(engine: &Engine) -> Vec<i64> {
 }
 
 /// Whether the quantities of a full book of the largest orders add up in 64 bits.
-fn countable(wanted: &j::InstrumentDefine, open_max: i64, orders_max: usize) -> bool {
+fn is_full_book_countable(wanted: &j::InstrumentDefine, open_max: i64, orders_max: usize) -> bool {
     let lots = wanted.quantity_max.get().max(open_max) / wanted.lot_size.get().max(1);
     i64::try_from(orders_max).is_ok_and(|orders| lots.checked_mul(orders).is_some())
 }
@@ -425,15 +446,17 @@ fn countable(wanted: &j::InstrumentDefine, open_max: i64, orders_max: usize) -> 
 fn has_countable_book(engine: &Engine, wanted: &j::InstrumentDefine) -> bool {
     let lot = wanted.lot_size.get().max(1);
     let known = engine.find_instrument(&wanted.symbol);
-    known.filter(|at| lot < engine.instruments[*at].lot_size).is_none_or(|at| {
-        let open = engine.risk.open_lots_in(at.0).amount(engine.instruments[at].lot_size);
+    known.filter(|index| lot < engine.instruments[*index].lot_size).is_none_or(|index| {
+        let open = engine.risk.open_lots_in(index.0).amount(engine.instruments[index].lot_size);
         open.mantissa() / i128::from(lot) <= BOOK_LOTS_MAX.0.into()
     })
 }
 
-fn has_prices(wanted: &j::InstrumentDefine, rules: Rules) -> bool {
+/// Whether tick and lot are positive, and every price of the range can be represented.
+fn has_valid_price_range(wanted: &j::InstrumentDefine, rules: Rules) -> bool {
     let ticks_max = if rules.has_tick_tables() { TICKS_MAX } else { NARROW_TICKS_MAX.into() };
-    let (tick, lot) = (wanted.tick_size.get(), wanted.lot_size.get());
+    let tick = wanted.tick_size.get();
+    let lot = wanted.lot_size.get();
     tick > 0
         && lot > 0
         && (wanted.price_max.get() / tick).saturating_add(wanted.ticks_below.get().into())
@@ -450,11 +473,11 @@ fn is_payable(wanted: &j::InstrumentDefine) -> bool {
     lot_price % 100_000_000 == 0
 }
 
-fn same_instrument(engine: &Engine, at: usize, wanted: &j::InstrumentDefine) -> bool {
-    Steps::new(&engine.instruments()[at], wanted).is_none() && same_assets(engine, at, wanted)
+fn same_instrument(engine: &Engine, index: usize, wanted: &j::InstrumentDefine) -> bool {
+    Steps::new(&engine.instruments()[index], wanted).is_none() && same_assets(engine, index, wanted)
 }
 
-fn same_assets(engine: &Engine, at: usize, wanted: &j::InstrumentDefine) -> bool {
-    let money = engine.risk().instrument(at as u32);
+fn same_assets(engine: &Engine, index: usize, wanted: &j::InstrumentDefine) -> bool {
+    let money = engine.risk().instrument(index as u32);
     (money.base, money.quote) == (wanted.base, wanted.quote)
 }

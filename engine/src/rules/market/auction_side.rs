@@ -25,12 +25,12 @@ pub(crate) fn reaches(side: Side, limit: Ticks, price: Ticks) -> bool {
 }
 
 /// Of two limits, the one that reaches the other.
-pub(crate) fn better(side: Side, a: Ticks, b: Ticks) -> Ticks {
+pub(crate) fn better_limit(side: Side, a: Ticks, b: Ticks) -> Ticks {
     if reaches(side, a, b) { a } else { b }
 }
 
-/// The other one.
-fn worse(side: Side, a: Ticks, b: Ticks) -> Ticks {
+/// Of two limits, the one that does not reach beyond the other.
+fn worse_limit(side: Side, a: Ticks, b: Ticks) -> Ticks {
     if reaches(side, a, b) { b } else { a }
 }
 
@@ -45,17 +45,17 @@ struct MarketOrders {
 
 pub(crate) struct AuctionSide<'a> {
     engine: &'a Engine,
-    at: InstrumentIndex,
+    instrument: InstrumentIndex,
     side: Side,
     /// `None`: there are none, or the rules treat them as limit orders.
     market: Option<MarketOrders>,
 }
 
 impl<'a> AuctionSide<'a> {
-    pub(crate) fn of(engine: &'a Engine, at: InstrumentIndex, side: Side) -> Self {
-        let group = (at, EndsWith::AnyAuctionAsMarketOrder);
+    pub(crate) fn of(engine: &'a Engine, instrument: InstrumentIndex, side: Side) -> Self {
+        let group = (instrument, EndsWith::AnyAuctionAsMarketOrder);
         let from = |slot| engine.lookups.auction_orders.member_from(group, slot);
-        let first = from(0).filter(|_| engine.rules.sets_limits_on_activation());
+        let first = if engine.rules.sets_limits_on_activation() { from(0) } else { None };
         let market = std::iter::successors(first, |slot| from(slot + 1))
             .map(|slot| engine.orders.get(Slot(slot)))
             .filter(|order| order.side == side)
@@ -66,17 +66,18 @@ impl<'a> AuctionSide<'a> {
             })
             .reduce(|a, b| MarketOrders {
                 lots: a.lots + b.lots,
-                best: better(side, a.best, b.best),
-                worst: worse(side, a.worst, b.worst),
+                best: better_limit(side, a.best, b.best),
+                worst: worse_limit(side, a.worst, b.worst),
             });
-        Self { engine, at, side, market }
+        Self { engine, instrument, side, market }
     }
 
-    /// The best price. Market orders count at the extreme, or at the best limit if that is beyond it.
+    /// The best price. Market orders count at the extreme, or at the best limit if that is beyond
+    /// it.
     pub(crate) fn best(&self) -> Option<Level> {
         let limit = self.limit_after(None);
         let Some(market) = self.market else { return limit };
-        let extreme = self.engine.instruments[self.at].extreme(self.side);
+        let extreme = self.engine.instruments[self.instrument].extreme(self.side);
         let (ticks, lots) =
             limit.filter(|(ticks, _)| reaches(self.side, *ticks, extreme)).unwrap_or((extreme, 0));
         Some((ticks, lots + market.lots))
@@ -85,7 +86,8 @@ impl<'a> AuctionSide<'a> {
     /// The next price of limit orders away from the best; `None`: the first one.
     pub(crate) fn limit_after(&self, mut after: Option<Ticks>) -> Option<Level> {
         loop {
-            let (ticks, lots) = self.engine.books.next_price(self.at.0, self.side, after)?;
+            let (ticks, lots) =
+                self.engine.books.next_price(self.instrument.0, self.side, after)?;
             match lots - self.market_lots_at(ticks) {
                 0 => after = Some(ticks),
                 lots => return Some((ticks, lots)),
@@ -94,19 +96,19 @@ impl<'a> AuctionSide<'a> {
     }
 
     /// The next price towards `best`, which is the result of [`Self::best`].
-    pub(crate) fn before(&self, ticks: Ticks, best: Level) -> Option<Level> {
+    pub(crate) fn level_before(&self, ticks: Ticks, best: Level) -> Option<Level> {
         let limit = self.limit_before(ticks).filter(|(ticks, _)| *ticks != best.0);
         limit.or((ticks != best.0).then_some(best))
     }
 
-    /// Whether it has market orders and no others.
+    /// Whether this side has market orders and no others.
     pub(crate) fn has_only_market_orders(&self) -> bool {
         self.market.is_some() && self.limit_after(None).is_none()
     }
 
     /// The worst price of limit orders.
     pub(crate) fn worst_limit(&self) -> Option<Ticks> {
-        let worst = self.engine.books.worst_price(self.at.0, self.side)?;
+        let worst = self.engine.books.worst_price(self.instrument.0, self.side)?;
         let beyond = if self.side == Side::Buy { worst - 1 } else { worst + 1 };
         self.limit_before(beyond).map(|(ticks, _)| ticks)
     }
@@ -121,24 +123,32 @@ impl<'a> AuctionSide<'a> {
         self.queue_from(self.market?.best)
     }
 
-    /// Those whose limit does not reach this price.
+    /// The market orders whose limit does not reach this price.
     pub(crate) fn market_queue_short_of(&self, price: Ticks) -> Option<MarketQueue> {
-        self.market.filter(|market| !reaches(self.side, market.worst, price))?;
+        if reaches(self.side, self.market?.worst, price) {
+            return None;
+        }
         self.queue_from(if self.side == Side::Buy { price - 1 } else { price + 1 })
     }
 
+    /// The market orders that rest at `best` or at a worse price.
     fn queue_from(&self, best: Ticks) -> Option<MarketQueue> {
-        let (engine, worst) = (self.engine, self.market?.worst);
+        let engine = self.engine;
+        let worst = self.market?.worst;
         let first = |kind| {
-            engine
-                .first_market_order(engine.books.walk_from(self.at.0, kind, self.side, best), worst)
+            engine.first_market_order(
+                engine.books.walk_from(self.instrument.0, kind, self.side, best),
+                worst,
+            )
         };
         Some(MarketQueue { next: first(Kind::Shown).or_else(|| first(Kind::Hidden))?, best, worst })
     }
 
+    /// The next price of limit orders towards the best.
     fn limit_before(&self, mut before: Ticks) -> Option<Level> {
         loop {
-            let (ticks, lots) = self.engine.books.previous_price(self.at.0, self.side, before)?;
+            let (ticks, lots) =
+                self.engine.books.previous_price(self.instrument.0, self.side, before)?;
             match lots - self.market_lots_at(ticks) {
                 0 => before = ticks,
                 lots => return Some((ticks, lots)),
@@ -157,7 +167,7 @@ impl<'a> AuctionSide<'a> {
             Some(_) => [Kind::Shown, Kind::Hidden]
                 .into_iter()
                 .flat_map(|kind| {
-                    let slots = self.engine.books.walk_from(self.at.0, kind, side, ticks);
+                    let slots = self.engine.books.walk_from(self.instrument.0, kind, side, ticks);
                     slots
                         .map(|slot| self.engine.orders.get(slot))
                         .take_while(|order| order.ticks == ticks)
@@ -171,13 +181,15 @@ impl<'a> AuctionSide<'a> {
 
 impl Engine {
     /// The queue without its next order, which must still rest. Shown orders precede hidden ones.
-    pub(crate) fn rest_of(&self, queue: MarketQueue) -> Option<MarketQueue> {
-        let (order, kind) = (self.orders.get(queue.next), self.books.resting_as(queue.next)?);
-        let (at, side) = (order.instrument.0, order.side);
-        let behind = self.books.walk_behind(at, kind, side, queue.next, order.ticks);
+    pub(crate) fn advance_market_queue(&self, queue: MarketQueue) -> Option<MarketQueue> {
+        let order = self.orders.get(queue.next);
+        let kind = self.books.resting_as(queue.next)?;
+        let instrument = order.instrument.0;
+        let side = order.side;
+        let behind = self.books.walk_behind(instrument, kind, side, queue.next, order.ticks);
         let next = self.first_market_order(behind, queue.worst).or_else(|| {
             let hidden = (kind == Kind::Shown)
-                .then(|| self.books.walk_from(at, Kind::Hidden, side, queue.best));
+                .then(|| self.books.walk_from(instrument, Kind::Hidden, side, queue.best));
             self.first_market_order(hidden?, queue.worst)
         })?;
         Some(MarketQueue { next, ..queue })

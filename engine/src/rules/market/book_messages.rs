@@ -31,13 +31,23 @@ pub(crate) struct Execution {
 impl Emitter<'_, '_> {
     /// Publishes an order that joins the back of the queue at its price, showing `shown` lots.
     #[inline(always)]
-    pub(crate) fn add(mut self, book: &mut Book, i: &Instrument, record: &mut Record, shown: i64) {
+    pub(crate) fn publish_add(
+        mut self,
+        book: &mut Book,
+        definition: &Instrument,
+        record: &mut Record,
+        shown: i64,
+    ) {
         let Record { order, checksum_share, .. } = record;
         let Order { instrument, side, id, ticks, .. } = *order;
-        let (price, qty, rpt_seq) = (i.price(ticks), i.qty(shown), book.rpt_seq + 1);
+        let price = definition.price(ticks);
+        let qty = definition.qty(shown);
+        let rpt_seq = book.rpt_seq + 1;
         let share = order_sum(id.0, side.code(), price, qty, rpt_seq);
-        (order.priority, *checksum_share) = (rpt_seq, share);
-        (book.rpt_seq, book.checksum) = (rpt_seq, book.checksum.wrapping_add(share));
+        order.priority = rpt_seq;
+        *checksum_share = share;
+        book.rpt_seq = rpt_seq;
+        book.checksum = book.checksum.wrapping_add(share);
         book.orders += 1;
         let seq = *self.seq;
         write_message!(
@@ -59,12 +69,15 @@ impl Emitter<'_, '_> {
 
     /// Publishes that an order with this share of the checksum has left.
     #[inline(always)]
-    pub(crate) fn delete(mut self, book: &mut Book, order: &Order, share: u64) {
+    pub(crate) fn publish_delete(mut self, book: &mut Book, order: &Order, share: u64) {
         if book.orders == 0 {
             return; // A BookClear covers this order.
         }
-        let (instrument, rpt_seq, seq) = (order.instrument, book.rpt_seq + 1, *self.seq);
-        (book.rpt_seq, book.checksum) = (rpt_seq, book.checksum.wrapping_sub(share));
+        let instrument = order.instrument;
+        let rpt_seq = book.rpt_seq + 1;
+        let seq = *self.seq;
+        book.rpt_seq = rpt_seq;
+        book.checksum = book.checksum.wrapping_sub(share);
         book.orders -= 1;
         write_message!(
             self.begin_market(instrument.number()),
@@ -83,18 +96,20 @@ impl Emitter<'_, '_> {
 
     /// Publishes that a shown order has traded.
     #[inline(always)]
-    pub(crate) fn execute(
+    pub(crate) fn publish_execute(
         mut self,
         book: &mut Book,
-        i: &Instrument,
+        definition: &Instrument,
         record: &mut Record,
         execution: Execution,
     ) {
         let Execution { trade_id, ticks, lots, left, flags } = execution;
-        let before = checksum_share(i, record, left + lots);
+        let before = checksum_share(definition, record, left + lots);
         let Record { order, checksum_share: share, .. } = record;
-        *share = if left == 0 { 0 } else { sum_of(i, order, left) };
-        let (instrument, rpt_seq, seq) = (order.instrument, book.rpt_seq + 1, *self.seq);
+        *share = if left == 0 { 0 } else { compute_checksum_share(definition, order, left) };
+        let instrument = order.instrument;
+        let rpt_seq = book.rpt_seq + 1;
+        let seq = *self.seq;
         book.checksum = book.checksum.wrapping_sub(before).wrapping_add(*share);
         book.orders -= u32::from(left == 0);
         book.rpt_seq = rpt_seq;
@@ -108,16 +123,17 @@ impl Emitter<'_, '_> {
                 seq: seq.into(),
                 order_id: order.id.0.into(),
                 trade_id: trade_id.into(),
-                price: Decimal8::new(i.price(ticks)),
-                qty: Decimal8::new(i.qty(lots)),
-                leaves_qty: Decimal8::new(i.qty(left)),
+                price: Decimal8::new(definition.price(ticks)),
+                qty: Decimal8::new(definition.qty(lots)),
+                leaves_qty: Decimal8::new(definition.qty(left)),
             }
         );
         self.publish();
         self.checksum_if_due(instrument, book);
     }
 
-    /// Must follow every message that has taken an `rptSeq`.
+    /// Publishes the book's checksum if it is due. Call it after every message that takes an
+    /// `rptSeq`.
     #[inline(always)]
     pub(super) fn checksum_if_due(mut self, instrument: InstrumentIndex, book: &Book) {
         if !book.rpt_seq.is_multiple_of(CHECKSUM_EVERY) {
@@ -137,15 +153,20 @@ impl Emitter<'_, '_> {
     }
 }
 
-/// The share of an order that shows these lots in the checksum of its book.
+/// An order's share in the checksum of its book, while it shows `shown` lots.
 #[inline(always)]
-pub(crate) fn checksum_share(i: &Instrument, record: &Record, shown: i64) -> u64 {
-    if record.is_special { sum_of(i, &record.order, shown) } else { record.checksum_share }
+pub(crate) fn checksum_share(definition: &Instrument, record: &Record, shown: i64) -> u64 {
+    if record.is_special {
+        compute_checksum_share(definition, &record.order, shown)
+    } else {
+        record.checksum_share
+    }
 }
 
-/// The same, calculated.
+/// [`checksum_share`], without the value that the record of a plain order keeps.
 #[inline]
-pub(crate) fn sum_of(i: &Instrument, order: &Order, shown: i64) -> u64 {
-    let (price, qty) = (i.price(order.ticks), i.qty(shown));
+pub(crate) fn compute_checksum_share(definition: &Instrument, order: &Order, shown: i64) -> u64 {
+    let price = definition.price(order.ticks);
+    let qty = definition.qty(shown);
     order_sum(order.id.0, order.side.code(), price, qty, order.priority)
 }

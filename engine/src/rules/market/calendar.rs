@@ -29,65 +29,79 @@ impl Engine {
                 Some(&group) => self.request_group_phase(group, phase, sink),
                 None => self.request_phase(instrument, Some(phase), PhaseReason::Schedule, sink),
             }
-        } else if let Some(at) = self.admin.calendar.take_expiry(due) {
-            self.publish_description(at, BANDS_MAX, sink);
-            self.request_phase(Some(at), None, PhaseReason::Schedule, sink);
+        } else if let Some(expired) = self.admin.calendar.take_expiry(due) {
+            self.publish_description(expired, BANDS_MAX, sink);
+            self.request_phase(Some(expired), None, PhaseReason::Schedule, sink);
             let cause = CancelCause::ExpireTime;
-            self.start_mass(Scope::Everyone, Some(at), None, cause, MassResponse::Nobody, sink);
+            self.start_mass_cancel(
+                Scope::Everyone,
+                Some(expired),
+                None,
+                cause,
+                MassResponse::Nobody,
+                sink,
+            );
         }
-        self.find_calendar_due();
+        self.update_calendar_due();
     }
 
-    /// Follows a change of a line or an expiry.
-    pub(crate) fn find_calendar_due(&mut self) {
+    /// Recomputes when the calendar is next due, after a change of a line or an expiry.
+    pub(crate) fn update_calendar_due(&mut self) {
         let lines = self.timetable.iter().flatten().map(|line| line.due);
         self.admin.calendar.due = lines.fold(self.admin.calendar.next_expiry(), u64::min);
-        self.find_next_due();
+        self.update_next_due();
     }
 
     /// Whether an overdue line or expiry will change the phase of an instrument.
-    pub(crate) fn awaits_calendar(&self, at: InstrumentIndex) -> bool {
+    pub(crate) fn awaits_calendar(&self, instrument: InstrumentIndex) -> bool {
         let calendar = &self.admin.calendar;
-        let acts = |(number, line): (u32, &Option<Line>)| {
-            line.is_some_and(|line| line.due <= self.now && line.instrument.is_none_or(|i| i == at))
-                && calendar.includes(calendar.line_groups.get(&number).copied(), at)
+        let is_due = |(number, line): (u32, &Option<Line>)| {
+            line.is_some_and(|line| {
+                line.due <= self.now
+                    && line.instrument.is_none_or(|selected| selected == instrument)
+            }) && calendar.includes(calendar.line_groups.get(&number).copied(), instrument)
         };
         calendar.due <= self.now
-            && (calendar.expires_by(at, self.now) && !calendar.has_expired(at)
-                || (0..).zip(&self.timetable).any(acts))
+            && (calendar.expires_by(instrument, self.now) && !calendar.has_expired(instrument)
+                || (0..).zip(&self.timetable).any(is_due))
     }
 
     /// Whether a line of the timetable still acts.
-    pub(crate) fn has_time_ahead(&self, line: u32) -> bool {
+    pub(crate) fn is_line_pending(&self, line: u32) -> bool {
         self.timetable.get(line as usize).copied().flatten().is_some_and(|it| it.due != u64::MAX)
     }
 
     /// The lines that the timetable can have.
-    pub(crate) fn lines_max(&self) -> usize {
+    pub(crate) fn schedule_lines_max(&self) -> usize {
         if self.rules.schedules_groups() { SCHEDULE_LINES_MAX } else { LINES_MAX }
     }
 
     /// Defines a line of the timetable.
-    pub(crate) fn on_schedule(&mut self, d: &j::ScheduleDefine) -> Applied {
-        let (number, target, time_ns) = (d.line.get(), d.instrument.get(), d.time_ns.get());
-        let at = number as usize;
-        let phase = d.phase.known().filter(|_| at < self.lines_max());
-        let phase = phase.ok_or(AdminResult::OutOfRange)?;
-        let group = target.checked_sub(FIRST_GROUP).filter(|_| self.rules.schedules_groups());
-        let instrument = InstrumentIndex::from_number(target).filter(|_| group.is_none());
-        if instrument.is_some_and(|at| at.place() >= self.instruments.len()) {
+    pub(crate) fn on_schedule_define(&mut self, define: &j::ScheduleDefine) -> Applied {
+        let number = define.line.get();
+        let target = define.instrument.get();
+        let time_ns = define.time_ns.get();
+        let index = number as usize;
+        if index >= self.schedule_lines_max() {
+            return Err(AdminResult::OutOfRange);
+        }
+        let phase = define.phase.known().ok_or(AdminResult::OutOfRange)?;
+        let group =
+            if self.rules.schedules_groups() { target.checked_sub(FIRST_GROUP) } else { None };
+        let instrument = if group.is_none() { InstrumentIndex::from_number(target) } else { None };
+        if instrument.is_some_and(|index| index.place() >= self.instruments.len()) {
             return Err(AdminResult::UnknownInstrument);
         }
-        let once = self.rules.has_one_time_schedule() && time_ns >= NS_PER_DAY;
-        let due = if once { time_ns } else { next_time_of_day(self.now, time_ns) };
-        let is_active = d.active.known() == Some(Boolean::True);
-        self.timetable.resize(self.timetable.len().max(at + 1), None);
-        self.timetable[at] = is_active.then_some(Line { instrument, time_ns, phase, due });
-        match group.filter(|_| is_active) {
-            Some(group) => self.admin.calendar.line_groups.insert(number, group),
-            None => self.admin.calendar.line_groups.remove(&number),
+        let is_one_time = self.rules.has_one_time_schedule() && time_ns >= NS_PER_DAY;
+        let due = if is_one_time { time_ns } else { next_time_of_day(self.now, time_ns) };
+        let is_active = define.active.known() == Some(Boolean::True);
+        self.timetable.resize(self.timetable.len().max(index + 1), None);
+        self.timetable[index] = is_active.then_some(Line { instrument, time_ns, phase, due });
+        match group {
+            Some(group) if is_active => self.admin.calendar.line_groups.insert(number, group),
+            _ => self.admin.calendar.line_groups.remove(&number),
         };
-        self.find_calendar_due();
+        self.update_calendar_due();
         Ok(())
     }
 
@@ -102,19 +116,22 @@ impl Engine {
         Ok(())
     }
 
-    /// A time that has passed takes effect directly after this command.
-    pub(crate) fn on_expiry(&mut self, set: &j::ExpirySet) -> Applied {
-        let at = self.known_instrument(set.instrument.get())?;
-        if self.admin.calendar.has_expired(at) {
+    /// Sets an instrument's expiry. A time that has passed takes effect directly after this
+    /// command.
+    pub(crate) fn on_expiry_set(&mut self, set: &j::ExpirySet) -> Applied {
+        let instrument = self.known_instrument(set.instrument.get())?;
+        if self.admin.calendar.has_expired(instrument) {
             return Err(AdminResult::NotActive);
         }
-        self.admin.calendar.set_expiry(at, set.time.get());
-        self.find_calendar_due();
+        self.admin.calendar.set_expiry(instrument, set.time.get());
+        self.update_calendar_due();
         Ok(())
     }
 
     pub(crate) fn known_instrument(&self, number: u32) -> Result<InstrumentIndex, AdminResult> {
-        let at = InstrumentIndex::from_number(number);
-        at.filter(|at| at.place() < self.instruments.len()).ok_or(AdminResult::UnknownInstrument)
+        let instrument = InstrumentIndex::from_number(number);
+        instrument
+            .filter(|instrument| instrument.place() < self.instruments.len())
+            .ok_or(AdminResult::UnknownInstrument)
     }
 }

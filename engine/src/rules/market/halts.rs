@@ -18,17 +18,18 @@ use sbe_schemas::types::{AdminResult, Boolean, Phase, PhaseReason};
 impl Engine {
     /// The phase that follows from the facts. A halted instrument still closes, and its halt shows
     /// again when it would open.
-    fn derived_phase(&self, at: InstrumentIndex) -> Phase {
+    fn derived_phase(&self, instrument: InstrumentIndex) -> Phase {
         let trading = &self.admin.trading;
-        let own = trading.instruments[at.place()];
+        let own = trading.instruments[instrument.place()];
         let is_halted = own.is_halted || trading.market.is_halted;
         let scheduled = own.scheduled.filter(|phase| !is_halted || *phase == Phase::Closed);
-        self.forced_phase(at).or(scheduled).unwrap_or(Phase::Halted)
+        self.forced_phase(instrument).or(scheduled).unwrap_or(Phase::Halted)
     }
 
-    /// Updates the facts that a request for a phase changes at once. Scheduled phases of instruments
-    /// change in [`Self::next_phase`], so that each passes through all phases of queued requests.
-    pub(super) fn note_phase(
+    /// Updates the facts that a request for a phase changes at once. Scheduled phases of
+    /// instruments change in [`Self::next_phase`], so that each passes through all phases of queued
+    /// requests.
+    pub(super) fn record_phase_request(
         &mut self,
         instrument: Option<InstrumentIndex>,
         to: Phase,
@@ -38,7 +39,7 @@ impl Engine {
             return;
         }
         if reason == PhaseReason::Operator {
-            self.facts_mut(instrument).is_halted = to == Phase::Halted;
+            self.phase_facts_mut(instrument).is_halted = to == Phase::Halted;
         }
         if instrument.is_none() && !is_halt(to, reason) {
             // A volatility auction ends by itself.
@@ -50,67 +51,67 @@ impl Engine {
     /// The phase that an instrument enters when a request reaches it.
     pub(super) fn next_phase(
         &mut self,
-        at: InstrumentIndex,
+        instrument: InstrumentIndex,
         request: Option<Phase>,
         reason: PhaseReason,
     ) -> Phase {
         match request {
             Some(to) if !self.rules.derives_trading_state() || is_halt(to, reason) => {
-                self.forced_phase(at).unwrap_or(to)
+                self.forced_phase(instrument).unwrap_or(to)
             }
             Some(to) => {
-                self.facts_mut(Some(at)).scheduled = Some(to);
-                self.derived_phase(at)
+                self.phase_facts_mut(Some(instrument)).scheduled = Some(to);
+                self.derived_phase(instrument)
             }
-            None => self.updated_phase(at),
+            None => self.updated_phase(instrument),
         }
     }
 
     /// The derived phase, except that a volatility auction runs to its end.
-    fn updated_phase(&self, at: InstrumentIndex) -> Phase {
-        match (self.instruments[at].phase, self.derived_phase(at)) {
+    fn updated_phase(&self, instrument: InstrumentIndex) -> Phase {
+        match (self.instruments[instrument].phase, self.derived_phase(instrument)) {
             (Phase::VolatilityAuction, Phase::Continuous) => Phase::VolatilityAuction,
             (_, derived) => derived,
         }
     }
 
     /// Whether the halt of the market keeps a single instrument from taking orders in this phase.
-    pub(super) fn is_kept_from(&self, phase: Phase) -> bool {
+    pub(super) fn market_halt_forbids(&self, phase: Phase) -> bool {
         self.admin.trading.market.is_halted && !matches!(phase, Phase::Halted | Phase::Closed)
     }
 
     /// Operator command: follows a change of status, or lifts a halt.
-    pub(crate) fn on_phase_update(&mut self, m: &j::PhaseUpdate, sink: &mut Output<'_>) {
-        let instrument = InstrumentIndex::from_number(m.instrument.get());
-        let Some(phase) = m.phase.known() else {
+    pub(crate) fn on_phase_update(&mut self, command: &j::PhaseUpdate, sink: &mut Output<'_>) {
+        let instrument = InstrumentIndex::from_number(command.instrument.get());
+        let Some(phase) = command.phase.known() else {
             return self.send_admin_result(AdminResult::OutOfRange, 0, sink);
         };
         let all = &mut self.admin.trading.instruments;
-        let chosen = instrument.map_or(0..all.len(), |at| at.place()..at.place() + 1);
+        let chosen = instrument.map_or(0..all.len(), |index| index.place()..index.place() + 1);
         let Some(chosen) = all.get_mut(chosen) else {
             return self.send_admin_result(AdminResult::UnknownInstrument, 0, sink);
         };
-        let replaces = m.replaces_phase == Boolean::True.into();
+        let replaces = command.replaces_phase == Boolean::True.into();
         for facts in chosen.iter_mut().filter(|facts| replaces || facts.scheduled.is_none()) {
             facts.scheduled = unless_halted(phase);
         }
-        if m.lifts_halt == Boolean::True.into() {
-            self.facts_mut(instrument).is_halted = false;
+        if command.lifts_halt == Boolean::True.into() {
+            self.phase_facts_mut(instrument).is_halted = false;
         }
-        if let Some(at) = instrument {
-            self.observe_phase(at, self.updated_phase(at));
+        if let Some(index) = instrument {
+            self.audit_phase(index, self.updated_phase(index));
         }
         self.request_phase(instrument, None, PhaseReason::Operator, sink);
     }
 
-    pub(super) fn observe_phase(&mut self, at: InstrumentIndex, to: Phase) {
-        self.observe(Observed::Phase, self.instruments[at].phase.code(), to.code());
-        self.name_subject(None, Unit::Instrument(at));
+    pub(super) fn audit_phase(&mut self, instrument: InstrumentIndex, to: Phase) {
+        self.audit_value(Observed::Phase, self.instruments[instrument].phase.code(), to.code());
+        self.name_audit_subject(None, Unit::Instrument(instrument));
     }
 
     /// Gives a new instrument its facts and its first phase. One that is defined for continuous
     /// trading joins the market in whatever phase that is.
-    pub(crate) fn enter_market(&mut self, new: &mut Instrument) {
+    pub(crate) fn set_initial_phase(&mut self, new: &mut Instrument) {
         if !self.rules.derives_trading_state() {
             return;
         }
@@ -119,32 +120,32 @@ impl Engine {
             new.phase = trading.market.scheduled.unwrap_or(Phase::Continuous);
         }
         let is_listed = new.quantity_max != 0;
-        let scheduled = unless_halted(new.phase).filter(|_| is_listed);
+        let scheduled = if is_listed { unless_halted(new.phase) } else { None };
         trading.instruments.push(PhaseFacts { scheduled, is_halted: false });
         if trading.market.is_halted && new.phase != Phase::Closed {
             new.phase = Phase::Halted;
         }
     }
 
-    /// `block everyone` and `unblock everyone`.
-    pub(crate) fn block_venue(&mut self, on: bool) {
-        self.admin.trading.is_blocked = on;
-        self.sessions.iter_mut().for_each(|session| session.blocks.set_venue(on));
-        if !on {
+    /// Applies `block everyone` or `unblock everyone`.
+    pub(crate) fn block_venue(&mut self, is_blocked: bool) {
+        self.admin.trading.is_blocked = is_blocked;
+        self.sessions.iter_mut().for_each(|session| session.blocks.set_venue(is_blocked));
+        if !is_blocked {
             for at in std::mem::take(&mut self.admin.trading.blocked_earlier) {
                 self.sessions[SessionIndex(at)].blocks.set(Blocker::Operator, false);
             }
         }
     }
 
-    /// Rules 15 begin. Earlier rules did not record why a session is blocked or an instrument is
-    /// halted, so every command that would have lifted that still does.
+    /// Derives the facts when rules 15 begin. Earlier rules did not record why a session is blocked
+    /// or an instrument is halted, so every command that would have lifted that still does.
     pub(crate) fn adopt_trading_state(&mut self) {
         let blocked = (0..).zip(&self.sessions).filter(|(_, s)| s.blocks.has(Blocker::Operator));
-        self.admin.trading.blocked_earlier = blocked.map(|(at, _)| at).collect();
-        let facts = |at: InstrumentIndex| {
-            let scheduled = match self.instruments[at].phase {
-                _ if self.forced_phase(at).is_some() => None,
+        self.admin.trading.blocked_earlier = blocked.map(|(instrument, _)| instrument).collect();
+        let facts = |instrument: InstrumentIndex| {
+            let scheduled = match self.instruments[instrument].phase {
+                _ if self.forced_phase(instrument).is_some() => None,
                 Phase::VolatilityAuction => Some(Phase::Continuous),
                 phase => unless_halted(phase),
             };
@@ -154,7 +155,7 @@ impl Engine {
         self.admin.trading.instruments = all;
     }
 
-    fn facts_mut(&mut self, instrument: Option<InstrumentIndex>) -> &mut PhaseFacts {
+    fn phase_facts_mut(&mut self, instrument: Option<InstrumentIndex>) -> &mut PhaseFacts {
         let trading = &mut self.admin.trading;
         match instrument {
             Some(at) => &mut trading.instruments[at.place()],
@@ -163,7 +164,7 @@ impl Engine {
     }
 }
 
-/// A line of the schedule can name Halted too, which lasts until the next line.
+/// Whether a request is an operator's halt. A halt by the schedule lasts only until the next line.
 fn is_halt(to: Phase, reason: PhaseReason) -> bool {
     (to, reason) == (Phase::Halted, PhaseReason::Operator)
 }

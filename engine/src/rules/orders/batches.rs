@@ -9,13 +9,14 @@ use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 
 impl Engine {
-    pub(crate) fn on_order_batch(&mut self, session: SessionIndex, m: Inbound<'_>) {
+    pub(crate) fn on_order_batch(&mut self, session: SessionIndex, command: Inbound<'_>) {
         let tasks = self.tasks_mut();
         tasks.batched.clear();
-        tasks.batched.extend_from_slice(m.bytes);
-        tasks.batch = Some((session, m.head.extension_offset()));
+        tasks.batched.extend_from_slice(command.bytes);
+        tasks.batch = Some((session, command.head.extension_offset()));
     }
 
+    /// Executes the order at this offset of the stored batch, and schedules the next one.
     pub(crate) fn execute_next_of_batch(
         &mut self,
         session: SessionIndex,
@@ -25,12 +26,12 @@ impl Engine {
         let slots = std::mem::take(&mut self.tasks.batched);
         let next =
             Commands::new(slots.get(offset..).unwrap_or_default()).next().and_then(Inbound::of);
-        let next = next.filter(|m| m.template == j::NewOrder::TEMPLATE_ID);
-        self.tasks.batch = next.map(|m| (session, offset + m.bytes.len()));
-        if let Some(m) = next
-            && !self.postpones(session, m, false, sink)
+        let next = next.filter(|command| command.template == j::NewOrder::TEMPLATE_ID);
+        self.tasks.batch = next.map(|command| (session, offset + command.bytes.len()));
+        if let Some(command) = next
+            && !self.postpone_if_needed(session, command, false, sink)
         {
-            self.on_new_order(session, m, sink);
+            self.on_new_order(session, command, sink);
         }
         self.tasks.batched = slots;
     }

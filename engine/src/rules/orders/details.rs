@@ -12,10 +12,10 @@ use sbe_schemas::journal::OrderDetails;
 use sbe_schemas::types::{Boolean, Conditions, Decimal8, EventFlags, Phase, TimeInForce};
 
 impl Engine {
-    /// Stores what the client has `given`. Without that, marks an order whose terms do not fit into
-    /// every report, if a FIX session gets them.
+    /// Stores the details that the client has `given`. Without any, an order still gets details if
+    /// its terms do not fit into every report. Only FIX sessions receive them.
     #[inline]
-    pub(super) fn note_details(
+    pub(super) fn store_order_details(
         &mut self,
         session: SessionIndex,
         slot: Slot,
@@ -32,11 +32,15 @@ impl Engine {
         }
     }
 
-    /// For the orders that earlier rules accepted.
+    /// Gives details to the open orders that earlier rules accepted.
     pub(crate) fn note_details_of_open_orders(&mut self) {
         for slot in (0..self.books.used_slots()).map(Slot) {
             if self.books.lives(slot) {
-                self.note_details(self.owners.get(self.books.owner(slot)).session, slot, None);
+                self.store_order_details(
+                    self.owners.get(self.books.owner(slot)).session,
+                    slot,
+                    None,
+                );
             }
         }
     }
@@ -48,23 +52,23 @@ impl Engine {
 
     fn current_details(&self, slot: Slot) -> OrderDetails {
         let order = self.orders.get(slot);
-        let (i, session) = (
-            &self.instruments[order.instrument],
-            &self.sessions[self.owners.get(order.owner).session],
-        );
-        let stop_px =
-            Some(self.stop_ticks(order)).filter(|ticks| *ticks != 0).map(|ticks| i.price(ticks));
+        let definition = &self.instruments[order.instrument];
+        let session = &self.sessions[self.owners.get(order.owner).session];
+        let stop_px = Some(self.stop_ticks(order))
+            .filter(|ticks| *ticks != 0)
+            .map(|ticks| definition.price(ticks));
         let (distance, is_bps) = order.distance.value();
         let waits = order.is_waiting_stop()
             || order.role == ListRole::Exit
-            || order.time_in_force == TimeInForce::AtTheClose && i.phase != Phase::ClosingAuction;
+            || order.time_in_force == TimeInForce::AtTheClose
+                && definition.phase != Phase::ClosingAuction;
         OrderDetails {
             parties: order.parties,
             firm: session.firm.into(),
             user: session.user.into(),
-            display_qty: Decimal8::new(i.qty(order.display_lots)),
+            display_qty: Decimal8::new(definition.qty(order.display_lots)),
             trailing_offset: Decimal8::new(
-                distance * if is_bps { DECIMAL_ONE as i64 } else { i.tick_size },
+                distance * if is_bps { DECIMAL_ONE as i64 } else { definition.tick_size },
             ),
             expire_time: order.expire_time.into(),
             stop_px: Decimal8::new(stop_px.unwrap_or(0)),
@@ -78,7 +82,7 @@ impl Engine {
 
     /// Sends the details of an open order, if it has any. Returns the flags of its report.
     #[inline(always)]
-    pub(super) fn attach_order(
+    pub(super) fn attach_order_details(
         &mut self,
         session: SessionIndex,
         slot: Slot,
@@ -91,7 +95,8 @@ impl Engine {
         }
     }
 
-    /// The same for any open order, and for a finished one whose details are kept.
+    /// [`Self::attach_order_details`] for a reply about any open order, or a finished one whose
+    /// details are kept.
     #[cold]
     pub(super) fn attach_any_order(
         &mut self,
@@ -111,7 +116,7 @@ impl Engine {
         sink: &mut Output<'_>,
     ) -> EventFlags {
         let details = self.gets_details(session).then(|| self.details_of(order)).flatten();
-        details.map_or(EventFlags::EMPTY, |details| self.attach(session, &details, sink))
+        details.map_or(EventFlags::EMPTY, |details| self.attach_details(session, &details, sink))
     }
 
     pub(crate) fn details_of(&self, order: OrderId) -> Option<OrderDetails> {

@@ -21,12 +21,17 @@ impl Engine {
     pub(crate) fn on_list_request(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
-        let list_id = m.get::<j::ListRequest>().list_id;
-        let response =
-            ListResponse { session, list_id, cancels: m.cancels_list(), sent: 0, is_merged: false };
+        let list_id = command.get::<j::ListRequest>().list_id;
+        let response = ListResponse {
+            session,
+            list_id,
+            cancels: command.cancels_list(),
+            sent: 0,
+            is_merged: false,
+        };
         if self.details.listed(session, list_id, true).nth(LISTED_ORDERS_MAX).is_some() {
             return self.reject_list_request(&response, FieldFault::TooMany, sink);
         }
@@ -44,12 +49,15 @@ impl Engine {
         if sent == 0 && !is_merged {
             self.collect_list(&response);
         }
-        let (orders, from) = (&self.tasks.listed, usize::from(sent) * ORDERS_PER_MESSAGE);
+        let orders = &self.tasks.listed;
+        let from = usize::from(sent) * ORDERS_PER_MESSAGE;
         self.tasks.list = (from + ORDERS_PER_MESSAGE < orders.len())
             .then_some(ListResponse { sent: sent + 1, ..response });
         if orders.is_empty() {
             return self.reject_list_request(&response, FieldFault::Unknown, sink);
         }
+
+        // A ListStatus holds two orders, and its details hold two more.
         let open = [OrdStatus::New.code(), OrdStatus::PartiallyFilled.code()];
         let [first, second, third, fourth] =
             std::array::from_fn(|at| orders.get(from + at).copied().unwrap_or(ListedOrder::ZERO));
@@ -68,10 +76,10 @@ impl Engine {
             &j::ListStatus { first: third, second: fourth, ..status },
             sink,
         );
-        self.reply(session, &status, flags, sink);
+        self.reply_to_request(session, &status, flags, sink);
     }
 
-    /// All open orders and the newest finished ones, oldest first.
+    /// Fills `tasks.listed` with the list's open orders and its newest finished ones, oldest first.
     fn collect_list(&mut self, &ListResponse { session, list_id, .. }: &ListResponse) {
         let mut orders = [(0, OrderId(0)); LISTED_ORDERS_MAX];
         let found = [true, false]
@@ -79,23 +87,24 @@ impl Engine {
             .flat_map(|is_open| self.details.listed(session, list_id, is_open));
         let mut count = 0;
         for (place, order) in orders.iter_mut().zip(found) {
-            (*place, count) = (order, count + 1);
+            *place = order;
+            count += 1;
         }
         orders[..count].sort_unstable_by_key(|(rank, _)| *rank);
         self.tasks.listed.clear();
         for (_, order) in &orders[..count] {
-            let (name, outcome) = match self.target(session, order.0, &[0; 36]) {
+            let (entry, outcome) = match self.find_target_order(session, order.0, &[0; 36]) {
                 Target::Open(slot) => (Entry::Open(slot), self.outcome_of_open(slot)),
                 Target::Finished(place) => (Entry::Finished(place), *self.ids.outcome(place)),
                 Target::Unknown => continue,
             };
-            let s = self.status(self.ids.name(name), &outcome);
+            let status = self.status_report(self.ids.name(entry), &outcome);
             self.tasks.listed.push(ListedOrder {
-                cl_ord_id: s.cl_ord_id,
-                order_qty: s.order_qty,
-                cum_qty: s.cum_qty,
-                avg_px: s.avg_px,
-                ord_status: s.ord_status.0,
+                cl_ord_id: status.cl_ord_id,
+                order_qty: status.order_qty,
+                cum_qty: status.cum_qty,
+                avg_px: status.avg_px,
+                ord_status: status.ord_status.0,
             });
         }
     }
@@ -112,6 +121,6 @@ impl Engine {
             objection: objection(TAG_LIST_ID, fault),
             ..Message::ZERO
         };
-        self.reply(response.session, &status, EventFlags::EMPTY, sink);
+        self.reply_to_request(response.session, &status, EventFlags::EMPTY, sink);
     }
 }

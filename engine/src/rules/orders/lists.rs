@@ -38,10 +38,12 @@ impl Engine {
     pub(crate) fn on_new_order_list(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
-        let list = j::NewOrderList::view(m.bytes).expect("a command of this template");
+        let list = j::NewOrderList::view(command.bytes).expect("a command of this template");
+
+        // Turn each entry into an order with its details.
         let mut orders = [j::NewOrder::ZERO; LIST_ORDERS_MAX];
         let count = list.orders.len();
         assert!((1..=LIST_ORDERS_MAX).contains(&count), "gateways reject others");
@@ -52,41 +54,51 @@ impl Engine {
         let mut details =
             [j::OrderDetails { list_id: list.block.list_id, ..Message::ZERO }; LIST_ORDERS_MAX];
         for ((order, details), given) in
-            orders.iter_mut().zip(&mut details).zip(self.extensions::<j::OrderDetails>(&m))
+            orders.iter_mut().zip(&mut details).zip(self.extensions::<j::OrderDetails>(&command))
         {
-            (order.parties, order.party_firm, order.party_user) =
-                (given.parties, given.firm, given.user);
+            order.parties = given.parties;
+            order.party_firm = given.firm;
+            order.party_user = given.user;
             *details = given;
         }
         let orders = &orders[..count];
-        if m.poss_resend() && self.report_known(session, orders, sink) {
+        if command.poss_resend() && self.report_known_list_orders(session, orders, sink) {
             return;
         }
+
+        // Accept all orders, or reject each one.
         let list_type = list.block.list_type.known();
-        match self.check_list(session, list_type, orders, &m) {
+        match self.check_list(session, list_type, orders, &command) {
             Ok(checked) => self.accept_list(session, list_type, orders, &details, checked, sink),
             Err(rejected) => {
-                for (at, order) in orders.iter().enumerate() {
+                for (position, order) in orders.iter().enumerate() {
                     let reason = match rejected.order {
-                        Some(other) if other != at => OrdRejReason::OtherOrderRefused,
+                        Some(other) if other != position => OrdRejReason::OtherOrderRefused,
                         _ => rejected.reason,
                     };
-                    self.report_rejected(session, &m, order, Some(&details[at]), reason, sink);
+                    self.report_rejected(
+                        session,
+                        &command,
+                        order,
+                        Some(&details[position]),
+                        reason,
+                        sink,
+                    );
                 }
             }
         }
     }
 
     /// Responds to a possible resend with the state of the orders that are known. `false`: none is.
-    fn report_known(
+    fn report_known_list_orders(
         &mut self,
         session: SessionIndex,
         orders: &[j::NewOrder],
         sink: &mut Output<'_>,
     ) -> bool {
-        orders
-            .iter()
-            .fold(false, |any, order| self.report_named(session, &order.cl_ord_id, sink) | any)
+        orders.iter().fold(false, |any, order| {
+            self.report_status_by_cl_ord_id(session, &order.cl_ord_id, sink) | any
+        })
     }
 
     /// Checks the form of the list, then each order, then what they need together.
@@ -95,31 +107,32 @@ impl Engine {
         session: SessionIndex,
         list_type: Option<ListType>,
         orders: &[j::NewOrder],
-        m: &Inbound<'_>,
+        command: &Inbound<'_>,
     ) -> Result<[Option<Checked>; LIST_ORDERS_MAX], Rejected> {
         let of_all = |reason| Rejected { order: None, reason };
-        if !is_list(list_type, orders) {
+        if !is_valid_list(list_type, orders) {
             return Err(of_all(OrdRejReason::ListConflict));
         }
         let mut checked = [const { None }; LIST_ORDERS_MAX];
-        for (at, order) in orders.iter().enumerate() {
-            let rejected = |reason| Rejected { order: Some(at), reason };
-            let known = self.find_name(self.ids.named(session, &order.cl_ord_id));
-            let twice = orders[..at].iter().any(|other| other.cl_ord_id == order.cl_ord_id);
-            if twice || self.is_used(session, known, m) {
+        for (position, order) in orders.iter().enumerate() {
+            let rejected = |reason| Rejected { order: Some(position), reason };
+            let known = self.find_cl_ord_id(self.ids.named(session, &order.cl_ord_id));
+            let is_repeated =
+                orders[..position].iter().any(|other| other.cl_ord_id == order.cl_ord_id);
+            if is_repeated || self.is_duplicate_cl_ord_id(session, known, command) {
                 return Err(rejected(OrdRejReason::DuplicateOrder));
             }
-            let is_exit = at > 0 && list_type == Some(ListType::OneTriggersOther);
+            let is_exit = position > 0 && list_type == Some(ListType::OneTriggersOther);
             let result = match is_exit {
-                true => self.check_exit(session, order),
-                false => self.check_new(session, order),
+                true => self.check_exit_order(session, order),
+                false => self.check_new_order(session, order),
             };
-            checked[at] = Some(result.map_err(rejected)?);
+            checked[position] = Some(result.map_err(rejected)?);
         }
         let account = checked[0].as_ref().map_or(0, |checked| checked.account);
         let full = |reject: RiskReject| of_all(reject.of_new());
         self.risk.check_count(account, orders.len() as u32).map_err(full)?;
-        self.check_slots(account, orders.len()).map_err(|why| of_all(why.into()))?;
+        self.check_order_slots(account, orders.len()).map_err(|why| of_all(why.into()))?;
         if self.ids.has_room(orders.len()) {
             Ok(checked)
         } else {
@@ -127,6 +140,7 @@ impl Engine {
         }
     }
 
+    /// Stores and reports the orders of a checked list, and places those that are active.
     fn accept_list(
         &mut self,
         session: SessionIndex,
@@ -139,41 +153,47 @@ impl Engine {
         let has_entry = list_type == Some(ListType::OneTriggersOther);
         let exceeds_book = checked[0].as_ref().is_some_and(|entry| entry.exceeds_book);
         let mut slots = [Slot::NONE; LIST_ORDERS_MAX];
-        for ((at, new), checked) in orders.iter().enumerate().zip(checked.into_iter().flatten()) {
-            let role = if has_entry && at == 0 { ListRole::Entry } else { ListRole::Exit };
+        for ((position, new), checked) in
+            orders.iter().enumerate().zip(checked.into_iter().flatten())
+        {
+            let role = if has_entry && position == 0 { ListRole::Entry } else { ListRole::Exit };
             let order = Order { role, ..checked.order };
-            let name = self.ids.named(session, &new.cl_ord_id);
-            self.ids.release(self.find_name(name));
-            slots[at] = self.take(name, Checked { order, ..checked });
-            self.note_details(session, slots[at], Some(&details[at]));
+            let cl_ord_id = self.ids.named(session, &new.cl_ord_id);
+            self.ids.release(self.find_cl_ord_id(cl_ord_id));
+            slots[position] = self.store_order(cl_ord_id, Checked { order, ..checked });
+            self.store_order_details(session, slots[position], Some(&details[position]));
         }
         let slots = &slots[..orders.len()];
         self.orders.link(slots);
         if !has_entry {
-            self.cover(slots[0], slots[1]);
+            self.reserve_for_oco_pair(slots[0], slots[1]);
         }
         slots.iter().for_each(|slot| self.report_new(*slot, 0, sink));
-        self.tasks_mut().arriving = slots.get(1).copied().filter(|_| !has_entry);
+        self.tasks_mut().arriving = if has_entry { None } else { slots.get(1).copied() };
         if exceeds_book {
             self.take_whole_book(slots[0], sink);
         } else {
-            self.arrive(slots[0], 0, sink);
+            self.place_order(slots[0], 0, sink);
         }
     }
 
     // --- One cancels the other ------------------------------------------------------------------
 
-    /// Lets one of two orders reserve for both: the one with the higher price, which needs as much as
-    /// the other one or more.
-    pub(crate) fn cover(&mut self, a: Slot, b: Slot) {
-        let higher = self.orders.get(b).ticks > self.orders.get(a).ticks;
-        let (covering, covered) = if higher { (b, a) } else { (a, b) };
-        self.set_role(covering, ListRole::Covering);
-        self.set_role(covered, ListRole::Covered);
+    /// Lets one of two orders reserve for both: the one with the higher price, which needs as much
+    /// as the other one or more.
+    pub(crate) fn reserve_for_oco_pair(&mut self, first: Slot, second: Slot) {
+        debug_assert!(
+            self.orders.get(first).side == self.orders.get(second).side,
+            "both orders close one position"
+        );
+        let higher = self.orders.get(second).ticks > self.orders.get(first).ticks;
+        let (covering, covered) = if higher { (second, first) } else { (first, second) };
+        self.set_list_role(covering, ListRole::Covering);
+        self.set_list_role(covered, ListRole::Covered);
     }
 
-    /// Changes the part of an order in its list, and with it what it reserves.
-    fn set_role(&mut self, slot: Slot, role: ListRole) {
+    /// Changes the role of an order in its list, and adjusts its reservation.
+    fn set_list_role(&mut self, slot: Slot, role: ListRole) {
         let before = self.exposure_of(self.orders.get(slot));
         self.orders.get_mut(slot).role = role;
         let after = self.exposure_of(self.orders.get(slot));
@@ -182,31 +202,35 @@ impl Engine {
         }
     }
 
-    /// Each of these orders trades or is triggered now: cancels the one that excludes it.
+    /// Cancels the one-cancels-other sibling of each of these orders, which trade or trigger now.
     #[inline]
-    pub(crate) fn end_others<const N: usize>(&mut self, slots: [Slot; N], sink: &mut Output<'_>) {
+    pub(crate) fn cancel_oco_siblings<const N: usize>(
+        &mut self,
+        slots: [Slot; N],
+        sink: &mut Output<'_>,
+    ) {
         for slot in slots {
             if self.orders.get(slot).role.has_other() {
-                self.end_other(slot, sink);
+                self.cancel_oco_sibling(slot, sink);
             }
         }
     }
 
     #[cold]
-    fn end_other(&mut self, slot: Slot, sink: &mut Output<'_>) {
+    fn cancel_oco_sibling(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let [Some(other), None] = self.orders.others(slot) else {
             unreachable!("one of two orders has another one");
         };
         self.orders.unlink(slot);
-        // First the one that ends, so that both never reserve at the same time.
-        self.set_role(other, ListRole::Exit);
-        self.set_role(slot, ListRole::Single);
-        self.end_in_list(other, CancelCause::OtherOrder, sink);
+        // The sibling releases its reservation first, so that both never reserve at the same time.
+        self.set_list_role(other, ListRole::Exit);
+        self.set_list_role(slot, ListRole::Single);
+        self.cancel_list_order(other, CancelCause::OtherOrder, sink);
     }
 
-    /// Cancels an order because of another one of its list. A mass action that has it in view passes
-    /// it and counts it.
-    fn end_in_list(&mut self, slot: Slot, cause: CancelCause, sink: &mut Output<'_>) {
+    /// Cancels an order because of another one of its list. A running mass action skips the order,
+    /// and counts it as affected.
+    fn cancel_list_order(&mut self, slot: Slot, cause: CancelCause, sink: &mut Output<'_>) {
         if let Some(mut mass) = self.tasks.mass {
             mass.affected += 1;
             if mass.next == Some(slot) {
@@ -222,20 +246,21 @@ impl Engine {
 
     // --- Entry and exits ------------------------------------------------------------------------
 
-    /// An order of a list ends: its exits enter soon or end with it, as does one that excludes it.
+    /// Removes an order that ends from its list. Its sibling ends too. The exits of an entry are
+    /// scheduled for its filled quantity, or are cancelled if it has none.
     #[cold]
     pub(crate) fn leave_list(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let Order { role, filled_lots, .. } = *self.orders.get(slot);
         let others = self.orders.others(slot);
         match role {
             ListRole::Single => {}
-            ListRole::Covering | ListRole::Covered => self.end_other(slot, sink),
+            ListRole::Covering | ListRole::Covered => self.cancel_oco_sibling(slot, sink),
             ListRole::Exit => {
                 self.orders.unlink(slot);
                 if let [Some(other), None] = others
                     && self.orders.get(other).role == ListRole::Entry
                 {
-                    self.set_role(other, ListRole::Single);
+                    self.set_list_role(other, ListRole::Single);
                 }
             }
             ListRole::Entry => {
@@ -248,16 +273,16 @@ impl Engine {
                         order.display_lots = order.display_lots.min(order.lots);
                         self.tasks_mut().follow_ups.exits.push_back(id);
                     } else {
-                        self.end_in_list(exit, CancelCause::OtherOrder, sink);
+                        self.cancel_list_order(exit, CancelCause::OtherOrder, sink);
                     }
                 }
             }
         }
     }
 
-    /// An exit enters the market, together with the one that excludes it.
+    /// Activates an exit and its sibling, if the account's limits and balances allow them.
     pub(crate) fn enter_exit(&mut self, exit: OrderId, sink: &mut Output<'_>) {
-        // It may have ended since, or have entered with the other one.
+        // The exit may have ended since it was scheduled, or have entered with its sibling.
         let Some(slot) = self.books.find(exit) else { return };
         if self.orders.get(slot).role != ListRole::Exit {
             return;
@@ -265,30 +290,32 @@ impl Engine {
         let [other, _] = self.orders.others(slot);
         let pair = [Some(slot), other];
         pair.into_iter().flatten().for_each(|slot| self.begin_to_trail(slot));
-        let most = pair.into_iter().flatten().max_by_key(|slot| self.orders.get(*slot).ticks);
-        let order = Order { role: ListRole::Single, ..*self.orders.get(most.unwrap_or(slot)) };
+        let highest_priced =
+            pair.into_iter().flatten().max_by_key(|slot| self.orders.get(*slot).ticks);
+        let order =
+            Order { role: ListRole::Single, ..*self.orders.get(highest_priced.unwrap_or(slot)) };
         let exposure = self.exposure_of(&order);
         if self.risk.check_replace(&exposure.with_qty(Lots::ZERO), &exposure).is_err() {
             for slot in pair.into_iter().flatten() {
-                self.end_in_list(slot, CancelCause::NotCovered, sink);
+                self.cancel_list_order(slot, CancelCause::NotCovered, sink);
             }
             return;
         }
         match other {
-            Some(other) => self.cover(slot, other),
-            None => self.set_role(slot, ListRole::Single),
+            Some(other) => self.reserve_for_oco_pair(slot, other),
+            None => self.set_list_role(slot, ListRole::Single),
         }
         for slot in pair.into_iter().flatten() {
             self.orders.get_mut(slot).enters_late = true;
             self.report_restated(slot, RestateCause::Entered, sink);
         }
         self.tasks_mut().arriving = other;
-        self.arrive(slot, 0, sink);
+        self.place_order(slot, 0, sink);
     }
 
     // --- Replace --------------------------------------------------------------------------------
 
-    /// What an order and the one that excludes it reserve together, before and after a replace.
+    /// The joint exposure of an order and its sibling, before and after a replace.
     #[cold]
     pub(crate) fn exposures_of_pair(&self, order: &Order, new: Exposure) -> (Exposure, Exposure) {
         let other = order.next_in_list.some().expect("one of two orders has another one");
@@ -308,40 +335,42 @@ impl Engine {
         others.find(|other| self.orders.get(*other).role != ListRole::Entry)
     }
 
-    /// Returns the order that excludes the replaced one, if there is one. Until
-    /// [`Engine::replace_other`] neither reserves anything.
-    pub(crate) fn begin_to_replace_in_list(&mut self, slot: Slot) -> Option<Slot> {
+    /// Returns the sibling of an order that is replaced, if it has one. Neither reserves anything
+    /// until [`Engine::amend_oco_sibling`].
+    pub(crate) fn release_oco_reservation(&mut self, slot: Slot) -> Option<Slot> {
         let other = self.oco_sibling(slot)?;
         if self.orders.get(slot).role.has_other() {
-            self.set_role(slot, ListRole::Exit);
-            self.set_role(other, ListRole::Exit);
+            self.set_list_role(slot, ListRole::Exit);
+            self.set_list_role(other, ListRole::Exit);
         }
         Some(other)
     }
 
-    /// Gives the other order the same quantity and fees. It goes to the back of its price if its
-    /// quantity changes.
-    pub(crate) fn replace_other(&mut self, slot: Slot, other: Slot, sink: &mut Output<'_>) {
+    /// Gives the sibling the same quantity and fees. It loses its priority if its quantity changes.
+    pub(crate) fn amend_oco_sibling(&mut self, slot: Slot, other: Slot, sink: &mut Output<'_>) {
         let Order { lots, maker_ppm, taker_ppm, .. } = *self.orders.get(slot);
         let trails = || self.trailing.waiting.get(self.orders.get(other)).map(|_| Kind::Stop);
         let kind = self.books.resting_as(other).or_else(trails);
-        let changes = self.orders.get(other).lots != lots;
-        if changes {
-            self.take_off(other, sink);
+        let qty_changes = self.orders.get(other).lots != lots;
+        if qty_changes {
+            self.remove_from_book(other, sink);
         }
         let order = self.orders.get_mut(other);
-        (order.lots, order.maker_ppm, order.taker_ppm) = (lots, maker_ppm, taker_ppm);
+        order.lots = lots;
+        order.maker_ppm = maker_ppm;
+        order.taker_ppm = taker_ppm;
         order.display_lots = order.display_lots.min(lots);
-        let (waits, stop_ticks) = (kind.is_none(), order.stop_ticks);
-        if !waits {
-            self.cover(slot, other);
+        let is_waiting = kind.is_none();
+        let stop_ticks = order.stop_ticks;
+        if !is_waiting {
+            self.reserve_for_oco_pair(slot, other);
         }
-        if changes {
+        if qty_changes {
             self.report_restated(other, RestateCause::ListQuantity, sink);
             match kind {
                 None => {}
                 Some(kind @ (Kind::Stop | Kind::QuotedStop)) => {
-                    self.wait(other, kind, stop_ticks, sink);
+                    self.park_order(other, kind, stop_ticks, sink);
                 }
                 Some(_) => self.enter_book(other, sink),
             }
@@ -374,12 +403,12 @@ pub(crate) fn new_order(list: &j::NewOrderList, entry: &j::NewOrderListOrders) -
 }
 
 /// Whether these orders can depend on each other as the list says.
-fn is_list(list_type: Option<ListType>, orders: &[j::NewOrder]) -> bool {
+fn is_valid_list(list_type: Option<ListType>, orders: &[j::NewOrder]) -> bool {
     match (list_type, orders) {
-        (Some(ListType::OneCancelsOther), [a, b]) => exclude_each_other(a, b),
+        (Some(ListType::OneCancelsOther), [first, second]) => is_valid_oco_pair(first, second),
         (Some(ListType::OneTriggersOther), [_, exit]) => is_exit(exit),
-        (Some(ListType::OneTriggersOther), [_, a, b]) => {
-            is_exit(a) && is_exit(b) && exclude_each_other(a, b)
+        (Some(ListType::OneTriggersOther), [_, first, second]) => {
+            is_exit(first) && is_exit(second) && is_valid_oco_pair(first, second)
         }
         _ => false,
     }
@@ -387,21 +416,21 @@ fn is_list(list_type: Option<ListType>, orders: &[j::NewOrder]) -> bool {
 
 /// Whether two orders close the same position, and never trade at the same time because one of them
 /// waits for its StopPx.
-fn exclude_each_other(a: &j::NewOrder, b: &j::NewOrder) -> bool {
-    let waits = |order: &j::NewOrder| order.ord_type.known().is_some_and(has_trigger);
-    (a.side.0, a.order_qty) == (b.side.0, b.order_qty)
-        && (waits(a) || waits(b))
-        && stays(a)
-        && stays(b)
+fn is_valid_oco_pair(first: &j::NewOrder, second: &j::NewOrder) -> bool {
+    let is_waiting = |order: &j::NewOrder| order.ord_type.known().is_some_and(has_trigger);
+    (first.side.0, first.order_qty) == (second.side.0, second.order_qty)
+        && (is_waiting(first) || is_waiting(second))
+        && can_wait(first)
+        && can_wait(second)
 }
 
 /// Whether an order can enter whatever the market is then.
 fn is_exit(order: &j::NewOrder) -> bool {
-    stays(order) && !is_post_only(order.conditions)
+    can_wait(order) && !is_post_only(order.conditions)
 }
 
 /// Whether an order can wait for days.
-fn stays(order: &j::NewOrder) -> bool {
+fn can_wait(order: &j::NewOrder) -> bool {
     let lasts = matches!(
         order.time_in_force.known(),
         Some(TimeInForce::Day | TimeInForce::GoodTillCancel | TimeInForce::GoodTillDate)

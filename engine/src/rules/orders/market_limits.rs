@@ -23,22 +23,28 @@ impl Engine {
         spent: Option<i128>,
     ) -> Result<(), RiskReject> {
         if let Some(spent) = spent.and_then(|spent| i64::try_from(spent).ok())
-            && self.own_offers(order) == 0
+            && self.own_offered_lots(order) == 0
         {
             self.risk.check_new(&Exposure { ticks: spent / order.lots, ..*order })?;
             return self.risk.check_amount(order, spent, self.rules.bounds_work());
         }
-        self.risk.check_new(&self.spending_of(order))
+        self.risk.check_new(&self.market_buy_exposure(order))
     }
 
     /// A market order to buy, at the price at which the risk checks count it.
-    pub(super) fn spending_of(&self, order: &Exposure) -> Exposure {
+    pub(super) fn market_buy_exposure(&self, order: &Exposure) -> Exposure {
         // Own orders in its way may be cancelled instead of traded.
-        let lots = order.lots.saturating_add(self.own_offers(order));
-        let passes = self.rules.covers_all_or_none_below_band();
-        let farthest = self.books.farthest(order.instrument, order.side, order.ticks, lots, passes);
-        let i = &self.instruments[InstrumentIndex(order.instrument)];
-        if i.ticks_below == 0 || !self.rules.shares_market_buy_check() {
+        let lots = order.lots.saturating_add(self.own_offered_lots(order));
+        let passes_all_or_none = self.rules.covers_all_or_none_below_band();
+        let farthest = self.books.farthest(
+            order.instrument,
+            order.side,
+            order.ticks,
+            lots,
+            passes_all_or_none,
+        );
+        let definition = &self.instruments[InstrumentIndex(order.instrument)];
+        if definition.ticks_below == 0 || !self.rules.shares_market_buy_check() {
             return Exposure { ticks: farthest.unwrap_or(0), ..*order };
         }
         // Below 0, the nearest offer has the largest notional.
@@ -46,11 +52,11 @@ impl Engine {
             .into_iter()
             .filter_map(|kind| self.books.best(order.instrument, kind, Side::Sell));
         let reached = farthest.into_iter().chain(offers.min());
-        let largest = reached.max_by_key(|ticks| i.price(*ticks).unsigned_abs());
-        Exposure { ticks: largest.unwrap_or(i.ticks_below.into()), ..*order }
+        let largest = reached.max_by_key(|ticks| definition.price(*ticks).unsigned_abs());
+        Exposure { ticks: largest.unwrap_or(definition.ticks_below.into()), ..*order }
     }
 
-    fn own_offers(&self, order: &Exposure) -> i64 {
+    fn own_offered_lots(&self, order: &Exposure) -> i64 {
         self.risk.open_lots_of_firm(order.account, order.instrument, Side::Sell)
     }
 
@@ -59,12 +65,12 @@ impl Engine {
         let order = self.orders.get(slot);
         let Some(limit) = self.current_limit_of_stop(order) else { return };
         let before = self.exposure_of(order);
-        let is_covered = order.side == Side::Sell || limit <= order.ticks || {
-            let spending = self.spending_of(&Exposure { ticks: limit, ..before });
+        let passes_risk_checks = || {
+            let spending = self.market_buy_exposure(&Exposure { ticks: limit, ..before });
             spending.ticks <= before.ticks || self.risk.check_replace(&before, &spending).is_ok()
         };
-        if is_covered {
-            self.set_limit(slot, limit);
+        if order.side == Side::Sell || limit <= order.ticks || passes_risk_checks() {
+            self.set_limit_price(slot, limit);
         }
     }
 
@@ -86,23 +92,24 @@ impl Engine {
         let extreme = self.instruments[order.instrument].extreme(order.side);
         if order.is_market()
             && self.rules.sets_limits_on_activation()
-            && self.covers(order, extreme)
+            && self.may_have_limit(order, extreme)
         {
-            self.set_limit(slot, extreme);
+            self.set_limit_price(slot, extreme);
         }
     }
 
     /// Moves a resting market order to the auction price, or cancels it.
     pub(crate) fn move_market_order(&mut self, slot: Slot, ticks: Ticks, sink: &mut Output<'_>) {
-        if !self.covers(self.orders.get(slot), ticks) {
+        if !self.may_have_limit(self.orders.get(slot), ticks) {
             return self.end_order(slot, OrdStatus::Canceled, CancelCause::NotCovered, None, sink);
         }
-        self.take_off(slot, sink);
-        self.set_limit(slot, ticks);
+        self.remove_from_book(slot, sink);
+        self.set_limit_price(slot, ticks);
         self.enter_book(slot, sink);
     }
 
-    fn covers(&self, order: &Order, ticks: Ticks) -> bool {
+    /// Whether the risk checks allow an order to have this limit.
+    fn may_have_limit(&self, order: &Order, ticks: Ticks) -> bool {
         let before = self.exposure_of(order);
         order.side == Side::Sell
             || ticks <= order.ticks
@@ -110,7 +117,11 @@ impl Engine {
     }
 
     /// Changes the limit and the reservation of an order that rests nowhere.
-    fn set_limit(&mut self, slot: Slot, ticks: Ticks) {
+    fn set_limit_price(&mut self, slot: Slot, ticks: Ticks) {
+        debug_assert!(
+            !self.books.rests(slot),
+            "a resting order would stay in the queue of its old price"
+        );
         let before = self.exposure_of(self.orders.get(slot));
         if ticks != before.ticks {
             self.orders.get_mut(slot).ticks = ticks;

@@ -9,30 +9,31 @@ use crate::state::units::{Lots, TickPrice};
 impl Engine {
     /// Whether an order in this instrument can be too small.
     #[inline]
-    pub(super) fn has_minimum(&self, at: InstrumentIndex) -> bool {
-        self.instruments[at].notional_min != 0 || self.settles_dust(at)
+    pub(super) fn has_minimum(&self, instrument: InstrumentIndex) -> bool {
+        self.instruments[instrument].notional_min != 0 || self.settles_dust(instrument)
     }
 
     /// Whether an order is too small. An iceberg counts with one slice; `slice` is 0 for others.
     #[inline]
-    pub(super) fn is_too_small(
+    pub(super) fn is_below_minimum(
         &self,
-        at: InstrumentIndex,
+        instrument: InstrumentIndex,
         price: TickPrice,
         lots: Lots,
         slice: Lots,
     ) -> bool {
-        let i = &self.instruments[at];
+        let definition = &self.instruments[instrument];
         let lots =
             if slice != Lots::ZERO && self.rules.pays_for_every_trade() { slice } else { lots };
-        i.is_too_small(price, lots)
-            || self.settles_dust(at) && i.notional(price, lots) < DECIMAL_ONE
+        definition.is_too_small(price, lots)
+            || self.settles_dust(instrument) && definition.notional(price, lots) < DECIMAL_ONE
     }
 
+    /// Whether the instrument settles in balances, and has orders whose amount rounds to 0.
     #[inline]
-    fn settles_dust(&self, at: InstrumentIndex) -> bool {
-        self.instruments[at].has_dust
+    fn settles_dust(&self, instrument: InstrumentIndex) -> bool {
+        self.instruments[instrument].has_dust
             && self.rules.pays_for_every_trade()
-            && self.risk.is_settled(at.0)
+            && self.risk.is_settled(instrument.0)
     }
 }

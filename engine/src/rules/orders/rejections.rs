@@ -50,13 +50,13 @@ impl Engine {
     pub(super) fn report_rejected(
         &mut self,
         session: SessionIndex,
-        m: &Inbound<'_>,
+        command: &Inbound<'_>,
         new: &j::NewOrder,
         given: Option<&j::OrderDetails>,
         reason: OrdRejReason,
         sink: &mut Output<'_>,
     ) {
-        let are_own = self.are_own(session, new.party_firm.get(), new.party_user.get());
+        let are_own = self.are_own_parties(session, new.party_firm.get(), new.party_user.get());
         let reject = oe::ExecutionReportRejected {
             exec_id: self.counters.take_exec_id().into(),
             cl_ord_id: new.cl_ord_id,
@@ -75,9 +75,9 @@ impl Engine {
             user: new.party_user,
         };
         let to = Recipient { session, third_party: self.on_behalf_of };
-        if let Some(name) = self.extension::<j::LongClOrdId>(m) {
-            self.send_report(to, &reject, Some(&name), sink);
-        } else if let Some(order) = self.order_named(session, &new.cl_ord_id) {
+        if let Some(long_id) = self.extension::<j::LongClOrdId>(command) {
+            self.send_report(to, &reject, Some(&long_id), sink);
+        } else if let Some(order) = self.details_of_duplicate(session, &new.cl_ord_id) {
             self.send_report(to, &reject, Some(&order), sink);
         } else {
             let details = requested_details(new, given);
@@ -92,25 +92,31 @@ impl Engine {
 
     /// The order that has used this ClOrdID. Whatever the reason of a rejection is, the client must
     /// not take it for the end of that order (FIX 4.4 vol. 4, matrices F.1.a and F.1.b).
-    fn order_named(&self, session: SessionIndex, name: &ClOrdId) -> Option<j::DuplicateDetails> {
+    fn details_of_duplicate(
+        &self,
+        session: SessionIndex,
+        cl_ord_id: &ClOrdId,
+    ) -> Option<j::DuplicateDetails> {
         let id = self
-            .find_name(self.ids.named(session, name))
+            .find_cl_ord_id(self.ids.named(session, cl_ord_id))
             .filter(|id| !self.ids.is_free_again(*id))?;
-        let s = self.status(name, &self.state_of(id)?);
-        let short =
-            self.details_of(OrderId(s.order_id.get())).map(|x| x.side).filter(|side| *side != 0);
+        let status = self.status_report(cl_ord_id, &self.outcome_by_cl_ord_id(id)?);
+        let short_side = self
+            .details_of(OrderId(status.order_id.get()))
+            .map(|details| details.side)
+            .filter(|side| *side != 0);
         Some(j::DuplicateDetails {
-            order_id: s.order_id,
-            order_qty: s.order_qty,
-            cum_qty: s.cum_qty,
-            leaves_qty: s.leaves_qty,
-            avg_px: s.avg_px,
-            ord_status: s.ord_status.0,
-            side: short.unwrap_or(s.side.0),
-            ord_type: s.ord_type.0,
-            time_in_force: s.time_in_force.0,
-            instrument: s.instrument,
-            price: s.price,
+            order_id: status.order_id,
+            order_qty: status.order_qty,
+            cum_qty: status.cum_qty,
+            leaves_qty: status.leaves_qty,
+            avg_px: status.avg_px,
+            ord_status: status.ord_status.0,
+            side: short_side.unwrap_or(status.side.0),
+            ord_type: status.ord_type.0,
+            time_in_force: status.time_in_force.0,
+            instrument: status.instrument,
+            price: status.price,
         })
     }
 
@@ -118,13 +124,13 @@ impl Engine {
     pub(super) fn reject_cancel(
         &mut self,
         session: SessionIndex,
-        m: &Inbound<'_>,
+        command: &Inbound<'_>,
         CancelIds { cl_ord_id, orig_cl_ord_id }: CancelIds<'_>,
         target: Target,
-        why: Rejection,
+        rejection: Rejection,
         sink: &mut Output<'_>,
     ) {
-        let (order_id, status, name) = match target {
+        let (order_id, status, entry) = match target {
             Target::Open(slot) => {
                 let order = self.orders.get(slot);
                 (order.id.0, order.status(), Some(Entry::Open(slot)))
@@ -135,18 +141,20 @@ impl Engine {
             }
             Target::Unknown => (0, OrdStatus::Rejected, None),
         };
-        let name = name.filter(|_| self.gets_details(session));
-        // OrigClOrdID (41) must be a name that the order has had.
+        let entry = if self.gets_details(session) { entry } else { None };
+        // OrigClOrdID (41) must be a ClOrdID that the order has had.
         let is_accepted = self
-            .find_name(self.ids.named(session, orig_cl_ord_id))
+            .find_cl_ord_id(self.ids.named(session, orig_cl_ord_id))
             .is_some_and(|id| !self.ids.is_rejected(id));
-        let is_replace = m.template == j::ReplaceOrder::TEMPLATE_ID;
+        let is_replace = command.template == j::ReplaceOrder::TEMPLATE_ID;
+        let orig_cl_ord_id = match entry {
+            Some(id) if !is_accepted => self.ids.name(id),
+            _ => orig_cl_ord_id,
+        };
         let reject = oe::CancelReject {
             order_id: order_id.into(),
             cl_ord_id: *cl_ord_id,
-            orig_cl_ord_id: *name
-                .filter(|_| !is_accepted)
-                .map_or(orig_cl_ord_id, |id| self.ids.name(id)),
+            orig_cl_ord_id: *orig_cl_ord_id,
             ord_status: status.into(),
             response_to: if is_replace {
                 CxlRejResponseTo::Replace
@@ -154,32 +162,32 @@ impl Engine {
                 CxlRejResponseTo::Cancel
             }
             .into(),
-            reason: match why {
+            reason: match rejection {
                 Rejection::Reason(reason) => reason,
                 Rejection::Field(_) => CxlRejReason::NotChangeable,
             }
             .into(),
         };
-        let flags = match (self.extension::<j::LongClOrdId>(m), why) {
-            (Some(name), _) => self.attach_to_reply(session, &name, sink),
+        let flags = match (self.extension::<j::LongClOrdId>(command), rejection) {
+            (Some(long_id), _) => self.attach_to_reply(session, &long_id, sink),
             (None, Rejection::Field(objection)) => {
                 self.attach_to_reply(session, &j::OrderDetails { objection, ..Message::ZERO }, sink)
             }
             (None, Rejection::Reason(_)) => EventFlags::EMPTY,
         };
-        self.reply(session, &reject, flags, sink);
-        if let (true, Some(Entry::Open(slot))) = (is_replace, name) {
+        self.reply_to_request(session, &reject, flags, sink);
+        if is_replace && let Some(Entry::Open(slot)) = entry {
             // A client that does not wait for this reject names the order by the rejected ClOrdID.
-            let named = self.ids.named(session, cl_ord_id);
-            let known = self.find_name(named);
+            let key = self.ids.named(session, cl_ord_id);
+            let known = self.find_cl_ord_id(key);
             // A possible repeat may have been executed, so its ClOrdID must not count as unused.
             if cl_ord_id[0] != 0
-                && !matches!(why, Rejection::Reason(CxlRejReason::DuplicateClOrdId))
+                && !matches!(rejection, Rejection::Reason(CxlRejReason::DuplicateClOrdId))
                 && known.is_none_or(|id| self.ids.is_free_again(id))
                 && self.ids.has_room(1)
             {
                 self.ids.release(known);
-                self.ids.add_rejected(named, slot, &mut self.sessions[session].finished);
+                self.ids.add_rejected(key, slot, &mut self.sessions[session].finished);
             }
         }
     }
@@ -192,12 +200,13 @@ pub(super) fn requested_details(
 ) -> j::OrderDetails {
     let value = |value: Option<i64>| Decimal8::new(value.unwrap_or(0));
     let trails = new.conditions.has(Conditions::TRAILING);
-    let stop_px = new.stop_px.get().filter(|_| !trails);
+    let (stop_px, trailing_offset) =
+        if trails { (None, new.stop_px.get()) } else { (new.stop_px.get(), None) };
     j::OrderDetails {
         amount: value(new.conditions.has(Conditions::BY_AMOUNT).then(|| new.order_qty.get())),
         min_qty: value(new.min_qty.get()),
         display_qty: value(new.display_qty.get()),
-        trailing_offset: value(new.stop_px.get().filter(|_| trails)),
+        trailing_offset: value(trailing_offset),
         expire_time: new.expire_time,
         stop_px: value(stop_px),
         has_stop_px: if stop_px.is_some() { Boolean::True } else { Boolean::False }.into(),

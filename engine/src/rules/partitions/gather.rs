@@ -24,85 +24,100 @@ use sbe_schemas::types::{AccountPart, CommandFlags, CommandHead};
 const TEST_REQUEST_BYTES: usize = slot_bytes::<j::TestRequest>().next_multiple_of(GRANULE_BYTES);
 
 impl Engine {
-    /// `false`: the caller executes the request in this partition alone.
+    /// Starts a gather for a request. `false`: the caller executes it in this partition alone.
     pub(super) fn begin_gather(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) -> bool {
-        let is_session_message = waits_for_earlier_requests(m.template);
+        // 1. Find the partitions that can take part.
+        let is_session_message = waits_for_earlier_requests(command.template);
         // Partition 1 knows the instruments of the others.
-        let needs_all = !is_session_message && m.template != j::InstrumentListRequest::TEMPLATE_ID;
-        let (mut requested, mut obstacle) = (PartitionSet::default(), None);
+        let needs_all =
+            !is_session_message && command.template != j::InstrumentListRequest::TEMPLATE_ID;
+        let mut participants = PartitionSet::default();
+        let mut obstacle = None;
         for link in &self.partitions.links {
-            match self.admits(link, session, m) {
-                Ok(()) => requested.add(link.peer),
+            match self.check_link_admits(link, session, command) {
+                Ok(()) => participants.add(link.peer),
                 Err(found) if needs_all => obstacle = Some(found),
                 Err(_) => {}
             }
         }
-        let room = if is_session_message { 2 * GATHERS_MAX } else { GATHERS_MAX };
-        let is_full = self.partitions.routed[session.place()].gathers.len() >= room;
+
+        // 2. Reject the request if one is missing, or if the session has too many gathers.
+        let gathers_max = if is_session_message { 2 * GATHERS_MAX } else { GATHERS_MAX };
+        let is_full = self.partitions.routed[session.place()].gathers.len() >= gathers_max;
         if is_full && is_session_message {
             return false;
         }
         if is_full {
             // A cancel still runs here. Its gather waits for no link, so it ends at once.
-            (requested, obstacle) =
-                (PartitionSet::default(), obstacle.or(Some(Obstacle::Throttled)));
+            participants = PartitionSet::default();
+            obstacle = obstacle.or(Some(Obstacle::Throttled));
         }
-        if let Some(obstacle) = obstacle.filter(|_| !cancels(&m)) {
-            self.reject_for(session, m, obstacle, sink);
+        if let Some(obstacle) = obstacle
+            && !cancels(&command)
+        {
+            self.reject_for_obstacle(session, command, obstacle, sink);
             return true;
         }
-        let stage = match () {
-            () if cancels(&m) => Stage::Local,
-            () if self.has_total(session, m) => Stage::Counting,
-            () => Stage::Remote,
+
+        // 3. Store the gather, and start its parts.
+        let stage = if cancels(&command) {
+            Stage::Local
+        } else if self.needs_row_count(session, command) {
+            Stage::Counting
+        } else {
+            Stage::Remote
         };
-        let request = Request::of(m.bytes).expect("it has no orders");
+        let request = Request::of(command.bytes).expect("it has no orders");
         let routed = &mut self.partitions.routed[session.place()];
-        let (number, at) = (routed.next_gather(), routed.gathers.len());
-        let total = match m.template {
+        let number = routed.next_gather();
+        let position = routed.gathers.len();
+        let total = match command.template {
             j::InstrumentListRequest::TEMPLATE_ID => self.instruments.len() as u32,
             _ => 0,
         };
         routed.gathers.push_back(Gather {
-            participants: requested,
+            participants,
             total,
             ..Gather::new(number, stage, request)
         });
-        self.send_parts(session, at);
+        self.send_gather_parts(session, position);
         if stage == Stage::Local {
-            self.gather_mut(session, at).waiting.add(FIRST);
+            self.gather_mut(session, position).waiting.add(FIRST);
             if let Some(obstacle) = obstacle {
-                self.fail_gather(session, at, obstacle);
+                self.fail_gather(session, position, obstacle);
             }
-            self.execute_part(session, m, number, sink);
+            self.execute_gather_part(session, command, number, sink);
         } else {
-            self.check_gathers_of(session);
+            self.schedule_gathers_of(session);
         }
         true
     }
 
-    /// Whether each row of the response has the number of all rows, which nobody knows yet.
-    fn has_total(&self, session: SessionIndex, m: Inbound<'_>) -> bool {
-        m.template == j::AccountRequest::TEMPLATE_ID
+    /// Whether each row of the response states the number of all rows, so that they must be counted
+    /// first.
+    fn needs_row_count(&self, session: SessionIndex, command: Inbound<'_>) -> bool {
+        command.template == j::AccountRequest::TEMPLATE_ID
             && self.gets_details(session)
             && matches!(
-                m.get::<j::AccountRequest>().part.known(),
+                command.get::<j::AccountRequest>().part.known(),
                 Some(AccountPart::Positions | AccountPart::PositionsSubscribe)
             )
     }
 
-    pub(super) fn gather_mut(&mut self, session: SessionIndex, at: usize) -> &mut Gather {
-        &mut self.partitions.routed[session.place()].gathers[at]
+    pub(super) fn gather_mut(&mut self, session: SessionIndex, position: usize) -> &mut Gather {
+        &mut self.partitions.routed[session.place()].gathers[position]
     }
 
-    fn send_parts(&mut self, session: SessionIndex, at: usize) {
+    /// Queues the gather's request for each other partition that takes part.
+    fn send_gather_parts(&mut self, session: SessionIndex, position: usize) {
+        debug_assert!(self.partitions.number == FIRST, "only partition 1 gathers");
         let partitions = &mut *self.partitions;
-        let gather = &mut partitions.routed[session.place()].gathers[at];
+        let gather = &mut partitions.routed[session.place()].gathers[position];
         let mut test_request = [0; TEST_REQUEST_BYTES];
         let head = CommandHead { session: session.number().into(), ..CommandHead::ZERO };
         begin_slot::<j::TestRequest>(&head, &mut test_request);
@@ -119,21 +134,23 @@ impl Engine {
     }
 
     /// Makes a request the current one again, as part `number` or 0. `false`: it is rejected.
-    pub(super) fn begin_part(
+    pub(super) fn begin_gather_part(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         number: u16,
         sink: &mut Output<'_>,
     ) -> bool {
-        (self.requester, self.received) = (session.number(), m.head.received.get());
-        (self.on_behalf_of, self.part) = (0, number);
+        self.requester = session.number();
+        self.received = command.head.received.get();
+        self.on_behalf_of = 0;
+        self.part = number;
         self.has_tasks |= number != 0; // `end_command` ends the part.
-        if m.is_on_behalf() {
-            match self.third_party_of(session, self.route_of(&m), sink) {
+        if command.is_on_behalf() {
+            match self.third_party_of(session, self.route_of(&command), sink) {
                 Some(number) => self.on_behalf_of = number,
                 None => {
-                    self.throttle(session, m, sink);
+                    self.reject_throttled(session, command, sink);
                     return false;
                 }
             }
@@ -141,29 +158,32 @@ impl Engine {
         true
     }
 
-    fn execute_part(
+    /// Executes this partition's part of a gather.
+    fn execute_gather_part(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         number: u16,
         sink: &mut Output<'_>,
     ) {
-        if !self.begin_part(session, m, number, sink) || self.postpones(session, m, false, sink) {
+        if !self.begin_gather_part(session, command, number, sink)
+            || self.postpone_if_needed(session, command, false, sink)
+        {
             return;
         }
         match self.is_binary(session) {
-            true => self.end_binary_flow(session, m, sink),
-            false => self.execute(session, m, sink),
+            true => self.end_binary_flow(session, command, sink),
+            false => self.execute_message(session, command, sink),
         }
     }
 
     /// Adds a session to those whose gathers may be able to continue.
-    pub(super) fn check_gathers_of(&mut self, session: SessionIndex) {
+    pub(super) fn schedule_gathers_of(&mut self, session: SessionIndex) {
         let (first, last) = self.tasks.gathers.unwrap_or((session.0, session.0));
         self.tasks_mut().gathers = Some((first.min(session.0), last.max(session.0)));
     }
 
-    pub(super) fn check_all_gathers(&mut self) {
+    pub(super) fn schedule_all_gathers(&mut self) {
         if let Some(last) = (self.partitions.routed.len() as u32).checked_sub(1) {
             self.tasks_mut().gathers = Some((0, last));
         }
@@ -174,59 +194,62 @@ impl Engine {
         let mut sessions = (first..=last).map(SessionIndex);
         let ready = sessions.find_map(|session| Some((session, self.ready_gather(session)?)));
         self.tasks.gathers = ready.map(|(session, _)| (session.0, last));
-        let Some((session, at)) = ready else { return };
-        let gather = self.gather_mut(session, at);
+        let Some((session, position)) = ready else { return };
+        let gather = self.gather_mut(session, position);
         let Gather { number, stage, request, .. } = *gather;
-        let m = Inbound::of(request.bytes()).expect("it was read before");
-        if waits_for_earlier_requests(m.template) {
-            self.partitions.routed[session.place()].gathers.remove(at);
-            if self.is_bound_to(session, m.conn()) {
-                self.execute_part(session, m, 0, sink);
+        let command = Inbound::of(request.bytes()).expect("it was read before");
+        if waits_for_earlier_requests(command.template) {
+            self.partitions.routed[session.place()].gathers.remove(position);
+            if self.is_bound_to(session, command.conn()) {
+                self.execute_gather_part(session, command, 0, sink);
             }
         } else if stage == Stage::Counting {
-            let own = self.count_positions(session, m);
-            let gather = self.gather_mut(session, at);
-            (gather.stage, gather.total) = (Stage::Remote, gather.total.saturating_add(own));
-            self.send_parts(session, at);
+            let own_rows = self.count_positions(session, command);
+            let gather = self.gather_mut(session, position);
+            gather.stage = Stage::Remote;
+            gather.total = gather.total.saturating_add(own_rows);
+            self.send_gather_parts(session, position);
         } else if stage == Stage::Remote {
             gather.stage = Stage::Local;
             gather.waiting.add(FIRST);
-            self.execute_part(session, m, number, sink);
+            self.execute_gather_part(session, command, number, sink);
         } else {
-            self.finish_gather(session, at, sink);
+            self.finish_gather(session, position, sink);
         }
     }
 
-    /// A gather that waits for no part, and for no older gather that can still get here first.
+    /// The position of a gather whose parts have ended. Its local part must not overtake that of an
+    /// older gather, unless the older one waits for a link that is down.
     fn ready_gather(&self, session: SessionIndex) -> Option<usize> {
-        let mut follows = false;
+        let mut follows_older_gather = false;
         self.partitions.routed[session.place()].gathers.iter().position(|gather| {
             let mut awaited = self.partitions.links.iter().filter(|it| gather.waiting.has(it.peer));
             let is_stalled = awaited.clone().any(|link| !link.is_up);
-            let has_parts = match waits_for_earlier_requests(gather.request.template()) {
+            let are_parts_done = match waits_for_earlier_requests(gather.request.template()) {
                 true => awaited.all(|link| !link.is_up),
                 false => gather.waiting.is_empty(),
             };
-            let is_ready = has_parts && (gather.stage != Stage::Remote || !follows);
-            follows |= gather.stage != Stage::Local && !is_stalled;
+            let is_ready =
+                are_parts_done && (gather.stage != Stage::Remote || !follows_older_gather);
+            follows_older_gather |= gather.stage != Stage::Local && !is_stalled;
             is_ready
         })
     }
 
-    /// The responses of the other partitions may be lost: no gather waits for them any more.
-    pub(super) fn abandon_parts(&mut self) {
+    /// Stops waiting for the other partitions, whose responses may be lost.
+    pub(super) fn abandon_remote_parts(&mut self) {
         for session in (0..self.partitions.routed.len() as u32).map(SessionIndex) {
-            for at in 0..self.partitions.routed[session.place()].gathers.len() {
-                let gather = self.gather_mut(session, at);
+            for position in 0..self.partitions.routed[session.place()].gathers.len() {
+                let gather = self.gather_mut(session, position);
                 let before = gather.waiting;
                 (FIRST + 1..=super::PARTITIONS_MAX).for_each(|peer| gather.waiting.remove(peer));
                 gather.participants = PartitionSet::default();
                 if gather.waiting != before || gather.stage == Stage::Counting {
-                    self.fail_gather(session, at, Obstacle::Rejected(PARTITION_DOWN));
+                    self.fail_gather(session, position, Obstacle::Rejected(PARTITION_DOWN));
                 }
             }
         }
-        self.check_all_gathers();
+        self.schedule_all_gathers();
     }
 
     /// Whether the client of this connection has sent a Logout that waits for other partitions.
@@ -234,18 +257,19 @@ impl Engine {
         let gathers =
             self.partitions.routed.get(session.place()).into_iter().flat_map(|it| &it.gathers);
         let mut requests = gathers.filter_map(|gather| Inbound::of(gather.request.bytes()));
-        requests.any(|m| m.template == j::Logout::TEMPLATE_ID && m.conn() == conn)
+        requests.any(|command| command.template == j::Logout::TEMPLATE_ID && command.conn() == conn)
     }
 
     /// Whether the current list of instruments has this one. Partition 1 lists a foreign one, as
     /// closed, if its partition cannot.
-    pub(crate) fn lists(&self, at: InstrumentIndex) -> bool {
+    pub(crate) fn lists_instrument(&self, instrument: InstrumentIndex) -> bool {
         let stands_in = || {
-            let link = self.partitions.link(self.partitions.homes[at.place()])?;
+            let link = self.partitions.link(self.partitions.homes[instrument.place()])?;
             let routed = self.partitions.routed.get(self.requester.checked_sub(1)? as usize)?;
             let gather = &routed.gathers[routed.position_of(self.part)?];
-            Some(!gather.participants.has(link.peer) || at.0 >= link.defined.instruments)
+            Some(!gather.participants.has(link.peer) || instrument.0 >= link.defined.instruments)
         };
-        (!self.is_foreign(at) || stands_in() == Some(true)) && !self.admin.archived.contains(&at.0)
+        (!self.is_foreign(instrument) || stands_in() == Some(true))
+            && !self.admin.archived.contains(&instrument.0)
     }
 }

@@ -15,23 +15,24 @@ use crate::state::indices::SessionIndex;
 use crate::state::partitions::FIRST;
 use crate::state::partitions::gather::{Gather, Response};
 use crate::state::tasks::ListResponse;
-use sbe_schemas::header::Message;
+use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::types::{AccountResult, Boolean, EventFlags, FieldFault, MassRejReason};
 use sbe_schemas::{journal as j, order_entry as oe};
 
 /// How a part has ended, if not with a row. The later ones are more important.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Ending {
-    /// Its partition does not know the account, for example.
+    /// For example, the part's partition does not know the account.
     Unknown,
     Empty,
     Done,
-    /// This and the next follow the rows of the other parts.
+    /// `Incomplete` and `Failed` are sent even if other parts have rows.
     Incomplete,
     Failed,
 }
 
-enum Kind {
+/// The role of one message in the response of a part.
+enum MessageRole {
     Row {
         is_last: bool,
     },
@@ -46,7 +47,7 @@ enum Kind {
 impl Engine {
     /// Whether a response to this session belongs to a gather.
     #[inline(always)]
-    pub(crate) fn is_in_part(&self, session: SessionIndex) -> bool {
+    pub(crate) fn is_in_gather_part(&self, session: SessionIndex) -> bool {
         self.part != 0 && self.requester == session.number()
     }
 
@@ -62,21 +63,21 @@ impl Engine {
     ) {
         let details = if flags.has(DETAILS) { self.partitions.details.message() } else { &[] };
         let route = std::mem::take(&mut self.third_party).checked_sub(1);
-        let route = route.map(|at| self.third_parties.names()[at as usize].1);
+        let route = route.map(|position| self.third_parties.names()[position as usize].1);
         let mut response = Response::new(report.message(), details, route, self.partitions.number);
         response.report.head.flags = flags.without(DETAILS);
         response.report.head.received = self.received.into();
         if self.partitions.number == FIRST {
-            self.on_response(session, self.part, &response, sink);
+            self.on_part_response(session, self.part, &response, sink);
         } else {
             let relayed = Relayed::of_response(session, &response);
             self.queue_relayed(&Relayed { time: self.now, part: self.part, ..relayed });
         }
     }
 
-    /// A response without a gather is late: its request got its response after a reset, or did not
-    /// wait for a link that was down.
-    pub(super) fn on_response(
+    /// Adds a part's message to its gather. A message without a gather is dropped: its request was
+    /// answered after a reset, or did not wait for a link that was down.
+    pub(super) fn on_part_response(
         &mut self,
         session: SessionIndex,
         number: u16,
@@ -84,20 +85,21 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         let routed = &self.partitions.routed[session.place()];
-        let is_awaited = |at: &usize| routed.gathers[*at].waiting.has(response.partition);
-        let Some(at) = routed.position_of(number).filter(is_awaited) else { return };
-        let gather = self.gather_mut(session, at);
-        match kind_of(gather, response) {
-            Kind::Row { is_last } => {
-                self.release_held(session, at, false, sink);
-                self.gather_mut(session, at).held = Some(*response);
+        let is_awaited =
+            |position: &usize| routed.gathers[*position].waiting.has(response.partition);
+        let Some(position) = routed.position_of(number).filter(is_awaited) else { return };
+        let gather = self.gather_mut(session, position);
+        match role_of(gather, response) {
+            MessageRole::Row { is_last } => {
+                self.send_held_row(session, position, false, sink);
+                self.gather_mut(session, position).held = Some(*response);
                 if !is_last {
-                    return self.release_held(session, at, false, sink);
+                    return self.send_held_row(session, position, false, sink);
                 }
             }
-            Kind::End(_) => add_ending(gather, response),
-            Kind::Count(rows) => gather.total = gather.total.saturating_add(rows),
-            Kind::Listed(status) => {
+            MessageRole::End(_) => add_ending(gather, response),
+            MessageRole::Count(rows) => gather.total = gather.total.saturating_add(rows),
+            MessageRole::Listed(status) => {
                 let more = response.details.as_ref().and_then(Event::read::<j::ListStatus>);
                 let more = more.into_iter().flat_map(|more| [more.first, more.second]);
                 let orders = [status.first, status.second].into_iter().chain(more);
@@ -106,54 +108,64 @@ impl Engine {
                     return;
                 }
             }
-            Kind::Other => return self.deliver(&Relayed::of_response(session, response), sink),
+            MessageRole::Other => {
+                return self.deliver_report(&Relayed::of_response(session, response), sink);
+            }
         }
-        let gather = self.gather_mut(session, at);
+        let gather = self.gather_mut(session, position);
         gather.waiting.remove(response.partition);
-        // At once: what this partition reports next must not overtake its last row.
+        // The gather ends at once, because this partition's next report must not overtake its last
+        // row.
         if response.partition == FIRST && gather.waiting.is_empty() {
-            self.finish_gather(session, at, sink);
+            self.finish_gather(session, position, sink);
         }
-        self.check_gathers_of(session);
+        self.schedule_gathers_of(session);
     }
 
-    /// The gather ends with a reject, after what its parts have done.
-    pub(super) fn fail_gather(&mut self, session: SessionIndex, at: usize, obstacle: Obstacle) {
-        let request = self.gather_mut(session, at).request;
-        let m = Inbound::of(request.bytes()).expect("it was read before");
-        let mut reject = self.reject_of(session, &m);
+    /// Makes the gather end with a reject, after the rows of its parts.
+    pub(super) fn fail_gather(
+        &mut self,
+        session: SessionIndex,
+        position: usize,
+        obstacle: Obstacle,
+    ) {
+        let request = self.gather_mut(session, position).request;
+        let command = Inbound::of(request.bytes()).expect("it was read before");
+        let mut reject = self.business_reject_of(session, &command);
         match obstacle {
-            _ if cancels(&m) => reject.reason = PARTLY_EXECUTED,
+            _ if cancels(&command) => reject.reason = PARTLY_EXECUTED,
             Obstacle::Rejected(reason) => reject.reason = reason,
             Obstacle::Throttled => reject.throttled = 1,
         }
-        let route = m.is_on_behalf().then(|| self.route_of(&m));
+        let route = command.is_on_behalf().then(|| self.route_of(&command));
         let response = Response::new(Event::of(&reject).message(), &[], route, FIRST);
-        add_ending(self.gather_mut(session, at), &response);
+        add_ending(self.gather_mut(session, position), &response);
     }
 
-    /// All parts have ended: sends what remains of the response.
+    /// Sends what remains of the response, after all parts have ended.
     pub(super) fn finish_gather(
         &mut self,
         session: SessionIndex,
-        at: usize,
+        position: usize,
         sink: &mut Output<'_>,
     ) {
-        let gather = &*self.gather_mut(session, at);
+        let gather = &*self.gather_mut(session, position);
+        debug_assert!(gather.waiting.is_empty(), "all parts have ended");
         let has_rows = gather.held.is_some() || !gather.listed.is_empty();
         let ending = gather.ending.filter(|it| !has_rows || ending_of(gather, it) > Ending::Done);
-        self.release_held(session, at, ending.is_none(), sink);
+        self.send_held_row(session, position, ending.is_none(), sink);
         let gather =
-            self.partitions.routed[session.place()].gathers.remove(at).expect("it is there");
-        let m = Inbound::of(gather.request.bytes()).expect("it was read before");
+            self.partitions.routed[session.place()].gathers.remove(position).expect("it is there");
+        let command = Inbound::of(gather.request.bytes()).expect("it was read before");
         if let Some(ending) = ending {
-            let ack = ending.report.get::<oe::QuoteAck>().filter(|_| m.is_extended());
-            let details = self.extension(&m).unwrap_or(j::RequestDetails::ZERO);
+            let ack =
+                if command.is_extended() { ending.report.get::<oe::QuoteAck>() } else { None };
+            let details = self.extension(&command).unwrap_or(j::RequestDetails::ZERO);
             if ack.is_none_or(|ack| details.request_id[0] == 0 || is_ack_wanted(&details, ack)) {
-                self.deliver(&Relayed::of_response(session, &ending), sink);
+                self.deliver_report(&Relayed::of_response(session, &ending), sink);
             }
-        } else if !gather.listed.is_empty() && self.begin_part(session, m, 0, sink) {
-            let list_id = m.get::<j::ListRequest>().list_id;
+        } else if !gather.listed.is_empty() && self.begin_gather_part(session, command, 0, sink) {
+            let list_id = command.get::<j::ListRequest>().list_id;
             self.tasks.listed.clone_from(&gather.listed);
             let response =
                 ListResponse { session, list_id, cancels: false, sent: 0, is_merged: true };
@@ -163,57 +175,62 @@ impl Engine {
 
     /// A report is about to pass: sends the held rows that it outdates. If no other row follows
     /// them, the response ends like an empty one.
-    pub(super) fn release_outdated(&mut self, report: &Relayed<'_>, sink: &mut Output<'_>) {
-        for at in 0..self.partitions.routed[report.session.place()].gathers.len() {
-            let gather = self.gather_mut(report.session, at);
+    pub(super) fn send_outdated_rows(&mut self, report: &Relayed<'_>, sink: &mut Output<'_>) {
+        for position in 0..self.partitions.routed[report.session.place()].gathers.len() {
+            let gather = self.gather_mut(report.session, position);
             if gather.held.as_ref().is_some_and(|held| outdates(report, held)) {
-                self.release_held(report.session, at, false, sink);
+                self.send_held_row(report.session, position, false, sink);
             }
         }
     }
 
-    fn release_held(
+    /// Sends the row that a gather holds back, with the total and the last-row flag of the whole
+    /// venue.
+    fn send_held_row(
         &mut self,
         session: SessionIndex,
-        at: usize,
+        position: usize,
         is_last: bool,
         sink: &mut Output<'_>,
     ) {
-        let gather = self.gather_mut(session, at);
+        let gather = self.gather_mut(session, position);
         let Some(mut row) = gather.held.take() else { return };
         gather.sent += 1;
         // Only the last row may reach the total.
         let total = if is_last { gather.sent } else { gather.total.max(gather.sent + 1) };
         if let Some(details) = &mut row.details {
-            edit(details, |it: &mut j::RequestDetails| it.total = total.into());
+            edit_message(details, |it: &mut j::RequestDetails| it.total = total.into());
         }
         let last = if is_last { Boolean::True } else { Boolean::False }.into();
-        edit(&mut row.report, |it: &mut oe::ExecutionReportStatus| it.is_last = is_last.into());
-        edit(&mut row.report, |it: &mut oe::PositionReport| it.is_last = last);
-        edit(&mut row.report, |it: &mut oe::BalanceReport| it.is_last = last);
-        edit(&mut row.report, |it: &mut oe::TradeReport| it.is_last = last);
-        edit(&mut row.report, |it: &mut oe::InstrumentInfo| it.is_last = last);
-        self.deliver(&Relayed::of_response(session, &row), sink);
+        edit_message(&mut row.report, |it: &mut oe::ExecutionReportStatus| {
+            it.is_last = is_last.into()
+        });
+        edit_message(&mut row.report, |it: &mut oe::PositionReport| it.is_last = last);
+        edit_message(&mut row.report, |it: &mut oe::BalanceReport| it.is_last = last);
+        edit_message(&mut row.report, |it: &mut oe::TradeReport| it.is_last = last);
+        edit_message(&mut row.report, |it: &mut oe::InstrumentInfo| it.is_last = last);
+        self.deliver_report(&Relayed::of_response(session, &row), sink);
     }
 }
 
 /// Changes the message of an event, if it is an `M`.
-fn edit<M: Message>(event: &mut Event, change: impl FnOnce(&mut M)) {
+fn edit_message<M: Message>(event: &mut Event, change: impl FnOnce(&mut M)) {
     if let Some(mut message) = event.read() {
         change(&mut message);
         event.set_message(&message);
     }
 }
 
-fn kind_of(gather: &Gather, response: &Response) -> Kind {
-    let (report, last) = (&response.report, Boolean::True.into());
+fn role_of(gather: &Gather, response: &Response) -> MessageRole {
+    let report = &response.report;
+    let last = Boolean::True.into();
     let account = (report.read::<oe::PositionReport>().map(|it| (it.result, it.is_last)))
         .or_else(|| report.read::<oe::BalanceReport>().map(|it| (it.result, it.is_last)))
         .or_else(|| report.read::<oe::TradeReport>().map(|it| (it.result, it.is_last)));
-    Kind::End(if let Some((result, is_last)) = account {
+    MessageRole::End(if let Some((result, is_last)) = account {
         match result.known() {
-            Some(AccountResult::Found) => return Kind::Row { is_last: is_last == last },
-            Some(AccountResult::Changed) => return Kind::Other,
+            Some(AccountResult::Found) => return MessageRole::Row { is_last: is_last == last },
+            Some(AccountResult::Changed) => return MessageRole::Other,
             Some(AccountResult::UnknownAccount) => Ending::Unknown,
             Some(AccountResult::Nothing) => Ending::Empty,
             Some(AccountResult::Unsubscribed) => Ending::Done,
@@ -222,15 +239,15 @@ fn kind_of(gather: &Gather, response: &Response) -> Kind {
         }
     } else if let Some(status) = report.read::<oe::ExecutionReportStatus>() {
         if gather.request.template() != j::OrderStatusRequest::TEMPLATE_ID {
-            return Kind::Row { is_last: status.is_last != 0 };
+            return MessageRole::Row { is_last: status.is_last != 0 };
         }
         Ending::Done
     } else if report.read::<oe::StatusUnknownOrder>().is_some() {
-        // Its details name an account that is not known.
+        // With details, the message says that the account is unknown.
         if response.details.is_some() { Ending::Unknown } else { Ending::Empty }
     } else if let Some(info) = report.read::<oe::InstrumentInfo>() {
         if info.instrument.get() != 0 {
-            return Kind::Row { is_last: info.is_last == last };
+            return MessageRole::Row { is_last: info.is_last == last };
         }
         Ending::Empty
     } else if let Some(action) = report.read::<oe::MassActionReport>() {
@@ -243,28 +260,29 @@ fn kind_of(gather: &Gather, response: &Response) -> Kind {
         if ack.bid_reason == 0 { Ending::Done } else { Ending::Failed }
     } else if let Some(status) = report.read::<j::ListStatus>() {
         if status.objection.tag.get() == 0 {
-            return Kind::Listed(status);
+            return MessageRole::Listed(status);
         }
         let is_unknown = status.objection.fault == FieldFault::Unknown.into();
         if is_unknown { Ending::Unknown } else { Ending::Failed }
     } else if let Some(count) = report.read::<j::RequestDetails>() {
-        return Kind::Count(count.total.get());
+        return MessageRole::Count(count.total.get());
     } else if report.read::<j::HeartbeatSent>().is_some() {
         Ending::Empty
     } else if report.read::<oe::BusinessReject>().is_some() {
         Ending::Failed
     } else {
-        return Kind::Other;
+        return MessageRole::Other;
     })
 }
 
 fn ending_of(gather: &Gather, response: &Response) -> Ending {
-    match kind_of(gather, response) {
-        Kind::End(ending) => ending,
+    match role_of(gather, response) {
+        MessageRole::End(ending) => ending,
         _ => Ending::Empty,
     }
 }
 
+/// Keeps the most important final response, and adds up the counts.
 fn add_ending(gather: &mut Gather, response: &Response) {
     let Some(mut before) =
         gather.ending.filter(|it| ending_of(gather, it) >= ending_of(gather, response))
@@ -273,11 +291,11 @@ fn add_ending(gather: &mut Gather, response: &Response) {
         return;
     };
     if let Some(more) = response.report.get::<oe::MassActionReport>() {
-        edit(&mut before.report, |sum: &mut oe::MassActionReport| {
+        edit_message(&mut before.report, |sum: &mut oe::MassActionReport| {
             sum.affected = sum.affected.get().saturating_add(more.affected.get()).into();
         });
     } else if let Some(more) = response.report.get::<oe::QuoteAck>() {
-        edit(&mut before.report, |sum: &mut oe::QuoteAck| {
+        edit_message(&mut before.report, |sum: &mut oe::QuoteAck| {
             sum.withdrawn = sum.withdrawn.get().saturating_add(more.withdrawn.get()).into();
         });
     }
@@ -291,7 +309,8 @@ fn outdates(report: &Relayed<'_>, row: &Response) -> bool {
         false
     } else if let Some(status) = row.report.get::<oe::ExecutionReportStatus>() {
         // Every execution report begins with its OrderID.
-        passing.message.get(8..16) == Some(&status.order_id.get().to_le_bytes())
+        let block = &passing.message[size_of::<MessageHeader>()..];
+        block.starts_with(&status.order_id.get().to_le_bytes())
     } else {
         let is_amount = row.report.get::<oe::PositionReport>().is_some()
             || row.report.get::<oe::BalanceReport>().is_some();

@@ -30,23 +30,25 @@ use sbe_schemas::types::{AdminResult, Boolean};
 /// An epoch skips more ExecIDs than a log can have lost. All skips take half of a partition's.
 const EPOCH_ID_BITS: u32 = ID_BITS - 1 - EPOCH_MAX.ilog2();
 
-/// Whether a command is one that this partition sends on a link.
+/// Whether the partition `sender` can have sent this command on a link.
 pub(crate) fn is_valid_entry(command: &[u8], sender: u8) -> bool {
-    Inbound::of(command).is_some_and(|m| {
+    Inbound::of(command).is_some_and(|inbound| {
         let is_known = match sender {
-            _ if m.head.session.get() == 0 => j::LinkCredit::decode(command)
+            _ if inbound.head.session.get() == 0 => j::LinkCredit::decode(command)
                 .is_ok_and(|(credit, ..)| Amount::from(credit.amount).mantissa() > 0),
-            FIRST => j::LinkSession::decode(command).is_ok() || routing::is_valid_request(&m),
-            _ => Relayed::of(&m).is_some(),
+            FIRST => j::LinkSession::decode(command).is_ok() || routing::is_valid_request(&inbound),
+            _ => Relayed::of(&inbound).is_some(),
         };
-        is_known && sender_of(m.head) == Some(sender)
+        is_known && sender_of(inbound.head) == Some(sender)
     })
 }
 
 impl Engine {
-    /// A partition keeps its number, and none is removed. Only partition 1 can have a history.
-    pub(crate) fn on_partition(&mut self, define: &j::PartitionDefine) -> AdminResult {
-        let (number, count, partitions) = (define.number, define.count, &mut *self.partitions);
+    /// Defines this partition and its peers. A partition keeps its number, and none is removed.
+    pub(crate) fn on_partition_define(&mut self, define: &j::PartitionDefine) -> AdminResult {
+        let number = define.number;
+        let count = define.count;
+        let partitions = &mut *self.partitions;
         if !(FIRST..=count).contains(&number)
             || !(partitions.count.max(2)..=PARTITIONS_MAX).contains(&count)
             || !(1..=QUEUE_MIB_MAX).contains(&define.queue_mib.get())
@@ -54,6 +56,9 @@ impl Engine {
         {
             return AdminResult::OutOfRange;
         }
+
+        // A new partition moves its ids into a range of its own. Only partition 1 can have a
+        // history.
         if number != partitions.number {
             if partitions.are_defined() || !self.instruments.is_empty() {
                 return AdminResult::InUse;
@@ -62,13 +67,13 @@ impl Engine {
             self.counters.exec_id += first_id;
             self.trade_id += first_id;
             self.trades.begin_after(first_id);
-            // Trades count as steps.
+            // The budget of steps includes the trade id, so it moves too.
             let progress = &mut self.backlog.progress;
             progress.deadline = progress.deadline.saturating_add(first_id);
             self.books.set_partition(number);
         }
         if !self.partitions.are_defined() {
-            self.announce_instruments_again(); // They get the number of their partition.
+            self.announce_instruments_again(); // The definitions now name their partition.
         }
         let partitions = &mut *self.partitions;
         let is_new_epoch = partitions.are_defined() && partitions.epoch != define.epoch.get();
@@ -77,10 +82,12 @@ impl Engine {
             let epochs = u64::from(define.epoch.get() - partitions.epoch);
             self.counters.exec_id += epochs << EPOCH_ID_BITS;
         }
-        (partitions.number, partitions.count) = (number, count);
-        (partitions.epoch, partitions.queue_mib) = (define.epoch.get(), define.queue_mib.get());
+        partitions.number = number;
+        partitions.count = count;
+        partitions.epoch = define.epoch.get();
+        partitions.queue_mib = define.queue_mib.get();
         partitions.add_links();
-        (0..self.sessions.len() as u32).for_each(|at| self.find_remote(SessionIndex(at)));
+        (0..self.sessions.len() as u32).for_each(|index| self.find_remote(SessionIndex(index)));
         if is_new_epoch {
             self.begin_epoch();
         }
@@ -88,38 +95,43 @@ impl Engine {
         AdminResult::Done
     }
 
-    /// Applies a command that a carrier has logged. `false`: it is any other.
+    /// Applies a command that a carrier has logged. `false`: the command is not from a link.
     #[inline(never)]
-    pub(crate) fn on_link_command(&mut self, m: Inbound<'_>, sink: &mut Output<'_>) -> bool {
-        if m.template == j::LinkState::TEMPLATE_ID {
-            self.on_link_state(m.get());
+    pub(crate) fn on_link_command(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) -> bool {
+        if command.template == j::LinkState::TEMPLATE_ID {
+            self.on_link_state(command.get());
             return true;
         }
-        let Some(sender) = sender_of(m.head) else { return false };
+        let Some(sender) = sender_of(command.head) else { return false };
         let is_next = |link: &&mut Link| {
-            link.is_up && m.head.link_entry_number() == (link.received.count + 1) as u32
+            link.is_up && command.head.link_entry_number() == (link.received.count + 1) as u32
         };
         let Some(link) = self.partitions.link_mut(sender).filter(is_next) else { return true };
-        link.received = link.received.after(m.bytes);
-        if m.template == j::LinkCredit::TEMPLATE_ID {
-            self.on_link_credit(sender, m.get());
+        link.received = link.received.after(command.bytes);
+        if command.template == j::LinkCredit::TEMPLATE_ID {
+            self.on_link_credit(sender, command.get());
             return true;
         }
-        // Only a log that was set back lacks it.
-        let Some(session) = self.session_numbered(m.head.session.get()) else { return true };
-        match m.template {
-            j::LinkReport::TEMPLATE_ID => self.on_link_report(m, sink),
-            j::LinkSession::TEMPLATE_ID => self.on_link_session(session, m.get(), sink),
-            _ => self.on_link_request(session, m, sink),
+        // The session is unknown only after a restore from backup.
+        let Some(session) = self.session_by_number(command.head.session.get()) else { return true };
+        match command.template {
+            j::LinkReport::TEMPLATE_ID => self.on_link_report(command, sink),
+            j::LinkSession::TEMPLATE_ID => self.on_link_session(session, command.get(), sink),
+            _ => self.on_link_request(session, command, sink),
         }
         true
     }
 
+    /// Applies a carrier's report: whether the link is up, and what the peer has confirmed and
+    /// defined.
     fn on_link_state(&mut self, state: &j::LinkState) {
-        let (epoch, bytes_max) = (self.partitions.epoch, self.partitions.queue_bytes_max());
+        let epoch = self.partitions.epoch;
+        let bytes_max = self.partitions.queue_bytes_max();
         let links = &mut self.partitions.links;
-        let Some(at) = links.iter().position(|link| link.peer == state.peer) else { return };
-        let link = &mut links[at];
+        let Some(link_index) = links.iter().position(|link| link.peer == state.peer) else {
+            return;
+        };
+        let link = &mut links[link_index];
         link.last_state = state.number.get();
         if state.epoch.get() != epoch {
             return;
@@ -131,35 +143,36 @@ impl Engine {
         let defined =
             Defined { sessions: state.sessions.get(), instruments: state.instruments.get() };
         let has_grown = std::mem::replace(&mut link.defined, defined) != defined;
-        self.set_link(at, state.is_up == Boolean::True.into());
+        self.set_link_up(link_index, state.is_up == Boolean::True.into());
         if has_grown {
-            self.send_notices(at);
+            self.send_session_notices(link_index);
         }
         self.update_fast_path();
     }
 
-    fn set_link(&mut self, at: usize, is_up: bool) {
-        if std::mem::replace(&mut self.partitions.links[at].is_up, is_up) == is_up {
+    fn set_link_up(&mut self, link_index: usize, is_up: bool) {
+        if std::mem::replace(&mut self.partitions.links[link_index].is_up, is_up) == is_up {
             return;
         }
         if self.partitions.number == FIRST {
-            self.send_notices(at);
-            self.check_all_gathers();
+            self.send_session_notices(link_index);
+            self.schedule_all_gathers();
         } else {
             self.set_protection_timers(is_up);
         }
     }
 
-    /// A new term or epoch begins without connections.
-    pub(crate) fn end_links(&mut self) {
-        (0..self.partitions.links.len()).for_each(|at| self.set_link(at, false));
+    /// Marks all links as down, because a new term or epoch begins without connections.
+    pub(crate) fn disconnect_links(&mut self) {
+        (0..self.partitions.links.len()).for_each(|link_index| self.set_link_up(link_index, false));
     }
 
-    /// Either side may have lost anything, so nothing waits for the other, and all is sent again.
+    /// Resets all links. Either side may have lost any entry, so the sessions' states are sent
+    /// again.
     fn begin_epoch(&mut self) {
-        self.end_links();
+        self.disconnect_links();
         self.partitions.links.iter_mut().for_each(Link::reset);
-        self.abandon_parts();
+        self.abandon_remote_parts();
         for session in (0..self.partitions.routed.len() as u32).map(SessionIndex) {
             let has_ended = self.sessions[session].bound.is_none();
             self.notify_partitions(session, Notice { has_ended, cancel: None });

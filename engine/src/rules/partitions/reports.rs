@@ -25,7 +25,7 @@ const BYTES_AT: usize = size_of::<MessageHeader>() + size_of::<j::LinkReport>();
 #[derive(Clone, Copy)]
 pub(crate) struct Relayed<'a> {
     pub(crate) session: SessionIndex,
-    /// Where it comes from.
+    /// The partition that has written the report.
     pub(crate) partition: u8,
     /// The gather to which it responds; 0: none.
     pub(crate) part: u16,
@@ -33,25 +33,25 @@ pub(crate) struct Relayed<'a> {
     pub(crate) time: u64,
     pub(crate) flags: EventFlags,
     pub(crate) message: &'a [u8],
-    /// Empty: it has none.
+    /// The details that precede the report; empty: none.
     pub(crate) details: &'a [u8],
     pub(crate) route: Option<&'a Route>,
 }
 
 impl<'a> Relayed<'a> {
     /// `None`: the command is no valid `LinkReport`.
-    pub(crate) fn of(m: &Inbound<'a>) -> Option<Self> {
-        let (report, ..) = j::LinkReport::decode(m.bytes).ok()?;
+    pub(crate) fn of(command: &Inbound<'a>) -> Option<Self> {
+        let (report, ..) = j::LinkReport::decode(command.bytes).ok()?;
         let (message, rest) =
-            m.bytes.get(BYTES_AT..)?.split_at_checked(report.report_bytes.into())?;
+            command.bytes.get(BYTES_AT..)?.split_at_checked(report.report_bytes.into())?;
         let (details, rest) = rest.split_at_checked(report.details_bytes.into())?;
         let route = Route::ref_from_bytes(rest.get(..report.route_bytes.into())?).ok();
-        let is_resend = m.head.flags.has(CommandFlags::POSS_RESEND);
+        let is_resend = command.head.flags.has(CommandFlags::POSS_RESEND);
         (message.len().max(details.len()) <= Event::MESSAGE_BYTES_MAX).then_some(Self {
-            session: SessionIndex::from_number(m.head.session.get())?,
-            partition: sender_of(m.head)?,
-            part: m.head.gather_number(),
-            time: m.head.received.get(),
+            session: SessionIndex::from_number(command.head.session.get())?,
+            partition: sender_of(command.head)?,
+            part: command.head.gather_number(),
+            time: command.head.received.get(),
             flags: report.flags.with(RELAYED).with(if is_resend {
                 EventFlags::POSS_RESEND
             } else {
@@ -82,10 +82,10 @@ impl Engine {
     /// Copies a remote session's report into the queue for partition 1.
     #[cold]
     #[inline(never)]
-    pub(crate) fn queue_report(&mut self, event: &mut Event) {
+    pub(crate) fn queue_remote_report(&mut self, event: &mut Event) {
         event.head.flags.0 &= !RELAYED.0;
         if event.head.flags.has(EventFlags::ADMIN) {
-            return; // The Logout that rejects a Logon here.
+            return; // A Logout that rejects a Logon here goes to the local connection.
         }
         let details = self.partitions.details;
         let route =
@@ -102,6 +102,7 @@ impl Engine {
         });
     }
 
+    /// Encodes a report as an entry of the link to partition 1.
     pub(super) fn queue_relayed(&mut self, relayed: &Relayed<'_>) {
         let route = relayed.route.map_or(&[][..], |route| route.as_flattened());
         let pieces = [relayed.message, relayed.details, route];
@@ -122,20 +123,21 @@ impl Engine {
                 report.flags = relayed.flags;
                 [report.report_bytes, report.details_bytes, report.route_bytes] =
                     pieces.map(|piece| piece.len() as u8);
-                pieces.iter().fold(BYTES_AT, |at, piece| {
-                    slot[at..at + piece.len()].copy_from_slice(piece);
-                    at + piece.len()
-                });
+                let mut offset = BYTES_AT;
+                for piece in pieces {
+                    slot[offset..offset + piece.len()].copy_from_slice(piece);
+                    offset += piece.len();
+                }
             },
         );
         if self.partitions.is_congested() {
-            self.limit_queue();
+            self.enforce_link_queue_limit();
         }
     }
 
-    /// Rejections alone do not bound the queue, because open orders still trade. At the limit they
-    /// are cancelled as after a disconnect.
-    fn limit_queue(&mut self) {
+    /// Cancels the orders of remote sessions, as after a disconnect, once the queue exceeds its
+    /// limit. Rejections alone do not bound the queue, because open orders still trade.
+    fn enforce_link_queue_limit(&mut self) {
         self.update_fast_path();
         let bytes_max = self.partitions.queue_bytes_max();
         let link = &mut self.partitions.links[0];
@@ -146,26 +148,26 @@ impl Engine {
         for session in (0..self.sessions.len() as u32).map(SessionIndex) {
             if self.reports_over_link(session) {
                 self.sessions[session].grace_ends = Some(self.now);
-                self.schedule_session(session);
+                self.schedule_session_timers(session);
             }
         }
     }
 
-    pub(super) fn on_link_report(&mut self, m: Inbound<'_>, sink: &mut Output<'_>) {
-        let Some(report) = Relayed::of(&m) else { return }; // The carrier has checked it.
+    pub(super) fn on_link_report(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) {
+        let Some(report) = Relayed::of(&command) else { return }; // The carrier has checked it.
         if report.part == 0 {
-            self.release_outdated(&report, sink);
-            return self.deliver(&report, sink);
+            self.send_outdated_rows(&report, sink);
+            return self.deliver_report(&report, sink);
         }
         let mut response =
             Response::new(report.message, report.details, report.route.copied(), report.partition);
-        (response.report.head.flags, response.report.head.received) =
-            (report.flags, report.time.into());
-        self.on_response(report.session, report.part, &response, sink);
+        response.report.head.flags = report.flags;
+        response.report.head.received = report.time.into();
+        self.on_part_response(report.session, report.part, &response, sink);
     }
 
     /// Gives a report its sequence number, and sends it.
-    pub(super) fn deliver(&mut self, report: &Relayed<'_>, sink: &mut Output<'_>) {
+    pub(super) fn deliver_report(&mut self, report: &Relayed<'_>, sink: &mut Output<'_>) {
         let Relayed { session, time, mut flags, message, details, route, .. } = *report;
         let third_party = route.and_then(|route| self.third_party_of(session, *route, sink));
         if !details.is_empty() && self.gets_details(session) {
@@ -177,7 +179,8 @@ impl Engine {
             sink.publish();
             flags = flags.with(DETAILS);
         }
-        let (event, cause) = (sink.slot(), EventHead { received: time.into(), ..self.cause() });
+        let event = sink.slot();
+        let cause = EventHead { received: time.into(), ..self.head_of_command() };
         event.head = next_head(&mut self.sessions[session], session, flags, cause);
         event.set_encoded(message);
         self.third_party = third_party.unwrap_or(0);

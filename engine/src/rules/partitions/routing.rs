@@ -18,7 +18,7 @@ use sbe_schemas::types::{
     Verdict,
 };
 
-/// Of a Logout: a routed session has tried another partition than the first.
+/// Logout reason: a routed session has tried to log on at another partition than the first.
 pub const LOG_ON_AT_FIRST: LogoutReasonCode = LogoutReasonCode(18);
 
 /// BusinessRejectReason: the disk of the order's partition is low.
@@ -29,7 +29,7 @@ pub const OTHER_PARTITION: u8 = 101;
 pub const LINK_CONGESTED: u8 = 102;
 /// The request needs a partition whose link is down.
 pub const PARTITION_DOWN: u8 = 103;
-/// That partition has not defined the session or the instrument yet.
+/// The request's partition has not defined the session or the instrument yet.
 pub const NOT_IN_PARTITION: u8 = 104;
 /// The orders or quotes of one request are for several partitions.
 pub const SEVERAL_PARTITIONS: u8 = 105;
@@ -42,7 +42,7 @@ pub const PARTLY_EXECUTED: u8 = 107;
 enum Destination {
     One(u8),
     Every,
-    /// Nowhere: it names instruments of several.
+    /// Nowhere: the request names instruments of several partitions.
     Mixed,
 }
 
@@ -58,61 +58,70 @@ impl Engine {
     /// Passes on or rejects a request that is not for this partition alone. `false`: the caller
     /// executes it.
     #[inline(always)]
-    pub(crate) fn diverts(
+    pub(crate) fn route_if_needed(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) -> bool {
-        self.partitions.are_defined() && self.route(session, m, sink)
+        self.partitions.are_defined() && self.route_request(session, command, sink)
     }
 
     #[inline(never)]
-    fn route(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) -> bool {
+    fn route_request(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) -> bool {
         // A request that another session sends for this one covers that session's partition.
-        if m.head.session.get() != session.number() || !self.is_routed_here(session) {
-            return self.rejects_here(session, m, sink);
+        if command.head.session.get() != session.number() || !self.is_routed_here(session) {
+            return self.reject_if_not_local(session, command, sink);
         }
-        let obstacle = match self.destination(m) {
+        let obstacle = match self.destination_of(command) {
             Destination::One(FIRST) => return false,
-            Destination::One(peer) => self.forward(session, m, peer, CommandFlags::EMPTY).err(),
-            Destination::Every => return self.begin_gather(session, m, sink),
+            Destination::One(peer) => {
+                self.forward_request(session, command, peer, CommandFlags::EMPTY).err()
+            }
+            Destination::Every => return self.begin_gather(session, command, sink),
             Destination::Mixed => Some(Obstacle::Rejected(SEVERAL_PARTITIONS)),
         };
         if let Some(obstacle) = obstacle {
-            self.reject_for(session, m, obstacle, sink);
+            self.reject_for_obstacle(session, command, obstacle, sink);
         }
         true
     }
 
-    /// The same for a repeated SBE request, which requests the state of its orders.
-    pub(crate) fn diverts_repeated(
+    /// [`Self::route_if_needed`] for a repeated SBE request, which asks for the state of its
+    /// orders.
+    pub(crate) fn route_repeated_if_needed(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) -> bool {
-        if !self.is_routed_here(session) || m.verdict() != Verdict::Fine {
+        if !self.is_routed_here(session) || command.verdict() != Verdict::Fine {
             return false;
         }
-        let Destination::One(peer @ 2..) = self.destination(m) else { return false };
-        if self.forward(session, m, peer, CommandFlags::REPEATED).is_err() {
-            self.reject_repeated(session, m, sink);
+        let Destination::One(peer @ 2..) = self.destination_of(command) else { return false };
+        if self.forward_request(session, command, peer, CommandFlags::REPEATED).is_err() {
+            self.reject_repeated(session, command, sink);
         }
         true
     }
 
     /// Rejects a request that this partition cannot execute by itself.
-    pub(super) fn rejects_here(
+    pub(super) fn reject_if_not_local(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) -> bool {
-        let is_foreign = self.named_instruments(m).any(|at| self.is_foreign(at));
-        let reason = if is_foreign && !m.is_from_link() {
+        let is_foreign =
+            self.named_instruments(command).any(|instrument| self.is_foreign(instrument));
+        let reason = if is_foreign && !command.is_from_link() {
             OTHER_PARTITION
-        } else if enters_orders(&m)
+        } else if enters_orders(&command)
             && self.partitions.is_congested()
             && self.reports_over_link(session)
         {
@@ -120,95 +129,107 @@ impl Engine {
         } else {
             return false;
         };
-        self.reject_request(session, m, reason, sink);
+        self.reject_request(session, command, reason, sink);
         true
     }
 
-    pub(super) fn reject_for(
+    pub(super) fn reject_for_obstacle(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         obstacle: Obstacle,
         sink: &mut Output<'_>,
     ) {
         match obstacle {
-            Obstacle::Rejected(reason) => self.reject_request(session, m, reason, sink),
-            Obstacle::Throttled => self.throttle(session, m, sink),
+            Obstacle::Rejected(reason) => self.reject_request(session, command, reason, sink),
+            Obstacle::Throttled => self.reject_throttled(session, command, sink),
         }
     }
 
-    fn destination(&self, m: Inbound<'_>) -> Destination {
-        let order_id = match m.template {
-            j::CancelOrder::TEMPLATE_ID => m.get::<j::CancelOrder>().order_id.get(),
-            j::ReplaceOrder::TEMPLATE_ID => m.get::<j::ReplaceOrder>().order_id.get(),
-            j::OrderStatusRequest::TEMPLATE_ID => m.read::<j::OrderStatusRequest>().order_id.get(),
+    fn destination_of(&self, command: Inbound<'_>) -> Destination {
+        let order_id = match command.template {
+            j::CancelOrder::TEMPLATE_ID => command.get::<j::CancelOrder>().order_id.get(),
+            j::ReplaceOrder::TEMPLATE_ID => command.get::<j::ReplaceOrder>().order_id.get(),
+            j::OrderStatusRequest::TEMPLATE_ID => {
+                command.read::<j::OrderStatusRequest>().order_id.get()
+            }
             _ => 0,
         };
+
+        // An OrderID contains the number of the partition that has issued it.
         let issuer = (order_id >> SLOT_BITS) as u8 % PARTITIONS_MAX + 1;
         if order_id != 0 && issuer <= self.partitions.count {
             return Destination::One(issuer);
         }
-        if self.covers_venue(m) {
+        if self.covers_venue(command) {
             return Destination::Every;
         }
-        let mut homes = self.named_instruments(m).map(|at| self.partitions.homes[at.place()]);
+        let mut homes = self
+            .named_instruments(command)
+            .map(|instrument| self.partitions.homes[instrument.place()]);
         let home = homes.next().unwrap_or(FIRST);
         if homes.all(|other| other == home) { Destination::One(home) } else { Destination::Mixed }
     }
 
-    fn covers_venue(&self, m: Inbound<'_>) -> bool {
-        match m.template {
+    fn covers_venue(&self, command: Inbound<'_>) -> bool {
+        match command.template {
             j::MassAction::TEMPLATE_ID => {
-                let action = m.get::<j::MassAction>();
+                let action = command.get::<j::MassAction>();
                 action.instrument.get() == 0 || action.action != MassActionType::Cancel.into()
             }
-            j::QuoteCancel::TEMPLATE_ID => m.get::<j::QuoteCancel>().instrument.get() == 0,
+            j::QuoteCancel::TEMPLATE_ID => command.get::<j::QuoteCancel>().instrument.get() == 0,
             j::OrderMassStatusRequest::TEMPLATE_ID | j::InstrumentListRequest::TEMPLATE_ID => {
-                self.queried_instrument(m) == 0
+                self.queried_instrument(command) == 0
             }
-            // The ClOrdID alone is enough.
-            j::OrderStatusRequest::TEMPLATE_ID => self.named_instruments(m).next().is_none(),
+            // A status request may have only a ClOrdID, whose order can be anywhere.
+            j::OrderStatusRequest::TEMPLATE_ID => self.named_instruments(command).next().is_none(),
             j::AccountRequest::TEMPLATE_ID => {
-                let details = self.extension(&m).unwrap_or(j::RequestDetails::ZERO);
-                let part = m.get::<j::AccountRequest>().part.known();
+                let details = self.extension(&command).unwrap_or(j::RequestDetails::ZERO);
+                let part = command.get::<j::AccountRequest>().part.known();
                 let is_once = matches!(part, Some(AccountPart::Positions | AccountPart::Trades))
                     && details.kind == RequestKind::Plain.into();
                 details.instrument.get() == 0 || !is_once
             }
             j::ListRequest::TEMPLATE_ID => true,
-            _ => waits_for_earlier_requests(m.template),
+            _ => waits_for_earlier_requests(command.template),
         }
     }
 
     /// Queues a request for one partition.
-    fn forward(
+    fn forward_request(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         peer: u8,
         flags: CommandFlags,
     ) -> Result<(), Obstacle> {
-        let at = usize::from(peer - FIRST - 1);
-        self.admits(&self.partitions.links[at], session, m)?;
-        queue_request(&mut self.partitions.links[at], m.bytes, 0, flags);
+        debug_assert!(peer > FIRST, "partition 1 executes its own requests");
+        let link_index = usize::from(peer - FIRST - 1);
+        self.check_link_admits(&self.partitions.links[link_index], session, command)?;
+        queue_request(&mut self.partitions.links[link_index], command.bytes, 0, flags);
         Ok(())
     }
 
     /// Whether a request can go to a link now. Cancels wait for one that is down.
-    pub(super) fn admits(
+    pub(super) fn check_link_admits(
         &self,
         link: &Link,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
     ) -> Result<(), Obstacle> {
         let is_defined = session.0 < link.defined.sessions
-            && self.named_instruments(m).all(|at| at.0 < link.defined.instruments);
-        let bytes_max = self.partitions.queue_bytes_max() / if cancels(&m) { 1 } else { 2 };
-        let has_room = link.queued_bytes() < bytes_max || waits_for_earlier_requests(m.template);
+            && self
+                .named_instruments(command)
+                .all(|instrument| instrument.0 < link.defined.instruments);
+        let bytes_max = self.partitions.queue_bytes_max() / if cancels(&command) { 1 } else { 2 };
+        let has_room =
+            link.queued_bytes() < bytes_max || waits_for_earlier_requests(command.template);
         Err(match link.is_up {
-            false if !(cancels(&m) && is_defined && has_room) => Obstacle::Rejected(PARTITION_DOWN),
+            false if !(cancels(&command) && is_defined && has_room) => {
+                Obstacle::Rejected(PARTITION_DOWN)
+            }
             true if !is_defined => Obstacle::Rejected(NOT_IN_PARTITION),
-            true if link.is_suspended && enters_orders(&m) => Obstacle::Rejected(SUSPENDED),
+            true if link.is_suspended && enters_orders(&command) => Obstacle::Rejected(SUSPENDED),
             true if !has_room => Obstacle::Throttled,
             _ => return Ok(()),
         })
@@ -218,79 +239,87 @@ impl Engine {
     pub(super) fn on_link_request(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
         if self.backlog.has_overdue_timers {
             self.fire_overdue_timers_of(session, sink);
         }
-        if !self.begin_part(session, m, m.head.gather_number(), sink) {
+        if !self.begin_gather_part(session, command, command.head.gather_number(), sink) {
             return;
         }
         let link = &self.partitions.links[0];
-        // Its protection may have been due meanwhile.
+        // The session's cancel on disconnect may have been due while the request waited for the
+        // link.
         let is_delayed = link.received.count <= link.delayed
             && self.partitions.routed[session.place()].cancel_after_ms.is_some();
-        if m.head.flags.has(CommandFlags::REPEATED) {
-            if !self.postpones(session, m, true, sink) {
-                self.respond_to_repeated(session, m, sink);
+        if command.head.flags.has(CommandFlags::REPEATED) {
+            if !self.postpone_if_needed(session, command, true, sink) {
+                self.respond_to_repeated(session, command, sink);
             }
-        } else if m.head.flags.has(CommandFlags::COUNTS) {
-            let total = self.count_positions(session, m).into();
+        } else if command.head.flags.has(CommandFlags::COUNTS) {
+            let total = self.count_positions(session, command).into();
             let count = j::RequestDetails { total, ..Message::ZERO };
-            self.reply(session, &count, EventFlags::EMPTY, sink);
-        } else if is_delayed && enters_orders(&m) {
-            self.reject_request(session, m, DELAYED, sink);
-        } else if !self.rejects_here(session, m, sink) && !self.postpones(session, m, false, sink) {
-            self.execute(session, m, sink);
+            self.reply_to_request(session, &count, EventFlags::EMPTY, sink);
+        } else if is_delayed && enters_orders(&command) {
+            self.reject_request(session, command, DELAYED, sink);
+        } else if !self.reject_if_not_local(session, command, sink)
+            && !self.postpone_if_needed(session, command, false, sink)
+        {
+            self.execute_message(session, command, sink);
         }
     }
 
-    /// SBE has no reason for this: its clients may not know a new one.
+    /// Rejects the Logon of a session that belongs to partition 1. An SBE client gets no reason,
+    /// because it may not know a new one.
     pub(crate) fn reject_remote_logon(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
         if self.is_binary(session) {
-            return self.control(
+            return self.send_to_gateway(
                 session,
-                m.conn(),
+                command.conn(),
                 &j::LogonRefused { reason: LOG_ON_AT_FIRST },
                 sink,
             );
         }
         let logout = j::LogoutSent { reason: LOG_ON_AT_FIRST, ..Message::ZERO };
-        self.report_to(session, m.conn(), &logout, EventFlags::ADMIN, sink);
+        self.send_to_connection(session, command.conn(), &logout, EventFlags::ADMIN, sink);
         let close = j::ConnectionClose { why: CloseWhy::Refused.into() };
-        self.control(session, m.conn(), &close, sink);
+        self.send_to_gateway(session, command.conn(), &close, sink);
     }
 
     /// The known instruments of any request.
-    fn named_instruments<'m>(
+    fn named_instruments<'inbound>(
         &self,
-        m: Inbound<'m>,
-    ) -> impl Iterator<Item = InstrumentIndex> + use<'m> {
+        inbound: Inbound<'inbound>,
+    ) -> impl Iterator<Item = InstrumentIndex> + use<'inbound> {
         let known = self.instruments.len();
-        let batched = (m.template == j::OrderBatch::TEMPLATE_ID)
-            .then(|| m.bytes.get(m.head.extension_offset()..));
-        let commands = Commands::new(batched.flatten().unwrap_or_default()).chain([m.bytes]);
-        let queried = InstrumentIndex::from_number(self.queried_instrument(m));
-        let queried = queried.filter(|at| at.place() < known);
+        let batched = (inbound.template == j::OrderBatch::TEMPLATE_ID)
+            .then(|| inbound.bytes.get(inbound.head.extension_offset()..));
+        let commands = Commands::new(batched.flatten().unwrap_or_default()).chain([inbound.bytes]);
+        let queried = InstrumentIndex::from_number(self.queried_instrument(inbound));
+        let queried = queried.filter(|instrument| instrument.place() < known);
         commands.flat_map(move |command| instruments_of(command, known)).chain(queried)
     }
 
-    /// 0: the request is no query for one instrument.
-    fn queried_instrument(&self, m: Inbound<'_>) -> u32 {
-        let number = match m.template {
-            j::OrderStatusRequest::TEMPLATE_ID => m.read::<j::OrderStatusRequest>().instrument,
-            j::OrderMassStatusRequest::TEMPLATE_ID => {
-                m.get::<j::OrderMassStatusRequest>().instrument
+    /// The number of the instrument that a query names; 0: none.
+    fn queried_instrument(&self, command: Inbound<'_>) -> u32 {
+        let number = match command.template {
+            j::OrderStatusRequest::TEMPLATE_ID => {
+                command.read::<j::OrderStatusRequest>().instrument
             }
-            j::InstrumentListRequest::TEMPLATE_ID => m.get::<j::InstrumentListRequest>().instrument,
+            j::OrderMassStatusRequest::TEMPLATE_ID => {
+                command.get::<j::OrderMassStatusRequest>().instrument
+            }
+            j::InstrumentListRequest::TEMPLATE_ID => {
+                command.get::<j::InstrumentListRequest>().instrument
+            }
             j::AccountRequest::TEMPLATE_ID => {
-                self.extension(&m).unwrap_or(j::RequestDetails::ZERO).instrument
+                self.extension(&command).unwrap_or(j::RequestDetails::ZERO).instrument
             }
             _ => 0.into(),
         };
@@ -309,36 +338,38 @@ pub(super) fn queue_request(link: &mut Link, command: &[u8], part: u16, flags: C
 }
 
 /// Whether partition 1 can have passed on this command.
-pub(super) fn is_valid_request(m: &Inbound<'_>) -> bool {
-    fn is<M: Message>(m: &Inbound<'_>) -> bool {
-        M::decode(m.bytes).is_ok()
+pub(super) fn is_valid_request(inbound: &Inbound<'_>) -> bool {
+    fn is<M: Message>(inbound: &Inbound<'_>) -> bool {
+        M::decode(inbound.bytes).is_ok()
     }
-    let is_order = |command| Inbound::of(command).is_some_and(|m| is::<j::NewOrder>(&m));
-    let batch = || Commands::new(m.bytes.get(m.head.extension_offset()..).unwrap_or_default());
-    let is_known = match m.template {
-        j::NewOrder::TEMPLATE_ID => is::<j::NewOrder>(m),
-        j::CancelOrder::TEMPLATE_ID => is::<j::CancelOrder>(m),
-        j::ReplaceOrder::TEMPLATE_ID => is::<j::ReplaceOrder>(m),
-        j::NewOrderList::TEMPLATE_ID => j::NewOrderList::view(m.bytes).is_ok(),
+    let is_order =
+        |command| Inbound::of(command).is_some_and(|inbound| is::<j::NewOrder>(&inbound));
+    let batch =
+        || Commands::new(inbound.bytes.get(inbound.head.extension_offset()..).unwrap_or_default());
+    let is_known = match inbound.template {
+        j::NewOrder::TEMPLATE_ID => is::<j::NewOrder>(inbound),
+        j::CancelOrder::TEMPLATE_ID => is::<j::CancelOrder>(inbound),
+        j::ReplaceOrder::TEMPLATE_ID => is::<j::ReplaceOrder>(inbound),
+        j::NewOrderList::TEMPLATE_ID => j::NewOrderList::view(inbound.bytes).is_ok(),
         j::OrderBatch::TEMPLATE_ID => batch().all(is_order),
-        j::MassQuote::TEMPLATE_ID => j::MassQuote::view(m.bytes).is_ok(),
-        j::QuoteCancel::TEMPLATE_ID => is::<j::QuoteCancel>(m),
-        j::MassAction::TEMPLATE_ID => is::<j::MassAction>(m),
-        j::ListRequest::TEMPLATE_ID => is::<j::ListRequest>(m),
-        j::OrderStatusRequest::TEMPLATE_ID => is::<j::OrderStatusRequest>(m),
-        j::OrderMassStatusRequest::TEMPLATE_ID => is::<j::OrderMassStatusRequest>(m),
-        j::InstrumentListRequest::TEMPLATE_ID => is::<j::InstrumentListRequest>(m),
-        j::AccountRequest::TEMPLATE_ID => is::<j::AccountRequest>(m),
-        j::TestRequest::TEMPLATE_ID => is::<j::TestRequest>(m),
+        j::MassQuote::TEMPLATE_ID => j::MassQuote::view(inbound.bytes).is_ok(),
+        j::QuoteCancel::TEMPLATE_ID => is::<j::QuoteCancel>(inbound),
+        j::MassAction::TEMPLATE_ID => is::<j::MassAction>(inbound),
+        j::ListRequest::TEMPLATE_ID => is::<j::ListRequest>(inbound),
+        j::OrderStatusRequest::TEMPLATE_ID => is::<j::OrderStatusRequest>(inbound),
+        j::OrderMassStatusRequest::TEMPLATE_ID => is::<j::OrderMassStatusRequest>(inbound),
+        j::InstrumentListRequest::TEMPLATE_ID => is::<j::InstrumentListRequest>(inbound),
+        j::AccountRequest::TEMPLATE_ID => is::<j::AccountRequest>(inbound),
+        j::TestRequest::TEMPLATE_ID => is::<j::TestRequest>(inbound),
         _ => false,
     };
-    let may_count = m.template == j::AccountRequest::TEMPLATE_ID;
-    is_known && (may_count || !m.head.flags.has(CommandFlags::COUNTS))
+    let may_count = inbound.template == j::AccountRequest::TEMPLATE_ID;
+    is_known && (may_count || !inbound.head.flags.has(CommandFlags::COUNTS))
 }
 
-fn enters_orders(m: &Inbound<'_>) -> bool {
+fn enters_orders(command: &Inbound<'_>) -> bool {
     matches!(
-        m.template,
+        command.template,
         j::NewOrder::TEMPLATE_ID
             | j::ReplaceOrder::TEMPLATE_ID
             | j::NewOrderList::TEMPLATE_ID
@@ -347,14 +378,14 @@ fn enters_orders(m: &Inbound<'_>) -> bool {
     )
 }
 
-/// Includes blocks, and the unblocks that must follow them.
-pub(super) fn cancels(m: &Inbound<'_>) -> bool {
+/// Whether a request cancels orders. That includes blocks, and the unblocks that must follow them.
+pub(super) fn cancels(command: &Inbound<'_>) -> bool {
     let templates =
         [j::CancelOrder::TEMPLATE_ID, j::MassAction::TEMPLATE_ID, j::QuoteCancel::TEMPLATE_ID];
-    templates.contains(&m.template) || m.cancels_list()
+    templates.contains(&command.template) || command.cancels_list()
 }
 
-/// Whether it is a session message that follows everything that its session has requested.
+/// Whether a template is a session message that follows all earlier requests of its session.
 pub(super) fn waits_for_earlier_requests(template: u16) -> bool {
     [j::TestRequest::TEMPLATE_ID, j::Logout::TEMPLATE_ID, j::FinishedSending::TEMPLATE_ID]
         .contains(&template)

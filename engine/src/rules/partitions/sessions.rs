@@ -27,100 +27,109 @@ impl Engine {
         if !self.is_routed_here(session) {
             return;
         }
-        for at in 0..self.partitions.links.len() {
-            let due = self.partitions.routed[session.place()].notices[at].get_or_insert_default();
+        for link_index in 0..self.partitions.links.len() {
+            let due =
+                self.partitions.routed[session.place()].notices[link_index].get_or_insert_default();
             due.has_ended |= notice.has_ended;
             due.cancel = due.cancel.or(notice.cancel);
-            self.send_notice(session, at);
+            self.send_session_notice(session, link_index);
         }
     }
 
     /// Sends the notices that have waited for a link.
-    pub(super) fn send_notices(&mut self, at: usize) {
+    pub(super) fn send_session_notices(&mut self, link_index: usize) {
         for session in (0..self.partitions.routed.len() as u32).map(SessionIndex) {
-            self.send_notice(session, at);
+            self.send_session_notice(session, link_index);
         }
     }
 
-    fn send_notice(&mut self, session: SessionIndex, at: usize) {
-        let link = &self.partitions.links[at];
+    fn send_session_notice(&mut self, session: SessionIndex, link_index: usize) {
+        let link = &self.partitions.links[link_index];
         if !link.is_up || session.0 >= link.defined.sessions {
             return;
         }
-        let Some(notice) = self.partitions.routed[session.place()].notices[at].take() else {
+        let Some(notice) = self.partitions.routed[session.place()].notices[link_index].take()
+        else {
             return;
         };
-        let (cancel_after_ms, bound) = (self.protection_of(session), self.sessions[session].bound);
+        let cancel_after_ms = self.cancel_delay_ms_of(session);
+        let bound = self.sessions[session].bound;
         let head = CommandHead {
             session: session.number().into(),
             received: self.now.into(),
             ..CommandHead::ZERO
         };
         let length = slot_bytes::<j::LinkSession>().next_multiple_of(GRANULE_BYTES);
-        self.partitions.links[at].push(FIRST, length, |slot| {
-            let m: &mut j::LinkSession = begin_slot(&head, slot);
-            m.cancel_after_ms = cancel_after_ms.unwrap_or(0).into();
-            m.is_protected = boolean(cancel_after_ms.is_some());
-            (m.is_connected, m.has_ended) = (boolean(bound.is_some()), boolean(notice.has_ended));
-            m.cancel = notice.cancel.map_or(0, CancelCause::code);
+        self.partitions.links[link_index].push(FIRST, length, |slot| {
+            let entry: &mut j::LinkSession = begin_slot(&head, slot);
+            entry.cancel_after_ms = cancel_after_ms.unwrap_or(0).into();
+            entry.is_protected = boolean(cancel_after_ms.is_some());
+            entry.is_connected = boolean(bound.is_some());
+            entry.has_ended = boolean(notice.has_ended);
+            entry.cancel = notice.cancel.map_or(0, CancelCause::code);
         });
     }
 
     /// The shortest time after which a client that has vanished loses its orders.
-    fn protection_of(&self, session: SessionIndex) -> Option<u32> {
-        let s = &self.sessions[session];
-        let grace = s.bound.and_then(|bound| s.grace_after(&bound, Ending::Disconnected));
-        let running = s.grace_ends.map(|ends| ends.saturating_sub(self.now));
-        let silence = s.dead_man.due.map(|_| s.dead_man.silence_ns);
+    fn cancel_delay_ms_of(&self, session: SessionIndex) -> Option<u32> {
+        let session_state = &self.sessions[session];
+        let grace = session_state
+            .bound
+            .and_then(|bound| session_state.grace_after(&bound, Ending::Disconnected));
+        let running = session_state.grace_ends.map(|ends| ends.saturating_sub(self.now));
+        let silence = session_state.dead_man.due.map(|_| session_state.dead_man.silence_ns);
         let ns = [grace, running, silence].into_iter().flatten().min()?;
         Some(ns.div_ceil(NS_PER_MS).try_into().unwrap_or(u32::MAX))
     }
 
+    /// Applies partition 1's notice about a routed session.
     pub(super) fn on_link_session(
         &mut self,
         session: SessionIndex,
-        m: &j::LinkSession,
+        entry: &j::LinkSession,
         sink: &mut Output<'_>,
     ) {
         let routed = &mut self.partitions.routed[session.place()];
-        routed.is_connected = m.is_connected == boolean(true);
-        routed.cancel_after_ms = (m.is_protected == boolean(true)).then(|| m.cancel_after_ms.get());
-        if m.has_ended == boolean(true) {
+        routed.is_connected = entry.is_connected == boolean(true);
+        routed.cancel_after_ms =
+            (entry.is_protected == boolean(true)).then(|| entry.cancel_after_ms.get());
+        if entry.has_ended == boolean(true) {
             self.end_subscriptions(session);
             self.release_third_parties(session);
         }
-        if let Some(cause) = cause_of(m.cancel) {
+        if let Some(cause) = cause_of(entry.cancel) {
             self.cancel_all_of(Scope::Session(session), cause, sink);
         }
     }
 
-    /// The link to partition 1 has gone down, or up.
+    /// Starts cancel on disconnect when the link to partition 1 goes down, and stops it when it is
+    /// up.
     pub(super) fn set_protection_timers(&mut self, is_up: bool) {
         for session in (0..self.partitions.routed.len() as u32).map(SessionIndex) {
-            let (now, after_ms) =
-                (self.now, self.partitions.routed[session.place()].cancel_after_ms);
-            let s = &mut self.sessions[session];
-            if s.is_remote && s.grace_ends.is_none_or(|ends| ends > now) {
-                s.grace_ends =
-                    after_ms.filter(|_| !is_up).map(|ms| now + u64::from(ms) * NS_PER_MS);
-                self.schedule_session(session);
+            let now = self.now;
+            let after_ms = self.partitions.routed[session.place()].cancel_after_ms;
+            let session_state = &mut self.sessions[session];
+            if session_state.is_remote && session_state.grace_ends.is_none_or(|ends| ends > now) {
+                session_state.grace_ends =
+                    if is_up { None } else { after_ms.map(|ms| now + u64::from(ms) * NS_PER_MS) };
+                self.schedule_session_timers(session);
             }
         }
     }
 
-    /// The queue is full: ends a remote session's subscriptions, and notifies it.
+    /// If the link's queue has overflowed, ends a remote session's subscriptions and notifies it.
     pub(crate) fn cancel_remote_subscriptions(&mut self, session: SessionIndex) {
-        let s = &self.sessions[session];
-        if !s.is_remote || !self.partitions.links[0].has_overflowed {
+        let session_state = &self.sessions[session];
+        if !session_state.is_remote || !self.partitions.links[0].has_overflowed {
             return;
         }
         let accounts = self.subscriptions.all().into_iter().filter(|it| it.session == session);
         let accounts = accounts.map(|it| (it.request, Some(it.account), it.part));
-        let trades = self.trade_subscriptions.of_firm(s.firm).iter();
+        let trades = self.trade_subscriptions.of_firm(session_state.firm).iter();
         let trades = trades.filter(|it| it.session == session);
         let trades = trades.map(|it| (it.request.request_id, it.account, Part::Trades));
         for (request_id, account, part) in Vec::from_iter(accounts.chain(trades)) {
-            let account = account.map_or([0; 16], |at| self.risk.accounts().get(at).name);
+            let account = account.map_or([0; 16], |index| self.risk.accounts().get(index).name);
             let request = j::AccountRequest { request_id, account, ..Message::ZERO };
             let report = no_rows(&request, part, AccountResult::TooManySubscriptions);
             let details = Event::of(&j::RequestDetails { request_id, ..Message::ZERO });

@@ -22,20 +22,22 @@ use sbe_schemas::{Amount, journal as j};
 /// The result with which the engine would reject it.
 pub fn check_partition_transfer(
     engine: &Engine,
-    m: &j::PartitionTransfer,
+    command: &j::PartitionTransfer,
 ) -> Result<Posting, AdminResult> {
-    let (money, partitions) = (engine.risk.money(), &engine.partitions);
-    let link = partitions.link(m.to_partition).ok_or(AdminResult::OutOfRange)?;
-    let from = engine.account_named(m.from_firm.get(), &m.from_account)?;
-    let to = engine.account_named(m.to_firm.get(), &m.to_account)?;
-    let asset = money.find_asset(&m.asset).ok_or(AdminResult::UnknownAsset)?;
-    let amount = Amount::from(m.amount).mantissa();
-    if amount <= 0 || text(&m.reference).is_empty() {
+    let money = engine.risk.money();
+    let partitions = &engine.partitions;
+    let link = partitions.link(command.to_partition).ok_or(AdminResult::OutOfRange)?;
+    let from = engine.account_named(command.from_firm.get(), &command.from_account)?;
+    let to = engine.account_named(command.to_firm.get(), &command.to_account)?;
+    let asset = money.find_asset(&command.asset).ok_or(AdminResult::UnknownAsset)?;
+    let amount = Amount::from(command.amount).mantissa();
+    if amount <= 0 || text(&command.reference).is_empty() {
         return Err(AdminResult::OutOfRange);
     }
-    let (kind, hold) = (LedgerKind::Transfer, destination_mark(m.to_partition));
+    let kind = LedgerKind::Transfer;
+    let hold = destination_mark(command.to_partition);
     let posting = Posting { kind, asset, amount, from: Some(from), to: Some(to), hold };
-    engine.check_reference(text(&m.reference), &posting)?;
+    engine.check_reference(text(&command.reference), &posting)?;
     engine.check_movement(Flow::Internal, asset, Some(from), Some(to))?;
     if amount > money.balance(from, asset).available() {
         Err(AdminResult::InsufficientBalance)
@@ -47,51 +49,58 @@ pub fn check_partition_transfer(
 }
 
 impl Engine {
+    /// Debits the amount here, and queues its credit for the other partition.
     pub(crate) fn on_partition_transfer(
         &mut self,
-        m: &j::PartitionTransfer,
+        command: &j::PartitionTransfer,
     ) -> Result<(), AdminResult> {
-        let posting = check_partition_transfer(self, m)?;
+        let posting = check_partition_transfer(self, command)?;
         let Posting { asset, amount, from, .. } = posting;
-        let permit = self.permit(Approvable::Send(*m), Need::Limits { asset, amount })?;
-        let (kind, hold) = (LedgerKind::Withdrawal, Box::default());
+        debug_assert!(amount > 0, "the check rejects other amounts");
+        let permit =
+            self.request_permit(Approvable::Send(*command), Need::Limits { asset, amount })?;
+        let kind = LedgerKind::Withdrawal;
+        let hold = Box::default();
         self.move_money(&Posting { kind, asset, amount, from, to: None, hold });
         self.partitions.count_received(asset, -amount);
-        self.book_now(text(&m.reference), posting);
+        self.record_booking(text(&command.reference), posting);
         let credit = j::LinkCredit {
             head: CommandHead::ZERO,
-            reference: m.reference,
-            asset: m.asset,
+            reference: command.reference,
+            asset: command.asset,
             asset_name: self.risk.money().full_name(asset),
-            amount: m.amount,
-            from_account: m.from_account,
-            to_account: m.to_account,
-            from_firm: m.from_firm,
-            to_firm: m.to_firm,
+            amount: command.amount,
+            from_account: command.from_account,
+            to_account: command.to_account,
+            from_firm: command.from_firm,
+            to_firm: command.to_firm,
             is_return: Boolean::False.into(),
         };
-        self.queue_credit(m.to_partition, &credit);
+        self.queue_credit(command.to_partition, &credit);
         self.consume_permit(permit);
         Ok(())
     }
 
-    /// The sender has checked statuses and controls, so only what does not exist prevents a credit.
-    pub(super) fn on_link_credit(&mut self, sender: u8, m: &j::LinkCredit) {
-        let is_return = m.is_return == Boolean::True.into();
-        let key = credit_key(sender, is_return, text(&m.reference));
+    /// Credits a transfer once, or returns it to its sender. The sender has checked statuses and
+    /// controls, so only an unknown account or asset, or an overflow, prevents the credit.
+    pub(super) fn on_link_credit(&mut self, sender: u8, command: &j::LinkCredit) {
+        let is_return = command.is_return == Boolean::True.into();
+        let key = credit_key(sender, is_return, text(&command.reference));
         if self.admin.ledger.get(&key).is_some() || old_booking(&self.admin, &key).is_some() {
             return;
         }
-        let (money, amount) = (self.risk.money(), Amount::from(m.amount).mantissa());
+        let money = self.risk.money();
+        let amount = Amount::from(command.amount).mantissa();
         let target = if is_return {
-            let account = self.risk.find_account(m.from_firm.get(), &m.from_account);
-            account.zip(money.find_asset(&m.asset))
+            let account = self.risk.find_account(command.from_firm.get(), &command.from_account);
+            account.zip(money.find_asset(&command.asset))
         } else {
-            let asset = money.find_named(text(&m.asset_name));
+            let asset = money.find_named(text(&command.asset_name));
             let asset = asset.filter(|asset| money.can_take(*asset, amount));
-            self.risk.find_account(m.to_firm.get(), &m.to_account).zip(asset)
+            self.risk.find_account(command.to_firm.get(), &command.to_account).zip(asset)
         };
-        let (to, asset) = (target.map(|it| it.0), target.map_or(0, |it| it.1));
+        let to = target.map(|it| it.0);
+        let asset = target.map_or(0, |it| it.1);
         let posting =
             Posting { kind: LedgerKind::Deposit, asset, amount, from: None, to, hold: [].into() };
         if target.is_some() {
@@ -99,17 +108,21 @@ impl Engine {
             self.admin.controls.has_only_first_deposits = false;
             self.partitions.count_received(asset, amount);
         } else if !is_return {
-            self.queue_credit(sender, &j::LinkCredit { is_return: Boolean::True.into(), ..*m });
+            self.queue_credit(
+                sender,
+                &j::LinkCredit { is_return: Boolean::True.into(), ..*command },
+            );
         }
-        self.book_now(&key, posting);
+        self.record_booking(&key, posting);
     }
 
-    fn book_now(&mut self, reference: &[u8], posting: Posting) {
+    fn record_booking(&mut self, reference: &[u8], posting: Posting) {
         self.admin.book(reference, Booking { posting, held: 0, seq: self.seq, time: self.now });
     }
 
     fn queue_credit(&mut self, peer: u8, credit: &j::LinkCredit) {
-        let (number, length) = (self.partitions.number, slot_bytes::<j::LinkCredit>());
+        let number = self.partitions.number;
+        let length = slot_bytes::<j::LinkCredit>();
         let head = CommandHead { received: self.now.into(), ..CommandHead::ZERO };
         let link = self.partitions.link_mut(peer).expect("the caller has found this link");
         link.push(number, length.next_multiple_of(GRANULE_BYTES), |slot| {

@@ -18,28 +18,30 @@ const RESEND_NS: u64 = 10 * NS_PER_S;
 const SIGN_OF_LIFE_NS: u64 = 2 * NS_PER_S;
 
 impl Engine {
-    /// The venue has sent a ResendRequest.
+    /// Starts the deadline of a ResendRequest that the venue has sent.
     pub(crate) fn await_resend(&mut self, session: SessionIndex, is_requested_again: bool) {
         if self.rules.has_session_timeouts() {
             let due = self.now + RESEND_NS;
-            let s = &mut self.sessions[session];
-            s.awaited.resend = Some(AwaitedResend { due, next_in: s.next_in, is_requested_again });
-            self.schedule_session(session);
+            let session_state = &mut self.sessions[session];
+            session_state.awaited.resend =
+                Some(AwaitedResend { due, next_in: session_state.next_in, is_requested_again });
+            self.schedule_session_timers(session);
         }
     }
 
     /// Another connection wants to log on: asks the client of this session whether it is still
     /// there.
     pub(crate) fn await_sign_of_life(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
-        let (now, is_binary) = (self.now, self.is_binary(session));
-        let s = &mut self.sessions[session];
-        let Some(bound) = &mut s.bound else { return };
-        if !self.rules.has_session_timeouts() || s.awaited.sign_of_life.is_some() {
+        let now = self.now;
+        let is_binary = self.is_binary(session);
+        let session_state = &mut self.sessions[session];
+        let Some(bound) = &mut session_state.bound else { return };
+        if !self.rules.has_session_timeouts() || session_state.awaited.sign_of_life.is_some() {
             return;
         }
         bound.test_request = Some(now);
-        s.awaited.sign_of_life = Some(now + SIGN_OF_LIFE_NS);
-        self.schedule_session(session);
+        session_state.awaited.sign_of_life = Some(now + SIGN_OF_LIFE_NS);
+        self.schedule_session_timers(session);
         self.send_test_request(session, is_binary, sink);
     }
 
@@ -54,11 +56,11 @@ impl Engine {
             return self.send_sequence(session, true, sink);
         }
         let request = j::TestRequestSent { test_req_id: self.seq.into() };
-        self.report(session, &request, EventFlags::ADMIN, sink);
+        self.send_to_session(session, &request, EventFlags::ADMIN, sink);
     }
 
     /// Ends the connection of a client that has not responded.
-    pub(crate) fn end_silent(
+    pub(crate) fn disconnect_silent_client(
         &mut self,
         session: SessionIndex,
         is_binary: bool,
@@ -66,42 +68,48 @@ impl Engine {
     ) {
         let Some(bound) = self.sessions[session].bound else { return };
         if is_binary {
-            return self.terminate(session, TerminateReason::KeepaliveLapsed, sink);
+            return self.terminate_session(session, TerminateReason::KeepaliveLapsed, sink);
         }
         // A Logout would use a number and reach nobody.
         let close = j::ConnectionClose { why: CloseWhy::NoAnswer.into() };
-        self.control(session, bound.conn, &close, sink);
-        self.unbind(session, Ending::Disconnected);
+        self.send_to_gateway(session, bound.conn, &close, sink);
+        self.unbind_connection(session, Ending::Disconnected);
     }
 
-    /// A deadline is over.
-    pub(crate) fn fire_awaited(&mut self, session: SessionIndex, due: u64, sink: &mut Output<'_>) {
-        let s = &mut self.sessions[session];
-        if s.awaited.sign_of_life == Some(due) {
-            s.awaited.sign_of_life = None;
-            if s.bound.is_some_and(|bound| bound.test_request.is_some()) {
-                self.end_silent(session, self.is_binary(session), sink);
+    /// Handles an expired deadline: that of a sign of life, or that of a resend.
+    pub(crate) fn fire_response_deadline(
+        &mut self,
+        session: SessionIndex,
+        due: u64,
+        sink: &mut Output<'_>,
+    ) {
+        let session_state = &mut self.sessions[session];
+        if session_state.awaited.sign_of_life == Some(due) {
+            session_state.awaited.sign_of_life = None;
+            if session_state.bound.is_some_and(|bound| bound.test_request.is_some()) {
+                self.disconnect_silent_client(session, self.is_binary(session), sink);
             }
-        } else if let Some(resend) = s.awaited.resend.take()
-            && s.gap_top.is_some()
+        } else if let Some(resend) = session_state.awaited.resend.take()
+            && session_state.gap_top.is_some()
         {
-            if s.next_in > resend.next_in {
-                self.await_resend(session, false); // It is under way.
+            if session_state.next_in > resend.next_in {
+                self.await_resend(session, false); // The resend makes progress.
             } else if !resend.is_requested_again {
-                self.request_missing(session, sink);
+                self.send_resend_request(session, sink);
                 self.await_resend(session, true);
             } else {
-                let (first, last) = (s.next_in, self.last_missing(session));
+                let first = session_state.next_in;
+                let last = self.last_missing_seq_num(session);
                 self.log_out(session, LogoutReason::MessagesMissing, first, last, sink);
             }
         }
-        self.schedule_session(session);
+        self.schedule_session_timers(session);
     }
 
     /// The last number of the first gap.
-    fn last_missing(&self, session: SessionIndex) -> u64 {
-        let s = &self.sessions[session];
-        let above = self.reorder_buffer.first(&s.parked).or(s.gap_top);
-        above.map_or(s.next_in, |above| (above - 1).max(s.next_in))
+    fn last_missing_seq_num(&self, session: SessionIndex) -> u64 {
+        let session_state = &self.sessions[session];
+        let above = self.reorder_buffer.first(&session_state.parked).or(session_state.gap_top);
+        above.map_or(session_state.next_in, |above| (above - 1).max(session_state.next_in))
     }
 }

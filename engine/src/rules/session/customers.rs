@@ -24,34 +24,42 @@ impl Engine {
     pub(crate) fn session_of_customer(
         &self,
         account: u32,
-        m: &Inbound<'_>,
+        command: &Inbound<'_>,
     ) -> Option<SessionIndex> {
         let is_own = |name: &[u8; 16]| *name == self.risk.accounts().get(account).name;
         let is_possible = account < self.risk.accounts().count()
-            && entering_account(m.bytes).is_none_or(is_own)
-            && !matches!(m.template, j::OrderBatch::TEMPLATE_ID | j::ListRequest::TEMPLATE_ID);
+            && entering_account(command.bytes).is_none_or(is_own)
+            && !matches!(
+                command.template,
+                j::OrderBatch::TEMPLATE_ID | j::ListRequest::TEMPLATE_ID
+            );
         is_possible.then(|| self.customer_session(account)).flatten()
     }
 
-    /// Must precede every use of a request of a customer session.
+    /// Makes ClOrdIDs refer to the request's customer. Call it before every use of a request.
     #[inline]
-    pub(crate) fn select_customer(&mut self, session: SessionIndex, m: &Inbound<'_>) {
+    pub(crate) fn select_customer(&mut self, session: SessionIndex, command: &Inbound<'_>) {
         if self.sessions[session].serves_customers {
-            let account = customer_of(m.head).expect("it takes no other requests");
+            let account = customer_of(command.head).expect("it takes no other requests");
             self.ids.select_customer(session, account);
         }
     }
 
     /// Whether the current request of a session may refer to the orders of this owner.
-    pub(crate) fn may_see(&self, session: SessionIndex, owner: u32) -> bool {
+    pub(crate) fn may_see_orders_of(&self, session: SessionIndex, owner: u32) -> bool {
         let owner = self.owners.get(owner);
-        owner.session == session && self.ids.customer(session).is_none_or(|at| at == owner.account)
+        owner.session == session
+            && self.ids.customer(session).is_none_or(|customer| customer == owner.account)
     }
 
     /// The private account to which a session or its current customer is confined.
-    pub(crate) fn confined_to(&self, session: SessionIndex) -> Option<u32> {
-        let s = &self.sessions[session];
-        let own = s.own.filter(|_| !s.is_drop_copy).map(|own| self.owners.get(own).account);
+    pub(crate) fn confining_account(&self, session: SessionIndex) -> Option<u32> {
+        let session_state = &self.sessions[session];
+        let own = if session_state.is_drop_copy {
+            None
+        } else {
+            session_state.own.map(|own| self.owners.get(own).account)
+        };
         self.ids.customer(session).or(own.filter(|own| self.risk.accounts().get(*own).is_private))
     }
 }

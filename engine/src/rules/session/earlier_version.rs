@@ -33,72 +33,88 @@ impl Engine {
     }
 
     /// Binds a connection to the reports of the version before.
-    pub(crate) fn establish_earlier(
+    pub(crate) fn establish_earlier_version(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
-        let request = *m.get::<j::Establish>();
-        let s = &mut self.sessions[session];
-        let (version_id, request_timestamp) = (request.version_id, request.timestamp);
-        let rejected = if s.earlier.reader.is_some() {
+        let request = *command.get::<j::Establish>();
+        let session_state = &mut self.sessions[session];
+        let version_id = request.version_id;
+        let request_timestamp = request.timestamp;
+        let rejected = if session_state.earlier.reader.is_some() {
             Some(EstablishRejectReason::AlreadyEstablished)
         } else {
-            (request.timestamp.get() <= s.stamp).then_some(EstablishRejectReason::Timestamp)
+            (request.timestamp.get() <= session_state.stamp)
+                .then_some(EstablishRejectReason::Timestamp)
         };
         if let Some(reason) = rejected {
             let reason = reason.into();
             let reject = oe::EstablishReject { version_id, request_timestamp, reason };
-            return self.control(session, m.conn(), &reject, sink);
+            return self.send_to_gateway(session, command.conn(), &reject, sink);
         }
-        s.stamp = request.timestamp.get();
-        s.earlier.reader = Some(m.conn());
+        session_state.stamp = request.timestamp.get();
+        session_state.earlier.reader = Some(command.conn());
         let ack = oe::EstablishAck {
             version_id,
             request_timestamp,
-            next_seq_no: s.earlier.next_out.into(),
-            last_incoming_seq_no: (s.earlier.next_in - 1).into(),
+            next_seq_no: session_state.earlier.next_out.into(),
+            last_incoming_seq_no: (session_state.earlier.next_in - 1).into(),
             keepalive_ms: request.keepalive_ms,
         };
-        self.control_earlier(session, m.conn(), &ack, sink);
+        self.send_to_earlier_version_reader(session, command.conn(), &ack, sink);
     }
 
-    /// A message of that connection.
-    pub(crate) fn on_earlier(
+    /// Applies a message of the connection that reads the previous version.
+    pub(crate) fn on_earlier_version_message(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
         let next = self.sessions[session].earlier.next_out;
-        match m.template {
+        match command.template {
             j::SequenceHeard::TEMPLATE_ID => {}
             j::RetransmitRequest::TEMPLATE_ID => {
-                let request = m.get::<j::RetransmitRequest>();
-                match Self::retransmission(request, next) {
-                    Ok((response, _)) => self.control_earlier(session, m.conn(), &response, sink),
-                    Err(reject) => self.control_earlier(session, m.conn(), &reject, sink),
+                let request = command.get::<j::RetransmitRequest>();
+                match Self::check_retransmit_request(request, next) {
+                    Ok((response, _)) => self.send_to_earlier_version_reader(
+                        session,
+                        command.conn(),
+                        &response,
+                        sink,
+                    ),
+                    Err(reject) => {
+                        self.send_to_earlier_version_reader(session, command.conn(), &reject, sink)
+                    }
                 }
             }
-            j::Due::TEMPLATE_ID if m.get::<j::Due>().what.known() == Some(DueWhat::Heartbeat) => {
+            j::Due::TEMPLATE_ID
+                if command.get::<j::Due>().what.known() == Some(DueWhat::Heartbeat) =>
+            {
                 let lapsed = Boolean::False.into();
                 let sequence = oe::Sequence { next_seq_no: next.into(), lapsed };
-                self.control_earlier(session, m.conn(), &sequence, sink);
+                self.send_to_earlier_version_reader(session, command.conn(), &sequence, sink);
             }
             j::Due::TEMPLATE_ID => {
-                self.end_earlier(session, Some(TerminateReason::KeepaliveLapsed), sink);
+                self.close_earlier_version_reader(
+                    session,
+                    Some(TerminateReason::KeepaliveLapsed),
+                    sink,
+                );
             }
-            j::Disconnected::TEMPLATE_ID => self.end_earlier(session, None, sink),
+            j::Disconnected::TEMPLATE_ID => self.close_earlier_version_reader(session, None, sink),
             j::Logout::TEMPLATE_ID => {
-                self.end_earlier(session, Some(TerminateReason::Finished), sink);
+                self.close_earlier_version_reader(session, Some(TerminateReason::Finished), sink);
             }
-            _ => self.end_earlier(session, Some(TerminateReason::Violation), sink),
+            _ => self.close_earlier_version_reader(session, Some(TerminateReason::Violation), sink),
         }
     }
 
-    /// Closes that connection, if there is one. `None`: its client has closed it.
-    pub(crate) fn end_earlier(
+    /// Closes the connection that reads the previous version, if any. `None`: its client has closed
+    /// it.
+    pub(crate) fn close_earlier_version_reader(
         &mut self,
         session: SessionIndex,
         reason: Option<TerminateReason>,
@@ -106,14 +122,25 @@ impl Engine {
     ) {
         let Some(conn) = self.sessions[session].earlier.reader.take() else { return };
         if let Some(reason) = reason {
-            self.control_earlier(session, conn, &oe::Terminate { reason: reason.into() }, sink);
+            self.send_to_earlier_version_reader(
+                session,
+                conn,
+                &oe::Terminate { reason: reason.into() },
+                sink,
+            );
         }
         let why = if reason.is_some() { CloseWhy::LoggedOut } else { CloseWhy::PeerGone };
-        self.control_earlier(session, conn, &j::ConnectionClose { why: why.into() }, sink);
+        self.send_to_earlier_version_reader(
+            session,
+            conn,
+            &j::ConnectionClose { why: why.into() },
+            sink,
+        );
     }
 
-    /// The gateway reads the message store of the generation in the event's head.
-    fn control_earlier<M: Message>(
+    /// Sends a control event with the previous generation, whose message store the gateway then
+    /// reads.
+    fn send_to_earlier_version_reader<M: Message>(
         &mut self,
         session: SessionIndex,
         conn: Conn,
@@ -123,6 +150,6 @@ impl Engine {
         let generation = (self.sessions[session].generation - 1).into();
         let mut head = EventHead { session: session.number().into(), generation, ..CONTROL };
         head.address(conn);
-        self.emit(head, message, sink);
+        self.emit_event(head, message, sink);
     }
 }

@@ -31,23 +31,28 @@ const ORDER_REQUESTS: [u16; 4] = [
 ];
 
 impl Engine {
-    pub(super) fn on_repeated(
+    pub(super) fn on_repeated_request(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
         let is_executed = if self.rules.repeats_only_queries() {
-            QUERIES.contains(&m.wire_template()) && !m.cancels_list()
+            QUERIES.contains(&command.wire_template()) && !command.cancels_list()
         } else {
-            m.cl_ord_id().is_none()
-                && !matches!(m.template, j::MassQuote::TEMPLATE_ID | j::QuoteCancel::TEMPLATE_ID)
+            command.cl_ord_id().is_none()
+                && !matches!(
+                    command.template,
+                    j::MassQuote::TEMPLATE_ID | j::QuoteCancel::TEMPLATE_ID
+                )
         };
         if is_executed {
-            return self.act(session, m, sink);
+            return self.admit_message(session, command, sink);
         }
-        if !self.diverts_repeated(session, m, sink) && !self.postpones(session, m, true, sink) {
-            self.respond_to_repeated(session, m, sink);
+        if !self.route_repeated_if_needed(session, command, sink)
+            && !self.postpone_if_needed(session, command, true, sink)
+        {
+            self.respond_to_repeated(session, command, sink);
         }
     }
 
@@ -55,56 +60,58 @@ impl Engine {
     pub(crate) fn respond_to_repeated(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
-        let is_known = if m.template == j::NewOrderList::TEMPLATE_ID {
-            let list = j::NewOrderList::view(m.bytes).expect("a command of this template");
-            let names = list.orders.iter().map(|order| order.block.cl_ord_id);
-            names.fold(true, |all, name| self.report_named(session, &name, sink) & all)
+        let is_known = if command.template == j::NewOrderList::TEMPLATE_ID {
+            let list = j::NewOrderList::view(command.bytes).expect("a command of this template");
+            let cl_ord_ids = list.orders.iter().map(|order| order.block.cl_ord_id);
+            cl_ord_ids.fold(true, |all, cl_ord_id| {
+                self.report_status_by_cl_ord_id(session, &cl_ord_id, sink) & all
+            })
         } else {
-            ORDER_REQUESTS.contains(&m.wire_template())
-                && self.report_named(session, &reference_of(&m), sink)
+            ORDER_REQUESTS.contains(&command.wire_template())
+                && self.report_status_by_cl_ord_id(session, &reference_of(&command), sink)
         };
         if !is_known {
-            self.reject_repeated(session, m, sink);
+            self.reject_repeated(session, command, sink);
         }
     }
 
     pub(crate) fn reject_repeated(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
         let reject = oe::BusinessReject {
-            ref_seq_num: m.head.msg_seq_num,
-            ref_msg_type: m.msg_type(),
-            ref_id: reference_of(&m),
+            ref_seq_num: command.head.msg_seq_num,
+            ref_msg_type: command.msg_type(),
+            ref_id: reference_of(&command),
             reason: NUMBER_USED,
             throttled: 0,
-            ref_template: m.wire_template().into(),
+            ref_template: command.wire_template().into(),
             ref_field: 0.into(),
         };
-        self.report(session, &reject, EventFlags::EMPTY, sink);
+        self.send_to_session(session, &reject, EventFlags::EMPTY, sink);
     }
 
     /// Reports the state of the order with this ClOrdID. `false`: there is none.
-    pub(crate) fn report_named(
+    pub(crate) fn report_status_by_cl_ord_id(
         &mut self,
         session: SessionIndex,
-        name: &[u8; 36],
+        cl_ord_id: &[u8; 36],
         sink: &mut Output<'_>,
     ) -> bool {
-        let known = self.find_name(self.ids.named(session, name));
-        known.is_some_and(|id| self.report_order_status(session, id, name, sink))
+        let known = self.find_cl_ord_id(self.ids.named(session, cl_ord_id));
+        known.is_some_and(|id| self.report_order_status(session, id, cl_ord_id, sink))
     }
 }
 
 /// ClOrdID of a request; empty unless it has exactly one.
-fn reference_of(m: &Inbound<'_>) -> [u8; 36] {
-    match m.template {
-        j::Refused::TEMPLATE_ID => m.get::<j::Refused>().ref_id,
-        _ => m.cl_ord_id().unwrap_or([0; 36]),
+fn reference_of(command: &Inbound<'_>) -> [u8; 36] {
+    match command.template {
+        j::Refused::TEMPLATE_ID => command.get::<j::Refused>().ref_id,
+        _ => command.cl_ord_id().unwrap_or([0; 36]),
     }
 }

@@ -30,23 +30,23 @@ pub(super) enum Class {
     MassCancel,
     /// Follows everything that its session has requested before.
     Query,
-    /// The same, and its response can be long.
+    /// A query whose response can be long.
     LongQuery,
-    /// The same, and it is void when its connection has ended.
+    /// Ordered like a query, and void when its connection has ended.
     SessionMessage,
 }
 
 impl Class {
-    /// `None`: it never waits.
-    pub(super) fn of(m: &Inbound<'_>, is_repeated: bool) -> Option<Self> {
-        Some(match m.template {
+    /// The class of a request. `None`: it never waits.
+    pub(super) fn of(command: &Inbound<'_>, is_repeated: bool) -> Option<Self> {
+        Some(match command.template {
             _ if is_repeated => Self::Query,
             j::NewOrder::TEMPLATE_ID | j::NewOrderList::TEMPLATE_ID | j::MassQuote::TEMPLATE_ID => {
                 Self::Entry
             }
             j::CancelOrder::TEMPLATE_ID | j::ReplaceOrder::TEMPLATE_ID => Self::Amendment,
             j::QuoteCancel::TEMPLATE_ID => Self::MassCancel,
-            j::MassAction::TEMPLATE_ID => match m.get::<j::MassAction>().action.known()? {
+            j::MassAction::TEMPLATE_ID => match command.get::<j::MassAction>().action.known()? {
                 MassActionType::Cancel | MassActionType::Kill => Self::MassCancel,
                 MassActionType::Block | MassActionType::Unblock => return None,
             },
@@ -65,11 +65,11 @@ impl Class {
 /// Who else waits behind a request that waits.
 #[derive(Clone, Copy)]
 pub(super) enum Hold {
-    /// Its session's queries.
+    /// The queries of the request's session.
     Queries,
-    /// Its session's new orders too.
+    /// The queries and new orders of the request's session.
     Session,
-    /// Everyone in this instrument, and its session's queries.
+    /// Everyone in this instrument, and the queries of the request's session.
     Instrument(InstrumentIndex),
 }
 
@@ -78,26 +78,30 @@ impl Engine {
     pub(super) fn hold_by_jobs(
         &self,
         session: SessionIndex,
-        m: &Inbound<'_>,
+        command: &Inbound<'_>,
         class: Class,
         ticket: u64,
     ) -> Option<Hold> {
         let older = || self.backlog.older_jobs(ticket);
-        let mut instruments = instruments_of(m.bytes, self.instruments.len());
+        let mut instruments = instruments_of(command.bytes, self.instruments.len());
         match class {
             Class::Entry | Class::Amendment => {
                 let hits = |job: &Job| {
-                    job.work
-                        .cancels()
-                        .is_some_and(|filter| self.enters_into(&filter, session, m.bytes))
+                    job.work.cancels().is_some_and(|filter| {
+                        self.enters_orders_within(&filter, session, command.bytes)
+                    })
                 };
-                if older().any(hits) || self.awaits_released_funds(session, m, ticket) {
+                if older().any(hits) || self.awaits_released_funds(session, command, ticket) {
                     return Some(Hold::Session);
                 }
-                instruments.find(|at| self.is_busy(*at)).map(Hold::Instrument)
+                instruments.find(|at| self.is_instrument_busy(*at)).map(Hold::Instrument)
             }
             Class::MassCancel => {
-                instruments.next().filter(|_| older().count() >= JOBS_MAX).map(Hold::Instrument)
+                if older().count() >= JOBS_MAX {
+                    instruments.next().map(Hold::Instrument)
+                } else {
+                    None
+                }
             }
             Class::LongQuery if older().count() >= JOBS_MAX => Some(Hold::Queries),
             Class::Query | Class::LongQuery | Class::SessionMessage => {
@@ -105,7 +109,7 @@ impl Engine {
                 let may_be_dead = |job: &Job| match job.work {
                     Work::DayEnd(_) => true,
                     Work::Timers => self.has_overdue_expiries(),
-                    _ => self.cancels_for(job, session),
+                    _ => self.job_cancels_orders_of(job, session),
                 };
                 let reads_orders = class != Class::SessionMessage;
                 older()
@@ -116,28 +120,29 @@ impl Engine {
     }
 
     /// Whether an instrument is in the middle of a phase change or a stop cascade.
-    fn is_busy(&self, at: InstrumentIndex) -> bool {
+    fn is_instrument_busy(&self, instrument_index: InstrumentIndex) -> bool {
         self.backlog.jobs.iter().any(|job| match &job.work {
-            Work::Cascade(instrument) => *instrument == at,
+            Work::Cascade(instrument) => *instrument == instrument_index,
             Work::Phases(changes) => {
-                (changes.next..changes.end).contains(&at.0)
-                    && self.admin.calendar.includes(changes.group, at)
+                (changes.next..changes.end).contains(&instrument_index.0)
+                    && self.admin.calendar.includes(changes.group, instrument_index)
             }
             Work::FollowUps => {
-                self.reached_by_quote(at).is_some()
+                self.next_stop_reached_by_quote(instrument_index).is_some()
                     && !self.follows_other_job(&job.work, job.origin.ticket)
             }
             Work::Timers => {
-                self.instruments[at].volatility_ends <= self.now || self.awaits_calendar(at)
+                self.instruments[instrument_index].volatility_ends <= self.now
+                    || self.awaits_calendar(instrument_index)
             }
             _ => false,
         })
     }
 
     /// Whether a job cancels orders of a session's own account.
-    fn cancels_for(&self, job: &Job, session: SessionIndex) -> bool {
-        let both = job.work.cancels().zip(self.account_of(session, &[0; 16]));
-        both.is_some_and(|(filter, account)| {
+    fn job_cancels_orders_of(&self, job: &Job, session: SessionIndex) -> bool {
+        let filter_and_account = job.work.cancels().zip(self.account_of(session, &[0; 16]));
+        filter_and_account.is_some_and(|(filter, account)| {
             job.origin.is_of(session) || self.is_in_scope(filter.scope, session, account)
         })
     }
@@ -147,17 +152,27 @@ impl Engine {
     }
 
     /// Whether a request may need the balance, limits or ClOrdIDs that dead orders still hold.
-    fn awaits_released_funds(&self, session: SessionIndex, m: &Inbound<'_>, ticket: u64) -> bool {
+    fn awaits_released_funds(
+        &self,
+        session: SessionIndex,
+        command: &Inbound<'_>,
+        ticket: u64,
+    ) -> bool {
         use OrdRejReason as R;
         let is_releasing = self.days_over != 0
             || self.has_overdue_expiries()
-            || self.backlog.older_jobs(ticket).any(|job| self.cancels_for(job, session));
-        let is_used =
-            |name| self.is_used(session, self.find_name(self.ids.named(session, name)), m);
+            || self.backlog.older_jobs(ticket).any(|job| self.job_cancels_orders_of(job, session));
+        let is_used = |cl_ord_id| {
+            self.is_duplicate_cl_ord_id(
+                session,
+                self.find_cl_ord_id(self.ids.named(session, cl_ord_id)),
+                command,
+            )
+        };
         is_releasing
-            && match m.template {
+            && match command.template {
                 j::NewOrder::TEMPLATE_ID => {
-                    let new = m.get::<j::NewOrder>();
+                    let new = command.get::<j::NewOrder>();
                     let lacks_room = |reason| {
                         [
                             R::AccountOpenOrders,
@@ -172,11 +187,14 @@ impl Engine {
                         ]
                         .contains(&reason)
                     };
-                    is_used(&new.cl_ord_id) || self.check_new(session, new).is_err_and(lacks_room)
+                    is_used(&new.cl_ord_id)
+                        || self.check_new_order(session, new).is_err_and(lacks_room)
                 }
-                j::ReplaceOrder::TEMPLATE_ID => self
-                    .amended_order(session, m)
-                    .is_some_and(|slot| self.check_replace_request(session, slot, m).is_err()),
+                j::ReplaceOrder::TEMPLATE_ID => {
+                    self.amended_order(session, command).is_some_and(|slot| {
+                        self.check_replace_request(session, slot, command).is_err()
+                    })
+                }
                 j::CancelOrder::TEMPLATE_ID => false,
                 _ => self
                     .backlog
@@ -186,35 +204,47 @@ impl Engine {
     }
 
     /// Whether a request enters orders that a cancel with this filter could hit.
-    fn enters_into(&self, filter: &CancelFilter, session: SessionIndex, command: &[u8]) -> bool {
-        let account = entering_account(command).and_then(|name| self.account_of(session, name));
+    fn enters_orders_within(
+        &self,
+        filter: &CancelFilter,
+        session: SessionIndex,
+        command: &[u8],
+    ) -> bool {
+        let account = entering_account(command)
+            .and_then(|account_name| self.account_of(session, account_name));
         let mut instruments = instruments_of(command, self.instruments.len());
         account.is_some_and(|account| self.is_in_scope(filter.scope, session, account))
-            && instruments.any(|at| filter.instrument.is_none_or(|of| of == at))
+            && instruments.any(|at| filter.instrument.is_none_or(|selected| selected == at))
     }
 
     /// The youngest queued request up to a ticket whose orders this job must cancel.
     pub(super) fn last_queued_order_hit_by(&self, work: &Work, ticket: u64) -> Option<u64> {
-        let (filter, queue) = (work.cancels()?, &self.backlog.requests);
+        let filter = work.cancels()?;
+        let queue = &self.backlog.requests;
         if matches!(filter.scope, Scope::Session(session) if !queue.has_any_of(session)) {
             return None;
         }
         let mut requests = queue.up_to(ticket).filter(|queued| !queued.is_repeated);
-        let hit = requests
-            .rfind(|queued| self.enters_into(&filter, queued.session(), queue.command(queued)));
+        let hit = requests.rfind(|queued| {
+            self.enters_orders_within(&filter, queued.session(), queue.command(queued))
+        });
         hit.map(|queued| queued.origin.ticket)
     }
 
     /// The open order that a cancel or replace names.
-    pub(super) fn amended_order(&self, session: SessionIndex, m: &Inbound<'_>) -> Option<Slot> {
-        let (id, name) = if m.template == j::CancelOrder::TEMPLATE_ID {
-            let cancel = m.get::<j::CancelOrder>();
+    pub(super) fn amended_order(
+        &self,
+        session: SessionIndex,
+        command: &Inbound<'_>,
+    ) -> Option<Slot> {
+        let (id, cl_ord_id) = if command.template == j::CancelOrder::TEMPLATE_ID {
+            let cancel = command.get::<j::CancelOrder>();
             (cancel.order_id, &cancel.orig_cl_ord_id)
         } else {
-            let replace = m.get::<j::ReplaceOrder>();
+            let replace = command.get::<j::ReplaceOrder>();
             (replace.order_id, &replace.orig_cl_ord_id)
         };
-        match self.target(session, id.get(), name) {
+        match self.find_target_order(session, id.get(), cl_ord_id) {
             Target::Open(slot) => Some(slot),
             Target::Finished(_) | Target::Unknown => None,
         }
@@ -224,23 +254,26 @@ impl Engine {
     pub(super) fn dead_order_before(
         &mut self,
         session: SessionIndex,
-        m: &Inbound<'_>,
+        command: &Inbound<'_>,
     ) -> Option<DeadOrder> {
-        match m.template {
-            j::NewOrder::TEMPLATE_ID => self.dead_order_before_new(session, m.get()),
+        match command.template {
+            j::NewOrder::TEMPLATE_ID => self.dead_order_before_new(session, command.get()),
             j::NewOrderList::TEMPLATE_ID => {
-                let list = j::NewOrderList::view(m.bytes).ok()?;
+                let list = j::NewOrderList::view(command.bytes).ok()?;
                 let mut orders = list.orders.iter().map(|entry| new_order(list.block, entry.block));
                 orders.find_map(|new| self.dead_order_before_new(session, &new))
             }
-            j::MassQuote::TEMPLATE_ID => j::MassQuote::view(m.bytes)
+            j::MassQuote::TEMPLATE_ID => j::MassQuote::view(command.bytes)
                 .ok()?
                 .quotes
                 .iter()
                 .find_map(|entry| self.dead_order_before_quote(session, entry.block)),
-            j::CancelOrder::TEMPLATE_ID => self.dead_order_at(self.amended_order(session, m)?),
+            j::CancelOrder::TEMPLATE_ID => {
+                self.dead_order_at(self.amended_order(session, command)?)
+            }
             j::ReplaceOrder::TEMPLATE_ID => {
-                let (slot, replace) = (self.amended_order(session, m)?, m.get::<j::ReplaceOrder>());
+                let slot = self.amended_order(session, command)?;
+                let replace = command.get::<j::ReplaceOrder>();
                 self.dead_order_at(slot).or_else(|| {
                     let order = *self.orders.get(slot);
                     let limit = self.matching_limit(order.instrument, replace.price)?;
@@ -261,8 +294,8 @@ impl Engine {
         session: SessionIndex,
         new: &j::NewOrder,
     ) -> Option<DeadOrder> {
-        let (instrument, side) =
-            (InstrumentIndex::from_number(new.instrument.get())?, new.side.known()?);
+        let instrument = InstrumentIndex::from_number(new.instrument.get())?;
+        let side = new.side.known()?;
         let limit = self.matching_limit(instrument, new.price)?;
         if has_trigger(new.ord_type.known()?) {
             let top =
@@ -270,30 +303,32 @@ impl Engine {
             return self.dead_order_in(top);
         }
         let lots = match new.conditions.has(Conditions::BY_AMOUNT) {
-            true => self.check_new(session, new).map_or(0, |checked| checked.order.lots) + 1,
+            true => self.check_new_order(session, new).map_or(0, |checked| checked.order.lots) + 1,
             false => self.instruments[instrument].lots(new.order_qty.get())?,
         };
         let mode = self.self_trade_of(session, new.self_trade);
-        let own = self.own_orders(session, self.account_of(session, &new.account)?, mode);
+        let own = self.self_trade_identity(session, self.account_of(session, &new.account)?, mode);
         self.dead_order_in(Path { instrument, side, limit, lots: Some(lots), own })
     }
 
-    /// Earlier entries of the same request can take liquidity, so the quantity is no bound here.
+    /// A dead order that a quote would replace or meet. Its quantity does not bound the search,
+    /// because earlier entries of the same request can take liquidity.
     fn dead_order_before_quote(
         &mut self,
         session: SessionIndex,
         quote: &j::MassQuoteQuotes,
     ) -> Option<DeadOrder> {
-        let at = InstrumentIndex::from_number(quote.instrument.get())?;
+        let instrument = InstrumentIndex::from_number(quote.instrument.get())?;
         [(Side::Buy, quote.bid_price), (Side::Sell, quote.offer_price)].into_iter().find_map(
             |(side, price)| {
-                let replaced =
-                    self.quote_of(session, at, side).and_then(|slot| self.dead_order_at(slot));
+                let replaced = self
+                    .quote_of(session, instrument, side)
+                    .and_then(|slot| self.dead_order_at(slot));
                 replaced.or_else(|| {
                     self.dead_order_in(Path::up_to(
-                        at,
+                        instrument,
                         side,
-                        Some(self.matching_limit(at, price)??),
+                        Some(self.matching_limit(instrument, price)??),
                     ))
                 })
             },
@@ -301,10 +336,20 @@ impl Engine {
     }
 
     /// [`Path::limit`] of a request. `None`: it will not be matched.
-    fn matching_limit(&self, at: InstrumentIndex, price: Decimal8Null) -> Option<Option<Ticks>> {
-        let i = self.instruments.get(at.place()).filter(|i| i.phase == Phase::Continuous)?;
+    fn matching_limit(
+        &self,
+        instrument: InstrumentIndex,
+        price: Decimal8Null,
+    ) -> Option<Option<Ticks>> {
+        let definition = self
+            .instruments
+            .get(instrument.place())
+            .filter(|definition| definition.phase == Phase::Continuous)?;
         price.get().map_or(Some(None), |price| {
-            i.ticks(price).filter(|ticks| *ticks <= i.ticks_max.max(u32::MAX.into())).map(Some)
+            definition
+                .ticks(price)
+                .filter(|ticks| *ticks <= definition.ticks_max.max(u32::MAX.into()))
+                .map(Some)
         })
     }
 }

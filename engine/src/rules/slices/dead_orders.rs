@@ -5,7 +5,7 @@
 //! removed out of turn, one per step. So matching itself never meets one.
 
 use crate::log::output::Output;
-use crate::rules::market::auction_side::{AuctionSide, better};
+use crate::rules::market::auction_side::{AuctionSide, better_limit};
 use crate::rules::orders::reports::outcome_of;
 use crate::state::backlog::{CancelFilter, Work};
 use crate::state::book::slot::{OrderId, Slot};
@@ -19,17 +19,18 @@ use crate::state::units::Ticks;
 use sbe_schemas::types::{CancelCause, OrdStatus, SelfTrade, SelfTradeScope, Side, TimeInForce};
 
 /// Live orders that one step looks at.
-const LOOKS_PER_STEP: u64 = 16;
+const ORDERS_PER_STEP: u64 = 16;
 
 #[derive(Clone, Copy)]
 pub(super) struct DeadOrder {
     pub(super) slot: Slot,
-    killer: Killer,
+    pending_cancel: PendingCancel,
 }
 
+/// The unfinished work that has hit a dead order.
 #[derive(Clone, Copy)]
-enum Killer {
-    /// Its position among the jobs.
+enum PendingCancel {
+    /// A job, by its position in the backlog.
     Job(usize),
     Timer(OrdStatus, CancelCause),
 }
@@ -43,7 +44,7 @@ pub(super) struct Path {
     pub(super) limit: Option<Ticks>,
     /// `None`: everything within the limit.
     pub(super) lots: Option<i64>,
-    /// Orders that it does not trade with.
+    /// The owner whose orders the arriving order does not trade with.
     pub(super) own: Option<(Identity, SelfTradeScope)>,
 }
 
@@ -63,7 +64,7 @@ impl Engine {
     /// Removes one dead order before this stop is triggered: itself, or one in its path. `false`:
     /// there is none.
     #[inline]
-    pub(crate) fn clears_path_of(&mut self, slot: Slot, sink: &mut Output<'_>) -> bool {
+    pub(crate) fn remove_dead_before_order(&mut self, slot: Slot, sink: &mut Output<'_>) -> bool {
         if !self.backlog.is_active {
             return false;
         }
@@ -73,35 +74,46 @@ impl Engine {
         let dead = self
             .dead_order_at(slot)
             .or_else(|| self.dead_order_for(&order, limit, order.open_lots()));
-        dead.map(|dead| self.remove_dead(dead, sink)).is_some()
+        self.remove_any_dead(dead, sink)
     }
 
-    /// The same for an exit and the one that enters with it.
-    pub(crate) fn clears_path_of_exit(&mut self, exit: OrderId, sink: &mut Output<'_>) -> bool {
+    /// [`Self::remove_dead_before_order`] for an exit and its sibling.
+    pub(crate) fn remove_dead_before_exit(&mut self, exit: OrderId, sink: &mut Output<'_>) -> bool {
         let waits = |slot: &Slot| self.orders.get(*slot).role == ListRole::Exit;
         let Some(slot) = self.books.find(exit).filter(waits) else { return false };
         let [other, _] = self.orders.others(slot);
-        self.clears_path_of(slot, sink)
-            || other.is_some_and(|other| self.clears_path_of(other, sink))
+        self.remove_dead_before_order(slot, sink)
+            || other.is_some_and(|other| self.remove_dead_before_order(other, sink))
     }
 
-    /// The same for the crossed part of a book.
-    pub(crate) fn clears_uncross(&mut self, at: InstrumentIndex, sink: &mut Output<'_>) -> bool {
+    /// Removes one dead order from the crossed part of a book. `false`: there is none.
+    pub(crate) fn remove_dead_before_uncross(
+        &mut self,
+        instrument: InstrumentIndex,
+        sink: &mut Output<'_>,
+    ) -> bool {
         self.backlog.is_active
             && [Side::Buy, Side::Sell].into_iter().any(|side| {
-                let best = AuctionSide::of(self, at, side).best().map(|(ticks, _)| ticks);
+                let best = AuctionSide::of(self, instrument, side).best().map(|(ticks, _)| ticks);
                 // Market orders take part wherever they rest.
-                let market = AuctionSide::of(self, at, opposite(side)).worst_market_price();
-                let best = best.map(|best| better(side, best, market.unwrap_or(best)));
-                let dead =
-                    best.and_then(|best| self.dead_order_in(Path::up_to(at, side, Some(best))));
-                dead.map(|dead| self.remove_dead(dead, sink)).is_some()
+                let market = AuctionSide::of(self, instrument, opposite(side)).worst_market_price();
+                let best = best.map(|best| better_limit(side, best, market.unwrap_or(best)));
+                let dead = best
+                    .and_then(|best| self.dead_order_in(Path::up_to(instrument, side, Some(best))));
+                self.remove_any_dead(dead, sink)
             })
     }
 
     /// Removes this order if it is dead.
-    pub(crate) fn removes_if_dead(&mut self, slot: Slot, sink: &mut Output<'_>) -> bool {
-        self.dead_order_at(slot).map(|dead| self.remove_dead(dead, sink)).is_some()
+    pub(crate) fn remove_if_dead(&mut self, slot: Slot, sink: &mut Output<'_>) -> bool {
+        self.remove_any_dead(self.dead_order_at(slot), sink)
+    }
+
+    /// Returns whether there was an order to remove.
+    fn remove_any_dead(&mut self, dead: Option<DeadOrder>, sink: &mut Output<'_>) -> bool {
+        let Some(dead) = dead else { return false };
+        self.remove_dead_order(dead, sink);
+        true
     }
 
     /// A dead order in the path of an open one with these terms.
@@ -112,7 +124,7 @@ impl Engine {
         lots: i64,
     ) -> Option<DeadOrder> {
         let Owner { session, account, .. } = *self.owners.get(order.owner);
-        let own = self.own_orders(session, account, order.self_trade);
+        let own = self.self_trade_identity(session, account, order.self_trade);
         let Order { instrument, side, .. } = *order;
         let by_quote = order.stop_kind() == Kind::QuotedStop;
         let at_top = if by_quote { self.dead_order_in(Path::top(instrument, side)) } else { None };
@@ -121,28 +133,34 @@ impl Engine {
     }
 
     /// See [`Path::own`].
-    pub(super) fn own_orders(
+    pub(super) fn self_trade_identity(
         &self,
         session: SessionIndex,
         account: u32,
         mode: SelfTrade,
     ) -> Option<(Identity, SelfTradeScope)> {
-        let (s, firm) = (&self.sessions[session], self.risk.accounts().get(account).firm);
-        (mode != SelfTrade::Allow)
-            .then_some((Identity { account, user: s.user, firm }, s.self_trade_scope))
+        let session_state = &self.sessions[session];
+        let firm = self.risk.accounts().get(account).firm;
+        (mode != SelfTrade::Allow).then_some((
+            Identity { account, user: session_state.user, firm },
+            session_state.self_trade_scope,
+        ))
     }
 
     pub(super) fn dead_order_in(&mut self, path: Path) -> Option<DeadOrder> {
-        let mut looks = 0;
+        let mut visited = 0;
         let mut kinds = [Kind::Shown, Kind::Hidden, Kind::Whole].into_iter();
-        let dead = kinds.find_map(|kind| self.dead_order_of_kind(&path, kind, &mut looks));
-        self.charge(looks / LOOKS_PER_STEP);
+        let dead = kinds.find_map(|kind| self.dead_order_of_kind(&path, kind, &mut visited));
+        self.charge_steps(visited / ORDERS_PER_STEP);
         dead
     }
 
-    fn dead_order_of_kind(&self, path: &Path, kind: Kind, looks: &mut u64) -> Option<DeadOrder> {
+    /// Walks one ladder until the path's limit or quantity is reached. With pro rata matching, all
+    /// orders of the last price are in the path.
+    fn dead_order_of_kind(&self, path: &Path, kind: Kind, visited: &mut u64) -> Option<DeadOrder> {
         let is_shared = kind == Kind::Shown && self.books.book(path.instrument.0).is_pro_rata();
-        let (mut lots, mut previous_ticks) = (0, 0);
+        let mut lots = 0;
+        let mut previous_ticks = 0;
         for (count, slot) in
             (0..).zip(self.books.walk(path.instrument.0, kind, opposite(path.side)))
         {
@@ -163,7 +181,7 @@ impl Engine {
                 lots += self.books.shown_lots(slot);
             }
             previous_ticks = ticks;
-            *looks += 1;
+            *visited += 1;
         }
         None
     }
@@ -174,14 +192,16 @@ impl Engine {
             return None;
         }
         let mut list = std::iter::once(slot).chain(self.orders.others(slot).into_iter().flatten());
-        list.find_map(|slot| Some(DeadOrder { slot, killer: self.killer(self.orders.get(slot))? }))
+        list.find_map(|slot| {
+            Some(DeadOrder { slot, pending_cancel: self.pending_cancel(self.orders.get(slot))? })
+        })
     }
 
     pub(crate) fn is_dead(&self, slot: Slot) -> bool {
-        self.backlog.is_active && self.killer(self.orders.get(slot)).is_some()
+        self.backlog.is_active && self.pending_cancel(self.orders.get(slot)).is_some()
     }
 
-    fn killer(&self, order: &Order) -> Option<Killer> {
+    fn pending_cancel(&self, order: &Order) -> Option<PendingCancel> {
         let Owner { session, account, .. } = *self.owners.get(order.owner);
         let hits = |filter: CancelFilter| {
             self.is_in_scope(filter.scope, session, account)
@@ -192,22 +212,25 @@ impl Engine {
         if let Some(job) =
             self.backlog.jobs.iter().position(|job| job.work.cancels().is_some_and(hits))
         {
-            return Some(Killer::Job(job));
+            return Some(PendingCancel::Job(job));
         }
-        let (s, now) = (&self.sessions[session], self.now);
+        let session_state = &self.sessions[session];
+        let now = self.now;
         let is_over = |due: Option<u64>| due.is_some_and(|due| due <= now);
         let (status, cause) = if !order.is_of_new_day && self.is_ahead_of_day_end(order) {
             (OrdStatus::Expired, CancelCause::DayEnd)
         } else if (1..=now).contains(&order.expire_time) {
             (OrdStatus::Expired, CancelCause::ExpireTime)
-        } else if is_over(s.grace_ends) {
+        } else if is_over(session_state.grace_ends) {
             (OrdStatus::Canceled, CancelCause::Disconnect)
-        } else if is_over(s.dead_man.due) && s.last_in + s.dead_man.silence_ns <= now {
+        } else if is_over(session_state.dead_man.due)
+            && session_state.last_in + session_state.dead_man.silence_ns <= now
+        {
             (OrdStatus::Canceled, CancelCause::DeadMan)
         } else {
             return None;
         };
-        Some(Killer::Timer(status, cause))
+        Some(PendingCancel::Timer(status, cause))
     }
 
     /// Whether this is a DAY order in a slot that an unfinished end of day will still check.
@@ -218,28 +241,34 @@ impl Engine {
 
     pub(super) fn is_in_scope(&self, scope: Scope, session: SessionIndex, account: u32) -> bool {
         match scope {
-            Scope::Session(at) => at == session,
+            Scope::Session(selected) => selected == session,
             Scope::User(user) => user == self.sessions[session].user,
-            Scope::Account(at) => at == account,
+            Scope::Account(selected) => selected == account,
             Scope::Firm(firm) => firm == self.risk.accounts().get(account).firm,
             Scope::Everyone => true,
         }
     }
 
     /// Ends a dead order as its job or timer would have.
-    pub(super) fn remove_dead(
+    pub(super) fn remove_dead_order(
         &mut self,
-        DeadOrder { slot, killer }: DeadOrder,
+        DeadOrder { slot, pending_cancel }: DeadOrder,
         sink: &mut Output<'_>,
     ) {
-        let job = match killer {
-            Killer::Timer(status, cause) => return self.end_order(slot, status, cause, None, sink),
-            Killer::Job(job) => job,
+        let job = match pending_cancel {
+            PendingCancel::Timer(status, cause) => {
+                return self.end_order(slot, status, cause, None, sink);
+            }
+            PendingCancel::Job(job) => job,
         };
+        debug_assert!(
+            self.backlog.jobs[job].work.cancels().is_some(),
+            "only a cancel makes orders dead"
+        );
         let before = self.books.live();
         match self.backlog.jobs[job].work {
             Work::Mass(mass) => self.end_order(slot, mass.status(), mass.cause, None, sink),
-            _ => self.withdraw(Some(slot), sink),
+            _ => self.withdraw_quote(Some(slot), sink),
         }
         // Other orders of its list may have ended with it.
         let ended = (before - self.books.live()) as u32;
@@ -264,7 +293,7 @@ impl Engine {
             {
                 let order = self.orders.get(slot);
                 let outcome = outcome_of(&self.instruments[order.instrument], order, status);
-                *held = Held::Ended(self.status(self.ids.of_open(slot), &outcome));
+                *held = Held::Ended(self.status_report(self.ids.of_open(slot), &outcome));
             }
         }
         self.backlog.jobs = jobs;

@@ -34,27 +34,30 @@ impl Engine {
     // --- Budget ---------------------------------------------------------------------------------
 
     #[inline]
-    pub(crate) fn charge(&mut self, steps: u64) {
+    pub(crate) fn charge_steps(&mut self, steps: u64) {
         self.backlog.progress.steps += steps;
     }
 
     /// Starts a new budget.
     #[inline]
-    pub(crate) fn grant(&mut self, steps: u64) {
-        self.backlog.progress.deadline = self.spent().saturating_add(steps);
+    pub(crate) fn grant_steps(&mut self, steps: u64) {
+        self.backlog.progress.deadline = self.steps_spent().saturating_add(steps);
     }
 
+    /// All steps so far. The trade id counts the trades, so matching needs no counter of its own.
     #[inline]
-    fn spent(&self) -> u64 {
+    fn steps_spent(&self) -> u64 {
         self.backlog.progress.steps + self.trade_id
     }
 
     fn is_batch_over_budget(&self) -> bool {
-        self.spent() >= self.backlog.progress.deadline && self.backlog.progress.barrier.is_empty()
+        self.steps_spent() >= self.backlog.progress.deadline
+            && self.backlog.progress.barrier.is_empty()
     }
 
+    /// Whether the current command must yield. Its first call grants [`COMMAND_STEPS_MIN`].
     fn is_over_budget(&mut self) -> bool {
-        let minimum = self.spent() + COMMAND_STEPS_MIN.min(self.venue.work.slice_steps);
+        let minimum = self.steps_spent() + COMMAND_STEPS_MIN.min(self.venue.work.slice_steps);
         let progress = &mut self.backlog.progress;
         if !std::mem::replace(&mut progress.has_minimum, true) {
             progress.deadline = progress.deadline.max(minimum);
@@ -65,19 +68,24 @@ impl Engine {
     pub(crate) fn end_command(&mut self) {
         self.backlog.is_active = !self.backlog.is_empty();
         self.backlog.progress.has_minimum = false;
-        (self.busy, self.part) = (false, 0);
+        self.busy = false;
+        self.part = 0;
     }
 
     // --- Suspending -----------------------------------------------------------------------------
 
     /// Suspends the current task if the budget is spent.
     #[inline]
-    pub(crate) fn yields(&mut self, work: impl FnOnce() -> Work, sink: &mut Output<'_>) -> bool {
-        let yields = self.is_over_budget();
-        if yields {
-            self.suspend(work(), None, sink);
+    pub(crate) fn yield_if_over_budget(
+        &mut self,
+        work: impl FnOnce() -> Work,
+        sink: &mut Output<'_>,
+    ) -> bool {
+        let must_yield = self.is_over_budget();
+        if must_yield {
+            self.suspend_task(work(), None, sink);
         }
-        yields
+        must_yield
     }
 
     /// Suspends a new task if it must follow older work.
@@ -86,21 +94,23 @@ impl Engine {
             let ticket = self.backlog.progress.resumed.map_or(u64::MAX, |origin| origin.ticket);
             let awaits = self.last_queued_order_hit_by(&work, ticket);
             if awaits.is_some() || self.follows_other_job(&work, ticket) {
-                self.suspend(work, awaits, sink);
+                self.suspend_task(work, awaits, sink);
             }
         }
     }
 
     /// After an order with many fills, lets other instruments go first.
     #[cold]
-    pub(crate) fn pause_if_over_budget(&mut self, at: InstrumentIndex) {
+    pub(crate) fn pause_if_over_budget(&mut self, instrument: InstrumentIndex) {
         if self.is_batch_over_budget() {
-            self.add_job(Work::Cascade(at), None);
+            self.add_job(Work::Cascade(instrument), None);
         }
     }
 
+    /// Turns the current task into a job. `awaits`: the ticket of a queued request that must run
+    /// first.
     #[cold]
-    fn suspend(&mut self, work: Work, awaits: Option<u64>, sink: &mut Output<'_>) {
+    fn suspend_task(&mut self, work: Work, awaits: Option<u64>, sink: &mut Output<'_>) {
         let tasks = &mut self.tasks;
         match work {
             Work::Cascade(_) => tasks.stops = None,
@@ -116,7 +126,7 @@ impl Engine {
         let origin = self.add_job(work, awaits);
         if work.has_response() {
             self.backlog.progress.is_span_open = false;
-            self.emit(CONTROL, &j::Postponed { seq: origin.seq.into() }, sink);
+            self.emit_event(CONTROL, &j::Postponed { seq: origin.seq.into() }, sink);
         }
     }
 
@@ -138,9 +148,10 @@ impl Engine {
     fn new_origin(&mut self, has_response: bool) -> Origin {
         self.backlog.last_ticket += 1;
         self.backlog.is_active = true;
-        // Otherwise these fields are left over from an earlier command, or from none after a restore.
-        let (to_client, to_operator) =
-            (has_response && self.requester != 0, has_response && self.requester == 0);
+        // Without a response, these fields hold leftovers that differ between hosts after a
+        // restore.
+        let to_client = has_response && self.requester != 0;
+        let to_operator = has_response && self.requester == 0;
         Origin {
             ticket: self.backlog.last_ticket,
             seq: self.seq,
@@ -158,18 +169,18 @@ impl Engine {
 
     /// Whether another job must finish first.
     fn follows_other_job(&self, work: &Work, ticket: u64) -> bool {
-        let any = |up_to, test: fn(&Work) -> bool| {
+        let has_job = |up_to, test: fn(&Work) -> bool| {
             self.backlog
                 .jobs
                 .iter()
                 .any(|job| job.origin.ticket <= up_to && job.awaits.is_none() && test(&job.work))
         };
         match work {
-            Work::Phases(_) => any(ticket, |other| matches!(other, Work::Phases(_))),
+            Work::Phases(_) => has_job(ticket, |other| matches!(other, Work::Phases(_))),
             Work::Timers => {
-                any(u64::MAX, |other| matches!(other, Work::Phases(_) | Work::DayEnd(_)))
+                has_job(u64::MAX, |other| matches!(other, Work::Phases(_) | Work::DayEnd(_)))
             }
-            Work::FollowUps => any(ticket, |other| {
+            Work::FollowUps => has_job(ticket, |other| {
                 other.cancels().is_some()
                     || matches!(other, Work::Cascade(_) | Work::Phases(_) | Work::DayEnd(_))
             }),
@@ -182,10 +193,10 @@ impl Engine {
     pub(crate) fn fire_or_postpone_timer(&mut self, sink: &mut Output<'_>) {
         self.requester = 0;
         if self.is_over_budget() || self.follows_other_job(&Work::Timers, u64::MAX) {
-            return self.suspend(Work::Timers, None, sink);
+            return self.suspend_task(Work::Timers, None, sink);
         }
-        self.fire_due(sink);
-        self.charge(1);
+        self.fire_next_timer(sink);
+        self.charge_steps(1);
     }
 
     /// Fires a session's overdue cancel timers ahead of the others, before its next message can
@@ -193,17 +204,19 @@ impl Engine {
     #[cold]
     pub(crate) fn fire_overdue_timers_of(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         loop {
-            let s = &self.sessions[session];
-            if s.grace_ends.is_some_and(|due| due <= self.now) {
-                self.fire_grace(session, sink);
-            } else if let Some(due) = s.dead_man.due.filter(|due| *due <= self.now) {
+            let session_state = &self.sessions[session];
+            if session_state.grace_ends.is_some_and(|due| due <= self.now) {
+                self.fire_cancel_on_disconnect(session, sink);
+            } else if let Some(due) = session_state.dead_man.due.filter(|due| *due <= self.now) {
                 self.fire_dead_man(session, due, sink);
             } else {
                 return;
             }
             let has_orders = self.orders_of(session).next().is_some();
-            if let Some(mass) = self.tasks.mass.take().filter(|_| has_orders) {
-                self.suspend(Work::Mass(mass), None, sink);
+            if let Some(mass) = self.tasks.mass.take()
+                && has_orders
+            {
+                self.suspend_task(Work::Mass(mass), None, sink);
             }
         }
     }
@@ -213,17 +226,17 @@ impl Engine {
     /// Whether this command changes what jobs and queued requests rely on. If so, it is applied
     /// after all of them have finished, under the same sequence.
     #[cold]
-    pub(crate) fn waits_for_backlog(&mut self, m: Inbound<'_>) -> bool {
+    pub(crate) fn defer_until_backlog_ends(&mut self, command: Inbound<'_>) -> bool {
         let is_barrier = self.backlog.is_active
-            && match m.template {
+            && match command.template {
                 j::TermStarted::TEMPLATE_ID
                 | j::RulesBegin::TEMPLATE_ID
                 | j::VenueDefine::TEMPLATE_ID
                 | j::LogoutAll::TEMPLATE_ID => true,
-                j::InstrumentDefine::TEMPLATE_ID => j::InstrumentDefine::read(m.bytes)
+                j::InstrumentDefine::TEMPLATE_ID => j::InstrumentDefine::read(command.bytes)
                     .is_ok_and(|d| self.find_instrument(&d.symbol).is_some()),
                 j::SessionDefine::TEMPLATE_ID => {
-                    self.find_session(&m.read::<j::SessionDefine>().comp_id).is_some()
+                    self.find_session(&command.read::<j::SessionDefine>().comp_id).is_some()
                 }
                 // These must not overtake an overdue timer of the same subject.
                 j::DayEndSet::TEMPLATE_ID => self.day_ends <= self.now,
@@ -239,7 +252,7 @@ impl Engine {
                 _ => false,
             };
         if is_barrier {
-            self.backlog.progress.barrier.extend_from_slice(m.bytes);
+            self.backlog.progress.barrier.extend_from_slice(command.bytes);
             self.begin_slice();
         }
         is_barrier
@@ -247,7 +260,9 @@ impl Engine {
 
     pub(crate) fn begin_slice(&mut self) {
         if self.backlog.is_active {
-            self.grant(self.venue.work.slice_steps + STEPS_PER_ARRIVAL * self.backlog.arrivals);
+            self.grant_steps(
+                self.venue.work.slice_steps + STEPS_PER_ARRIVAL * self.backlog.arrivals,
+            );
             self.backlog.progress.slice = Some(Slice::Jobs(self.backlog.jobs.len()));
             self.has_tasks = true;
         }
@@ -262,7 +277,7 @@ impl Engine {
             }
             Slice::Jobs(_) => {
                 let left = self.venue.work.slice_steps + std::mem::take(&mut self.backlog.arrivals);
-                self.grant(self.venue.work.slice_steps);
+                self.grant_steps(self.venue.work.slice_steps);
                 self.backlog.requests.pass += 1;
                 self.backlog.progress.slice = Some(Slice::Requests { next: 0, left });
             }
@@ -293,30 +308,36 @@ impl Engine {
             Work::Account(response) => tasks.account = Some(response),
             Work::Timers => self.backlog.has_overdue_timers = false,
         }
-        self.resume(job.origin, job.work.has_response(), sink);
+        self.resume_command(job.origin, job.work.has_response(), sink);
     }
 
     /// Makes an earlier command the current one.
-    fn resume(&mut self, origin: Origin, has_response: bool, sink: &mut Output<'_>) {
-        (self.received, self.requester) = (origin.received, origin.requester);
-        (self.on_behalf_of, self.operator_conn, self.part) =
-            (origin.on_behalf_of, origin.operator_conn, origin.part);
+    fn resume_command(&mut self, origin: Origin, has_response: bool, sink: &mut Output<'_>) {
+        self.received = origin.received;
+        self.requester = origin.requester;
+        self.on_behalf_of = origin.on_behalf_of;
+        self.operator_conn = origin.operator_conn;
+        self.part = origin.part;
         let progress = &mut self.backlog.progress;
-        (progress.resumed, progress.is_span_open) = (Some(origin), has_response);
+        progress.resumed = Some(origin);
+        progress.is_span_open = has_response;
         progress.has_minimum = false;
         if has_response {
-            self.emit(CONTROL, &j::Resumed { seq: origin.seq.into() }, sink);
+            self.emit_event(CONTROL, &j::Resumed { seq: origin.seq.into() }, sink);
         }
     }
 
-    /// A resumed command has no task left: it is finished, or suspended again.
-    pub(crate) fn complete(&mut self, origin: Origin, sink: &mut Output<'_>) {
+    /// Ends the turn of a resumed command, which has finished or is suspended again.
+    pub(crate) fn complete_resumed_command(&mut self, origin: Origin, sink: &mut Output<'_>) {
         if std::mem::take(&mut self.backlog.progress.is_span_open) {
-            self.emit(CONTROL, &j::Completed { seq: origin.seq.into() }, sink);
+            self.emit_event(CONTROL, &j::Completed { seq: origin.seq.into() }, sink);
         }
-        (self.received, self.requester) = (0, 0);
+        self.received = 0;
+        self.requester = 0;
     }
 
+    /// Ends a slice. If a command waits for the backlog, runs the next slice or applies that
+    /// command.
     fn end_slice(&mut self, sink: &mut Output<'_>) {
         self.backlog.requests.compact();
         if self.backlog.progress.barrier.is_empty() {
@@ -326,13 +347,14 @@ impl Engine {
             return self.begin_slice();
         }
         self.backlog.is_active = false;
-        let (mut command, barrier) = ([0; COMMAND_BYTES_MAX], &mut self.backlog.progress.barrier);
+        let mut command = [0; COMMAND_BYTES_MAX];
+        let barrier = &mut self.backlog.progress.barrier;
         let command = &mut command[..barrier.len()];
         command.copy_from_slice(barrier);
         barrier.clear();
-        let m = Inbound::of(command).expect("it was read before");
-        self.received = m.head.received.get();
-        self.on_venue_command(m, sink);
+        let inbound = Inbound::of(command).expect("it was read before");
+        self.received = inbound.head.received.get();
+        self.on_venue_command(inbound, sink);
         self.backlog.progress.has_minimum = false;
     }
 }

@@ -20,74 +20,81 @@ use sbe_schemas::journal as j;
 impl Engine {
     /// Queues or rejects a request that cannot be executed now. `false`: the caller executes it.
     #[inline]
-    pub(crate) fn postpones(
+    pub(crate) fn postpone_if_needed(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         is_repeated: bool,
         sink: &mut Output<'_>,
     ) -> bool {
         self.requester = session.number();
-        self.backlog.is_active && self.queue_if_needed(session, m, is_repeated, sink)
+        self.backlog.is_active && self.queue_if_needed(session, command, is_repeated, sink)
     }
 
     #[cold]
     fn queue_if_needed(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         is_repeated: bool,
         sink: &mut Output<'_>,
     ) -> bool {
-        let Some(class) = Class::of(&m, is_repeated) else { return false };
-        self.fire_overdue_timers_of(session, sink); // Another session may have sent it.
-        if !self.must_wait(session, &m, class) {
+        let Some(class) = Class::of(&command, is_repeated) else { return false };
+        // The request may come from another session, so this one's timers have not fired yet.
+        self.fire_overdue_timers_of(session, sink);
+        if !self.must_request_wait(session, &command, class) {
             let is_excess = class == Class::MassCancel && self.has_too_many_cancels(session);
             if is_excess {
-                self.throttle(session, m, sink);
+                self.reject_throttled(session, command, sink);
             }
             return is_excess;
         }
-        if self.backlog.requests.has_room(&self.limits, session, m.bytes.len()) {
+        if self.backlog.requests.has_room(&self.limits, session, command.bytes.len()) {
             let origin = self.new_origin(true);
-            self.backlog.requests.push(origin, m.bytes, is_repeated);
+            self.backlog.requests.push(origin, command.bytes, is_repeated);
             self.backlog.arrivals += 1;
-            self.emit(CONTROL, &j::Postponed { seq: origin.seq.into() }, sink);
+            self.emit_event(CONTROL, &j::Postponed { seq: origin.seq.into() }, sink);
         } else if class == Class::SessionMessage {
             return false;
         } else if is_repeated && self.rules.repeats_only_queries() {
             // A throttle reject would invite the client to send it again under a new number.
-            self.reject_repeated(session, m, sink);
+            self.reject_repeated(session, command, sink);
         } else {
-            self.throttle(session, m, sink);
+            self.reject_throttled(session, command, sink);
         }
         true
     }
 
-    fn must_wait(&mut self, session: SessionIndex, m: &Inbound<'_>, class: Class) -> bool {
-        // Rejected now, so that a later unblock cannot overtake it.
-        let account = entering_account(m.bytes).and_then(|name| self.account_of(session, name));
+    fn must_request_wait(
+        &mut self,
+        session: SessionIndex,
+        command: &Inbound<'_>,
+        class: Class,
+    ) -> bool {
+        // A blocked order is rejected now, so that a later unblock cannot overtake it.
+        let account =
+            entering_account(command.bytes).and_then(|name| self.account_of(session, name));
         if class == Class::Entry
-            && account.is_some_and(|account| self.blocked(session, account).is_some())
+            && account.is_some_and(|account| self.find_block(session, account).is_some())
         {
             return false;
         }
         let queue = &self.backlog.requests;
         let has_predecessor = queue.has_any_of(session)
-            || instruments_of(m.bytes, self.instruments.len()).any(|at| queue.has_any_in(at));
+            || instruments_of(command.bytes, self.instruments.len()).any(|at| queue.has_any_in(at));
         class != Class::MassCancel && has_predecessor
-            || self.hold_by_jobs(session, m, class, u64::MAX).is_some()
-            || class != Class::Query && self.dead_order_before(session, m).is_some()
+            || self.hold_by_jobs(session, command, class, u64::MAX).is_some()
+            || class != Class::Query && self.dead_order_before(session, command).is_some()
     }
 
     /// A cancel in all instruments cannot wait without stopping them all. So a session may always
     /// have one running, and more only while there are few jobs.
     fn has_too_many_cancels(&self, session: SessionIndex) -> bool {
-        let is_its = |job: &Job| {
+        let is_own_cancel = |job: &Job| {
             job.origin.is_of(session)
                 && job.work.cancels().is_some_and(|filter| filter.instrument.is_none())
         };
-        self.backlog.jobs.len() >= JOBS_MAX && self.backlog.jobs.iter().any(is_its)
+        self.backlog.jobs.len() >= JOBS_MAX && self.backlog.jobs.iter().any(is_own_cancel)
     }
 
     /// Whether the client of this connection has sent a Logout that is still queued.
@@ -96,7 +103,8 @@ impl Engine {
         let mut requests =
             queue.up_to(u64::MAX).filter_map(|queued| Inbound::of(queue.command(queued)));
         queue.has_any_of(session)
-            && requests.any(|m| m.template == j::Logout::TEMPLATE_ID && m.conn() == conn)
+            && requests
+                .any(|command| command.template == j::Logout::TEMPLATE_ID && command.conn() == conn)
             || self.has_gathered_logout(session, conn)
     }
 
@@ -110,62 +118,75 @@ impl Engine {
     ) -> Option<Slice> {
         let mut copy = [0; COMMAND_BYTES_MAX];
         loop {
-            let (position, queued) = self.backlog.requests.first_from(next).filter(|_| left > 0)?;
+            let (position, queued) = self.backlog.requests.first_from(next)?;
+            if left == 0 {
+                return None;
+            }
             next = position + 1;
-            let (session, command) = (queued.session(), self.backlog.requests.command(&queued));
+            let session = queued.session();
+            let command = self.backlog.requests.command(&queued);
             if self.sessions[session].serves_customers
                 && let Some(account) = head(command).and_then(customer_of)
             {
                 self.ids.select_customer(session, account);
             }
-            if let Some(hold) = self.hold_of(&queued) {
-                self.skip(&queued, hold);
+            if let Some(hold) = self.hold_of_queued(&queued) {
+                self.skip_queued_request(&queued, hold);
                 continue;
             }
+
+            // The command is copied, because executing it changes the queue.
             let command = self.backlog.requests.command(&queued);
             let copy = &mut copy[..command.len()];
             copy.copy_from_slice(command);
-            let m = Inbound::of(copy).expect("it was read before");
-            let dead = if queued.is_repeated { None } else { self.dead_order_before(session, &m) };
+            let inbound = Inbound::of(copy).expect("it was read before");
+            let dead =
+                if queued.is_repeated { None } else { self.dead_order_before(session, &inbound) };
             let Some(dead) = dead else {
                 self.backlog.requests.remove(position);
-                self.execute_queued(&queued, m, sink);
+                self.execute_queued(&queued, inbound, sink);
                 return Some(Slice::Requests { next, left: left - 1 });
             };
             if !self.is_over_budget() {
-                self.remove_dead(dead, sink);
-                self.charge(1);
+                self.remove_dead_order(dead, sink);
+                self.charge_steps(1);
                 return Some(Slice::Requests { next: position, left });
             }
-            self.skip(&queued, Hold::Instrument(self.orders.get(dead.slot).instrument));
-            self.backlog.progress.has_minimum = false; // The next request gets its own.
+            self.skip_queued_request(
+                &queued,
+                Hold::Instrument(self.orders.get(dead.slot).instrument),
+            );
+            self.backlog.progress.has_minimum = false; // The next request gets its own minimum.
         }
     }
 
     /// Whether a request waits for a job, or for a request that this pass has skipped.
-    fn hold_of(&self, queued: &Queued) -> Option<Hold> {
-        let (queue, session) = (&self.backlog.requests, queued.session());
-        let m = Inbound::of(queue.command(queued))?;
-        let (class, lane) = (Class::of(&m, queued.is_repeated)?, queue.sessions[session.place()]);
+    fn hold_of_queued(&self, queued: &Queued) -> Option<Hold> {
+        let queue = &self.backlog.requests;
+        let session = queued.session();
+        let command = Inbound::of(queue.command(queued))?;
+        let class = Class::of(&command, queued.is_repeated)?;
+        let lane = queue.sessions[session.place()];
         let is_held = lane.held_in == queue.pass;
-        let mut instruments = instruments_of(m.bytes, self.instruments.len());
+        let mut instruments = instruments_of(command.bytes, self.instruments.len());
         let by_request = match class {
             Class::Query | Class::LongQuery | Class::SessionMessage => {
                 (lane.skipped_in == queue.pass).then_some(Hold::Queries)
             }
             Class::Entry if is_held => Some(Hold::Session),
-            // Its order may be among those that wait.
-            Class::Amendment if is_held && self.amended_order(session, &m).is_none() => {
+            // The order that it amends may be among those that wait.
+            Class::Amendment if is_held && self.amended_order(session, &command).is_none() => {
                 Some(Hold::Session)
             }
             _ => instruments
                 .find(|at| queue.instruments[at.place()].held_in == queue.pass)
                 .map(Hold::Instrument),
         };
-        by_request.or_else(|| self.hold_by_jobs(session, &m, class, queued.origin.ticket))
+        by_request.or_else(|| self.hold_by_jobs(session, &command, class, queued.origin.ticket))
     }
 
-    fn skip(&mut self, queued: &Queued, hold: Hold) {
+    /// Leaves a request in the queue, and holds up those that must not overtake it in this pass.
+    fn skip_queued_request(&mut self, queued: &Queued, hold: Hold) {
         let queue = &mut self.backlog.requests;
         // A later quote must not overtake this one in any of its instruments.
         let is_quote = template_of(queue.command(queued)) == j::MassQuote::TEMPLATE_ID;
@@ -179,17 +200,17 @@ impl Engine {
         }
     }
 
-    fn execute_queued(&mut self, queued: &Queued, m: Inbound<'_>, sink: &mut Output<'_>) {
+    fn execute_queued(&mut self, queued: &Queued, command: Inbound<'_>, sink: &mut Output<'_>) {
         let session = queued.session();
-        self.resume(queued.origin, true, sink);
+        self.resume_command(queued.origin, true, sink);
         if queued.is_repeated {
-            self.respond_to_repeated(session, m, sink);
-        } else if Class::of(&m, false) != Some(Class::SessionMessage) {
-            self.execute(session, m, sink);
-        } else if m.is_from_link() || self.is_bound_to(session, m.conn()) {
+            self.respond_to_repeated(session, command, sink);
+        } else if Class::of(&command, false) != Some(Class::SessionMessage) {
+            self.execute_message(session, command, sink);
+        } else if command.is_from_link() || self.is_bound_to(session, command.conn()) {
             match self.is_binary(session) {
-                true => self.end_binary_flow(session, m, sink),
-                false => self.execute(session, m, sink),
+                true => self.end_binary_flow(session, command, sink),
+                false => self.execute_message(session, command, sink),
             }
         }
     }

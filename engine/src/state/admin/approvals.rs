@@ -51,7 +51,8 @@ impl Approvable {
 
     /// Without its head, so that a repeat has the same bytes.
     pub(crate) fn slot(&self) -> Vec<u8> {
-        let (head, mut slot) = (CommandHead::ZERO, Vec::new());
+        let head = CommandHead::ZERO;
+        let mut slot = Vec::new();
         match *self {
             Self::Post(m) => append_slot(&j::LedgerPost { head, ..m }, &mut slot),
             Self::Reverse(m) => append_slot(&j::LedgerReverse { head, ..m }, &mut slot),
@@ -231,7 +232,8 @@ impl Approvals {
         for _ in 0..r.u32()? {
             let (id, pending) = Pending::load(true, r)?;
             let ending = Ending::ALL.get(usize::from(r.u8()?)).copied();
-            let (ending, author) = (r.known(ending)?, r.blob()?.into());
+            let ending = r.known(ending)?;
+            let author = r.blob()?.into();
             let decision = Decision { ending, author, seq: r.u64()?, time: r.u64()? };
             let is_new = approvals.decided.insert(id, (pending, decision)).is_none();
             r.check(is_new && !approvals.pending.contains_key(&id), "an approval has two states")?;
@@ -255,9 +257,12 @@ impl Pending {
     }
 
     fn load(is_tracked: bool, r: &mut Reader<'_>) -> Result<(u64, Self), SnapshotError> {
-        let (id, command) = (r.u64()?, Approvable::read(r.blob()?));
-        let (command, time) = (r.known(command)?, r.u64()?);
-        let (request_id, author) = (r.blob()?.into(), r.blob()?.into());
+        let id = r.u64()?;
+        let command = Approvable::read(r.blob()?);
+        let command = r.known(command)?;
+        let time = r.u64()?;
+        let request_id = r.blob()?.into();
+        let author = r.blob()?.into();
         let expires = if is_tracked { r.u64()? } else { u64::MAX };
         Ok((id, Self { command, time, request_id, author, expires }))
     }

@@ -107,7 +107,8 @@ impl Calendar {
             calendar.members.insert((r.u32()?, r.index_below(counts.instruments)?));
         }
         for _ in 0..r.u32()? {
-            let (at, time) = (r.index_below(counts.instruments)?, r.u64()?);
+            let at = r.index_below(counts.instruments)?;
+            let time = r.u64()?;
             calendar.expiry_times.insert(at, time);
             if !r.flag()? {
                 calendar.pending.insert((time, at));

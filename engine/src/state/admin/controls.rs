@@ -81,7 +81,8 @@ impl Controls {
         let mut controls = Self::default();
         for _ in 0..r.u32()? {
             let at = r.index_below(counts.assets)?;
-            let (stops_deposits, stops_withdrawals) = (r.flag()?, r.flag()?);
+            let stops_deposits = r.flag()?;
+            let stops_withdrawals = r.flag()?;
             let approval_above = Some(r.i128()?).filter(|limit| *limit >= 0);
             controls
                 .assets

@@ -66,7 +66,8 @@ impl Ledger {
 
     pub(super) fn load(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
         for _ in 0..r.u32()? {
-            let (reference, kind) = (r.blob()?.into(), LedgerKindCode(r.u8()?));
+            let reference = r.blob()?.into();
+            let kind = LedgerKindCode(r.u8()?);
             let posting = Posting {
                 kind: r.known(kind.known())?,
                 asset: r.u32()?,

@@ -176,7 +176,8 @@ impl Admin {
         self.ledger.0.iter().for_each(|(name, booking)| self.ledger_index.add(name, booking));
         for statuses in [&mut self.instruments, &mut self.assets] {
             for _ in 0..r.u32()? {
-                let (at, status) = (r.u32()?, EntityStatusCode(r.u8()?));
+                let at = r.u32()?;
+                let status = EntityStatusCode(r.u8()?);
                 statuses.set(at, r.known(status.known())?);
             }
         }

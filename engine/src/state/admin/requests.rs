@@ -148,7 +148,9 @@ impl Requests {
             self.insert(Request::load(r)?);
         }
         for _ in 0..r.u32()? {
-            let (ticket, seq, steps_left) = (r.u32()?, r.u64()?, r.u32()?);
+            let ticket = r.u32()?;
+            let seq = r.u64()?;
+            let steps_left = r.u32()?;
             self.open.insert(
                 ticket,
                 Open { seq, steps_left, result: load_result(r)?, data: r.blob()?.into() },

@@ -78,9 +78,12 @@ impl Engine {
         self.books.set_reserve(self.venue.work.reserve_percent);
         self.books.load_page_accounts(r, counts)?;
         while r.flag()? {
-            let (slot, stop_ticks, reference) = (self.load_slot(r)?, r.ticks()?, r.ticks()?);
+            let slot = self.load_slot(r)?;
+            let stop_ticks = r.ticks()?;
+            let reference = r.ticks()?;
             let order = Order { stop_ticks, reference, ..*self.orders.get(slot) };
-            let is_new = self.is_grouped(&order) && self.trailing.waiting.get(&order).is_none();
+            let is_new =
+                self.is_in_trailing_group(&order) && self.trailing.waiting.get(&order).is_none();
             r.check(is_new, "a wrong trailing stop")?;
             self.trailing.waiting.insert(slot, &order);
             self.books.book_mut(order.instrument.0).has_trailing_stops = true;
@@ -94,7 +97,8 @@ impl Engine {
         }
 
         let has_parts = self.partitions.are_defined();
-        (self.backlog.last_ticket, self.backlog.arrivals) = (r.u64()?, r.u64()?);
+        self.backlog.last_ticket = r.u64()?;
+        self.backlog.arrivals = r.u64()?;
         while r.flag()? {
             self.backlog
                 .follow_ups
@@ -105,13 +109,15 @@ impl Engine {
             self.backlog.follow_ups.exits.push_back(OrderId(r.u64()?));
         }
         while r.flag()? {
-            let (work, origin) = (self.load_work(r, counts)?, Origin::load(r, has_parts)?);
+            let work = self.load_work(r, counts)?;
+            let origin = Origin::load(r, has_parts)?;
             self.backlog.has_overdue_timers |= matches!(work, Work::Timers);
             self.backlog.jobs.push_back(Job { work, origin, awaits: r.option()? });
         }
         while r.flag()? {
-            let (origin, is_repeated, length) =
-                (Origin::load(r, has_parts)?, r.flag()?, r.u32()? as usize);
+            let origin = Origin::load(r, has_parts)?;
+            let is_repeated = r.flag()?;
+            let length = r.u32()? as usize;
             r.index(origin.requester.wrapping_sub(1), self.sessions.len())?;
             r.check((COMMAND_HEAD_BYTES..=COMMAND_BYTES_MAX).contains(&length), "a wrong request")?;
             self.backlog.requests.push(origin, r.bytes(length)?, is_repeated);
@@ -134,7 +140,10 @@ impl Engine {
             3 => Work::DayEnd(r.u32()?),
             kind @ (4 | GROUP_PHASES) => {
                 let group = if kind == GROUP_PHASES { Some(r.u32()?) } else { None };
-                let (next, end, to, reason) = (r.u32()?, r.u32()?, load_phase(r)?, r.u8()?);
+                let next = r.u32()?;
+                let end = r.u32()?;
+                let to = load_phase(r)?;
+                let reason = r.u8()?;
                 r.check(next <= end && end <= counts.instruments.get(), "an index out of range")?;
                 let reason = r.known(PhaseReasonCode(reason).known())?;
                 Work::Phases(Changes { next, end, group, to, reason, responds: r.flag()? })
@@ -182,9 +191,11 @@ impl Engine {
             4 => Scope::Firm(r.u32()?),
             _ => return Err(r.wrong("an unknown code")),
         };
-        let (instrument, owner, affected) =
-            (InstrumentIndex::from_number(r.u32()?), r.u32()?, r.u32()?);
-        let (side, cause) = (r.u8()?, r.u8()?);
+        let instrument = InstrumentIndex::from_number(r.u32()?);
+        let owner = r.u32()?;
+        let affected = r.u32()?;
+        let side = r.u8()?;
+        let cause = r.u8()?;
         let side = if side == 0 { None } else { Some(r.known(SideCode(side).known())?) };
         let cause = r.known(CancelCauseCode(cause).known())?;
         let next = if r.flag()? { Some(self.load_slot(r)?) } else { None };

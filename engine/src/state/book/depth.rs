@@ -33,10 +33,8 @@ impl Books {
         let limit = self.rank(at, Kind::Shown, opposite(side), ticks);
         let reach = self.reach(at, side, limit);
         [Kind::Shown, Kind::Hidden].into_iter().fold(0, |lots, kind| {
-            let (ladder, best) = (
-                &self.ladders[ladder_id(at, kind, reach.side) as usize],
-                self.rank_below(reach, kind, reach.best + 1),
-            );
+            let ladder = &self.ladders[ladder_id(at, kind, reach.side) as usize];
+            let best = self.rank_below(reach, kind, reach.best + 1);
             lots + ladder.lots_down_to(&self.pages, best, reach.worst, enough - lots)
         })
     }
@@ -53,7 +51,8 @@ impl Books {
         passes: bool,
     ) -> Option<Ticks> {
         const KINDS: [Kind; 3] = [Kind::Shown, Kind::Hidden, Kind::Whole];
-        let (book, other) = (&self.books[at as usize], opposite(side));
+        let book = &self.books[at as usize];
+        let other = opposite(side);
         let reach = self.reach(at, side, self.rank(at, Kind::Shown, other, ticks));
         if lots <= 0
             || !passes && KINDS.iter().any(|kind| book.best[place(*kind, other)] > reach.best)
@@ -87,8 +86,11 @@ impl Books {
         payable: i128,
         prices_max: u64,
     ) -> Option<(Bought, bool)> {
-        let (book, other) = (&self.books[at as usize], opposite(side));
-        let (mut left, mut lots, mut pays_more) = (payable, 0_i64, false);
+        let book = &self.books[at as usize];
+        let other = opposite(side);
+        let mut left = payable;
+        let mut lots = 0_i64;
+        let mut pays_more = false;
         let mut next = self.next_price(at, other, None);
         for _ in 0..prices_max {
             let Some((ticks, open)) = next else { break };
@@ -137,9 +139,11 @@ impl Books {
     /// The best rank up to which shown and hidden orders have `enough` lots.
     fn rank_with(&self, reach: Reach, enough: i64) -> Option<Rank> {
         let first = |kind| self.rank_below(reach, kind, reach.best + 1);
-        let (mut shown, mut hidden) = (first(Kind::Shown), first(Kind::Hidden));
+        let mut shown = first(Kind::Shown);
+        let mut hidden = first(Kind::Hidden);
         // Ranks from `counted` up are done.
-        let (mut open, mut counted) = (0_i64, reach.best + 1);
+        let mut open = 0_i64;
+        let mut counted = reach.best + 1;
         while shown.max(hidden) >= reach.worst {
             let rank = shown.max(hidden);
             let a = self.level_in(reach, Kind::Shown, rank);
@@ -150,7 +154,8 @@ impl Books {
                 && page.max(1) >= reach.worst
                 && with_page < enough
             {
-                (open, counted) = (with_page, page);
+                open = with_page;
+                counted = page;
             } else {
                 open = open.saturating_add(self.pages.level(a).lots + self.pages.level(b).lots);
                 counted = rank;

@@ -111,7 +111,8 @@ impl Books {
     /// Lots that the taker trades at this price before it meets an order of its owner, the first of
     /// which rests there as `kind`. Counts up to `enough`, and no more orders than a fixed number.
     pub fn before_own(&self, taker: &Taker, ticks: Ticks, kind: Kind, enough: i64) -> i64 {
-        let (at, side) = (taker.book, opposite(taker.side));
+        let at = taker.book;
+        let side = opposite(taker.side);
         let rank = self.rank(at, Kind::Shown, side, ticks);
         let level =
             |kind| self.ladders[ladder_id(at, kind, side) as usize].level_at(&self.pages, rank);

@@ -94,7 +94,8 @@ impl Books {
     /// Appends a slot to the queue of a level, which gains `lots`. `true`: the queue was empty.
     #[inline(always)]
     pub(super) fn append(&mut self, slot: Slot, level: u32, lots: i64) -> bool {
-        let (queue, nodes) = (self.pages.add_lots(level, lots), self.nodes.as_mut_slice());
+        let queue = self.pages.add_lots(level, lots);
+        let nodes = self.nodes.as_mut_slice();
         let youngest = std::mem::replace(&mut queue.youngest, slot);
         let first = youngest == Slot::NONE;
         match nodes.get_mut(youngest.0 as usize) {
@@ -102,7 +103,9 @@ impl Books {
             None => queue.oldest = slot,
         }
         let Some(node) = nodes.get_mut(slot.0 as usize) else { out_of_range() };
-        (node.older, node.younger, node.level) = (youngest, Slot::NONE, level);
+        node.older = youngest;
+        node.younger = Slot::NONE;
+        node.level = level;
         first
     }
 
@@ -165,7 +168,8 @@ impl Books {
         }
         node.lots -= lots - from_reserve;
         assert!(node.lots > 0);
-        let (level, shown) = (node.level, node.lots);
+        let level = node.level;
+        let shown = node.lots;
         self.pages.add_lots(level, -lots);
         self.index_size(slot);
         self.books[self.pages.ladder_of(level) as usize / LADDERS].indicated_at = None;

@@ -98,10 +98,14 @@ impl Books {
 
     #[cold]
     fn index_if_pro_rata(&mut self, slot: Slot) {
-        let (level, shown) = (self.nodes[slot.0 as usize].level, self.shown_lots(slot));
+        let level = self.nodes[slot.0 as usize].level;
+        let shown = self.shown_lots(slot);
         let book = &self.books[self.pages.ladder_of(level) as usize / LADDERS];
         let is_shared = book.is_pro_rata() && self.resting_as(slot) == Some(Kind::Shown);
-        let Some(sizes) = self.sizes.as_deref_mut().filter(|_| is_shared) else { return };
+        let Some(sizes) = self.sizes.as_deref_mut() else { return };
+        if !is_shared {
+            return;
+        }
         if level as usize >= sizes.trees.len() {
             // A lowered limit or a new tick size can leave more pages than the limit.
             grow_zeroed(&mut sizes.trees, 2 * level as usize);
@@ -118,8 +122,8 @@ impl Books {
 
     /// Allocates the index for the current limits.
     pub(super) fn grow_size_index(&mut self) {
-        let (sizes, slots) =
-            (self.sizes.get_or_insert_default(), self.orders_max.max(self.nodes.len()));
+        let sizes = self.sizes.get_or_insert_default();
+        let slots = self.orders_max.max(self.nodes.len());
         sizes.forest.reserve(slots);
         grow_zeroed(&mut sizes.serials, slots);
         grow_zeroed(&mut sizes.trees, (self.pages.limit() + 1) * PAGE_PRICES as usize);

@@ -32,7 +32,8 @@ impl Steps {
             NOT_TRADED => NOT_TRADED,
             (low, high) => (nearest(low), nearest(high)),
         };
-        let (last, reference) = (nearest(from.last), nearest(from.reference));
+        let last = nearest(from.last);
+        let reference = nearest(from.reference);
         let Indicative { ticks, lots, surplus_lots } = from.indicative;
         let indicative = match (steps.lots(lots), steps.lots(surplus_lots)) {
             (Some(lots), Some(surplus_lots)) => {
@@ -41,9 +42,14 @@ impl Steps {
             _ => Indicative::default(),
         };
         let to = &mut steps.to;
-        (to.last, to.reference, to.traded, to.phase) = (last, reference, traded, from.phase);
-        (to.volatility_ends, to.indicative_due) = (from.volatility_ends, from.indicative_due);
-        (to.indicative, to.bands_told) = (indicative, from.bands_told);
+        to.last = last;
+        to.reference = reference;
+        to.traded = traded;
+        to.phase = from.phase;
+        to.volatility_ends = from.volatility_ends;
+        to.indicative_due = from.indicative_due;
+        to.indicative = indicative;
+        to.bands_told = from.bands_told;
         to.tick_table = from.tick_table;
         Some(steps)
     }
@@ -70,7 +76,8 @@ impl Steps {
     /// The limit of a market order, which costs no more than before.
     fn limit(&self, side: Side, ticks: Ticks) -> Option<Ticks> {
         let floor = self.nearest(ticks);
-        let (before, after) = (self.from.price(ticks), self.to.price(floor));
+        let before = self.from.price(ticks);
+        let after = self.to.price(floor);
         match side {
             Side::Buy => (after <= before).then_some(floor),
             Side::Sell if after < before => (floor < self.to.ticks_max).then_some(floor + 1),
@@ -120,7 +127,8 @@ impl Steps {
 
     /// Sum of ticks × lots over the trades of an order.
     fn paid(&self, notional: i128, before: i64, after: i64) -> Option<i128> {
-        let (from, to) = (&self.from, &self.to);
+        let from = &self.from;
+        let to = &self.to;
         let unit = |i: &Instrument| i128::from(i.tick_size) * i128::from(i.lot_size);
         let below = |i: &Instrument, lots: i64| i128::from(i.ticks_below) * i128::from(lots);
         let paid = (notional - below(from, before)).checked_mul(unit(from))?;
@@ -129,7 +137,8 @@ impl Steps {
 
     /// The final state of an order. `None`: it is no longer known.
     pub(crate) fn outcome(&self, o: &Outcome) -> Option<Outcome> {
-        let (lots, filled_lots) = (self.lots(o.lots)?, self.lots(o.filled_lots)?);
+        let lots = self.lots(o.lots)?;
+        let filled_lots = self.lots(o.filled_lots)?;
         Some(Outcome { ticks: self.ticks(o.ticks)?, lots, filled_lots, ..*o })
     }
 }

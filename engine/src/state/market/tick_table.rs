@@ -122,7 +122,8 @@ impl TickTable {
     pub(crate) fn load(r: &mut Reader<'_>) -> Result<Self, SnapshotError> {
         let mut table = Self { price_min: r.i64()?, ..Self::NONE };
         for at in 0..r.u8()? {
-            let (from, tick) = (r.i64()?, r.i64()?);
+            let from = r.i64()?;
+            let tick = r.i64()?;
             r.check(tick != 0 && table.set_band(at, from, tick), "an invalid tick table")?;
         }
         Ok(table)

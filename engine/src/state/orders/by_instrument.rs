@@ -92,7 +92,8 @@ impl OrdersByInstrument {
     /// The same for an order that is about to be stored, with the link that this returns.
     #[inline(always)]
     pub(crate) fn append(&mut self, orders: &mut Orders, order: &Order) -> Link {
-        let (mut current, slot) = (self.current[At(order.owner)], order.slot());
+        let mut current = self.current[At(order.owner)];
+        let slot = order.slot();
         let mut list = self.lists.get_mut(current as usize);
         if list.as_ref().is_none_or(|list| list.instrument != order.instrument) {
             current = self.select(order.owner, order.instrument);

@@ -105,7 +105,8 @@ impl Details {
 
     fn add_open(&mut self, entry: Entry) {
         let at = OrderId(entry.order.get()).slot().0 as usize;
-        (self.marks[at], self.open[at]) = (1, entry);
+        self.marks[at] = 1;
+        self.open[at] = entry;
         self.open_count += 1;
         self.index(&entry, true);
     }

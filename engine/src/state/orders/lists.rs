@@ -96,13 +96,16 @@ impl Orders {
         let count = r.u32()?;
         let mut listed = Vec::new();
         for _ in 0..count {
-            let (slot, next, role) = (Slot(r.u32()?), Slot(r.u32()?), ListRole::of(r.u8()?));
+            let slot = Slot(r.u32()?);
+            let next = Slot(r.u32()?);
+            let role = ListRole::of(r.u8()?);
             let lives = |slot: Slot| slot.0 < books.used_slots() && books.lives(slot);
             let fine = lives(slot) && (next == Slot::NONE || lives(next) && next != slot);
             r.check(fine && self.get(slot).role == ListRole::Single, "an impossible list")?;
             let role = r.known(role)?;
             let order = self.get_mut(slot);
-            (order.role, order.next_in_list) = (role, next);
+            order.role = role;
+            order.next_in_list = next;
             listed.push(slot);
         }
         for slot in listed {

@@ -145,7 +145,8 @@ impl Trailing {
         books: &Books,
     ) -> Result<(), SnapshotError> {
         for _ in 0..r.u32()? {
-            let (slot, saved) = (Slot(r.u32()?), r.u32()?);
+            let slot = Slot(r.u32()?);
+            let saved = r.u32()?;
             let distance = match saved ^ SAVED_BPS {
                 bps @ 0..10_000 => Distance::bps(bps),
                 _ => Distance(r.rest_of_ticks(saved)?),
@@ -154,7 +155,8 @@ impl Trailing {
             let fine = books.lives(slot) && distance != Distance::NONE && reference != 0;
             r.check(fine && orders.get(slot).distance == Distance::NONE, "a wrong trailing stop")?;
             let order = orders.get_mut(slot);
-            (order.distance, order.reference) = (distance, reference);
+            order.distance = distance;
+            order.reference = reference;
             self.add(order.id, owners.get(order.owner).account);
         }
         Ok(())

@@ -136,7 +136,8 @@ impl TrailingGroups {
         };
         let own = Trail { stop: height(order.side, order.stop_ticks), ticks, bps };
         self.last_serial += 1;
-        let (serial, reference) = (self.last_serial, height(order.side, order.reference));
+        let serial = self.last_serial;
+        let reference = height(order.side, order.reference);
         self.serials[slot.0 as usize] = serial;
         let entry = Entry { serial, slot, reference, own, subtree: own, pending: None };
         let tree = &mut self.trees[group(order.instrument, order.side)];
@@ -153,7 +154,8 @@ impl TrailingGroups {
     /// Removes an order if it waits here, and gives it its current prices.
     pub(crate) fn remove(&mut self, order: &mut Order) {
         let Some(stop) = self.get(order) else { return };
-        (order.stop_ticks, order.reference) = (stop.stop_ticks, stop.reference);
+        order.stop_ticks = stop.stop_ticks;
+        order.reference = stop.reference;
         let tree = &mut self.trees[group(order.instrument, order.side)];
         *tree = self.forest.remove(*tree, std::mem::take(&mut self.serials[stop.slot.0 as usize]));
     }

@@ -142,11 +142,14 @@ impl Gather {
     }
 
     pub(super) fn load(r: &mut Reader<'_>) -> Result<Self, SnapshotError> {
-        let (request, stage) = (Request::of(r.blob()?), usize::from(r.u8()?));
+        let request = Request::of(r.blob()?);
+        let stage = usize::from(r.u8()?);
         let stage = [Stage::Counting, Stage::Remote, Stage::Local].get(stage).copied();
         let mut gather = Self::new(r.u32()? as u16, r.known(stage)?, r.known(request)?);
-        (gather.participants.0, gather.waiting.0) = (r.u32()? as u16, r.u32()? as u16);
-        (gather.total, gather.sent) = (r.u32()?, r.u32()?);
+        gather.participants.0 = r.u32()? as u16;
+        gather.waiting.0 = r.u32()? as u16;
+        gather.total = r.u32()?;
+        gather.sent = r.u32()?;
         for response in [&mut gather.held, &mut gather.ending] {
             *response = if r.flag()? { Some(Response::load(r)?) } else { None };
         }

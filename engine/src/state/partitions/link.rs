@@ -114,8 +114,8 @@ impl Link {
         self.queued += 1;
         write(&mut self.bytes[at..]);
         let head = head_mut(&mut self.bytes[at..]);
-        (head.length, head.gateway) =
-            ((length as u16).into(), (LINK_GATEWAY + u16::from(sender)).into());
+        head.length = (length as u16).into();
+        head.gateway = (LINK_GATEWAY + u16::from(sender)).into();
         head.set_link_entry_number(self.queued as u32);
     }
 
@@ -126,7 +126,8 @@ impl Link {
         }
         let dropped = Commands::new(self.entries()).take((acked.count - self.acked.count) as usize);
         let bytes: usize = dropped.map(<[u8]>::len).sum();
-        (self.acked, self.start) = (acked, self.start + bytes);
+        self.acked = acked;
+        self.start += bytes;
         self.dropped_bytes += bytes as u64;
         // So a link that keeps up uses only the first pages of its queue.
         if self.start >= self.queued_bytes() {
@@ -138,9 +139,11 @@ impl Link {
     /// The offset for [`Self::entries_from`] after a position. `None`: this queue has not led to it.
     pub(crate) fn offset_after(&self, position: Position) -> Option<u64> {
         let count = position.count.checked_sub(self.acked.count)?;
-        let (mut own, mut offset) = (self.acked, self.dropped_bytes);
+        let mut own = self.acked;
+        let mut offset = self.dropped_bytes;
         for entry in Commands::new(self.entries()).take(count as usize) {
-            (own, offset) = (own.after(entry), offset + entry.len() as u64);
+            own = own.after(entry);
+            offset += entry.len() as u64;
         }
         (own == position).then_some(offset)
     }
@@ -176,7 +179,9 @@ impl Link {
     }
 
     pub(super) fn load(&mut self, r: &mut Reader<'_>) -> Result<(), SnapshotError> {
-        (self.is_up, self.has_overflowed, self.last_state) = (r.flag()?, r.flag()?, r.u64()?);
+        self.is_up = r.flag()?;
+        self.has_overflowed = r.flag()?;
+        self.last_state = r.u64()?;
         self.acked = Position { count: r.u64()?, chain: r.u64()? };
         self.received = Position { count: r.u64()?, chain: r.u64()? };
         self.is_suspended = r.flag()?;

@@ -91,7 +91,8 @@ impl Partitions {
     /// Adds the links that are missing, and reserves their queues.
     pub(crate) fn add_links(&mut self) {
         let peers = if self.number == FIRST { FIRST + 1..=self.count } else { FIRST..=FIRST };
-        let (known, bytes_max) = (self.links.len(), self.queue_bytes_max());
+        let known = self.links.len();
+        let bytes_max = self.queue_bytes_max();
         self.links.extend(peers.skip(known).map(Link::new));
         self.links.iter_mut().for_each(|link| link.reserve(bytes_max));
     }
@@ -204,7 +205,7 @@ impl Engine {
 
     /// The fast path knows nothing of a congested link.
     pub(crate) fn update_fast_path(&mut self) {
-        self.has_short_ways = self.allows_short_ways && !self.partitions.is_congested();
+        self.fast_path_enabled = self.allows_short_ways && !self.partitions.is_congested();
     }
 
     /// Hash of what the first sessions and instruments must have in common in all partitions.

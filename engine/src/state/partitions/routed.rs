@@ -58,10 +58,13 @@ impl Routed {
     }
 
     pub(super) fn load(r: &mut Reader<'_>, links: usize) -> Result<Self, SnapshotError> {
-        let (is_connected, cancel_after_ms) = (r.flag()?, r.option()?.map(|ms| ms as u32));
+        let is_connected = r.flag()?;
+        let cancel_after_ms = r.option()?.map(|ms| ms as u32);
         let mut routed = Self { is_connected, cancel_after_ms, ..Self::default() };
         for notice in &mut routed.notices[..links] {
-            let (is_due, has_ended, cancel) = (r.flag()?, r.flag()?, cause_of(r.u8()?));
+            let is_due = r.flag()?;
+            let has_ended = r.flag()?;
+            let cancel = cause_of(r.u8()?);
             *notice = is_due.then_some(Notice { has_ended, cancel });
         }
         routed.last_gather = r.u32()? as u16;

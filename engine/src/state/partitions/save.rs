@@ -36,7 +36,9 @@ impl Engine {
         if !partitions.are_defined() {
             return Ok(());
         }
-        (partitions.number, partitions.epoch, partitions.queue_mib) = (r.u8()?, r.u32()?, r.u32()?);
+        partitions.number = r.u8()?;
+        partitions.epoch = r.u32()?;
+        partitions.queue_mib = r.u32()?;
         partitions.homes.copy_from_slice(r.bytes(self.instruments.len())?);
         let numbers = FIRST..=partitions.count.min(PARTITIONS_MAX);
         let mut named =

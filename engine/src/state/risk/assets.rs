@@ -96,9 +96,11 @@ impl Asset {
 
     pub(super) fn load(is_sparse: bool, r: &mut Reader<'_>) -> Result<Self, SnapshotError> {
         let mut asset = Self::new(r.text()?);
-        (asset.deposited, asset.fees) = (r.amount()?, r.amount()?);
+        asset.deposited = r.amount()?;
+        asset.fees = r.amount()?;
         if is_sparse {
-            (asset.name, asset.rate) = (r.text()?, r.i64()?);
+            asset.name = r.text()?;
+            asset.rate = r.i64()?;
             r.check(asset.rate >= 0, "a negative rate")?;
         }
         Ok(asset)

@@ -47,7 +47,8 @@ impl Risk {
     /// [`Self::enter`] as part of its caller, which knows whether there is an exposure `before`.
     #[inline(always)]
     pub(crate) fn enter_plain(&mut self, before: Option<&Exposure>, order: &Exposure) -> bool {
-        let (Exposure { instrument, side, .. }, lots) = (*order, order.qty());
+        let Exposure { instrument, side, .. } = *order;
+        let lots = order.qty();
         let terms = &mut self.instruments[At(instrument)];
         let (account, firm) = self.accounts.both_mut(order.account);
         let mut notional = terms.notional_of(order);
@@ -64,8 +65,10 @@ impl Risk {
         let position = self.positions.get_mut(order.account, instrument);
         let firm_position = self.firm_positions.get_mut(account.firm, instrument);
         let change = Change { side, old: old_lots, new: lots };
-        let (is_new, lot_size) = (before.is_none(), terms.rules.lot_size);
-        let (own, of_firm) = (&mut account.party, &mut firm.party);
+        let is_new = before.is_none();
+        let lot_size = terms.rules.lot_size;
+        let own = &mut account.party;
+        let of_firm = &mut firm.party;
         if is_new && !(own.may_open() && of_firm.may_open())
             || !(own.may_hold(notional) && of_firm.may_hold(notional))
             || position.exceeds(change, lot_size, own.limits.position_max)
@@ -178,7 +181,8 @@ impl Risk {
         let account = self.accounts.get(new.account);
         let firm = &self.accounts.firm(account.firm).party;
         let more = notional - terms.notional_of(old);
-        let (own, of_firm) = (Blocked::Account(new.account), Blocked::Firm(account.firm));
+        let own = Blocked::Account(new.account);
+        let of_firm = Blocked::Firm(account.firm);
         if !self.may_hold(own, &account.party, terms, more) {
             return Err(RiskReject::AccountOpenNotional);
         }

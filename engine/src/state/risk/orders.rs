@@ -45,8 +45,8 @@ impl Risk {
         if let Some(pair) = terms.pair.as_ref().filter(|_| account.funded) {
             self.money.reserve(pair, old, new);
         }
-        let (notional, lots) =
-            (terms.notional_of(new) - terms.notional_of(old), new.qty() - old.qty());
+        let notional = terms.notional_of(new) - terms.notional_of(old);
+        let lots = new.qty() - old.qty();
         account.party.open_notional += notional;
         firm.party.open_notional += notional;
         terms.further.add_open_lots(old.side, lots);

@@ -35,7 +35,8 @@ impl Risk {
             watched: _,
             notional_ceiling: _,
         } = self;
-        let (count, is_sparse) = (accounts.count(), rules.has_sparse_accounts());
+        let count = accounts.count();
+        let is_sparse = rules.has_sparse_accounts();
         section(w, Section::Accounts, &|w| accounts.save(fees, is_sparse, w));
         section(w, Section::Money, &|w| money.save(count, is_sparse, w));
         section(w, Section::Fees, &|w| fees.save(count, is_sparse, w));
@@ -43,7 +44,8 @@ impl Risk {
     }
 
     fn save_positions(&self, w: &mut Writer<'_>) {
-        let (accounts, firms) = (self.accounts.count(), self.accounts.firms().len() as u32);
+        let accounts = self.accounts.count();
+        let firms = self.accounts.firms().len() as u32;
         let grids = [(&self.positions, accounts), (&self.firm_positions, firms)];
         w.count(self.instruments.len());
         for (at, Terms { rules, further, .. }) in (0..).zip(&self.instruments) {
@@ -95,7 +97,8 @@ impl Risk {
     }
 
     fn load_positions(&mut self, r: &mut Reader<'_>, counts: &Counts) -> Result<(), SnapshotError> {
-        let (accounts, firms) = (counts.accounts.get(), counts.firms.get());
+        let accounts = counts.accounts.get();
+        let firms = counts.firms.get();
         let instruments = r.same_count(counts.instruments)? as u32;
         for at in 0..instruments {
             let rules = InstrumentMoney::load(r)?;
@@ -167,10 +170,12 @@ pub(super) fn load_cells<T: Copy + Default + PartialEq>(
     for row in 0..rows {
         let mut first = 0;
         for _ in 0..r.u32()? {
-            let (column, value) = (r.u32()?, load(r)?);
+            let column = r.u32()?;
+            let value = load(r)?;
             let is_next = (first..columns).contains(&column) && value != T::default();
             r.check(is_next, "cells that are empty or out of order")?;
-            (*grid.get_mut(row, column), first) = (value, column + 1);
+            *grid.get_mut(row, column) = value;
+            first = column + 1;
         }
     }
     Ok(())

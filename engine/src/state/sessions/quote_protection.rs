@@ -29,7 +29,8 @@ enum State {
 impl QuoteProtection {
     /// Sets the limit.
     pub(crate) fn define(&mut self, notional_max: i128, window_ns: u64) {
-        (self.notional_max, self.window_ns) = (notional_max, window_ns);
+        self.notional_max = notional_max;
+        self.window_ns = window_ns;
         if notional_max == 0 {
             self.state = State::Quoting;
         }
@@ -41,7 +42,8 @@ impl QuoteProtection {
             return false;
         }
         if now - self.begun >= self.window_ns {
-            (self.begun, self.traded) = (now, 0);
+            self.begun = now;
+            self.traded = 0;
         }
         self.traded += notional;
         if self.traded > self.notional_max {
@@ -66,7 +68,9 @@ impl QuoteProtection {
 
     /// The client has cancelled its quotes, and may quote again.
     pub(crate) fn reset(&mut self) {
-        (self.state, self.traded, self.begun) = (State::Quoting, 0, 0);
+        self.state = State::Quoting;
+        self.traded = 0;
+        self.begun = 0;
     }
 
     pub(crate) fn hash(&self, hash: u64) -> u64 {
@@ -87,8 +91,10 @@ impl QuoteProtection {
     }
 
     pub(crate) fn load(r: &mut Reader<'_>) -> Result<Self, SnapshotError> {
-        let (notional_max, window_ns) = (r.i128()?, r.u64()?);
-        let (begun, traded) = (r.u64()?, r.i128()?);
+        let notional_max = r.i128()?;
+        let window_ns = r.u64()?;
+        let begun = r.u64()?;
+        let traded = r.i128()?;
         let state = if r.flag()? { State::Pulled } else { State::Quoting };
         Ok(Self { notional_max, window_ns, begun, traded, state })
     }

@@ -61,7 +61,7 @@ impl Engine {
         }
         let sessions = (0..self.sessions.len() as u32).map(SessionIndex);
         sessions.clone().for_each(|at| self.index_session(at, true));
-        sessions.for_each(|at| self.find_drop_copy(at));
+        sessions.for_each(|at| self.link_drop_copy(at));
         self.load_permissions(r)?;
         if self.rules.saves_extended_sessions() {
             for session in &mut self.sessions {

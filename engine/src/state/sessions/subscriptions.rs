@@ -65,7 +65,8 @@ impl Subscriptions {
             if self.count >= ALL_MAX || of_account >= OF_ACCOUNT_MAX {
                 return false;
             }
-            (self.count, self.last_serial) = (self.count + 1, self.last_serial + 1);
+            self.count += 1;
+            self.last_serial += 1;
             self.serials.insert(new.subject(), self.last_serial);
         }
         self.by_account.insert((new.account, new.part, known.unwrap_or(self.last_serial)), new);
@@ -137,7 +138,8 @@ impl Subscriptions {
     pub(crate) fn load(r: &mut Reader<'_>, counts: &Counts) -> Result<Self, SnapshotError> {
         let mut all = Self::new();
         for _ in 0..r.u32()? {
-            let (session, account) = (r.u32()?, r.u32()?);
+            let session = r.u32()?;
+            let account = r.u32()?;
             let session = SessionIndex(r.index(session, counts.sessions.get() as usize)?);
             let account = r.index(account, counts.accounts.get() as usize)?;
             let part = if r.flag()? { Part::Balances } else { Part::Positions };

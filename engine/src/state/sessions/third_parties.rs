@@ -85,7 +85,8 @@ impl ThirdParties {
             if name.0 == session && name.1 != RELEASED && !is_used[number as usize] {
                 self.numbers.remove(*name);
                 self.released.push(Reverse(number));
-                (name.1, count) = (RELEASED, count - 1);
+                name.1 = RELEASED;
+                count -= 1;
             }
         }
         self.counts.insert(session, count);
@@ -170,7 +171,8 @@ impl ThirdParties {
             }
         }
         for _ in 0..r.u32()? {
-            let (slot, party) = (r.u32()?, r.u32()?);
+            let slot = r.u32()?;
+            let party = r.u32()?;
             let slot = r.index(slot, counts.slots.get() as usize)?;
             r.check((1..=all.names.len() as u32).contains(&party), "an unknown third party")?;
             all.set(Slot(slot), party);
@@ -195,7 +197,9 @@ mod tests {
 
     #[test]
     fn a_reset_releases_the_numbers_that_nothing_refers_to() {
-        let (mut all, hub, other) = (ThirdParties::default(), SessionIndex(0), SessionIndex(1));
+        let mut all = ThirdParties::default();
+        let hub = SessionIndex(0);
+        let other = SessionIndex(1);
         let number =
             |all: &mut ThirdParties, session, n| all.number(Rules::NEWEST, session, route(n));
         assert_eq!(number(&mut all, other, 0), Some((1, true)));

@@ -75,7 +75,8 @@ impl TradeSubscriptions {
         counts: &Counts,
     ) -> Result<(), SnapshotError> {
         for _ in 0..r.u32()? {
-            let (firm, session) = (r.u32()?, SessionIndex(r.index_below(counts.sessions)?));
+            let firm = r.u32()?;
+            let session = SessionIndex(r.index_below(counts.sessions)?);
             let fits = self.add(TradeSubscription {
                 firm,
                 session,

@@ -40,14 +40,14 @@ pub struct PendingLogon {
     pub conn: ConnId,
     /// Address of the client.
     pub address: IpAddr,
-    /// It is evicted after those of its address that have shown less.
+    /// The progress of the logon. Within an address, those with less are evicted first.
     pub shown: Shown,
     /// Logon deadline in ns. The older the connection, the earlier it is.
     pub deadline: u64,
 }
 
 impl PendingLogon {
-    fn age(&self) -> (Shown, u64, u16) {
+    fn eviction_rank(&self) -> (Shown, u64, u16) {
         (self.shown, self.deadline, self.conn.slot)
     }
 }
@@ -58,7 +58,7 @@ pub struct Admission {
     /// A connection was accepted since the last review.
     has_newcomers: bool,
     pending: Vec<PendingLogon>,
-    too_many: usize,
+    excess: usize,
     evicted: Arc<AtomicU64>,
 }
 
@@ -68,7 +68,7 @@ impl Admission {
         let pending = Vec::with_capacity(Self::places(connections_max));
         let connections_max = connections_max.into();
         let evicted = Arc::default();
-        Self { connections_max, has_newcomers: false, pending, too_many: 0, evicted }
+        Self { connections_max, has_newcomers: false, pending, excess: 0, evicted }
     }
 
     /// Places that the transport needs for such a table.
@@ -95,11 +95,11 @@ impl Admission {
                 None => logged_on += 1,
             }
         }
-        self.pending.sort_unstable_by_key(|pending| (pending.address, pending.age()));
+        self.pending.sort_unstable_by_key(|pending| (pending.address, pending.eviction_rank()));
         let is_full = logged_on >= self.connections_max;
         let spare = if is_full { 0 } else { usize::from(PENDING_LOGONS_SPARE) };
         let all = self.pending.len() + logged_on;
-        self.too_many = all.saturating_sub(self.connections_max + spare);
+        self.excess = all.saturating_sub(self.connections_max + spare);
     }
 
     /// Whether `connections_max` clients are logged on.
@@ -109,14 +109,16 @@ impl Admission {
 
     /// The next connection to close; `None`: no further one.
     pub fn next_to_evict(&mut self) -> Option<ConnId> {
-        self.too_many = self.too_many.checked_sub(1)?;
-        let (mut at, mut largest) = (0, None);
-        for crowd in self.pending.chunk_by(|one, next| one.address == next.address) {
-            let rank = (crowd.len(), Reverse(crowd.first().map(PendingLogon::age)));
+        self.excess = self.excess.checked_sub(1)?;
+        let mut index = 0;
+        let mut largest = None;
+        for of_address in self.pending.chunk_by(|one, next| one.address == next.address) {
+            let rank =
+                (of_address.len(), Reverse(of_address.first().map(PendingLogon::eviction_rank)));
             if largest.is_none_or(|(other, _)| rank > other) {
-                largest = Some((rank, at));
+                largest = Some((rank, index));
             }
-            at += crowd.len();
+            index += of_address.len();
         }
         let (_, oldest) = largest?;
         self.evicted.fetch_add(1, Ordering::Relaxed);
@@ -179,7 +181,8 @@ mod tests {
     #[test]
     fn of_one_address_those_that_have_shown_less_go_first() {
         let mut all = [(0, 1, 1), (1, 1, 2), (2, 1, 3), (3, 1, 4)].map(pending_logon);
-        (all[0].shown, all[1].shown) = (Shown::RightSecret, Shown::Secret);
+        all[0].shown = Shown::RightSecret;
+        all[1].shown = Shown::Secret;
         assert_eq!(order(&all, 4), [2, 3, 1, 0]);
     }
 }

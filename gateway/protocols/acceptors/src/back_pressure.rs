@@ -40,7 +40,7 @@ pub struct GatewayHealth {
 }
 
 impl GatewayHealth {
-    /// The gateway's thread turns.
+    /// Records a sign of life of the gateway's thread.
     pub fn turns_at(&self, now: u64) {
         self.turned_ns.store(now, Ordering::Relaxed);
     }
@@ -74,7 +74,7 @@ impl Health {
         [self.sum(|gateway| &gateway.shape_hits), self.sum(|gateway| &gateway.shape_misses)]
     }
 
-    /// The engine's thread turns.
+    /// Records a sign of life of the engine's thread.
     pub fn engine_turns_at(&self, now: u64) {
         self.engine_turned_ns.store(now, Ordering::Relaxed);
     }
@@ -108,7 +108,7 @@ impl Health {
         self.log_ahead_ns.load(Ordering::Relaxed)
     }
 
-    /// Records the difference of the two.
+    /// Records how far the log's time is ahead of the host's clock.
     pub fn log_is_ahead(&self, ns: i64) {
         self.log_ahead_ns.store(ns, Ordering::Relaxed);
     }
@@ -137,7 +137,7 @@ impl StallWatch {
         Self { stall_ns, committed_seq: 0, since: None, next_liveness_ns: 0 }
     }
 
-    /// Called once a turn.
+    /// Updates the health once a turn. `waits`: commands wait for their commit.
     pub fn look(&mut self, now: u64, committed_seq: u64, waits: bool, health: &Health) {
         if now >= self.next_liveness_ns || now + LIVENESS_INTERVAL_NS < self.next_liveness_ns {
             self.next_liveness_ns = now + LIVENESS_INTERVAL_NS;
@@ -168,7 +168,8 @@ mod tests {
 
     #[test]
     fn a_stall_is_something_that_waits_while_nothing_is_committed() {
-        let (health, mut watch) = (Health::default(), StallWatch::new(100));
+        let health = Health::default();
+        let mut watch = StallWatch::new(100);
         // Time, committed sequence, whether commands wait.
         let turns = [(0, 1, false), (500, 1, true), (599, 1, true), (600, 1, true), (601, 2, true)];
         let seen = turns.map(|(now, seq, waits)| {

@@ -18,7 +18,7 @@ const RING_GRANULES: usize = 4096;
 /// Commands taken from one ring in a turn. Bounds how long the other rings wait.
 pub(super) const RING_COMMANDS_MAX: usize = 170;
 
-/// In halves, because the ring lends out only slots with a `Default`, which longer arrays lack.
+/// A granule is stored in halves, because the ring needs a `Default`, which longer arrays lack.
 type Granule = [[u8; GRANULE_BYTES / 2]; 2];
 
 /// The gateway's end of a ring.
@@ -116,8 +116,8 @@ impl EventSender {
     pub fn ring_bells(&mut self) {
         let is_half_full = self.ring.free() < self.ring.capacity() / 2;
         let addressed = std::mem::take(&mut self.addressed);
-        for (at, gateway) in self.gateways.iter().enumerate() {
-            if is_half_full || addressed & 1 << at != 0 {
+        for (index, gateway) in self.gateways.iter().enumerate() {
+            if is_half_full || addressed & 1 << index != 0 {
                 gateway.ring();
             }
         }
@@ -155,7 +155,7 @@ impl Sink for EventSender {
     }
 }
 
-/// Whether every gateway must know it before it reads the next order.
+/// Whether every gateway must have this event before it reads the next order.
 fn is_for_all(event: &Event) -> bool {
     match event.template() {
         (md::SCHEMA_ID, template) => matches!(
@@ -216,7 +216,7 @@ impl Inputs for CommandReceivers {
         let mut taken = 0;
         for turn in 0..rings {
             if let Some(ring) = self.rings.get_mut((self.first + turn) % rings) {
-                taken += take_some(ring, batch);
+                taken += take_commands(ring, batch);
             } else if let Some(links) = &mut self.links {
                 taken += links.take(batch);
             }
@@ -226,7 +226,8 @@ impl Inputs for CommandReceivers {
     }
 }
 
-fn take_some(ring: &mut rtrb::Consumer<Granule>, batch: &mut CommandBuffer) -> usize {
+/// Moves whole commands from a ring to a batch. Returns their number.
+fn take_commands(ring: &mut rtrb::Consumer<Granule>, batch: &mut CommandBuffer) -> usize {
     for taken in 0..RING_COMMANDS_MAX {
         let Ok(first) = ring.peek() else { return taken };
         let length = head(first.as_flattened()).map_or(0, |head| usize::from(head.length.get()));
@@ -236,8 +237,11 @@ fn take_some(ring: &mut rtrb::Consumer<Granule>, batch: &mut CommandBuffer) -> u
             return taken;
         }
         let chunk = ring.read_chunk(granules).expect("a command is offered as a whole");
-        let (a, b) = chunk.as_slices();
-        assert!(batch.push_parts(a.as_flattened().as_flattened(), b.as_flattened().as_flattened()));
+        let (before_wrap, after_wrap) = chunk.as_slices();
+        assert!(batch.push_parts(
+            before_wrap.as_flattened().as_flattened(),
+            after_wrap.as_flattened().as_flattened()
+        ));
         chunk.commit_all();
     }
     RING_COMMANDS_MAX

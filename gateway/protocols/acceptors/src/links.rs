@@ -63,7 +63,7 @@ struct Peer {
     carrier: Carrier,
     sender: Option<Sender>,
     connections: u64,
-    /// What the log of this process has said last, so that a retry repeats nothing.
+    /// The state that was logged last, so that a retry repeats no line.
     reported: Option<Result<(), Failure>>,
     /// The halves of its limit that the queue has reached since it was last short.
     queue_halves: usize,
@@ -76,7 +76,8 @@ enum Failure {
 }
 
 impl Links {
-    /// The engine says which there are. `bell` wakes its thread.
+    /// Creates no link yet: the engine's state says which there are. `bell` wakes the engine's
+    /// thread.
     pub fn new(bell: Doorbell, health: Arc<Health>) -> Self {
         let (sender, connections) = sync_channel(PARTITIONS_MAX.into());
         Self {
@@ -95,7 +96,7 @@ impl Links {
         self.entrance.clone()
     }
 
-    /// This host leads from now on.
+    /// Accepts connections from now on, because this host leads.
     pub fn open(&self) {
         self.entrance.is_open.store(true, Ordering::Release);
     }
@@ -123,10 +124,11 @@ impl Links {
         while let Ok((number, connection)) = self.connections.try_recv() {
             self.connect(number, connection, now);
         }
-        let (peers, mut done) = (&mut self.peers, 0);
+        let peers = &mut self.peers;
+        let mut done = 0;
         let Some(inbox) = &mut self.inbox else { return 0 };
-        inbox.read(|(at, connection), frame| {
-            let peer = &mut peers[at];
+        inbox.read(|(index, connection), frame| {
+            let peer = &mut peers[index];
             if connection == peer.connections && peer.sender.is_some() {
                 done += 1;
                 let taken = frame.map_err(|_| Failure::Closed).and_then(|frame| {
@@ -159,14 +161,14 @@ impl Links {
 
     #[cold]
     fn connect(&mut self, number: u8, (sender, receiver): Connection, now: u64) {
-        let Some(at) = self.peers.iter().position(|peer| peer.number == number) else { return };
+        let Some(index) = self.peers.iter().position(|peer| peer.number == number) else { return };
         let inbox = self.inbox.take().map_or_else(|| Inbox::new(&self.entrance.bell), Ok);
-        let peer = &mut self.peers[at];
+        let peer = &mut self.peers[index];
         peer.connections += 1;
         peer.sender.replace(sender).iter().for_each(Sender::close);
         peer.carrier.connect(now);
         let added =
-            inbox.and_then(|it| self.inbox.insert(it).add((at, peer.connections), receiver));
+            inbox.and_then(|it| self.inbox.insert(it).add((index, peer.connections), receiver));
         peer.on_result(added.map_err(|_| Failure::Closed));
     }
 }
@@ -211,6 +213,7 @@ impl Peer {
         }
     }
 
+    /// Logs when the link's queue reaches half of its limit, reaches the limit, or has drained.
     fn watch_queue(&mut self, link: &LinkStatus) {
         let half = link.queue_bytes_max / 2;
         let is_longer = self.queue_halves < 2 && link.queue_bytes > half * (self.queue_halves + 1);

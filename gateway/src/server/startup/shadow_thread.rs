@@ -1,6 +1,6 @@
 //! The cold threads of the shadow engine. One follows the log, writes message stores, feed history
 //! and snapshots, serves resends, and sends the snapshot channel in small bursts. Between its
-//! turns, the other responses queries.
+//! turns, the second thread serves queries.
 
 use crate::server::monitoring::monitor::Monitor;
 use crate::server::operator::Question;

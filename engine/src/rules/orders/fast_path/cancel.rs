@@ -1,6 +1,6 @@
 //! The fast path of a cancel, and the search for the order that a cancel or replace names.
 
-use super::{count_request, is_next, sender};
+use super::{count_request, is_next_in_sequence, sender};
 use crate::log::emitter::emitter;
 use crate::log::output::Output;
 use crate::rules::orders::entry::plain_exposure;
@@ -14,8 +14,8 @@ use sbe_schemas::journal as j;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{CancelCause, CommandHead, OrdStatus, SideCode};
 
-/// What a cancel or replace says about its order.
-pub(super) struct Reference<'a> {
+/// The fields by which a cancel or replace identifies its order.
+pub(super) struct OrderReference<'a> {
     pub(super) head: &'a CommandHead,
     pub(super) cl_ord_id: &'a ClOrdId,
     pub(super) orig_cl_ord_id: &'a ClOrdId,
@@ -25,7 +25,7 @@ pub(super) struct Reference<'a> {
     pub(super) side: SideCode,
 }
 
-impl Reference<'_> {
+impl OrderReference<'_> {
     #[inline(always)]
     fn agrees_with(&self, order: &Order) -> bool {
         (self.order_id == 0 || self.order_id == order.id.0)
@@ -42,10 +42,11 @@ impl Engine {
         prepared: &Prepared<'_>,
         sink: &mut Output<'_>,
     ) -> Option<()> {
+        // 1. Find the order.
         if cancel.head.extension_offset() != 0 {
             return None;
         }
-        let reference = Reference {
+        let reference = OrderReference {
             head: &cancel.head,
             cl_ord_id: &cancel.cl_ord_id,
             orig_cl_ord_id: &cancel.orig_cl_ord_id,
@@ -53,40 +54,60 @@ impl Engine {
             instrument: cancel.instrument.get(),
             side: cancel.side,
         };
-        let (at, slot) = (sender(&cancel.head), self.named_order(&reference, prepared)?);
-        let (session, record) = (&mut self.sessions[at], self.orders.record(slot));
+        let session_index = sender(&cancel.head);
+        let slot = self.find_referenced_order(&reference, prepared)?;
+        let session = &mut self.sessions[session_index];
+        let record = self.orders.record(slot);
         let is_ordinary =
             !(record.is_special || self.details.has(slot) || self.third_parties.of(slot) != 0);
         if !is_ordinary {
             return self.cancel_with_details(cancel, prepared, slot, sink);
         }
         count_request!(self, session, cancel.head);
-        // Before the order's own name is finished: see `on_cancel_order`.
-        self.ids.use_up(prepared.name.of(at, &cancel.cl_ord_id), slot, &mut session.finished);
+        // 2. Record the request's ClOrdID, before the order's own is finished: see
+        // `on_cancel_order`.
+        self.ids.use_up(
+            prepared.cl_ord_id.of(session_index, &cancel.cl_ord_id),
+            slot,
+            &mut session.finished,
+        );
 
-        let (order, instrument) = (&record.order, record.order.instrument);
+        // 3. Remove the order from its book, and release what it has reserved.
+        let order = &record.order;
+        let instrument = record.order.instrument;
         self.books.remove(slot);
         let book = self.books.book_mut(instrument.0);
-        emitter!(self, sink).delete(book, order, record.checksum_share);
-        let (i, owner) = (&self.instruments[instrument], self.owners.get_mut(order.owner));
-        let average = avg_px(i, order);
+        emitter!(self, sink).publish_delete(book, order, record.checksum_share);
+        let definition = &self.instruments[instrument];
+        let owner = self.owners.get_mut(order.owner);
+        let average = avg_px(definition, order);
         let outcome = self.ids.finish_order(slot, &mut session.finished);
         *outcome = outcome_with(order, OrdStatus::Canceled, average);
         self.risk.release(&plain_exposure(owner.account, order));
-        let copy = session.copied_to;
+
+        // 4. Write the report, free the order's slot, and publish.
+        let drop_copy = session.copied_to;
         let mut emitter = emitter!(self, sink);
-        emitter.write_cancel_of_client(Subject { order, i, owner, session }, cancel, average);
+        emitter.write_cancel_of_client(
+            Subject { order, definition, owner, session },
+            cancel,
+            average,
+        );
         emitter.counters.hash(emitter.sink.slot());
-        let (link, own_links) = (record.link, order.own_links());
+        let link = record.link;
+        let own_links = order.own_links();
         self.orders.remove_between(own_links, &mut owner.orders);
         self.lookups.orders.unlink(&mut self.orders, link);
-        match copy {
+        match drop_copy {
             None => sink.publish(),
-            Some(copy) => {
-                self.publish_with_copy::<oe::ExecutionReportCanceled>(at, copy, slot, sink)
-            }
+            Some(drop_copy) => self.publish_with_copy::<oe::ExecutionReportCanceled>(
+                session_index,
+                drop_copy,
+                slot,
+                sink,
+            ),
         }
-        self.note_quotes(instrument);
+        self.note_best_price_change(instrument);
         Some(())
     }
 
@@ -100,34 +121,44 @@ impl Engine {
         slot: Slot,
         sink: &mut Output<'_>,
     ) -> Option<()> {
-        self.is_plain(slot).then_some(())?;
-        let at = sender(&cancel.head);
-        let session = &mut self.sessions[at];
+        if !self.is_plain(slot) {
+            return None;
+        }
+        let session_index = sender(&cancel.head);
+        let session = &mut self.sessions[session_index];
         count_request!(self, session, cancel.head);
-        self.ids.use_up(prepared.name.of(at, &cancel.cl_ord_id), slot, &mut session.finished);
-        self.leave_plain(slot, sink);
-        let (status, request) = (OrdStatus::Canceled, Some(&cancel.cl_ord_id));
+        self.ids.use_up(
+            prepared.cl_ord_id.of(session_index, &cancel.cl_ord_id),
+            slot,
+            &mut session.finished,
+        );
+        self.remove_plain_from_book(slot, sink);
+        let status = OrdStatus::Canceled;
+        let request = Some(&cancel.cl_ord_id);
         self.report_canceled(slot, status, CancelCause::Client, request, sink);
-        self.forget(slot, status, sink);
+        self.finish_order(slot, status, sink);
         Some(())
     }
 
-    /// The order that the next request of a session refers to by its current ClOrdID, if the request
-    /// has a new name.
+    /// The open order whose current ClOrdID is the request's OrigClOrdID. `None` also if the
+    /// request is out of sequence, or its own ClOrdID has been used.
     #[inline(always)]
-    pub(super) fn named_order(
+    pub(super) fn find_referenced_order(
         &self,
-        reference: &Reference<'_>,
+        reference: &OrderReference<'_>,
         prepared: &Prepared<'_>,
     ) -> Option<Slot> {
-        let at = sender(reference.head);
-        let session = self.sessions.get(at.place()).filter(|s| is_next(s, reference.head))?;
-        let name = prepared.name.of(at, reference.cl_ord_id);
-        if !(self.ids.is_new(name, &session.finished) && self.ids.has_room(1)) {
+        let session_index = sender(reference.head);
+        let session = self
+            .sessions
+            .get(session_index.place())
+            .filter(|s| is_next_in_sequence(s, reference.head))?;
+        let cl_ord_id = prepared.cl_ord_id.of(session_index, reference.cl_ord_id);
+        if !(self.ids.is_new(cl_ord_id, &session.finished) && self.ids.has_room(1)) {
             return None;
         }
-        let orig = prepared.orig.of(at, reference.orig_cl_ord_id);
-        let slot = self.ids.find_open(orig, prepared.probable_slot)?;
+        let orig_cl_ord_id = prepared.orig_cl_ord_id.of(session_index, reference.orig_cl_ord_id);
+        let slot = self.ids.find_open(orig_cl_ord_id, prepared.probable_slot)?;
         reference.agrees_with(self.orders.get(slot)).then_some(slot)
     }
 

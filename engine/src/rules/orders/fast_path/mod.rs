@@ -22,25 +22,28 @@ use crate::state::sessions::session::Session;
 use sbe_schemas::header::Message;
 use sbe_schemas::types::{CommandFlags, CommandHead, Verdict};
 
-/// Counts a request for which [`is_next`] holds: what `on_numbered` and `act` do for it, and their
-/// counterparts for binary clients. A method would borrow the whole engine.
+/// Advances the session for a request for which [`is_next_in_sequence`] holds, as the session rules
+/// would. This is a macro because a method would borrow the whole engine.
 macro_rules! count_request {
     ($engine:ident, $session:ident, $head:expr) => {{
         if let Some(bound) = &mut $session.bound {
             bound.test_request = None;
         }
-        ($session.next_in, $session.last_in) = ($session.next_in + 1, $engine.now);
-        ($engine.received, $engine.requester) = ($head.received.get(), $head.session.get());
+        $session.next_in += 1;
+        $session.last_in = $engine.now;
+        $engine.received = $head.received.get();
+        $engine.requester = $head.session.get();
         $engine.on_behalf_of = 0;
     }};
 }
 use count_request;
 
 impl Engine {
-    /// Applies a request that is the next one of its session. `false`: it is anything else.
+    /// Applies an order request that is next in its session's sequence. `false`: nothing has
+    /// changed, and the general path must apply the command.
     #[inline(always)]
     pub(crate) fn apply_fast(&mut self, prepared: &Prepared<'_>, sink: &mut Output<'_>) -> bool {
-        if self.backlog.is_active || !self.has_short_ways {
+        if self.backlog.is_active || !self.fast_path_enabled {
             return false;
         }
         let applied = match prepared.request {
@@ -49,45 +52,52 @@ impl Engine {
             Request::Replace(replace) => self.replace_plain(replace, prepared, sink),
             Request::Other => return false,
         };
-        applied.is_some() || self.apply_next(prepared, sink).is_some()
+        applied.is_some() || self.dispatch_in_sequence(prepared, sink).is_some()
     }
 
     /// Passes a request for an order that is not plain straight to its handler. Since every failed
     /// check leads to this cold call, the compiler assigns registers for an order that passes them.
     #[cold]
     #[inline(never)]
-    fn apply_next(&mut self, prepared: &Prepared<'_>, sink: &mut Output<'_>) -> Option<()> {
+    fn dispatch_in_sequence(
+        &mut self,
+        prepared: &Prepared<'_>,
+        sink: &mut Output<'_>,
+    ) -> Option<()> {
         if self.partitions.are_defined() {
-            return None; // It may be for another partition.
+            return None; // The request may be for another partition.
         }
         let command = prepared.command;
         match prepared.request {
-            Request::New(m) => {
-                let at = self.accept_next(&m.head)?;
-                self.on_new_order(at, inbound(command, &m.head, m), sink);
+            Request::New(request) => {
+                let session = self.accept_in_sequence(&request.head)?;
+                self.on_new_order(session, inbound(command, &request.head, request), sink);
             }
-            Request::Cancel(m) => {
-                let at = self.accept_next(&m.head)?;
-                self.on_cancel_order(at, inbound(command, &m.head, m), sink);
+            Request::Cancel(request) => {
+                let session = self.accept_in_sequence(&request.head)?;
+                self.on_cancel_order(session, inbound(command, &request.head, request), sink);
             }
-            Request::Replace(m) => {
-                let at = self.accept_next(&m.head)?;
-                self.on_replace_order(at, inbound(command, &m.head, m), sink);
+            Request::Replace(request) => {
+                let session = self.accept_in_sequence(&request.head)?;
+                self.on_replace_order(session, inbound(command, &request.head, request), sink);
             }
             Request::Other => return None,
         }
         Some(())
     }
 
-    fn accept_next(&mut self, head: &CommandHead) -> Option<SessionIndex> {
-        let at = sender(head);
-        let session = self.sessions.get_mut(at.place()).filter(|s| is_next(s, head))?;
+    fn accept_in_sequence(&mut self, head: &CommandHead) -> Option<SessionIndex> {
+        let session_index = sender(head);
+        let session = self
+            .sessions
+            .get_mut(session_index.place())
+            .filter(|s| is_next_in_sequence(s, head))?;
         count_request!(self, session, head);
-        Some(at)
+        Some(session_index)
     }
 }
 
-/// Out of range if the command is from no session.
+/// The session that has sent a command. The index is out of range if there is none.
 #[inline(always)]
 fn sender(head: &CommandHead) -> SessionIndex {
     SessionIndex(head.session.get().wrapping_sub(1))
@@ -96,7 +106,7 @@ fn sender(head: &CommandHead) -> SessionIndex {
 /// Whether a request has the expected number, comes from the bound connection of an ordinary
 /// session, and has no flags.
 #[inline(always)]
-fn is_next(session: &Session, head: &CommandHead) -> bool {
+fn is_next_in_sequence(session: &Session, head: &CommandHead) -> bool {
     session.bound.as_ref().is_some_and(|bound| bound.conn.has_sent(head))
         && head.msg_seq_num.get() == session.next_in
         && (head.flags, head.verdict) == (CommandFlags::EMPTY, Verdict::Fine.into())

@@ -1,7 +1,7 @@
 //! The fast path of a new order.
 
 use super::terms::{Placement, has_special_checks, limit_price, tradable_lots};
-use super::{count_request, is_next, sender};
+use super::{count_request, is_next_in_sequence, sender};
 use crate::log::emitter::emitter;
 use crate::log::event::{Event, write_message};
 use crate::log::output::Output;
@@ -31,12 +31,13 @@ impl Engine {
         sink: &mut Output<'_>,
     ) -> Option<()> {
         match new.price.get() {
-            Some(_) => self.enter::<false>(new, prepared, sink),
+            Some(_) => self.enter_plain_order::<false>(new, prepared, sink),
             None => self.enter_market_order(new, prepared, sink),
         }
     }
 
-    /// A copy of its own, so that limit orders do not pay for its checks.
+    /// Market orders have their own copy of the code, so that limit orders do not pay for their
+    /// checks.
     #[inline(never)]
     fn enter_market_order(
         &mut self,
@@ -44,37 +45,37 @@ impl Engine {
         prepared: &Prepared<'_>,
         sink: &mut Output<'_>,
     ) -> Option<()> {
-        self.enter::<true>(new, prepared, sink)
+        self.enter_plain_order::<true>(new, prepared, sink)
     }
 
     #[inline(always)]
-    fn enter<const IS_MARKET: bool>(
+    fn enter_plain_order<const IS_MARKET: bool>(
         &mut self,
         new: &j::NewOrder,
         prepared: &Prepared<'_>,
         sink: &mut Output<'_>,
     ) -> Option<()> {
         // 1. Check.
-        let at = sender(&new.head);
-        let session = self.sessions.get(at.place())?;
-        if !is_next(session, &new.head) || has_rare_terms(new) {
+        let session_index = sender(&new.head);
+        let session = self.sessions.get(session_index.place())?;
+        if !is_next_in_sequence(session, &new.head) || has_rare_terms(new) {
             return None;
         }
-        let name = prepared.name.of(at, &new.cl_ord_id);
-        if !(self.ids.is_new(name, &session.finished) && self.ids.has_room(1)) {
+        let cl_ord_id = prepared.cl_ord_id.of(session_index, &new.cl_ord_id);
+        if !(self.ids.is_new(cl_ord_id, &session.finished) && self.ids.has_room(1)) {
             return None;
         }
-        let owner_index = self.plain_owner(at, session, new)?;
+        let owner_index = self.find_plain_owner(session_index, session, new)?;
         let self_trade = match new.self_trade.known()? {
             SelfTrade::SessionDefault => session.self_trade,
             mode => mode,
         };
         let instrument = InstrumentIndex(new.instrument.get().wrapping_sub(1));
-        let i = self.instruments.get(instrument.place())?;
-        let placement = placement::<IS_MARKET>(&self.books, instrument, i, new)?;
+        let definition = self.instruments.get(instrument.place())?;
+        let placement = placement::<IS_MARKET>(&self.books, instrument, definition, new)?;
         let Placement { side, ord_type, time_in_force, conditions, price, lots, .. } = placement;
-        let is_admissible = (!has_special_checks(session, i, conditions)
-            || self.passes_special_checks(at, &{ placement }))
+        let is_admissible = (!has_special_checks(session, definition, conditions)
+            || self.passes_special_checks(session_index, &{ placement }))
             && self.books.has_unreserved_slot()
             && self.books.has_unreserved_price(instrument.0, Kind::Shown, side, price.0);
         if !is_admissible {
@@ -82,17 +83,22 @@ impl Engine {
         }
         let account = self.owners.get(owner_index).account;
         let exposure = self.risk.new_exposure(account, instrument.0, side, price, lots);
-        // A market buy counts at a price up to its limit. Unless that can be negative, passing at the
-        // limit saves the walk through the book.
+        // A market buy counts at a price up to its limit. Unless that can be negative, passing at
+        // the limit saves the walk through the book.
         let is_market_buy = IS_MARKET && side == Side::Buy;
-        if is_market_buy && i.ticks_below != 0 || !self.risk.enter_plain(None, &exposure) {
-            is_market_buy.then_some(())?;
-            let counted = self.count_market_buy(at, new, &{ exposure })?;
-            self.risk.enter_market_buy(&{ exposure }, counted).then_some(())?;
+        if is_market_buy && definition.ticks_below != 0 || !self.risk.enter_plain(None, &exposure) {
+            if !is_market_buy {
+                return None;
+            }
+            let counted = self.count_market_buy(session_index, new, &{ exposure })?;
+            if !self.risk.enter_market_buy(&{ exposure }, counted) {
+                return None;
+            }
         }
 
         // 2. Store.
-        let (session, owner) = (&mut self.sessions[at], self.owners.get_mut(owner_index));
+        let session = &mut self.sessions[session_index];
+        let owner = self.owners.get_mut(owner_index);
         count_request!(self, session, new.head);
         let id = self.books.take_id(owner_index);
         let slot = id.slot();
@@ -100,7 +106,7 @@ impl Engine {
             id,
             lots: lots.0,
             ticks: price.0,
-            cl_ord_id: self.ids.insert(name, id),
+            cl_ord_id: self.ids.insert(cl_ord_id, id),
             owner: owner_index,
             instrument,
             maker_ppm: exposure.maker_ppm,
@@ -118,25 +124,26 @@ impl Engine {
         let link = self.lookups.orders.append(&mut self.orders, &order);
         let record = self.orders.insert_plain(order, link, &mut owner.orders);
         if conditions != Conditions::EMPTY || session.copied_to.is_some() {
-            self.confirm_with_more(at, slot, sink);
+            self.confirm_with_extra_events(session_index, slot, sink);
             return Some(());
         }
 
         // 3. Report, then trade or rest.
         let mut emitter = emitter!(self, sink);
-        let (exec_id, cause) = (emitter.counters.take_exec_id(), emitter.cause());
+        let exec_id = emitter.counters.take_exec_id();
+        let cause = emitter.cause();
         let event = emitter.sink.slot();
-        event.head = next_head(session, at, EventFlags::EMPTY, cause);
+        event.head = next_head(session, session_index, EventFlags::EMPTY, cause);
         write_confirmation(event, new, Confirmed { order: &order, exec_id, owner, session });
         emitter.publish();
         if self.books.may_trade(instrument.0, side, price.0) {
             self.trade_with_book(slot, false, 0, sink);
         } else if ord_type == OrdType::Market || time_in_force == TimeInForce::ImmediateOrCancel {
-            self.done_working(slot, sink);
+            self.rest_or_cancel(slot, sink);
         } else {
             self.books.rest_shown(slot, instrument.0, side, price.0, lots.0);
-            emitter.add(self.books.book_mut(instrument.0), i, record, lots.0);
-            self.note_quotes(instrument);
+            emitter.publish_add(self.books.book_mut(instrument.0), definition, record, lots.0);
+            self.note_best_price_change(instrument);
         }
         Some(())
     }
@@ -145,16 +152,16 @@ impl Engine {
     #[inline(never)]
     fn count_market_buy(
         &self,
-        at: SessionIndex,
+        session: SessionIndex,
         new: &j::NewOrder,
         order: &Exposure,
     ) -> Option<TickPrice> {
         if self.rules.shares_market_buy_check() {
-            return Some(self.spending_of(order).price());
+            return Some(self.market_buy_exposure(order).price());
         }
-        // Earlier programs counted it at its limit, which is too little at negative prices. Their
-        // logs replay with that fault for exactly the orders that their fast path took.
-        let own = self.owners.get(self.sessions[at].own?).account;
+        // Earlier programs counted the order at its limit, which is too little at negative prices.
+        // Their logs replay with that fault for exactly the orders that their fast path took.
+        let own = self.owners.get(self.sessions[session].own?).account;
         let has_parties = new.party_firm.get() | new.party_user.get() != 0;
         let has_collar = self.instruments[InstrumentIndex(order.instrument)].bands.collar_bps != 0;
         let was_fast = (self.rules.has_fast_path_for_all_accounts()
@@ -166,51 +173,64 @@ impl Engine {
     /// The owner for the order's account, if its Parties are those of the session. The first order
     /// for an account takes the general path, which adds the owner.
     #[inline(always)]
-    fn plain_owner(&self, at: SessionIndex, session: &Session, new: &j::NewOrder) -> Option<u32> {
-        let (firm, user) = (new.party_firm.get(), new.party_user.get());
-        if firm | user != 0 && !self.are_own(at, firm, user) {
+    fn find_plain_owner(
+        &self,
+        session_index: SessionIndex,
+        session: &Session,
+        new: &j::NewOrder,
+    ) -> Option<u32> {
+        let firm = new.party_firm.get();
+        let user = new.party_user.get();
+        if firm | user != 0 && !self.are_own_parties(session_index, firm, user) {
             return None;
         }
         let own = session.own?;
         if new.account == [0; 16] || new.account == self.owners.get(own).name {
             return Some(own);
         }
-        self.known_owner(at, &new.account)
+        self.known_owner(session_index, &new.account)
     }
 
     /// Reports and places an order that has further events: details, which the FIX reports of a
     /// post-only order need, or a drop copy.
     #[cold]
     #[inline(never)]
-    fn confirm_with_more(&mut self, at: SessionIndex, slot: Slot, sink: &mut Output<'_>) {
+    fn confirm_with_extra_events(
+        &mut self,
+        session: SessionIndex,
+        slot: Slot,
+        sink: &mut Output<'_>,
+    ) {
         if self.orders.get(slot).conditions == Conditions::EMPTY {
             self.report_new(slot, 0, sink);
-            return self.arrive(slot, 0, sink);
+            return self.place_order(slot, 0, sink);
         }
-        self.note_details(at, slot, None);
+        self.store_order_details(session, slot, None);
         self.report_new(slot, 0, sink);
         self.rest_plain(slot, sink);
     }
 }
 
+/// Converts the terms of a new order. `None`: they are invalid, or not those of a plain order.
 #[inline(always)]
 fn placement<const IS_MARKET: bool>(
     books: &Books,
     instrument: InstrumentIndex,
-    i: &Instrument,
+    definition: &Instrument,
     new: &j::NewOrder,
 ) -> Option<Placement> {
     use TimeInForce::{Day, GoodTillCancel, ImmediateOrCancel};
     let is_plain = |time: &_| matches!(time, Day | GoodTillCancel | ImmediateOrCancel);
-    let (time_in_force, side) = (new.time_in_force.known().filter(is_plain)?, new.side.known()?);
-    let lots = tradable_lots(i, new.order_qty.get())?;
+    let time_in_force = new.time_in_force.known().filter(is_plain)?;
+    let side = new.side.known()?;
+    let lots = tradable_lots(definition, new.order_qty.get())?;
     let (ord_type, price) = match new.price.get() {
         Some(price) if !IS_MARKET && new.ord_type == OrdType::Limit.into() => {
-            (OrdType::Limit, limit_price(i, price)?)
+            (OrdType::Limit, limit_price(definition, price)?)
         }
         None if IS_MARKET && new.ord_type == OrdType::Market.into() => {
             let best = books.best_of(instrument.0, opposite(side));
-            (OrdType::Market, TickPrice(i.protected(side, best)))
+            (OrdType::Market, TickPrice(definition.protected(side, best)))
         }
         _ => return None,
     };
@@ -218,7 +238,7 @@ fn placement<const IS_MARKET: bool>(
     Some(Placement { instrument, side, ord_type, time_in_force, conditions, price, lots })
 }
 
-/// What the report of a new order has beside the fields of its request.
+/// The sources of a new order's report, other than its request.
 struct Confirmed<'a> {
     order: &'a Order,
     exec_id: u64,
@@ -226,7 +246,7 @@ struct Confirmed<'a> {
     session: &'a Session,
 }
 
-/// As `report_new`, for an order without conditions.
+/// Writes the same report as `report_new`, for an order without conditions.
 #[inline(always)]
 fn write_confirmation(event: &mut Event, new: &j::NewOrder, confirmed: Confirmed<'_>) {
     let Confirmed { order, exec_id, owner, session } = confirmed;
@@ -257,7 +277,8 @@ fn write_confirmation(event: &mut Event, new: &j::NewOrder, confirmed: Confirmed
     );
 }
 
-/// One test for everything that only the general path knows.
+/// Whether the order has a term that only the general path handles. The optional values are
+/// combined bit by bit, so that they cost one branch.
 #[inline(always)]
 fn has_rare_terms(new: &j::NewOrder) -> bool {
     let given = |value: Decimal8Null| (value.get().unwrap_or(i64::MIN) ^ i64::MIN) as u64;

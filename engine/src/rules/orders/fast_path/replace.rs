@@ -1,6 +1,6 @@
-//! The fast path of a replace that moves a plain order to another place in its book.
+//! The fast path of a replace by which a plain order loses its time priority.
 
-use super::cancel::Reference;
+use super::cancel::OrderReference;
 use super::terms::{Placement, has_special_checks, limit_price, tradable_lots};
 use super::{count_request, inbound, sender};
 use crate::log::command::TIME_IN_FORCE_OF_ORDER;
@@ -24,8 +24,10 @@ impl Engine {
         prepared: &Prepared<'_>,
         sink: &mut Output<'_>,
     ) -> Option<()> {
-        let (at, m) = (sender(&replace.head), &inbound(prepared.command, &replace.head, replace));
-        let reference = Reference {
+        // 1. Find the order, and check its new terms.
+        let session_index = sender(&replace.head);
+        let command = &inbound(prepared.command, &replace.head, replace);
+        let reference = OrderReference {
             head: &replace.head,
             cl_ord_id: &replace.cl_ord_id,
             orig_cl_ord_id: &replace.orig_cl_ord_id,
@@ -33,28 +35,39 @@ impl Engine {
             instrument: replace.instrument.get(),
             side: replace.side,
         };
-        let slot = self.named_order(&reference, prepared)?;
-        if !self.is_plain(slot) || m.is_extended() && !self.only_repeats_terms(at, slot, m) {
+        let slot = self.find_referenced_order(&reference, prepared)?;
+        if !self.is_plain(slot)
+            || command.is_extended() && !self.only_repeats_terms(session_index, slot, command)
+        {
             return None;
         }
         let order = self.orders.get(slot);
-        let placement = self.plain_move(at, order, replace)?;
+        let placement = self.check_plain_replace(session_index, order, replace)?;
         let Placement { instrument, side, conditions, price, lots, .. } = placement;
-        let (old, open) = (self.exposure_of(order), lots - Lots(order.filled_lots));
+        let old = self.exposure_of(order);
+        let open = lots - Lots(order.filled_lots);
         let new = self.risk.new_exposure(old.account, instrument.0, side, price, open);
-        self.risk.enter_plain(Some(&old), &new).then_some(())?;
+        if !self.risk.enter_plain(Some(&old), &new) {
+            return None;
+        }
 
-        let session = &mut self.sessions[at];
+        // 2. Take the order out of its book, and change it.
+        let session = &mut self.sessions[session_index];
         count_request!(self, session, replace.head);
         if self.details.has(slot) {
-            self.replace_details(at, slot, m);
+            self.replace_details(session_index, slot, command);
         }
-        self.leave_plain(slot, sink);
+        self.remove_plain_from_book(slot, sink);
         let order = &mut self.orders.record_mut(slot).order;
-        let name = prepared.name.of(at, &replace.cl_ord_id);
-        order.cl_ord_id = self.ids.rename(slot, name, &mut self.sessions[at].finished);
-        (order.ticks, order.lots) = (price.0, lots.0);
-        (order.maker_ppm, order.taker_ppm) = (new.maker_ppm, new.taker_ppm);
+        let cl_ord_id = prepared.cl_ord_id.of(session_index, &replace.cl_ord_id);
+        order.cl_ord_id =
+            self.ids.rename(slot, cl_ord_id, &mut self.sessions[session_index].finished);
+        order.ticks = price.0;
+        order.lots = lots.0;
+        order.maker_ppm = new.maker_ppm;
+        order.taker_ppm = new.taker_ppm;
+
+        // 3. Report, then trade or rest.
         self.report_replaced(slot, replace.orig_cl_ord_id, sink);
         if conditions == Conditions::EMPTY && self.books.may_trade(instrument.0, side, price.0) {
             self.trade_with_book(slot, false, 0, sink);
@@ -64,39 +77,42 @@ impl Engine {
         Some(())
     }
 
-    /// Many clients repeat the order's account in each replace.
+    /// Whether the extensions of a replace change nothing. Many clients repeat the order's account
+    /// in each replace.
     #[inline(never)]
-    fn only_repeats_terms(&self, at: SessionIndex, slot: Slot, m: &Inbound<'_>) -> bool {
-        self.extension::<j::OrderDetails>(m).is_none()
-            && self.replaced_terms(at, slot, m) == Ok(None)
+    fn only_repeats_terms(&self, session: SessionIndex, slot: Slot, command: &Inbound<'_>) -> bool {
+        self.extension::<j::OrderDetails>(command).is_none()
+            && self.replaced_terms(session, slot, command) == Ok(None)
     }
 
-    /// What the order changes to, if it loses its place.
+    /// The order's new terms. `None`: they are invalid, or the order would keep its priority.
     #[inline(always)]
-    fn plain_move(
+    fn check_plain_replace(
         &self,
-        at: SessionIndex,
+        session: SessionIndex,
         order: &Order,
-        r: &j::ReplaceOrder,
+        replace: &j::ReplaceOrder,
     ) -> Option<Placement> {
         let Order { instrument, side, ord_type, time_in_force, conditions, .. } = *order;
-        let is_same_time =
-            r.time_in_force == TIME_IN_FORCE_OF_ORDER || r.time_in_force == time_in_force.into();
-        let is_limit = r.ord_type == OrdType::Limit.into()
-            && r.unsupported == Boolean::False.into()
-            && r.stop_px == Decimal8Null::NULL
-            && r.display_qty == Decimal8Null::NULL;
-        let i = &self.instruments[instrument];
-        let (price, lots) = (limit_price(i, r.price.get()?)?, tradable_lots(i, r.order_qty.get())?);
-        let loses_place = i.replace_loses_place || price.0 != order.ticks || lots.0 > order.lots;
+        let is_same_time = replace.time_in_force == TIME_IN_FORCE_OF_ORDER
+            || replace.time_in_force == time_in_force.into();
+        let is_limit = replace.ord_type == OrdType::Limit.into()
+            && replace.unsupported == Boolean::False.into()
+            && replace.stop_px == Decimal8Null::NULL
+            && replace.display_qty == Decimal8Null::NULL;
+        let definition = &self.instruments[instrument];
+        let price = limit_price(definition, replace.price.get()?)?;
+        let lots = tradable_lots(definition, replace.order_qty.get())?;
+        let loses_priority =
+            definition.replace_loses_place || price.0 != order.ticks || lots.0 > order.lots;
         let moved =
             Placement { instrument, side, ord_type, time_in_force, conditions, price, lots };
-        let is_special = has_special_checks(&self.sessions[at], i, conditions);
+        let is_special = has_special_checks(&self.sessions[session], definition, conditions);
         (is_same_time
             && is_limit
-            && loses_place
+            && loses_priority
             && lots.0 > order.filled_lots
-            && (!is_special || self.passes_special_checks(at, &moved))
+            && (!is_special || self.passes_special_checks(session, &moved))
             && self.books.has_unreserved_price(instrument.0, Kind::Shown, side, price.0))
         .then_some(moved)
     }

@@ -24,55 +24,60 @@ pub(super) struct Placement {
 
 /// A limit price that is a whole number of ticks within the instrument's range.
 #[inline(always)]
-pub(super) fn limit_price(i: &Instrument, price: i64) -> Option<TickPrice> {
-    let price = i.tick_price(price)?;
-    if price.0 > i.ticks_max { None } else { Some(price) }
+pub(super) fn limit_price(definition: &Instrument, price: i64) -> Option<TickPrice> {
+    let price = definition.tick_price(price)?;
+    if price.0 > definition.ticks_max { None } else { Some(price) }
 }
 
 /// A quantity that the instrument accepts in continuous trading.
 #[inline(always)]
-pub(super) fn tradable_lots(i: &Instrument, qty: i64) -> Option<Lots> {
-    if qty > i.quantity_max || i.phase != Phase::Continuous {
+pub(super) fn tradable_lots(definition: &Instrument, qty: i64) -> Option<Lots> {
+    if qty > definition.quantity_max || definition.phase != Phase::Continuous {
         return None;
     }
-    i.whole_lots(qty)
+    definition.whole_lots(qty)
 }
 
 /// Whether [`Engine::passes_special_checks`] has anything to check.
 #[inline(always)]
-pub(super) fn has_special_checks(s: &Session, i: &Instrument, conditions: Conditions) -> bool {
-    (conditions != Conditions::EMPTY) | s.restricted.any() | i.has_price_rules()
+pub(super) fn has_special_checks(
+    session: &Session,
+    definition: &Instrument,
+    conditions: Conditions,
+) -> bool {
+    (conditions != Conditions::EMPTY) | session.restricted.any() | definition.has_price_rules()
 }
 
 impl Engine {
-    /// Tick table, static band, minimum notional, collar, post-only and permissions. Any other
-    /// condition fails.
+    /// Checks tick table, static band, minimum notional, collar, post-only and permissions. An
+    /// order with any other condition fails.
     #[inline(never)]
-    pub(super) fn passes_special_checks(&self, at: SessionIndex, order: &Placement) -> bool {
+    pub(super) fn passes_special_checks(&self, session: SessionIndex, order: &Placement) -> bool {
         let Placement { instrument, side, ord_type, time_in_force, conditions, price, lots } =
             *order;
-        let i = &self.instruments[instrument];
+        let definition = &self.instruments[instrument];
         let best = || self.books.best_of(instrument.0, opposite(side));
         let has_valid_price = match ord_type {
             OrdType::Limit => {
-                (!i.tick_table.is_set() || i.tick_table.check(i.wire_price(price)).is_ok())
-                    && !i.is_outside_band(price.0)
-                    && !self.is_too_small(instrument, price, lots, Lots::ZERO)
-                    && (i.bands.collar_bps == 0
-                        || !is_through_collar(i, side, Some(price.0), best()))
+                (!definition.tick_table.is_set()
+                    || definition.tick_table.check(definition.wire_price(price)).is_ok())
+                    && !definition.is_outside_band(price.0)
+                    && !self.is_below_minimum(instrument, price, lots, Lots::ZERO)
+                    && (definition.bands.collar_bps == 0
+                        || !is_through_collar(definition, side, Some(price.0), best()))
             }
             _ => !self.has_minimum(instrument),
         };
-        let posts = || {
+        let is_valid_post_only = || {
             conditions == Conditions::POST_ONLY
                 && ord_type == OrdType::Limit
                 && time_in_force != TimeInForce::ImmediateOrCancel
-                && post_only_price(i, side, price.0, conditions, best()).is_some()
+                && post_only_price(definition, side, price.0, conditions, best()).is_some()
         };
         let terms = || terms_of(ord_type, time_in_force, conditions, false, false);
         has_valid_price
-            && (conditions == Conditions::EMPTY || posts())
-            && (!self.sessions[at].restricted.any()
-                || self.permitted(at, instrument, terms()).is_ok())
+            && (conditions == Conditions::EMPTY || is_valid_post_only())
+            && (!self.sessions[session].restricted.any()
+                || self.check_permissions(session, instrument, terms()).is_ok())
     }
 }

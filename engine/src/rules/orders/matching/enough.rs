@@ -18,12 +18,13 @@ pub(super) enum Shortfall {
 impl Engine {
     /// Checks that `needed` lots can trade at once, without orders of the same owner.
     #[inline(never)]
-    pub(super) fn check_enough(
+    pub(super) fn check_minimum_fill(
         &self,
         order: &Order,
         taker: &Taker,
         needed: i64,
     ) -> Result<(), Shortfall> {
+        debug_assert!(needed > 0, "an order without a minimum needs no check");
         if self.books.reachable(taker.book, order.side, order.ticks, needed) < needed {
             return Err(Shortfall::Quantity);
         }
@@ -39,17 +40,19 @@ impl Engine {
         }
         let is_enough = match taker.self_trade {
             SelfTrade::Allow => true,
-            _ if !self.may_meet_own(taker) => true,
+            _ if !self.may_self_trade(taker) => true,
             SelfTrade::CancelOldest => self.books.has_enough_of_others(taker, needed),
-            // Earlier rules rejected it, wherever the own order was.
+            // Earlier rules failed the order if any own order was within its limit.
             _ if !self.rules.counts_liquidity_before_own_order() => !self.books.reaches_own(taker),
             _ => self.books.has_enough_before_own(taker, needed),
         };
         if is_enough { Ok(()) } else { Err(Shortfall::Quantity) }
     }
 
-    fn may_meet_own(&self, taker: &Taker) -> bool {
-        let (account, side) = (self.owners.get(taker.owner).account, opposite(taker.side));
+    /// Whether the opposite side may have an order that self-trade prevention applies to.
+    fn may_self_trade(&self, taker: &Taker) -> bool {
+        let account = self.owners.get(taker.owner).account;
+        let side = opposite(taker.side);
         match taker.scope {
             SelfTradeScope::Account => self.risk.open_lots(account, taker.book, side) != 0,
             SelfTradeScope::Firm => self.risk.open_lots_of_firm(account, taker.book, side) != 0,

@@ -43,68 +43,73 @@ mod trailing_ungrouped;
 pub const SUMMARY_MESSAGES_MAX: u64 = 64;
 
 impl Engine {
-    /// Matches a new order, or one that a replace has removed from its place. `min_lots`: the
-    /// quantity that must trade at once, or the order is cancelled; 0: none.
-    pub(crate) fn arrive(&mut self, slot: Slot, min_lots: i64, sink: &mut Output<'_>) {
+    /// Places a new order, or one that has lost its priority by a replace: it waits, rests or
+    /// trades. `min_lots` must trade at once, or the order is cancelled; 0: no minimum.
+    pub(crate) fn place_order(&mut self, slot: Slot, min_lots: i64, sink: &mut Output<'_>) {
         let order = self.orders.get(slot);
+        debug_assert!(order.open_lots() > 0, "only an open order is placed");
+        debug_assert!(!self.books.rests(slot), "the order has left its former place");
         if order.is_waiting_stop() {
-            return self.arrive_stop(slot, sink);
+            return self.place_stop(slot, sink);
         }
         let phase = self.instruments[order.instrument].phase;
         let at_the_close = order.time_in_force == TimeInForce::AtTheClose;
         if at_the_close && phase != Phase::ClosingAuction {
             let ticks = order.ticks;
-            return self.wait(slot, Kind::Waiting, ticks, sink);
+            return self.park_order(slot, Kind::Waiting, ticks, sink);
         }
         if phase != Phase::Continuous {
             return self.enter_book(slot, sink);
         }
-        self.work(slot, min_lots, sink);
+        self.place_in_continuous_trading(slot, min_lots, sink);
     }
 
     #[cold]
-    fn arrive_stop(&mut self, slot: Slot, sink: &mut Output<'_>) {
+    fn place_stop(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let order = self.orders.get(slot);
         let phase = self.instruments[order.instrument].phase;
-        // Since rules 4 only an exit that enters late: others are rejected (`validation.rs`).
-        if phase == Phase::Continuous && self.is_reached(order, order.stop_ticks) {
-            return self.trigger(slot, sink);
+        // Since rules 4, only an exit that enters late can trigger here. `validation.rs` rejects
+        // other stops that would.
+        if phase == Phase::Continuous && self.is_stop_reached(order, order.stop_ticks) {
+            return self.trigger_stop(slot, sink);
         }
-        let (kind, stop_ticks) = (order.stop_kind(), order.stop_ticks);
-        self.wait(slot, kind, stop_ticks, sink);
+        let kind = order.stop_kind();
+        let stop_ticks = order.stop_ticks;
+        self.park_order(slot, kind, stop_ticks, sink);
     }
 
     /// Continuous trading: handles an order that may trade (docs/rulebook.md §1.2, from 2).
-    fn work(&mut self, slot: Slot, min_lots: i64, sink: &mut Output<'_>) {
+    fn place_in_continuous_trading(&mut self, slot: Slot, min_lots: i64, sink: &mut Output<'_>) {
         let order = self.orders.get(slot);
         if is_post_only(order.conditions) {
-            return self.enter_book(slot, sink); // It was checked that it does not trade.
+            return self.enter_book(slot, sink); // Validation has made sure that it cannot trade.
         }
-        let whole = order.conditions.has(Conditions::ALL_OR_NONE);
-        let all = whole || order.time_in_force == TimeInForce::FillOrKill;
-        let needed = if all { order.open_lots() } else { min_lots };
+        let is_all_or_none = order.conditions.has(Conditions::ALL_OR_NONE);
+        let needs_all = is_all_or_none || order.time_in_force == TimeInForce::FillOrKill;
+        let needed = if needs_all { order.open_lots() } else { min_lots };
         if needed == 0 && !self.books.may_trade(order.instrument.0, order.side, order.ticks) {
-            return self.done_working(slot, sink);
+            return self.rest_or_cancel(slot, sink);
         }
-        self.trade_with_book(slot, all, needed, sink);
+        self.trade_with_book(slot, needs_all, needed, sink);
     }
 
-    /// Trades with the orders within its limit price, if at least `needed` lots can trade.
+    /// Trades an order with the resting orders within its limit, if at least `needed` lots can
+    /// trade. `needs_all`: that is its whole quantity, as for fill-or-kill and all-or-none.
     pub(super) fn trade_with_book(
         &mut self,
         slot: Slot,
-        all: bool,
+        needs_all: bool,
         needed: i64,
         sink: &mut Output<'_>,
     ) {
         let order = self.orders.get(slot);
-        let taker = self.taker(order);
+        let taker = self.taker_of(order);
         if needed > 0
-            && let Err(shortfall) = self.check_enough(order, &{ taker }, needed)
+            && let Err(shortfall) = self.check_minimum_fill(order, &{ taker }, needed)
         {
-            let ends = order.time_in_force == TimeInForce::FillOrKill
+            let is_immediate = order.time_in_force == TimeInForce::FillOrKill
                 || order.time_in_force == TimeInForce::ImmediateOrCancel;
-            let cause = match (all, ends) {
+            let cause = match (needs_all, is_immediate) {
                 _ if matches!(shortfall, Shortfall::TooManyFills) => CancelCause::TooManyFills,
                 (true, false) => return self.enter_book(slot, sink),
                 (true, true) => CancelCause::FillOrKill,
@@ -112,8 +117,9 @@ impl Engine {
             };
             return self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         }
-        let (summary, optional_lots) = (Summary::default(), taker.lots - needed);
-        self.work_on(Working { slot, taker, summary, fills: 0, optional_lots }, sink);
+        let summary = Summary::default();
+        let optional_lots = taker.lots - needed;
+        self.match_order(Working { slot, taker, summary, fills: 0, optional_lots }, sink);
     }
 
     /// Matches an order whose amount exceeds the book. Its last lot stands for the unspent rest.
@@ -123,8 +129,8 @@ impl Engine {
         if order.time_in_force == TimeInForce::FillOrKill {
             return self.end_order(slot, OrdStatus::Canceled, CancelCause::FillOrKill, None, sink);
         }
-        let taker = self.taker(&Order { lots: order.lots - 1, ..*order });
-        self.work_on(
+        let taker = self.taker_of(&Order { lots: order.lots - 1, ..*order });
+        self.match_order(
             Working {
                 slot,
                 taker,
@@ -136,7 +142,7 @@ impl Engine {
         );
     }
 
-    fn taker(&self, order: &Order) -> Taker {
+    fn taker_of(&self, order: &Order) -> Taker {
         let scope = self.sessions[self.owners.get(order.owner).session].self_trade_scope;
         self.books.taker(
             order.instrument.0,
@@ -150,30 +156,30 @@ impl Engine {
     }
 
     /// Trades with one maker after another, until the order is done or the sink is nearly full.
-    pub(crate) fn work_on(&mut self, mut working: Working, sink: &mut Output<'_>) {
+    pub(crate) fn match_order(&mut self, mut working: Working, sink: &mut Output<'_>) {
         let Working { slot, taker, summary, fills, optional_lots } = &mut working;
         let slot = *slot;
         loop {
             if taker.lots == 0 {
-                break self.done_working(slot, sink);
+                break self.rest_or_cancel(slot, sink);
             }
             if sink.free() < SINK_FREE_MIN {
                 self.tasks_mut().working = Some(working);
                 return;
             }
             match self.books.next_match(taker) {
-                NextMatch::Nobody => break self.done_working(slot, sink),
-                NextMatch::Band => break self.leave_band(slot, sink),
+                NextMatch::Nobody => break self.rest_or_cancel(slot, sink),
+                NextMatch::Band => break self.on_band_breach(slot, sink),
                 _ if *fills >= self.venue.work.fills_max && taker.lots <= *optional_lots => {
-                    break self.end_working(slot, CancelCause::TooManyFills, sink);
+                    break self.cancel_taker(slot, CancelCause::TooManyFills, sink);
                 }
                 NextMatch::Trade(matched) => {
                     taker.lots -= matched.lots;
-                    let flags = self.summed_up(summary, matched.ticks);
-                    self.trade(slot, matched, flags, sink);
+                    let flags = self.add_to_trade_summary(summary, matched.ticks);
+                    self.execute_trade(slot, matched, flags, sink);
                 }
                 NextMatch::Own(maker) => {
-                    self.charge(1);
+                    self.charge_steps(1);
                     if self.prevent_self_trade(slot, maker, taker, sink).is_break() {
                         break;
                     }
@@ -186,12 +192,12 @@ impl Engine {
         }
     }
 
-    /// The order has finished matching: it is filled, rests, or its rest is cancelled.
-    pub(super) fn done_working(&mut self, slot: Slot, sink: &mut Output<'_>) {
+    /// Ends the matching of an order: it is filled, it rests, or its remainder is cancelled.
+    pub(super) fn rest_or_cancel(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let order = self.orders.get(slot);
         let instrument = order.instrument;
         if order.open_lots() == 0 {
-            self.forget(slot, OrdStatus::Filled, sink);
+            self.finish_order(slot, OrdStatus::Filled, sink);
         } else if may_rest(order) {
             self.enter_book(slot, sink);
         } else {
@@ -201,19 +207,19 @@ impl Engine {
             };
             self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         }
-        self.after_trades(instrument, sink);
+        self.update_bands_and_stops(instrument, sink);
     }
 
     /// Updates the bands after the last trade, and checks stop orders.
-    fn after_trades(&mut self, instrument: InstrumentIndex, sink: &mut Output<'_>) {
-        let i = &mut self.instruments[instrument];
-        if i.traded == NOT_TRADED {
+    fn update_bands_and_stops(&mut self, instrument: InstrumentIndex, sink: &mut Output<'_>) {
+        let definition = &mut self.instruments[instrument];
+        if definition.traded == NOT_TRADED {
             return;
         }
-        let (has_stops, bands_move) =
-            (self.books.has_stops(instrument.0), i.bands.dynamic_bps != 0);
+        let has_stops = self.books.has_stops(instrument.0);
+        let bands_move = definition.bands.dynamic_bps != 0;
         if !has_stops {
-            i.traded = NOT_TRADED;
+            definition.traded = NOT_TRADED;
         } else {
             self.tasks_mut().stops = Some(instrument);
         }
@@ -222,10 +228,10 @@ impl Engine {
         }
     }
 
-    /// The summary for the next trade: the previous one, if the price is the same and it is not
-    /// full.
+    /// The feed flags of the next trade. It joins the current trade summary if that has its price
+    /// and is not full, and otherwise begins a new one.
     #[inline]
-    fn summed_up(&mut self, summary: &mut Summary, ticks: Ticks) -> FeedFlags {
+    fn add_to_trade_summary(&mut self, summary: &mut Summary, ticks: Ticks) -> FeedFlags {
         let messages = self.feed_seq() - summary.number;
         if summary.ticks == ticks && messages < SUMMARY_MESSAGES_MAX {
             return FeedFlags::EMPTY;
@@ -234,57 +240,83 @@ impl Engine {
         FeedFlags::FIRST_OF_SUMMARY
     }
 
+    /// Executes one trade between the arriving order and a resting one.
     #[inline(always)]
-    fn trade(&mut self, taker_slot: Slot, matched: Match, flags: FeedFlags, sink: &mut Output<'_>) {
+    fn execute_trade(
+        &mut self,
+        taker_slot: Slot,
+        matched: Match,
+        flags: FeedFlags,
+        sink: &mut Output<'_>,
+    ) {
         let Match { maker: maker_slot, ticks, lots, kind } = matched;
         debug_assert!(!self.is_dead(maker_slot), "its path was cleared");
-        self.end_others([maker_slot, taker_slot], sink);
+        debug_assert!(lots > 0, "every trade has a quantity");
+
+        // 1. Fill both orders.
+        self.cancel_oco_siblings([maker_slot, taker_slot], sink);
         self.trade_id += 1;
-        self.look_along(maker_slot);
+        self.prefetch_next_makers(maker_slot);
         let left = self.books.fill(maker_slot, lots);
         let [maker, taker] = self.orders.records_mut([maker_slot, taker_slot]);
-        let (instrument, taker_side) = (taker.order.instrument, taker.order.side);
+        let instrument = taker.order.instrument;
+        let taker_side = taker.order.side;
+        debug_assert!(maker.order.side != taker_side, "a trade has a buyer and a seller");
+        debug_assert!(
+            lots <= maker.order.open_lots().min(taker.order.open_lots()),
+            "no order is overfilled"
+        );
         let taker_exposure = exposure(self.owners.get(taker.order.owner).account, &taker.order);
         let maker_exposure = exposure(self.owners.get(maker.order.owner).account, &maker.order);
         maker.order.fill(ticks, lots);
         taker.order.fill(ticks, lots);
         let has_quote = maker.order.is_quote | taker.order.is_quote;
-        let i = &mut self.instruments[instrument];
-        i.note_trade(ticks);
-        i.newest_trade = NewestTrade { id: self.trade_id, lots, time: self.now };
+        let definition = &mut self.instruments[instrument];
+        definition.note_trade(ticks);
+        definition.newest_trade = NewestTrade { id: self.trade_id, lots, time: self.now };
 
-        let (price, qty) = (TickPrice(ticks), Lots(lots));
+        // 2. Update positions and balances, and charge the fees.
+        let price = TickPrice(ticks);
+        let qty = Lots(lots);
         let (maker_fee, taker_fee) = match taker_side {
             Side::Buy => {
                 let roles = (Role::Taker, Role::Maker);
-                let (b, s) =
+                let (taker_fee, maker_fee) =
                     self.risk.apply_trade(&taker_exposure, &maker_exposure, price, qty, roles);
-                (s, b)
+                (maker_fee, taker_fee)
             }
             Side::Sell => {
                 let roles = (Role::Maker, Role::Taker);
                 self.risk.apply_trade(&maker_exposure, &taker_exposure, price, qty, roles)
             }
         };
+
+        // 3. Publish the trade. The feed names the maker only if that is shown.
         if kind == Kind::Shown {
             let left = if let Left::Some(left) = left { left } else { 0 };
             let execution = Execution { trade_id: self.trade_id, ticks, lots, left, flags };
-            emitter!(self, sink).execute(self.books.book_mut(instrument.0), i, maker, execution);
+            emitter!(self, sink).publish_execute(
+                self.books.book_mut(instrument.0),
+                definition,
+                maker,
+                execution,
+            );
         } else {
             self.publish_trade(instrument, ticks, lots, Some(taker_side), flags, sink);
         }
         if has_quote {
             self.protect_quotes([maker_slot, taker_slot], ticks, lots);
         }
-        let side = |fee, aggressor| Filled { ticks, lots, fee, aggressor, auction: false };
-        self.report_trade(maker_slot, &side(maker_fee, false), sink);
-        self.report_trade(taker_slot, &side(taker_fee, true), sink);
-        self.after_fill(maker_slot, left, sink);
+
+        // 4. Report to both owners.
+        let fill_of = |fee, aggressor| Filled { ticks, lots, fee, aggressor, auction: false };
+        self.report_trade(maker_slot, &fill_of(maker_fee, false), sink);
+        self.report_trade(taker_slot, &fill_of(taker_fee, true), sink);
+        self.refresh_or_finish_maker(maker_slot, left, sink);
     }
 
-    /// Prefetches the makers of the next trades at this price. The time of the next trade is
-    /// unknown, but not its counterparty.
-    fn look_along(&self, maker: Slot) {
+    /// Prefetches the next makers at this price, which the next trades will need.
+    fn prefetch_next_makers(&self, maker: Slot) {
         self.ids.prefetch_end(maker);
         let Some((next, after)) = self.books.next_in_line(maker) else { return };
         self.ids.prefetch_open(next);
@@ -295,11 +327,16 @@ impl Engine {
     }
 
     /// Shows the next part of an iceberg, or ends a filled order.
-    pub(crate) fn after_fill(&mut self, maker: Slot, left: Left, sink: &mut Output<'_>) {
+    pub(crate) fn refresh_or_finish_maker(
+        &mut self,
+        maker: Slot,
+        left: Left,
+        sink: &mut Output<'_>,
+    ) {
         match left {
             Left::Some(_) => {}
             Left::Refreshed(_) => self.publish_shown(maker, sink),
-            Left::Nothing => self.forget(maker, OrdStatus::Filled, sink),
+            Left::Nothing => self.finish_order(maker, OrdStatus::Filled, sink),
         }
     }
 
@@ -312,35 +349,37 @@ impl Engine {
         taker: &mut Taker,
         sink: &mut Output<'_>,
     ) -> ControlFlow<()> {
-        let (mode, cause) = (taker.self_trade, CancelCause::SelfTrade);
+        let mode = taker.self_trade;
+        let cause = CancelCause::SelfTrade;
         if matches!(mode, SelfTrade::CancelOldest | SelfTrade::CancelBoth) {
             self.end_order(maker, OrdStatus::Canceled, cause, None, sink);
         }
         if matches!(mode, SelfTrade::CancelNewest | SelfTrade::CancelBoth) {
-            self.end_working(slot, cause, sink);
+            self.cancel_taker(slot, cause, sink);
             return ControlFlow::Break(());
         }
         if mode == SelfTrade::Decrement {
-            let (a, b) = (self.orders.get(slot).open_lots(), self.orders.get(maker).open_lots());
-            let lots = taker.lots.min(b);
-            self.decrement(maker, lots, sink);
-            if a == lots {
-                self.end_working(slot, cause, sink);
+            let taker_lots = self.orders.get(slot).open_lots();
+            let maker_lots = self.orders.get(maker).open_lots();
+            let lots = taker.lots.min(maker_lots);
+            self.decrement_order_qty(maker, lots, sink);
+            if taker_lots == lots {
+                self.cancel_taker(slot, cause, sink);
                 return ControlFlow::Break(());
             }
-            self.decrement(slot, lots, sink);
+            self.decrement_order_qty(slot, lots, sink);
             taker.lots -= lots;
         }
         ControlFlow::Continue(())
     }
 
     /// Reduces OrderQty. If nothing is left, the order is cancelled.
-    fn decrement(&mut self, slot: Slot, lots: i64, sink: &mut Output<'_>) {
+    fn decrement_order_qty(&mut self, slot: Slot, lots: i64, sink: &mut Output<'_>) {
         if self.orders.get(slot).open_lots() == lots {
             let cause = CancelCause::SelfTrade;
             return self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
         }
-        self.end_others([slot], sink);
+        self.cancel_oco_siblings([slot], sink);
         let before = self.exposure_of(self.orders.get(slot));
         self.orders.get_mut(slot).lots -= lots;
         let after = self.exposure_of(self.orders.get(slot));
@@ -356,20 +395,20 @@ impl Engine {
     }
 
     /// Ends the order that is being matched.
-    fn end_working(&mut self, slot: Slot, cause: CancelCause, sink: &mut Output<'_>) {
+    fn cancel_taker(&mut self, slot: Slot, cause: CancelCause, sink: &mut Output<'_>) {
         let instrument = self.orders.get(slot).instrument;
         self.end_order(slot, OrdStatus::Canceled, cause, None, sink);
-        self.after_trades(instrument, sink);
+        self.update_bands_and_stops(instrument, sink);
     }
 
-    /// The next trade would be outside the price band (docs/rulebook.md §5).
-    fn leave_band(&mut self, slot: Slot, sink: &mut Output<'_>) {
+    /// Handles a taker whose next trade would be outside the price band (docs/rulebook.md §5).
+    fn on_band_breach(&mut self, slot: Slot, sink: &mut Output<'_>) {
         let order = *self.orders.get(slot);
         let instrument = order.instrument;
         if self.instruments[instrument].bands.action == BandAction::Reject {
-            return self.end_working(slot, CancelCause::PriceBand, sink);
+            return self.cancel_taker(slot, CancelCause::PriceBand, sink);
         }
-        self.begin_call(instrument, Phase::VolatilityAuction, PhaseReason::PriceBand, sink);
+        self.begin_call_phase(instrument, Phase::VolatilityAuction, PhaseReason::PriceBand, sink);
         if may_rest(&order) {
             self.enter_book(slot, sink);
         } else {
@@ -396,7 +435,7 @@ pub(crate) fn kind_of(conditions: Conditions) -> Kind {
 
 /// Whether the open quantity may rest during continuous trading.
 pub(crate) fn may_rest(order: &Order) -> bool {
-    let ends =
+    let is_immediate =
         matches!(order.time_in_force, TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill);
-    !order.is_market() && !ends
+    !order.is_market() && !is_immediate
 }

@@ -18,21 +18,21 @@ use sbe_schemas::types::{Conditions, Phase, RestateCause, Side};
 
 impl Engine {
     /// Triggers the next stop order that the trades have reached, or ends the search.
-    pub(crate) fn trigger_next(&mut self, instrument: InstrumentIndex, sink: &mut Output<'_>) {
+    pub(crate) fn trigger_next_stop(&mut self, instrument: InstrumentIndex, sink: &mut Output<'_>) {
         if self.instruments[instrument].phase != Phase::Continuous {
             // Stop orders are checked again after the auction.
             self.tasks_mut().stops = None;
             return;
         }
-        let reached = |side| self.reached_by_trade(instrument, side);
+        let reached = |side| self.next_stop_reached_by_trade(instrument, side);
         if let Some(slot) = reached(Side::Buy).or_else(|| reached(Side::Sell)) {
-            if !self.yields(|| Work::Cascade(instrument), sink) {
-                self.trigger_waiting(slot, sink);
+            if !self.yield_if_over_budget(|| Work::Cascade(instrument), sink) {
+                self.trigger_waiting_stop(slot, sink);
             }
             return;
         }
-        if self.move_trailing(instrument) {
-            // What they have followed to may already be over.
+        if self.move_trailing_stops(instrument) {
+            // A moved trailing stop may already be triggered by the last price.
             let last = self.instruments[instrument].last;
             self.instruments[instrument].traded = (last, last);
             return;
@@ -41,61 +41,70 @@ impl Engine {
         self.instruments[instrument].traded = NOT_TRADED;
     }
 
-    /// The best prices of a book may have changed. Orders that wait for them are checked when the rest
-    /// of the command is done, so that a mass cancel triggers nothing half-way.
+    /// Notes that the best prices of a book may have changed. Stops that wait for them are checked
+    /// when the command is done, so that a mass cancel triggers nothing half-way.
     #[inline(always)]
-    pub(crate) fn note_quotes(&mut self, instrument: InstrumentIndex) {
+    pub(crate) fn note_best_price_change(&mut self, instrument: InstrumentIndex) {
         if self.books.has_quoted_stops(instrument.0) {
             self.tasks_mut().follow_ups.quotes.note(instrument);
         }
     }
 
     /// Triggers the next order that the best prices have reached, or ends the search in this book.
-    pub(crate) fn trigger_next_by_quote(&mut self, at: InstrumentIndex, sink: &mut Output<'_>) {
-        match self.reached_by_quote(at) {
-            Some(slot) => self.trigger_waiting(slot, sink),
-            None => self.tasks_mut().follow_ups.quotes.remove(at),
+    pub(crate) fn trigger_next_by_quote(
+        &mut self,
+        instrument: InstrumentIndex,
+        sink: &mut Output<'_>,
+    ) {
+        match self.next_stop_reached_by_quote(instrument) {
+            Some(slot) => self.trigger_waiting_stop(slot, sink),
+            None => self.tasks_mut().follow_ups.quotes.remove(instrument),
         }
     }
 
-    pub(crate) fn reached_by_quote(&self, at: InstrumentIndex) -> Option<Slot> {
-        let is_open = self.instruments[at].phase == Phase::Continuous;
-        let sides = [Side::Buy, Side::Sell].into_iter().filter(|_| is_open);
-        sides.filter_map(|side| self.books.first(at.0, Kind::QuotedStop, side)).find(|slot| {
-            let order = self.orders.get(*slot);
-            self.is_reached(order, order.stop_ticks)
-        })
+    pub(crate) fn next_stop_reached_by_quote(&self, instrument: InstrumentIndex) -> Option<Slot> {
+        if self.instruments[instrument].phase != Phase::Continuous {
+            return None;
+        }
+        let sides = [Side::Buy, Side::Sell].into_iter();
+        sides.filter_map(|side| self.books.first(instrument.0, Kind::QuotedStop, side)).find(
+            |slot| {
+                let order = self.orders.get(*slot);
+                self.is_stop_reached(order, order.stop_ticks)
+            },
+        )
     }
 
     /// The next order of a side that the trades have reached.
-    fn reached_by_trade(&self, at: InstrumentIndex, side: Side) -> Option<Slot> {
-        let (low, high) = self.instruments[at].traded;
+    fn next_stop_reached_by_trade(&self, instrument: InstrumentIndex, side: Side) -> Option<Slot> {
+        let (low, high) = self.instruments[instrument].traded;
         let overshoot = |stop: Ticks| match side {
             Side::Buy => (high >= stop).then(|| high - stop),
             Side::Sell => (stop >= low).then(|| stop - low),
         };
-        let fixed = self.books.best(at.0, Kind::Stop, side).and_then(overshoot);
-        if self.trailing.waiting.nearest(at, side).and_then(overshoot) > fixed {
-            return self.trailing.waiting.first(at, side);
+        let fixed = self.books.best(instrument.0, Kind::Stop, side).and_then(overshoot);
+        if self.trailing.waiting.nearest(instrument, side).and_then(overshoot) > fixed {
+            return self.trailing.waiting.first(instrument, side);
         }
-        fixed.and_then(|_| self.books.first(at.0, Kind::Stop, side))
+        fixed.and_then(|_| self.books.first(instrument.0, Kind::Stop, side))
     }
 
-    /// Triggers a stop, unless this step must remove a dead order first.
-    fn trigger_waiting(&mut self, slot: Slot, sink: &mut Output<'_>) {
-        if self.clears_path_of(slot, sink) {
+    /// Triggers a waiting stop. If it or an order in its way is due to be cancelled, this step
+    /// removes that order instead.
+    fn trigger_waiting_stop(&mut self, slot: Slot, sink: &mut Output<'_>) {
+        if self.remove_dead_before_order(slot, sink) {
             return;
         }
-        self.take_off(slot, sink);
+        self.remove_from_book(slot, sink);
         let order = self.orders.get(slot);
-        if self.is_grouped(order) {
-            self.set_stop(slot, order.stop_ticks);
+        if self.is_in_trailing_group(order) {
+            self.set_stop_px(slot, order.stop_ticks);
         }
-        self.trigger(slot, sink);
+        self.trigger_stop(slot, sink);
     }
 
     /// Whether an order with this StopPx is triggered now.
-    pub(crate) fn is_reached(&self, order: &Order, stop_ticks: Ticks) -> bool {
+    pub(crate) fn is_stop_reached(&self, order: &Order, stop_ticks: Ticks) -> bool {
         let Order { instrument, side, .. } = *order;
         if !order.conditions.has(Conditions::BY_QUOTE) {
             return self.instruments[instrument].has_reached(order.trigger_side(), stop_ticks);
@@ -107,12 +116,15 @@ impl Engine {
         })
     }
 
-    pub(super) fn trigger(&mut self, slot: Slot, sink: &mut Output<'_>) {
-        self.end_others([slot], sink);
+    /// Activates a stop that is in no ladder, and matches it.
+    pub(super) fn trigger_stop(&mut self, slot: Slot, sink: &mut Output<'_>) {
+        self.cancel_oco_siblings([slot], sink);
         self.renew_limit_of_stop(slot);
         let order = self.orders.get_mut(slot);
-        (order.triggered, order.enters_late) = (true, true);
+        debug_assert!(!order.triggered, "a stop triggers once");
+        order.triggered = true;
+        order.enters_late = true;
         self.report_restated(slot, RestateCause::Triggered, sink);
-        self.work(slot, 0, sink);
+        self.place_in_continuous_trading(slot, 0, sink);
     }
 }

@@ -27,24 +27,24 @@ impl Engine {
     }
 
     /// Lets trailing stops follow the last trades. `true`: the last trade may trigger one now.
-    pub(super) fn move_trailing(&mut self, at: InstrumentIndex) -> bool {
-        let Instrument { traded: (low, high), last, .. } = self.instruments[at];
+    pub(super) fn move_trailing_stops(&mut self, instrument: InstrumentIndex) -> bool {
+        let Instrument { traded: (low, high), last, .. } = self.instruments[instrument];
         if (low, high) == NOT_TRADED {
             return false;
         }
         if !self.rules.groups_trailing_stops() {
-            return self.move_each_trailing_stop(at);
+            return self.move_each_trailing_stop(instrument);
         }
         let waiting = &mut self.trailing.waiting;
-        waiting.follow(at, Side::Buy, low);
-        waiting.follow(at, Side::Sell, high);
-        waiting.nearest(at, Side::Buy).is_some_and(|stop| stop <= last)
-            || waiting.nearest(at, Side::Sell).is_some_and(|stop| stop >= last)
+        waiting.follow(instrument, Side::Buy, low);
+        waiting.follow(instrument, Side::Sell, high);
+        waiting.nearest(instrument, Side::Buy).is_some_and(|stop| stop <= last)
+            || waiting.nearest(instrument, Side::Sell).is_some_and(|stop| stop >= last)
     }
 
     /// Whether this stop waits in a group instead of a ladder.
     #[inline]
-    pub(crate) fn is_grouped(&self, order: &Order) -> bool {
+    pub(crate) fn is_in_trailing_group(&self, order: &Order) -> bool {
         order.distance != Distance::NONE && self.rules.groups_trailing_stops()
     }
 
@@ -54,10 +54,11 @@ impl Engine {
         self.books.book_mut(order.instrument.0).has_trailing_stops = true;
     }
 
-    /// Does nothing if the order is in no group.
+    /// Removes a trailing stop from its group, if it is in one.
     #[cold]
     pub(crate) fn leave_trailing_group(&mut self, slot: Slot) {
-        let (order, waiting) = (self.orders.get_mut(slot), &mut self.trailing.waiting);
+        let order = self.orders.get_mut(slot);
+        let waiting = &mut self.trailing.waiting;
         waiting.remove(order);
         let has = |side| waiting.nearest(order.instrument, side).is_some();
         self.books.book_mut(order.instrument.0).has_trailing_stops =
@@ -65,9 +66,9 @@ impl Engine {
     }
 
     /// Changes the StopPx of an order, and the limit price of a market order that follows from it.
-    pub(super) fn set_stop(&mut self, slot: Slot, stop_ticks: Ticks) {
+    pub(super) fn set_stop_px(&mut self, slot: Slot, stop_ticks: Ticks) {
         let is_exit = self.orders.get(slot).role == ListRole::Exit;
-        let other = self.begin_to_replace_in_list(slot);
+        let other = self.release_oco_reservation(slot);
         let before = *self.orders.get(slot);
         let order = self.orders.get_mut(slot);
         order.stop_ticks = stop_ticks;
@@ -83,38 +84,39 @@ impl Engine {
         if after.ticks != before.ticks {
             self.risk.change(&self.exposure_of(&before), &self.exposure_of(&after));
         }
-        if let Some(other) = other.filter(|_| !is_exit) {
-            self.cover(slot, other);
+        if !is_exit && let Some(other) = other {
+            self.reserve_for_oco_pair(slot, other);
         }
     }
 
-    /// An exit that trails begins at the last trade. It rests nowhere yet.
+    /// Starts a trailing exit at the last trade's price, before it enters the book.
     pub(crate) fn begin_to_trail(&mut self, slot: Slot) {
         let order = *self.orders.get(slot);
-        let i = &self.instruments[order.instrument];
-        if order.distance == Distance::NONE || i.last == 0 {
+        let definition = &self.instruments[order.instrument];
+        if order.distance == Distance::NONE || definition.last == 0 {
             return;
         }
-        let (last, stop) = (i.last, stop_behind(i, order.side, i.last, order.distance));
+        let last = definition.last;
+        let stop = stop_behind(definition, order.side, definition.last, order.distance);
         self.orders.get_mut(slot).reference = last;
-        self.set_stop(slot, stop.unwrap_or(order.stop_ticks));
+        self.set_stop_px(slot, stop.unwrap_or(order.stop_ticks));
         self.trailing.settled[order.instrument.place()] = None;
     }
 }
 
 /// StopPx of an order of `side` that trails `reference`. `None`: there is no such price.
 pub(crate) fn stop_behind(
-    i: &Instrument,
+    definition: &Instrument,
     side: Side,
     reference: Ticks,
     distance: Distance,
 ) -> Option<Ticks> {
     let behind = match (distance.value(), side) {
-        // A seller's is below the market, rounded towards it, and a buyer's above.
-        ((bps, true), Side::Sell) => i.through(Side::Sell, reference, bps as u32),
-        ((bps, true), Side::Buy) => i.through(Side::Buy, reference, bps as u32),
+        // A sell stop trails below the market, and a buy stop above. Both round towards it.
+        ((bps, true), Side::Sell) => definition.through(Side::Sell, reference, bps as u32),
+        ((bps, true), Side::Buy) => definition.through(Side::Buy, reference, bps as u32),
         ((ticks, false), Side::Sell) => reference - ticks,
         ((ticks, false), Side::Buy) => reference + ticks,
     };
-    (1..=i.ticks_max).contains(&behind).then_some(behind)
+    (1..=definition.ticks_max).contains(&behind).then_some(behind)
 }

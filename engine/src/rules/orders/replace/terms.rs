@@ -5,7 +5,7 @@ use crate::log::command::TIME_IN_FORCE_OF_ORDER;
 use crate::rules::orders::matching::is_post_only;
 use crate::rules::orders::matching::trailing::stop_behind;
 use crate::rules::orders::rejections::objection;
-use crate::rules::orders::validation::{distance_of, ends_at_once, has_conflict};
+use crate::rules::orders::validation::{distance_of, has_conflict, is_ioc_or_fok};
 use crate::rules::session::inbound::Inbound;
 use crate::state::book::slot::Slot;
 use crate::state::engine::Engine;
@@ -64,7 +64,7 @@ fn require(holds: bool, tag: u16, fault: FieldFault) -> Result<(), Objection> {
     if holds { Ok(()) } else { Err(objection(tag, fault)) }
 }
 
-const fn lasts(time_in_force: TimeInForce) -> bool {
+const fn can_rest(time_in_force: TimeInForce) -> bool {
     matches!(
         time_in_force,
         TimeInForce::Day | TimeInForce::GoodTillCancel | TimeInForce::GoodTillDate
@@ -77,44 +77,56 @@ impl Engine {
         &self,
         session: SessionIndex,
         slot: Slot,
-        m: &Inbound<'_>,
+        command: &Inbound<'_>,
     ) -> Result<Option<Terms>, Objection> {
-        let (order, r) = (self.orders.get(slot), m.get::<j::ReplaceOrder>());
-        let stated = self.extension(m).unwrap_or(j::ReplaceTerms::ZERO);
+        let order = self.orders.get(slot);
+        let replace = command.get::<j::ReplaceOrder>();
+        let stated = self.extension(command).unwrap_or(j::ReplaceTerms::ZERO);
         let mut terms = Terms::of(order);
         let is_continuous = self.instruments[order.instrument].phase == Phase::Continuous;
-        let may_end = is_continuous
+        let may_become_immediate = is_continuous
             && order.role == ListRole::Single
             && order.ord_type == OrdType::Limit
-            && lasts(order.time_in_force);
-        let fits = |terms: Terms| !order.is_quote && !has_conflict(&terms.applied_to(order));
-        if m.is_extended() {
-            self.check_fixed_terms(session, slot, m, &stated)?;
-            terms.conditions = merged(order.conditions, &stated);
+            && can_rest(order.time_in_force);
+        let is_consistent =
+            |terms: Terms| !order.is_quote && !has_conflict(&terms.applied_to(order));
+
+        // Conditions and trailing distance.
+        if command.is_extended() {
+            self.check_fixed_terms(session, slot, command, &stated)?;
+            terms.conditions = merged_conditions(order.conditions, &stated);
             let may_post = is_post_only(order.conditions)
                 || !is_post_only(terms.conditions)
                 || is_continuous && order.role != ListRole::Exit;
             require(
-                terms.conditions == order.conditions || may_post && fits(terms),
+                terms.conditions == order.conditions || may_post && is_consistent(terms),
                 EXEC_INST,
                 Conflict,
             )?;
             self.replace_distance(order, stated.trailing_offset.get(), &mut terms)?;
         }
-        if r.ord_type != order.ord_type.into() {
+
+        // The only change of type is from limit to market.
+        if replace.ord_type != order.ord_type.into() {
             terms.ord_type = OrdType::Market;
             require(
-                r.ord_type == OrdType::Market.into() && may_end && fits(terms),
+                replace.ord_type == OrdType::Market.into()
+                    && may_become_immediate
+                    && is_consistent(terms),
                 ORD_TYPE,
                 NotChangeable,
             )?;
         }
-        if ![TIME_IN_FORCE_OF_ORDER, order.time_in_force.into()].contains(&r.time_in_force) {
-            let new = r.time_in_force.known().ok_or(objection(TIME_IN_FORCE, UnsupportedValue))?;
-            (terms.time_in_force, terms.expire_time) = (new, 0);
-            let is_possible =
-                lasts(order.time_in_force) && lasts(new) || ends_at_once(new) && may_end;
-            require(is_possible && fits(terms), TIME_IN_FORCE, NotChangeable)?;
+
+        // Time in force, and then its expiry.
+        if ![TIME_IN_FORCE_OF_ORDER, order.time_in_force.into()].contains(&replace.time_in_force) {
+            let new =
+                replace.time_in_force.known().ok_or(objection(TIME_IN_FORCE, UnsupportedValue))?;
+            terms.time_in_force = new;
+            terms.expire_time = 0;
+            let is_possible = can_rest(order.time_in_force) && can_rest(new)
+                || is_ioc_or_fok(new) && may_become_immediate;
+            require(is_possible && is_consistent(terms), TIME_IN_FORCE, NotChangeable)?;
         }
         let expires = terms.time_in_force == TimeInForce::GoodTillDate;
         if let time @ 1.. = stated.expire_time.get() {
@@ -131,37 +143,42 @@ impl Engine {
         &self,
         session: SessionIndex,
         slot: Slot,
-        m: &Inbound<'_>,
+        command: &Inbound<'_>,
         stated: &j::ReplaceTerms,
     ) -> Result<(), Objection> {
-        let (order, details) =
-            (self.orders.get(slot), self.details.of_open(slot).unwrap_or(&Message::ZERO));
-        let changed = Conditions(order.conditions.0 ^ merged(order.conditions, stated).0);
-        let list_id = self.extension::<j::OrderDetails>(m).map_or([0; 36], |given| given.list_id);
-        let stays = |is_same, tag| require(is_same, tag, NotChangeable);
-        stays(
+        let order = self.orders.get(slot);
+        let details = self.details.of_open(slot).unwrap_or(&Message::ZERO);
+        let changed =
+            Conditions(order.conditions.0 ^ merged_conditions(order.conditions, stated).0);
+        let list_id =
+            self.extension::<j::OrderDetails>(command).map_or([0; 36], |given| given.list_id);
+        let require_same = |is_same, tag| require(is_same, tag, NotChangeable);
+        require_same(
             stated.account[0] == 0 || stated.account == self.owners.get(order.owner).name,
             ACCOUNT,
         )?;
-        stays(self.are_own(session, stated.firm.get(), stated.user.get()), PARTY_ID)?;
-        stays([0, order.capacity].contains(&stated.capacity), ORDER_CAPACITY)?;
-        stays(
+        require_same(
+            self.are_own_parties(session, stated.firm.get(), stated.user.get()),
+            PARTY_ID,
+        )?;
+        require_same([0, order.capacity].contains(&stated.capacity), ORDER_CAPACITY)?;
+        require_same(
             [SelfTrade::SessionDefault.into(), order.self_trade.into()]
                 .contains(&stated.self_trade),
             SELF_TRADE,
         )?;
-        stays([0, details.min_qty.get()].contains(&stated.min_qty.get()), MIN_QTY)?;
+        require_same([0, details.min_qty.get()].contains(&stated.min_qty.get()), MIN_QTY)?;
         // Orders of a list that earlier rules accepted have no ListID.
-        stays(
+        require_same(
             list_id[0] == 0
                 || list_id == details.list_id
                 || details.list_id[0] == 0 && order.role != ListRole::Single,
             LIST_ID,
         )?;
-        stays(!changed.has(Conditions::ALL_OR_NONE), EXEC_INST)?;
-        stays(!changed.has(Conditions::HIDDEN), MAX_FLOOR)?;
-        stays(!changed.has(Conditions::BY_QUOTE), TRIGGER_PRICE_TYPE)?;
-        stays(!changed.has(Conditions::TRAILING), PEG_OFFSET_VALUE)
+        require_same(!changed.has(Conditions::ALL_OR_NONE), EXEC_INST)?;
+        require_same(!changed.has(Conditions::HIDDEN), MAX_FLOOR)?;
+        require_same(!changed.has(Conditions::BY_QUOTE), TRIGGER_PRICE_TYPE)?;
+        require_same(!changed.has(Conditions::TRAILING), PEG_OFFSET_VALUE)
     }
 
     /// A new distance counts from the best price that the order has seen.
@@ -174,9 +191,9 @@ impl Engine {
         if offset == 0 {
             return Ok(());
         }
-        let (i, invalid) =
-            (&self.instruments[order.instrument], objection(PEG_OFFSET_VALUE, UnsupportedValue));
-        terms.distance = distance_of(i, offset, terms.conditions).map_err(|_| invalid)?;
+        let definition = &self.instruments[order.instrument];
+        let invalid = objection(PEG_OFFSET_VALUE, UnsupportedValue);
+        terms.distance = distance_of(definition, offset, terms.conditions).map_err(|_| invalid)?;
         if terms.distance != order.distance {
             require(
                 order.is_waiting_stop() && order.distance != Distance::NONE,
@@ -184,21 +201,22 @@ impl Engine {
                 NotChangeable,
             )?;
             require(
-                i.ticks_below == 0 || !terms.conditions.has(Conditions::TRAILING_BPS),
+                definition.ticks_below == 0 || !terms.conditions.has(Conditions::TRAILING_BPS),
                 PEG_OFFSET_VALUE,
                 UnsupportedValue,
             )?;
             let reference =
                 self.trailing.waiting.get(order).map_or(order.reference, |stop| stop.reference);
-            terms.stop_ticks =
-                Some(stop_behind(i, order.side, reference, terms.distance).ok_or(invalid)?);
+            terms.stop_ticks = Some(
+                stop_behind(definition, order.side, reference, terms.distance).ok_or(invalid)?,
+            );
         }
         Ok(())
     }
 
     /// Applies checked terms. A trailing stop is in no group meanwhile.
     #[cold]
-    pub(crate) fn change_terms(&mut self, slot: Slot, terms: &Terms) {
+    pub(crate) fn apply_replaced_terms(&mut self, slot: Slot, terms: &Terms) {
         self.expiry.remove(&mut self.orders, slot);
         let mut order = terms.applied_to(self.orders.get(slot));
         order.is_of_new_day = self.backlog.is_active && self.is_ahead_of_day_end(&order);
@@ -206,13 +224,18 @@ impl Engine {
         if order.expire_time != 0 {
             self.expiry.insert(&mut self.orders, slot);
         }
-        self.find_next_due();
+        self.update_next_due();
     }
 
     /// Takes over the labels that an accepted replace states. Every replace states the side.
-    pub(crate) fn replace_details(&mut self, session: SessionIndex, slot: Slot, m: &Inbound<'_>) {
-        let (kept, given) =
-            (self.details.of_open(slot).copied(), self.extension::<j::OrderDetails>(m));
+    pub(crate) fn replace_details(
+        &mut self,
+        session: SessionIndex,
+        slot: Slot,
+        command: &Inbound<'_>,
+    ) {
+        let kept = self.details.of_open(slot).copied();
+        let given = self.extension::<j::OrderDetails>(command);
         if kept.is_none() && given.is_none() {
             return;
         }
@@ -231,12 +254,14 @@ impl Engine {
     }
 }
 
-/// A post-only order that slides keeps doing so, unless the request says otherwise.
-fn merged(conditions: Conditions, terms: &j::ReplaceTerms) -> Conditions {
-    let merged = Conditions(conditions.0 & !terms.stated.0 | terms.conditions.0 & terms.stated.0);
-    if merged.has(Conditions::POST_ONLY_SLIDE) {
-        Conditions(merged.0 & !Conditions::POST_ONLY.0)
+/// The conditions after a replace. A post-only order keeps sliding unless the request says
+/// otherwise.
+fn merged_conditions(conditions: Conditions, terms: &j::ReplaceTerms) -> Conditions {
+    let merged_conditions =
+        Conditions(conditions.0 & !terms.stated.0 | terms.conditions.0 & terms.stated.0);
+    if merged_conditions.has(Conditions::POST_ONLY_SLIDE) {
+        Conditions(merged_conditions.0 & !Conditions::POST_ONLY.0)
     } else {
-        merged
+        merged_conditions
     }
 }

@@ -15,107 +15,126 @@ use sbe_schemas::types::{
 };
 
 impl Engine {
+    /// Applies a Logon. On a connection that `is_logged_on`, only a valid sequence reset is
+    /// accepted.
     pub(super) fn on_logon(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
-        again: bool,
+        command: Inbound<'_>,
+        is_logged_on: bool,
         sink: &mut Output<'_>,
     ) {
-        let logon = *m.get::<j::Logon>();
-        let (conn, number) = (m.conn(), m.head.msg_seq_num.get());
+        let logon = *command.get::<j::Logon>();
+        let conn = command.conn();
+        let msg_seq_num = command.head.msg_seq_num.get();
         let reset = logon.reset_seq_num.known() == Some(Boolean::True);
         let version = self
-            .extension::<j::LogonTerms>(&m)
+            .extension::<j::LogonTerms>(&command)
             .map_or(FixVersion::Fix44.into(), |terms| terms.version);
-        let s = &self.sessions[session];
-        let (min, max) = (self.venue.heartbeat_min_s, self.venue.heartbeat_max_s);
-        let rejection = if s.bound.is_some() && !again {
+
+        // 1. Check the Logon's terms.
+        let session_state = &self.sessions[session];
+        let min = self.venue.heartbeat_min_s;
+        let max = self.venue.heartbeat_max_s;
+        let rejection = if session_state.bound.is_some() && !is_logged_on {
             Some(LogoutReason::AlreadyLoggedOn)
-        } else if !again && !self.is_open(s.hours) {
+        } else if !is_logged_on && !self.is_within_hours(session_state.hours) {
             Some(LogoutReason::OutsideHours)
-        } else if reset && number != 1 {
+        } else if reset && msg_seq_num != 1 {
             Some(LogoutReason::ResetNeedsOne)
-        } else if version != s.fix_version && !reset && s.next_in != 1 {
-            // A resent message must be what it was.
+        } else if version != session_state.fix_version && !reset && session_state.next_in != 1 {
+            // A resent message must have the FIX version of its original.
             Some(LogoutReason::VersionChanged)
         } else if !(min..=max).contains(&logon.heartbeat_s.get()) {
             Some(LogoutReason::HeartBtIntOutOfRange)
-        } else if !self.takes_dead_man(logon.dead_man_ms.get()) {
+        } else if !self.is_valid_dead_man_timeout(logon.dead_man_ms.get()) {
             Some(LogoutReason::DeadManOutOfRange)
         } else {
             None
         };
-        if again && !(reset && rejection.is_none()) {
-            return self.on_numbered(session, m, sink);
+        if is_logged_on && !(reset && rejection.is_none()) {
+            return self.on_fix_message(session, command, sink);
         }
         match rejection {
             // The bound connection keeps the session if its client responds.
             Some(reason @ LogoutReason::AlreadyLoggedOn) => {
                 let rejected = j::LogonRefused { reason: reason.into() };
-                self.control(session, conn, &rejected, sink);
+                self.send_to_gateway(session, conn, &rejected, sink);
                 return self.await_sign_of_life(session, sink);
             }
             Some(reason) => return self.reject_logon(session, conn, reason, 0, 0, sink),
             None => {}
         }
+
+        // 2. Compare the sequence numbers of both directions.
         if reset {
-            self.new_generation(session);
+            self.begin_generation(session);
         }
         let expected = self.sessions[session].next_in;
-        if number < expected {
+        if msg_seq_num < expected {
             let reason = LogoutReason::MsgSeqNumTooLow;
-            return self.reject_logon(session, conn, reason, expected, number, sink);
+            return self.reject_logon(session, conn, reason, expected, msg_seq_num, sink);
         }
-        let (theirs, ours) = (logon.next_expected.get(), self.sessions[session].next_out);
-        if theirs > ours {
+        let client_expects = logon.next_expected.get();
+        let next_out = self.sessions[session].next_out;
+        if client_expects > next_out {
             let reason = LogoutReason::NextExpectedTooHigh;
-            return self.reject_logon(session, conn, reason, ours, theirs, sink);
+            return self.reject_logon(session, conn, reason, next_out, client_expects, sink);
         }
-        self.bind(session, bound_by(conn, &logon), logon.dead_man_ms.get());
-        let next_in = expected + u64::from(number == expected);
+
+        // 3. Accept, and recover any gaps.
+        self.bind_connection(session, bound_by(conn, &logon), logon.dead_man_ms.get());
+        let next_in = expected + u64::from(msg_seq_num == expected);
         let accepted = j::LogonAccepted {
             heartbeat_s: logon.heartbeat_s,
             reset_seq_num: if reset { Boolean::True.into() } else { Boolean::False.into() },
-            next_expected: if theirs == 0 { 0.into() } else { next_in.into() },
+            next_expected: if client_expects == 0 { 0.into() } else { next_in.into() },
             dead_man_ms: logon.dead_man_ms,
         };
-        self.report(session, &accepted, EventFlags::ADMIN, sink);
-        let s = &mut self.sessions[session];
-        (s.next_in, s.fix_version) = (next_in, version);
-        if theirs == 0 {
-            if number > expected {
-                self.wait_for_gap(session, m, true, sink);
+        self.send_to_session(session, &accepted, EventFlags::ADMIN, sink);
+        let session_state = &mut self.sessions[session];
+        session_state.next_in = next_in;
+        session_state.fix_version = version;
+        if client_expects == 0 {
+            if msg_seq_num > expected {
+                self.wait_for_gap(session, command, true, sink);
             }
             return;
         }
         // FIX 4.4 vol. 2, "NextExpectedMsgSeqNum": each side resends what the other has missed.
-        if number > expected && !self.reorder_buffer.park(&mut s.parked, number, m.bytes, true) {
-            s.dropped_top = s.dropped_top.max(number);
+        if msg_seq_num > expected
+            && !self.reorder_buffer.park(
+                &mut session_state.parked,
+                msg_seq_num,
+                command.bytes,
+                true,
+            )
+        {
+            session_state.dropped_top = session_state.dropped_top.max(msg_seq_num);
         }
-        if theirs < ours {
+        if client_expects < next_out {
             // The client has not counted the Logon, which was ahead: a gap fill takes its number.
-            let last = if self.rules.fills_gap_over_logon() { ours } else { ours - 1 };
-            let resend = j::Resend { begin_seq_no: theirs.into(), end_seq_no: last.into() };
-            self.control(session, conn, &resend, sink);
+            let last = if self.rules.fills_gap_over_logon() { next_out } else { next_out - 1 };
+            let resend = j::Resend { begin_seq_no: client_expects.into(), end_seq_no: last.into() };
+            self.send_to_gateway(session, conn, &resend, sink);
         }
     }
 
-    /// The secret of this Logon is right, but it has an invalid field.
+    /// Rejects a Logon whose secret is right, but which has an invalid field.
     pub(super) fn on_rejected_logon(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
         if self.sessions[session].bound.is_some() {
             let rejected = j::LogonRefused { reason: LogoutReason::AlreadyLoggedOn.into() };
-            self.control(session, m.conn(), &rejected, sink);
+            self.send_to_gateway(session, command.conn(), &rejected, sink);
             return self.await_sign_of_life(session, sink);
         }
-        let tag = m.ref_tag().map_or(0, |tag| u64::from(tag.unsigned_abs()));
+        let tag = command.ref_tag().map_or(0, |tag| u64::from(tag.unsigned_abs()));
         let reason = LogoutReason::InvalidLogon;
-        self.reject_logon(session, m.conn(), reason, tag, m.head.reason.into(), sink);
+        self.reject_logon(session, command.conn(), reason, tag, command.head.reason.into(), sink);
     }
 
     /// Rejects the Logon of an authenticated client: sends a Logout with the session's next number
@@ -129,38 +148,50 @@ impl Engine {
         received: u64,
         sink: &mut Output<'_>,
     ) {
-        let out = logout_sent(reason, expected, received);
-        self.report_to(session, conn, &out, EventFlags::ADMIN, sink);
+        let logout = logout_sent(reason, expected, received);
+        self.send_to_connection(session, conn, &logout, EventFlags::ADMIN, sink);
         let close = j::ConnectionClose { why: CloseWhy::Refused.into() };
-        self.control(session, conn, &close, sink);
+        self.send_to_gateway(session, conn, &close, sink);
     }
 
-    pub(crate) fn bind(&mut self, session: SessionIndex, bound: Bound, dead_man_ms: u32) {
+    /// Binds a connection to a session, and restarts the session's timers.
+    pub(crate) fn bind_connection(
+        &mut self,
+        session: SessionIndex,
+        bound: Bound,
+        dead_man_ms: u32,
+    ) {
         let now = self.now;
-        let s = &mut self.sessions[session];
-        s.bound = Some(bound);
-        s.grace_ends = None;
-        s.arm(dead_man_ms, now);
-        (s.last_resend_request, s.awaited) = (RequestedRange::default(), Awaited::default());
-        (s.last_in, s.last_out) = (now, now);
-        self.schedule_session(session);
+        let session_state = &mut self.sessions[session];
+        session_state.bound = Some(bound);
+        session_state.grace_ends = None;
+        session_state.arm(dead_man_ms, now);
+        session_state.last_resend_request = RequestedRange::default();
+        session_state.awaited = Awaited::default();
+        session_state.last_in = now;
+        session_state.last_out = now;
+        self.schedule_session_timers(session);
         self.notify_partitions(session, Notice::default());
     }
 
-    pub(crate) fn new_generation(&mut self, session: SessionIndex) {
-        let s = &mut self.sessions[session];
-        s.generation += 1;
-        (s.next_in, s.next_out) = (1, 1);
-        (s.gap_top, s.dropped_top, s.fill_to) = (None, 0, 0);
-        self.reorder_buffer.clear(&mut s.parked);
+    /// Resets both sequence numbers to 1, which begins a new message store.
+    pub(crate) fn begin_generation(&mut self, session: SessionIndex) {
+        let session_state = &mut self.sessions[session];
+        session_state.generation += 1;
+        session_state.next_in = 1;
+        session_state.next_out = 1;
+        session_state.gap_top = None;
+        session_state.dropped_top = 0;
+        session_state.fill_to = 0;
+        self.reorder_buffer.clear(&mut session_state.parked);
         self.release_third_parties(session);
     }
 
-    /// No stored report refers to them any more.
+    /// Frees the session's third parties that no open order or queued request refers to.
     pub(crate) fn release_third_parties(&mut self, session: SessionIndex) {
         if self.rules.routes_third_parties() {
-            let (requests, jobs) =
-                (self.backlog.requests.up_to(u64::MAX), self.backlog.jobs.iter());
+            let requests = self.backlog.requests.up_to(u64::MAX);
+            let jobs = self.backlog.jobs.iter();
             let origins = requests.map(|queued| queued.origin).chain(jobs.map(|job| job.origin));
             let is_open = |slot| self.books.lives(slot);
             self.third_parties.release_unused(
@@ -172,26 +203,28 @@ impl Engine {
     }
 
     /// Unbinds the connection and starts the delay of cancel on disconnect, if the session has it.
-    pub(crate) fn unbind(&mut self, session: SessionIndex, ending: Ending) {
+    pub(crate) fn unbind_connection(&mut self, session: SessionIndex, ending: Ending) {
         let now = self.now;
-        let s = &mut self.sessions[session];
-        let Some(bound) = s.bound.take() else { return };
-        s.awaited = Awaited::default();
-        (s.gap_top, s.dropped_top, s.fill_to) = (None, 0, 0);
-        self.reorder_buffer.clear(&mut s.parked);
+        let session_state = &mut self.sessions[session];
+        let Some(bound) = session_state.bound.take() else { return };
+        session_state.awaited = Awaited::default();
+        session_state.gap_top = None;
+        session_state.dropped_top = 0;
+        session_state.fill_to = 0;
+        self.reorder_buffer.clear(&mut session_state.parked);
         self.end_subscriptions(session);
-        let s = &mut self.sessions[session];
-        if let Some(grace_ns) = s.grace_after(&bound, ending) {
-            s.grace_ends = Some(now + grace_ns);
+        let session_state = &mut self.sessions[session];
+        if let Some(grace_ns) = session_state.grace_after(&bound, ending) {
+            session_state.grace_ends = Some(now + grace_ns);
         }
-        self.schedule_session(session);
+        self.schedule_session_timers(session);
         self.notify_partitions(session, Notice { has_ended: true, cancel: None });
     }
 
     pub(crate) fn end_subscriptions(&mut self, session: SessionIndex) {
         self.trade_subscriptions.remove_all_of(session);
         while let Some((account, part)) = self.subscriptions.any_of(session) {
-            self.unsubscribe(session, account, part);
+            self.unsubscribe_from_account(session, account, part);
         }
     }
 
@@ -206,14 +239,19 @@ impl Engine {
     ) {
         let Some(bound) = self.sessions[session].bound else { return };
         if self.is_binary(session) {
-            return self.terminate_for(session, reason, sink);
+            return self.terminate_for_logout_reason(session, reason, sink);
         }
         if !bound.logout_sent {
-            self.report(session, &logout_sent(reason, expected, received), EventFlags::ADMIN, sink);
+            self.send_to_session(
+                session,
+                &logout_sent(reason, expected, received),
+                EventFlags::ADMIN,
+                sink,
+            );
         }
         let close = j::ConnectionClose { why: CloseWhy::LoggedOut.into() };
-        self.control(session, bound.conn, &close, sink);
-        self.unbind(session, Ending::Disconnected);
+        self.send_to_gateway(session, bound.conn, &close, sink);
+        self.unbind_connection(session, Ending::Disconnected);
     }
 
     /// The venue stops: sends this session a Logout and waits for its response.
@@ -225,25 +263,25 @@ impl Engine {
             if self.is_binary(session) {
                 return self.request_terminate(session, conn, sink);
             }
-            let out = logout_sent(LogoutReason::VenueStops, 0, 0);
-            self.report(session, &out, EventFlags::ADMIN, sink);
+            let logout = logout_sent(LogoutReason::VenueStops, 0, 0);
+            self.send_to_session(session, &logout, EventFlags::ADMIN, sink);
         }
     }
 
     pub(super) fn on_logout(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let Some(bound) = self.sessions[session].bound else { return };
         if !bound.logout_sent {
-            let out = logout_sent(LogoutReason::Answer, 0, 0);
-            self.report(session, &out, EventFlags::ADMIN, sink);
+            let logout = logout_sent(LogoutReason::Answer, 0, 0);
+            self.send_to_session(session, &logout, EventFlags::ADMIN, sink);
         }
         let close = j::ConnectionClose { why: CloseWhy::LoggedOut.into() };
-        self.control(session, bound.conn, &close, sink);
+        self.send_to_gateway(session, bound.conn, &close, sink);
         let ending = if bound.logout_sent { Ending::Disconnected } else { Ending::LoggedOut };
-        self.unbind(session, ending);
+        self.unbind_connection(session, ending);
     }
 }
 
-/// Options of a Logon.
+/// The state of a connection with the options of this Logon.
 fn bound_by(conn: Conn, logon: &j::Logon) -> Bound {
     let cancels = logon.cancel_on_disconnect.known() == Some(Boolean::True);
     let keep_on_logout = logon.keep_on_logout.known() == Some(Boolean::True);

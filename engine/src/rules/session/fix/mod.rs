@@ -28,6 +28,9 @@ use zerocopy::little_endian::U16;
 /// A SequenceReset further ahead than this is rejected.
 pub(crate) const RESET_AHEAD_MAX: u64 = 1_000_000;
 
+const TAG_BEGIN_SEQ_NO: i32 = 7;
+const TAG_END_SEQ_NO: i32 = 16;
+
 /// OrigSendingTime (122). It is checked whatever the MsgSeqNum is.
 const TAG_ORIG_SENDING_TIME: i32 = 122;
 
@@ -45,279 +48,340 @@ const OTHER: u8 = 99;
 
 impl Engine {
     /// Applies a command of a session.
-    pub(crate) fn on_session_command(&mut self, m: Inbound<'_>, sink: &mut Output<'_>) {
-        let Some(session) = self.session_numbered(m.head.session.get()) else { return };
+    pub(crate) fn on_session_command(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) {
+        let Some(session) = self.session_by_number(command.head.session.get()) else { return };
         self.on_behalf_of = 0;
         if self.backlog.has_overdue_timers {
             self.fire_overdue_timers_of(session, sink);
         }
         let bound = self.sessions[session].bound.map(|bound| bound.conn);
-        if bound != Some(m.conn()) && self.rejects_logon(session, m, sink) {
+        if bound != Some(command.conn()) && self.reject_logon_if_barred(session, command, sink) {
             return;
         }
-        match m.template {
+
+        // Messages that begin a session.
+        match command.template {
             j::Logon::TEMPLATE_ID if !self.is_binary(session) => {
-                return self.on_logon(session, m, bound == Some(m.conn()), sink);
+                return self.on_logon(session, command, bound == Some(command.conn()), sink);
             }
-            j::Negotiate::TEMPLATE_ID if self.is_binary(session) && bound != Some(m.conn()) => {
-                return self.on_negotiate(session, m, sink);
+            j::Negotiate::TEMPLATE_ID
+                if self.is_binary(session) && bound != Some(command.conn()) =>
+            {
+                return self.on_negotiate(session, command, sink);
             }
-            j::Establish::TEMPLATE_ID if self.is_binary(session) && bound != Some(m.conn()) => {
-                return self.on_establish(session, m, sink);
+            j::Establish::TEMPLATE_ID
+                if self.is_binary(session) && bound != Some(command.conn()) =>
+            {
+                return self.on_establish(session, command, sink);
             }
             _ => {}
         }
-        if bound != Some(m.conn()) {
-            if self.sessions[session].earlier.reader == Some(m.conn()) {
-                return self.on_earlier(session, m, sink);
+        if bound != Some(command.conn()) {
+            if self.sessions[session].earlier.reader == Some(command.conn()) {
+                return self.on_earlier_version_message(session, command, sink);
             }
-            // Otherwise of a connection that lost, or died before this came out of the log.
+            // Other commands are ignored: their connection was rejected, or has ended meanwhile.
             if self.rules.answers_invalid_logons()
-                && is_rejected_logon(&m)
+                && is_rejected_logon(&command)
                 && !self.is_binary(session)
             {
-                self.on_rejected_logon(session, m, sink);
+                self.on_rejected_logon(session, command, sink);
             }
             return;
         }
-        match m.template {
+
+        // Messages of the bound connection.
+        match command.template {
             j::Disconnected::TEMPLATE_ID => {
                 // The client may have closed only its sending half and still read the responses.
                 let close = j::ConnectionClose { why: CloseWhy::PeerGone.into() };
-                self.control(session, m.conn(), &close, sink);
-                let has_logged_out = self.has_queued_logout(session, m.conn());
-                self.unbind(
+                self.send_to_gateway(session, command.conn(), &close, sink);
+                let has_logged_out = self.has_queued_logout(session, command.conn());
+                self.unbind_connection(
                     session,
                     if has_logged_out { Ending::LoggedOut } else { Ending::Disconnected },
                 );
             }
-            j::Due::TEMPLATE_ID => self.on_due(session, m.get::<j::Due>().what.known(), sink),
-            _ if self.is_binary(session) => self.on_binary(session, m, sink),
-            _ => self.on_numbered(session, m, sink),
+            j::Due::TEMPLATE_ID => {
+                self.on_heartbeat_timer(session, command.get::<j::Due>().what.known(), sink)
+            }
+            _ if self.is_binary(session) => self.on_fixp_message(session, command, sink),
+            _ => self.on_fix_message(session, command, sink),
         }
     }
 
-    /// A message with a MsgSeqNum: number, PossDup and verdict, in this order.
-    fn on_numbered(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
-        let number = m.head.msg_seq_num.get();
+    /// Applies a message with a MsgSeqNum (34): checks that, PossDupFlag (43) and the gateway's
+    /// verdict.
+    fn on_fix_message(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        let msg_seq_num = command.head.msg_seq_num.get();
         let now = self.now;
-        let s = &mut self.sessions[session];
-        s.last_in = now;
-        if let Some(bound) = &mut s.bound {
+        let session_state = &mut self.sessions[session];
+        session_state.last_in = now;
+        if let Some(bound) = &mut session_state.bound {
             bound.test_request = None;
         }
-        let expected = s.next_in;
-        let counts = number == expected;
+        let expected = session_state.next_in;
+        let is_in_sequence = msg_seq_num == expected;
 
-        if m.verdict() == Verdict::OtherVersion {
+        if command.verdict() == Verdict::OtherVersion {
             // The numbers of another BeginString are not counted.
             return self.log_out(session, LogoutReason::OtherVersion, 0, 0, sink);
         }
-        if m.verdict() == Verdict::Fine && m.is_hard_reset() {
-            self.act(session, m, sink); // Neither counted nor compared: FIX 4.4 vol. 2, SequenceReset.
-            self.drain(session);
+        if command.verdict() == Verdict::Fine && command.is_hard_reset() {
+            // A reset is neither counted nor compared: FIX 4.4 vol. 2, SequenceReset.
+            self.admit_message(session, command, sink);
+            self.schedule_parked_commands(session);
             return;
         }
-        if number < expected && m.head.flags.has(CommandFlags::POSS_DUP) {
-            if m.ref_tag() != Some(TAG_ORIG_SENDING_TIME) {
+
+        // A duplicate is ignored, unless its OrigSendingTime (122) is wrong.
+        if msg_seq_num < expected && command.head.flags.has(CommandFlags::POSS_DUP) {
+            if command.ref_tag() != Some(TAG_ORIG_SENDING_TIME) {
                 return;
             }
-            if m.verdict() != Verdict::Fatal {
-                return self.reject_inbound(session, m, sink);
+            if command.verdict() != Verdict::Fatal {
+                return self.reject_inbound(session, command, sink);
             }
         }
-        if m.verdict() == Verdict::Fatal {
-            self.sessions[session].next_in += u64::from(counts);
-            self.reject_inbound(session, m, sink);
+        if command.verdict() == Verdict::Fatal {
+            self.sessions[session].next_in += u64::from(is_in_sequence);
+            self.reject_inbound(session, command, sink);
             return self.log_out(session, LogoutReason::BadMessage, 0, 0, sink);
         }
-        if m.verdict() == Verdict::Fine && m.acts_whatever_its_number() {
-            self.sessions[session].next_in += u64::from(counts);
-            self.act(session, m, sink);
-            if number > expected && self.sessions[session].bound.is_some() {
-                self.wait_for_gap(session, m, true, sink);
+        if command.verdict() == Verdict::Fine && command.applies_out_of_sequence() {
+            self.sessions[session].next_in += u64::from(is_in_sequence);
+            self.admit_message(session, command, sink);
+            if msg_seq_num > expected && self.sessions[session].bound.is_some() {
+                self.wait_for_gap(session, command, true, sink);
             }
-        } else if number < expected {
-            return self.log_out(session, LogoutReason::MsgSeqNumTooLow, expected, number, sink);
-        } else if number > expected {
-            self.wait_for_gap(session, m, false, sink);
+        } else if msg_seq_num < expected {
+            return self.log_out(
+                session,
+                LogoutReason::MsgSeqNumTooLow,
+                expected,
+                msg_seq_num,
+                sink,
+            );
+        } else if msg_seq_num > expected {
+            self.wait_for_gap(session, command, false, sink);
         } else {
             self.sessions[session].next_in += 1;
-            self.act(session, m, sink);
+            self.admit_message(session, command, sink);
         }
-        self.drain(session);
+        self.schedule_parked_commands(session);
     }
 
-    /// Applies parked commands if the gap in front of them is closed.
+    /// Schedules the parked commands, whose gap may now be closed.
     #[inline]
-    fn drain(&mut self, session: SessionIndex) {
+    fn schedule_parked_commands(&mut self, session: SessionIndex) {
         if self.sessions[session].has_gap() {
             self.tasks_mut().drain = Some(session);
         }
     }
 
-    /// MsgSeqNum is too high: parks the command and requests the missing messages once.
+    /// Parks a command whose MsgSeqNum is too high, and requests the missing messages once.
     fn wait_for_gap(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
-        acted: bool,
+        command: Inbound<'_>,
+        is_applied: bool,
         sink: &mut Output<'_>,
     ) {
-        let number = m.head.msg_seq_num.get();
-        let s = &mut self.sessions[session];
-        if !self.reorder_buffer.park(&mut s.parked, number, m.bytes, acted) {
-            s.dropped_top = s.dropped_top.max(number);
+        let msg_seq_num = command.head.msg_seq_num.get();
+        let session_state = &mut self.sessions[session];
+        debug_assert!(msg_seq_num > session_state.next_in, "only a message beyond a gap is parked");
+        if !self.reorder_buffer.park(
+            &mut session_state.parked,
+            msg_seq_num,
+            command.bytes,
+            is_applied,
+        ) {
+            session_state.dropped_top = session_state.dropped_top.max(msg_seq_num);
         }
-        if s.gap_top.is_none() {
-            self.request_resend(session, number, sink);
+        if session_state.gap_top.is_none() {
+            self.request_resend(session, msg_seq_num, sink);
         }
     }
 
+    /// Opens a gap up to the number `top`, and asks the client to fill it.
     fn request_resend(&mut self, session: SessionIndex, top: u64, sink: &mut Output<'_>) {
         self.sessions[session].gap_top = Some(top);
-        self.request_missing(session, sink);
+        self.send_resend_request(session, sink);
         self.await_resend(session, false);
     }
 
-    pub(crate) fn request_missing(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
+    pub(crate) fn send_resend_request(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         let begin_seq_no = self.sessions[session].next_in.into();
         let request = j::ResendRequestSent { begin_seq_no, end_seq_no: 0.into() };
-        self.report(session, &request, EventFlags::ADMIN, sink);
+        self.send_to_session(session, &request, EventFlags::ADMIN, sink);
     }
 
     /// Applies one parked command if it is next. `false`: none is.
-    pub(crate) fn drain_one(&mut self, session: SessionIndex, sink: &mut Output<'_>) -> bool {
-        let s = &mut self.sessions[session];
-        if s.bound.is_none() {
+    pub(crate) fn apply_next_parked_command(
+        &mut self,
+        session: SessionIndex,
+        sink: &mut Output<'_>,
+    ) -> bool {
+        let session_state = &mut self.sessions[session];
+        if session_state.bound.is_none() {
             return false;
         }
-        let reach = s.next_in.max(s.fill_to);
-        match self.reorder_buffer.first(&s.parked) {
-            Some(number) if number < s.next_in => {
-                self.reorder_buffer.take(&mut s.parked); // Came again, and was applied, in between.
+        let reach = session_state.next_in.max(session_state.fill_to);
+        match self.reorder_buffer.first(&session_state.parked) {
+            Some(msg_seq_num) if msg_seq_num < session_state.next_in => {
+                // Its resent copy has been applied.
+                self.reorder_buffer.take(&mut session_state.parked);
                 return true;
             }
-            Some(number) if number <= reach => {
-                let Some(parked) = self.reorder_buffer.take(&mut s.parked) else { return false };
-                s.next_in = number + 1;
+            Some(msg_seq_num) if msg_seq_num <= reach => {
+                let Some(parked) = self.reorder_buffer.take(&mut session_state.parked) else {
+                    return false;
+                };
+                session_state.next_in = msg_seq_num + 1;
                 if !parked.acted
-                    && let Some(m) = Inbound::of(parked.bytes())
+                    && let Some(command) = Inbound::of(parked.bytes())
                 {
-                    self.act(session, m, sink);
+                    self.admit_message(session, command, sink);
                 }
                 return true;
             }
             _ => {}
         }
-        (s.next_in, s.fill_to) = (reach, 0);
-        if s.gap_top.is_some_and(|top| s.next_in > top) {
-            s.gap_top = None;
-            if s.dropped_top >= s.next_in {
-                let top = s.dropped_top;
+
+        // No parked command is next. Request those again that found no room in the buffer.
+        session_state.next_in = reach;
+        session_state.fill_to = 0;
+        if session_state.gap_top.is_some_and(|top| session_state.next_in > top) {
+            session_state.gap_top = None;
+            if session_state.dropped_top >= session_state.next_in {
+                let top = session_state.dropped_top;
                 self.request_resend(session, top, sink);
             }
         }
         false
     }
 
-    /// A message in sequence: its verdict first, then the request.
-    pub(crate) fn act(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
-        (self.on_behalf_of, self.part) = (0, 0);
-        if m.is_on_behalf() && !self.on_behalf_of(session, m, sink) {
+    /// Admits a message that is in sequence: it is rejected, forwarded, queued or executed.
+    pub(crate) fn admit_message(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        self.on_behalf_of = 0;
+        self.part = 0;
+        if command.is_on_behalf() && !self.select_third_party(session, command, sink) {
             return;
         }
-        if m.verdict() != Verdict::Fine {
-            return self.reject_inbound(session, m, sink);
+        if command.verdict() != Verdict::Fine {
+            return self.reject_inbound(session, command, sink);
         }
-        self.received = m.head.received.get();
+        self.received = command.head.received.get();
         let mut session = session;
-        if self.sessions[session].is_drop_copy && m.is_about_orders() {
-            match self.owner_of_request(session, &m) {
+        if self.sessions[session].is_drop_copy && command.is_about_orders() {
+            match self.owner_of_request(session, &command) {
                 Some(other) => session = other,
-                None => return self.reject_business(session, m, sink),
+                None => return self.reject_unauthorized(session, command, sink),
             }
         }
-        self.select_customer(session, &m);
-        if !self.diverts(session, m, sink) && !self.postpones(session, m, false, sink) {
-            self.execute(session, m, sink);
+        self.select_customer(session, &command);
+        if !self.route_if_needed(session, command, sink)
+            && !self.postpone_if_needed(session, command, false, sink)
+        {
+            self.execute_message(session, command, sink);
         }
     }
 
     /// Executes a valid message for this session, on arrival or after it was queued.
-    pub(crate) fn execute(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
-        match m.template {
+    pub(crate) fn execute_message(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        match command.template {
             j::TestRequest::TEMPLATE_ID => {
-                let test_req_id = m.get::<j::TestRequest>().test_req_id;
+                let test_req_id = command.get::<j::TestRequest>().test_req_id;
                 let heartbeat = j::HeartbeatSent { test_req_id };
-                match self.is_in_part(session) {
-                    true => self.reply(session, &heartbeat, EventFlags::ADMIN, sink),
-                    false => self.report(session, &heartbeat, EventFlags::ADMIN, sink),
+                match self.is_in_gather_part(session) {
+                    true => self.reply_to_request(session, &heartbeat, EventFlags::ADMIN, sink),
+                    false => self.send_to_session(session, &heartbeat, EventFlags::ADMIN, sink),
                 }
             }
-            j::ResendRequest::TEMPLATE_ID => self.on_resend_request(session, m, sink),
-            j::SequenceReset::TEMPLATE_ID => self.on_sequence_reset(session, m, sink),
+            j::ResendRequest::TEMPLATE_ID => self.on_resend_request(session, command, sink),
+            j::SequenceReset::TEMPLATE_ID => self.on_sequence_reset(session, command, sink),
             j::Logout::TEMPLATE_ID => self.on_logout(session, sink),
             j::Heartbeat::TEMPLATE_ID | j::PeerReject::TEMPLATE_ID | j::WebNotice::TEMPLATE_ID => {}
-            j::NewOrder::TEMPLATE_ID => self.on_new_order(session, m, sink),
-            j::CancelOrder::TEMPLATE_ID => self.on_cancel_order(session, m, sink),
-            j::ReplaceOrder::TEMPLATE_ID => self.on_replace_order(session, m, sink),
-            j::OrderStatusRequest::TEMPLATE_ID => self.on_order_status(session, m, sink),
-            j::MassAction::TEMPLATE_ID => self.on_mass_action(session, m, sink),
-            j::OrderMassStatusRequest::TEMPLATE_ID => self.on_mass_status(session, m, sink),
-            j::InstrumentListRequest::TEMPLATE_ID => self.on_instrument_list(session, m),
+            j::NewOrder::TEMPLATE_ID => self.on_new_order(session, command, sink),
+            j::CancelOrder::TEMPLATE_ID => self.on_cancel_order(session, command, sink),
+            j::ReplaceOrder::TEMPLATE_ID => self.on_replace_order(session, command, sink),
+            j::OrderStatusRequest::TEMPLATE_ID => self.on_order_status(session, command, sink),
+            j::MassAction::TEMPLATE_ID => self.on_mass_action(session, command, sink),
+            j::OrderMassStatusRequest::TEMPLATE_ID => self.on_mass_status(session, command, sink),
+            j::InstrumentListRequest::TEMPLATE_ID => self.on_instrument_list(session, command),
             // Hosts with earlier rules do not know the command.
             j::AccountRequest::TEMPLATE_ID if self.rules.has_account_requests() => {
-                self.on_account_request(session, m, sink);
+                self.on_account_request(session, command, sink);
             }
             j::NewOrderList::TEMPLATE_ID if self.rules.has_order_lists() => {
-                self.on_new_order_list(session, m, sink);
+                self.on_new_order_list(session, command, sink);
             }
             j::OrderBatch::TEMPLATE_ID if self.rules.has_extensions() => {
-                self.on_order_batch(session, m)
+                self.on_order_batch(session, command)
             }
             j::ListRequest::TEMPLATE_ID if self.rules.has_extensions() => {
-                self.on_list_request(session, m, sink)
+                self.on_list_request(session, command, sink)
             }
-            j::MassQuote::TEMPLATE_ID => self.on_mass_quote(session, m, sink),
-            j::QuoteCancel::TEMPLATE_ID => self.on_quote_cancel(session, m, sink),
+            j::MassQuote::TEMPLATE_ID => self.on_mass_quote(session, command, sink),
+            j::QuoteCancel::TEMPLATE_ID => self.on_quote_cancel(session, command, sink),
             // A second Logon on a live connection, without 141=Y.
-            j::Logon::TEMPLATE_ID => {
-                self.session_reject(session, m.head, *b"A\0\0\0\0\0\0\0", OTHER, None, sink)
-            }
+            j::Logon::TEMPLATE_ID => self.send_session_reject(
+                session,
+                command.head,
+                *b"A\0\0\0\0\0\0\0",
+                OTHER,
+                None,
+                sink,
+            ),
             _ => {}
         }
     }
 
     /// Records for whom a request is. `false`: the session names too many third parties.
     #[cold]
-    fn on_behalf_of(
+    fn select_third_party(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) -> bool {
-        let Some(number) = self.third_party_of(session, self.route_of(&m), sink) else {
-            let (kind, tag) = (m.msg_type(), Some(TAG_ON_BEHALF_OF));
-            self.session_reject(session, m.head, kind, VALUE_INCORRECT, tag, sink);
+        let Some(third_party) = self.third_party_of(session, self.route_of(&command), sink) else {
+            let msg_type = command.msg_type();
+            let tag = Some(TAG_ON_BEHALF_OF);
+            self.send_session_reject(session, command.head, msg_type, VALUE_INCORRECT, tag, sink);
             return false;
         };
-        self.on_behalf_of = number;
+        self.on_behalf_of = third_party;
         true
     }
 
     /// The third party of a request that has one.
-    pub(crate) fn route_of(&self, m: &Inbound<'_>) -> Route {
-        let [sub_id, location_id, comp_id] = match m.template {
+    pub(crate) fn route_of(&self, command: &Inbound<'_>) -> Route {
+        let [sub_id, location_id, comp_id] = match command.template {
             j::Refused::TEMPLATE_ID => {
-                let route = m.get::<j::Refused>().on_behalf_of;
+                let route = command.get::<j::Refused>().on_behalf_of;
                 [route.sub_id, route.location_id, route.comp_id]
             }
             _ => [2, 1, 0].map(|back| {
-                m.bytes.as_rchunks().1.iter().nth_back(back).copied().unwrap_or_default()
+                command.bytes.as_rchunks().1.iter().nth_back(back).copied().unwrap_or_default()
             }),
         };
-        match m.head.flags.has(CommandFlags::ON_BEHALF_OF_ROUTE)
+        match command.head.flags.has(CommandFlags::ON_BEHALF_OF_ROUTE)
             && self.rules.routes_third_parties()
         {
             true => [comp_id, sub_id, location_id],
@@ -332,26 +396,30 @@ impl Engine {
         route: Route,
         sink: &mut Output<'_>,
     ) -> Option<u32> {
-        let (number, is_new) = self.third_parties.number(self.rules, session, route)?;
+        let (third_party, is_new) = self.third_parties.number(self.rules, session, route)?;
         if is_new {
-            self.announce_third_party(number, sink);
+            self.announce_third_party(third_party, sink);
         }
-        Some(number)
+        Some(third_party)
     }
 
-    /// The session for which this one, which enters no orders itself, sends a request. It is
-    /// applied as if that session had sent it, and that session is notified. `None`: it may not.
+    /// The session for which a drop copy session sends a request. The request is applied as if that
+    /// session had sent it. `None`: the request is not permitted.
     #[cold]
-    fn owner_of_request(&self, session: SessionIndex, m: &Inbound<'_>) -> Option<SessionIndex> {
-        let other = match customer_of(m.head) {
-            Some(account) => self.session_of_customer(account, m)?,
+    fn owner_of_request(
+        &self,
+        session: SessionIndex,
+        command: &Inbound<'_>,
+    ) -> Option<SessionIndex> {
+        let other = match customer_of(command.head) {
+            Some(account) => self.session_of_customer(account, command)?,
             None => self
-                .session_numbered(sent_for(m.head))
+                .session_by_number(sent_for(command.head))
                 .filter(|at| !self.sessions[*at].serves_customers)?,
         };
-        let is_possible = match m.template {
+        let is_possible = match command.template {
             j::CancelOrder::TEMPLATE_ID | j::MassAction::TEMPLATE_ID => true,
-            j::ListRequest::TEMPLATE_ID => m.cancels_list(),
+            j::ListRequest::TEMPLATE_ID => command.cancels_list(),
             j::NewOrder::TEMPLATE_ID
             | j::ReplaceOrder::TEMPLATE_ID
             | j::OrderBatch::TEMPLATE_ID
@@ -362,86 +430,101 @@ impl Engine {
             .then_some(other)
     }
 
-    /// A request that a drop copy session may not send.
-    fn reject_business(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
+    /// Rejects a request that a drop copy session may not send.
+    fn reject_unauthorized(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
         let reject = oe::BusinessReject {
-            ref_seq_num: m.head.msg_seq_num,
-            ref_msg_type: m.msg_type(),
+            ref_seq_num: command.head.msg_seq_num,
+            ref_msg_type: command.msg_type(),
             ref_id: [0; 36],
             reason: NOT_AUTHORIZED,
             throttled: 0,
-            ref_template: self.wire_template_of(session, &m),
+            ref_template: self.wire_template_of(session, &command),
             ref_field: 0.into(),
         };
-        self.reply(session, &reject, EventFlags::EMPTY, sink);
+        self.reply_to_request(session, &reject, EventFlags::EMPTY, sink);
     }
 
     /// Rejects a request as a whole, with this BusinessRejectReason.
     pub(crate) fn reject_request(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         reason: u8,
         sink: &mut Output<'_>,
     ) {
-        let reject = oe::BusinessReject { reason, ..self.reject_of(session, &m) };
-        self.reply(session, &reject, EventFlags::EMPTY, sink);
+        let reject = oe::BusinessReject { reason, ..self.business_reject_of(session, &command) };
+        self.reply_to_request(session, &reject, EventFlags::EMPTY, sink);
     }
 
     /// Rejects a request for which the backlog has no room.
-    pub(crate) fn throttle(
+    pub(crate) fn reject_throttled(
         &mut self,
         session: SessionIndex,
-        m: Inbound<'_>,
+        command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
-        let reject = oe::BusinessReject { throttled: 1, ..self.reject_of(session, &m) };
-        self.reply(session, &reject, EventFlags::EMPTY, sink);
+        let reject =
+            oe::BusinessReject { throttled: 1, ..self.business_reject_of(session, &command) };
+        self.reply_to_request(session, &reject, EventFlags::EMPTY, sink);
     }
 
-    pub(crate) fn reject_of(&self, session: SessionIndex, m: &Inbound<'_>) -> oe::BusinessReject {
+    pub(crate) fn business_reject_of(
+        &self,
+        session: SessionIndex,
+        command: &Inbound<'_>,
+    ) -> oe::BusinessReject {
         let (ref_msg_type, ref_id) =
             match self.rules.names_rejected_requests() && !self.is_binary(session) {
-                true => m.fix_type_and_id(),
-                false => (m.msg_type(), m.cl_ord_id()),
+                true => command.fix_type_and_id(),
+                false => (command.msg_type(), command.cl_ord_id()),
             };
         oe::BusinessReject {
-            ref_seq_num: m.head.msg_seq_num,
+            ref_seq_num: command.head.msg_seq_num,
             ref_msg_type,
             ref_id: ref_id.unwrap_or([0; 36]),
-            ref_template: self.wire_template_of(session, m),
+            ref_template: self.wire_template_of(session, command),
             ..oe::BusinessReject::ZERO
         }
     }
 
     /// Sends the reject that the verdict demands.
-    fn reject_inbound(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
-        if m.template != j::Refused::TEMPLATE_ID {
+    fn reject_inbound(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        if command.template != j::Refused::TEMPLATE_ID {
             return;
         }
-        let rejected = *m.get::<j::Refused>();
-        let field = m.ref_tag().filter(|_| self.is_binary(session));
-        match m.verdict() {
+        let rejected = *command.get::<j::Refused>();
+        let field = if self.is_binary(session) { command.ref_tag() } else { None };
+        match command.verdict() {
             _ if self.is_binary(session)
-                || matches!(m.verdict(), Verdict::BusinessReject | Verdict::Throttled) =>
+                || matches!(command.verdict(), Verdict::BusinessReject | Verdict::Throttled) =>
             {
                 let reject = oe::BusinessReject {
-                    ref_seq_num: m.head.msg_seq_num,
+                    ref_seq_num: command.head.msg_seq_num,
                     ref_msg_type: rejected.ref_msg_type,
                     ref_id: rejected.ref_id,
-                    reason: m.head.reason,
-                    throttled: u8::from(m.verdict() == Verdict::Throttled),
-                    ref_template: self.wire_template_of(session, &m),
+                    reason: command.head.reason,
+                    throttled: u8::from(command.verdict() == Verdict::Throttled),
+                    ref_template: self.wire_template_of(session, &command),
                     ref_field: field.map_or(0, |id| id as u16).into(),
                 };
-                self.reply(session, &reject, EventFlags::EMPTY, sink);
+                self.reply_to_request(session, &reject, EventFlags::EMPTY, sink);
             }
             _ => {
                 let reject = j::SessionRejectSent {
-                    ref_seq_num: m.head.msg_seq_num,
+                    ref_seq_num: command.head.msg_seq_num,
                     ref_msg_type: rejected.ref_msg_type,
                     ref_tag: rejected.ref_tag,
-                    reason: m.head.reason,
+                    reason: command.head.reason,
                     // Routing is returned with the two sides exchanged.
                     on_behalf_of: rejected.deliver_to,
                     deliver_to: rejected.on_behalf_of,
@@ -452,11 +535,11 @@ impl Engine {
     }
 
     /// SBE template that a reject names; 0 for FIX clients.
-    fn wire_template_of(&self, session: SessionIndex, m: &Inbound<'_>) -> U16 {
-        U16::new(if self.is_binary(session) { m.wire_template() } else { 0 })
+    fn wire_template_of(&self, session: SessionIndex, command: &Inbound<'_>) -> U16 {
+        U16::new(if self.is_binary(session) { command.wire_template() } else { 0 })
     }
 
-    fn session_reject(
+    fn send_session_reject(
         &mut self,
         session: SessionIndex,
         head: &CommandHead,
@@ -482,33 +565,40 @@ impl Engine {
         sink: &mut Output<'_>,
     ) {
         // FIX 4.4 vol. 2: a Reject is sent again on a resend, unlike other session messages.
-        self.report(session, reject, EventFlags::EMPTY, sink);
+        self.send_to_session(session, reject, EventFlags::EMPTY, sink);
     }
 
-    fn on_due(&mut self, session: SessionIndex, subject: Option<DueWhat>, sink: &mut Output<'_>) {
+    /// Handles a gateway's notice that a heartbeat is due or that the client is silent, if it still
+    /// holds.
+    fn on_heartbeat_timer(
+        &mut self,
+        session: SessionIndex,
+        subject: Option<DueWhat>,
+        sink: &mut Output<'_>,
+    ) {
         let now = self.now;
-        let binary = self.is_binary(session);
-        let s = &mut self.sessions[session];
-        let Some(bound) = &mut s.bound else { return };
+        let is_binary = self.is_binary(session);
+        let session_state = &mut self.sessions[session];
+        let Some(bound) = &mut session_state.bound else { return };
         // The log's clock may be a batch behind the gateway's: an eighth of the interval is
         // tolerance.
-        let nearly = |since: u64, ns: u64| now.saturating_sub(since) >= ns - ns / 8;
+        let has_elapsed = |since: u64, ns: u64| now.saturating_sub(since) >= ns - ns / 8;
         match subject {
-            Some(DueWhat::Heartbeat) if nearly(s.last_out, bound.heartbeat_ns) => {
-                if binary {
+            Some(DueWhat::Heartbeat) if has_elapsed(session_state.last_out, bound.heartbeat_ns) => {
+                if is_binary {
                     return self.send_sequence(session, false, sink);
                 }
-                let beat = j::HeartbeatSent { test_req_id: [0; 64] };
-                self.report(session, &beat, EventFlags::ADMIN, sink);
+                let heartbeat = j::HeartbeatSent { test_req_id: [0; 64] };
+                self.send_to_session(session, &heartbeat, EventFlags::ADMIN, sink);
             }
-            Some(DueWhat::Silence) if nearly(s.last_in, bound.heartbeat_ns) => {
+            Some(DueWhat::Silence) if has_elapsed(session_state.last_in, bound.heartbeat_ns) => {
                 match bound.test_request {
                     None => {
                         bound.test_request = Some(now);
-                        self.send_test_request(session, binary, sink);
+                        self.send_test_request(session, is_binary, sink);
                     }
-                    Some(request) if nearly(request, bound.heartbeat_ns) => {
-                        self.end_silent(session, binary, sink);
+                    Some(request) if has_elapsed(request, bound.heartbeat_ns) => {
+                        self.disconnect_silent_client(session, is_binary, sink);
                     }
                     Some(_) => {}
                 }
@@ -517,41 +607,72 @@ impl Engine {
         }
     }
 
-    fn on_resend_request(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
-        let request = m.get::<j::ResendRequest>();
-        let (begin, end) = (request.begin_seq_no.get(), request.end_seq_no.get());
-        let s = &mut self.sessions[session];
-        let Some(bound) = s.bound else { return };
-        let last = s.next_out - 1;
+    fn on_resend_request(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        let request = command.get::<j::ResendRequest>();
+        let begin = request.begin_seq_no.get();
+        let end = request.end_seq_no.get();
+        let session_state = &mut self.sessions[session];
+        let Some(bound) = session_state.bound else { return };
+        let last = session_state.next_out - 1;
         if begin == 0 || begin > last || (end != 0 && end < begin) {
-            let tag = if begin == 0 || begin > last { 7 } else { 16 };
-            let kind = *b"2\0\0\0\0\0\0\0";
-            return self.session_reject(session, m.head, kind, VALUE_INCORRECT, Some(tag), sink);
+            let tag = if begin == 0 || begin > last { TAG_BEGIN_SEQ_NO } else { TAG_END_SEQ_NO };
+            let msg_type = *b"2\0\0\0\0\0\0\0";
+            return self.send_session_reject(
+                session,
+                command.head,
+                msg_type,
+                VALUE_INCORRECT,
+                Some(tag),
+                sink,
+            );
         }
-        if !self.rules.allows_repeated_resends() && s.requests_too_often(begin, end) {
+        if !self.rules.allows_repeated_resends() && session_state.requests_too_often(begin, end) {
             return self.log_out(session, LogoutReason::ResendRepeated, 0, 0, sink);
         }
         let end = if end == 0 { last } else { end.min(last) };
         let resend = j::Resend { begin_seq_no: begin.into(), end_seq_no: end.into() };
-        self.control(session, bound.conn, &resend, sink);
+        self.send_to_gateway(session, bound.conn, &resend, sink);
     }
 
-    fn on_sequence_reset(&mut self, session: SessionIndex, m: Inbound<'_>, sink: &mut Output<'_>) {
-        let new = m.get::<j::SequenceReset>().new_seq_no.get();
-        let s = &mut self.sessions[session];
-        let gap_fill = m.is_gap_fill();
+    fn on_sequence_reset(
+        &mut self,
+        session: SessionIndex,
+        command: Inbound<'_>,
+        sink: &mut Output<'_>,
+    ) {
+        let new_seq_no = command.get::<j::SequenceReset>().new_seq_no.get();
+        let session_state = &mut self.sessions[session];
+        let gap_fill = command.is_gap_fill();
         // A gap fill has been counted already, so NewSeqNo may not be lower.
-        let lowest = s.next_in;
-        if new < lowest || new > lowest + RESET_AHEAD_MAX || (gap_fill && new == 0) {
-            let kind = *b"4\0\0\0\0\0\0\0";
-            return self.session_reject(session, m.head, kind, VALUE_INCORRECT, None, sink);
+        let lowest = session_state.next_in;
+        if new_seq_no < lowest
+            || new_seq_no > lowest + RESET_AHEAD_MAX
+            || (gap_fill && new_seq_no == 0)
+        {
+            let msg_type = *b"4\0\0\0\0\0\0\0";
+            return self.send_session_reject(
+                session,
+                command.head,
+                msg_type,
+                VALUE_INCORRECT,
+                None,
+                sink,
+            );
         }
         if gap_fill {
-            s.fill_to = s.fill_to.max(new); // A shorter one may have waited below it.
+            // A shorter gap fill may have been parked.
+            session_state.fill_to = session_state.fill_to.max(new_seq_no);
         } else {
-            s.next_in = new;
-            (s.gap_top, s.dropped_top, s.fill_to) = (None, 0, 0);
-            self.reorder_buffer.clear(&mut s.parked);
+            session_state.next_in = new_seq_no;
+            session_state.gap_top = None;
+            session_state.dropped_top = 0;
+            session_state.fill_to = 0;
+            self.reorder_buffer.clear(&mut session_state.parked);
         }
     }
 
@@ -559,13 +680,13 @@ impl Engine {
         self.sessions[session].bound.is_some_and(|bound| bound.conn == conn)
     }
 
-    pub(crate) fn session_numbered(&self, number: u32) -> Option<SessionIndex> {
-        let session = SessionIndex::from_number(number)?;
+    pub(crate) fn session_by_number(&self, session_number: u32) -> Option<SessionIndex> {
+        let session = SessionIndex::from_number(session_number)?;
         (session.place() < self.sessions.len()).then_some(session)
     }
 }
 
-pub(crate) fn is_rejected_logon(m: &Inbound<'_>) -> bool {
-    m.template == j::Refused::TEMPLATE_ID
-        && m.get::<j::Refused>().ref_msg_type == *b"A\0\0\0\0\0\0\0"
+pub(crate) fn is_rejected_logon(command: &Inbound<'_>) -> bool {
+    command.template == j::Refused::TEMPLATE_ID
+        && command.get::<j::Refused>().ref_msg_type == *b"A\0\0\0\0\0\0\0"
 }

@@ -97,7 +97,9 @@ impl Record {
 
     #[inline(always)]
     pub(super) fn succeed(&mut self, successor: Id, slot: Slot) {
-        (self.ends_order, self.successor, self.slot) = (false, successor, slot);
+        self.ends_order = false;
+        self.successor = successor;
+        self.slot = slot;
     }
 }
 
@@ -149,7 +151,9 @@ const PATTERN_BITS: u32 = 6;
 
 /// Random words with [`PATTERN_BITS`] bits. Reading one costs less than making it from the hash.
 static PATTERNS: [u64; 256] = {
-    let (mut patterns, mut at, mut random) = ([0_u64; 256], 0, 0);
+    let mut patterns = [0_u64; 256];
+    let mut at = 0;
+    let mut random = 0;
     while at < patterns.len() {
         random = mix(random, 1);
         patterns[at] |= 1 << (random >> 58);
@@ -283,8 +287,8 @@ impl History {
     /// `false`: no name of the session has this hash.
     #[inline(always)]
     pub(super) fn may_have(&self, session: SessionIndex, hash: u32) -> bool {
-        let ([even, odd], bits) =
-            (self.filters[At(self.filter_at(session, hash))], filter_bits(hash));
+        let [even, odd] = self.filters[At(self.filter_at(session, hash))];
+        let bits = filter_bits(hash);
         even & bits == bits || odd & bits == bits
     }
 
@@ -294,7 +298,8 @@ impl History {
     }
 
     fn scan(&self, named: Named<'_>, next: u32) -> Option<Place> {
-        let (wanted, first) = (tag(named.hash), named.session.place() * self.tags_per_session);
+        let wanted = tag(named.hash);
+        let first = named.session.place() * self.tags_per_session;
         let (chunks, _) = self.tags[first..][..self.tags_per_session].as_chunks::<SCAN_TAGS>();
         let end = (next as usize).div_ceil(SCAN_TAGS);
         for numbers in [0..end, end..chunks.len()] {
@@ -393,14 +398,16 @@ impl History {
         let position = row.next;
         row.next += 1;
         self.index(named.session, named.hash, position, row);
-        let (block, at) = (&mut self.blocks[At(row.block)], Place(position).index());
+        let block = &mut self.blocks[At(row.block)];
+        let at = Place(position).index();
         let forgotten = std::mem::replace(&mut block.marks[at], mark).id;
         if forgotten != Id::NONE {
             free.push(forgotten);
         }
         block.records[(at + RECORDS_AHEAD) % BLOCK_RECORDS as usize].prefetch();
         let record = &mut block.records[at];
-        (record.name, record.customer) = (*named.name, named.customer);
+        record.name = *named.name;
+        record.customer = named.customer;
         record
     }
 
@@ -432,7 +439,9 @@ impl History {
             return false;
         }
         if row.next == self.kept {
-            (row.next, row.has_wrapped, row.is_odd_lap) = (0, true, !row.is_odd_lap);
+            row.next = 0;
+            row.has_wrapped = true;
+            row.is_odd_lap = !row.is_odd_lap;
             // The names of the lap before the last have all been overwritten.
             let first = self.filter_at(session, 0);
             for word in &mut self.filters[first..][..self.filter_words] {

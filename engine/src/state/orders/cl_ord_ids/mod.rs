@@ -159,7 +159,8 @@ const REJECTED: u32 = u32::MAX - 1;
 /// Compares by words: `==` would call `memcmp`.
 #[inline(always)]
 fn same(a: &ClOrdId, b: &ClOrdId) -> bool {
-    let ((a, a_tail), (b, b_tail)) = (a.as_chunks::<16>(), b.as_chunks::<16>());
+    let (a, a_tail) = a.as_chunks::<16>();
+    let (b, b_tail) = b.as_chunks::<16>();
     a[0] == b[0] && a[1] == b[1] && a_tail == b_tail
 }
 
@@ -421,7 +422,8 @@ impl ClOrdIds {
     /// Gives an open order a new name, which succeeds its current one.
     #[inline(always)]
     pub(crate) fn rename(&mut self, slot: Slot, named: Named<'_>, row: &mut FinishedNames) -> Id {
-        let (id, order) = (self.numbers.take(), self.open.get(slot).order);
+        let id = self.numbers.take();
+        let order = self.open.get(slot).order;
         self.finish(slot, row).succeed(id, slot);
         self.open.insert(slot, named, id, order);
         id

@@ -64,7 +64,9 @@ struct Saved<'a> {
 
 impl<'a> Saved<'a> {
     fn read(r: &mut Reader<'a>, counts: &Counts, kinds: &'a [u8]) -> Result<Self, SnapshotError> {
-        let (mut indices, mut names, mut outcomes) = (Vec::with_capacity(kinds.len()), 0, 0);
+        let mut indices = Vec::with_capacity(kinds.len());
+        let mut names = 0;
+        let mut outcomes = 0;
         for kind in kinds {
             indices.push((names, outcomes));
             names += u32::from(*kind != FREE);
@@ -174,7 +176,8 @@ impl ClOrdIds {
         w.count(numbers.free.len());
         numbers.free.iter().rev().for_each(|id| w.u32(id.0));
         for entry in uses.iter().filter_map(entry_of) {
-            let (session, means) = (self.session_of(entry).0.into(), self.kind_of(entry).1.into());
+            let session = self.session_of(entry).0.into();
+            let means = self.kind_of(entry).1.into();
             w.record(&NameRecord { name: *self.name(entry), session, means });
         }
         let outcomes = uses.iter().filter_map(|number| match number {
@@ -269,7 +272,8 @@ impl ClOrdIds {
             record.day = days.get(nth).map_or(0, |day| day.get());
             if let Some(outcome) = outcome {
                 r.check(means.get() == 0, "a name without a meaning")?;
-                (record.ends_order, record.outcome) = (true, outcome);
+                record.ends_order = true;
+                record.outcome = outcome;
             } else {
                 let successor = saved.successor(means.get());
                 let (id, slot) = successor.ok_or_else(|| r.wrong("an invalid successor"))?;
@@ -297,7 +301,9 @@ impl ClOrdIds {
 
     /// Gives a name that was loaded to its customer.
     pub(crate) fn assign_customer(&mut self, entry: Entry, account: u32) {
-        let (session, name, customer) = (self.session_of(entry), *self.name(entry), account + 1);
+        let session = self.session_of(entry);
+        let name = *self.name(entry);
+        let customer = account + 1;
         let hash = self.hash_for(session, customer, &name);
         match entry {
             Entry::Open(slot) => {

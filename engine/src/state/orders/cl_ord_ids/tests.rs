@@ -42,11 +42,15 @@ fn order_of(ids: &ClOrdIds, mut entry: Entry) -> OrderId {
 #[test]
 fn every_name_leads_to_its_order_until_it_is_forgotten() {
     for kept in [0, 1, 5, 31, 32, 33, 64, 65, 200] {
-        let (mut dice, mut ids) = (Dice(kept.into()), table(kept, kept.into()));
-        let (mut model, mut row) = (Model::default(), FinishedNames::default());
+        let mut dice = Dice(kept.into());
+        let mut ids = table(kept, kept.into());
+        let mut model = Model::default();
+        let mut row = FinishedNames::default();
         for number in 0..1500 {
-            let (text, at) = (name(number), dice.below(SLOTS as u64) as usize);
-            let (named, slot) = (ids.named(SESSION, &text), Slot(at as u32));
+            let text = name(number);
+            let at = dice.below(SLOTS as u64) as usize;
+            let named = ids.named(SESSION, &text);
+            let slot = Slot(at as u32);
             assert!(ids.is_new(named, &row));
             match (model.open[at].take(), dice.below(3)) {
                 (None, _) => {
@@ -75,7 +79,8 @@ fn every_name_leads_to_its_order_until_it_is_forgotten() {
 fn compare(ids: &ClOrdIds, row: &FinishedNames, model: &Model, number: u64) {
     let known = || model.open.iter().flatten().chain(&model.finished);
     assert_eq!(ids.live(), known().count());
-    let (text, wanted) = (name(number), known().find(|(name, _)| *name == number));
+    let text = name(number);
+    let wanted = known().find(|(name, _)| *name == number);
     let named = ids.named(SESSION, &text);
     assert_eq!(ids.find(named, row).map(|entry| order_of(ids, entry)), wanted.map(|found| found.1));
     assert_eq!(ids.is_new(named, row), wanted.is_none());
@@ -94,7 +99,9 @@ fn compare(ids: &ClOrdIds, row: &FinishedNames, model: &Model, number: u64) {
 
 #[test]
 fn the_filter_answers_for_99_of_100_new_names() {
-    let (mut ids, mut row, mut scans) = (table(4096, 7), FinishedNames::default(), 0);
+    let mut ids = table(4096, 7);
+    let mut row = FinishedNames::default();
+    let mut scans = 0;
     for number in 0..100_000 {
         let text = name(number);
         let named = ids.named(SESSION, &text);

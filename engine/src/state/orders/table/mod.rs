@@ -266,7 +266,8 @@ impl Orders {
     /// Adds an order in its slot, at the end of its owner's list.
     #[inline]
     pub fn insert(&mut self, slot: Slot, order: Order, own: &mut OwnOrders) {
-        let (own_before, own_after) = (self.append(slot, own), Slot::NONE);
+        let own_before = self.append(slot, own);
+        let own_after = Slot::NONE;
         *self.get_mut(slot) = Order { own_before, own_after, ..order };
     }
 
@@ -280,7 +281,8 @@ impl Orders {
         own: &mut OwnOrders,
     ) -> &mut Record {
         let slot = order.slot();
-        let (own_before, own_after) = (self.append(slot, own), Slot::NONE);
+        let own_before = self.append(slot, own);
+        let own_after = Slot::NONE;
         let record = &mut self.orders[At(slot.0)];
         if record.is_special {
             record.clear();
@@ -379,7 +381,8 @@ impl Orders {
         let is_plain = order.is_plain()
             && (order.distance, order.reference) == (Distance::NONE, 0)
             && (order.expiry, order.next_in_list) == (NO_EXPIRY, Slot::NONE);
-        (record.is_special, record.checksum_share) = (!is_plain, checksum_share);
+        record.is_special = !is_plain;
+        record.checksum_share = checksum_share;
         is_plain
     }
 

@@ -143,7 +143,8 @@ impl Owners {
             let account = r.u32()?;
             let account = r.index(account, counts.accounts.get() as usize)?;
             r.check(self.find(session, account).is_none(), "an owner twice")?;
-            let (name, orders) = (r.text()?, OwnOrders::default());
+            let name = r.text()?;
+            let orders = OwnOrders::default();
             self.owners.push(Owner { session, account, name, orders });
             self.table.insert(Self::key(session, account), at);
         }

@@ -106,7 +106,8 @@ impl Orders {
             *after_it = slot;
         }
         for owner in 0..owners.all().len() as u32 {
-            let (own, last) = (&mut owners.get_mut(owner).orders, Slot(r.u32()?));
+            let own = &mut owners.get_mut(owner).orders;
+            let last = Slot(r.u32()?);
             let fine = match last.some() {
                 None => own.count == 0,
                 Some(last) => {

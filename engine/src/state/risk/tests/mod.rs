@@ -148,7 +148,8 @@ fn what_is_settled_has_a_fee_that_fits_the_wire() {
         risk.check_new(&exposure(&risk, Side::Buy, lots + 1)),
         Err(RiskReject::NotionalTooLarge)
     );
-    let (buy, sell) = (exposure(&risk, Side::Buy, lots), exposure(&risk, Side::Sell, lots));
+    let buy = exposure(&risk, Side::Buy, lots);
+    let sell = exposure(&risk, Side::Sell, lots);
     accepted(&mut risk, buy);
     accepted(&mut risk, sell);
     let fees =
@@ -220,7 +221,8 @@ fn no_limit_ends_where_the_sums_do() {
     let large = |account| plain(&risk, account, Side::Buy, i64::MAX / ONE, 10);
     assert_eq!(risk.check_new(&large(0)), Err(RiskReject::AccountOpenNotional));
     assert_eq!(risk.check_new(&large(1)), Err(RiskReject::FirmOpenNotional));
-    let (buy, sell) = (lot(0, Side::Buy), lot(0, Side::Sell));
+    let buy = lot(0, Side::Buy);
+    let sell = lot(0, Side::Sell);
     let whole = |exposure: Exposure| Exposure { ticks: i64::MAX, lots: i64::MAX / 2, ..exposure };
     let roles = (Role::Maker, Role::Taker);
     risk.apply_trade(&whole(buy), &whole(sell), TickPrice(i64::MAX), Lots(i64::MAX / 2), roles);
@@ -314,7 +316,8 @@ fn an_order_keeps_its_rates_until_it_is_replaced() {
 fn a_tier_is_reached_when_the_day_is_over_and_left_after_thirty() {
     let mut risk = venue(Boolean::False);
     assert_eq!(risk.define_fees(&fees(2, 100, 10, 20)), AdminResult::Done);
-    let (buy, sell) = (takes(&mut risk, 0, Side::Buy, 10, 10), plain(&risk, 1, Side::Sell, 10, 10));
+    let buy = takes(&mut risk, 0, Side::Buy, 10, 10);
+    let sell = plain(&risk, 1, Side::Sell, 10, 10);
     risk.take(&sell);
     risk.apply_trade(&buy, &sell, TickPrice(10), Lots(10), (Role::Taker, Role::Maker));
     let taker = |risk: &Risk, account| {
@@ -389,7 +392,8 @@ fn a_transfer_names_a_firm_an_account_and_an_asset() {
 #[test]
 fn every_step_changes_the_hash() {
     let mut risk = venue(Boolean::True);
-    let (mut seen, mut steps) = (vec![risk.hash(0)], 0);
+    let mut seen = vec![risk.hash(0)];
+    let mut steps = 0;
     let mut step = |risk: &Risk| {
         seen.push(risk.hash(0));
         seen.sort_unstable();

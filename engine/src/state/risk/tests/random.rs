@@ -30,7 +30,8 @@ fn ops() -> impl Strategy<Value = Op> {
     let or_none = |max: i64| prop_oneof![Just(0), 1..max];
     let orders = || prop_oneof![2 => Just(0), 1 => 1..12_u32];
     let limits = move || (orders(), or_none(40_000), or_none(900_000));
-    let (ticks, lots) = (|| 1..60_i64, || 1..40_i64);
+    let ticks = || 1..60_i64;
+    let lots = || 1..40_i64;
     let ppm = || prop_oneof![-100_000..=100_000_i32, -500..500_i32];
     prop_oneof![
         8 => (0..4_u32, 0..3_u32, any::<bool>(), ticks(), lots()).prop_map(
@@ -108,12 +109,14 @@ impl Both {
         let expected = if in_use { AdminResult::InUse } else { AdminResult::Done };
         assert_eq!(self.risk.define_account(&d), expected);
         if !in_use {
-            (self.naive.account_limits[at], self.naive.funded[at]) = (limits, funded);
+            self.naive.account_limits[at] = limits;
+            self.naive.funded[at] = funded;
         }
     }
 
     fn apply(&mut self, op: &Op) {
-        let (risk, naive) = (&mut self.risk, &mut self.naive);
+        let risk = &mut self.risk;
+        let naive = &mut self.naive;
         let count = naive.orders.len();
         let find = |order: usize| (count > 0).then(|| order % count);
         match *op {
@@ -240,7 +243,8 @@ impl Both {
     }
 
     fn compare(&self) {
-        let (risk, naive) = (&self.risk, &self.naive);
+        let risk = &self.risk;
+        let naive = &self.naive;
         assert!(risk.sums_to_zero());
         for account in 0..4 {
             let own = || naive.orders.iter().filter(|exposure| exposure.account == account);

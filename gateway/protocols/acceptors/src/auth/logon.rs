@@ -1,5 +1,5 @@
-//! What a Logon (A) proves the identity of its client with: a password, or an Ed25519 signature in the
-//! form that clients of Binance use.
+//! The proof of identity in a Logon (A): a password, or an Ed25519 signature in the form that
+//! clients of Binance use.
 //!
 //! RawData (96) has the signature in base64. Signed are MsgType, SenderCompID, TargetCompID, MsgSeqNum
 //! and SendingTime, with SOH between them.
@@ -11,7 +11,8 @@ use codecs::fix::tables::tag;
 use codecs::fix::versions::FixVersion;
 use sbe_schemas::header::fill_text;
 
-/// `None`: it is too long, or no signature. A client that sends a password is checked by it.
+/// The proof in a Logon; a password takes precedence. `None`: a field is too long, or RawData (96)
+/// is no signature.
 pub fn proof_of(logon: &Fields<'_>) -> Option<Proof> {
     let value = |tag| logon.get(tag).unwrap_or(&[]);
     match (logon.get(tag::PASSWORD), logon.get(tag::RAW_DATA)) {
@@ -40,9 +41,9 @@ fn signed(logon: &Fields<'_>, in_base64: &[u8]) -> Option<Proof> {
     for tag in tags {
         let value = logon.get(tag)?;
         let end = count + 1 + value.len();
-        let (soh, place) = bytes.get_mut(count..end)?.split_first_mut()?;
+        let (soh, rest) = bytes.get_mut(count..end)?.split_first_mut()?;
         *soh = 1;
-        place.copy_from_slice(value);
+        rest.copy_from_slice(value);
         count = end;
     }
     (length == signature.len()).then_some(Proof::Signature { signed: (bytes, count), signature })

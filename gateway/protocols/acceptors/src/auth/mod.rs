@@ -28,7 +28,7 @@ use waiting::{Check, Waiting, network};
 
 /// Logons that may wait for their check.
 const QUEUE_MAX: usize = 1024;
-/// Those of one address.
+/// Logons of one address that may wait for their check.
 const QUEUE_ADDRESS_MAX: usize = 64;
 /// Rejected Logons that may wait to be logged.
 const REJECTED_MAX: usize = 64;
@@ -40,13 +40,13 @@ const LOGGED_PER_S: u32 = 10;
 pub struct RejectedLogon {
     /// CompID as it came, NUL padded; empty: it had none.
     pub comp_id: [u8; 24],
-    /// What was wrong.
+    /// The reason for the rejection.
     pub reason: &'static str,
-    /// The tag that it is about.
+    /// The tag that has caused it.
     pub tag: Option<i32>,
 }
 
-enum Question {
+enum AuthRequest {
     Check(Check),
     Log(IpAddr, RejectedLogon),
 }
@@ -97,9 +97,9 @@ pub struct CheckResult {
 
 /// A gateway's end of the queue.
 pub struct AuthClient {
-    /// Its place among the gateways, from 0.
+    /// The index of the gateway, from 0.
     gateway: usize,
-    questions: SyncSender<Question>,
+    requests: SyncSender<AuthRequest>,
     results: Receiver<(CheckResult, Option<Grant>)>,
     reference: Arc<Reference>,
     /// Addresses with checks that are without a response yet, and how many. Never grows.
@@ -123,19 +123,19 @@ impl AuthClient {
             None => self.pending_checks.push((network, 1)),
         }
         let check = Check { gateway: self.gateway, conn, address, credentials };
-        self.questions.try_send(Question::Check(check)).is_ok()
+        self.requests.try_send(AuthRequest::Check(check)).is_ok()
     }
 
-    /// For another thread.
+    /// A handle with which another thread replaces the secrets.
     pub fn secrets_sender(&self) -> SecretsSender {
         SecretsSender(Arc::clone(&self.reference))
     }
 
-    /// Has a rejected Logon logged, unless too much waits.
+    /// Queues a rejected Logon for the log, unless too many are queued.
     pub fn log_rejected(&self, address: IpAddr, rejected: RejectedLogon) {
         if self.rejected.load(Ordering::Relaxed) < REJECTED_MAX {
             self.rejected.fetch_add(1, Ordering::Relaxed);
-            let _ = self.questions.try_send(Question::Log(address, rejected));
+            let _ = self.requests.try_send(AuthRequest::Log(address, rejected));
         }
     }
 
@@ -144,16 +144,16 @@ impl AuthClient {
         self.next_result_with_grant().map(|(response, _)| response)
     }
 
-    /// The same, with the session's access if the secret is right.
+    /// [`Self::next_result`], with the session's access if the secret is right.
     pub(crate) fn next_result_with_grant(&mut self) -> Option<(CheckResult, Option<Grant>)> {
         let (response, grant) = self.results.try_recv().ok()?;
         let network = network(response.address);
-        if let Some(at) = self.pending_checks.iter().position(|(other, _)| *other == network)
-            && let Some((_, count)) = self.pending_checks.get_mut(at)
+        if let Some(index) = self.pending_checks.iter().position(|(other, _)| *other == network)
+            && let Some((_, count)) = self.pending_checks.get_mut(index)
         {
             *count -= 1;
             if *count == 0 {
-                self.pending_checks.swap_remove(at);
+                self.pending_checks.swap_remove(index);
             }
         }
         Some((response, grant))
@@ -175,7 +175,7 @@ impl SecretsSender {
 /// The checking thread's end of the queue.
 pub struct Checker {
     reference: Arc<Reference>,
-    questions: Receiver<Question>,
+    requests: Receiver<AuthRequest>,
     /// One for each gateway.
     results: Vec<SyncSender<(CheckResult, Option<Grant>)>>,
     waiting: Waiting,
@@ -189,7 +189,7 @@ pub fn auth_way(secrets: HashMap<[u8; 24], Secret>) -> (AuthClient, Checker) {
     (clients.remove(0), checker)
 }
 
-/// The same for several gateways, which share the checking thread.
+/// [`auth_way`] for several gateways, which share the checking thread.
 pub fn auth_ways(
     secrets: HashMap<[u8; 24], Secret>,
     gateways: usize,
@@ -199,16 +199,16 @@ pub fn auth_ways(
     auth_ways_of(reference, gateways)
 }
 
-/// The same with secrets that change: each check reads the current access from `reference`.
+/// [`auth_ways`] with secrets that change: each check reads the current access from `reference`.
 pub fn auth_ways_of(reference: Arc<Reference>, gateways: usize) -> (Vec<AuthClient>, Checker) {
-    let (request, questions) = sync_channel(gateways * (QUEUE_MAX + REJECTED_MAX) + 1);
+    let (request, requests) = sync_channel(gateways * (QUEUE_MAX + REJECTED_MAX) + 1);
     let rejected = Arc::<AtomicUsize>::default();
     let (clients, responses) = (0..gateways)
         .map(|gateway| {
             let (responses, responded) = sync_channel(QUEUE_MAX);
             let client = AuthClient {
                 gateway,
-                questions: request.clone(),
+                requests: request.clone(),
                 results: responded,
                 reference: Arc::clone(&reference),
                 pending_checks: Vec::with_capacity(QUEUE_MAX),
@@ -219,14 +219,14 @@ pub fn auth_ways_of(reference: Arc<Reference>, gateways: usize) -> (Vec<AuthClie
         .unzip();
     let log = RejectionLog { budget: Bucket::new(monotonic_ns(), LOGGED_PER_S), dropped: 0 };
     let waiting = Waiting::default();
-    (clients, Checker { reference, questions, results: responses, waiting, log, rejected })
+    (clients, Checker { reference, requests, results: responses, waiting, log, rejected })
 }
 
 impl Checker {
     /// Checks secrets until the gateways have ended, and rings their doorbells after each result.
     pub fn run(mut self, gateways: &[Doorbell]) {
-        while let Ok(question) = self.questions.recv() {
-            self.take(question);
+        while let Ok(request) = self.requests.recv() {
+            self.accept_request(request);
             while self.turn() {
                 gateways.iter().for_each(Doorbell::ring);
             }
@@ -235,8 +235,8 @@ impl Checker {
 
     /// Takes what has arrived and does the next check. `false`: none waits.
     pub fn turn(&mut self) -> bool {
-        while let Ok(question) = self.questions.try_recv() {
-            self.take(question);
+        while let Ok(request) = self.requests.try_recv() {
+            self.accept_request(request);
         }
         let Some(check) = self.waiting.next() else { return false };
         let Check { gateway, conn, address, credentials } = check;
@@ -250,21 +250,23 @@ impl Checker {
             let comp_id = String::from_utf8_lossy(text(&comp_id));
             tracing::debug!("logon: {comp_id} from {address} has the right secret");
         }
-        let (response, grant) = (CheckResult { conn, address, is_right }, checked.ok());
+        let response = CheckResult { conn, address, is_right };
+        let grant = checked.ok();
         self.results.get(gateway).is_some_and(|gateway| gateway.send((response, grant)).is_ok())
     }
 
-    fn take(&mut self, question: Question) {
-        match question {
-            Question::Check(check) => self.waiting.push(check),
-            Question::Log(address, rejected) => {
+    fn accept_request(&mut self, request: AuthRequest) {
+        match request {
+            AuthRequest::Check(check) => self.waiting.push(check),
+            AuthRequest::Log(address, rejected) => {
                 self.rejected.fetch_sub(1, Ordering::Relaxed);
                 self.log.write(address, &rejected);
             }
         }
     }
 
-    /// The error is for the server's log. Clients get neither it nor a different timing.
+    /// Verifies credentials. The error is for the server's log: clients get neither it nor a
+    /// different timing.
     fn check(&self, credentials: &Credentials) -> Result<Grant, &'static str> {
         let grant = self.reference.grant(&credentials.comp_id);
         let secret = grant.as_ref().map(|grant| &grant.access().secret);
@@ -286,7 +288,7 @@ impl Checker {
             }
             _ => "unknown CompID or wrong secret",
         };
-        grant.filter(|_| is_right).ok_or(reason)
+        if is_right { grant.ok_or(reason) } else { Err(reason) }
     }
 
     fn check_password(
@@ -302,8 +304,8 @@ impl Checker {
             _ => (None, &decoy),
         };
         let Ok(hash) = PasswordHash::new(hash) else { return false };
-        let right = Argon2::default().verify_password(password, &hash).is_ok();
-        right
+        let is_right = Argon2::default().verify_password(password, &hash).is_ok();
+        is_right
             && wanted.is_some_and(|wanted| match wanted {
                 Some(expected) => username == expected.as_bytes(),
                 None => username.is_empty() || username == text(comp_id),
@@ -350,8 +352,8 @@ fn check_signature(secret: Option<&Secret>, bytes: &[u8], signature: &[u8; 64]) 
     let Ok(mut mac) = Hmac::<Sha256>::new_from_slice(key) else { return false };
     mac.update(bytes);
     let (mac_given, padding) = signature.split_at(32);
-    let right = mac.verify_slice(mac_given).is_ok() && padding.iter().all(|byte| *byte == 0);
-    right && !key.is_empty()
+    let is_right = mac.verify_slice(mac_given).is_ok() && padding.iter().all(|byte| *byte == 0);
+    is_right && !key.is_empty()
 }
 
 #[doc(hidden)]

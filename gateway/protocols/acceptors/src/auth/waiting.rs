@@ -28,10 +28,10 @@ pub(super) struct Check {
 #[derive(Default)]
 struct Address {
     checks: VecDeque<Check>,
-    wrong: u32,
-    wrong_at: u64,
+    failures: u32,
+    last_failure_ns: u64,
     /// Number of its last check.
-    checked: u64,
+    last_check: u64,
 }
 
 /// All waiting Logons; see the top of this file.
@@ -48,9 +48,9 @@ impl Waiting {
 
     pub(super) fn next(&mut self) -> Option<Check> {
         let waiting = self.addresses.values_mut().filter(|address| !address.checks.is_empty());
-        let address = waiting.min_by_key(|address| (address.wrong, address.checked))?;
+        let address = waiting.min_by_key(|address| (address.failures, address.last_check))?;
         self.checks += 1;
-        address.checked = self.checks;
+        address.last_check = self.checks;
         address.checks.pop_front()
     }
 
@@ -58,18 +58,21 @@ impl Waiting {
     pub(super) fn on_checked(&mut self, address: IpAddr, is_right: bool, now: u64) {
         if !is_right {
             let address = self.addresses.entry(network(address)).or_default();
-            (address.wrong, address.wrong_at) = (address.wrong.saturating_add(1), now);
+            address.failures = address.failures.saturating_add(1);
+            address.last_failure_ns = now;
         }
         self.addresses.retain(|_, address| {
-            if now.saturating_sub(address.wrong_at) > REMEMBERED_NS {
-                address.wrong = 0;
+            if now.saturating_sub(address.last_failure_ns) > REMEMBERED_NS {
+                address.failures = 0;
             }
-            address.wrong > 0 || !address.checks.is_empty()
+            address.failures > 0 || !address.checks.is_empty()
         });
         if self.addresses.len() > REMEMBERED_MAX {
             let idle = self.addresses.iter().filter(|(_, address)| address.checks.is_empty());
-            let oldest = idle.min_by_key(|(_, address)| address.wrong_at).map(|(at, _)| *at);
-            oldest.and_then(|oldest| self.addresses.remove(&oldest));
+            let oldest = idle.min_by_key(|(_, address)| address.last_failure_ns).map(|(at, _)| *at);
+            if let Some(oldest) = oldest {
+                self.addresses.remove(&oldest);
+            }
         }
     }
 }

@@ -139,7 +139,7 @@ pub struct Status {
 /// One instrument.
 #[derive(Debug)]
 pub struct Listed {
-    /// The partition whose channels have it.
+    /// The partition whose channels carry this instrument.
     source: u8,
     definition: md::InstrumentDefinition,
     status: Status,
@@ -157,11 +157,11 @@ pub struct Listed {
     /// Most entries that one event has added.
     largest_event: u64,
     last_trade: Option<PublishedTrade>,
-    /// Of the trades in the ring.
+    /// The highest id of the trades in the ring.
     newest_trade_id: u64,
     /// The opening and the closing auction.
     auctions: [Option<AuctionOutcome>; 2],
-    /// `None`: they are not read yet.
+    /// The statistics of the day; `None`: they are not read yet.
     pub(super) figures: Option<Figures>,
     /// Log sequence of the last event received.
     seq: u64,
@@ -199,13 +199,14 @@ struct Source {
     is_complete: bool,
     /// Snapshot cycles completed so far.
     cycles: u32,
-    /// From then on it counts as complete, unless it is within its first cycles.
+    /// After this time, a partition that has sent no snapshot counts as complete.
     deadline: u64,
 }
 
 impl Source {
     fn new(limits: SubscriberLimits, deadline: u64) -> Self {
-        let (subscriber, auctions) = (Subscriber::new(limits), AuctionReader::default());
+        let subscriber = Subscriber::new(limits);
+        let auctions = AuctionReader::default();
         Self { subscriber, auctions, is_complete: false, cycles: 0, deadline }
     }
 }
@@ -228,23 +229,24 @@ impl Books {
         self.on_packet_of(OWN, line, packet, now);
     }
 
-    /// The same for a partition that has joined.
+    /// [`Self::on_packet`] for a partition that has joined.
     pub(super) fn on_packet_of(&mut self, partition: u8, line: Line, packet: &[u8], now: u64) {
         let Self { sources, listed, version, .. } = self;
         let Some(source) = sources.get_mut(&partition) else { return };
         let Source { subscriber, auctions, .. } = source;
-        let (mut time, mut others) = (0, false);
+        let mut time = 0;
+        let mut has_rebuilds = false;
         subscriber.on_packet(line, packet, now, &mut |event| {
-            others |= is_another_book(&event);
+            has_rebuilds |= needs_rebuild(&event);
             auctions.on_event(&event);
             on_event(listed, partition, auctions, &mut time, &event);
         });
         *version += 1;
         for (number, instrument) in
-            listed.iter_mut().filter(|(_, it)| others && it.source == partition)
+            listed.iter_mut().filter(|(_, it)| has_rebuilds && it.source == partition)
         {
             if std::mem::take(&mut instrument.rebuild) {
-                instrument.take_over(subscriber.instrument(*number));
+                instrument.rebuild_levels(subscriber.instrument(*number));
             }
         }
         if line == Line::Snapshot
@@ -260,10 +262,10 @@ impl Books {
     }
 
     /// Expects the packets of another partition, unless it does already.
-    pub(super) fn join(&mut self, partition: u8, now: u64) {
+    pub(super) fn join_partition(&mut self, partition: u8, now: u64) {
         let deadline = now + with_slack_ns(JOIN_TIMEOUT_NS);
-        if let Entry::Vacant(place) = self.sources.entry(partition) {
-            place.insert(Source::new(self.limits, deadline));
+        if let Entry::Vacant(entry) = self.sources.entry(partition) {
+            entry.insert(Source::new(self.limits, deadline));
             // Partition 1 may have no instrument either.
             self.sources.entry(OWN).and_modify(|own| own.deadline = own.deadline.min(deadline));
         }
@@ -273,12 +275,12 @@ impl Books {
         }
     }
 
-    /// The books of a partition are unknown until it has joined again.
-    pub(super) fn lose(&mut self, partition: u8) {
+    /// Marks the books of a partition as unknown, until it has joined again.
+    pub(super) fn lose_partition(&mut self, partition: u8) {
         self.sources.remove(&partition);
         for listed in self.listed.values_mut().filter(|it| it.source == partition && it.is_live) {
-            listed.forget();
-            listed.take_over(None);
+            listed.discard_changes();
+            listed.rebuild_levels(None);
             listed.status = Status { phase: None, reason: None, count: listed.status.count + 1 };
         }
         // Unknown figures would hold back the empty snapshot.
@@ -308,12 +310,12 @@ impl Books {
         self.sources.get(&OWN).is_none_or(|own| own.subscriber.is_between_events())
     }
 
-    /// The same for the partition of one instrument.
-    pub(super) fn is_whole(&self, listed: &Listed) -> bool {
+    /// [`Self::is_between_events`] for the partition of one instrument.
+    pub(super) fn is_between_events_of(&self, listed: &Listed) -> bool {
         self.sources.get(&listed.source).is_none_or(|it| it.subscriber.is_between_events())
     }
 
-    /// `None`: it has not arrived, or the active rules publish none.
+    /// An instrument's description. `None`: it has not arrived, or the active rules publish none.
     pub(super) fn description(&self, listed: &Listed) -> Option<&Description> {
         let subscriber = &self.sources.get(&listed.source)?.subscriber;
         subscriber.instrument(listed.definition.instrument.get())?.description()
@@ -325,7 +327,7 @@ impl Books {
     }
 
     /// Keeps the changes that these subscribers of trades have not read, instead of earlier ones.
-    pub(super) fn hold(&mut self, holds: impl Iterator<Item = Hold>) {
+    pub(super) fn retain_unread_changes(&mut self, holds: impl Iterator<Item = Hold>) {
         self.listed.values_mut().for_each(|listed| listed.held_from = u64::MAX);
         for Hold { instrument, cursor, is_blocked } in holds {
             let Some(listed) = self.listed.get_mut(&instrument) else { continue };
@@ -337,10 +339,11 @@ impl Books {
                 listed.held_from = listed.held_from.min(cursor);
             }
         }
-        self.listed.values_mut().for_each(Listed::trim);
+        self.listed.values_mut().for_each(Listed::trim_changes);
     }
 
-    /// `traded` has those of a partition's instruments that have traded; `None`: they are not read.
+    /// Sets the statistics of a partition's instruments. `traded` has those with trades; `None`:
+    /// the statistics are not read.
     pub(super) fn set_figures(&mut self, partition: u8, traded: Option<&HashMap<u32, Figures>>) {
         for (number, listed) in self.listed.iter_mut().filter(|(_, it)| it.source == partition) {
             let figures = traded.map(|all| all.get(number).copied().unwrap_or_default());
@@ -480,7 +483,7 @@ impl Listed {
         self.auctions().last()
     }
 
-    /// The same for the opening and the closing auction, the older one first.
+    /// [`Self::auction`] for both the opening and the closing auction, the older one first.
     pub(super) fn auctions(&self) -> impl Iterator<Item = AuctionOutcome> {
         let mut auctions = self.auctions;
         auctions.sort_by_key(|auction| auction.map(|auction| (!auction.is_result, auction.time)));
@@ -503,7 +506,7 @@ impl Listed {
         if side == Side::Buy { bids } else { asks }
     }
 
-    fn push(&mut self, seq: u64, subject: ChangeKind) {
+    fn push_change(&mut self, seq: u64, subject: ChangeKind) {
         if self.changes.back().is_none_or(|last| last.seq != seq) {
             self.event_from = self.end();
         }
@@ -517,7 +520,7 @@ impl Listed {
     }
 
     /// Returns the memory of changes that are no longer held.
-    fn trim(&mut self) {
+    fn trim_changes(&mut self) {
         let excess = self.changes.len().saturating_sub(CHANGES_MAX) as u64;
         let dropped = excess.min(self.held_from.saturating_sub(self.first));
         self.changes.drain(..dropped as usize);
@@ -527,24 +530,26 @@ impl Listed {
         }
     }
 
-    /// No subscription continues from what it has now.
-    fn forget(&mut self) {
+    /// Discards the ring, so that every subscription starts again with a snapshot.
+    fn discard_changes(&mut self) {
         self.first = self.end() + 1;
         self.changes.clear();
-        (self.last_trade, self.newest_trade_id) = (None, 0);
-        (self.auctions, self.rebuild) = ([None; 2], true);
+        self.last_trade = None;
+        self.newest_trade_id = 0;
+        self.auctions = [None; 2];
+        self.rebuild = true;
     }
 
     /// Takes what happened before the book was joined, or while messages were lost.
     fn take_recap(&mut self, recap: &Recap) {
-        let m = &recap.0;
-        self.last_trade = (m.trade_id.get() != 0).then(|| PublishedTrade {
-            trade_id: m.trade_id.get(),
-            price: m.trade_price.get(),
-            qty: m.trade_qty.get(),
-            time: m.trade_time.get(),
+        let message = &recap.0;
+        self.last_trade = (message.trade_id.get() != 0).then(|| PublishedTrade {
+            trade_id: message.trade_id.get(),
+            price: message.trade_price.get(),
+            qty: message.trade_qty.get(),
+            time: message.trade_time.get(),
         });
-        self.status.reason = m.reason.known().filter(|_| m.has_reason != 0);
+        self.status.reason = if message.has_reason != 0 { message.reason.known() } else { None };
         let outcome = |auction: AuctionRecap, is_closing| {
             let [qty, imbalance_qty] = [auction.qty, auction.imbalance_qty].map(Amount::from);
             let narrow = |qty: Amount| i64::try_from(qty.mantissa()).unwrap_or(i64::MAX);
@@ -564,7 +569,7 @@ impl Listed {
     }
 
     /// Rebuilds the levels from the orders. Every subscription starts again with a snapshot.
-    fn take_over(&mut self, known: Option<&marketdata::Instrument>) {
+    fn rebuild_levels(&mut self, known: Option<&marketdata::Instrument>) {
         self.levels = Default::default();
         self.is_live = known.is_some_and(|known| known.state() == State::Live);
         self.generation += 1;
@@ -574,12 +579,18 @@ impl Listed {
         let Some(book) = known.map(marketdata::Instrument::book) else { return };
         self.rpt_seq = book.rpt_seq();
         for order in book.walk() {
-            self.level_by(order.side, order.price, i128::from(order.qty.get()), 1);
+            self.add_to_level(order.side, order.price, i128::from(order.qty.get()), 1);
         }
     }
 
     /// Adds to a level; returns the level before and after.
-    fn level_by(&mut self, side: Side, price: Decimal8, qty: i128, orders: i32) -> (Level, Level) {
+    fn add_to_level(
+        &mut self,
+        side: Side,
+        price: Decimal8,
+        qty: i128,
+        orders: i32,
+    ) -> (Level, Level) {
         let [bids, asks] = &mut self.levels;
         let levels = if side == Side::Buy { bids } else { asks };
         let rank = rank_of(side, price);
@@ -596,35 +607,45 @@ impl Listed {
 
     fn on_change(&mut self, message: &BookMessage, before: Option<marketdata::RestingOrder>) {
         let (qty, seq) = match message {
-            BookMessage::Add(m) => (m.qty.get(), m.seq.get()),
-            BookMessage::Reduce(m) => (m.qty.get(), m.seq.get()),
-            BookMessage::Delete(m) => (0, m.seq.get()),
-            BookMessage::Execute(m) => (m.leaves_qty.get(), m.seq.get()),
+            BookMessage::Add(body) => (body.qty.get(), body.seq.get()),
+            BookMessage::Reduce(body) => (body.qty.get(), body.seq.get()),
+            BookMessage::Delete(body) => (0, body.seq.get()),
+            BookMessage::Execute(body) => (body.leaves_qty.get(), body.seq.get()),
             BookMessage::Clear(_) | BookMessage::Checksum(_) => return,
         };
         let (side, price, priority, order_id) = match (&before, message) {
             (Some(order), _) => (order.side, order.price, order.priority, order.order_id),
-            (None, BookMessage::Add(m)) => {
-                let Some(side) = m.side.known() else { return };
-                (side, m.price, m.rpt_seq.get(), m.order_id.get())
+            (None, BookMessage::Add(body)) => {
+                let Some(side) = body.side.known() else { return };
+                (side, body.price, body.rpt_seq.get(), body.order_id.get())
             }
             (None, _) => return,
         };
-        let was = before.is_some();
+        let was_in_book = before.is_some();
         let open_before = before.map_or(0, |order| order.qty.get());
-        let orders = i32::from(qty > 0) - i32::from(was);
-        let more = i128::from(qty) - i128::from(open_before);
-        let (level_before, level) = self.level_by(side, price, more, orders);
+        let orders = i32::from(qty > 0) - i32::from(was_in_book);
+        let qty_change = i128::from(qty) - i128::from(open_before);
+        let (level_before, level) = self.add_to_level(side, price, qty_change, orders);
         self.rpt_seq = message.rpt_seq();
-        let change = BookChange { side, price, priority, order_id, was, qty, level_before, level };
-        self.push(seq, ChangeKind::Book(change));
+        let change = BookChange {
+            side,
+            price,
+            priority,
+            order_id,
+            was: was_in_book,
+            qty,
+            level_before,
+            level,
+        };
+        self.push_change(seq, ChangeKind::Book(change));
     }
 
     fn on_trade(&mut self, seq: u64, trade: PublishedTrade) {
         // An uncross reports each trade twice, once per order.
         if self.newest_trade_id < trade.trade_id {
-            (self.last_trade, self.newest_trade_id) = (Some(trade), trade.trade_id);
-            self.push(seq, ChangeKind::Trade(trade));
+            self.last_trade = Some(trade);
+            self.newest_trade_id = trade.trade_id;
+            self.push_change(seq, ChangeKind::Trade(trade));
         }
     }
 
@@ -632,7 +653,7 @@ impl Listed {
         if self.last_trade.is_some_and(|last| last.trade_id == trade.trade_id) {
             self.last_trade = None;
         }
-        self.push(seq, ChangeKind::Bust(trade));
+        self.push_change(seq, ChangeKind::Bust(trade));
     }
 
     fn on_auction(&mut self, seq: u64, auction: AuctionOutcome) {
@@ -640,7 +661,7 @@ impl Listed {
         let auction = AuctionOutcome { is_closing, ..auction };
         let [opening, closing] = &mut self.auctions;
         *(if is_closing { closing } else { opening }) = Some(auction);
-        self.push(seq, ChangeKind::Auction(auction));
+        self.push_change(seq, ChangeKind::Auction(auction));
     }
 
     fn on_phase(&mut self, phase: PhaseCode, reason: Option<PhaseReason>) {
@@ -653,12 +674,13 @@ impl Listed {
             // The auction ended without a result, so its indicative price is void.
             let exact = AuctionQuantities { qty: Some(Amount::ZERO), ..auction.exact };
             let nothing = AuctionOutcome { is_result: true, price: None, qty: 0, exact, ..auction };
-            self.push(self.seq, ChangeKind::Auction(nothing));
+            self.push_change(self.seq, ChangeKind::Auction(nothing));
         }
         self.status = Status { phase, reason, count: self.status.count + 1 };
     }
 }
 
+/// Applies one event of the subscriber. `time` keeps the time of the current batch.
 fn on_event(
     listed: &mut BTreeMap<u32, Listed>,
     partition: u8,
@@ -669,11 +691,14 @@ fn on_event(
     match event {
         FeedEvent::Message { time: of_batch, bytes, .. } => {
             *time = *of_batch;
-            if let Ok((m, ..)) = md::OrderExecute::decode(bytes)
-                && let Some(listed) = listed.get_mut(&m.instrument.get())
+            if let Ok((body, ..)) = md::OrderExecute::decode(bytes)
+                && let Some(listed) = listed.get_mut(&body.instrument.get())
             {
-                let (trade_id, price, qty) = (m.trade_id.get(), m.price.get(), m.qty.get());
-                listed.on_trade(m.seq.get(), PublishedTrade { trade_id, price, qty, time: *time });
+                let trade_id = body.trade_id.get();
+                let price = body.price.get();
+                let qty = body.qty.get();
+                listed
+                    .on_trade(body.seq.get(), PublishedTrade { trade_id, price, qty, time: *time });
             }
         }
         FeedEvent::Defined { definition } => on_definition(listed, partition, definition),
@@ -683,9 +708,10 @@ fn on_event(
                 listed.on_phase(status.phase, status.reason.known());
             }
         }
-        FeedEvent::Changed { instrument, message: BookMessage::Clear(m), .. } => {
+        FeedEvent::Changed { instrument, message: BookMessage::Clear(body), .. } => {
             if let Some(listed) = listed.get_mut(instrument) {
-                (listed.seq, listed.rebuild) = (m.seq.get(), true);
+                listed.seq = body.seq.get();
+                listed.rebuild = true;
             }
         }
         FeedEvent::Changed { instrument, message, before } => {
@@ -694,50 +720,56 @@ fn on_event(
                 listed.on_change(message, *before);
             }
         }
-        FeedEvent::Trade { trade: m } => {
-            if let Some(listed) = listed.get_mut(&m.instrument.get()) {
-                let (trade_id, price, qty) = (m.trade_id.get(), m.price.get(), m.qty.get());
-                listed.on_trade(m.seq.get(), PublishedTrade { trade_id, price, qty, time: *time });
+        FeedEvent::Trade { trade: body } => {
+            if let Some(listed) = listed.get_mut(&body.instrument.get()) {
+                let trade_id = body.trade_id.get();
+                let price = body.price.get();
+                let qty = body.qty.get();
+                listed
+                    .on_trade(body.seq.get(), PublishedTrade { trade_id, price, qty, time: *time });
             }
         }
-        FeedEvent::Bust { bust: m } => {
-            if let Some(listed) = listed.get_mut(&m.instrument.get()) {
-                let (trade_id, price, qty) = (m.trade_id.get(), m.price.get(), m.qty.get());
-                listed.on_bust(m.seq.get(), PublishedTrade { trade_id, price, qty, time: *time });
+        FeedEvent::Bust { bust: body } => {
+            if let Some(listed) = listed.get_mut(&body.instrument.get()) {
+                let trade_id = body.trade_id.get();
+                let price = body.price.get();
+                let qty = body.qty.get();
+                listed
+                    .on_bust(body.seq.get(), PublishedTrade { trade_id, price, qty, time: *time });
             }
         }
-        FeedEvent::Indicative { indicative: m } => {
+        FeedEvent::Indicative { indicative: body } => {
             let reported = AuctionOutcome {
                 is_result: false,
                 is_closing: false,
-                price: m.price.get(),
-                qty: m.qty.get(),
-                imbalance_side: m.imbalance_side,
-                imbalance_qty: m.imbalance_qty.get(),
-                exact: auctions.indicative(m),
+                price: body.price.get(),
+                qty: body.qty.get(),
+                imbalance_side: body.imbalance_side,
+                imbalance_qty: body.imbalance_qty.get(),
+                exact: auctions.indicative(body),
                 time: *time,
             };
-            if let Some(listed) = listed.get_mut(&m.instrument.get()) {
-                listed.on_auction(m.seq.get(), reported);
+            if let Some(listed) = listed.get_mut(&body.instrument.get()) {
+                listed.on_auction(body.seq.get(), reported);
             }
         }
-        FeedEvent::AuctionResult { result: m } => {
+        FeedEvent::AuctionResult { result: body } => {
             let reported = AuctionOutcome {
                 is_result: true,
                 is_closing: false,
-                price: m.price.get(),
-                qty: m.qty.get(),
+                price: body.price.get(),
+                qty: body.qty.get(),
                 imbalance_side: 0,
                 imbalance_qty: 0,
-                exact: auctions.result(m),
+                exact: auctions.result(body),
                 time: *time,
             };
-            if let Some(listed) = listed.get_mut(&m.instrument.get()) {
-                listed.on_auction(m.seq.get(), reported);
+            if let Some(listed) = listed.get_mut(&body.instrument.get()) {
+                listed.on_auction(body.seq.get(), reported);
             }
         }
         FeedEvent::State { instrument, .. } | FeedEvent::Snapshot { instrument, .. }
-            if is_another_book(event) =>
+            if needs_rebuild(event) =>
         {
             if let Some(listed) = listed.get_mut(instrument) {
                 listed.rebuild = true;
@@ -745,7 +777,10 @@ fn on_event(
         }
         FeedEvent::Reset { .. } => {
             // The venue started a new log: no subscription may continue from the old books.
-            listed.values_mut().filter(|it| it.source == partition).for_each(Listed::forget);
+            listed
+                .values_mut()
+                .filter(|it| it.source == partition)
+                .for_each(Listed::discard_changes);
         }
         _ => {}
     }
@@ -771,7 +806,7 @@ fn on_definition(
 }
 
 /// Whether the levels of an instrument must be rebuilt after this event.
-fn is_another_book(event: &FeedEvent<'_>) -> bool {
+fn needs_rebuild(event: &FeedEvent<'_>) -> bool {
     use marketdata::SnapshotUse;
     match event {
         FeedEvent::State { .. }

@@ -36,7 +36,7 @@ pub(super) struct Client {
     /// The connection has unread bytes.
     pub(super) readable: bool,
     /// The client has closed its side of the connection.
-    pub(super) gone: bool,
+    pub(super) has_peer_closed: bool,
     /// Garbled bytes in a row.
     pub(super) garbage_bytes: usize,
     /// Since when messages are due but the connection has no room.
@@ -46,7 +46,7 @@ pub(super) struct Client {
     /// Version of the books up to which the client was served.
     version: u64,
     /// Time at which the next message becomes due.
-    again_at: u64,
+    next_due_at: u64,
     /// The subscription that is served next.
     turn: usize,
 }
@@ -76,7 +76,7 @@ enum Progress {
 
 impl Client {
     pub(super) fn expire_intervals(&mut self) {
-        self.again_at = 0;
+        self.next_due_at = 0;
         let streams = self.subscriptions.subscriptions.iter_mut().flat_map(|it| &mut it.streams);
         streams.for_each(|stream| stream.expire_interval());
     }
@@ -90,22 +90,23 @@ impl Client {
             may_enter: false,
             grant: None,
             readable: false,
-            gone: false,
+            has_peer_closed: false,
             garbage_bytes: 0,
             blocked_since: None,
             pending: false,
             version: 0,
-            again_at: u64::MAX,
+            next_due_at: u64::MAX,
             turn: 0,
         }
     }
 
-    /// Its secret is right.
+    /// Records that the client's secret is right.
     pub(super) fn on_granted(&mut self, grant: Grant) {
         if grant.access().venue_tags {
             self.session.enable_venue_tags();
         }
-        (self.may_enter, self.grant) = (true, Some(grant));
+        self.may_enter = true;
+        self.grant = Some(grant);
     }
 
     /// Whether the operator has disconnected the session, or changed or removed its access.
@@ -115,23 +116,26 @@ impl Client {
 
     /// A client with a correct secret no longer counts as pending: it waits for the venue.
     pub(super) fn as_pending_logon(&self) -> Option<PendingLogon> {
-        let (deadline, is_checked) = self.session.as_pending_logon().filter(|_| !self.may_enter)?;
+        let (deadline, is_checked) = self.session.as_pending_logon()?;
+        if self.may_enter {
+            return None;
+        }
         let shown = if is_checked { Shown::Secret } else { Shown::Nothing };
         Some(PendingLogon { conn: self.id, address: self.address, shown, deadline })
     }
 
-    /// The client has sent a request.
-    pub(super) fn has_news(&mut self) {
+    /// Notes that the client has sent a request.
+    pub(super) fn mark_pending(&mut self) {
         self.pending = true;
     }
 
-    /// The connection has room again.
-    pub(super) fn has_room(&mut self) {
+    /// Notes that the connection has room again.
+    pub(super) fn mark_unblocked(&mut self) {
         self.blocked_since = None;
     }
 
-    /// The connection has no room for a message that is due.
-    pub(super) fn is_blocked(&mut self, now: u64) {
+    /// Notes that the connection has no room for a message that is due.
+    pub(super) fn mark_blocked(&mut self, now: u64) {
         self.blocked_since.get_or_insert(now);
     }
 
@@ -140,7 +144,7 @@ impl Client {
         self.blocked_since.is_some_and(|since| now.saturating_sub(since) > slow_ns)
     }
 
-    /// What its subscriptions of trades have not read yet.
+    /// The positions from which the client's subscriptions of trades still need changes.
     pub(super) fn holds(&self) -> impl Iterator<Item = Hold> {
         let is_blocked = self.blocked_since.is_some();
         self.subscriptions.subscriptions.iter().flat_map(move |subscription| {
@@ -154,12 +158,13 @@ impl Client {
     /// Sends what is due while there is room. Returns the number of messages.
     pub(super) fn send_due(&mut self, mut sending: Sending<'_>) -> usize {
         let version = sending.books.version();
-        let due = self.pending || self.version != version || sending.now >= self.again_at;
+        let due = self.pending || self.version != version || sending.now >= self.next_due_at;
         // Books in the middle of an event are not sent; the rest of the event follows.
         if !due || !sending.books.is_between_events() || self.blocked_since.is_some() {
             return 0;
         }
-        (self.pending, self.again_at) = (false, u64::MAX);
+        self.pending = false;
+        self.next_due_at = u64::MAX;
         let mut sent_count = 0;
         while sent_count < TURN_MESSAGES_MAX {
             match self.send_next(&mut sending) {
@@ -169,7 +174,7 @@ impl Client {
                     return sent_count;
                 }
                 Progress::NoRoom => {
-                    self.is_blocked(sending.now);
+                    self.mark_blocked(sending.now);
                     break;
                 }
             }
@@ -182,10 +187,10 @@ impl Client {
         if !self.subscriptions.lists.is_empty() {
             return self.send_list(sending);
         }
-        for at in 0..self.subscriptions.watches.len() {
-            match self.send_watch(at, sending) {
+        for index in 0..self.subscriptions.watches.len() {
+            match self.send_watch(index, sending) {
                 Progress::Nothing => {}
-                sent_count => return sent_count,
+                progress => return progress,
             }
         }
         for _ in 0..self.subscriptions.subscriptions.len() {
@@ -193,12 +198,13 @@ impl Client {
             self.turn = (self.turn + 1) % self.subscriptions.subscriptions.len();
             match self.send_subscription(self.turn, sending) {
                 Progress::Nothing => {}
-                sent_count => return sent_count,
+                progress => return progress,
             }
         }
         Progress::Nothing
     }
 
+    /// Sends the next fragment of the oldest SecurityList (y).
     fn send_list(&mut self, sending: &mut Sending<'_>) -> Progress {
         let Some(list) = self.subscriptions.lists.front_mut() else { return Progress::Nothing };
         let before = list.sent_up_to;
@@ -211,8 +217,11 @@ impl Client {
             (ELSEWHERE..).zip(sending.elsewhere).filter(|(_, it)| !here.contains(it.0.as_bytes()));
         let count = sending.books.len() + others.clone().count();
         let mut others = others.filter(|(number, _)| wanted(*number)).peekable();
+
+        // The instruments of this gateway's books come first, and then those that trade elsewhere.
         let mut part = Vec::with_capacity(LIST_MAX);
-        let (mut sent_up_to, mut room) = (list.sent_up_to, FRAME_BYTES_MAX);
+        let mut sent_up_to = list.sent_up_to;
+        let mut room = FRAME_BYTES_MAX;
         let has_details = self.session.detailed_lists.contains(&list.response);
         while part.len() < LIST_MAX
             && room < LIST_BYTES
@@ -252,7 +261,7 @@ impl Client {
         };
         let envelope = self.session.envelope(sending.now, self.session.next_out(), sending.rules);
         let written = messages::described_list(&envelope, &head, &part, &elsewhere, buffer);
-        let written = finish(&self.session, written, buffer, sending.message_log);
+        let written = translate_and_log(&self.session, written, buffer, sending.message_log);
         list.sent_up_to = sent_up_to;
         if is_last {
             self.session.detailed_lists.retain(|response| *response != list.response);
@@ -261,8 +270,11 @@ impl Client {
         self.commit(written, sending)
     }
 
-    fn send_watch(&mut self, at: usize, sending: &mut Sending<'_>) -> Progress {
-        let Some(watch) = self.subscriptions.watches.get_mut(at) else { return Progress::Nothing };
+    /// Sends the status of a watched instrument, if it has changed.
+    fn send_watch(&mut self, index: usize, sending: &mut Sending<'_>) -> Progress {
+        let Some(watch) = self.subscriptions.watches.get_mut(index) else {
+            return Progress::Nothing;
+        };
         let Some(listed) = sending.books.get(watch.instrument) else { return Progress::Nothing };
         let count = listed.status().count;
         if watch.sent_count == Some(count) {
@@ -273,7 +285,8 @@ impl Client {
             return Progress::NoRoom;
         };
         let envelope = self.session.envelope(sending.now, self.session.next_out(), sending.rules);
-        let (id, symbol) = (&watch.id, listed.symbol());
+        let id = &watch.id;
+        let symbol = listed.symbol();
         let written = match watch.answers {
             UpdateKind::Security => messages::security_status(
                 &envelope,
@@ -289,19 +302,21 @@ impl Client {
                 messages::session_status(&envelope, id, symbol, about, unsolicited, buffer)
             }
         };
-        let written = finish(&self.session, written, buffer, sending.message_log);
+        let written = translate_and_log(&self.session, written, buffer, sending.message_log);
         watch.sent_count = Some(count);
         if watch.once {
-            self.subscriptions.watches.remove(at);
+            self.subscriptions.watches.remove(index);
         }
         self.commit(written, sending)
     }
 
-    fn send_subscription(&mut self, at: usize, sending: &mut Sending<'_>) -> Progress {
-        let Some(subscription) = self.subscriptions.subscriptions.get_mut(at) else {
+    /// Sends the next message of one of a subscription's streams.
+    fn send_subscription(&mut self, index: usize, sending: &mut Sending<'_>) -> Progress {
+        let Some(subscription) = self.subscriptions.subscriptions.get_mut(index) else {
             return Progress::Nothing;
         };
-        let (wants, now) = (subscription.wants, sending.now);
+        let wants = subscription.wants;
+        let now = sending.now;
         let mut sent = None;
         let streams = subscription.streams.len();
         for offset in 1..=streams {
@@ -309,9 +324,10 @@ impl Client {
             let number = (subscription.turn + offset) % streams;
             let Some(stream) = subscription.streams.get_mut(number) else { continue };
             let Some(listed) = sending.books.get(stream.instrument) else { continue };
-            let book =
-                sending.books.orders(stream.instrument).filter(|_| sending.books.is_whole(listed));
-            let Some(book) = book else { continue };
+            if !sending.books.is_between_events_of(listed) {
+                continue;
+            }
+            let Some(book) = sending.books.orders(stream.instrument) else { continue };
             let (due, progress) = stream.next(now, listed, book, &wants, sending.entries);
             if matches!(due, Due::Snapshot | Due::Increment(..)) {
                 let entries = sending.entries.len().min(MESSAGE_ENTRIES_MAX);
@@ -320,7 +336,8 @@ impl Client {
                     return Progress::NoRoom;
                 };
                 let envelope = self.session.envelope(now, self.session.next_out(), sending.rules);
-                let (id, entries) = (&subscription.id, &sending.entries[..]);
+                let id = &subscription.id;
+                let entries = &sending.entries[..];
                 let written = match due {
                     Due::Increment(seq, rpt_seq) => messages::increment(
                         &envelope,
@@ -332,10 +349,13 @@ impl Client {
                     ),
                     _ => messages::snapshot(&envelope, id, listed, entries, buffer),
                 };
-                sent = Some((number, finish(&self.session, written, buffer, sending.message_log)));
+                sent = Some((
+                    number,
+                    translate_and_log(&self.session, written, buffer, sending.message_log),
+                ));
             }
-            if let Due::Later(at) = due {
-                self.again_at = self.again_at.min(at);
+            if let Due::Later(due_at) = due {
+                self.next_due_at = self.next_due_at.min(due_at);
             }
             stream.on_sent(now, due, progress, listed, &wants);
             if sent.is_some() {
@@ -347,7 +367,7 @@ impl Client {
         if wants.once {
             subscription.streams.remove(number);
             if subscription.streams.is_empty() {
-                self.subscriptions.subscriptions.remove(at);
+                self.subscriptions.subscriptions.remove(index);
             }
         }
         self.commit(written, sending)
@@ -365,14 +385,14 @@ impl Client {
 }
 
 /// Translates and logs a message that was written to `buffer`.
-fn finish(
+fn translate_and_log(
     session: &Session,
     written: messages::Written,
     buffer: &mut [u8],
     log: &mut Tap,
 ) -> messages::Written {
     let length = session.translate(written?, buffer)?;
-    log.sent(session.comp_id(), buffer.get(..length).unwrap_or_default());
+    log.record_sent(session.comp_id(), buffer.get(..length).unwrap_or_default());
     Ok(length)
 }
 
@@ -388,9 +408,9 @@ pub(super) fn send(
         return true;
     }
     let Some(room) = transport.reserve(conn, bytes.len()) else { return false };
-    let Some(place) = room.get_mut(..bytes.len()) else { return false };
-    place.copy_from_slice(bytes);
-    log.sent(client.session.comp_id(), bytes);
+    let Some(target) = room.get_mut(..bytes.len()) else { return false };
+    target.copy_from_slice(bytes);
+    log.record_sent(client.session.comp_id(), bytes);
     transport.commit(conn, bytes.len());
     true
 }

@@ -35,7 +35,7 @@ pub struct Forwarder {
 }
 
 /// The connection, and what partition 1 has got on it.
-struct Out {
+struct Uplink {
     sender: Sender,
     position: Option<((u16, u32), u64)>,
     figures: Option<HashMap<u32, Figures>>,
@@ -45,7 +45,8 @@ struct Out {
 impl Forwarder {
     /// `data` has the feed history.
     pub fn new(packets: Packets, data: &Path, reference: Arc<Reference>) -> Self {
-        let (mut gaps, mut statistics) = (Gaps::default(), Statistics::default());
+        let mut gaps = Gaps::default();
+        let mut statistics = Statistics::default();
         gaps.open(data);
         statistics.open(data);
         Self { packets, gaps, statistics, market: MarketWatch::new(reference) }
@@ -54,7 +55,7 @@ impl Forwarder {
     /// Serves a connection until it fails or `stop` is set.
     ///
     /// # Errors
-    /// It has ended.
+    /// The connection has ended.
     pub fn serve(
         &mut self,
         connection: Connection,
@@ -62,7 +63,7 @@ impl Forwarder {
         now: impl FnMut() -> u64,
     ) -> io::Result<()> {
         let result = self.send_wanted(connection, stop, now);
-        self.open(Wanted::default());
+        self.open_taps(Wanted::default());
         result
     }
 
@@ -73,8 +74,10 @@ impl Forwarder {
         mut now: impl FnMut() -> u64,
     ) -> io::Result<()> {
         sender.give_up_after(with_slack(10 * SILENCE_MAX))?;
-        let mut out = Out { sender, position: None, figures: None, failure: Ok(()) };
-        let (mut wanted, mut sent_at, mut done) = (Wanted::default(), now(), 0);
+        let mut out = Uplink { sender, position: None, figures: None, failure: Ok(()) };
+        let mut wanted = Wanted::default();
+        let mut sent_at = now();
+        let mut done = 0;
         while !stop.load(Ordering::Relaxed) {
             let is_due = Duration::from_nanos(now().saturating_sub(sent_at)) >= HEARTBEAT;
             if done == 0 || is_due {
@@ -82,8 +85,10 @@ impl Forwarder {
                     receiver.receive(if wanted.packets { SLEEP } else { HEARTBEAT })?
                 {
                     wanted = Wanted::from_bits(bits);
-                    out.position = out.position.filter(|_| wanted.packets);
-                    self.open(wanted);
+                    if !wanted.packets {
+                        out.position = None;
+                    }
+                    self.open_taps(wanted);
                 }
                 if is_due {
                     sent_at = now();
@@ -96,7 +101,7 @@ impl Forwarder {
         Ok(())
     }
 
-    fn open(&mut self, wanted: Wanted) {
+    fn open_taps(&mut self, wanted: Wanted) {
         if !wanted.packets {
             self.gaps.clear();
         }
@@ -104,7 +109,7 @@ impl Forwarder {
         self.packets.snapshots.set_open(wanted.snapshots);
     }
 
-    fn turn(&mut self, now: u64, wanted: Wanted, out: &mut Out) -> usize {
+    fn turn(&mut self, now: u64, wanted: Wanted, out: &mut Uplink) -> usize {
         let mut done = 0;
         while done < TURN_PACKETS_MAX
             && let sent @ 1.. = self.gaps.advance(&mut self.packets.incremental, out, now)
@@ -129,14 +134,14 @@ impl Forwarder {
     }
 }
 
-impl Out {
+impl Uplink {
     fn put(&mut self, kind: u8, body: &[u8]) {
         if self.failure.is_ok() {
             self.failure = self.sender.put(&[&[kind], body]);
         }
     }
 
-    /// Sends those that have changed; the first time also if there are none.
+    /// Sends the figures that have changed. The first message is sent even if it is empty.
     fn put_figures(&mut self, current: HashMap<u32, Figures>) {
         let sent = self.figures.take();
         let numbers = current.keys().chain(sent.iter().flat_map(HashMap::keys));
@@ -152,7 +157,7 @@ impl Out {
     }
 }
 
-impl Follower for Out {
+impl Follower for Uplink {
     fn position(&self) -> Option<((u16, u32), u64)> {
         self.position
     }

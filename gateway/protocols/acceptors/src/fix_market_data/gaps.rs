@@ -16,13 +16,13 @@ const PIECE_MESSAGES: u64 = 1024;
 const PIECE_PACKETS: usize = 64;
 /// A longer gap is left to a snapshot.
 const GAP_MESSAGES_MAX: u64 = 1 << 26;
-/// How long the history may stand still before the gap is left to a snapshot. Its writer also stores
-/// every report of the auction.
+/// How long the history may stand still before the gap is left to a snapshot. Its writer also
+/// stores every report of the auction.
 const TIMEOUT_NS: u64 = 60_000_000_000;
 /// Pause at the end of the history.
 const POLL_NS: u64 = 20_000_000;
 
-/// Whoever gets the packets in their order.
+/// A receiver of the packets, in their order.
 pub(super) trait Follower {
     /// Channel, epoch and next sequence, once it has had a packet.
     fn position(&self) -> Option<((u16, u32), u64)>;
@@ -88,10 +88,11 @@ impl Gaps {
         }
     }
 
-    /// Returns the number of messages; `None`: the gap is closed, or cannot be.
+    /// Reads a piece of the gap from the history. Returns the number of messages; `None`: the gap
+    /// is closed, or cannot be.
     fn read_piece(&mut self, books: &mut impl Follower, now: u64) -> Option<u64> {
-        let (missing, ((channel, epoch), next)) =
-            (missing_before(&self.held, books)?, books.position()?);
+        let missing = missing_before(&self.held, books)?;
+        let ((channel, epoch), next) = books.position()?;
         let limit = Limit { messages: missing.min(PIECE_MESSAGES), bytes: usize::MAX };
         let mut apply = |packet: &[u8]| books.take(Line::Tcp, packet, now);
         Repacker::new(channel, epoch)
@@ -105,7 +106,8 @@ impl Gaps {
 
 /// The number of messages between the books and this packet, if the history can supply them.
 fn missing_before(packet: &[u8], books: &impl Follower) -> Option<u64> {
-    let (header, ((_, epoch), next)) = (Packet::parse(packet).ok()?.header, books.position()?);
+    let header = Packet::parse(packet).ok()?.header;
+    let ((_, epoch), next) = books.position()?;
     let missing = header.sequence.get().checked_sub(next)?;
     (header.epoch.get() == epoch && (1..=GAP_MESSAGES_MAX).contains(&missing)).then_some(missing)
 }

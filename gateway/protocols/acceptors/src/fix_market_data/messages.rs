@@ -76,18 +76,18 @@ impl Replies {
     }
 }
 
-fn begin<'b>(kind: &[u8], envelope: &Envelope<'_>, buffer: &'b mut [u8]) -> Writer<'b> {
-    begin_header(kind, envelope, None, buffer)
+fn begin<'b>(msg_type: &[u8], envelope: &Envelope<'_>, buffer: &'b mut [u8]) -> Writer<'b> {
+    begin_header(msg_type, envelope, None, buffer)
 }
 
 fn begin_header<'b>(
-    kind: &[u8],
+    msg_type: &[u8],
     envelope: &Envelope<'_>,
     resent_at: Option<u64>,
     buffer: &'b mut [u8],
 ) -> Writer<'b> {
     let Envelope { venue, client, number, now: time, .. } = *envelope;
-    let mut w = Writer::begin(buffer, kind);
+    let mut w = Writer::begin(buffer, msg_type);
     let header = Header { venue, client, number, time, resent_at, poss_resend: false };
     header.write(&mut w, None);
     w
@@ -99,12 +99,12 @@ fn end(w: Writer<'_>) -> Written {
 
 /// Writes a session message; `write` writes its body.
 pub fn session_message(
-    kind: &[u8],
+    msg_type: &[u8],
     envelope: &Envelope<'_>,
     buffer: &mut [u8],
     write: impl FnOnce(&mut Writer<'_>),
 ) -> Written {
-    let mut w = begin(kind, envelope, buffer);
+    let mut w = begin(msg_type, envelope, buffer);
     write(&mut w);
     end(w)
 }
@@ -201,7 +201,7 @@ impl Entry {
     }
 }
 
-/// MarketDataSnapshotFullRefresh (W). `recovering`: the book is currently unknown.
+/// MarketDataSnapshotFullRefresh (W).
 pub fn snapshot(
     envelope: &Envelope<'_>,
     req_id: &[u8],
@@ -211,7 +211,7 @@ pub fn snapshot(
 ) -> Written {
     let mut w = begin(msg_type::MARKET_DATA_SNAPSHOT_FULL_REFRESH, envelope, buffer);
     if envelope.venue_tags {
-        causes(&mut w, listed.seq(), listed.rpt_seq());
+        write_sequences(&mut w, listed.seq(), listed.rpt_seq());
         if !listed.is_live() {
             w.uint(TAG_BOOK_STATE, 2);
         }
@@ -237,7 +237,7 @@ pub fn increment(
 ) -> Written {
     let mut w = begin(msg_type::MARKET_DATA_INCREMENTAL_REFRESH, envelope, buffer);
     if envelope.venue_tags {
-        causes(&mut w, seq, rpt_seq);
+        write_sequences(&mut w, seq, rpt_seq);
     }
     w.text(tag::MD_REQ_ID, req_id);
     w.uint(tag::NO_MD_ENTRIES, entries.len() as u64);
@@ -253,9 +253,9 @@ pub fn increment(
     end(w)
 }
 
-/// Written before the group: after it, a parser that does not know these tags would take them for
-/// the end of the group.
-fn causes(w: &mut Writer<'_>, seq: u64, rpt_seq: u64) {
+/// Writes the log sequence and `rptSeq`. They precede the repeating group, because a parser that
+/// does not know these tags would take them for its end.
+fn write_sequences(w: &mut Writer<'_>, seq: u64, rpt_seq: u64) {
     if seq != 0 {
         w.uint(TAG_LOG_SEQ, seq);
     }
@@ -305,7 +305,7 @@ pub fn security_list<'l>(
     described_list(envelope, head, &Vec::from_iter(listed.iter().map(entry)), elsewhere, buffer)
 }
 
-/// What the definition tells.
+/// The entry of a SecurityList (y), as far as the instrument's definition fills it.
 pub(super) fn entry_of<'l>(listed: &'l Listed, currency: &'l [u8]) -> InstrumentEntry<'l> {
     let definition = listed.definition();
     InstrumentEntry {

@@ -192,11 +192,12 @@ impl FixFeed {
         self.message_log = reference.message_log().tap(Port::MarketData);
         self.market = MarketWatch::new(reference);
         let SubscriberLimits { instruments_max, orders_max, .. } = SubscriberLimits::growing();
-        (self.settings.instruments_max, self.settings.orders_max) = (instruments_max, orders_max);
+        self.settings.instruments_max = instruments_max;
+        self.settings.orders_max = orders_max;
     }
 
-    /// Takes the statistics of the day, and messages that the tap has dropped, from the feed history
-    /// in this data directory.
+    /// Takes the statistics of the day, and messages that the tap has dropped, from the feed
+    /// history in this data directory.
     pub fn read_history_in(&mut self, data: &std::path::Path) {
         self.statistics.open(data);
         self.gaps.open(data);
@@ -217,8 +218,8 @@ impl FixFeed {
                 return;
             }
             if done == 0 {
-                let alone = self.feed == Feed::Closed && !self.stopping;
-                self.transport.wait(if alone { SLEEP_ALONE } else { SLEEP });
+                let is_idle = self.feed == Feed::Closed && !self.stopping;
+                self.transport.wait(if is_idle { SLEEP_ALONE } else { SLEEP });
             }
         }
     }
@@ -233,7 +234,7 @@ impl FixFeed {
         let is_tick = now >= self.next_tick;
         if is_tick {
             self.next_tick = now + TICK_NS;
-            self.mind_the_feed(now);
+            self.update_taps(now);
         }
         let mut subscriptions =
             self.clients.iter().flatten().flat_map(|client| &client.subscriptions.subscriptions);
@@ -243,12 +244,12 @@ impl FixFeed {
             Wanted { packets: self.feed != Feed::Closed, snapshots: false, figures: is_wanted };
         done += self.remotes.turn(now, wanted, &mut self.books);
         for slot in 0..self.clients.len() {
-            done += self.serve(now, slot, is_tick);
+            done += self.serve_client(now, slot, is_tick);
         }
         if is_tick || std::mem::take(&mut self.has_new_requests) {
-            self.books.hold(self.clients.iter().flatten().flat_map(Client::holds));
+            self.books.retain_unread_changes(self.clients.iter().flatten().flat_map(Client::holds));
         }
-        self.make_room();
+        self.evict_pending_logons();
         self.transport.flush();
         done
     }
@@ -271,7 +272,7 @@ impl FixFeed {
         self.admission.evicted()
     }
 
-    /// For the feeds of the other partitions.
+    /// The handle that takes the feeds of the other partitions.
     pub fn entrance(&self) -> FeedEntrance {
         self.remotes.entrance()
     }
@@ -342,7 +343,7 @@ impl FixFeed {
     }
 
     /// Opens and closes the taps. Packets cost the venue time only while clients are connected.
-    fn mind_the_feed(&mut self, now: u64) {
+    fn update_taps(&mut self, now: u64) {
         let wanted = self.clients.iter().any(Option::is_some) && !self.stopping;
         match self.feed {
             Feed::Closed if wanted => {
@@ -365,41 +366,44 @@ impl FixFeed {
 
     fn take_net_events(&mut self, now: u64) -> usize {
         let done = self.transport.poll(&mut self.net_events);
-        for at in 0..self.net_events.len() {
-            let Some(event) = self.net_events.get(at).copied() else { break };
+        for index in 0..self.net_events.len() {
+            let Some(event) = self.net_events.get(index).copied() else { break };
             match event {
                 NetEvent::Accepted { conn, peer, .. } => self.on_accepted(now, conn, peer.ip()),
                 NetEvent::Readable { conn } => {
-                    self.with(conn, |client| {
+                    self.with_client(conn, |client| {
                         client.readable = true;
                         client.session.on_bytes(now); // Even an incomplete message counts.
                     });
                 }
                 NetEvent::Writable { conn } => {
-                    self.with(conn, Client::has_room);
+                    self.with_client(conn, Client::mark_unblocked);
                 }
                 NetEvent::Closed { conn, why: CloseReason::Eof } => {
-                    self.with(conn, |client| (client.readable, client.gone) = (true, true));
+                    self.with_client(conn, |client| {
+                        client.readable = true;
+                        client.has_peer_closed = true;
+                    });
                 }
                 // The client is gone, so responses to its last messages are pointless.
-                NetEvent::Closed { conn, .. } => self.end(conn, Close::Now),
+                NetEvent::Closed { conn, .. } => self.close_client(conn, Close::Now),
             }
         }
         done
     }
 
-    fn with<T>(&mut self, conn: ConnId, act: impl FnOnce(&mut Client) -> T) -> Option<T> {
-        let place = self.clients.get_mut(usize::from(conn.slot))?;
-        place.as_mut().filter(|client| client.id == conn).map(act)
+    fn with_client<T>(&mut self, conn: ConnId, act: impl FnOnce(&mut Client) -> T) -> Option<T> {
+        let entry = self.clients.get_mut(usize::from(conn.slot))?;
+        entry.as_mut().filter(|client| client.id == conn).map(act)
     }
 
     fn on_accepted(&mut self, now: u64, conn: ConnId, address: IpAddr) {
         let others = self.clients.iter().flatten().filter(|c| c.address == address).count();
-        let full = others >= usize::from(self.settings.per_address_max);
+        let is_full = others >= usize::from(self.settings.per_address_max);
         match self.clients.get_mut(usize::from(conn.slot)) {
-            Some(place) if !full && !self.stopping => {
+            Some(entry) if !is_full && !self.stopping => {
                 let session = Session::new(now, &self.settings.limits);
-                *place = Some(Client::new(conn, address, session));
+                *entry = Some(Client::new(conn, address, session));
                 self.admission.on_accepted();
             }
             _ => self.transport.close(conn, Close::Now),
@@ -408,10 +412,10 @@ impl FixFeed {
     }
 
     /// Closes connections that have not logged on until the table is within its limits.
-    fn make_room(&mut self) {
+    fn evict_pending_logons(&mut self) {
         self.admission.review(self.clients.iter().flatten().map(Client::as_pending_logon));
         while let Some(conn) = self.admission.next_to_evict() {
-            self.end(conn, Close::Now);
+            self.close_client(conn, Close::Now);
         }
     }
 
@@ -422,31 +426,33 @@ impl FixFeed {
     fn take_check_results(&mut self) {
         while let Some((response, grant)) = self.auth.next_result_with_grant() {
             if response.is_right && self.is_full() {
-                self.end(response.conn, Close::Now);
+                self.close_client(response.conn, Close::Now);
             } else if let Some(grant) = grant {
-                self.with(response.conn, |client| client.on_granted(grant));
+                self.with_client(response.conn, |client| client.on_granted(grant));
             } else {
                 // Closed without a Logout, as in order entry.
-                self.end(response.conn, Close::Flushed);
+                self.close_client(response.conn, Close::Flushed);
             }
         }
     }
 
-    fn end(&mut self, conn: ConnId, how: Close) {
+    fn close_client(&mut self, conn: ConnId, how: Close) {
         self.transport.close(conn, how);
-        if let Some(place) = self.clients.get_mut(usize::from(conn.slot)) {
-            place.take_if(|client| client.id == conn);
+        if let Some(entry) = self.clients.get_mut(usize::from(conn.slot)) {
+            entry.take_if(|client| client.id == conn);
         }
     }
 
     /// Serves one client: completes its logon, reads its messages, sends what is due, checks its
     /// timers.
-    fn serve(&mut self, now: u64, slot: usize, is_tick: bool) -> usize {
+    fn serve_client(&mut self, now: u64, slot: usize, is_tick: bool) -> usize {
         let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else { return 0 };
         let id = client.id;
         let rules = rules(&self.settings, self.ahead_ns);
         let mut action = SessionAction::Nothing;
         let mut done = 0;
+
+        // 1. End or complete the logon.
         if (is_tick || client.may_enter) && client.is_ended_by_operator() {
             self.replies.clear();
             client.session.end_by_operator(now, &rules, &mut self.replies);
@@ -456,7 +462,7 @@ impl FixFeed {
                 client,
                 self.replies.bytes(),
             );
-            self.end(id, Close::Flushed);
+            self.close_client(id, Close::Flushed);
             return 1;
         }
         if client.may_enter && self.books.is_complete() {
@@ -471,8 +477,10 @@ impl FixFeed {
             );
             client.readable = true;
         }
+
+        // 2. Read requests, and send what is due.
         if action == SessionAction::Nothing && client.readable {
-            (action, done) = self.read(now, slot);
+            (action, done) = self.read_messages(now, slot);
             self.has_new_requests |= done > 0;
         }
         let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else { return done };
@@ -491,13 +499,15 @@ impl FixFeed {
             };
             done += client.send_due(sending);
         }
+
+        // 3. Check the timers.
         if client.is_slow(now, self.settings.slow_ns) {
             action = SessionAction::Drop;
         }
         if action == SessionAction::Nothing && is_tick {
             self.replies.clear();
             if self.transport.reserve(id, REPLY_BYTES_MAX).is_none() {
-                client.is_blocked(now);
+                client.mark_blocked(now);
             } else {
                 action = client.session.on_tick(now, &rules, &mut self.replies);
                 clients::send(
@@ -509,15 +519,15 @@ impl FixFeed {
             }
         }
         match action {
-            SessionAction::Close => self.end(id, Close::Flushed),
-            SessionAction::Drop => self.end(id, Close::Now),
+            SessionAction::Close => self.close_client(id, Close::Flushed),
+            SessionAction::Drop => self.close_client(id, Close::Now),
             _ => {}
         }
         done
     }
 
     /// Reads a few messages, each only if there is room for its response.
-    fn read(&mut self, now: u64, slot: usize) -> (SessionAction, usize) {
+    fn read_messages(&mut self, now: u64, slot: usize) -> (SessionAction, usize) {
         let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else {
             return (SessionAction::Nothing, 0);
         };
@@ -529,7 +539,7 @@ impl FixFeed {
                 return (SessionAction::Nothing, done);
             }
             if self.transport.reserve(id, REPLY_BYTES_MAX).is_none() {
-                client.is_blocked(now);
+                client.mark_blocked(now);
                 return (SessionAction::Nothing, done);
             }
             let bytes = self.transport.received(id);
@@ -538,13 +548,16 @@ impl FixFeed {
             let frame = next_of(version, bytes, limits.message_bytes_max);
             let (length, has_reject) = logged_part(&frame, client, bytes.len());
             let logged = bytes.get(..length).unwrap_or_default();
-            self.message_log.received(id, client.session.comp_id(), logged, has_reject);
+            self.message_log.record_received(id, client.session.comp_id(), logged, has_reject);
             let (used, action) = match frame {
                 Frame::Incomplete { .. } => {
                     client.readable = false;
-                    let over =
-                        if client.gone { SessionAction::Drop } else { SessionAction::Nothing };
-                    return (over, done);
+                    let action_at_end = if client.has_peer_closed {
+                        SessionAction::Drop
+                    } else {
+                        SessionAction::Nothing
+                    };
+                    return (action_at_end, done);
                 }
                 Frame::Lost { .. } => return (SessionAction::Drop, done),
                 Frame::Garbled { skip, .. } => {
@@ -559,9 +572,9 @@ impl FixFeed {
                 Frame::Message { body, len } => {
                     client.garbage_bytes = 0;
                     let fields = self.scanner.scan_in(version, body);
-                    let kind = msg_type_of(body);
+                    let msg_type = msg_type_of(body);
                     let out = &mut self.replies;
-                    let mut action = client.session.on_message(now, &fields, kind, &rules, out);
+                    let mut action = client.session.on_message(now, &fields, msg_type, &rules, out);
                     if let Some(rejected) = client.session.take_rejected() {
                         self.auth.log_rejected(client.address, rejected);
                     }
@@ -570,7 +583,7 @@ impl FixFeed {
                             let request = Request {
                                 now,
                                 fields: &fields,
-                                kind,
+                                kind: msg_type,
                                 books: &self.books,
                                 elsewhere: &self.settings.elsewhere,
                                 subscriptions_max: self.settings.subscriptions_max,
@@ -582,11 +595,11 @@ impl FixFeed {
                                 &mut client.session,
                                 out,
                             );
-                            client.has_news();
+                            client.mark_pending();
                         }
                         SessionAction::Resend => {
                             client.subscriptions.restart();
-                            client.has_news();
+                            client.mark_pending();
                             action = SessionAction::Nothing;
                         }
                         SessionAction::Check => {
@@ -625,7 +638,7 @@ fn logged_part(frame: &Frame<'_>, client: &Client, received: usize) -> (usize, b
         {
             (len, false)
         }
-        Frame::Incomplete { .. } if !client.gone => (0, false),
+        Frame::Incomplete { .. } if !client.has_peer_closed => (0, false),
         _ => (received, false),
     }
 }

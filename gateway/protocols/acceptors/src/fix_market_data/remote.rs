@@ -25,13 +25,13 @@ pub(super) const FIGURES: u8 = 3;
 
 /// A connection ends after this much silence.
 pub(super) const SILENCE_MAX: Duration = Duration::from_secs(1);
-/// Interval at which a connection's thread looks what is wanted.
-const LOOK: Duration = Duration::from_millis(20);
+/// Interval at which a connection's thread checks which data is wanted.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const QUEUE_MESSAGES: usize = 4096;
 /// Messages taken in one turn.
 const TURN_MESSAGES_MAX: usize = 1024;
 
-/// What partition 1 requests.
+/// The data that partition 1 requests.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Wanted {
     pub(super) packets: bool,
@@ -49,14 +49,15 @@ impl Wanted {
     }
 }
 
-/// What a connection's thread shares with the gateway. Its address identifies the connection.
+/// The state that a connection's thread shares with the gateway. Its address identifies the
+/// connection.
 struct Shared {
     partition: u8,
     wanted: AtomicU8,
     is_replaced: AtomicBool,
 }
 
-enum News {
+enum RemoteEvent {
     Connected,
     Packet(Line, Vec<u8>),
     Figures(HashMap<u32, Figures>),
@@ -65,7 +66,7 @@ enum News {
 
 /// Takes the connections of the other partitions.
 #[derive(Clone)]
-pub struct FeedEntrance(SyncSender<(Arc<Shared>, News)>);
+pub struct FeedEntrance(SyncSender<(Arc<Shared>, RemoteEvent)>);
 
 impl FeedEntrance {
     /// Reads a connection on the calling thread, until it ends.
@@ -74,12 +75,11 @@ impl FeedEntrance {
         let report = |news| {
             self.0.send((Arc::clone(&shared), news)).map_err(|_| io::Error::other("it has stopped"))
         };
-        if partition > 1 && report(News::Connected).is_ok() {
-            let ended = read(connection, &shared, report).err();
-            ended
-                .iter()
-                .for_each(|error| tracing::debug!("feed of partition {partition}: {error}"));
-            let _ = report(News::Ended);
+        if partition > 1 && report(RemoteEvent::Connected).is_ok() {
+            if let Err(error) = read(connection, &shared, report) {
+                tracing::debug!("feed of partition {partition}: {error}");
+            }
+            let _ = report(RemoteEvent::Ended);
         }
     }
 }
@@ -87,24 +87,27 @@ impl FeedEntrance {
 fn read(
     (mut sender, mut receiver): Connection,
     shared: &Shared,
-    report: impl Fn(News) -> io::Result<()>,
+    report: impl Fn(RemoteEvent) -> io::Result<()>,
 ) -> io::Result<()> {
-    let (mut request, mut silence) = (0, Duration::ZERO);
+    let mut request = 0;
+    let mut silence = Duration::ZERO;
     while !shared.is_replaced.load(Ordering::Relaxed) {
         let wanted = shared.wanted.load(Ordering::Relaxed);
         if std::mem::replace(&mut request, wanted) != wanted {
             sender.put(&[&[wanted]]).and_then(|()| sender.flush())?;
         }
-        match receiver.receive(LOOK)?.and_then(<[u8]>::split_first) {
-            Some((&INCREMENTAL, packet)) => report(News::Packet(Line::A, packet.into()))?,
-            Some((&SNAPSHOT, packet)) => report(News::Packet(Line::Snapshot, packet.into()))?,
-            Some((&FIGURES, json)) => report(News::Figures(serde_json::from_slice(json)?))?,
+        match receiver.receive(POLL_INTERVAL)?.and_then(<[u8]>::split_first) {
+            Some((&INCREMENTAL, packet)) => report(RemoteEvent::Packet(Line::A, packet.into()))?,
+            Some((&SNAPSHOT, packet)) => {
+                report(RemoteEvent::Packet(Line::Snapshot, packet.into()))?
+            }
+            Some((&FIGURES, json)) => report(RemoteEvent::Figures(serde_json::from_slice(json)?))?,
             Some(_) => {}
             None if silence > with_slack(SILENCE_MAX) => {
                 return Err(io::ErrorKind::TimedOut.into());
             }
             None => {
-                silence += LOOK;
+                silence += POLL_INTERVAL;
                 continue;
             }
         }
@@ -115,14 +118,14 @@ fn read(
 
 struct Remote {
     shared: Arc<Shared>,
-    /// `None`: they are not wanted, or have not arrived.
+    /// The statistics of the day; `None`: they are not wanted, or have not arrived.
     figures: Option<HashMap<u32, Figures>>,
 }
 
 /// The gateway's end.
 pub(super) struct Remotes {
     entrance: FeedEntrance,
-    news: Receiver<(Arc<Shared>, News)>,
+    news: Receiver<(Arc<Shared>, RemoteEvent)>,
     connected: BTreeMap<u8, Remote>,
 }
 
@@ -142,12 +145,12 @@ impl Remotes {
         while done < TURN_MESSAGES_MAX
             && let Ok((shared, news)) = self.news.try_recv()
         {
-            self.take(shared, news, books, now);
+            self.on_event(shared, news, books, now);
             done += 1;
         }
         for (partition, remote) in &mut self.connected {
             if wanted.packets {
-                books.join(*partition, now);
+                books.join_partition(*partition, now);
             }
             if !wanted.figures && remote.figures.take().is_some() {
                 books.set_figures(*partition, None);
@@ -158,35 +161,35 @@ impl Remotes {
         done
     }
 
-    fn take(&mut self, shared: Arc<Shared>, news: News, books: &mut Books, now: u64) {
+    fn on_event(&mut self, shared: Arc<Shared>, news: RemoteEvent, books: &mut Books, now: u64) {
         let partition = shared.partition;
         let current =
             self.connected.get_mut(&partition).filter(|it| Arc::ptr_eq(&it.shared, &shared));
         match (news, current) {
-            (News::Connected, _) => {
+            (RemoteEvent::Connected, _) => {
                 if let Some(old) =
                     self.connected.insert(partition, Remote { shared, figures: None })
                 {
                     old.shared.is_replaced.store(true, Ordering::Relaxed);
                 }
-                books.lose(partition);
+                books.lose_partition(partition);
                 books.set_figures(partition, None);
             }
             (_, None) => {}
-            (News::Packet(line, packet), Some(remote)) => {
+            (RemoteEvent::Packet(line, packet), Some(remote)) => {
                 let known = books.len();
                 books.on_packet_of(partition, line, &packet, now);
                 if books.len() != known {
                     books.set_figures(partition, remote.figures.as_ref());
                 }
             }
-            (News::Figures(changed), Some(remote)) => {
+            (RemoteEvent::Figures(changed), Some(remote)) => {
                 remote.figures.get_or_insert_default().extend(changed);
                 books.set_figures(partition, remote.figures.as_ref());
             }
-            (News::Ended, _) => {
+            (RemoteEvent::Ended, _) => {
                 self.connected.remove(&partition);
-                books.lose(partition);
+                books.lose_partition(partition);
             }
         }
     }

@@ -143,20 +143,27 @@ pub fn take(
     let id = request.fields.get(id_tag).unwrap_or(&[]);
     if id.len() > ID_BYTES_MAX {
         let number = request.fields.get(tag::MSG_SEQ_NUM).and_then(|n| parse_uint(n).ok());
-        let (now, at) = (request.now, number.unwrap_or(0));
-        return session.incorrect(now, at, request.kind, id_tag, request.rules, out);
+        let now = request.now;
+        let msg_seq_num = number.unwrap_or(0);
+        return session.incorrect(now, msg_seq_num, request.kind, id_tag, request.rules, out);
     }
     match request.kind {
-        msg_type::MARKET_DATA_REQUEST => request.market_data(id, subscriptions, session, out),
-        msg_type::SECURITY_LIST_REQUEST => request.list(id, subscriptions, session, out),
-        msg_type::SECURITY_STATUS_REQUEST => request.status(id, subscriptions, session, out),
-        _ => request.session_status(id, subscriptions, session, out),
+        msg_type::MARKET_DATA_REQUEST => {
+            request.on_market_data_request(id, subscriptions, session, out)
+        }
+        msg_type::SECURITY_LIST_REQUEST => {
+            request.on_security_list_request(id, subscriptions, session, out)
+        }
+        msg_type::SECURITY_STATUS_REQUEST => {
+            request.on_security_status_request(id, subscriptions, session, out)
+        }
+        _ => request.on_session_status_request(id, subscriptions, session, out),
     }
     SessionAction::Nothing
 }
 
 impl Request<'_, '_> {
-    fn market_data(
+    fn on_market_data_request(
         &self,
         id: &[u8],
         subscriptions: &mut Subscriptions,
@@ -165,7 +172,7 @@ impl Request<'_, '_> {
     ) {
         let taken = match self.fields.get(tag::SUBSCRIPTION_REQUEST_TYPE) {
             Some(b"2") => unsubscribe(id, subscriptions),
-            kind => self.subscribe(id, kind == Some(b"0"), subscriptions),
+            request_type => self.subscribe(id, request_type == Some(b"0"), subscriptions),
         };
         if let Err((reason, text)) = taken {
             session.send(self.now, self.rules, out, |envelope, buffer| {
@@ -233,8 +240,8 @@ impl Request<'_, '_> {
         }
         let mut kinds = Kinds::default();
         for entry in self.fields.group(tag::NO_MD_ENTRY_TYPES) {
-            let kind = Kinds::of(entry.get(tag::MD_ENTRY_TYPE).unwrap_or(&[]));
-            kinds = kinds.with(kind.ok_or((b'8', &b"unknown MDEntryType"[..]))?);
+            let entry_type = Kinds::of(entry.get(tag::MD_ENTRY_TYPE).unwrap_or(&[]));
+            kinds = kinds.with(entry_type.ok_or((b'8', &b"unknown MDEntryType"[..]))?);
         }
         if kinds == Kinds::default() {
             return Err((b'8', b"no MDEntryType that the venue publishes"));
@@ -242,7 +249,7 @@ impl Request<'_, '_> {
         Ok(Wants { depth, aggregated, incremental, once, kinds })
     }
 
-    fn list(
+    fn on_security_list_request(
         &self,
         id: &[u8],
         subscriptions: &mut Subscriptions,
@@ -252,9 +259,12 @@ impl Request<'_, '_> {
         subscriptions.responses += 1;
         let response = subscriptions.responses;
         let symbol = symbol_of(self.fields);
+
+        // The errors are values of SecurityRequestResult (560): 1 invalid, 2 not found, 4
+        // unavailable.
         let only = match self.fields.get(tag::SECURITY_LIST_REQUEST_TYPE) {
             Some(b"4") => Ok(None),
-            Some(b"0") => self.listed(symbol).map(Some).ok_or(2),
+            Some(b"0") => self.number_in_lists(symbol).map(Some).ok_or(2),
             _ => Err(1),
         };
         let only = match self.fields.get(tag::SUBSCRIPTION_REQUEST_TYPE) {
@@ -284,14 +294,14 @@ impl Request<'_, '_> {
     }
 
     /// Number of an instrument in lists.
-    fn listed(&self, symbol: &[u8]) -> Option<u32> {
+    fn number_in_lists(&self, symbol: &[u8]) -> Option<u32> {
         self.books.number(symbol).or_else(|| {
             let mut others = (ELSEWHERE..).zip(self.elsewhere);
             others.find(|(_, (other, _))| other.as_bytes() == symbol).map(|(number, _)| number)
         })
     }
 
-    fn status(
+    fn on_security_status_request(
         &self,
         id: &[u8],
         subscriptions: &mut Subscriptions,
@@ -300,8 +310,9 @@ impl Request<'_, '_> {
     ) {
         let symbol = symbol_of(self.fields);
         let number = self.books.number(symbol).ok_or(&b"unknown symbol"[..]);
-        let watched = number
-            .and_then(|number| self.watch(id, UpdateKind::Security, &[number], subscriptions));
+        let watched = number.and_then(|number| {
+            self.update_watches(id, UpdateKind::Security, &[number], subscriptions)
+        });
         if let Err(text) = watched {
             session.send(self.now, self.rules, out, |envelope, buffer| {
                 messages::security_status(envelope, id, symbol, None, false, text, buffer)
@@ -309,7 +320,7 @@ impl Request<'_, '_> {
         }
     }
 
-    fn session_status(
+    fn on_session_status_request(
         &self,
         id: &[u8],
         subscriptions: &mut Subscriptions,
@@ -325,7 +336,8 @@ impl Request<'_, '_> {
             },
         };
         let watched = numbers.and_then(|numbers| {
-            self.watch(id, UpdateKind::Session, &numbers, subscriptions).map_err(|text| (99, text))
+            self.update_watches(id, UpdateKind::Session, &numbers, subscriptions)
+                .map_err(|text| (99, text))
         });
         if let Err((reason, text)) = watched {
             let session_id = session_id.unwrap_or(b"*");
@@ -337,19 +349,23 @@ impl Request<'_, '_> {
     }
 
     /// Subscribes to the phases of these instruments, or unsubscribes.
-    fn watch(
+    fn update_watches(
         &self,
         id: &[u8],
-        responses: UpdateKind,
+        update_kind: UpdateKind,
         numbers: &[u32],
         subscriptions: &mut Subscriptions,
     ) -> Result<(), &'static [u8]> {
-        let is_known =
-            subscriptions.watches.iter().any(|watch| watch.answers == responses && watch.id == id);
-        let kind = self.fields.get(tag::SUBSCRIPTION_REQUEST_TYPE);
-        match (kind, is_known) {
+        let is_known = subscriptions
+            .watches
+            .iter()
+            .any(|watch| watch.answers == update_kind && watch.id == id);
+        let request_type = self.fields.get(tag::SUBSCRIPTION_REQUEST_TYPE);
+        match (request_type, is_known) {
             (Some(b"2"), true) => {
-                subscriptions.watches.retain(|watch| watch.answers != responses || watch.id != id);
+                subscriptions
+                    .watches
+                    .retain(|watch| watch.answers != update_kind || watch.id != id);
                 return Ok(());
             }
             (Some(b"2"), false) => return Err(b"no subscription with this identifier"),
@@ -359,10 +375,10 @@ impl Request<'_, '_> {
         if subscriptions.used() + numbers.len() > self.subscriptions_max {
             return Err(b"too many subscriptions");
         }
-        let once = kind == Some(b"0");
+        let once = request_type == Some(b"0");
         subscriptions.watches.extend(numbers.iter().map(|&instrument| Watch {
             id: id.to_vec(),
-            answers: responses,
+            answers: update_kind,
             instrument,
             sent_count: None,
             once,

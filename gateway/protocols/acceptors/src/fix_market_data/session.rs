@@ -82,7 +82,7 @@ enum State {
     },
 }
 
-/// What the caller must do after a message.
+/// The action that the caller must take after a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SessionAction {
     /// Nothing.
@@ -127,10 +127,10 @@ pub struct Session {
     last_received: u64,
     last_sent: u64,
     /// A TestRequest was sent.
-    tested: bool,
-    tests: u64,
-    range: (u64, u64),
-    range_count: u32,
+    awaits_heartbeat: bool,
+    test_requests: u64,
+    last_resend_range: (u64, u64),
+    resend_repeats: u32,
     rate: Bucket,
 }
 
@@ -152,10 +152,10 @@ impl Session {
             heartbeat_ns: 0,
             last_received: now,
             last_sent: now,
-            tested: false,
-            tests: 0,
-            range: (0, 0),
-            range_count: 0,
+            awaits_heartbeat: false,
+            test_requests: 0,
+            last_resend_range: (0, 0),
+            resend_repeats: 0,
             rate: Bucket::new(now, limits.rate_soft),
         }
     }
@@ -163,7 +163,7 @@ impl Session {
     /// Records a sign of life: any received bytes count.
     pub fn on_bytes(&mut self, now: u64) {
         self.last_received = now;
-        self.tested = false;
+        self.awaits_heartbeat = false;
     }
 
     /// Handles a message with a correct frame.
@@ -171,15 +171,17 @@ impl Session {
         &mut self,
         now: u64,
         fields: &Fields<'_>,
-        kind: &[u8],
+        msg_type: &[u8],
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
         match self.state {
-            State::AwaitLogon { deadline } => self.on_first(now, fields, kind, deadline, rules),
+            State::AwaitLogon { deadline } => {
+                self.on_first_message(now, fields, msg_type, deadline, rules)
+            }
             State::Checking { .. } => SessionAction::Nothing,
-            State::Live => self.on_live(now, fields, kind, rules, out),
-            State::Leaving { .. } if kind == msg_type::LOGOUT => SessionAction::Drop,
+            State::Live => self.on_live_message(now, fields, msg_type, rules, out),
+            State::Leaving { .. } if msg_type == msg_type::LOGOUT => SessionAction::Drop,
             State::Leaving { .. } => SessionAction::Nothing,
         }
     }
@@ -192,17 +194,17 @@ impl Session {
         out: &mut Replies,
     ) -> SessionAction {
         match self.state {
-            State::Live => self.send_away(now, b"Incorrect BeginString", rules, out),
+            State::Live => self.logout_and_disconnect(now, b"Incorrect BeginString", rules, out),
             _ => SessionAction::Drop,
         }
     }
 
     /// Handles the first message: a Logon. Anything else closes the connection without a response.
-    fn on_first(
+    fn on_first_message(
         &mut self,
         now: u64,
         fields: &Fields<'_>,
-        kind: &[u8],
+        msg_type: &[u8],
         deadline: u64,
         rules: &Rules<'_>,
     ) -> SessionAction {
@@ -214,15 +216,16 @@ impl Session {
                 None,
             );
         };
-        if kind != msg_type::LOGON || !printable {
+        if msg_type != msg_type::LOGON || !printable {
             return self.reject_first("the first message is not a Logon with a CompID", Some(35));
         }
-        (self.comp_id, self.comp_id_len) = (padded, comp_id.len());
-        let number = number_of(fields);
-        let checked = check_session(fields, kind, number, &self.expected(now, rules));
-        if let Err(bad) = checked.and_then(|()| check(fields).map_err(Bad::from)) {
-            let reason = std::str::from_utf8(reject_text(bad.reason)).unwrap_or_default();
-            return self.reject_first(reason, bad.tag);
+        self.comp_id = padded;
+        self.comp_id_len = comp_id.len();
+        let number = msg_seq_num_of(fields);
+        let checked = check_session(fields, msg_type, number, &self.expected(now, rules));
+        if let Err(violation) = checked.and_then(|()| check(fields).map_err(Bad::from)) {
+            let reason = std::str::from_utf8(reject_text(violation.reason)).unwrap_or_default();
+            return self.reject_first(reason, violation.tag);
         }
         if fields.get(tag::ENCRYPT_METHOD) != Some(b"0") {
             return self.reject_first("EncryptMethod is not 0", Some(98));
@@ -243,7 +246,7 @@ impl Session {
         SessionAction::Drop
     }
 
-    /// Why its first message was rejected, for the operator; given once.
+    /// Why the first message was rejected, for the operator. Can be taken once.
     pub fn take_rejected(&mut self) -> Option<RejectedLogon> {
         self.rejected.take()
     }
@@ -261,11 +264,11 @@ impl Session {
         };
         let (min, max) = rules.heartbeat_s;
         if !(min..=max).contains(&heartbeat_s) {
-            return self.send_away(now, b"HeartBtInt is out of range", rules, out);
+            return self.logout_and_disconnect(now, b"HeartBtInt is out of range", rules, out);
         }
         if self.next_in != 1 {
             let text = b"a market data session begins with MsgSeqNum 1 (141=Y)";
-            return self.send_away(now, text, rules, out);
+            return self.logout_and_disconnect(now, text, rules, out);
         }
         self.next_in = 2;
         self.heartbeat_ns = u64::from(heartbeat_s) * NS_PER_S;
@@ -277,119 +280,153 @@ impl Session {
         SessionAction::Nothing
     }
 
-    fn on_live(
+    /// Handles a message after the logon: its MsgSeqNum (34), then its validity, then its content.
+    fn on_live_message(
         &mut self,
         now: u64,
         fields: &Fields<'_>,
-        kind: &[u8],
+        msg_type: &[u8],
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
-        let number = number_of(fields);
+        let number = msg_seq_num_of(fields);
         let gap_fill = fields.get(tag::GAP_FILL_FLAG) == Some(b"Y");
-        let is_reset = kind == msg_type::SEQUENCE_RESET && !gap_fill;
-        let acts_always = is_reset || matches!(kind, msg_type::LOGOUT | msg_type::RESEND_REQUEST);
-        let again = fields.get(tag::POSS_DUP_FLAG) == Some(b"Y");
-        let verdict = check_session(fields, kind, number, &self.expected(now, rules))
+        let is_reset = msg_type == msg_type::SEQUENCE_RESET && !gap_fill;
+        let applies_out_of_sequence =
+            is_reset || matches!(msg_type, msg_type::LOGOUT | msg_type::RESEND_REQUEST);
+        let poss_dup = fields.get(tag::POSS_DUP_FLAG) == Some(b"Y");
+        let verdict = check_session(fields, msg_type, number, &self.expected(now, rules))
             .and_then(|()| check(fields).map_err(Bad::from));
-        let at = number.unwrap_or(NO_NUMBER);
-        let restarts =
-            kind == msg_type::LOGON && at == 1 && fields.get(tag::RESET_SEQ_NUM_FLAG) == Some(b"Y");
-        if at > 0 && !acts_always && !restarts {
-            if at > self.next_in {
+        let msg_seq_num = number.unwrap_or(NO_NUMBER);
+        let restarts = msg_type == msg_type::LOGON
+            && msg_seq_num == 1
+            && fields.get(tag::RESET_SEQ_NUM_FLAG) == Some(b"Y");
+
+        // A message out of sequence is not applied, except for a reset, a Logout and a
+        // ResendRequest.
+        if msg_seq_num > 0 && !applies_out_of_sequence && !restarts {
+            if msg_seq_num > self.next_in {
                 self.request_resend(now, rules, out);
                 return SessionAction::Nothing;
             }
-            if at < self.next_in {
+            if msg_seq_num < self.next_in {
                 return match verdict {
-                    _ if !again => self.too_low(now, at, rules, out),
-                    Err(bad) if bad.tag == Some(tag::ORIG_SENDING_TIME.into()) => {
-                        self.reject(now, at, kind, bad, rules, out)
+                    _ if !poss_dup => self.logout_for_low_seq_num(now, msg_seq_num, rules, out),
+                    Err(violation) if violation.tag == Some(tag::ORIG_SENDING_TIME.into()) => {
+                        self.reject(now, msg_seq_num, msg_type, violation, rules, out)
                     }
                     _ => SessionAction::Nothing,
                 };
             }
         }
-        if at == self.next_in && !is_reset {
+        if msg_seq_num == self.next_in && !is_reset {
             self.next_in += 1;
             self.has_requested_resend = false;
         }
-        if let Err(bad) = verdict {
-            return self.reject(now, at, kind, bad, rules, out);
+        if let Err(violation) = verdict {
+            return self.reject(now, msg_seq_num, msg_type, violation, rules, out);
         }
-        let action = self.act(now, fields, kind, at, rules, out);
-        if acts_always && !is_reset && at > self.next_in && action != SessionAction::Close {
+        let action = self.apply_message(now, fields, msg_type, msg_seq_num, rules, out);
+        if applies_out_of_sequence
+            && !is_reset
+            && msg_seq_num > self.next_in
+            && action != SessionAction::Close
+        {
             self.request_resend(now, rules, out);
         }
         action
     }
 
     /// Handles a message that has passed all checks.
-    fn act(
+    fn apply_message(
         &mut self,
         now: u64,
         fields: &Fields<'_>,
-        kind: &[u8],
-        at: u64,
+        msg_type: &[u8],
+        msg_seq_num: u64,
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
-        match kind {
+        match msg_type {
             msg_type::HEARTBEAT | msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT => {
                 SessionAction::Nothing
             }
             msg_type::TEST_REQUEST => {
                 let id = fields.get(tag::TEST_REQ_ID).unwrap_or(&[]);
                 if id.len() > TEST_REQ_ID_BYTES_MAX {
-                    return self.incorrect(now, at, kind, tag::TEST_REQ_ID, rules, out);
+                    return self.incorrect(
+                        now,
+                        msg_seq_num,
+                        msg_type,
+                        tag::TEST_REQ_ID,
+                        rules,
+                        out,
+                    );
                 }
                 self.send_session(now, rules, out, msg_type::HEARTBEAT, |w| {
                     session::heartbeat(w, id)
                 });
                 SessionAction::Nothing
             }
-            msg_type::LOGOUT => self.send_away(now, b"", rules, out),
-            msg_type::RESEND_REQUEST => self.on_resend(now, fields, at, rules, out),
-            msg_type::SEQUENCE_RESET => self.on_sequence_reset(now, fields, at, rules, out),
-            msg_type::LOGON => self.on_second_logon(now, fields, at, rules, out),
+            msg_type::LOGOUT => self.logout_and_disconnect(now, b"", rules, out),
+            msg_type::RESEND_REQUEST => self.on_resend(now, fields, msg_seq_num, rules, out),
+            msg_type::SEQUENCE_RESET => {
+                self.on_sequence_reset(now, fields, msg_seq_num, rules, out)
+            }
+            msg_type::LOGON => self.on_second_logon(now, fields, msg_seq_num, rules, out),
             _ if !self.rate.take(now) => {
                 let text = b"too many messages; slow down";
-                self.business_reject(now, at, kind, BusinessReason { code: 0, text }, rules, out);
+                self.business_reject(
+                    now,
+                    msg_seq_num,
+                    msg_type,
+                    BusinessReason { code: 0, text },
+                    rules,
+                    out,
+                );
                 SessionAction::Nothing
             }
             _ => match fields.unsupported() {
-                Some(tag) => self.incorrect(now, at, kind, tag, rules, out),
+                Some(tag) => self.incorrect(now, msg_seq_num, msg_type, tag, rules, out),
                 None => SessionAction::Application,
             },
         }
     }
 
+    /// Responds to a ResendRequest (2) with a gap fill, since old market data is of no use.
     fn on_resend(
         &mut self,
         now: u64,
         fields: &Fields<'_>,
-        at: u64,
+        msg_seq_num: u64,
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
         let number = |tag| fields.get(tag).and_then(|value| parse_uint(value).ok()).unwrap_or(0);
-        let (first, last) = (number(tag::BEGIN_SEQ_NO), number(tag::END_SEQ_NO));
+        let first = number(tag::BEGIN_SEQ_NO);
+        let last = number(tag::END_SEQ_NO);
         let sent = self.next_out - 1;
-        let wrong = match (first, last) {
+        let invalid_tag = match (first, last) {
             (0, _) => Some(tag::BEGIN_SEQ_NO),
             _ if first > sent => Some(tag::BEGIN_SEQ_NO),
             (_, 1..) if last < first => Some(tag::END_SEQ_NO),
             _ => None,
         };
-        if let Some(tag) = wrong {
-            return self.incorrect(now, at, msg_type::RESEND_REQUEST, tag, rules, out);
+        if let Some(tag) = invalid_tag {
+            return self.incorrect(now, msg_seq_num, msg_type::RESEND_REQUEST, tag, rules, out);
         }
-        if self.range != (first, last) {
-            (self.range, self.range_count) = ((first, last), 0);
+        if self.last_resend_range != (first, last) {
+            self.last_resend_range = (first, last);
+            self.resend_repeats = 0;
         }
-        self.range_count += 1;
-        if self.range_count > SAME_RANGE_MAX {
-            return self.send_away(now, b"the same range was requested too often", rules, out);
+        self.resend_repeats += 1;
+        if self.resend_repeats > SAME_RANGE_MAX {
+            return self.logout_and_disconnect(
+                now,
+                b"the same range was requested too often",
+                rules,
+                out,
+            );
         }
         let next = if last == 0 { sent } else { last.min(sent) } + 1;
         let envelope = self.envelope(now, first, rules);
@@ -402,21 +439,30 @@ impl Session {
         &mut self,
         now: u64,
         fields: &Fields<'_>,
-        at: u64,
+        msg_seq_num: u64,
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
-        let new = fields.get(tag::NEW_SEQ_NO).and_then(|value| parse_uint(value).ok()).unwrap_or(0);
+        let new_seq_no =
+            fields.get(tag::NEW_SEQ_NO).and_then(|value| parse_uint(value).ok()).unwrap_or(0);
         let gap_fill = fields.get(tag::GAP_FILL_FLAG) == Some(b"Y");
         // A gap fill is counted already: `next_in` is one above its own number.
-        let goes_on = new >= self.next_in;
-        if !goes_on || new - self.next_in > AHEAD_MAX {
-            if !gap_fill && at == self.next_in {
+        let is_forward = new_seq_no >= self.next_in;
+        if !is_forward || new_seq_no - self.next_in > AHEAD_MAX {
+            if !gap_fill && msg_seq_num == self.next_in {
                 self.next_in += 1;
             }
-            return self.incorrect(now, at, msg_type::SEQUENCE_RESET, tag::NEW_SEQ_NO, rules, out);
+            return self.incorrect(
+                now,
+                msg_seq_num,
+                msg_type::SEQUENCE_RESET,
+                tag::NEW_SEQ_NO,
+                rules,
+                out,
+            );
         }
-        (self.next_in, self.has_requested_resend) = (new, false);
+        self.next_in = new_seq_no;
+        self.has_requested_resend = false;
         SessionAction::Nothing
     }
 
@@ -424,17 +470,20 @@ impl Session {
         &mut self,
         now: u64,
         fields: &Fields<'_>,
-        at: u64,
+        msg_seq_num: u64,
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
         let reset = fields.get(tag::RESET_SEQ_NUM_FLAG) == Some(b"Y");
         let heartbeat_s = (self.heartbeat_ns / NS_PER_S) as u32;
-        if !reset || at != 1 {
-            let bad = Bad { verdict: Verdict::SessionReject, reason: NOT_EXPECTED, tag: None };
-            return self.reject(now, at, msg_type::LOGON, bad, rules, out);
+        if !reset || msg_seq_num != 1 {
+            let violation =
+                Bad { verdict: Verdict::SessionReject, reason: NOT_EXPECTED, tag: None };
+            return self.reject(now, msg_seq_num, msg_type::LOGON, violation, rules, out);
         }
-        (self.next_in, self.next_out, self.has_requested_resend) = (2, 1, false);
+        self.next_in = 2;
+        self.next_out = 1;
+        self.has_requested_resend = false;
         self.send_session(now, rules, out, msg_type::LOGON, |w| {
             session::logon(w, heartbeat_s, true);
         });
@@ -455,13 +504,13 @@ impl Session {
             _ => return SessionAction::Nothing,
         }
         let silence = now.saturating_sub(self.last_received);
-        if silence >= 2 * silence_ns(self.heartbeat_ns) && self.tested {
+        if silence >= 2 * silence_ns(self.heartbeat_ns) && self.awaits_heartbeat {
             return SessionAction::Drop; // The client would not receive a Logout.
         }
-        if silence >= silence_ns(self.heartbeat_ns) && !self.tested {
-            self.tested = true;
-            self.tests += 1;
-            let id = self.tests;
+        if silence >= silence_ns(self.heartbeat_ns) && !self.awaits_heartbeat {
+            self.awaits_heartbeat = true;
+            self.test_requests += 1;
+            let id = self.test_requests;
             self.send_session(now, rules, out, msg_type::TEST_REQUEST, |w| {
                 session::test_request(w, id);
             });
@@ -480,7 +529,7 @@ impl Session {
     /// Writes the Logout for a disconnect by the operator, if the client is logged on.
     pub(super) fn end_by_operator(&mut self, now: u64, rules: &Rules<'_>, out: &mut Replies) {
         if self.state == State::Live {
-            self.send_away(now, logout_text(LogoutReason::Operator), rules, out);
+            self.logout_and_disconnect(now, logout_text(LogoutReason::Operator), rules, out);
         }
     }
 
@@ -502,15 +551,15 @@ impl Session {
         &mut self,
         now: u64,
         fields: &Fields<'_>,
-        kind: &[u8],
+        msg_type: &[u8],
         rules: &Rules<'_>,
         out: &mut Replies,
     ) {
-        let at = number_of(fields).unwrap_or(NO_NUMBER);
+        let msg_seq_num = msg_seq_num_of(fields).unwrap_or(NO_NUMBER);
         self.business_reject(
             now,
-            at,
-            kind,
+            msg_seq_num,
+            msg_type,
             BusinessReason { code: 3, text: b"Unsupported Message Type" },
             rules,
             out,
@@ -521,13 +570,13 @@ impl Session {
         &mut self,
         now: u64,
         ref_seq_num: u64,
-        kind: &[u8],
+        msg_type: &[u8],
         BusinessReason { code: reason, text }: BusinessReason<'_>,
         rules: &Rules<'_>,
         out: &mut Replies,
     ) {
         self.send_session(now, rules, out, msg_type::BUSINESS_MESSAGE_REJECT, |w| {
-            session::business_reject(w, ref_seq_num, short(kind), b"", reason, text);
+            session::business_reject(w, ref_seq_num, ref_msg_type(msg_type), b"", reason, text);
         });
     }
 
@@ -535,14 +584,15 @@ impl Session {
     pub fn incorrect(
         &mut self,
         now: u64,
-        at: u64,
-        kind: &[u8],
+        msg_seq_num: u64,
+        msg_type: &[u8],
         tag: u16,
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
-        let bad = Bad { verdict: Verdict::SessionReject, reason: INCORRECT, tag: Some(tag.into()) };
-        self.reject(now, at, kind, bad, rules, out)
+        let violation =
+            Bad { verdict: Verdict::SessionReject, reason: INCORRECT, tag: Some(tag.into()) };
+        self.reject(now, msg_seq_num, msg_type, violation, rules, out)
     }
 
     /// Sends a session message with the next number.
@@ -551,11 +601,11 @@ impl Session {
         now: u64,
         rules: &Rules<'_>,
         out: &mut Replies,
-        kind: &[u8],
+        msg_type: &[u8],
         write: impl FnOnce(&mut Writer<'_>),
     ) {
         self.send(now, rules, out, |envelope, buffer| {
-            messages::session_message(kind, envelope, buffer, write)
+            messages::session_message(msg_type, envelope, buffer, write)
         });
     }
 
@@ -592,7 +642,8 @@ impl Session {
 
     /// Header of the message with this number.
     pub fn envelope<'a>(&'a self, now: u64, number: u64, rules: &Rules<'a>) -> Envelope<'a> {
-        let (client, venue_tags) = (self.comp_id(), self.venue_tags);
+        let client = self.comp_id();
+        let venue_tags = self.venue_tags;
         Envelope { venue: rules.venue, client, number, now: rules.utc(now), venue_tags }
     }
 
@@ -657,17 +708,17 @@ impl Session {
         }
     }
 
-    fn too_low(
+    fn logout_for_low_seq_num(
         &mut self,
         now: u64,
-        at: u64,
+        msg_seq_num: u64,
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
         let expected = self.next_in;
         let text = logout_text(LogoutReason::MsgSeqNumTooLow);
         self.send_session(now, rules, out, msg_type::LOGOUT, |w| {
-            session::logout_with_numbers(w, text, expected, at);
+            session::logout_with_numbers(w, text, expected, msg_seq_num);
         });
         SessionAction::Close
     }
@@ -676,27 +727,27 @@ impl Session {
     fn reject(
         &mut self,
         now: u64,
-        at: u64,
-        kind: &[u8],
-        bad: Bad,
+        msg_seq_num: u64,
+        msg_type: &[u8],
+        violation: Bad,
         rules: &Rules<'_>,
         out: &mut Replies,
     ) -> SessionAction {
-        let is_reject = matches!(kind, msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT);
-        if is_reject && bad.verdict == Verdict::SessionReject {
+        let is_reject = matches!(msg_type, msg_type::REJECT | msg_type::BUSINESS_MESSAGE_REJECT);
+        if is_reject && violation.verdict == Verdict::SessionReject {
             return SessionAction::Nothing;
         }
-        let tag = bad.tag.map(i64::from);
+        let tag = violation.tag.map(i64::from);
         self.send_session(now, rules, out, msg_type::REJECT, |w| {
-            session::reject(w, at, short(kind), bad.reason, tag);
+            session::reject(w, msg_seq_num, ref_msg_type(msg_type), violation.reason, tag);
         });
-        if bad.verdict == Verdict::Fatal {
-            return self.send_away(now, b"see the Reject before this", rules, out);
+        if violation.verdict == Verdict::Fatal {
+            return self.logout_and_disconnect(now, b"see the Reject before this", rules, out);
         }
         SessionAction::Nothing
     }
 
-    fn send_away(
+    fn logout_and_disconnect(
         &mut self,
         now: u64,
         text: &[u8],
@@ -709,10 +760,10 @@ impl Session {
 }
 
 /// MsgType (35) of the client, shortened for RefMsgType (372).
-fn short(kind: &[u8]) -> &[u8] {
-    kind.get(..kind.len().min(8)).unwrap_or(&[])
+fn ref_msg_type(msg_type: &[u8]) -> &[u8] {
+    msg_type.get(..msg_type.len().min(8)).unwrap_or(&[])
 }
 
-fn number_of(fields: &Fields<'_>) -> Option<u64> {
+fn msg_seq_num_of(fields: &Fields<'_>) -> Option<u64> {
     fields.get(tag::MSG_SEQ_NUM).and_then(|value| parse_uint(value).ok())
 }

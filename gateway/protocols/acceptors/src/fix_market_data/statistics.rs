@@ -23,9 +23,9 @@ const POLL_NS: u64 = 20_000_000;
 
 pub(super) enum Update {
     Unchanged,
-    /// They are no longer read.
+    /// The figures are no longer read.
     Withdrawn,
-    /// Of the instruments that have traded.
+    /// The figures of the instruments that have traded.
     Current(HashMap<u32, Figures>),
 }
 
@@ -61,7 +61,8 @@ impl Statistics {
             tracing::warn!(
                 "market data: FIX has no statistics until the next trading day: {error}"
             );
-            (self.next, self.days) = Default::default();
+            self.next = None;
+            self.days.clear();
             0
         });
         if read >= PIECE.messages {
@@ -82,7 +83,8 @@ impl Statistics {
         }
         let Some(next) = &mut self.next else { return Ok(0) };
         let read = reader.read(*next, PIECE, |stored| {
-            if let Some(trade) = Traded::in_message(stored.message).filter(|_| stored.time >= began)
+            if let Some(trade) = Traded::in_message(stored.message)
+                && stored.time >= began
             {
                 self.days.entry(trade.instrument).or_default().take_until(
                     &trade,

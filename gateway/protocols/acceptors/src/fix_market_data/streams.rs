@@ -30,6 +30,11 @@ pub const MESSAGE_ENTRIES_MAX: usize = 2 * SIDE_MAX + 16;
 /// Shortest time between two full refreshes (265=0) of an instrument.
 const REFRESH_NS: u64 = 100_000_000;
 
+/// Values of MDUpdateAction (279).
+const NEW: u8 = 0;
+const CHANGE: u8 = 1;
+const DELETE: u8 = 2;
+
 const SIDES: [Side; 2] = [Side::Buy, Side::Sell];
 
 /// Set of entry types.
@@ -37,21 +42,28 @@ const SIDES: [Side; 2] = [Side::Buy, Side::Sell];
 pub struct Kinds(u16);
 
 impl Kinds {
+    const BIDS: u16 = 1;
+    const OFFERS: u16 = 2;
     const TRADES: Self = Self(4);
+    const OPENING_PRICE: u16 = 8;
+    const CLOSING_PRICE: u16 = 16;
+    const IMBALANCE: u16 = 32;
+    /// The lowest bit of the statistics: high, low, average price and volume.
+    const STATISTICS: u16 = 64;
 
     /// The bit of an MDEntryType (269); `None`: not supported.
     pub fn of(kind: &[u8]) -> Option<Self> {
         Some(Self(match kind {
-            b"0" => 1,
-            b"1" => 2,
-            b"2" => 4,
-            b"4" => 8,
-            b"5" => 16,
-            b"A" => 32,
-            b"7" => 64,
-            b"8" => 128,
-            b"9" => 256,
-            b"B" => 512,
+            b"0" => Self::BIDS,
+            b"1" => Self::OFFERS,
+            b"2" => Self::TRADES.0,
+            b"4" => Self::OPENING_PRICE,
+            b"5" => Self::CLOSING_PRICE,
+            b"A" => Self::IMBALANCE,
+            b"7" => Self::STATISTICS,
+            b"8" => Self::STATISTICS << 1,
+            b"9" => Self::STATISTICS << 2,
+            b"B" => Self::STATISTICS << 3,
             // Index value, settlement price and open interest never have entries.
             b"3" | b"6" | b"C" => 0,
             _ => return None,
@@ -64,7 +76,7 @@ impl Kinds {
     }
 
     pub(super) fn has_statistics(self) -> bool {
-        self.0 >= 64
+        self.0 >= Self::STATISTICS
     }
 
     fn has(self, bit: u16) -> bool {
@@ -72,7 +84,7 @@ impl Kinds {
     }
 
     fn has_side(self, side: Side) -> bool {
-        self.has(if side == Side::Buy { 1 } else { 2 })
+        self.has(if side == Side::Buy { Self::BIDS } else { Self::OFFERS })
     }
 
     fn has_trades(self) -> bool {
@@ -80,7 +92,7 @@ impl Kinds {
     }
 }
 
-/// What a subscription requests.
+/// The data that a subscription requests.
 #[derive(Clone, Copy, Debug)]
 pub struct Wants {
     /// Levels per side; 0: all.
@@ -104,7 +116,7 @@ enum Walk {
     All,
 }
 
-/// What the client knows of the book.
+/// The part of the book that the client has received.
 #[derive(Clone, Debug)]
 enum Sent {
     /// Nothing valid.
@@ -170,7 +182,8 @@ impl Stream {
 
     /// Starts again with a snapshot.
     pub fn restart(&mut self) {
-        (self.sent, self.refresh_at) = (Sent::Nothing, 0);
+        self.sent = Sent::Nothing;
+        self.refresh_at = 0;
     }
 
     /// Composes the next message and writes its entries to `entries`. The stream changes only in
@@ -195,8 +208,10 @@ impl Stream {
         if has_begun && self.cursor == listed.end() && !has_more {
             return (Due::Nothing, progress);
         }
+
+        // A snapshot, for a stream that begins or takes only full refreshes.
         if !has_begun || !wants.incremental {
-            if has_begun && figures == self.figures && !self.concerns(listed, wants) {
+            if has_begun && figures == self.figures && !self.has_relevant_change(listed, wants) {
                 return (Due::Unconcerned, progress);
             }
             if has_begun && now < self.refresh_at {
@@ -206,16 +221,20 @@ impl Stream {
             figure_entries([None; 5], figures, entries);
             return (Due::Snapshot, progress);
         }
-        let (mut seq, mut rpt_seq) = (listed.seq(), listed.rpt_seq());
-        if let Some(last) = self.changes(listed, wants, entries, &mut progress) {
-            (seq, rpt_seq) = (last.seq, last.rpt_seq);
+
+        // Otherwise an increment: the changes, and then the levels that the client lacks.
+        let mut seq = listed.seq();
+        let mut rpt_seq = listed.rpt_seq();
+        if let Some(last) = self.read_changes(listed, wants, entries, &mut progress) {
+            seq = last.seq;
+            rpt_seq = last.rpt_seq;
         }
         match &self.sent {
             Sent::Window(sent) if progress.cursor == listed.end() => {
                 for (side, sent) in SIDES.into_iter().zip(sent) {
                     let best = listed.levels(side).take(wants.depth);
                     if wants.kinds.has_side(side) {
-                        difference(side, sent, best, entries);
+                        write_level_differences(side, sent, best, entries);
                     }
                 }
             }
@@ -250,7 +269,8 @@ impl Stream {
         match due {
             Due::Nothing | Due::Later(_) => return,
             Due::Snapshot => {
-                (self.generation, self.refresh_at) = (listed.generation(), now + REFRESH_NS);
+                self.generation = listed.generation();
+                self.refresh_at = now + REFRESH_NS;
                 self.sent = match wants.depth {
                     _ if !listed.is_live() => Sent::Recovering,
                     0 => Sent::Full(progress.walked),
@@ -259,7 +279,8 @@ impl Stream {
             }
             Due::Increment(..) | Due::Unconcerned => {}
         }
-        (self.cursor, self.figures) = (progress.cursor, figures(listed, wants).unwrap_or_default());
+        self.cursor = progress.cursor;
+        self.figures = figures(listed, wants).unwrap_or_default();
         match &mut self.sent {
             Sent::Window(sent) if progress.cursor == listed.end() => {
                 for (side, sent) in SIDES.into_iter().zip(sent) {
@@ -292,8 +313,12 @@ impl Stream {
     ) -> Option<Due> {
         self.hold(wants, false)?.cursor?;
         let mut rest = *progress;
-        let last =
-            self.changes(listed, &Wants { kinds: Kinds::TRADES, ..*wants }, entries, &mut rest)?;
+        let last = self.read_changes(
+            listed,
+            &Wants { kinds: Kinds::TRADES, ..*wants },
+            entries,
+            &mut rest,
+        )?;
         if entries.is_empty() {
             return None;
         }
@@ -306,7 +331,7 @@ impl Stream {
     }
 
     /// Whether a change after the cursor has a type that the subscription includes.
-    fn concerns(&self, listed: &Listed, wants: &Wants) -> bool {
+    fn has_relevant_change(&self, listed: &Listed, wants: &Wants) -> bool {
         let window_differs = |sent: &[Vec<(Decimal8, Level)>; 2]| {
             SIDES.into_iter().zip(sent).any(|(side, sent)| {
                 wants.kinds.has_side(side)
@@ -318,13 +343,15 @@ impl Stream {
             (ChangeKind::Book(_), Sent::Window(_)) => false,
             (ChangeKind::Book(book), _) => wants.kinds.has_side(book.side),
             (ChangeKind::Trade(_) | ChangeKind::Bust(_), _) => wants.kinds.has_trades(),
-            (ChangeKind::Auction(auction), _) => wants.kinds.has(auction_bit(auction) | 32),
+            (ChangeKind::Auction(auction), _) => {
+                wants.kinds.has(auction_bit(auction) | Kinds::IMBALANCE)
+            }
         }) || matches!(&self.sent, Sent::Window(sent) if window_differs(sent))
     }
 
     /// Reads entries from the ring until the message is full. Returns the last change that was
     /// read.
-    fn changes(
+    fn read_changes(
         &self,
         listed: &Listed,
         wants: &Wants,
@@ -343,7 +370,7 @@ impl Stream {
                     entries.push(trade_entry(trade))
                 }
                 ChangeKind::Bust(trade) if wants.kinds.has_trades() => {
-                    entries.push(Entry { action: 2, ..trade_entry(trade) });
+                    entries.push(Entry { action: DELETE, ..trade_entry(trade) });
                 }
                 ChangeKind::Trade(_) | ChangeKind::Bust(_) => {}
                 ChangeKind::Auction(auction) => auction_entries(auction, wants, entries),
@@ -426,7 +453,7 @@ fn snapshot(listed: &Listed, book: &Book, wants: &Wants, entries: &mut Vec<Entry
         let before = entries.len();
         if wants.aggregated {
             let levels = listed.levels(side).take(room);
-            entries.extend(levels.map(|(price, level)| entry_of_level(0, side, price, level)));
+            entries.extend(levels.map(|(price, level)| entry_of_level(NEW, side, price, level)));
             let next = listed.levels(side).nth(room);
             if let Some((price, _)) = next.and_then(|_| listed.levels(side).nth(room - 1)) {
                 *walked = Walk::To { price, priority: 0 };
@@ -434,7 +461,7 @@ fn snapshot(listed: &Listed, book: &Book, wants: &Wants, entries: &mut Vec<Entry
         } else {
             let mut orders = book.side(side);
             entries.extend(orders.by_ref().take(room).map(|order| {
-                entry_of_order(0, side, order.order_id, order.price, order.qty.get())
+                entry_of_order(NEW, side, order.order_id, order.price, order.qty.get())
             }));
             let sent = entries.len() - before;
             if let (Some(_), Some(last)) = (orders.next(), book.side(side).nth(sent.max(1) - 1)) {
@@ -442,11 +469,13 @@ fn snapshot(listed: &Listed, book: &Book, wants: &Wants, entries: &mut Vec<Entry
             }
         }
     }
-    if let Some(trade) = listed.last_trade().filter(|_| wants.kinds.has_trades()) {
+    if wants.kinds.has_trades()
+        && let Some(trade) = listed.last_trade()
+    {
         entries.push(Entry { id: 0, ..trade_entry(&trade) });
     }
     listed.auctions().for_each(|auction| auction_entries(&auction, wants, entries));
-    entries.retain(|entry| entry.action != 2);
+    entries.retain(|entry| entry.action != DELETE);
     walked
 }
 
@@ -465,12 +494,12 @@ fn walk(
     let mut to = from;
     if wants.aggregated {
         for (price, level) in listed.levels_after(side, price).take(room) {
-            entries.push(entry_of_level(0, side, price, level));
+            entries.push(entry_of_level(NEW, side, price, level));
             to = Walk::To { price, priority: 0 };
         }
     } else {
         for order in book.side_after(side, price, priority).take(room) {
-            entries.push(entry_of_order(0, side, order.order_id, order.price, order.qty.get()));
+            entries.push(entry_of_order(NEW, side, order.order_id, order.price, order.qty.get()));
             to = Walk::To { price: order.price, priority: order.priority };
         }
     }
@@ -478,8 +507,8 @@ fn walk(
     if entries.len() - before < room { Walk::All } else { to }
 }
 
-/// Writes the entries that change `told` into `best`. Both are sorted, best first.
-fn difference(
+/// Writes the entries that change `sent` into `best`. Both are sorted, best first.
+fn write_level_differences(
     side: Side,
     sent: &[(Decimal8, Level)],
     best: impl Iterator<Item = (Decimal8, Level)>,
@@ -491,16 +520,17 @@ fn difference(
     };
     let mut sent = sent.iter().peekable();
     for (price, level) in best {
-        while let Some((gone, _)) = sent.next_if(|(known, _)| is_better(*known, price)) {
-            entries.push(entry_of_level(2, side, *gone, Level::default()));
+        while let Some((deleted, _)) = sent.next_if(|(known, _)| is_better(*known, price)) {
+            entries.push(entry_of_level(DELETE, side, *deleted, Level::default()));
         }
         match sent.next_if(|(known, _)| known.get() == price.get()) {
             Some((_, known)) if *known == level => {}
-            Some(_) => entries.push(entry_of_level(1, side, price, level)),
-            None => entries.push(entry_of_level(0, side, price, level)),
+            Some(_) => entries.push(entry_of_level(CHANGE, side, price, level)),
+            None => entries.push(entry_of_level(NEW, side, price, level)),
         }
     }
-    entries.extend(sent.map(|(gone, _)| entry_of_level(2, side, *gone, Level::default())));
+    entries
+        .extend(sent.map(|(deleted, _)| entry_of_level(DELETE, side, *deleted, Level::default())));
 }
 
 /// A level of the full depth has changed: one entry per message and level, with the level's final
@@ -510,26 +540,26 @@ fn level_entry(change: &BookChange, entries: &mut Vec<Entry>) {
     let is_same = |entry: &&mut Entry| {
         entry.kind == kind && entry.price == Some(change.price.get()) && !entry.is_order
     };
-    let was = change.level_before.orders > 0;
+    let existed = change.level_before.orders > 0;
     match entries.iter_mut().find(is_same) {
         Some(entry) => {
             // The client knows the level unless this message adds it.
-            let known = matches!(entry.action, 1 | 2);
+            let known = matches!(entry.action, CHANGE | DELETE);
             let action = action(known, change.level.orders > 0);
             *entry = entry_of_level(action, change.side, change.price, change.level);
         }
         None => {
-            let action = action(was, change.level.orders > 0);
+            let action = action(existed, change.level.orders > 0);
             entries.push(entry_of_level(action, change.side, change.price, change.level));
         }
     }
 }
 
-fn action(was: bool, is: bool) -> u8 {
-    match (was, is) {
-        (false, true) => 0,
-        (true, true) => 1,
-        (true, false) => 2,
+fn action(existed: bool, exists: bool) -> u8 {
+    match (existed, exists) {
+        (false, true) => NEW,
+        (true, true) => CHANGE,
+        (true, false) => DELETE,
         (false, false) => ACTION_NONE,
     }
 }
@@ -540,22 +570,22 @@ fn order_entry(change: &BookChange) -> Entry {
 }
 
 fn entry_of_level(action: u8, side: Side, price: Decimal8, level: Level) -> Entry {
-    let gone = !matches!(action, 0 | 1);
+    let deleted = !matches!(action, NEW | CHANGE);
     Entry {
         price: Some(price.get()),
-        qty: (!gone).then_some(level.qty),
-        orders: if gone { 0 } else { level.orders },
+        qty: (!deleted).then_some(level.qty),
+        orders: if deleted { 0 } else { level.orders },
         ..Entry::of(action, kind_of(side))
     }
 }
 
 fn entry_of_order(action: u8, side: Side, order_id: u64, price: Decimal8, qty: i64) -> Entry {
-    let gone = action == 2;
+    let deleted = action == DELETE;
     Entry {
         id: order_id,
         is_order: true,
         price: Some(price.get()),
-        qty: (!gone).then_some(qty.into()),
+        qty: (!deleted).then_some(qty.into()),
         ..Entry::of(action, kind_of(side))
     }
 }
@@ -566,7 +596,7 @@ fn trade_entry(trade: &PublishedTrade) -> Entry {
         price: Some(trade.price),
         qty: Some(trade.qty.into()),
         time: trade.time,
-        ..Entry::of(0, b'2')
+        ..Entry::of(NEW, b'2')
     }
 }
 
@@ -575,18 +605,18 @@ fn auction_entries(auction: &AuctionOutcome, wants: &Wants, entries: &mut Vec<En
     let kind = if auction.is_closing { b'5' } else { b'4' };
     if wants.kinds.has(auction_bit(auction)) {
         entries.push(match auction.price {
-            None => Entry::of(2, kind),
+            None => Entry::of(DELETE, kind),
             Some(price) => Entry {
                 price: Some(price),
                 qty: auction.exact.qty.map(Amount::mantissa),
                 time: auction.time,
                 // Session price, or theoretical price.
                 flag: Some(if auction.is_result { b'1' } else { b'5' }),
-                ..Entry::of(0, kind)
+                ..Entry::of(NEW, kind)
             },
         });
     }
-    if wants.kinds.has(32) {
+    if wants.kinds.has(Kinds::IMBALANCE) {
         // More buyers, or more sellers.
         let condition = match auction.imbalance_side {
             1 => Some(b'P'),
@@ -597,15 +627,15 @@ fn auction_entries(auction: &AuctionOutcome, wants: &Wants, entries: &mut Vec<En
             qty: auction.exact.imbalance_qty.map(Amount::mantissa),
             time: auction.time,
             condition,
-            ..Entry::of(0, b'A')
+            ..Entry::of(NEW, b'A')
         };
         let nothing = condition.is_none() || auction.is_result;
-        entries.push(if nothing { Entry::of(2, b'A') } else { imbalance });
+        entries.push(if nothing { Entry::of(DELETE, b'A') } else { imbalance });
     }
 }
 
 fn auction_bit(auction: &AuctionOutcome) -> u16 {
-    if auction.is_closing { 16 } else { 8 }
+    if auction.is_closing { Kinds::CLOSING_PRICE } else { Kinds::OPENING_PRICE }
 }
 
 fn kind_of(side: Side) -> u8 {

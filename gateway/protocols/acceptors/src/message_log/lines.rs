@@ -94,7 +94,8 @@ mod tests {
     fn secrets_are_masked_wherever_the_bytes_are_cut() {
         let bytes = b"553=a1554=se|cret\x0196=key\x01296=2\x0158=a|b\n\x01x|925=new|10=1";
         for cut in 0..bytes.len() {
-            let (mut printer, mut out) = (Printer::default(), String::new());
+            let mut printer = Printer::default();
+            let mut out = String::new();
             printer.print(&bytes[..cut], &mut out);
             printer.print(&bytes[cut..], &mut out);
             assert_eq!(out, r"553=a1554=***|96=***|296=2|58=a\x7cb\x0a|x\x7c925=***");

@@ -45,7 +45,7 @@ struct Head {
     time: u64,
     comp_id: [u8; 24],
     length: u32,
-    /// Of the connection, for received bytes.
+    /// The connection's slot, for received bytes.
     slot: u16,
     is_sent: u8,
     /// 0: the bytes are only searched for Rejects.
@@ -88,7 +88,7 @@ pub(crate) struct Tap {
 }
 
 impl Tap {
-    /// Takes a lock only after a change.
+    /// Refreshes the set of logged sessions. It takes a lock only after a change.
     #[inline]
     pub(crate) fn update(&mut self) {
         let version = self.log.version.load(Ordering::Acquire);
@@ -103,16 +103,16 @@ impl Tap {
     }
 
     #[inline]
-    pub(crate) fn sent(&mut self, comp_id: &[u8], bytes: &[u8]) {
+    pub(crate) fn record_sent(&mut self, comp_id: &[u8], bytes: &[u8]) {
         if self.is_active() && self.sessions.contains(comp_id) {
             self.record(comp_id, bytes, None, true);
         }
     }
 
-    /// Before a Logon could be read, `comp_id` is empty, and the bytes count for the session that
-    /// they name.
+    /// Records received bytes. Before a Logon is read, `comp_id` is empty, and the bytes count for
+    /// the session that they name.
     #[cold]
-    pub(crate) fn received(
+    pub(crate) fn record_received(
         &mut self,
         conn: ConnId,
         comp_id: &[u8],
@@ -132,7 +132,10 @@ impl Tap {
 
     #[cold]
     fn record(&mut self, comp_id: &[u8], bytes: &[u8], slot: Option<u16>, is_logged: bool) {
-        let Some(ring) = self.ring.as_mut().filter(|_| !bytes.is_empty()) else { return };
+        let Some(ring) = self.ring.as_mut() else { return };
+        if bytes.is_empty() {
+            return;
+        }
         let head = Head {
             time: utc_now_ns(),
             comp_id: fill_text(comp_id).unwrap_or_default(),

@@ -24,7 +24,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// So many Rejects of a session are logged in each interval; further ones are counted.
 const REJECTS_MAX: u64 = 10;
 const REJECT_INTERVAL: Duration = Duration::from_secs(10);
-/// Of each value in such a line.
+/// The longest value in the log line of a Reject.
 const VALUE_BYTES_MAX: usize = 256;
 
 struct Ring {
@@ -105,9 +105,8 @@ impl Writer {
             return false;
         }
         let written = self.file.append(&lines, self.file_bytes_max);
-        if let (false, Err(error)) =
-            (std::mem::replace(&mut self.is_failing, written.is_err()), written)
-        {
+        let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());
+        if !was_failing && let Err(error) = written {
             tracing::error!(
                 "message log: messages are lost until it can be written again: {error}"
             );
@@ -117,7 +116,7 @@ impl Writer {
 }
 
 impl Ring {
-    /// Returns the length of the record.
+    /// Prints the next record, and counts its Rejects. Returns the record's length.
     fn print_next(
         &mut self,
         lines: &mut String,

@@ -1,6 +1,6 @@
 //! The table of clients: accepts, admits, rejects and removes connections.
 //!
-//! A connection that the log may know keeps its place until its end is in the command ring
+//! A connection that the log may know keeps its slot until its end is in the command ring
 //! (`obligations.rs`).
 
 use crate::order_entry::connection::{Connection, Rejection, WireProtocol};
@@ -13,8 +13,10 @@ use std::net::IpAddr;
 
 impl Gateway {
     pub(super) fn on_accepted(&mut self, now: u64, conn: ConnId, address: IpAddr, listener: u8) {
-        if self.connected.enter(conn.slot, address) > usize::from(self.settings.per_address_max) {
-            return self.turn_away(conn);
+        if self.connected.add_connection(conn.slot, address)
+            > usize::from(self.settings.per_address_max)
+        {
+            return self.refuse_connection(conn);
         }
         let mut head = CommandHead::ZERO;
         head.verdict = Verdict::Fine.into();
@@ -22,42 +24,42 @@ impl Gateway {
         head.slot.set(conn.slot);
         head.conn_generation.set(log_generation(conn));
         let protocol = self.settings.listeners.get(usize::from(listener)).copied();
-        let place = self.clients.get_mut(usize::from(conn.slot));
-        let (Some(place), Some(protocol)) = (place, protocol) else {
-            return self.turn_away(conn);
+        let entry = self.clients.get_mut(usize::from(conn.slot));
+        let (Some(entry), Some(protocol)) = (entry, protocol) else {
+            return self.refuse_connection(conn);
         };
         self.admission.on_accepted();
-        let flow = self.spare_flows.pop().unwrap_or_default();
-        *place = Some(Client {
+        let flow = self.spare_cursors.pop().unwrap_or_default();
+        *entry = Some(Client {
             id: conn,
             address,
             connection: Connection::new(now, protocol, head, &self.settings.limits),
             grant: None,
-            flow,
+            cursor: flow,
             queued: false,
-            gone: None,
-            disconnected: None,
-            leaving: false,
+            close_reason: None,
+            pending_disconnect: None,
+            is_disconnect_logged: false,
             due: None,
             entering: None,
-            closing: false,
+            closes_when_sent: false,
             held: None,
             held_since: None,
             retransmit: 0.into(),
         });
     }
 
-    fn turn_away(&mut self, conn: ConnId) {
-        self.connected.leave(conn.slot);
+    fn refuse_connection(&mut self, conn: ConnId) {
+        self.connected.remove_connection(conn.slot);
         self.transport.close(conn, Close::Now);
     }
 
     /// Closes connections that have not logged on until the table is within its limits.
-    pub(super) fn make_room(&mut self) {
+    pub(super) fn evict_pending_logons(&mut self) {
         let here = self.clients.iter().flatten().map(Client::as_pending_logon);
-        self.admission.review(here.chain(repeat_n(None, self.elsewhere)));
+        self.admission.review(here.chain(repeat_n(None, self.clients_elsewhere)));
         while let Some(conn) = self.admission.next_to_evict() {
-            self.remove(conn, Close::Now);
+            self.remove_client(conn, Close::Now);
         }
     }
 
@@ -65,25 +67,27 @@ impl Gateway {
     fn is_full(&mut self) -> bool {
         self.count_clients(1);
         let here = self.clients.iter().flatten().map(Client::as_pending_logon);
-        self.admission.is_full(here.chain(repeat_n(None, self.elsewhere)))
+        self.admission.is_full(here.chain(repeat_n(None, self.clients_elsewhere)))
     }
 
     /// Tells the other gateways how many clients are logged on here, `more` included.
     pub(super) fn count_clients(&mut self, more: usize) {
         let here = self.clients.iter().flatten().map(Client::as_pending_logon);
-        self.elsewhere = self.connected.logged_on(here.filter(Option::is_none).count() + more);
+        self.clients_elsewhere =
+            self.connected.exchange_logon_counts(here.filter(Option::is_none).count() + more);
     }
 
     pub(super) fn client(&mut self, conn: ConnId) -> Option<&mut Client> {
-        let place = self.clients.get_mut(usize::from(conn.slot))?;
-        place.as_mut().filter(|client| client.id == conn)
+        let entry = self.clients.get_mut(usize::from(conn.slot))?;
+        entry.as_mut().filter(|client| client.id == conn)
     }
 
     /// Sends the rejection and closes a connection that the log does not know.
-    pub(super) fn reject(&mut self, conn: ConnId, rejection: &Rejection) {
-        let Some(WireProtocol::Sbe(width)) = self.client(conn).map(|c| c.connection.protocol())
+    pub(super) fn reject_logon(&mut self, conn: ConnId, rejection: &Rejection) {
+        let Some(WireProtocol::Sbe(width)) =
+            self.client(conn).map(|client| client.connection.protocol())
         else {
-            return self.remove(conn, Close::Flushed);
+            return self.remove_client(conn, Close::Flushed);
         };
         if let Some(room) = self.transport.reserve(conn, sbe::outbound::FRAME_BYTES_MAX) {
             let written = match rejection {
@@ -92,35 +96,36 @@ impl Gateway {
             };
             self.transport.commit(conn, written.unwrap_or(0));
         }
-        self.remove(conn, Close::Flushed);
+        self.remove_client(conn, Close::Flushed);
     }
 
     /// Closes a connection. If the log may know it, its end is written to the log.
-    pub(super) fn hang_up(&mut self, conn: ConnId, reason: DisconnectReason) {
+    pub(super) fn disconnect_client(&mut self, conn: ConnId, reason: DisconnectReason) {
         let Some(client) = self.client(conn) else { return };
-        if client.disconnected.is_some() || client.leaving {
-            return; // Its end is written to the log first; until then the slot is in use.
+        if client.pending_disconnect.is_some() || client.is_disconnect_logged {
+            return; // The slot stays in use until the connection's end is in the log.
         }
         if client.connection.is_known_to_log() {
             client.connection.close();
-            client.disconnected.get_or_insert(reason);
-            self.obliged = true;
+            client.pending_disconnect.get_or_insert(reason);
+            self.has_obligations = true;
         } else {
-            self.remove(conn, Close::Now);
+            self.remove_client(conn, Close::Now);
         }
     }
 
-    pub(super) fn remove(&mut self, conn: ConnId, how: Close) {
+    pub(super) fn remove_client(&mut self, conn: ConnId, how: Close) {
         self.transport.close(conn, how);
-        let Some(place) = self.clients.get_mut(usize::from(conn.slot)) else { return };
-        if let Some(mut client) = place.take_if(|client| client.id == conn) {
-            self.connected.leave(conn.slot);
+        let Some(entry) = self.clients.get_mut(usize::from(conn.slot)) else { return };
+        if let Some(mut client) = entry.take_if(|client| client.id == conn) {
+            self.connected.remove_connection(conn.slot);
             client.connection.return_shapes(&mut self.spare_shapes);
-            client.flow.reset();
-            self.spare_flows.push(client.flow);
+            client.cursor.reset();
+            self.spare_cursors.push(client.cursor);
         }
     }
 
+    /// Admits or rejects the clients whose secrets have been checked. Returns their number.
     pub(super) fn take_check_results(&mut self) -> usize {
         let mut done = 0;
         while let Some((response, grant)) = self.auth.next_result_with_grant() {
@@ -128,20 +133,21 @@ impl Gateway {
             let known = self.client(response.conn).is_some_and(|c| c.connection.session() != 0);
             let grant = grant.filter(|grant| known && !grant.is_revoked());
             if grant.is_some() && self.is_full() {
-                self.remove(response.conn, Close::Now);
+                self.remove_client(response.conn, Close::Now);
             } else if let Some(grant) = grant {
                 let turns = self.connected.turns_of_others();
                 if let Some(client) = self.client(response.conn) {
                     client.connection.on_granted(grant.access());
-                    (client.grant, client.entering) = (Some(grant), Some(turns));
-                    self.obliged = true;
+                    client.grant = Some(grant);
+                    client.entering = Some(turns);
+                    self.has_obligations = true;
                 }
             } else {
                 // FIX: closed without a Logout, as FIX 4.4 vol. 2 advises. A Logout would take a
                 // sequence number, and engines that count it would stay ahead of the session.
                 match self.client(response.conn).and_then(|c| c.connection.rejection()) {
-                    Some(rejection) => self.reject(response.conn, &rejection),
-                    None => self.remove(response.conn, Close::Flushed),
+                    Some(rejection) => self.reject_logon(response.conn, &rejection),
+                    None => self.remove_client(response.conn, Close::Flushed),
                 }
             }
         }

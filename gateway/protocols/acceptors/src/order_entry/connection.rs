@@ -76,11 +76,11 @@ enum State {
         /// The client has negotiated, with the right secret.
         is_known: bool,
     },
-    /// Its secret is being checked. Nothing is read.
+    /// The client's secret is being checked. Nothing is read.
     Checking {
         deadline: u64,
     },
-    /// Its Logon is on the way through the log. Nothing is read.
+    /// The Logon is on its way through the log. Nothing is read.
     Entering,
     Live(Live),
     /// All input is dropped.
@@ -113,7 +113,7 @@ pub enum Outcome {
     Close(DisconnectReason),
 }
 
-/// What all connections of a gateway share.
+/// The buffers and settings that all connections of a gateway share.
 pub struct Shared<'a> {
     /// The table into which messages are scanned.
     pub scanner: &'a mut Scanner,
@@ -140,7 +140,7 @@ pub struct Shared<'a> {
 }
 
 impl<'a> Shared<'a> {
-    /// What a FIX message of this client is checked against.
+    /// The values against which a FIX message of this client is checked.
     #[inline]
     fn expected<'b>(
         &self,
@@ -197,14 +197,14 @@ pub struct Connection {
     /// Garbled bytes in a row.
     garbage_bytes: usize,
     /// Soft rate: a message without a token is rejected.
-    soft: Bucket,
+    soft_rate: Bucket,
     /// Hard rate: a message without a token is not read.
-    hard: Bucket,
+    hard_rate: Bucket,
     /// FIX, from the logon on. The session's settings are fixed by then.
     shapes: Option<Box<Shapes>>,
     /// Orders, cancels and replaces that a shape has decoded since this was last taken.
     shape_hits: u64,
-    /// Those that the general decoder has read.
+    /// Orders, cancels and replaces that the general decoder has read in the same time.
     shape_misses: u64,
 }
 
@@ -232,8 +232,8 @@ impl Connection {
             acts_for_others: false,
             rejected: None,
             garbage_bytes: 0,
-            soft: Bucket::new(now, limits.rate_soft),
-            hard: Bucket::new(now, limits.rate_hard),
+            soft_rate: Bucket::new(now, limits.rate_soft),
+            hard_rate: Bucket::new(now, limits.rate_hard),
             shapes: None,
             shape_hits: 0,
             shape_misses: 0,
@@ -252,80 +252,91 @@ impl Connection {
         if let State::Live(live) = &mut self.state {
             live.on_received(now); // Any bytes at all are a sign of life.
         }
-        let mut done = 0;
+        let mut consumed = 0;
         for _ in 0..messages_max {
-            let rest = bytes.get(done..).unwrap_or(&[]);
+            let rest = bytes.get(consumed..).unwrap_or(&[]);
             match &self.state {
                 State::Closed => return (bytes.len(), Outcome::NeedsBytes),
-                State::Checking { .. } | State::Entering => return (done, Outcome::NeedsBytes),
-                State::AwaitLogon { .. } if !shared.open => return (done, Outcome::Waits),
+                State::Checking { .. } | State::Entering => return (consumed, Outcome::NeedsBytes),
+                State::AwaitLogon { .. } if !shared.open => return (consumed, Outcome::Waits),
                 State::AwaitLogon { .. } => {
                     self.version = version_of(rest).unwrap_or(FixVersion::Fix44)
                 }
                 State::Live(_) => {}
             }
-            match self.frame(rest, shared.limits.message_bytes_max) {
-                Frame::Incomplete { .. } => return (done, Outcome::NeedsBytes),
-                Frame::Lost { .. } => return (done, Outcome::Close(DisconnectReason::FramingLost)),
+            match self.next_frame(rest, shared.limits.message_bytes_max) {
+                Frame::Incomplete { .. } => return (consumed, Outcome::NeedsBytes),
+                Frame::Lost { .. } => {
+                    return (consumed, Outcome::Close(DisconnectReason::FramingLost));
+                }
                 Frame::Garbled { skip, .. } => {
-                    done += skip;
+                    consumed += skip;
                     self.garbage_bytes += skip;
                     let awaits_logon = matches!(self.state, State::AwaitLogon { .. });
                     if awaits_logon {
-                        return (done, self.reject_first([0; 24], "no FIX message", None));
+                        return (
+                            consumed,
+                            self.reject_first_message([0; 24], "no FIX message", None),
+                        );
                     }
                     if self.garbage_bytes > shared.limits.message_bytes_max {
-                        return (done, Outcome::Close(DisconnectReason::FramingLost));
+                        return (consumed, Outcome::Close(DisconnectReason::FramingLost));
                     }
                 }
                 Frame::OtherVersion { len } => {
                     if matches!(self.state, State::AwaitLogon { .. }) {
                         let reason = "BeginString is not FIX.4.4, FIX.4.2 or FIXT.1.1";
-                        return (done, self.reject_first([0; 24], reason, Some(8)));
+                        return (consumed, self.reject_first_message([0; 24], reason, Some(8)));
                     }
                     self.head.received.set(now);
                     if !ring.offer(inbound::other_version(self.head).bytes()) {
-                        return (done, Outcome::RingFull);
+                        return (consumed, Outcome::RingFull);
                     }
-                    done += len;
+                    consumed += len;
                 }
                 Frame::Message { body, len } => {
                     self.garbage_bytes = 0;
                     if let State::AwaitLogon { deadline, .. } = self.state {
                         let outcome = match self.protocol {
-                            WireProtocol::Fix => self.on_first(now, body, deadline, shared),
-                            WireProtocol::Sbe(_) => self.on_entrance(now, body, deadline, shared),
+                            WireProtocol::Fix => {
+                                self.on_first_fix_message(now, body, deadline, shared)
+                            }
+                            WireProtocol::Sbe(_) => {
+                                self.on_first_sbe_message(now, body, deadline, shared)
+                            }
                         };
-                        return (done + len, outcome);
+                        return (consumed + len, outcome);
                     }
-                    if !self.hard.take(now) {
-                        return (done, Outcome::Waits);
+
+                    // A message that finds the ring full is read again, so it gets its tokens back.
+                    if !self.hard_rate.take(now) {
+                        return (consumed, Outcome::Waits);
                     }
-                    let counts = self.counts(body);
-                    let throttled = counts && !self.soft.take(now);
+                    let counts = self.counts_for_soft_rate(body);
+                    let throttled = counts && !self.soft_rate.take(now);
                     if !self.on_message(now, body, throttled, shared, ring) {
-                        self.hard.give_back();
+                        self.hard_rate.give_back();
                         if counts && !throttled {
-                            self.soft.give_back();
+                            self.soft_rate.give_back();
                         }
-                        return (done, Outcome::RingFull);
+                        return (consumed, Outcome::RingFull);
                     }
-                    done += len;
+                    consumed += len;
                 }
             }
         }
-        (done, Outcome::Waits)
+        (consumed, Outcome::Waits)
     }
 
-    /// Does the soft rate count this message? Session messages are free.
-    fn counts(&self, body: &[u8]) -> bool {
+    /// Whether the soft rate counts this message. Session messages are free.
+    fn counts_for_soft_rate(&self, body: &[u8]) -> bool {
         match self.protocol {
             WireProtocol::Fix => !inbound::is_session_message(msg_type_of(body)),
             WireProtocol::Sbe(_) => sbe::inbound::is_request(body),
         }
     }
 
-    fn frame<'b>(&self, bytes: &'b [u8], message_bytes_max: usize) -> Frame<'b> {
+    fn next_frame<'b>(&self, bytes: &'b [u8], message_bytes_max: usize) -> Frame<'b> {
         match self.protocol {
             WireProtocol::Fix => frame::next_of(self.version, bytes, message_bytes_max),
             WireProtocol::Sbe(width) => match sbe::frame::next(bytes, width, message_bytes_max) {
@@ -356,11 +367,13 @@ impl Connection {
             self.acts_for_others,
             throttled,
         );
-        let Some(shapes) = self.shapes.as_mut().filter(|_| can_have_shape(body)) else {
+        let (true, Some(shapes)) = (can_have_shape(body), &mut self.shapes) else {
             self.has_rejected |= is_reject(body);
-            self.command(now, body, throttled, shared);
+            self.decode_command(now, body, throttled, shared);
             return ring.offer(shared.slot.bytes());
         };
+
+        // A message of a learned shape is decoded straight into the ring.
         let Shared { scanner, slot, directory, .. } = shared;
         if let Some(known) = shapes.recognize(scanner, body, &expected, directory)
             && ring.offer_in_place(known.command_bytes(), |out| known.write(now, directory, out))
@@ -369,6 +382,8 @@ impl Connection {
             self.shape_hits += 1;
             return true;
         }
+
+        // Otherwise the general decoder reads it, and its shape may be learned.
         let fields = scanner.scan_in(self.version, body);
         inbound::command(&fields, msg_type_of(body), self.head, &expected, directory, slot);
         if !ring.offer(slot.bytes()) {
@@ -380,7 +395,7 @@ impl Connection {
     }
 
     /// Writes the command for a message into the shared slot.
-    fn command(&self, now: u64, body: &[u8], throttled: bool, shared: &mut Shared<'_>) {
+    fn decode_command(&self, now: u64, body: &[u8], throttled: bool, shared: &mut Shared<'_>) {
         let expected = shared.expected(now, self.comp_id(), self.acts_for_others, throttled);
         let Shared { scanner, slot, directory, .. } = shared;
         if let WireProtocol::Sbe(_) = self.protocol {
@@ -392,12 +407,12 @@ impl Connection {
             return sbe::inbound::command(body, self.head, &expected, directory, slot);
         }
         let fields = scanner.scan_in(self.version, body);
-        let kind = msg_type_of(body);
-        inbound::command(&fields, kind, self.head, &expected, directory, slot);
+        let msg_type = msg_type_of(body);
+        inbound::command(&fields, msg_type, self.head, &expected, directory, slot);
     }
 
-    /// The first message of a binary client must be a Negotiate or an Establish.
-    fn on_entrance(
+    /// Handles the first message of a binary client, which must be a Negotiate or an Establish.
+    fn on_first_sbe_message(
         &mut self,
         now: u64,
         message: &[u8],
@@ -409,17 +424,18 @@ impl Connection {
         self.schema_version = header(message).map_or(0, |header| header.version.get());
         let mut signed = [0; SIGNED_BYTES_MAX];
         let bytes = message.get(..entrance.signed_bytes);
-        let (Some(place), Some(bytes)) = (signed.get_mut(..entrance.signed_bytes), bytes) else {
+        let (Some(signed_part), Some(bytes)) = (signed.get_mut(..entrance.signed_bytes), bytes)
+        else {
             return BAD;
         };
-        place.copy_from_slice(bytes);
+        signed_part.copy_from_slice(bytes);
         if entrance.timestamp.abs_diff(shared.utc(now)) > shared.limits.timestamp_tolerance_ns {
             return Outcome::Refuse(rejection(&entrance.command, false));
         }
         self.rejection = Some(rejection(&entrance.command, true));
         let signed = (signed, entrance.signed_bytes);
         let proof = Proof::Signature { signed, signature: entrance.signature };
-        self.take_name(entrance.comp_id, shared);
+        self.set_comp_id(entrance.comp_id, shared);
         self.credentials = Some(Credentials { comp_id: entrance.comp_id, proof });
         self.head.received.set(now);
         self.logon = Some(entrance.command.slot(self.head));
@@ -431,15 +447,17 @@ impl Connection {
         Peer { width, version: self.schema_version }
     }
 
-    /// An unknown CompID is handled like a wrong secret, so that a client cannot tell them apart.
-    fn take_name(&mut self, comp_id: [u8; 24], shared: &Shared<'_>) {
-        (self.comp_id, self.comp_id_len) = (comp_id, sbe_schemas::header::text(&comp_id).len());
+    /// Stores the client's CompID. An unknown one is handled like a wrong secret, so that a client
+    /// cannot tell them apart.
+    fn set_comp_id(&mut self, comp_id: [u8; 24], shared: &Shared<'_>) {
+        self.comp_id = comp_id;
+        self.comp_id_len = sbe_schemas::header::text(&comp_id).len();
         self.acts_for_others = shared.acting.contains(&comp_id);
         self.head.session.set(shared.directory.session(&comp_id).unwrap_or(0));
     }
 
-    /// The first message of a FIX client must be a Logon.
-    fn on_first(
+    /// Handles the first message of a FIX client, which must be a Logon.
+    fn on_first_fix_message(
         &mut self,
         now: u64,
         body: &[u8],
@@ -449,13 +467,13 @@ impl Connection {
         let fields = shared.scanner.scan_in(self.version, body);
         let comp_id = fields.get(tag::SENDER_COMP_ID).filter(|comp_id| is_printable(comp_id));
         let Some(padded) = comp_id.and_then(fill_text::<24>) else {
-            return self.reject_first([0; 24], "no CompID of this venue", Some(49));
+            return self.reject_first_message([0; 24], "no CompID of this venue", Some(49));
         };
         if msg_type_of(body) != msg_type::LOGON {
-            return self.reject_first(padded, "the first message is not a Logon", Some(35));
+            return self.reject_first_message(padded, "the first message is not a Logon", Some(35));
         }
         let Some(proof) = proof_of(&fields) else {
-            return self.reject_first(
+            return self.reject_first_message(
                 padded,
                 "username or password is too long, or RawData (96) has no signature",
                 None,
@@ -464,9 +482,9 @@ impl Connection {
         self.venue_tags =
             fields.get(TAG_VENUE_TAGS) == Some(b"Y") || shared.venue_tags_for.contains(&padded);
         self.credentials = Some(Credentials { comp_id: padded, proof });
-        self.take_name(padded, shared);
+        self.set_comp_id(padded, shared);
         self.head.received.set(now);
-        self.command(now, body, false, shared);
+        self.decode_command(now, body, false, shared);
         if let Ok((rejected, ..)) = j::Refused::decode(shared.slot.bytes()) {
             // If the secret is right, the engine responds with a Logout.
             let reason = std::str::from_utf8(reject_text(rejected.head.reason)).unwrap_or_default();
@@ -478,7 +496,7 @@ impl Connection {
         Outcome::Check
     }
 
-    fn reject_first(
+    fn reject_first_message(
         &mut self,
         comp_id: [u8; 24],
         reason: &'static str,
@@ -509,7 +527,7 @@ impl Connection {
         self.rejection
     }
 
-    /// The protocol that it uses.
+    /// The connection's protocol.
     pub fn protocol(&self) -> WireProtocol {
         self.protocol
     }
@@ -529,7 +547,7 @@ impl Connection {
         [&mut self.shape_hits, &mut self.shape_misses].map(std::mem::take)
     }
 
-    /// FIX: do messages have the venue's own tags?
+    /// FIX: whether messages have the venue's own tags.
     pub fn venue_tags(&self) -> bool {
         self.venue_tags
     }
@@ -552,14 +570,14 @@ impl Connection {
         true
     }
 
-    /// Takes one of these before its logon, if it needs shapes, so that it allocates none.
+    /// Takes a spare table of shapes before a FIX logon, so that the connection allocates none.
     pub(super) fn borrow_shapes(&mut self, spare: &mut SpareShapes) {
         if self.protocol == WireProtocol::Fix && self.shapes.is_none() {
             self.shapes = spare.take();
         }
     }
 
-    /// Gives its shapes back when it ends.
+    /// Returns the table of shapes when the connection ends.
     pub(super) fn return_shapes(&mut self, spare: &mut SpareShapes) {
         if let Some(shapes) = self.shapes.take() {
             spare.put(shapes);
@@ -588,7 +606,7 @@ impl Connection {
         }
     }
 
-    /// A delay on our side must not count as silence of the client.
+    /// Restarts the silence timer, because a delay of the venue is no silence of the client.
     pub fn on_stall(&mut self, now: u64) {
         if let State::Live(live) = &mut self.state {
             live.on_received(now);
@@ -651,7 +669,7 @@ impl Connection {
         }
     }
 
-    /// Is a response awaited? Until then nothing is read.
+    /// Whether the logon awaits its response. Until then nothing is read.
     pub fn waits_for_response(&self) -> bool {
         matches!(self.state, State::Checking { .. } | State::Entering)
     }

@@ -15,8 +15,8 @@ const CONNECTION_MESSAGES_MAX: usize = RING_COMMANDS_MAX;
 impl Gateway {
     pub(super) fn take_net_events(&mut self, now: u64) -> usize {
         let done = self.transport.poll(&mut self.net_events);
-        for at in 0..self.net_events.len() {
-            let Some(event) = self.net_events.get(at).copied() else { break };
+        for index in 0..self.net_events.len() {
+            let Some(event) = self.net_events.get(index).copied() else { break };
             match event {
                 NetEvent::Accepted { conn, peer, listener } => {
                     self.on_accepted(now, conn, peer.ip(), listener);
@@ -25,29 +25,29 @@ impl Gateway {
                     if let Some(stages) = &self.stages {
                         stages.on_read(|| self.transport.take_arrival_ns(conn));
                     }
-                    self.enqueue(conn);
+                    self.enqueue_for_reading(conn);
                 }
-                NetEvent::Writable { conn } => self.pump(now, conn),
+                NetEvent::Writable { conn } => self.catch_up_client(now, conn),
                 NetEvent::Closed { conn, why } => {
                     if let Some(client) = self.client(conn) {
-                        client.gone = Some(match why {
+                        client.close_reason = Some(match why {
                             net::CloseReason::Eof => DisconnectReason::PeerClosed,
                             _ => DisconnectReason::TransportError,
                         });
                     }
-                    self.enqueue(conn);
+                    self.enqueue_for_reading(conn);
                 }
             }
         }
         done
     }
 
-    pub(super) fn enqueue(&mut self, conn: ConnId) {
+    pub(super) fn enqueue_for_reading(&mut self, conn: ConnId) {
         if let Some(client) = self.client(conn)
             && !client.queued
         {
             client.queued = true;
-            self.queue.push_back(conn);
+            self.read_queue.push_back(conn);
         }
     }
 
@@ -56,16 +56,16 @@ impl Gateway {
     /// before the others.
     pub(super) fn read_queued(&mut self, now: u64) -> usize {
         if self.health.is_stalled() {
-            self.blocked |= !self.queue.is_empty();
+            self.blocked |= !self.read_queue.is_empty();
             return 0;
         }
         let mut done = 0;
-        for _ in 0..self.queue.len() {
-            let Some(conn) = self.queue.pop_front() else { break };
+        for _ in 0..self.read_queue.len() {
+            let Some(conn) = self.read_queue.pop_front() else { break };
             if let Some(client) = self.client(conn) {
                 client.queued = false;
             }
-            let (used, ring_is_full) = self.read(now, conn);
+            let (used, ring_is_full) = self.read_connection(now, conn);
             done += used;
             if ring_is_full {
                 break;
@@ -74,10 +74,11 @@ impl Gateway {
         done
     }
 
-    /// Returns the bytes consumed, and whether the ring rejected a message.
-    fn read(&mut self, now: u64, conn: ConnId) -> (usize, bool) {
-        let place = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
-        let Some(client) = place.filter(|client| client.id == conn) else { return (0, false) };
+    /// Turns one connection's bytes into commands. Returns the bytes consumed, and whether the ring
+    /// was full.
+    fn read_connection(&mut self, now: u64, conn: ConnId) -> (usize, bool) {
+        let entry = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
+        let Some(client) = entry.filter(|client| client.id == conn) else { return (0, false) };
         let mut shared = Shared {
             scanner: &mut self.scanner,
             slot: &mut self.slot,
@@ -86,7 +87,7 @@ impl Gateway {
             limits: &self.settings.limits,
             open: self.open,
             refuses_orders: self.health.disk_is_low(),
-            resending: client.flow.again.is_some(),
+            resending: client.cursor.again.is_some(),
             log_ahead_ns: self.log_ahead_ns,
             venue_tags_for: &self.settings.venue_tags_for,
             acting: &self.settings.acting,
@@ -99,10 +100,13 @@ impl Gateway {
             &mut shared,
             &mut self.ring,
         );
+
+        // Statistics and logs. The message log also gets the incomplete end of a connection.
         let [hits, misses] = client.connection.take_shape_counts();
         self.shape_counts = [self.shape_counts[0] + hits, self.shape_counts[1] + misses];
         let credentials = client.connection.take_credentials();
-        let (gone, address) = (client.gone, client.address);
+        let close_reason = client.close_reason;
+        let address = client.address;
         if let Some(rejected) = client.connection.take_rejected() {
             self.auth.log_rejected(address, rejected);
         }
@@ -111,11 +115,16 @@ impl Gateway {
             && client.connection.protocol() == WireProtocol::Fix
         {
             let is_last = matches!(outcome, Outcome::Close(_))
-                || gone.is_some()
+                || close_reason.is_some()
                     && outcome == Outcome::NeedsBytes
                     && !client.connection.waits_for_response();
-            let bytes = bytes.get(..used).filter(|_| !is_last).unwrap_or(bytes);
-            self.message_log.received(conn, client.connection.comp_id(), bytes, has_rejected);
+            let bytes = if is_last { bytes } else { bytes.get(..used).unwrap_or(bytes) };
+            self.message_log.record_received(
+                conn,
+                client.connection.comp_id(),
+                bytes,
+                has_rejected,
+            );
         }
         self.transport.consume(conn, used);
         match outcome {
@@ -123,30 +132,32 @@ impl Gateway {
                 self.blocked = true;
                 if let Some(client) = self.client(conn) {
                     client.queued = true;
-                    self.queue.push_front(conn);
+                    self.read_queue.push_front(conn);
                 }
                 return (used, true);
             }
             Outcome::Waits => {
                 self.blocked |= used == 0;
-                self.enqueue(conn);
+                self.enqueue_for_reading(conn);
             }
-            Outcome::Close(reason) => self.hang_up(conn, reason),
-            Outcome::Refuse(rejection) => self.reject(conn, &rejection),
+            Outcome::Close(reason) => self.disconnect_client(conn, reason),
+            Outcome::Refuse(rejection) => self.reject_logon(conn, &rejection),
             Outcome::Check => {
-                let request = credentials.is_some_and(|c| self.auth.request(conn, address, c));
-                if !request {
-                    self.remove(conn, Close::Now); // The queue of the password checks is full.
+                let is_queued =
+                    credentials.is_some_and(|secret| self.auth.request(conn, address, secret));
+                if !is_queued {
+                    // The queue of the password checks is full.
+                    self.remove_client(conn, Close::Now);
                 }
             }
             Outcome::NeedsBytes => {
                 // EOF is reported only after all bytes before it are submitted.
                 let waits_for_response =
-                    self.client(conn).is_some_and(|c| c.connection.waits_for_response());
-                if let Some(reason) = gone
+                    self.client(conn).is_some_and(|client| client.connection.waits_for_response());
+                if let Some(reason) = close_reason
                     && !waits_for_response
                 {
-                    self.hang_up(conn, reason);
+                    self.disconnect_client(conn, reason);
                 }
             }
         }

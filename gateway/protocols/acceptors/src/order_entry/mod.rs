@@ -92,22 +92,22 @@ struct Client {
     connection: Connection,
     /// The access against which its secret was checked.
     grant: Option<Grant>,
-    flow: ResendCursor,
-    /// Whether it is in the queue of connections with unread bytes.
+    cursor: ResendCursor,
+    /// Whether the connection is in the queue of those with unread bytes.
     queued: bool,
     /// The peer has closed the connection. This reason is reported once its last bytes are read.
-    gone: Option<DisconnectReason>,
+    close_reason: Option<DisconnectReason>,
     /// The end of the connection must be written to the log.
-    disconnected: Option<DisconnectReason>,
+    pending_disconnect: Option<DisconnectReason>,
     /// The end is in the log; reports of earlier commands are still on their way.
-    leaving: bool,
+    is_disconnect_logged: bool,
     /// A timer event that must be written to the log.
     due: Option<DueWhat>,
-    /// The secret was correct when the other gateways had completed these turns. The Logon waits for
-    /// a few more of them, and for room in the ring.
+    /// The secret was correct when the other gateways had completed these turns. The Logon waits
+    /// for a few more of them, and for room in the ring.
     entering: Option<Turns>,
     /// Close the connection once everything is sent.
-    closing: bool,
+    closes_when_sent: bool,
     /// SBE: a message that must wait until the client has everything before it, and the request
     /// that it answers.
     held: Option<Event>,
@@ -122,8 +122,10 @@ impl Client {
     }
 
     fn as_pending_logon(&self) -> Option<PendingLogon> {
-        let (deadline, shown) =
-            self.connection.as_pending_logon().filter(|_| self.entering.is_none())?;
+        let (deadline, shown) = self.connection.as_pending_logon()?;
+        if self.entering.is_some() {
+            return None;
+        }
         Some(PendingLogon { conn: self.id, address: self.address, shown, deadline })
     }
 }
@@ -133,16 +135,16 @@ pub struct Gateway {
     settings: Settings,
     transport: BoxedTransport,
     net_events: Vec<NetEvent>,
-    /// One entry per place of the transport.
+    /// One entry for each connection slot of the transport.
     clients: Vec<Option<Client>>,
     admission: Admission,
     connected: Connected,
     /// Clients that are logged on at other gateways of this host.
-    elsewhere: usize,
+    clients_elsewhere: usize,
     /// Cursors for new connections, so that accepting one allocates nothing.
-    spare_flows: Vec<ResendCursor>,
+    spare_cursors: Vec<ResendCursor>,
     spare_shapes: SpareShapes,
-    queue: VecDeque<ConnId>,
+    read_queue: VecDeque<ConnId>,
     ring: CommandSender,
     events: EventReader<Event>,
     message_store: MessageStoreClient,
@@ -165,7 +167,7 @@ pub struct Gateway {
     /// Logons that were accepted after their connection had ended. The log must get their end.
     orphans: Vec<CommandHead>,
     /// A connection has something to offer that must not be lost.
-    obliged: bool,
+    has_obligations: bool,
     /// The last turn found no room for something. It is tried again.
     blocked: bool,
     health: Arc<Health>,
@@ -203,10 +205,10 @@ impl Gateway {
             clients: (0..places).map(|_| None).collect(),
             admission: Admission::new(connections_max),
             connected,
-            elsewhere: 0,
-            spare_flows: (0..places).map(|_| ResendCursor::default()).collect(),
+            clients_elsewhere: 0,
+            spare_cursors: (0..places).map(|_| ResendCursor::default()).collect(),
             spare_shapes,
-            queue: VecDeque::with_capacity(places * 2),
+            read_queue: VecDeque::with_capacity(places * 2),
             ring,
             events,
             message_store,
@@ -224,7 +226,7 @@ impl Gateway {
             stopping: Stopping::No,
             open: false,
             orphans: Vec::with_capacity(places),
-            obliged: false,
+            has_obligations: false,
             blocked: false,
             health: Arc::default(),
             operator: None,
@@ -307,17 +309,17 @@ impl Gateway {
         self.last_turn = now;
         // Silence is judged only after all waiting bytes are read.
         let mut done = self.take_net_events(now);
-        // After the poll, so that no message is read with settings from before it was sent.
+        // The settings are updated after the poll, so that none is older than a message.
         if let Some(market) = self.market.update() {
             self.directory.set_market(market.currencies, market.trading_day);
             self.directory.set_specifications(market.specifications);
         }
         self.message_log.update();
         done += self.take_check_results();
-        // First, because unread messages can wait in a socket but obligations cannot.
+        // Obligations come first, because unread messages can wait in a socket but they cannot.
         done += self.offer_obligations();
         done += self.read_queued(now);
-        self.make_room();
+        self.evict_pending_logons();
         self.ring.ring_bell(); // An engine on another thread works while this one responds.
         done
     }
@@ -327,11 +329,11 @@ impl Gateway {
         let done = self.write_events(now) + self.write_pieces(now);
         if now >= self.next_tick {
             self.next_tick = now + TICK_NS;
-            self.tick(now);
+            self.check_timers(now);
             self.report_health(now);
         }
         self.ring.ring_bell();
-        self.connected.turned(&self.ring);
+        self.connected.end_turn(&self.ring);
         self.transport.flush();
         if let Some(stages) = &mut self.stages {
             stages.end_turn();
@@ -341,7 +343,8 @@ impl Gateway {
 
     fn report_health(&mut self, now: u64) {
         let Some(health) = self.health.gateway(self.settings.number) else { return };
-        let behind = self.clients.iter().flatten().filter(|client| !client.flow.is_live()).count();
+        let behind =
+            self.clients.iter().flatten().filter(|client| !client.cursor.is_live()).count();
         health.turns_at(now);
         health.command_bytes.store(self.ring.waiting_bytes() as u64, Ordering::Relaxed);
         health.events.store(self.events.len() as u64, Ordering::Relaxed);

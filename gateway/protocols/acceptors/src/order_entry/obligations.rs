@@ -12,7 +12,7 @@ use sbe_schemas::types::DisconnectReason;
 
 impl Gateway {
     /// Checks deadlines, heartbeats, silence, and clients that are behind.
-    pub(super) fn tick(&mut self, now: u64) {
+    pub(super) fn check_timers(&mut self, now: u64) {
         self.count_clients(0);
         for slot in 0..self.clients.len() {
             let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else {
@@ -23,48 +23,50 @@ impl Gateway {
                 Tick::Nothing => {}
                 Tick::Due(subject) => {
                     client.due = Some(subject);
-                    self.obliged = true;
+                    self.has_obligations = true;
                 }
                 Tick::Close => {
-                    self.remove(id, Close::Now);
+                    self.remove_client(id, Close::Now);
                     continue;
                 }
             }
             let slow_ns = self.settings.slow_ns;
             let Some(client) = self.client(id) else { continue };
-            let Some(since) = client.flow.behind_since.or(client.held_since) else { continue };
-            let waits_for_us = client.flow.ticket.is_some();
-            if now.saturating_sub(since) > slow_ns && !waits_for_us {
-                if client.closing {
-                    self.remove(id, Close::Now);
+            let Some(since) = client.cursor.behind_since.or(client.held_since) else { continue };
+            let waits_for_message_store = client.cursor.ticket.is_some();
+            if now.saturating_sub(since) > slow_ns && !waits_for_message_store {
+                if client.closes_when_sent {
+                    self.remove_client(id, Close::Now);
                 } else {
-                    self.hang_up(id, DisconnectReason::SlowReader);
+                    self.disconnect_client(id, DisconnectReason::SlowReader);
                 }
             } else {
-                self.pump(now, id);
+                self.catch_up_client(now, id);
             }
         }
     }
 
     /// Offers what must not be lost. What finds no room is offered again in the next turn.
     pub(super) fn offer_obligations(&mut self) -> usize {
-        if !std::mem::take(&mut self.obliged) {
+        if !std::mem::take(&mut self.has_obligations) {
             return 0;
         }
         let mut done = 0;
         let ring = &mut self.ring;
+
+        // First the ends of connections that are gone, then each client's Logon, timer and end.
         self.orphans.retain(|head| {
             let reason = DisconnectReason::Closed.into();
             !ring.offer(Slot::of(&j::Disconnected { head: *head, reason }).bytes())
         });
-        self.obliged = !self.orphans.is_empty();
+        self.has_obligations = !self.orphans.is_empty();
         for slot in 0..self.clients.len() {
             let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else {
                 continue;
             };
             let id = client.id;
-            if let Some(then) = &client.entering
-                && self.connected.ends_are_known(then)
+            if let Some(turns) = &client.entering
+                && self.connected.ends_are_known(turns)
                 && client.connection.enter(&mut self.ring)
             {
                 client.entering = None;
@@ -77,21 +79,23 @@ impl Gateway {
                     done += 1;
                 }
             }
-            let still = client.entering.is_some() || client.due.is_some();
-            if let Some(reason) = client.disconnected {
+            let is_unfinished = client.entering.is_some() || client.due.is_some();
+            if let Some(reason) = client.pending_disconnect {
                 let head = client.connection.head();
                 let command = j::Disconnected { head, reason: reason.into() };
                 if self.ring.offer(Slot::of(&command).bytes()) {
-                    (client.disconnected, client.leaving) = (None, true);
+                    client.pending_disconnect = None;
+                    client.is_disconnect_logged = true;
                     if reason != DisconnectReason::PeerClosed {
-                        self.remove(id, Close::Now);
+                        self.remove_client(id, Close::Now);
                     }
                     done += 1;
                     continue;
                 }
             }
-            if still || client_has_ended(&self.clients, slot) {
-                (self.obliged, self.blocked) = (true, true);
+            if is_unfinished || client_has_ended(&self.clients, slot) {
+                self.has_obligations = true;
+                self.blocked = true;
             }
         }
         done
@@ -100,5 +104,8 @@ impl Gateway {
 
 /// Whether the end of the client must still be reported.
 fn client_has_ended(clients: &[Option<Client>], slot: usize) -> bool {
-    clients.get(slot).and_then(Option::as_ref).is_some_and(|client| client.disconnected.is_some())
+    clients
+        .get(slot)
+        .and_then(Option::as_ref)
+        .is_some_and(|client| client.pending_disconnect.is_some())
 }

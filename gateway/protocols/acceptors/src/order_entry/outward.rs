@@ -28,10 +28,11 @@ use storage::derived::shadow_engine::{Piece, PieceRequest};
 type Report<'a> = (&'a Event, Option<&'a Event>);
 
 impl Gateway {
+    /// Handles the next events of the ring. Returns their number.
     pub(super) fn write_events(&mut self, now: u64) -> usize {
         for done in 0..TURN_EVENTS_MAX {
             let Some(event) = self.events.peek() else { return done };
-            let meant_for_us = match event.kind() {
+            let own_event = match event.kind() {
                 Some(EventKind::Market) => {
                     self.directory.learn(event);
                     None
@@ -41,7 +42,7 @@ impl Gateway {
                 kind => kind.map(|kind| (kind, *event)),
             };
             self.events.release();
-            match &meant_for_us {
+            match &own_event {
                 Some((EventKind::Report, event)) if event.has_details() => {
                     let details = self.details.take();
                     self.on_report(now, event, details.as_ref());
@@ -56,58 +57,59 @@ impl Gateway {
     }
 
     /// The client of an event; `None`: it is not connected here, or no longer.
-    fn addressee(&mut self, event: &Event) -> Option<&mut Client> {
+    fn client_of_event(&mut self, event: &Event) -> Option<&mut Client> {
         if !self.open {
             // Events caused by timers before the current term can name connections of an earlier
             // process. A client that has the same slot now must not get them.
             return None;
         }
         let conn = event.conn().filter(|conn| conn.gateway == self.settings.number)?;
-        let place = self.clients.get_mut(usize::from(conn.slot))?;
-        place.as_mut().filter(|client| log_generation(client.id) == conn.generation)
+        let entry = self.clients.get_mut(usize::from(conn.slot))?;
+        entry.as_mut().filter(|client| log_generation(client.id) == conn.generation)
     }
 
+    /// Sends a report at once if its client is live, and otherwise keeps it for later.
     fn on_report(&mut self, now: u64, event: &Event, details: Option<&Event>) {
-        let Some(client) = self.addressee(event) else {
+        let Some(client) = self.client_of_event(event) else {
             if event.get::<j::LogonAccepted>().is_some() {
-                self.on_orphan(event);
+                self.on_orphaned_logon(event);
             }
             return;
         };
         let id = client.id;
         if let Some(accepted) = event.get::<j::LogonAccepted>() {
             let heartbeat_ns = u64::from(accepted.heartbeat_s.get()) * NS_PER_S;
-            // Looked up again, to borrow only the table.
-            let place = self.clients.get_mut(usize::from(id.slot));
-            let Some(client) = place.and_then(Option::as_mut) else { return };
+            // The client is looked up again, so that only the table is borrowed.
+            let entry = self.clients.get_mut(usize::from(id.slot));
+            let Some(client) = entry.and_then(Option::as_mut) else { return };
             client.connection.borrow_shapes(&mut self.spare_shapes);
             client.connection.on_logon_accepted(now, heartbeat_ns);
             let store = MessageStoreId {
                 session: event.head.session.get(),
                 generation: event.head.generation.get(),
             };
-            client.flow.begin(store, event.head.number.get());
+            client.cursor.begin(store, event.head.number.get());
             self.begin_reading(id);
-        } else if client.flow.tail == 0 {
+        } else if client.cursor.tail == 0 {
             // Rejected at logon with a sequence number: the only message of this connection.
             client
-                .flow
+                .cursor
                 .begin(MessageStoreId { session: 0, generation: 0 }, event.head.number.get());
             self.log_rejected(id, event);
         }
         let Some(client) = self.client(id) else { return };
-        let is_live = client.flow.on_report(event);
+        let is_live = client.cursor.on_report(event);
         if is_live && let Some(stages) = &mut self.stages {
             stages.on_report(event);
         }
-        if is_live && self.send(now, id, (event, details), None) {
+        if is_live && self.send_report(now, id, (event, details), None) {
             if let Some(client) = self.client(id) {
-                client.flow.sent();
+                client.cursor.sent();
             }
         } else if let Some(client) = self.client(id) {
-            client.flow.keep(event, now);
+            client.cursor.keep(event, now);
             if let Some(details) = details {
-                client.flow.keep_details(details);
+                client.cursor.keep_details(details);
             }
         }
     }
@@ -116,28 +118,29 @@ impl Gateway {
     /// engine may have applied the revocation before the logon.
     fn begin_reading(&mut self, conn: ConnId) {
         if self.client(conn).is_some_and(|client| client.is_revoked()) {
-            self.hang_up(conn, DisconnectReason::Closed);
+            self.disconnect_client(conn, DisconnectReason::Closed);
         } else {
-            self.enqueue(conn);
+            self.enqueue_for_reading(conn);
         }
     }
 
-    /// A logon was accepted for a connection that has ended, or after this process has lost the
-    /// lead. Without a Disconnected the session would stay bound to it.
-    fn on_orphan(&mut self, event: &Event) {
-        let mine = event.conn().filter(|conn| conn.gateway == self.settings.number);
-        if mine.is_some() {
+    /// Logs the end of a connection whose logon was accepted after it had ended, or after this
+    /// process lost the lead. Otherwise the session would stay bound to it.
+    fn on_orphaned_logon(&mut self, event: &Event) {
+        let own_conn = event.conn().filter(|conn| conn.gateway == self.settings.number);
+        if own_conn.is_some() {
             let mut head = CommandHead::ZERO;
             head.session = event.head.session;
             head.gateway = event.head.gateway;
             head.slot = event.head.slot;
             head.conn_generation = event.head.conn_generation;
             self.orphans.push(head);
-            self.obliged = true;
+            self.has_obligations = true;
         }
     }
 
     fn on_control(&mut self, now: u64, event: &Event) {
+        // Events for the gateway itself.
         if event.get::<j::SessionDefined>().is_some()
             || event.get::<j::ThirdPartyDefined>().is_some()
             || event.get::<j::ThirdPartyRouted>().is_some()
@@ -163,12 +166,14 @@ impl Gateway {
         }
         if event.get::<j::LeadLost>().is_some() {
             self.open = false;
-            return self.drop_all();
+            return self.close_all_clients();
         }
+
+        // Events for one connection.
         let schema = event.template().0;
-        let Some(client) = self.addressee(event) else {
+        let Some(client) = self.client_of_event(event) else {
             if event.get::<oe::EstablishAck>().is_some() {
-                self.on_orphan(event);
+                self.on_orphaned_logon(event);
             }
             return;
         };
@@ -177,30 +182,33 @@ impl Gateway {
             return self.on_session_message(now, id, event);
         }
         if let Some(resend) = event.get::<j::Resend>() {
-            if client.flow.request_resend(resend.begin_seq_no.get(), resend.end_seq_no.get()) {
-                client.flow.behind_since.get_or_insert(now);
-                self.pump(now, id);
+            if client.cursor.request_resend(resend.begin_seq_no.get(), resend.end_seq_no.get()) {
+                client.cursor.behind_since.get_or_insert(now);
+                self.catch_up_client(now, id);
             }
         } else if event.get::<j::ConnectionClose>().is_some() {
             // The engine has unbound the session already, so no Disconnected is needed.
             client.connection.close();
-            (client.disconnected, client.due) = (None, None);
-            client.closing = true;
+            client.pending_disconnect = None;
+            client.due = None;
+            client.closes_when_sent = true;
             self.close_if_done(id);
         } else if event.get::<j::LogonRefused>().is_some() {
             self.log_rejected(id, event);
-            self.remove(id, Close::Flushed);
+            self.remove_client(id, Close::Flushed);
         }
     }
 
-    /// Passes a result to the admin service, which never has more requests under way than fit.
+    /// Passes a result to the admin service, which never has more requests in flight than the queue
+    /// holds.
     fn on_admin_result(&mut self, event: &Event, finished: &j::AdminFinished) {
         let request = event.conn().filter(|conn| conn.gateway == OPERATOR);
         if let (Some(request), Some(result), Some(operator)) =
             (request, finished.result.known(), &mut self.operator)
         {
-            let (ticket, affected, seq) =
-                (request.admin_ticket(), finished.affected.get(), finished.seq.get());
+            let ticket = request.admin_ticket();
+            let affected = finished.affected.get();
+            let seq = finished.seq.get();
             let repeated = finished.repeated.known() == Some(Boolean::True);
             let _ = operator.push(OperatorResponse { ticket, result, affected, seq, repeated });
             self.operator_bell.iter().for_each(sys::Doorbell::ring);
@@ -215,12 +223,12 @@ impl Gateway {
             oe::NegotiateResponse::TEMPLATE_ID => {
                 client.connection.on_negotiated(now, &limits);
                 self.send_control(now, conn, event);
-                self.enqueue(conn);
+                self.enqueue_for_reading(conn);
             }
             oe::NegotiateReject::TEMPLATE_ID | oe::EstablishReject::TEMPLATE_ID => {
                 self.log_rejected(conn, event);
                 self.send_control(now, conn, event);
-                self.remove(conn, Close::Flushed);
+                self.remove_client(conn, Close::Flushed);
             }
             oe::EstablishAck::TEMPLATE_ID => {
                 let Some(ack) = event.get::<oe::EstablishAck>() else { return };
@@ -230,14 +238,14 @@ impl Gateway {
                     session: event.head.session.get(),
                     generation: event.head.generation.get(),
                 };
-                client.flow.begin(store, ack.next_seq_no.get());
-                client.flow.interleaves = true;
+                client.cursor.begin(store, ack.next_seq_no.get());
+                client.cursor.interleaves = true;
                 self.send_control(now, conn, event);
                 self.begin_reading(conn);
             }
             // Omitted for a client that is behind: the number in it would be ahead of the messages
             // still to come.
-            oe::Sequence::TEMPLATE_ID if !client.flow.is_live() => {}
+            oe::Sequence::TEMPLATE_ID if !client.cursor.is_live() => {}
             oe::Sequence::TEMPLATE_ID => {
                 self.send_control(now, conn, event);
             }
@@ -245,13 +253,15 @@ impl Gateway {
                 let Some(request) = event.get::<oe::Retransmission>() else { return };
                 let from = request.next_seq_no.get();
                 client.retransmit = request.request_timestamp;
-                if client.flow.request_resend(from, from + u64::from(request.count.get()) - 1) {
-                    client.flow.behind_since.get_or_insert(now);
-                    self.pump(now, conn);
+                if client.cursor.request_resend(from, from + u64::from(request.count.get()) - 1) {
+                    client.cursor.behind_since.get_or_insert(now);
+                    self.catch_up_client(now, conn);
                 }
             }
             // The client keeps sending requests but does not read the responses.
-            _ if client.held.is_some() => self.hang_up(conn, DisconnectReason::SlowReader),
+            _ if client.held.is_some() => {
+                self.disconnect_client(conn, DisconnectReason::SlowReader)
+            }
             _ => {
                 client.held = Some(*event);
                 self.send_held(now, conn);
@@ -262,17 +272,21 @@ impl Gateway {
     /// Sends the message that had to wait until the client had everything before it.
     fn send_held(&mut self, now: u64, conn: ConnId) {
         let Some(client) = self.client(conn) else { return };
-        let Some(event) = client.held.filter(|_| client.flow.is_live()) else { return };
+        let Some(event) = client.held else { return };
+        if !client.cursor.is_live() {
+            return;
+        }
         let sent = self.send_control(now, conn, &event);
         let Some(client) = self.client(conn) else { return };
         if sent {
-            (client.held, client.held_since) = (None, None);
+            client.held = None;
+            client.held_since = None;
         } else {
             client.held_since.get_or_insert(now);
         }
     }
 
-    /// `false`: there is no room.
+    /// Sends a FIXP session message. `false`: there is no room.
     fn send_control(&mut self, now: u64, conn: ConnId, event: &Event) -> bool {
         let Some(client) = self.client(conn) else { return true };
         let WireProtocol::Sbe(width) = client.connection.protocol() else { return true };
@@ -290,21 +304,24 @@ impl Gateway {
         if self.client(conn).is_some_and(|client| client.held.is_some()) {
             return;
         }
-        if self.client(conn).is_some_and(|client| client.closing && client.flow.is_live()) {
-            self.remove(conn, Close::Flushed);
+        if self
+            .client(conn)
+            .is_some_and(|client| client.closes_when_sent && client.cursor.is_live())
+        {
+            self.remove_client(conn, Close::Flushed);
         }
     }
 
     /// Writes one message to the send buffer. `false`: there is no room.
-    fn send(
+    fn send_report(
         &mut self,
         now: u64,
         conn: ConnId,
         (event, details): Report<'_>,
         resent_at: Option<u64>,
     ) -> bool {
-        let place = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
-        let Some(client) = place.filter(|client| client.id == conn) else { return true };
+        let entry = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
+        let Some(client) = entry.filter(|client| client.id == conn) else { return true };
         if let WireProtocol::Sbe(width) = client.connection.protocol() {
             let Some(room) = self.transport.reserve(conn, Peer::bytes_max(event)) else {
                 return false;
@@ -312,7 +329,7 @@ impl Gateway {
             let length = client.connection.peer(width).report(event, &self.directory, room);
             self.transport.commit(conn, length.expect("FRAME_BYTES_MAX fits every report"));
             client.connection.on_sent(now);
-            client.flow.progressed(now);
+            client.cursor.progressed(now);
             return true;
         }
         let envelope = Envelope {
@@ -334,11 +351,11 @@ impl Gateway {
         );
         let message = message.expect("MESSAGE_BYTES_MAX fits every message");
         if let Some(message) = message {
-            self.message_log.sent(client.connection.comp_id(), message);
+            self.message_log.record_sent(client.connection.comp_id(), message);
             let length = message.len();
             self.transport.commit(conn, length);
             client.connection.on_sent(now);
-            client.flow.progressed(now);
+            client.cursor.progressed(now);
         }
         true
     }
@@ -352,8 +369,8 @@ impl Gateway {
         first_sent: u64,
         next: u64,
     ) -> bool {
-        let place = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
-        let Some(client) = place.filter(|client| client.id == conn) else { return true };
+        let entry = self.clients.get_mut(usize::from(conn.slot)).and_then(Option::as_mut);
+        let Some(client) = entry.filter(|client| client.id == conn) else { return true };
         let envelope = Envelope {
             venue: self.settings.venue.as_bytes(),
             client: client.connection.comp_id(),
@@ -366,7 +383,7 @@ impl Gateway {
             outbound::gap_fill(from, next, first_sent, &envelope, &mut [0; MESSAGE_BYTES_MAX])
                 .and_then(|message| from_fix44(client.connection.version(), message, room))
                 .expect("MESSAGE_BYTES_MAX fits a gap fill");
-        self.message_log.sent(client.connection.comp_id(), message);
+        self.message_log.record_sent(client.connection.comp_id(), message);
         let length = message.len();
         self.transport.commit(conn, length);
         client.connection.on_sent(now);
@@ -374,29 +391,29 @@ impl Gateway {
     }
 
     /// Sends further messages to a client that is behind.
-    pub(super) fn pump(&mut self, now: u64, conn: ConnId) {
+    pub(super) fn catch_up_client(&mut self, now: u64, conn: ConnId) {
         loop {
             let Some(client) = self.client(conn) else { return };
-            match client.flow.next_step() {
+            match client.cursor.next_step() {
                 Next::Live => {
-                    client.flow.caught_up();
+                    client.cursor.caught_up();
                     self.send_held(now, conn);
                     return self.close_if_done(conn);
                 }
                 Next::Bridged => {
-                    let Some(event) = client.flow.bridged().copied() else { return };
-                    let details = client.flow.details_of(&event).copied();
-                    if !self.send(now, conn, (&event, details.as_ref()), None) {
+                    let Some(event) = client.cursor.bridged().copied() else { return };
+                    let details = client.cursor.details_of(&event).copied();
+                    if !self.send_report(now, conn, (&event, details.as_ref()), None) {
                         return;
                     }
                     if let Some(client) = self.client(conn) {
-                        client.flow.sent();
+                        client.cursor.sent();
                     }
                 }
                 Next::Fetch { from, to } => {
                     // The tick retries a piece that must wait.
-                    if client.flow.ticket.is_none() && client.flow.may_fetch(now) {
-                        self.fetch(conn, from, to);
+                    if client.cursor.ticket.is_none() && client.cursor.may_fetch(now) {
+                        self.fetch_piece(conn, from, to);
                     }
                     return;
                 }
@@ -404,18 +421,20 @@ impl Gateway {
         }
     }
 
-    fn fetch(&mut self, conn: ConnId, from: u64, to: u64) {
+    /// Requests the next piece of a range from the message store.
+    fn fetch_piece(&mut self, conn: ConnId, from: u64, to: u64) {
         let ticket = PieceRequest::ticket(self.tickets, conn.slot);
         let Some(client) = self.client(conn) else { return };
-        let request = PieceRequest { ticket, id: client.flow.id, from, to };
-        client.flow.ticket = Some(ticket);
+        let request = PieceRequest { ticket, id: client.cursor.id, from, to };
+        client.cursor.ticket = Some(ticket);
         if self.message_store.request(request) {
             self.tickets += 1;
         } else if let Some(client) = self.client(conn) {
-            client.flow.ticket = None; // The tick tries again.
+            client.cursor.ticket = None; // The tick tries again.
         }
     }
 
+    /// Sends the pieces that the message store has read. Returns their number.
     pub(super) fn write_pieces(&mut self, now: u64) -> usize {
         let mut done = 0;
         while let Ok(piece) = self.message_store.pieces.pop() {
@@ -424,10 +443,10 @@ impl Gateway {
             let Some(client) = self.clients.get_mut(slot).and_then(Option::as_mut) else {
                 continue;
             };
-            if client.flow.ticket != Some(piece.ticket) {
+            if client.cursor.ticket != Some(piece.ticket) {
                 continue; // An outdated piece, or one of another client.
             }
-            client.flow.ticket = None;
+            client.cursor.ticket = None;
             let conn = client.id;
             self.write_piece(now, conn, &piece);
         }
@@ -436,68 +455,68 @@ impl Gateway {
 
     fn write_piece(&mut self, now: u64, conn: ConnId, piece: &Piece) {
         if let Some(client) = self.client(conn)
-            && let (WireProtocol::Sbe(width), Some(again)) =
-                (client.connection.protocol(), client.flow.again)
+            && let (WireProtocol::Sbe(width), Some(range)) =
+                (client.connection.protocol(), client.cursor.again)
         {
-            if self.send_retransmission(now, conn, width, piece, again) {
-                self.pump(now, conn);
+            if self.send_retransmission(now, conn, width, piece, range) {
+                self.catch_up_client(now, conn);
             }
             return;
         }
         for report @ (event, _) in piece.reports() {
             let Some(client) = self.client(conn) else { return };
-            let wrote = match client.flow.again {
-                Some(again) => self.send_again(now, conn, report, again),
-                None if event.head.number.get() == client.flow.next => {
-                    let sent = self.send(now, conn, report, None);
+            let wrote = match client.cursor.again {
+                Some(range) => self.resend_report(now, conn, report, range),
+                None if event.head.number.get() == client.cursor.next => {
+                    let sent = self.send_report(now, conn, report, None);
                     if sent && let Some(client) = self.client(conn) {
-                        client.flow.sent();
+                        client.cursor.sent();
                     }
                     sent
                 }
                 None => return,
             };
             if !wrote {
-                return; // After the next Writable it continues there.
+                return; // The next Writable event continues here.
             }
         }
-        self.pump(now, conn);
+        self.catch_up_client(now, conn);
     }
 
     /// Resends one message of a requested range. Consecutive administrative messages become one gap
     /// fill.
-    fn send_again(
+    fn resend_report(
         &mut self,
         now: u64,
         conn: ConnId,
         report @ (event, _): Report<'_>,
-        mut again: ResendRange,
+        mut range: ResendRange,
     ) -> bool {
         // The report of skipped numbers has the last of them, which can be beyond the range.
-        let number = event.head.number.get().min(again.to);
-        let is_last = number == again.to;
+        let number = event.head.number.get().min(range.to);
+        let is_last = number == range.to;
         if event.head.flags.has(EventFlags::ADMIN) {
-            again.gap.get_or_insert((again.from, event.head.time.get()));
+            range.gap.get_or_insert((range.from, event.head.time.get()));
         } else {
-            if let Some((from, first_sent)) = again.gap {
+            if let Some((from, first_sent)) = range.gap {
                 if !self.send_gap_fill(now, conn, from, first_sent, number) {
                     return false;
                 }
-                again.gap = None;
-                self.set_again(now, conn, Some(again));
+                range.gap = None;
+                self.set_resend_range(now, conn, Some(range));
             }
-            if !self.send(now, conn, report, Some(now)) {
+            if !self.send_report(now, conn, report, Some(now)) {
                 return false;
             }
         }
         if is_last
-            && let Some((from, first_sent)) = again.gap
+            && let Some((from, first_sent)) = range.gap
             && !self.send_gap_fill(now, conn, from, first_sent, number + 1)
         {
             return false;
         }
-        again.from = number + 1;
-        self.set_again(now, conn, (!is_last).then_some(again));
+        range.from = number + 1;
+        self.set_resend_range(now, conn, (!is_last).then_some(range));
         true
     }
 
@@ -510,46 +529,49 @@ impl Gateway {
         conn: ConnId,
         width: Width,
         piece: &Piece,
-        mut again: ResendRange,
+        mut range: ResendRange,
     ) -> bool {
-        let meant = |event: &&Event| (again.from..=again.to).contains(&event.head.number.get());
-        let count = piece.messages.iter().take(piece.count).filter(meant).count();
+        let is_in_range =
+            |event: &&Event| (range.from..=range.to).contains(&event.head.number.get());
+        let count = piece.messages.iter().take(piece.count).filter(is_in_range).count();
         let Some(client) = self.client(conn) else { return true };
-        let (request_timestamp, next) = (client.retransmit, client.flow.next);
+        let request_timestamp = client.retransmit;
+        let next = client.cursor.next;
         let peer = client.connection.peer(width);
-        let reports = piece.messages.iter().take(piece.count).filter(meant).map(Peer::bytes_max);
+        let reports =
+            piece.messages.iter().take(piece.count).filter(is_in_range).map(Peer::bytes_max);
         let bytes_max = 2 * sbe::outbound::FRAME_BYTES_MAX + reports.sum::<usize>();
         let Some(room) = self.transport.reserve(conn, bytes_max) else { return false };
         let announced = oe::Retransmission {
             request_timestamp,
-            next_seq_no: again.from.into(),
+            next_seq_no: range.from.into(),
             count: (count as u32).into(),
         };
         let mut written = sbe::outbound::session(&announced, width, room);
-        for event in piece.messages.iter().take(piece.count).filter(meant) {
-            written = written.and_then(|at| {
-                Some(at + peer.report(event, &self.directory, room.get_mut(at..)?)?)
+        for event in piece.messages.iter().take(piece.count).filter(is_in_range) {
+            written = written.and_then(|offset| {
+                Some(offset + peer.report(event, &self.directory, room.get_mut(offset..)?)?)
             });
         }
-        again.from += count as u64;
+        range.from += count as u64;
         let sequence = oe::Sequence { next_seq_no: next.into(), ..oe::Sequence::ZERO };
-        let written = written.and_then(|at| {
-            Some(at + sbe::outbound::session(&sequence, width, room.get_mut(at..)?)?)
+        let written = written.and_then(|offset| {
+            Some(offset + sbe::outbound::session(&sequence, width, room.get_mut(offset..)?)?)
         });
-        let is_over = again.from > again.to;
+        let is_over = range.from > range.to;
         self.transport.commit(conn, written.expect("room for all of them was reserved"));
         if let Some(client) = self.client(conn) {
             client.connection.on_sent(now);
-            client.flow.progressed(now);
-            client.flow.again = (!is_over).then_some(again);
+            client.cursor.progressed(now);
+            client.cursor.again = (!is_over).then_some(range);
         }
         true
     }
 
-    fn set_again(&mut self, now: u64, conn: ConnId, again: Option<ResendRange>) {
+    fn set_resend_range(&mut self, now: u64, conn: ConnId, range: Option<ResendRange>) {
         if let Some(client) = self.client(conn) {
-            client.flow.progressed(now);
-            client.flow.again = again;
+            client.cursor.progressed(now);
+            client.cursor.again = range;
         }
     }
 }

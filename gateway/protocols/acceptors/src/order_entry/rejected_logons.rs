@@ -14,7 +14,7 @@ use sbe_schemas::types::{EstablishRejectReason, LogoutReason, NegotiateRejectRea
 const ELSEWHERE: &str = "the session is logged on elsewhere";
 
 impl Gateway {
-    /// Has the reason logged if `event` rejects the Logon of a connection.
+    /// Logs the reason if `event` rejects the Logon of a connection.
     pub(super) fn log_rejected(&mut self, conn: ConnId, event: &Event) {
         let Some(reason) = reason(event) else { return };
         let Some(client) = self.client(conn) else { return };
@@ -30,7 +30,7 @@ fn reason(event: &Event) -> Option<&'static str> {
         Some(engine::rules::partitions::routing::LOG_ON_AT_FIRST) => {
             return Some("it must log on at partition 1");
         }
-        Some(reason) => return reason.known().and_then(fix),
+        Some(reason) => return reason.known().and_then(fix_reason),
         None => {}
     }
     if let Some(reject) = event.get::<oe::NegotiateReject>() {
@@ -55,7 +55,7 @@ fn reason(event: &Event) -> Option<&'static str> {
 }
 
 /// The text of the Logout up to its numbers.
-fn fix(reason: LogoutReason) -> Option<&'static str> {
+fn fix_reason(reason: LogoutReason) -> Option<&'static str> {
     match reason {
         LogoutReason::AlreadyLoggedOn => Some(ELSEWHERE),
         LogoutReason::Operator => {

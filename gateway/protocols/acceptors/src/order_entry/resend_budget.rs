@@ -7,7 +7,7 @@ use storage::derived::shadow_engine::PIECE_MESSAGES;
 
 /// How often the whole history can be resent without a delay.
 const FREE_HISTORIES: u64 = 4;
-/// Beyond that: 200 pieces a second.
+/// The time that each further piece costs: 200 pieces a second.
 const PIECE_NS: u64 = 5_000_000;
 /// Unused time that can be spent at once.
 const BURST_NS: u64 = 1_000_000_000;
@@ -20,7 +20,7 @@ pub(super) struct ResendBudget {
 
 impl ResendBudget {
     /// Pays for one piece of a session with this many messages. `false`: it must wait.
-    pub(super) fn take(&mut self, now: u64, messages: u64) -> bool {
+    pub(super) fn try_spend(&mut self, now: u64, messages: u64) -> bool {
         if self.free_pieces_used < messages / PIECE_MESSAGES as u64 * FREE_HISTORIES {
             self.free_pieces_used += 1;
             return true;
@@ -40,7 +40,7 @@ mod tests {
     #[test]
     fn a_storm_gets_four_histories_and_then_200_pieces_a_second() {
         let mut budget = ResendBudget::default();
-        let mut taken = |now| (0..10_000).filter(|_| budget.take(now, 6400)).count();
+        let mut taken = |now| (0..10_000).filter(|_| budget.try_spend(now, 6400)).count();
         let start = 100 * BURST_NS;
         assert_eq!(taken(start), 4 * 100 + 200);
         assert_eq!(taken(start + BURST_NS / 10), 20);

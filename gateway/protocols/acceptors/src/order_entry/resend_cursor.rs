@@ -61,10 +61,10 @@ pub struct ResendCursor {
     /// Since when the cursor is behind and has not moved.
     pub behind_since: Option<u64>,
     /// The number at which the resend in progress began.
-    again_from: u64,
+    resend_from: u64,
     budget: ResendBudget,
     bridge: VecDeque<Event>,
-    /// Of the messages in `bridge`, and of earlier ones.
+    /// The details of the messages in `bridge`, and of earlier ones.
     details: VecDeque<Event>,
 }
 
@@ -78,7 +78,7 @@ impl Default for ResendCursor {
             interleaves: false,
             ticket: None,
             behind_since: None,
-            again_from: 0,
+            resend_from: 0,
             budget: ResendBudget::default(),
             bridge: VecDeque::with_capacity(BRIDGE_MESSAGES),
             details: VecDeque::with_capacity(BRIDGE_MESSAGES),
@@ -90,7 +90,9 @@ impl ResendCursor {
     /// A Logon was accepted with this number. Earlier messages are sent only on request.
     pub fn begin(&mut self, id: MessageStoreId, number: u64) {
         self.reset();
-        (self.id, self.next, self.tail) = (id, number, number);
+        self.id = id;
+        self.next = number;
+        self.tail = number;
     }
 
     /// Resets the cursor for the next client in this slot.
@@ -98,8 +100,12 @@ impl ResendCursor {
         self.bridge.clear();
         self.details.clear();
         self.budget = ResendBudget::default();
-        (self.again, self.ticket, self.behind_since) = (None, None, None);
-        (self.next, self.tail, self.interleaves) = (0, 0, false);
+        self.again = None;
+        self.ticket = None;
+        self.behind_since = None;
+        self.next = 0;
+        self.tail = 0;
+        self.interleaves = false;
         self.id = MessageStoreId { session: 0, generation: 0 };
     }
 
@@ -142,27 +148,30 @@ impl ResendCursor {
     /// that this connection never got are excluded: they follow anyway, without PossDupFlag.
     /// `false`: nothing is left to resend.
     pub fn request_resend(&mut self, from: u64, to: u64) -> bool {
-        let (mut from, mut to) = (from, to.min(self.next.saturating_sub(1)));
-        if let Some(under_way) = &mut self.again {
+        let mut from = from;
+        let mut to = to.min(self.next.saturating_sub(1));
+        if let Some(in_progress) = &mut self.again {
             // Some clients repeat their request for each message that arrives above the gap.
-            if from == self.again_from {
-                under_way.to = under_way.to.max(to);
+            if from == self.resend_from {
+                in_progress.to = in_progress.to.max(to);
                 return true;
             }
-            let begun = under_way.gap.map_or(under_way.from, |(first, _)| first);
-            (from, to) = (from.min(begun), to.max(under_way.to));
+            let begun = in_progress.gap.map_or(in_progress.from, |(first, _)| first);
+            from = from.min(begun);
+            to = to.max(in_progress.to);
         }
         if from > to {
             return false;
         }
         self.again = Some(ResendRange { from, to, gap: None });
-        (self.again_from, self.ticket) = (from, None);
+        self.resend_from = from;
+        self.ticket = None;
         true
     }
 
     /// Whether the next piece may be fetched now. Only resends are paced.
     pub(super) fn may_fetch(&mut self, now: u64) -> bool {
-        self.again.is_none() || self.budget.take(now, self.tail)
+        self.again.is_none() || self.budget.try_spend(now, self.tail)
     }
 
     /// Whether the client has received everything.
@@ -170,7 +179,7 @@ impl ResendCursor {
         self.again.is_none() && self.next == self.tail
     }
 
-    /// What to do next.
+    /// The next step that brings the client up to date.
     pub fn next_step(&self) -> Next {
         let first = self.bridge.front().map(|event| event.head.number.get());
         let bridged = self.next < self.tail && first.is_some_and(|first| first <= self.next);
@@ -251,7 +260,8 @@ mod tests {
         let mut flow = ResendCursor::default();
         flow.begin(MessageStoreId { session: 1, generation: 1 }, 500);
         assert!(flow.request_resend(10, 300));
-        (flow.again, flow.ticket) = (Some(ResendRange { from: 74, to: 300, gap: None }), Some(7));
+        flow.again = Some(ResendRange { from: 74, to: 300, gap: None });
+        flow.ticket = Some(7);
         assert!(flow.request_resend(10, 310));
         assert_eq!((flow.next_step(), flow.ticket), (Next::Fetch { from: 74, to: 310 }, Some(7)));
     }

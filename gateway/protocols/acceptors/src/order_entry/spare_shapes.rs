@@ -1,7 +1,7 @@
 //! The memory of FIX connections' learned shapes, while no connection has it.
 //!
-//! It is allocated with the gateway, which makes it resident (`sys/src/populate.rs`). So neither a
-//! logon nor a first order takes a page fault on the hot thread.
+//! The memory is allocated with the gateway, which makes it resident (`sys/src/populate.rs`). So
+//! neither a logon nor a first order takes a page fault on the hot thread.
 
 use codecs::fix::inbound::shapes::Shapes;
 

@@ -27,12 +27,12 @@ const BUCKETS: usize = 64 * PER_DOUBLING;
 const DOUBLINGS: std::ops::Range<usize> = 10..35;
 
 /// A histogram with one writer.
-struct Times {
+struct Histogram {
     buckets: [AtomicU64; BUCKETS],
     sum_ns: AtomicU64,
 }
 
-/// What a monitoring system reads of a histogram.
+/// A histogram in the form that a monitoring system reads.
 pub struct Distribution {
     /// Upper ends in nanoseconds, with how many times there were up to each.
     pub up_to: Vec<(u64, u64)>,
@@ -42,7 +42,7 @@ pub struct Distribution {
     pub sum_ns: u64,
 }
 
-impl Times {
+impl Histogram {
     fn new() -> Self {
         Self { buckets: [const { AtomicU64::new(0) }; BUCKETS], sum_ns: AtomicU64::new(0) }
     }
@@ -64,7 +64,7 @@ struct Counts {
 }
 
 impl Counts {
-    fn of<'a>(writers: impl Iterator<Item = &'a Times>) -> Self {
+    fn of<'a>(writers: impl Iterator<Item = &'a Histogram>) -> Self {
         let mut all = Self { buckets: vec![0; BUCKETS], sum_ns: 0 };
         for times in writers {
             for (sum, bucket) in all.buckets.iter_mut().zip(&times.buckets) {
@@ -75,7 +75,7 @@ impl Counts {
         all
     }
 
-    /// Numbers of times by their upper end in nanoseconds, without those that there were not.
+    /// The counts of the buckets that are not empty, by their upper end in nanoseconds.
     fn histogram(&self) -> serde_json::Value {
         let some = self.buckets.iter().enumerate().filter(|(_, count)| **count > 0);
         some.map(|(at, count)| (end_of(at).to_string(), (*count).into()))
@@ -95,8 +95,8 @@ impl Counts {
         Distribution { up_to, count, sum_ns: self.sum_ns }
     }
 
-    /// Number of times, and the longest ones of these shares, nanoseconds.
-    fn read<const N: usize>(&self, shares: [f64; N]) -> (u64, [u64; N]) {
+    /// The number of samples, and these quantiles in nanoseconds.
+    fn quantiles<const N: usize>(&self, shares: [f64; N]) -> (u64, [u64; N]) {
         let all = self.buckets.iter().sum();
         let at = |share: f64| {
             let wanted = ((all as f64 * share).ceil() as u64).max(1);
@@ -111,34 +111,35 @@ impl Counts {
     }
 }
 
-/// One thread writes, so nothing is lost between the two.
+/// Adds without a locked instruction, which is safe because only one thread writes.
 fn add(sum: &AtomicU64, more: u64) {
     sum.store(sum.load(Ordering::Relaxed).wrapping_add(more), Ordering::Relaxed);
 }
 
 /// The longest time in a bucket.
 fn end_of(bucket: usize) -> u64 {
-    let (doublings, rest) = (bucket / PER_DOUBLING, (bucket % PER_DOUBLING) as u128);
+    let doublings = bucket / PER_DOUBLING;
+    let rest = (bucket % PER_DOUBLING) as u128;
     let end = ((PER_DOUBLING as u128 + rest + 1) << doublings) / PER_DOUBLING as u128;
     u64::try_from(end).unwrap_or(u64::MAX)
 }
 
 /// The times of all stages since the start, as one gateway writes them.
 pub struct StageTimes {
-    stages: [Times; STAGES.len()],
-    receive: Option<Times>,
+    stages: [Histogram; STAGES.len()],
+    receive: Option<Histogram>,
 }
 
 impl Default for StageTimes {
     fn default() -> Self {
-        Self { stages: STAGES.map(|_| Times::new()), receive: None }
+        Self { stages: STAGES.map(|_| Histogram::new()), receive: None }
     }
 }
 
 impl StageTimes {
     /// Also records [`RECEIVE_STAGE`].
     pub fn with_receive() -> Self {
-        Self { receive: Some(Times::new()), ..Self::default() }
+        Self { receive: Some(Histogram::new()), ..Self::default() }
     }
 }
 
@@ -159,7 +160,7 @@ impl StageReader {
     /// many took how long.
     pub fn json(&self) -> serde_json::Value {
         let reported = self.stages().map(|(name, times)| {
-            let (count, [p50, p99, longest]) = times.read([0.5, 0.99, 1.0]);
+            let (count, [p50, p99, longest]) = times.quantiles([0.5, 0.99, 1.0]);
             let reported = serde_json::json!({
                 "count": count, "p50_ns": p50, "p99_ns": p99, "max_ns": longest,
                 "histogram_ns": times.histogram(),
@@ -184,7 +185,7 @@ pub struct StageClock {
     /// Traces some of the orders.
     pub tracer: Option<Tracer>,
     /// When this turn began to write reports; 0: it has none yet.
-    begun: u64,
+    first_report_ns: u64,
     reports: u64,
     /// The time at which this turn began, and a stopwatch since then; `None`: `now_ns` is read.
     turn: Option<(u64, Stopwatch)>,
@@ -193,7 +194,15 @@ pub struct StageClock {
 impl StageClock {
     /// `now_ns` is the host's clock, UTC.
     pub fn new(times: Arc<StageTimes>, now_ns: fn() -> u64) -> Self {
-        Self { times, now_ns, log_ahead_ns: 0, tracer: None, begun: 0, reports: 0, turn: None }
+        Self {
+            times,
+            now_ns,
+            log_ahead_ns: 0,
+            tracer: None,
+            first_report_ns: 0,
+            reports: 0,
+            turn: None,
+        }
     }
 
     fn now(&self) -> u64 {
@@ -219,31 +228,33 @@ impl StageClock {
 
     /// A report is about to be written.
     pub fn on_report(&mut self, report: &Event) {
-        let (received, batch) = (report.head.received.get(), report.head.time.get());
+        let received = report.head.received.get();
+        let batch = report.head.time.get();
         if received == 0 || report.head.flags.has(engine::log::event::RELAYED) {
-            return; // A timer or another partition has caused it.
+            return; // A timer or another partition has caused this report.
         }
-        if self.begun == 0 {
-            self.begun = self.now();
+        if self.first_report_ns == 0 {
+            self.first_report_ns = self.now();
         }
         let [to_engine, commit, _] = &self.times.stages;
         to_engine.record(batch.saturating_sub(received), 1);
-        commit.record(self.begun.saturating_sub(batch), 1);
+        commit.record(self.first_report_ns.saturating_sub(batch), 1);
         self.reports += 1;
         if let Some(tracer) = &mut self.tracer {
-            tracer.on_report(report, self.begun);
+            tracer.on_report(report, self.first_report_ns);
         }
     }
 
-    /// The kernel has everything that this turn has written.
+    /// Records the stage `write`, once the kernel has everything that this turn has written.
     pub fn end_turn(&mut self) {
         if self.reports > 0 {
             let now = self.now();
-            self.times.stages[2].record(now.saturating_sub(self.begun), self.reports);
+            self.times.stages[2].record(now.saturating_sub(self.first_report_ns), self.reports);
             if let Some(tracer) = &mut self.tracer {
                 tracer.end_turn(now, self.log_ahead_ns);
             }
-            (self.begun, self.reports) = (0, 0);
+            self.first_report_ns = 0;
+            self.reports = 0;
         }
     }
 }
@@ -258,7 +269,7 @@ mod tests {
         for ns in (0..60).flat_map(|n| [1 << n, (1 << n) + (1 << n) / 3, (2 << n) - 1]) {
             let times = StageTimes::default();
             times.stages[0].record(ns, 3);
-            let (count, [reported]) = Counts::of(times.stages[..1].iter()).read([0.5]);
+            let (count, [reported]) = Counts::of(times.stages[..1].iter()).quantiles([0.5]);
             assert!(
                 count == 3 && reported >= ns && reported - ns <= ns / 8 + 2,
                 "{ns}: {reported}"
@@ -272,7 +283,8 @@ mod tests {
         let mut clock = StageClock::new(Arc::clone(&times), || 5_000);
         let report = |received: u64, batch: u64| {
             let mut report = Event::new_zeroed();
-            (report.head.received, report.head.time) = (received.into(), batch.into());
+            report.head.received = received.into();
+            report.head.time = batch.into();
             report
         };
         clock.on_report(&report(0, 1_000)); // A timer's.

@@ -28,7 +28,7 @@ impl Gateway {
         }
     }
 
-    /// The same, if another gateway asks all clients to leave.
+    /// [`Self::begin_stop`] for a gateway that leaves the Logouts to another one.
     pub fn stop_with_others(&mut self, now: u64, grace_ns: u64) {
         if self.stopping == Stopping::No {
             self.transport.stop_listening();
@@ -43,7 +43,7 @@ impl Gateway {
         }
         let Stopping::Until(end) = self.stopping else { return false };
         if now >= end {
-            self.drop_all(); // The grace time is over; nothing more is read.
+            self.close_all_clients(); // The grace time is over; nothing more is read.
         }
         self.clients.iter().all(Option::is_none)
     }
@@ -55,11 +55,11 @@ impl Gateway {
     }
 
     /// Closes all connections without a message: this process no longer leads.
-    pub(super) fn drop_all(&mut self) {
+    pub(super) fn close_all_clients(&mut self) {
         for slot in 0..self.clients.len() {
             if let Some(client) = self.clients.get(slot).and_then(Option::as_ref) {
                 let id = client.id;
-                self.remove(id, Close::Now);
+                self.remove_client(id, Close::Now);
             }
         }
     }

@@ -18,7 +18,7 @@ pub struct TracedReport {
     pub order_id: u64,
     /// Number of the session.
     pub session: u32,
-    /// What kind of report it is, in the SBE schema.
+    /// The report's template in the SBE schema.
     pub template: u16,
     /// MsgSeqNum (34), or the number of the binary report.
     pub number: u64,
@@ -31,7 +31,7 @@ pub struct TracedReport {
 pub struct Tracer {
     one_in: u64,
     reports: rtrb::Producer<TracedReport>,
-    /// Those of this turn, which the kernel has not got yet.
+    /// The reports of this turn, which the kernel does not have yet.
     of_turn: Vec<TracedReport>,
 }
 
@@ -45,7 +45,7 @@ impl Tracer {
 
     /// A report is about to be written.
     pub fn on_report(&mut self, event: &Event, begun: u64) {
-        let Some(order_id) = order_of(event).filter(|id| self.chooses(*id)) else { return };
+        let Some(order_id) = order_of(event).filter(|id| self.is_sampled(*id)) else { return };
         if self.of_turn.len() < TURN_MAX {
             self.of_turn.push(TracedReport {
                 order_id,
@@ -57,9 +57,9 @@ impl Tracer {
         }
     }
 
-    /// All reports of an order are traced, or none. OrderIDs are places in a table, so their last bits
-    /// would choose some places and never the others.
-    fn chooses(&self, order_id: u64) -> bool {
+    /// Whether an order is sampled. The id is hashed, because its last bits are a slot in a table,
+    /// and would select the same slots again and again.
+    fn is_sampled(&self, order_id: u64) -> bool {
         (order_id.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 32).is_multiple_of(self.one_in)
     }
 
