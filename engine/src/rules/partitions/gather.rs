@@ -31,7 +31,7 @@ impl Engine {
         command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) -> bool {
-        // 1. Find the partitions that can take part.
+        // 1. Find the partitions that can participate.
         let is_session_message = waits_for_earlier_requests(command.template);
         // Partition 1 knows the instruments of the others.
         let needs_all =
@@ -113,7 +113,7 @@ impl Engine {
         &mut self.partitions.routed[session.place()].gathers[position]
     }
 
-    /// Queues the gather's request for each other partition that takes part.
+    /// Queues the gather's request for each other partition that participates.
     fn send_gather_parts(&mut self, session: SessionIndex, position: usize) {
         debug_assert!(self.partitions.number == FIRST, "only partition 1 gathers");
         let partitions = &mut *self.partitions;

@@ -76,7 +76,7 @@ impl Engine {
         self.unbind_connection(session, Ending::Disconnected);
     }
 
-    /// Handles an expired deadline: that of a sign of life, or that of a resend.
+    /// Handles an expired deadline: that of a liveness check, or that of a resend.
     pub(crate) fn fire_response_deadline(
         &mut self,
         session: SessionIndex,

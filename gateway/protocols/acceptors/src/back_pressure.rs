@@ -40,7 +40,7 @@ pub struct GatewayHealth {
 }
 
 impl GatewayHealth {
-    /// Records a sign of life of the gateway's thread.
+    /// Records a heartbeat of the gateway's thread.
     pub fn turns_at(&self, now: u64) {
         self.turned_ns.store(now, Ordering::Relaxed);
     }
@@ -74,7 +74,7 @@ impl Health {
         [self.sum(|gateway| &gateway.shape_hits), self.sum(|gateway| &gateway.shape_misses)]
     }
 
-    /// Records a sign of life of the engine's thread.
+    /// Records a heartbeat of the engine's thread.
     pub fn engine_turns_at(&self, now: u64) {
         self.engine_turned_ns.store(now, Ordering::Relaxed);
     }
