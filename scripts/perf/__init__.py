@@ -13,7 +13,8 @@ tables.py         Markdown tables and their figures
 page.py           the generated blocks of a Markdown page
 rivals.py         builds the programs in perf/rival; JVM options and warm-up
 
-sustained.py      long open-loop runs, beside their floor
+rate_search/      the highest rate that the venue sustains
+sustained.py      latency of long open-loop runs at a fixed rate, beside their floor
 disk.py           open-loop latency with durability `disk`
 curves.py         open-loop latency against rate; uses xdp.py and plot.py
 throughput.py     closed-loop throughput

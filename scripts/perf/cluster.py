@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from contextlib import ExitStack
 from tempfile import TemporaryDirectory
 
-from . import rivals, tables, waiting
+from . import rivals, shadow, tables, waiting
 from .bench import ROOT, WARM_UP_S, Bench, Result
 from .processes import Child, cpu_ns_by_thread, fail, free_ports, spawn
 
@@ -33,7 +33,7 @@ def measure(bench: Bench, depth: int = DEPTH) -> Results:
     options = [*bench.new_venue("process"), "--hosts", str(MEMBERS), "--protocol", "sbe", "--depth", str(depth)]
     results: Results = {}
     for _ in bench.each_round("clusters"):
-        own = {"portcullis": bench.load(options)}
+        own = {"portcullis": bench.load([*options, "--watch"])}
         for name, result in (own | (measure_aeron(bench, depth) if rivals.has_java() else {})).items():
             results.setdefault(name, []).append(result)
     return results
@@ -97,7 +97,8 @@ def report(bench: Bench, results: Results, depth: int = DEPTH) -> str:
     def row(name: str) -> list[str]:
         threads = tables.busy_threads(results[name])
         mark = tables.oversubscription_mark(MEMBERS * threads, bench.cores)
-        return [name, f"{MEMBERS} × {threads}{mark}", *tables.rate_and_latency(results[name])]
+        rate_mark = shadow.mark(results[name]) if name == "portcullis" else ""
+        return [name, f"{MEMBERS} × {threads}{mark}", *tables.rate_and_latency(results[name], rate_mark)]
 
     table = tables.table(["cluster", "busy threads", "requests/s", "p50 µs", "p99 µs"], map(row, results))
     order, acknowledgement, cancel, confirmation = message_lengths()
@@ -106,7 +107,8 @@ def report(bench: Bench, results: Results, depth: int = DEPTH) -> str:
         f"Requests have {order} and {cancel} bytes, responses {acknowledgement} and {confirmation}.",
         f"The idle strategy of portcullis's leader is `{waiting.of_venue(results['portcullis'][0])}`.",
         f"Aeron {rivals.version('aeron')} cannot block, and runs with two idle strategies." if len(results) > 1 else "",
-        "Threads are counted on the leader.",
+        "Threads are counted, and the shadow engine is checked, on the leader.",
         tables.oversubscription_note(table, bench.cores),
+        shadow.note(table),
     )
     return f"{table}\n\n{notes}"

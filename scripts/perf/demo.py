@@ -2,11 +2,12 @@
 
 import json
 import re
+import socket
 import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from .processes import Process, Servers, free_port, http_get, run, wait_for
+from .processes import Process, Servers, free_port, free_ports, http_get, run, wait_for
 
 KEY = "text:only for this measurement, on loopback"
 STATUS_INTERVAL_S = 0.01
@@ -14,11 +15,12 @@ STATUS_INTERVAL_S = 0.01
 
 @dataclass(frozen=True)
 class Venue:
-    """A running venue, with the ports of FIX and of its log stream."""
+    """A running venue, with the ports of FIX, of its log stream and of its metrics."""
 
     process: Process
     fix: int
     stream: int
+    metrics: int
 
     def last_command(self) -> int:
         program = self.process.command[0]
@@ -45,13 +47,14 @@ def configuration(programs: Path, fix: int, stream: int, settings: dict[str, str
 
 def start_venue(programs: Path, servers: Servers, settings: dict[str, str], instruments: int = 0) -> Venue:
     """Continues the log in the directory `venue`, if there is one."""
-    fix = free_port()
-    stream = free_port()
-    (servers.directory / "venue.toml").write_text(configuration(programs, fix, stream, settings, instruments))
+    fix, stream, metrics = free_ports(3, socket.SOCK_STREAM)
+    text = configuration(programs, fix, stream, settings, instruments)
+    text = text.replace("\n[host]", f'\n[host]\nready = "127.0.0.1:{metrics}"')
+    (servers.directory / "venue.toml").write_text(text)
     earlier_output = len(servers.output())
     process = servers.start(programs / "portcullis", "serve", "venue.toml", "--data", "venue")
     wait_for(lambda: "ready\n" in servers.output()[earlier_output:], process)
-    return Venue(process, fix, stream)
+    return Venue(process, fix, stream, metrics)
 
 
 def start_recorder(programs: Path, servers: Servers, stream: int, store: str) -> tuple[Process, int]:

@@ -212,12 +212,13 @@ def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int
             waiting.POLLING if server.polls else waiting.BLOCKING,
             f"{threads}{tables.oversubscription_mark(threads, bench.cores)}",
             *(latencies(server) if has_latency else ()),
-            tables.with_range(tables.rates(full)) + (" ‡" if any(map(shadow.is_behind, full)) else ""),
+            tables.with_range(tables.rates(full)) + (shadow.mark(full) if server.command is None else ""),
             tables.cpu_us(full),
         ]
 
     def against_floor(venue: Server) -> str:
         rate = tables.ratio_range(*(tables.rates(at(side, depth)) for side in (venue, FLOOR)))
+        rate += shadow.mark(at(venue, depth))
         p50 = tables.ratio_range(*(tables.latencies_us(at(side, 1), "p50") for side in (venue, FLOOR)))
         return f"With `{venue.durability}`, the ratio to the floor is {rate} for throughput and {p50} for p50."
 
@@ -231,7 +232,7 @@ def report(bench: Bench, servers: Sequence[Server], results: Results, depth: int
         "The CPU time of a server that polls includes the polling.",
         BLOCKING_NOTE if has_latency and not all(server.polls for server in servers) else "",
         tables.oversubscription_note(table, bench.cores),
-        "‡ The shadow engine fell behind, so the venue cannot sustain this rate." if "‡" in table else "",
+        shadow.note(table),
     )
     return f"{table}\n\n{notes}"
 

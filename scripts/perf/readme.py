@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from . import components, engines, fix_servers, page, tables
+from . import components, engines, fix_servers, page, shadow, tables
 from .processes import fail
 
 BLOCKS = ("headline", "failover")
@@ -49,8 +49,9 @@ def headline(source: Path) -> str:
         ["Three-node cluster, SBE requests/s", own_cluster, aeron],
         [f"FIX latency, durable against power loss (`disk`); p50 in µs at a request rate of {rate}", latency, ""],
     ]
-    note = "\n\n‡ A burst rate: the engine that serves resends and snapshots fell behind." if "‡" in own_fix else ""
-    return tables.table(["measurement", "portcullis", "baselines"], rows) + note
+    table = tables.table(["measurement", "portcullis", "baselines"], rows)
+    note = "\n\n‡ A burst rate: the engine that serves resends and snapshots fell behind."
+    return table + note if shadow.MARK in table else table
 
 
 def failover(source: Path) -> str:

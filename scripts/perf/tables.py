@@ -70,9 +70,9 @@ def latency_us(rounds: Sequence[Result], percentile: str, measure: str = "latenc
     return statistics.median(latencies_us(rounds, percentile, measure))
 
 
-def rate_and_latency(rounds: Sequence[Result]) -> list[str]:
+def rate_and_latency(rounds: Sequence[Result], rate_mark: str) -> list[str]:
     """Cells for requests/s, p50 and p99."""
-    return [with_range(rates(rounds)), *(with_range(latencies_us(rounds, at)) for at in ("p50", "p99"))]
+    return [with_range(rates(rounds)) + rate_mark, *(with_range(latencies_us(rounds, at)) for at in ("p50", "p99"))]
 
 
 def cpu_us(rounds: Sequence[Result]) -> str:

@@ -13,11 +13,29 @@ from dataclasses import replace
 from pathlib import Path
 from unittest.mock import patch
 
-from . import cluster, curves, disk, engines, fix_open_loop, fix_servers, floor, page, sustained, tables, waiting
-from .bench import ROOT, Bench, Cores, Result
-from .commands import docs
+from . import (
+    cluster,
+    curves,
+    disk,
+    engines,
+    fix_open_loop,
+    fix_servers,
+    floor,
+    page,
+    shadow,
+    sustained,
+    tables,
+    throughput,
+    waiting,
+)
+from .bench import ROOT, WARM_UP_S, Bench, Cores, Result
+from .commands import docs, quick
 from .open_loop import OpenLoop, Point
 from .processes import fail
+from .rate_search import report
+from .rate_search.lag import Sample
+from .rate_search.search import Bracket, Plan, search
+from .rate_search.verdict import SHADOW_BEHIND, Trial
 
 CORES = Cores(client=1, server=0)
 BENCH = Bench(Path("bin"), Path("scratch"), rounds=1, seconds=2, attempts=2, taskset=[], allowed_cores=[0, 1])
@@ -208,6 +226,136 @@ class ShadowEngine(Planted):
     def test_a_closed_loop_is_marked(self) -> None:
         self.plant(*[venue(lag=30_000)] * 3, *[responder()] * 3)
         self.assertIn("| 50 000 ‡ |", closed_loop())
+
+    def test_the_other_closed_loops_are_watched_and_marked(self) -> None:
+        self.enterContext(patch.object(Bench, "new_venue", return_value=[]))
+        self.enterContext(patch.object(cluster.rivals, "has_java", return_value=False))
+        for generate in (
+            lambda: throughput.generate(BENCH),
+            lambda: cluster.report(BENCH, cluster.measure(BENCH)),
+            quick.Quick(BENCH, CORES, None).pipelined,
+        ):
+            self.load.return_value = venue() | {"order": times(40, 900)}
+            self.assertNotIn("‡", generate())
+            self.load.return_value |= venue(lag=30_000)
+            self.assertIn("| 50 000 ‡ |", generate())
+            self.assertIn("--watch", self.load.call_args.args[0])
+
+    def test_a_figure_that_was_not_watched_is_rejected(self) -> None:
+        self.assert_rejected(lambda: shadow.mark([responder()]), "--watch")
+
+    def test_a_lag_that_remains_after_another_clients_load_is_found(self) -> None:
+        with patch.object(shadow, "read_metrics", return_value={shadow.LAG_METRIC: 9}):
+            self.assertFalse(shadow.catches_up(0, load_s=1))
+
+
+def trial(
+    rate: int = 100_000, seconds: float = 30, lag_s: Callable[[float], float] = lambda _: 0, snapshot_s: float = 7
+) -> Trial:
+    """`lag_s`: the lag by elapsed time. `snapshot_s`: the snapshot interval; one also precedes the load."""
+    result = venue(responder(rate=rate), catch_up_ms=round(1000 * lag_s(seconds))) | {"book": 1000}
+    result["spread"]["latency_p99"] = {"each_ns": [900_000] * 30}
+    result["venue_cpu_ns_per_request_by_thread"] = {"portcullis": 2000, "shadow engine": 2500, "snapshots": 100}
+
+    def sample(at_s: float) -> Sample:
+        start = 1000 + WARM_UP_S * rate
+        snapshot = start - 1 + at_s // snapshot_s * snapshot_s * rate
+        return Sample(round(start + at_s * rate), round(lag_s(at_s) * rate), round(snapshot))
+
+    under_load = [sample(quarter / 4) for quarter in range(int(4 * seconds))]
+    return Trial(rate, seconds, result, [*under_load, replace(sample(seconds), lag=0)])
+
+
+def sawtooth(at_s: float) -> float:
+    """A pause of 2 s every 7 s, and 4 s to recover. A run of 30 s ends at a peak."""
+    phase_s = at_s % 7
+    return max(min(phase_s, 3 - phase_s / 2), 0)
+
+
+class SustainedVerdict(unittest.TestCase):
+    def changed(self, **fields: object) -> Trial:
+        return replace(trial(), result=trial().result | fields)
+
+    def test_a_sawtooth_holds_wherever_the_run_ends(self) -> None:
+        for seconds in range(28, 36):
+            self.assertEqual(trial(seconds=seconds, lag_s=sawtooth).failure, "")
+
+    def test_a_growing_lag_fails_although_it_stays_below_that_sawtooth(self) -> None:
+        self.assertEqual(trial(lag_s=lambda at_s: 0.02 * at_s).failure, SHADOW_BEHIND)
+
+    def test_a_sawtooth_with_rising_troughs_fails(self) -> None:
+        self.assertEqual(trial(lag_s=lambda at_s: sawtooth(at_s) + 0.02 * at_s).failure, SHADOW_BEHIND)
+
+    def test_a_lag_that_begins_late_fails(self) -> None:
+        self.assertEqual(trial(lag_s=lambda at_s: max(at_s - 24, 0) / 2).failure, SHADOW_BEHIND)
+
+    def test_a_shadow_engine_that_stops_reporting_fails(self) -> None:
+        self.assertEqual(replace(trial(), samples=trial().samples[:40]).failure, SHADOW_BEHIND)
+
+    def test_a_first_snapshot_at_the_end_neither_fails_nor_counts(self) -> None:
+        late = trial(lag_s=lambda at_s: max(at_s - 28, 0), snapshot_s=29)
+        self.assertEqual((late.failure, late.snapshots), ("", 0))
+
+    def test_a_lost_request_fails(self) -> None:
+        self.assertIn("lost", self.changed(lost=1).failure)
+
+    def test_a_growing_queue_fails_and_a_stall_does_not(self) -> None:
+        growing = [second * 10_000_000 for second in range(30)]
+        self.assertIn("queue", self.changed(spread={"latency_p99": {"each_ns": growing}}).failure)
+        self.assertEqual(self.changed(spread={"latency_p99": {"each_ns": [1000] * 29 + [10**9]}}).failure, "")
+
+    def test_a_missed_rate_fails_and_names_its_bottleneck(self) -> None:
+        for hot_ns, generator_ns, expected in (
+            (10_500, 3000, "hot thread"),
+            (3000, 10_500, "generator"),
+            (8000, 8000, "shared cores"),
+            (3000, 3000, "I/O or stalls"),
+        ):
+            missed = self.changed(answered_per_s=90_000, client_busy_ns_per_request=generator_ns)
+            missed.result["venue_cpu_ns_per_request_by_thread"] = {"engine": hot_ns, "shadow engine": 5000}
+            self.assertIn("not achieved", missed.failure)
+            self.assertEqual(missed.bottleneck(cores=2), expected)
+
+
+class SustainedSearch(Planted):
+    def search(self, capacity: int, first_rate: int = 200_000, snapshot_s: float = 7) -> Bracket:
+        self.runs = 0
+
+        def run_trial(rate: int, seconds: float) -> Trial:
+            self.runs += 1
+            return trial(rate, seconds, lambda at_s: at_s / 10 if rate > capacity else 0, snapshot_s)
+
+        return search(Plan(), first_rate, run_trial)
+
+    def publish(self, bracket: Bracket) -> str:
+        with patch.object(report, "measure", return_value={("FIX", "disk"): bracket}):
+            return report.generate(BENCH, Plan())
+
+    def test_the_capacity_is_bracketed_in_few_runs_from_either_side(self) -> None:
+        for first_rate, runs_max in ((200_000, 4), (300_000, 5), (20_000, 11), (2_000_000, 11)):
+            found = self.search(222_000, first_rate)
+            self.assertTrue(found.held.rate <= 222_000 < found.failed.rate <= 1.05 * found.held.rate)
+            self.assertLessEqual(self.runs, runs_max)
+
+    def test_the_tables_have_the_limit_and_the_computed_rate(self) -> None:
+        text = self.publish(self.search(222_000))
+        self.assertIn("| FIX, disk | 219 000 | 12 | 57 | 30 | 4 | 229 000 | shadow engine |", text)
+        self.assertIn("| `snapshots` | 0.10 |", text)
+        self.assertRegex(text, r"Computed: .* 400 000 \(`shadow engine`\)")
+
+    def test_a_run_without_a_snapshot_is_lengthened(self) -> None:
+        held = self.search(222_000, snapshot_s=45).held
+        self.assertEqual((held.seconds, held.snapshots), (60, 1))
+
+    def test_a_rate_without_any_snapshot_is_not_published(self) -> None:
+        self.assert_rejected(lambda: self.publish(self.search(222_000, snapshot_s=999)), "unconfirmed: no snapshot")
+
+    def test_the_search_ends_if_no_rate_holds(self) -> None:
+        self.assert_rejected(lambda: self.publish(self.search(0)), "no rate held")
+
+    def test_only_a_large_book_changes_the_configuration(self) -> None:
+        self.assertEqual(Plan().all_settings(), [])
+        self.assertEqual(Plan(book=1_000_000).all_settings(), ["limits.orders_max=1300000"])
 
 
 class Ranges(Planted):

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NoReturn
 
-from . import demo, history, tables
+from . import demo, history, shadow, tables
 from .bench import ROOT, Bench
 from .http_loop import Request, run_open_loop
 from .postgres import Postgres
@@ -33,6 +33,7 @@ class Web:
 
     process: Process
     port: int
+    venue: demo.Venue
 
     def connect(self) -> socket.socket:
         connection = socket.create_connection(("127.0.0.1", self.port))
@@ -89,7 +90,7 @@ def start_gateway(bench: Bench, servers: Servers, venue: demo.Venue, records_url
     port = free_port()
     process = servers.start(bench.programs / "portcullis-web", f"--listen=127.0.0.1:{port}", *options)
     wait_for(lambda: http_get(port, "/ready") is not None, process)
-    return Web(process, port)
+    return Web(process, port, venue)
 
 
 def sign(text: str) -> str:
@@ -133,13 +134,19 @@ def p50_and_p99(values: list[float]) -> list[float]:
 
 def orders(bench: Bench, durability: str) -> str:
     results: dict[int, list[list[float]]] = {1: [], 16: [], 32: []}
+    marks = dict.fromkeys(results, "")
     for _ in bench.each_round("web orders"):
         with started(bench, durability) as web:
             for connections, rounds in results.items():
                 rate, times = round_trips(web, connections, bench.scaled(ORDERS, 100))
                 rounds.append([rate, *p50_and_p99(times)])
-    rows = ([str(connections), *tables.columns(rounds)] for connections, rounds in results.items())
-    return tables.table(["connections", "orders/s", "p50 µs", "p99 µs"], rows)
+                if not shadow.catches_up(web.venue.metrics, len(times) / rate):
+                    marks[connections] = shadow.MARK
+    rows = []
+    for connections, rounds in results.items():
+        rates, *latencies = tables.columns(rounds)
+        rows.append([str(connections), rates + marks[connections], *latencies])
+    return shadow.with_note(tables.table(["connections", "orders/s", "p50 µs", "p99 µs"], rows))
 
 
 def subscribers(bench: Bench, durability: str) -> str:

@@ -12,6 +12,7 @@ COMMANDS = {
     "quick": "latency and throughput against their goals, in about two minutes",
     "records": "the recorder and its databases; compares layouts or releases",
     "rival": "other FIX servers, exchange-core and Aeron Cluster",
+    "sustained": "the highest rate that holds, with snapshots and the shadow engine keeping up",
     "web": "the web gateway",
 }
 

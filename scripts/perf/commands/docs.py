@@ -57,6 +57,8 @@ from ..bench import (
 )
 from ..open_loop import OpenLoop
 from ..processes import fail, run, warn
+from ..rate_search import report as rate_report
+from ..rate_search.search import Plan
 
 README = "readme"
 # With --minutes, a block may take this many times its estimate: with repeated rounds, and at most.
@@ -88,6 +90,11 @@ def loop(bench: Bench, args: Namespace) -> OpenLoop:
     return OpenLoop(cores(bench, args), args.rates, args.set)
 
 
+def sustained_rate(bench: Bench, args: Namespace) -> str:
+    plan = Plan(seconds=args.search_seconds, book=bench.scaled(Plan.book, 1000), cores=args.cores, settings=args.set)
+    return rate_report.generate(bench, plan)
+
+
 # In the order of a run. The README's sources come first, in case the time runs out.
 BLOCKS = {
     "machine": Block(0, lambda bench, _: machine(bench)),
@@ -110,6 +117,7 @@ BLOCKS = {
     "records": Block(200, lambda bench, _: records.generate(bench, seconds=4)),
     "records-age": Block(90, lambda bench, _: records_age.generate(bench)),
     "accounts": Block(60, lambda bench, _: accounts.generate(bench)),
+    "sustained-rate": Block(720, sustained_rate),
 }
 NEED_SERVICES = {"web", "records", "records-age", "accounts"}
 
@@ -129,6 +137,8 @@ def parse() -> Namespace:
     add("--set", metavar="KEY=VALUE", action="append", default=[], help="a configuration key of portcullis; repeatable")
     seconds = within(float, 1, 3600)
     add("--sustained-seconds", metavar="S", type=seconds, default=sustained.SECONDS, help="default: %(default)s")
+    text = "of each run of sustained-rate (default: %(default)s)"
+    add("--search-seconds", metavar="S", type=within(float, 1, 600), default=Plan.seconds, help=text)
     return parser.parse_args()
 
 

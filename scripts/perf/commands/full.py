@@ -11,7 +11,7 @@ from contextlib import redirect_stdout
 from io import StringIO
 from pathlib import Path
 
-from .. import components, rivals, tables
+from .. import components, rivals, shadow, tables
 from ..bench import ROOT, Bench, add_bin, add_data, open_bench, plain_parser
 from ..processes import run
 from . import quick
@@ -26,6 +26,17 @@ def sessions(bench: Bench, out: Path) -> str:
         session_bytes = (result["memory"] or {}).get("session_bytes") or ""
         rows.append([str(count), *quick.times_us(result["latency"]), tables.cpu_us([result]), str(session_bytes)])
     return tables.table(["sessions", "p50 µs", "p99 µs", "CPU µs per request", "bytes per session"], rows)
+
+
+def highest_rate(bench: Bench, durability: str, out: Path) -> str:
+    options = "--sessions 8 --mix order-cancel --find-max --p99-us 1000"
+    result = bench.load([*bench.new_venue(durability), *options.split()])
+    (out / f"highest-rate-{durability}.json").write_text(json.dumps(result))
+    rate = result["search"]["highest_rate"]
+    if rate is None:
+        return "no rate holds"
+    row = [tables.whole(rate) + shadow.mark([result]), *quick.times_us(result["latency"]), tables.cpu_us([result])]
+    return shadow.with_note(tables.table(["requests/s", "p50 µs", "p99 µs", "CPU µs per request"], [row]))
 
 
 def measure(bench: Bench, out: Path) -> list[str]:
@@ -49,10 +60,9 @@ def measure(bench: Bench, out: Path) -> list[str]:
     show("latency and throughput", printed.getvalue())
     show("sessions, in an open loop of 20 000 requests/s", sessions(bench, out))
     end_to_end("500 requests/s with disk", "disk", "load --mix order-cancel --rate 500 --seconds 10")
-    end_to_end("the workload of AWS's trading-latency-benchmark", "disk", "load --mix limit-cancel --depth 1")
+    end_to_end("the workload of AWS's trading-latency-benchmark", "disk", "load --mix limit-cancel --depth 1 --watch")
     for durability in ("process", "disk"):
-        search = "load --sessions 8 --mix order-cancel --find-max --p99-us 1000 --seconds 2"
-        end_to_end(f"the highest rate with a p99 of 1 ms, {durability}", durability, search)
+        show(f"the highest rate with a p99 of 1 ms, {durability}", highest_rate(bench, durability, out))
     for protocol in ("fix", "sbe"):
         feed = f"latency --feed --protocol {protocol} --cores 1,0 --with-floor"
         end_to_end(f"order to feed and tick to trade, {protocol}", "process", feed)

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
-from .. import floor, latency, tables
+from .. import floor, latency, shadow, tables
 from ..bench import Bench, Cores, Result, add_bin, add_data, add_rounds, core_pair, open_bench, plain_parser
 from ..latency import Case
 from ..processes import fail, progress, run
@@ -26,6 +26,7 @@ CASES = [
 ]
 # Protocol, durability and requests in flight.
 PIPELINED = [("fix", "process", 64), ("fix", "disk", 64), ("fix", "disk", 256), ("sbe", "disk", 256)]
+PIPELINED_S = 1.5
 PERCENTILES = ("p50", "p99")
 
 
@@ -51,18 +52,18 @@ class Quick:
         if self.out:
             file = self.out / f"{name}.json"
             file.write_text(json.dumps(result))
-            if "order_to_ack" in result:
+            if "order_to_ack" in result or result["depth"]:
                 run([self.bench.perf, "report", file, "--out", file.with_suffix(".html")])
         return result
 
-    def goal(self, title: str, seen: float | None, limit: float, *, is_minimum: bool = False) -> None:
+    def goal(self, title: str, seen: float | None, limit: float, *, is_minimum: bool = False, mark: str = "") -> None:
         title += f", at {'least' if is_minimum else 'most'} {limit}"
         if seen is None:
             self.goals.append([title, "unreliable", "?"])
         else:
             is_met = seen >= limit if is_minimum else seen <= limit
             text = tables.hundredths(seen) if seen < 10 else tables.whole(seen)
-            self.goals.append([title, text, "met" if is_met else "MISSED"])
+            self.goals.append([title, text + mark, "met" if is_met else "MISSED"])
 
     def latencies(self) -> str:
         rows = []
@@ -84,17 +85,17 @@ class Quick:
     def pipelined(self) -> str:
         rows = []
         for protocol, durability, depth in PIPELINED:
-            name, orders = f"{protocol}-{durability}-{depth}", self.bench.scaled(300_000)
-            options = f"--protocol {protocol} --placement fused --depth {depth}"
-            options += f" --orders {orders} --warmup {orders // 10}"
-            words = ["latency", *self.bench.new_venue(durability), *self.cores.options, *options.split()]
-            rounds = [self.bench.measure(*words) for _ in self.bench.each_round(name)]
-            rounds.sort(key=lambda result: result["requests_per_s"])
+            name = f"{protocol}-{durability}-{depth}"
+            options = f"--protocol {protocol} --placement fused --depth {depth} --watch"
+            words = [*self.bench.new_venue(durability), *self.cores.options, *options.split()]
+            rounds = [self.bench.load(words, seconds=PIPELINED_S) for _ in self.bench.each_round(name)]
+            rounds.sort(key=lambda result: result["answered_per_s"])
             median = self.keep(name, rounds[(len(rounds) - 1) // 2])
-            rows.append([name, tables.figure(median["requests_per_s"]), *times_us(median["order_to_ack"])])
+            mark = shadow.mark(rounds)
+            rows.append([name, tables.figure(median["answered_per_s"]) + mark, *times_us(median["order"])])
             if name == "fix-disk-256":
-                self.goal(f"{name}: requests/s", median["requests_per_s"], 300_000, is_minimum=True)
-        return tables.table(["case and requests in flight", "requests/s", "p50 µs", "p99 µs"], rows)
+                self.goal(f"{name}: requests/s", median["answered_per_s"], 300_000, is_minimum=True, mark=mark)
+        return shadow.with_note(tables.table(["case and requests in flight", "requests/s", "p50 µs", "p99 µs"], rows))
 
     def open_loops(self) -> str:
         def load(name: str, durability: str, options: str) -> Result:

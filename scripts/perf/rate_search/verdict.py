@@ -1,0 +1,102 @@
+"""Whether a rate held, and what limited it.
+
+A snapshot pauses the shadow engine, so its lag is a sawtooth. The troughs show whether it keeps up; the peaks do not.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from .. import shadow
+from ..bench import WARM_UP_S, Result
+from ..open_loop import SUSTAINED_SHARE
+from .lag import Sample
+
+# Lags are in seconds of the offered load. Sampling can miss a trough by one interval.
+CAUGHT_UP_S = shadow.SAMPLE_INTERVAL_S
+# A run may end with this multiple of the highest lag that it has recovered from.
+PEAK_FACTOR_MAX = 2
+# Samples this close to the end may be from after the load, when any shadow engine catches up.
+END_MARGIN_S = 0.1
+QUEUE_GROWTH_NS_MAX = 50_000_000
+# A thread, or all cores together, count as the limit from this utilisation on.
+UTILISATION_LIMIT = 0.85
+HOT_THREAD_PREFIXES = ("portcullis", "engine", "gateway", "publisher")
+SHADOW_BEHIND = "the shadow engine fell behind"
+
+
+@dataclass(frozen=True)
+class Trial:
+    """One full run at one rate."""
+
+    rate: int
+    seconds: float
+    result: Result
+    samples: Sequence[Sample]
+
+    @property
+    def failure(self) -> str:
+        """Why the rate did not hold. Empty if it held."""
+        if self.result["lost"]:
+            return f"{self.result['lost']} requests were lost"
+        if self.result["answered_per_s"] < SUSTAINED_SHARE * self.result["due_per_s"]:
+            return "the offered rate was not achieved"
+        if self._has_growing_queue():
+            return "the queue of requests grew"
+        return SHADOW_BEHIND if self._has_growing_lag() else ""
+
+    @property
+    def snapshots(self) -> int:
+        """Those of the measured time after which the shadow engine caught up under load."""
+        positions = {sample.newest_snapshot for sample in self._until_last_caught_up()}
+        return sum(position >= self._position(0) for position in positions)
+
+    @property
+    def cpu_ns_by_thread(self) -> dict[str, int]:
+        """Per request."""
+        return dict(self.result["venue_cpu_ns_per_request_by_thread"])
+
+    def bottleneck(self, cores: int) -> str:
+        """Of a trial that failed. Unless it is the shadow engine, it is inferred from utilisation."""
+        if self.failure == SHADOW_BEHIND:
+            return "shadow engine"
+        threads = self.cpu_ns_by_thread
+        hot_ns = max(ns for name, ns in threads.items() if name.startswith(HOT_THREAD_PREFIXES))
+        generator_ns = self.result["client_busy_ns_per_request"]
+        limit_ns = UTILISATION_LIMIT * 1e9 / max(self.result["answered_per_s"], 1)
+        if max(hot_ns, generator_ns) >= limit_ns:
+            return "hot thread" if hot_ns >= generator_ns else "generator"
+        if sum(threads.values()) + generator_ns >= cores * limit_ns:
+            return "shared cores"
+        return "I/O or stalls"
+
+    def _has_growing_queue(self) -> bool:
+        """Compares the best seconds of the first and the last third, which a single stall does not change."""
+        p99s_ns = [ns for ns in self.result["spread"]["latency_p99"]["each_ns"] if ns is not None]
+        third = max(len(p99s_ns) // 3, 1)
+        return bool(min(p99s_ns[-third:]) > min(p99s_ns[:third]) + QUEUE_GROWTH_NS_MAX)
+
+    def _has_growing_lag(self) -> bool:
+        recovered = self._until_last_caught_up()
+        if not recovered or recovered[-1].committed < self._position(self.seconds / 2):
+            return True
+        if not self.snapshots:
+            # The final lag may be the first snapshot's pause. Only a longer run can tell.
+            return False
+        peak_s = max(sample.lag for sample in recovered) / self.rate
+        catch_up_s: float = self.result["background"]["shadow_catch_up_ms"] / 1000
+        final_s = max(self._under_load()[-1].lag / self.rate, catch_up_s)
+        return final_s > PEAK_FACTOR_MAX * (peak_s + shadow.SAMPLE_INTERVAL_S)
+
+    def _position(self, elapsed_s: float) -> float:
+        """The commands in the log after this much of the measured time. Each request is one command."""
+        return float(self.result["book"] + WARM_UP_S * self.rate + elapsed_s * self.result["due_per_s"])
+
+    def _under_load(self) -> list[Sample]:
+        end = self._position(self.seconds - END_MARGIN_S)
+        return [sample for sample in self.samples if self._position(0) <= sample.committed < end]
+
+    def _until_last_caught_up(self) -> list[Sample]:
+        samples = self._under_load()
+        while samples and samples[-1].lag > CAUGHT_UP_S * self.rate:
+            samples.pop()
+        return samples
