@@ -4,5 +4,6 @@
 //! `packer.rs` puts them into packets, `snapshot.rs` sends whole books.
 
 pub mod event_assembler;
+mod packed_book;
 pub mod packer;
 pub mod snapshot;

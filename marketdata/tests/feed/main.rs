@@ -16,5 +16,6 @@ mod loss;
 mod network;
 mod pacing;
 mod scripts;
+mod snapshot_cycle;
 mod venue;
 mod views;

@@ -14,7 +14,7 @@ use sbe_schemas::types::{
 
 pub(crate) const CHANNEL: u16 = 1;
 /// Snapshots have their own channel number. A flag and the multicast group tell the two apart.
-const CHANNEL_SNAPSHOT: u16 = 2;
+pub(crate) const CHANNEL_SNAPSHOT: u16 = 2;
 pub(crate) const EPOCH: u32 = 1;
 pub(crate) const TICK: i64 = 1_000_000;
 pub(crate) const LOT: i64 = 100_000_000;
