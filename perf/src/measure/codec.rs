@@ -1,8 +1,8 @@
 //! `portcullis-perf codec`: measures the FIX and SBE codecs alone, on one core, from memory to
 //! memory.
 //!
-//! Decoding covers the general decoder, without learned shapes: framing with the checksum,
-//! the scan, every check of header and dictionary, and the command with its decimals and names.
+//! Decoding covers framing with the checksum, every check, and the command with its decimals and
+//! names. Traffic takes a learned shape; the general decoder and its stages are shown beside it.
 //! Encoding covers all between an event and bytes. Orders and reports differ from one to the next
 //! in number, name, side, quantity and price, as they do on the wire. A batch is timed as a whole
 //! and divided by its length. The result is the median batch and the fastest tenth, because other
@@ -14,6 +14,7 @@ use codecs::command_slot::Slot;
 use codecs::directory::Directory;
 use codecs::fix::fields::Scanner;
 use codecs::fix::frame::{Frame, next};
+use codecs::fix::inbound::shapes::{SHAPED_BYTES_MAX, Shapes};
 use codecs::fix::inbound::{Expected, command, msg_type_of};
 use codecs::fix::outbound::{Envelope, MESSAGE_BYTES_MAX, message};
 use codecs::fix::tables::{msg_type, tag};
@@ -44,6 +45,15 @@ const VENUE: &[u8] = b"PORTCULLIS";
 const DIFFERENT: usize = 512;
 /// Length of an order as QuickFIX sends it.
 const ORDER_BYTES: usize = 190;
+const EXPECTED: Expected<'_> = Expected {
+    client: CLIENT,
+    venue: VENUE,
+    now: NOW_NS,
+    sending_time_tolerance_ns: 120 * 1_000_000_000,
+    throttled: false,
+    refuses_orders: false,
+    acts_for_others: false,
+};
 
 /// The defaults take about two seconds.
 #[derive(Args, Debug)]
@@ -84,6 +94,8 @@ struct Report {
     frame: Cost,
     scan: Cost,
     check: Cost,
+    general_decode: Cost,
+    /// By a learned shape.
     decode: Cost,
     encode: Cost,
     /// The same order and report in binary, and the order in its short form.
@@ -123,7 +135,8 @@ fn measure(batches: u32) -> anyhow::Result<Report> {
         };
         let _ = black_box(check(&scanner.scan(body)));
     });
-    let decode = time(batches, |at| {
+    let decode = time_learned_shapes(batches, &orders, &directory)?;
+    let general_decode = time(batches, |at| {
         black_box(read(&mut scanner, black_box(&orders[at]), &directory, &mut slot));
     });
     let encode = time(batches, |at| {
@@ -155,9 +168,41 @@ fn measure(batches: u32) -> anyhow::Result<Report> {
         frame,
         scan,
         check,
+        general_decode,
         decode,
         encode,
     })
+}
+
+/// Decodes as a connection does. After the warm-up, every order must have a learned shape.
+fn time_learned_shapes(
+    batches: u32,
+    orders: &[Vec<u8>],
+    directory: &Directory,
+) -> anyhow::Result<Cost> {
+    let mut scanner = Scanner::new();
+    let mut shapes = Shapes::default();
+    let mut slot = Slot::EMPTY;
+    let mut ring = [0; SHAPED_BYTES_MAX];
+    let mut decode_by_shape = |order: &[u8]| {
+        let Frame::Message { body, .. } = next(order, MESSAGE_BYTES_MAX) else { return false };
+        let expected = black_box(&EXPECTED);
+        if let Some(known) = shapes.recognize(&mut scanner, body, expected, directory)
+            && known.write(NOW_NS, directory, &mut ring[..known.command_bytes()]).is_some()
+        {
+            shapes.on_hit();
+            black_box(&ring);
+            return true;
+        }
+        read(&mut scanner, order, directory, &mut slot);
+        shapes.on_miss(&mut scanner, body, expected, directory, &slot);
+        false
+    };
+    orders.iter().for_each(|order| _ = decode_by_shape(order));
+    let mut misses = 0_u64;
+    let cost = time(batches, |at| misses += u64::from(!decode_by_shape(black_box(&orders[at]))));
+    ensure!(misses == 0, "{misses} orders have taken the general decoder");
+    Ok(cost)
 }
 
 fn time(batches: u32, mut one: impl FnMut(usize)) -> Cost {
@@ -178,17 +223,9 @@ fn time(batches: u32, mut one: impl FnMut(usize)) -> Cost {
 /// Decodes bytes to a command with the general decoder. False: the message was rejected.
 fn read(scanner: &mut Scanner, bytes: &[u8], directory: &Directory, slot: &mut Slot) -> bool {
     let Frame::Message { body, .. } = next(bytes, MESSAGE_BYTES_MAX) else { return false };
-    let expected = Expected {
-        client: CLIENT,
-        venue: VENUE,
-        now: NOW_NS,
-        sending_time_tolerance_ns: 120 * 1_000_000_000,
-        throttled: false,
-        refuses_orders: false,
-        acts_for_others: false,
-    };
+
     let fields = scanner.scan(body);
-    command(&fields, msg_type_of(body), CommandHead::ZERO, &expected, directory, slot);
+    command(&fields, msg_type_of(body), CommandHead::ZERO, &EXPECTED, directory, slot);
     black_box(slot.bytes());
     slot.is_fine()
 }
@@ -328,13 +365,14 @@ impl Report {
                 "{:<54}{:>10}{:>10}{:>13}",
                 "ns a message", "median", "fast 10 %", "allocations"
             ),
-            row("  frame and checksum".into(), &self.frame),
-            row("  and scan".into(), &self.scan),
-            row("  and dictionary".into(), &self.check),
             row(
                 format!("NewOrderSingle of {order_bytes} B read, checked, as command"),
                 &self.decode,
             ),
+            row("  without a learned shape".into(), &self.general_decode),
+            row("    frame and checksum".into(), &self.frame),
+            row("    and scan".into(), &self.scan),
+            row("    and dictionary".into(), &self.check),
             row(
                 format!("ExecutionReport of {report_fields} fields, {report_bytes} B written"),
                 &self.encode,
@@ -358,6 +396,7 @@ impl Report {
             "frame": cost(&self.frame),
             "scan": cost(&self.scan),
             "check": cost(&self.check),
+            "general_decode": cost(&self.general_decode),
             "decode": cost(&self.decode),
             "encode": cost(&self.encode),
             "sbe_decode": cost(&self.sbe_decode),

@@ -15,7 +15,7 @@ fn codec(more: &[&str]) -> String {
 fn every_order_is_taken_and_nothing_is_allocated() {
     let reported: serde_json::Value = serde_json::from_str(&codec(&["--json"])).unwrap();
     let number = |path: &str| reported.pointer(path).and_then(serde_json::Value::as_f64).unwrap();
-    for part in ["frame", "scan", "check", "decode", "encode"] {
+    for part in ["frame", "scan", "check", "general_decode", "decode", "encode"] {
         assert_eq!(number(&format!("/{part}/allocations")), 0.0, "{part}");
         let (median, fast) =
             (number(&format!("/{part}/median_ns")), number(&format!("/{part}/fast_ns")));
