@@ -23,6 +23,13 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The log of {{ $labels.instance }} commits nothing although commands wait."
+      - alert: ShadowEngineBehind
+        # The lag rises during each snapshot, so only its lowest value counts.
+        expr: min_over_time(portcullis_derived_data_behind_commands[2m]) > 100000
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The shadow engine of {{ $labels.instance }} falls behind, so resends and a restart take longer."
       - alert: DiskLow
         expr: portcullis_disk_low == 1
         labels: { severity: page }

@@ -486,3 +486,16 @@ tests:
               summary: "Segments for the order ports of b miss the XDP program and are dropped."
       - eval_time: 13m
         alertname: OrderTrafficMissesXdp
+  - interval: 1m
+    input_series:
+      - series: portcullis_derived_data_behind_commands{instance="a"}
+        values: 0+200000x8
+      - series: portcullis_derived_data_behind_commands{instance="b"}
+        values: 0 900000 0 900000 0 900000 0 900000 0
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: ShadowEngineBehind
+        exp_alerts:
+          - exp_labels: { instance: a, severity: page }
+            exp_annotations:
+              summary: "The shadow engine of a falls behind, so resends and a restart take longer."

@@ -1320,6 +1320,10 @@
     <field name="amount" id="3" type="Decimal8"/>
     <field name="toPartition" id="4" type="uint8"/>
   </sbe:message>
+  <sbe:message name="LinkReports" id="166" description="Since rules 17: consecutive LinkReports of one frame. They follow the message in its slot, each as its difference to an earlier one">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="count" id="2" type="uint16"/>
+  </sbe:message>
   <sbe:message name="Annotation" id="106" description="Since rules 17: the regulatory fields of an order, which its reports return">
     <field name="fields" id="1" type="AnnotationBytes"/>
   </sbe:message>

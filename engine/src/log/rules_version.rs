@@ -268,4 +268,8 @@ conditions! {
     admits_forgetting: 17,
     /// An account has one balance, one set of debts and one ledger in all partitions.
     shares_funds: 17,
+    /// Partition 1 logs consecutive reports of a link as one command.
+    packs_link_reports: 17,
+    /// Routed requests take the fast path in both partitions.
+    has_fast_path_for_links: 17,
 }

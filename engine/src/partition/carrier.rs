@@ -10,10 +10,11 @@ use super::frame::{
 };
 use super::turn::Inputs;
 use crate::log::command::{CommandBuffer, Commands, append_slot, head};
+use crate::log::packed_reports::append_packed;
 use crate::state::engine::Engine;
 use crate::state::partitions::FIRST;
 use crate::state::partitions::incarnation::{Incarnation, rules_of_peer};
-use crate::state::partitions::link::{Link, Position};
+use crate::state::partitions::link::{Link, Position, first_entries};
 use crate::state::recovery::Causes;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
@@ -28,7 +29,7 @@ const HEARTBEAT_NS: u64 = 100_000_000;
 const CONFIRM_NS: u64 = 10_000_000;
 /// Entries that may be unconfirmed. It bounds the peer's buffer, so the peer can always read.
 const WINDOW_ENTRIES: u64 = 1024;
-/// This many entries are confirmed at once.
+/// This many entries are confirmed and logged at once, so that a busy queue stays in the cache.
 const CONFIRM_ENTRIES: u64 = WINDOW_ENTRIES / 4;
 /// Commands for one batch, as from a gateway's ring.
 const TURN_COMMANDS_MAX: usize = 170;
@@ -226,11 +227,9 @@ impl Carrier {
     /// # Errors
     /// The caller must close the connection.
     pub fn on_frame(&mut self, engine: &Engine, now: u64, frame: &[u8]) -> Result<(), LinkError> {
-        let Some(connection) = &mut self.connection else { return Ok(()) };
         // After a pause of this process, the frame may be as old as the pause.
-        if now > connection.received_ns + self.timeout_ns {
-            return Err(LinkError::Timeout);
-        }
+        self.check_timeout(now)?;
+        let Some(connection) = &mut self.connection else { return Ok(()) };
 
         // 1. Check the peer and its definitions.
         let frame = Frame::parse(frame, connection.version).ok_or(LinkError::Protocol)?;
@@ -296,10 +295,31 @@ impl Carrier {
 
         // 4. A recovery ends between the entries that have waited and the new ones.
         let (delayed, new) = entries.split_at(delayed_bytes);
-        self.inbound.extend_from_slice(delayed);
+        self.log_entries(engine, delayed);
         self.end_recovery_if_caught_up(engine);
-        self.inbound.extend_from_slice(new);
+        self.log_entries(engine, new);
         Ok(())
+    }
+
+    fn log_entries(&mut self, engine: &Engine, entries: &[u8]) {
+        if self.peer != FIRST && engine.rules.packs_link_reports() {
+            append_packed(entries, &mut self.inbound);
+        } else {
+            self.inbound.extend_from_slice(entries);
+        }
+    }
+
+    /// Checks that the peer is not silent.
+    ///
+    /// # Errors
+    /// The caller must close the connection.
+    pub fn check_timeout(&self, now: u64) -> Result<(), LinkError> {
+        match &self.connection {
+            Some(connection) if now > connection.received_ns + self.timeout_ns => {
+                Err(LinkError::Timeout)
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Ends the cause `LINK`, once this partition has all cancels, kills and halts that have
@@ -327,13 +347,7 @@ impl Carrier {
         now: u64,
         frame: &mut Vec<u8>,
     ) -> Result<bool, LinkError> {
-        if self
-            .connection
-            .as_ref()
-            .is_some_and(|connection| now > connection.received_ns + self.timeout_ns)
-        {
-            return Err(LinkError::Timeout);
-        }
+        self.check_timeout(now)?;
         self.end_recovery_if_caught_up(engine);
         let Some(connection) = &mut self.connection else { return Ok(false) };
         let link = engine.partitions.link(self.peer).ok_or(LinkError::UnknownPartition)?;
@@ -396,7 +410,8 @@ impl Carrier {
             .and_then(|connection| connection.peer_head);
         if let Some((peer_head, logged)) = peer_head.zip(self.logged)
             && (j::LinkState { number: logged.number, ..self.state_after(&peer_head) }) != logged
-            && now >= self.logged_ns + CONFIRM_NS
+            && (now >= self.logged_ns + CONFIRM_NS
+                || peer_head.received.get() >= logged.acked.get() + CONFIRM_ENTRIES)
         {
             self.log_confirmation(link, now, &peer_head);
         }
@@ -446,16 +461,9 @@ impl Connection {
     /// The next entries that fit the window and a frame.
     fn take_entries<'a>(&mut self, link: &'a Link, confirmed: u64) -> &'a [u8] {
         let waiting = link.entries_from(self.sent_offset);
-        let mut bytes = 0;
-        for entry in Commands::new(waiting) {
-            if self.sent_entries >= confirmed + WINDOW_ENTRIES
-                || bytes + entry.len() > ENTRY_BYTES_MAX
-            {
-                break;
-            }
-            self.sent_entries += 1;
-            bytes += entry.len();
-        }
+        let room = (confirmed + WINDOW_ENTRIES).saturating_sub(self.sent_entries);
+        let (count, bytes) = first_entries(waiting, room, ENTRY_BYTES_MAX);
+        self.sent_entries += count;
         self.sent_offset += bytes as u64;
         &waiting[..bytes]
     }

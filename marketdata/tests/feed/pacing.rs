@@ -62,6 +62,12 @@ type Line = Vec<(u64, Vec<u8>)>;
 
 /// Line A, the number of commands, and the log.
 fn lead(seed: u64, rule: PacketRule) -> (Line, u64, Vec<u8>) {
+    lead_with_publisher(seed, rule, 0)
+}
+
+/// The publisher takes `send_ns` for each packet.
+fn lead_with_publisher(seed: u64, rule: PacketRule, send_ns: u64) -> (Line, u64, Vec<u8>) {
+    let mut sent_ns = 0;
     let delay_turns_max = if rule == WINDOWS || seed % 2 == 1 { COMMIT_TURNS_MAX } else { 0 };
     let faults = Faults { delay_turns_max, ..Faults::default() };
     let mut leader = partition(FakeLog::new(Vec::new(), faults, seed), rule);
@@ -71,10 +77,18 @@ fn lead(seed: u64, rule: PacketRule) -> (Line, u64, Vec<u8>) {
         // Bursts that fill packets, single commands, and silence at the end.
         let chance = [900, 100, 5, 0][(4 * turn / TURNS) as usize];
         inputs.waiting = u64::from(leader.is_live() && leader.is_idle() && dice.hits(chance));
+        // A host with a slow log appends one batch for each write.
+        if send_ns > 0 && turn % (delay_turns_max + 1) != 0 {
+            inputs.waiting = 0;
+        }
         let now = NOON_NS + turn * TURN_NS;
+        leader.set_publisher_behind(now < sent_ns);
         leader.turn(now, &mut inputs, &mut events);
         for event in events.drain(..) {
-            packer.on_event(&event, |packet| line.push((now, packet.to_vec())));
+            packer.on_event(&event, |packet| {
+                sent_ns = sent_ns.max(now) + send_ns;
+                line.push((sent_ns, packet.to_vec()));
+            });
         }
     }
     (line, inputs.sent, leader.log().disk().to_vec())
@@ -119,9 +133,10 @@ fn packets_are_held_only_while_requests_wait_and_cost_no_commit() {
 
 #[test]
 fn a_follower_and_a_successor_build_the_same_packets_from_the_log() {
-    for (seed, rule) in (0..16).zip([WINDOWS, WINDOWS, WHILE_BUSY, WHILE_BUSY].into_iter().cycle())
-    {
-        let (line, _, log) = lead(seed, rule);
+    for (seed, rule) in (0..20).zip(
+        [WINDOWS, WINDOWS, WHILE_BUSY, WHILE_BUSY, PacketRule::WhileBusy(0)].into_iter().cycle(),
+    ) {
+        let (line, _, log) = lead_with_publisher(seed, rule, seed / 10 * WINDOW_NS);
         let line_a: Vec<_> = line.into_iter().map(|(_, packet)| packet).collect();
         let mut follower = partition(FakeLog::new(log, Faults::default(), seed), rule);
         let (mut of_line_b, mut line_b) = (packer(), Vec::new());
@@ -140,5 +155,21 @@ fn a_follower_and_a_successor_build_the_same_packets_from_the_log() {
         }
         of_successor.release(|packet| again.push(packet.to_vec()));
         assert!(again.len() > 10 && line_a.ends_with(&again), "seed {seed}");
+    }
+}
+
+#[test]
+fn a_slow_publisher_gets_fuller_packets_instead_of_a_queue() {
+    let send_ns = 20 * TURN_NS;
+    for seed in 0..4 {
+        for rule in [WHILE_BUSY, PacketRule::WhileBusy(0)] {
+            for (sent_ns, bytes) in lead_with_publisher(seed, rule, send_ns).0 {
+                let delay_ns = sent_ns - Packet::parse(&bytes).unwrap().header.time.get();
+                assert!(
+                    delay_ns <= WINDOW_NS + 5 * send_ns,
+                    "seed {seed}, {rule:?}: {delay_ns}"
+                );
+            }
+        }
     }
 }

@@ -1582,6 +1582,14 @@ sbe_messages! {
         to_partition: u8 => toPartition,
     }
 
+    /// Since rules 17: consecutive LinkReports of one frame. They follow the message in its slot,
+    /// each as its difference to an earlier one.
+    pub struct LinkReports = 166, 42 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        count: U16,
+    }
+
     /// Since rules 17: the regulatory fields of an order, which its reports return.
     pub struct Annotation = 106, 117 bytes {
         /// FIX fields, each a code from 128 on and its text; zero padded.

@@ -46,6 +46,7 @@ pub(crate) fn run_of<M: Message>(command: &M) -> Vec<u8> {
 }
 
 /// Moves the first run into `batch` if all of it fits.
+#[inline]
 fn take_run(runs: &mut VecDeque<Vec<u8>>, batch: &mut CommandBuffer) -> bool {
     let fits = runs.front().is_some_and(|run| run.len() <= batch.free());
     fits && runs
@@ -183,11 +184,33 @@ impl<L: Log> Partition<L> {
             self.begin_fixed_term(now);
         }
         done += self.take_and_append(now, inputs);
-        if done == 0 && self.live && self.batches_in_flight == 0 && self.is_idle() {
-            done += usize::from(self.pacing.on_idle(sink));
-        }
+        done += self.end_packet_early(now, done, sink);
         // 4. Let the log write, or learn what was written.
         done + self.log.turn(now)
+    }
+
+    /// A turn that appends before it applies. With a log that commits at once, it does the work of
+    /// two. Only for a partition whose term has begun.
+    pub fn append_and_apply(
+        &mut self,
+        now: u64,
+        inputs: &mut impl Inputs,
+        sink: &mut dyn Sink,
+    ) -> usize {
+        let mut done = self.take_and_append(now, inputs);
+        done += self.log.turn(now);
+        done += self.apply_committed(sink);
+        done + self.end_packet_early(now, done, sink)
+    }
+
+    /// `done` is the work of the turn so far. Returns the further work.
+    #[inline]
+    fn end_packet_early(&mut self, now: u64, done: usize, sink: &mut dyn Sink) -> usize {
+        if self.pacing.held_until.is_none() || !self.live || self.in_batch {
+            return 0;
+        }
+        let is_idle = done == 0 && self.batches_in_flight == 0 && self.is_idle();
+        usize::from(self.pacing.end_packet_early(now, is_idle, sink))
     }
 
     /// Steps 2 and 3 of a turn. A caller that performs the log's writes calls it when one has
@@ -241,6 +264,11 @@ impl<L: Log> Partition<L> {
     /// Lets batches share packets. Called before the first turn.
     pub fn pace_feed(&mut self, rule: PacketRule) {
         self.pacing.rule = rule;
+    }
+
+    /// Notes whether packets wait for the publisher's thread.
+    pub fn set_publisher_behind(&mut self, is_behind: bool) {
+        self.pacing.set_publisher_behind(is_behind, self.engine.seq());
     }
 
     /// The log time from which a batch ends the packet that is held.
@@ -319,6 +347,8 @@ impl<L: Log> Partition<L> {
                     self.slice_in_flight = self.slice_in_flight.saturating_sub(1);
                     self.admin_in_flight = self.admin_in_flight.saturating_sub(1);
                     self.decision_in_flight = self.decision_in_flight.saturating_sub(1);
+                    self.pacing.continuing_in_flight =
+                        self.pacing.continuing_in_flight.saturating_sub(1);
                     self.log.release();
                     self.batches += 1;
                     if self.batches.is_multiple_of(CHECKPOINT_BATCHES) {
@@ -352,6 +382,7 @@ impl<L: Log> Partition<L> {
         self.rules_in_flight = false;
         self.batches_in_flight = 0;
         self.slice_in_flight = 0;
+        self.pacing.continuing_in_flight = 0;
         self.admin_in_flight = 0;
         self.elected_term = None;
     }
@@ -483,6 +514,9 @@ impl<L: Log> Partition<L> {
                 self.last_time = time;
                 self.is_early = false;
                 self.batches_in_flight += 1;
+                if !time.is_multiple_of(2) {
+                    self.pacing.continuing_in_flight = self.batches_in_flight;
+                }
                 self.pending.clear();
                 1
             }
@@ -558,7 +592,7 @@ impl Progress<'_> {
             "a batch has as many commands as its header says"
         );
         if self.engine.counters.feed_changed {
-            self.pacing.hold_packet(time);
+            self.pacing.hold_packet(time, self.engine.seq());
         }
         self.engine.end_batch(*self.applied_commands, sink);
         *self.applied_commands = 0;

@@ -120,12 +120,14 @@ impl Engine {
             self.on_link_peer(command.get());
             return true;
         }
+        if command.template == j::LinkReports::TEMPLATE_ID && self.rules.packs_link_reports() {
+            self.on_link_reports(command, sink);
+            return true;
+        }
         let Some(sender) = sender_of(command.head) else { return false };
-        let is_next = |link: &&mut Link| {
-            link.is_up && command.head.link_entry_number() == (link.received.count + 1) as u32
-        };
-        let Some(link) = self.partitions.link_mut(sender).filter(is_next) else { return true };
-        link.received = link.received.after(command.bytes);
+        if !self.count_entry(sender, command) {
+            return true;
+        }
         match command.template {
             j::LinkCredit::TEMPLATE_ID => self.on_link_credit(sender, command.get()),
             j::LinkFunds::TEMPLATE_ID => self.on_link_funds(sender, command.get()),
@@ -136,6 +138,18 @@ impl Engine {
             _ => self.on_entry_of_session(command, sink),
         }
         true
+    }
+
+    /// Counts an entry if it is the next one of its link. `false`: it has no effect.
+    #[inline]
+    fn count_entry(&mut self, sender: u8, entry: Inbound<'_>) -> bool {
+        match self.partitions.link_mut(sender) {
+            Some(link) if link.expects(entry.head) => {
+                link.received = link.received.after(entry.bytes);
+                true
+            }
+            _ => false,
+        }
     }
 
     fn on_entry_of_session(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) {

@@ -4,12 +4,13 @@
 //! like any other.
 
 use crate::log::command::{GRANULE_BYTES, begin_slot, slot_bytes};
-use crate::log::event::{DETAILS, Event, RELAYED, UNSTORED};
+use crate::log::event::{DETAILS, Event, RELAYED, SINK_FREE_MIN, UNSTORED};
 use crate::log::output::Output;
 use crate::rules::emit::next_head;
 use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
+use crate::state::partitions::Partitions;
 use crate::state::partitions::gather::Response;
 use crate::state::partitions::link::sender_of;
 use crate::state::sessions::third_parties::Route;
@@ -78,6 +79,50 @@ impl<'a> Relayed<'a> {
     }
 }
 
+impl Partitions {
+    /// Queues a report of the fast path, which has neither details nor a third party.
+    #[inline(always)]
+    pub(crate) fn queue_plain_report(&mut self, event: &mut Event) {
+        event.head.flags = event.head.flags.without(RELAYED);
+        self.queue_report(&Relayed {
+            session: SessionIndex(event.head.session.get() - 1),
+            partition: self.number,
+            part: 0,
+            time: event.head.time.get(),
+            flags: EventFlags::EMPTY,
+            message: event.message(),
+            details: &[],
+            route: None,
+        });
+    }
+
+    #[inline(always)]
+    fn queue_report(&mut self, relayed: &Relayed<'_>) {
+        let route = relayed.route.map_or(&[][..], |route| route.as_flattened());
+        let pieces = [relayed.message, relayed.details, route];
+        let length = BYTES_AT + pieces.iter().map(|piece| piece.len()).sum::<usize>();
+        let mut head = CommandHead {
+            session: relayed.session.number().into(),
+            received: relayed.time.into(),
+            ..CommandHead::ZERO
+        };
+        head.set_gather_number(relayed.part);
+
+        self.links[0].push(self.number, length.next_multiple_of(GRANULE_BYTES), |slot| {
+            let report: &mut j::LinkReport =
+                begin_slot(&head, &mut slot[..slot_bytes::<j::LinkReport>()]);
+            report.flags = relayed.flags;
+            [report.report_bytes, report.details_bytes, report.route_bytes] =
+                pieces.map(|piece| piece.len() as u8);
+            let mut offset = BYTES_AT;
+            for piece in pieces {
+                slot[offset..offset + piece.len()].copy_from_slice(piece);
+                offset += piece.len();
+            }
+        });
+    }
+}
+
 impl Engine {
     /// Copies a remote session's report into the queue for partition 1.
     pub(crate) fn queue_remote_report(&mut self, event: &Event) {
@@ -101,32 +146,7 @@ impl Engine {
 
     /// Encodes a report as an entry of the link to partition 1.
     pub(super) fn queue_relayed(&mut self, relayed: &Relayed<'_>) {
-        let route = relayed.route.map_or(&[][..], |route| route.as_flattened());
-        let pieces = [relayed.message, relayed.details, route];
-        let length = BYTES_AT + pieces.iter().map(|piece| piece.len()).sum::<usize>();
-        let mut head = CommandHead {
-            session: relayed.session.number().into(),
-            received: relayed.time.into(),
-            ..CommandHead::ZERO
-        };
-        head.set_gather_number(relayed.part);
-        let partitions = &mut *self.partitions;
-        partitions.links[0].push(
-            partitions.number,
-            length.next_multiple_of(GRANULE_BYTES),
-            |slot| {
-                let report: &mut j::LinkReport =
-                    begin_slot(&head, &mut slot[..slot_bytes::<j::LinkReport>()]);
-                report.flags = relayed.flags;
-                [report.report_bytes, report.details_bytes, report.route_bytes] =
-                    pieces.map(|piece| piece.len() as u8);
-                let mut offset = BYTES_AT;
-                for piece in pieces {
-                    slot[offset..offset + piece.len()].copy_from_slice(piece);
-                    offset += piece.len();
-                }
-            },
-        );
+        self.partitions.queue_report(relayed);
         if self.partitions.is_congested() {
             self.enforce_link_queue_limit();
         }
@@ -155,6 +175,35 @@ impl Engine {
         self.sessions[session].is_remote
             && self.rules.has_recovery()
             && self.partitions.links[0].queued_bytes() > self.partitions.queue_bytes_max() / 4
+    }
+
+    pub(super) fn on_link_reports(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) {
+        if let Some(unpacker) = &mut self.partitions.unpacker {
+            unpacker.begin(command.bytes);
+        }
+        self.relay_packed_reports(sink);
+    }
+
+    pub(crate) fn has_packed_reports(&self) -> bool {
+        self.partitions.unpacker.as_ref().is_some_and(|unpacker| unpacker.has_more())
+    }
+
+    /// Applies the next entries of a `LinkReports`. Like commands, they pause for the work that
+    /// one of them leaves, and for a full sink.
+    pub(crate) fn relay_packed_reports(&mut self, sink: &mut Output<'_>) {
+        let mut unpacker = self.partitions.unpacker.take().expect("packed reports are not nested");
+        while let Some(entry) = unpacker.next_entry().and_then(Inbound::of) {
+            self.received = entry.head.received.get();
+            self.requester = entry.head.session.get();
+            if sender_of(entry.head).is_some_and(|sender| self.count_entry(sender, entry)) {
+                self.on_entry_of_session(entry, sink);
+            }
+            if self.has_work() || sink.free() < SINK_FREE_MIN {
+                break;
+            }
+        }
+        self.has_tasks |= unpacker.has_more();
+        self.partitions.unpacker = Some(unpacker);
     }
 
     pub(super) fn on_link_report(&mut self, command: Inbound<'_>, sink: &mut Output<'_>) {

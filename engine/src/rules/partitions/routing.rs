@@ -173,8 +173,7 @@ impl Engine {
             _ => 0,
         };
 
-        // An OrderID contains the number of the partition that has issued it.
-        let issuer = (order_id >> SLOT_BITS) as u8 % PARTITIONS_MAX + 1;
+        let issuer = issuer_of(order_id);
         if order_id != 0 && issuer <= self.partitions.count {
             return Destination::One(issuer);
         }
@@ -386,8 +385,13 @@ impl Engine {
     }
 }
 
+/// An OrderID contains the number of the partition that has issued it.
+pub(crate) fn issuer_of(order_id: u64) -> u8 {
+    (order_id >> SLOT_BITS) as u8 % PARTITIONS_MAX + 1
+}
+
 /// Queues a client's command as it is. `part` is the number of its gather, or 0.
-pub(super) fn queue_request(link: &mut Link, command: &[u8], part: u16, flags: CommandFlags) {
+pub(crate) fn queue_request(link: &mut Link, command: &[u8], part: u16, flags: CommandFlags) {
     link.push(FIRST, command.len(), |slot| {
         slot.copy_from_slice(command);
         let head = head_mut(slot);

@@ -7,6 +7,7 @@ use crate::collections::hash::mix_bytes;
 use crate::log::command::{COMMAND_HEAD_BYTES, Commands, head};
 use crate::snapshot::{Reader, SnapshotError, Writer};
 use crate::state::partitions::PARTITIONS_MAX;
+use prefetch_index::prefetch_index;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal::LinkPeer;
 use sbe_schemas::types::{CommandFlags, CommandHead};
@@ -14,6 +15,7 @@ use zerocopy::FromBytes;
 
 /// An entry has its sender's number plus this as its gateway, and its own number as its generation.
 const LINK_GATEWAY: u16 = 0xFFE0;
+const PREFETCHED_ENTRIES: usize = 12;
 
 /// The partition that has sent a command; `None`: it is no entry of a link.
 #[inline(always)]
@@ -108,11 +110,18 @@ impl Link {
         self.entries().len()
     }
 
+    /// Whether this is the head of the peer's next entry.
+    #[inline]
+    pub(crate) fn expects(&self, head: &CommandHead) -> bool {
+        self.is_up && head.link_entry_number() == (self.received.count + 1) as u32
+    }
+
     pub(crate) fn oldest_time(&self) -> Option<u64> {
         head(self.entries()).map(|head| head.received.get())
     }
 
     /// Appends an entry of the partition `sender`. `write` fills its zeroed slot with a command.
+    #[inline]
     pub(crate) fn push(&mut self, sender: u8, length: usize, write: impl FnOnce(&mut [u8])) {
         let at = self.bytes.len();
         self.bytes.resize(at + length, 0);
@@ -129,8 +138,7 @@ impl Link {
         if !(self.acked.count + 1..=self.queued).contains(&acked.count) {
             return;
         }
-        let dropped = Commands::new(self.entries()).take((acked.count - self.acked.count) as usize);
-        let bytes: usize = dropped.map(<[u8]>::len).sum();
+        let (_, bytes) = first_entries(self.entries(), acked.count - self.acked.count, usize::MAX);
         self.acked = acked;
         self.start += bytes;
         self.dropped_bytes += bytes as u64;
@@ -199,6 +207,22 @@ impl Link {
         self.queued = r.known(self.acked.count.checked_add(entries.by_ref().count() as u64))?;
         r.check(entries.rest().is_empty(), "an incomplete entry in the queue of a link")
     }
+}
+
+/// The number and length of the first entries, within both limits.
+pub(crate) fn first_entries(entries: &[u8], count_max: u64, bytes_max: usize) -> (u64, usize) {
+    let mut count = 0;
+    let mut bytes = 0;
+    for entry in Commands::new(entries) {
+        if count == count_max || bytes + entry.len() > bytes_max {
+            break;
+        }
+        // Each length leads to the next, but most entries are as long as their neighbours.
+        prefetch_index(entries, bytes + PREFETCHED_ENTRIES * entry.len());
+        count += 1;
+        bytes += entry.len();
+    }
+    (count, bytes)
 }
 
 pub(crate) fn head_mut(command: &mut [u8]) -> &mut CommandHead {

@@ -21,6 +21,7 @@ pub mod waiting;
 use crate::collections::extent::{Extent, Tables};
 use crate::collections::hash::{mix, mix_bytes};
 use crate::log::event::Event;
+use crate::log::packed_reports::Unpacker;
 use crate::state::book::slot::SLOT_BITS;
 use crate::state::engine::Engine;
 use crate::state::indices::{InstrumentIndex, SessionIndex};
@@ -61,6 +62,8 @@ pub(crate) struct Partitions {
     /// By symbol: the partitions whose orders a FIX client may know by it. It follows from the
     /// renames.
     pub(crate) symbol_holders: BTreeMap<[u8; 16], PartitionSet>,
+    /// The rest of the current `LinkReports`; `None` only while an entry of it is applied.
+    pub(crate) unpacker: Option<Box<Unpacker>>,
     pub(crate) funds: funds::SharedFunds,
     pub(crate) asks: asks::Asks,
     pub(crate) waiting: waiting::WaitingRoom,
@@ -98,6 +101,7 @@ impl Partitions {
             balance_rows: balance_rows::BalanceRows::default(),
             due: u64::MAX,
             symbol_holders: BTreeMap::new(),
+            unpacker: Some(Box::default()),
             details: Event::new_zeroed(),
         }
     }

@@ -1,11 +1,14 @@
 //! The link: partition 1 relays each report of the others exactly once, whatever fails.
 
-use super::venue::{DROP_COPIES, Planted, TRADERS, Venue, instrument, partition, session};
+use super::venue::{
+    DROP_COPIES, Planted, TRADERS, Venue, instrument, partition, session, unpacked,
+};
 use crate::common::commands::{cancel, order, slot_of};
 use engine::Event;
 use engine::log::command::{COMMAND_HEAD_BYTES, head};
 use engine::log::event::RELAYED;
 use engine::log::simulated::Faults;
+use engine::log::{Tail, scan};
 use engine::partition::carrier::LinkError;
 use engine::rules::partitions::routing::{LINK_CONGESTED, LOG_ON_AT_FIRST};
 use engine::state::recovery::{Causes, causes_of};
@@ -253,4 +256,19 @@ fn a_routed_session_logs_on_at_the_first_partition_only() {
     assert_eq!([reasons(0), reasons(1)], [vec![], vec![LOG_ON_AT_FIRST]]);
     let is_bound = |at| venue.engine(at).sessions()[3].bound.is_some();
     assert_eq!([0, 1].map(is_bound), [true, false]);
+}
+
+#[test]
+fn the_reports_of_a_frame_take_one_command_and_less_room() {
+    let venue = play(4, None);
+    let mut packed = Vec::new();
+    scan(venue.hosts[0].partition.log().disk(), &mut Tail::genesis(1), |batch| {
+        packed.extend(
+            batch.commands().filter(|it| j::LinkReports::decode(it).is_ok()).map(<[u8]>::to_vec),
+        );
+    });
+    let longest = packed.iter().max_by_key(|command| command.len()).unwrap();
+    let entries = unpacked(longest);
+    assert!(entries.len() >= 20 && 2 * longest.len() < entries.concat().len(), "{}", entries.len());
+    assert!(check_exactly_once(&venue).is_ok());
 }

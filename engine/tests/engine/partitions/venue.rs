@@ -5,6 +5,7 @@
 use crate::common::commands::{conn, head, logon, slot_of};
 use crate::common::{self, MORNING, Narrow, Queue};
 use engine::log::event::RELAYED;
+use engine::log::packed_reports::{Unpacker, append_packed};
 use engine::log::simulated::{Dice, FakeLog, Faults};
 use engine::log::{Tail, scan};
 use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS, LinkError};
@@ -398,19 +399,23 @@ impl Venue {
         result.ok()
     }
 
-    /// All events of a partition's log. The replay goes through snapshots, and must reach its state.
+    /// All events of a partition's log. The replay goes through snapshots and takes no fast path. It
+    /// must reach the same state and events.
     pub(super) fn events(&self, at: usize) -> Vec<Event> {
-        let (mut engine, mut events, mut batches) = (Engine::new(limits()), Vec::new(), 0);
+        let mut engine = Engine::new(limits()).without_short_ways();
+        let mut events = Vec::new();
+        let mut batches = 0;
         scan(self.hosts[at].partition.log().disk(), &mut Tail::genesis(1), |batch| {
             if batch.header.first_seq.get() <= self.engine(at).seq() {
                 engine.apply_batch(&batch, &mut events);
             }
             batches += 1;
             if batches % 151 == 0 {
-                engine = restored(&engine, limits());
+                engine = restored(&engine, limits()).without_short_ways();
             }
         });
         assert_eq!(engine.state_hash(), self.engine(at).state_hash(), "partition {}", at + 1);
+        assert_eq!(engine.event_hash(), self.engine(at).event_hash(), "partition {}", at + 1);
         events
     }
 }
@@ -450,10 +455,24 @@ impl Inputs for AllInputs<'_> {
         };
         let mut taken = CommandBuffer::new();
         self.carriers.iter_mut().for_each(|(_, carrier)| _ = carrier.take(&mut taken));
-        for mut command in Commands::new(taken.bytes()).map(<[u8]>::to_vec) {
-            planted(&mut command);
-            assert!(batch.push_slot(&command));
+        let mut entries = Vec::new();
+        for mut entry in Commands::new(taken.bytes()).flat_map(unpacked) {
+            planted(&mut entry);
+            entries.extend(entry);
         }
+        let mut packed = Vec::new();
+        append_packed(&entries, &mut packed);
+        assert!(Commands::new(&packed).all(|command| batch.push_slot(command)));
         taken.count() as usize + self.inputs.take(batch)
     }
+}
+
+/// The entries of a `LinkReports`, or else the command itself.
+pub(super) fn unpacked(command: &[u8]) -> Vec<Vec<u8>> {
+    let mut unpacker = Unpacker::default();
+    unpacker.begin(command);
+    if !unpacker.has_more() {
+        return vec![command.to_vec()];
+    }
+    std::iter::from_fn(|| unpacker.next_entry().map(<[u8]>::to_vec)).collect()
 }

@@ -60,15 +60,19 @@ pub struct Host {
     pub gateway_core: Option<Cores>,
     /// Core of the engine thread.
     pub engine_core: Option<usize>,
-    /// Commands between two snapshots of the state; 0: no snapshots.
-    #[serde(default = "snapshot_commands")]
+    /// Commands between two snapshots of the state; 0: no snapshots. In this and the next two
+    /// fields, `"auto"` is [`SnapshotInterval::AUTO`].
+    #[serde(default = "automatic", deserialize_with = "number_or_auto")]
     pub snapshot_commands: u64,
     /// Events after which a snapshot is due earlier; 0: no limit.
-    #[serde(default = "snapshot_events")]
+    #[serde(default = "automatic", deserialize_with = "number_or_auto")]
     pub snapshot_events: u64,
     /// Growth of the log after which a snapshot is due earlier; 0: no limit.
-    #[serde(default = "snapshot_log_mib")]
+    #[serde(default = "automatic", deserialize_with = "number_or_auto")]
     pub snapshot_log_mib: u64,
+    /// The rate at which snapshots and the zeros of new log segments are written; 0: no limit.
+    #[serde(default = "background_mib_per_s")]
+    pub background_mib_per_s: u32,
     /// Newest messages of each session that can be resent; 0: all.
     #[serde(default = "messages_kept")]
     pub messages_kept: u64,
@@ -120,20 +124,27 @@ fn gateways() -> u16 {
     1
 }
 
-fn snapshot_commands() -> u64 {
-    1_000_000
+fn automatic() -> u64 {
+    SnapshotInterval::AUTO
 }
 
-fn snapshot_events() -> u64 {
-    SnapshotInterval::DEFAULT.events
+fn number_or_auto<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+    match toml::Value::deserialize(deserializer)? {
+        toml::Value::Integer(number @ 0..) => Ok(number as u64),
+        toml::Value::String(word) if word == "auto" => Ok(SnapshotInterval::AUTO),
+        other => Err(serde::de::Error::custom(format!(
+            "expected a whole number from 0, or \"auto\", but found {other}"
+        ))),
+    }
+}
+
+/// A quarter of what a gp3 volume takes by default.
+fn background_mib_per_s() -> u32 {
+    32
 }
 
 fn messages_kept() -> u64 {
     storage::derived::message_store::MESSAGES_KEPT_DEFAULT
-}
-
-fn snapshot_log_mib() -> u64 {
-    SnapshotInterval::DEFAULT.log_bytes >> 20
 }
 
 fn disk_reserve_mib() -> u64 {
@@ -149,6 +160,14 @@ fn traces_one_in() -> u32 {
 }
 
 impl Host {
+    /// `snapshot_log_mib`, or its automatic value for a small state.
+    pub fn usual_snapshot_log_mib(&self) -> u64 {
+        match self.snapshot_log_mib {
+            SnapshotInterval::AUTO => SnapshotInterval::DEFAULT.log_bytes >> 20,
+            mib => mib,
+        }
+    }
+
     /// Core of a gateway, from 0; `None`: the thread is not pinned.
     pub fn core_of_gateway(&self, at: usize) -> Option<usize> {
         self.gateway_core.as_ref()?.all().get(at).copied()

@@ -3,6 +3,7 @@
 //! A reader at some sequence needs the newest snapshot before it, and all of the log from there on.
 //! Used for the venue's named consumers (`log_stream/consumers.rs`) and for the recorder's copy.
 
+use crate::derived::snapshot_interval::LOG_PER_SNAPSHOT;
 use crate::derived::snapshots::Snapshots;
 use crate::journal::Layout;
 use engine::log::{BATCH_ALIGN, Tail};
@@ -62,6 +63,11 @@ impl StartPoints {
         let Some([first, .., last]) = self.0.get(from..=to) else { return 0 };
         let log = last.tail.position.saturating_sub(first.tail.position) * BATCH_ALIGN as u64;
         log + self.0[from..to].iter().map(|point| point.snapshot_bytes).sum::<u64>()
+    }
+
+    /// The log that the automatic interval allows after the newest snapshot, if that is large.
+    pub(crate) fn proportional_log_bytes(&self) -> u64 {
+        self.0.last().map_or(0, |point| point.snapshot_bytes * LOG_PER_SNAPSHOT)
     }
 
     /// The earliest point from `wanted` to `kept` that costs at most `bytes_max` more than `kept`.

@@ -21,6 +21,8 @@ pub const PENDING_LOGONS_SPARE: u16 = 16;
 /// Places of the transport beyond `connections_max`: the spare ones, and as many again for
 /// connections that have just been accepted or are being closed.
 pub const PLACES_SPARE: u16 = 2 * PENDING_LOGONS_SPARE;
+/// Further places, for the links to other partitions.
+const LINK_PLACES: u16 = engine::state::partitions::PARTITIONS_MAX as u16;
 
 /// How much a connection has shown of itself before its logon. The less, the sooner it is evicted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -73,7 +75,7 @@ impl Admission {
 
     /// Places that the transport needs for such a table.
     pub fn places(connections_max: u16) -> usize {
-        usize::from(connections_max) + usize::from(PLACES_SPARE)
+        connections_max.saturating_add(PLACES_SPARE + LINK_PLACES).into()
     }
 
     /// Records that a connection was accepted.
@@ -133,7 +135,7 @@ impl Admission {
 
 /// Limits of a transport with places for this many clients and for connections before their logon.
 pub fn transport_limits(connections_max: u16, limits: TransportLimits) -> TransportLimits {
-    let connections_max = connections_max.saturating_add(PLACES_SPARE);
+    let connections_max = Admission::places(connections_max) as u16;
     TransportLimits { connections_max, when_full: WhenFull::Wait, ..limits }
 }
 

@@ -6,6 +6,7 @@ use crate::links::Links;
 use codecs::fix::inbound::shapes::SHAPED_BYTES_MAX;
 use engine::log::command::{CommandBuffer, GRANULE_BYTES, head};
 use engine::{Event, Inputs, Sink};
+use feed::sending_thread::SendingBacklog;
 use sbe_schemas::header::Message;
 use sbe_schemas::{journal as j, market_data as md};
 use sys::Doorbell;
@@ -102,13 +103,15 @@ pub struct EventSender {
     gateways: Vec<Doorbell>,
     /// A bit for each gateway that has got an event since its bell was rung.
     addressed: u32,
+    /// Of the publisher's thread, if there is one.
+    pub publisher: Option<SendingBacklog>,
 }
 
 impl EventSender {
     /// `gateways`: those that run, and sleep, on other threads. The first one also gets what is for
     /// nobody in particular, because the feed and the operator's responses are on its thread.
     pub fn new(ring: EventWriter<Event>, gateways: Vec<Doorbell>) -> Self {
-        Self { ring, gateways, addressed: 0 }
+        Self { ring, gateways, addressed: 0, publisher: None }
     }
 
     /// Wakes the gateways for which there is something. The others read it when they wake, or when
@@ -212,6 +215,10 @@ impl CommandReceivers {
 
 impl Inputs for CommandReceivers {
     fn take(&mut self, batch: &mut CommandBuffer) -> usize {
+        let has_links = self.links.as_deref().is_some_and(Links::has_commands);
+        if !has_links && let [ring] = &mut self.rings[..] {
+            return take_commands(ring, batch);
+        }
         let rings = self.rings.len() + usize::from(self.links.is_some());
         let mut taken = 0;
         for turn in 0..rings {

@@ -2,7 +2,7 @@
 //! channel. Both also write to the taps of other threads in this process.
 
 use crate::publisher::Lines;
-use crate::sending_thread::SendingThread;
+use crate::sending_thread::{SendingBacklog, SendingThread};
 use crate::tap::TapIn;
 use net::multicast::datagram::BoxedDatagrams;
 use serde::Deserialize;
@@ -19,12 +19,14 @@ pub struct OutLines {
     /// Set while another host sends line B.
     pub only_a: Option<Arc<AtomicBool>>,
     unsent: Arc<AtomicU64>,
+    /// `None`: the lines have no thread of their own.
+    pub backlog: Option<SendingBacklog>,
 }
 
 impl OutLines {
     /// Sends through `transport`.
     pub fn new(transport: BoxedDatagrams) -> Self {
-        Self { transport, taps: Vec::new(), only_a: None, unsent: Arc::default() }
+        Self { transport, taps: Vec::new(), only_a: None, unsent: Arc::default(), backlog: None }
     }
 
     /// Moves the sending to a thread of its own, on which `begin` runs first.
@@ -37,7 +39,7 @@ impl OutLines {
         begin: impl FnOnce() + Send + 'static,
     ) -> io::Result<Self> {
         let transport = Box::new(SendingThread::start(self.transport, waiting, begin)?);
-        Ok(Self { transport, ..self })
+        Ok(Self { backlog: Some(transport.backlog()), transport, ..self })
     }
 
     /// Packets that could not be sent, counted once per group, for the monitor.

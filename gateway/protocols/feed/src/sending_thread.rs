@@ -6,8 +6,8 @@
 use marketdata::packet::PACKET_BYTES_MAX;
 use net::multicast::datagram::{BoxedDatagrams, DatagramTransport};
 use std::io;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use std::time::Duration;
 use sys::populate::{self, allocations_of};
@@ -28,6 +28,25 @@ struct Packet {
 struct Shared {
     dropped: AtomicU64,
     is_ending: AtomicBool,
+    /// Packets that were queued, and that the kernel does not have yet.
+    unsent: AtomicUsize,
+    /// Rung when the last of them is sent.
+    watcher: OnceLock<Doorbell>,
+}
+
+/// Shows another thread whether packets wait to be sent.
+pub struct SendingBacklog(Arc<Shared>);
+
+impl SendingBacklog {
+    /// Has `bell` rung whenever the backlog is gone.
+    pub fn wakes(&self, bell: Doorbell) {
+        assert!(self.0.watcher.set(bell).is_ok(), "the backlog has one watcher");
+    }
+
+    /// Whether a further packet would have to wait.
+    pub fn is_behind(&self) -> bool {
+        self.0.unsent.load(Ordering::Relaxed) != 0
+    }
 }
 
 /// The hot thread's end. Dropping it sends what is left.
@@ -71,6 +90,10 @@ impl SendingThread {
             name,
         })
     }
+
+    pub(crate) fn backlog(&self) -> SendingBacklog {
+        SendingBacklog(Arc::clone(&self.shared))
+    }
 }
 
 fn run(
@@ -93,6 +116,11 @@ fn run(
         if waiting > 0 {
             transport.flush();
             shared.dropped.store(transport.dropped(), Ordering::Relaxed);
+            if shared.unsent.fetch_sub(waiting, Ordering::Relaxed) == waiting
+                && let Some(watcher) = shared.watcher.get()
+            {
+                watcher.ring();
+            }
             idle.worked(0);
         } else if is_ending {
             return;
@@ -115,6 +143,7 @@ impl DatagramTransport for SendingThread {
         }
         let mut bytes = [0; PACKET_BYTES_MAX];
         bytes[..packet.len()].copy_from_slice(packet);
+        self.shared.unsent.fetch_add(1, Ordering::Relaxed);
         self.has_new |=
             self.ring.push(Packet { bytes, length: packet.len(), groups: self.groups }).is_ok();
     }

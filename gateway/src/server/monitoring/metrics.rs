@@ -220,6 +220,11 @@ fn write_consumer(scrape: &mut Scrape, consumer: &ConsumerStatus) {
 
 impl Metrics {
     fn write(&self, scrape: &mut Scrape, state: Option<&State>) {
+        // A shadow engine that is too busy to report its state must still show its lag.
+        let applied = state.map_or_else(|| self.reports.applied_seq(), |state| state.commands);
+        let behind = (self.log.committed_seq() - 1).saturating_sub(applied);
+        let help = "Commands that the snapshots, message stores and feed history do not have yet";
+        scrape.gauge("derived_data_behind_commands", help, behind);
         if let Some(state) = state {
             let help = "Commands in the log, from clients, timers and the operator";
             scrape.counter("commands_total", help, state.commands);
@@ -227,10 +232,7 @@ impl Metrics {
             scrape.gauge("open_orders", "Open orders", state.open_orders);
             scrape.gauge("sessions", "Sessions that are defined", state.sessions);
             scrape.gauge("sessions_connected", "Sessions that are logged on", state.connected);
-            let behind = (self.log.committed_seq() - 1).saturating_sub(state.commands);
-            let help =
-                "Commands that the snapshots, message stores and feed history do not have yet";
-            scrape.gauge("derived_data_behind_commands", help, behind);
+
             let now = utc_now_ns().saturating_add_signed(self.health.log_ahead_ns());
             state.links.iter().for_each(|link| write_link(scrape, link, now));
             let help = "Requests that have waited for funds or limits of other partitions";

@@ -20,7 +20,7 @@ const WARNING_INTERVAL: Duration = Duration::from_secs(600);
 pub(super) fn open(config: &Config) -> std::io::Result<Arc<Consumers>> {
     let mib = |count: u64| count.saturating_mul(1 << 20);
     // Segments are released at a snapshot, so the log must be able to grow until the next ones.
-    let free_mib = config.host.snapshot_log_mib.saturating_mul(2);
+    let free_mib = config.host.usual_snapshot_log_mib().saturating_mul(2);
     let limit = RetentionLimit {
         bytes_max: mib(config.log_stream.as_ref().map_or(0, |table| table.retention_mib)),
         free_bytes_min: mib(free_mib.saturating_add(config.host.disk_reserve_mib)),

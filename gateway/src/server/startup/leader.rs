@@ -76,14 +76,19 @@ impl Leader {
         let seq = engine.partition.engine().seq();
         let back_end = host.transports[0].name();
         let on_ring = host.writes_journal();
-        let (entry, feed_events) = OrderEntry::open(process, config, &mut host, edge, &admin)?;
+        let engine_bell = host.engine_doorbell();
+        let (mut entry, feed_events) = OrderEntry::open(process, config, &mut host, edge, &admin)?;
         let evicted = entry.gateways.iter().map(Gateway::evicted).collect();
         let mut feed = Feed::open(config, process, &host, &admin, feed_events, evicted)?;
         feed.publisher.lines().only_a = cluster.as_ref().map(|shared| shared.line_b_elsewhere());
+        if let Some(backlog) = feed.publisher.lines().backlog.take() {
+            backlog.wakes(engine_bell);
+            engine.events.publisher = Some(backlog);
+        }
         feed.publisher.send_again(engine.partition.recent_events().events(), PACKETS_SENT_AGAIN);
 
         let incarnation = process.incarnation(&engine)?;
-        process.open_links(config, &mut engine, &admin, incarnation)?;
+        process.open_links(config, &mut engine, &mut entry.gateways[0], &admin, incarnation)?;
         if let Some(over_fix) = &feed.over_fix {
             let _ = process.feed_entrance.set(over_fix.entrance());
         }
@@ -215,11 +220,12 @@ impl Process {
         &self,
         config: &Config,
         engine: &mut EnginePart,
+        gateway: &mut Gateway,
         admin: &Admin,
         own: Incarnation,
     ) -> anyhow::Result<()> {
         if let Some(links) = engine.rings.links() {
-            links.open(own);
+            gateway.serve_links(links.open(own));
             if let Some(dialer) = Dialer::of(config, &self.cold.stop)? {
                 dialer.spawn_link(links.entrance(), Arc::clone(&admin.joining));
             }

@@ -60,9 +60,7 @@ impl Dialer {
             // So what has waited in the link finds its accounts, and meets the kill switches.
             self.wait_for(&joining.has_copied);
             self.keep_connected(LINK, |connection, version| {
-                let end = connection.0.end()?;
-                entrance.enter(1, version, connection);
-                end.wait();
+                entrance.enter(1, version, connection)?.wait();
                 Ok(())
             });
         });

@@ -1,6 +1,6 @@
 //! The cold threads of the shadow engine. One follows the log, writes message stores, feed history
-//! and snapshots, serves resends, and sends the snapshot channel in small bursts. Between its
-//! turns, the second thread serves queries.
+//! and snapshots, and sends the snapshot channel in small bursts. Between its turns, the second
+//! thread serves queries. The third serves resends at any time.
 
 use crate::server::monitoring::monitor::Monitor;
 use crate::server::operator::Question;
@@ -9,17 +9,17 @@ use feed::channels::OutLines;
 use feed::publisher::Lines;
 use marketdata::snapshot::SnapshotCycle;
 use parking_lot::FairMutex;
-use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Receiver;
 use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+use storage::derived::internal::SharedResender;
 use storage::derived::shadow_engine::{ShadowEngine, Stop};
 use storage::journal::{Durability, JournalReader};
-use sys::Sleeper;
 use sys::threads::background::{Bursts, pause_point};
 use sys::threads::thread::{give_way, spawn};
+use sys::{Doorbell, Sleeper};
 
 /// Longest interval at which the shadow engine polls for batches while it is not behind. On a core
 /// shared with hot threads, fewer and longer turns delay fewer orders.
@@ -33,13 +33,16 @@ const SLEEP_MIN: Duration = Duration::from_micros(250);
 const TURN_COMMANDS: u32 = 256;
 /// Time between two bursts of snapshot packets.
 const BURST_SLEEP: Duration = Duration::from_millis(1);
+/// Interval at which the idle thread `resends` checks for a stop.
+const RESENDS_SLEEP: Duration = Duration::from_secs(1);
 /// Snapshot packets in one burst. Then the shadow engine runs again.
 const SNAPSHOT_BURST: usize = 16;
 
-/// The doorbell of this thread, and those of the gateways.
+/// The doorbells of these threads, and those of the gateways.
 pub(super) struct Doorbells {
     pub(super) own: Sleeper,
-    pub(super) gateways: Vec<sys::Doorbell>,
+    pub(super) resends: Sleeper,
+    pub(super) gateways: Vec<Doorbell>,
 }
 
 /// What the thread does beside following, once this host leads.
@@ -49,6 +52,19 @@ pub(super) struct SnapshotFeed {
     pub(super) monitor: Monitor,
     /// Subscribers cannot use books from before this sequence.
     pub(super) begins_at: u64,
+}
+
+impl SnapshotFeed {
+    fn send_burst(&mut self) {
+        // A book that is larger than a tap would lose packets in every cycle.
+        if self.lines.taps.iter().all(|tap| tap.has_room(SNAPSHOT_BURST)) {
+            for _ in 0..SNAPSHOT_BURST {
+                let Some(packet) = self.cycle.next_packet() else { break };
+                self.lines.send(packet);
+            }
+        }
+        self.lines.flush();
+    }
 }
 
 pub(super) struct ShadowSettings {
@@ -70,6 +86,14 @@ pub(super) fn spawn_shadow_engine(
     stop: Arc<AtomicBool>,
 ) -> JoinHandle<()> {
     let ShadowSettings { snapshot_interval, durability, is_background, core } = settings;
+    let Doorbells { own, resends, gateways } = doorbells;
+    spawn_resends(
+        shadow_engine.resender(),
+        resends,
+        own.doorbell(),
+        gateways.clone(),
+        Arc::clone(&stop),
+    );
     let shared = Arc::new(FairMutex::new(shadow_engine));
     spawn_queries(Arc::downgrade(&shared), questions);
     let work = move || {
@@ -78,7 +102,7 @@ pub(super) fn spawn_shadow_engine(
         if is_background {
             give_way();
         }
-        let mut packets: VecDeque<Vec<u8>> = VecDeque::new();
+
         let mut feed = None;
         let mut next = Instant::now();
         let mut pause = SLEEP_MAX;
@@ -99,41 +123,57 @@ pub(super) fn spawn_shadow_engine(
             let done = shared.lock().turn().unwrap_or_else(|stop| fail(&stop));
             is_behind = done.is_behind();
             if done.pieces > 0 {
-                doorbells.gateways.iter().for_each(sys::Doorbell::ring);
+                gateways.iter().for_each(Doorbell::ring);
             }
             if let Some(feed) = &mut feed {
-                if packets.is_empty()
+                if !feed.cycle.is_sending()
                     && Instant::now() >= next
                     && let shadow_engine = shared.lock()
                     && shadow_engine.engine().seq() >= feed.begins_at
                 {
                     next = Instant::now() + snapshot_interval;
-                    feed.cycle.run(shadow_engine.engine(), |packet| {
-                        packets.push_back(packet.to_vec());
-                        pause_point();
-                    });
+                    feed.cycle.begin(shadow_engine.engine(), pause_point);
                 }
-                // A book that is larger than a tap would lose packets in every cycle.
-                if feed.lines.taps.iter().all(|tap| tap.has_room(SNAPSHOT_BURST)) {
-                    for packet in packets.drain(..packets.len().min(SNAPSHOT_BURST)) {
-                        feed.lines.send(&packet);
-                    }
-                }
-                feed.lines.flush();
+                feed.send_burst();
             }
             if done.is_nothing() && is_stopping {
-                return;
+                let finished = shared.lock().finish_snapshot();
+                return finished.unwrap_or_else(|error| fail(&Stop::Io(error)));
             }
-            if !is_behind && doorbells.own.announce() {
+            if !is_behind && own.announce() {
                 let delays_orders = feed.is_some() && durability != Durability::Disk;
                 let pause_min = if delays_orders { SLEEP_MIN } else { SLEEP_MAX };
                 pause = pause_after(pause, done.commands as u32).max(pause_min);
-                let rest = if packets.is_empty() { pause } else { pause.min(BURST_SLEEP) };
-                doorbells.own.wait(rest);
+                let is_sending = feed.as_ref().is_some_and(|feed| feed.cycle.is_sending());
+                let rest = if is_sending { pause.min(BURST_SLEEP) } else { pause };
+                own.wait(rest);
             }
         }
     };
     spawn("shadow engine", work)
+}
+
+/// A request that this thread cannot serve yet is served by a later turn of the shadow engine.
+fn spawn_resends(
+    resender: SharedResender,
+    sleeper: Sleeper,
+    shadow_engine: Doorbell,
+    gateways: Vec<Doorbell>,
+    stop: Arc<AtomicBool>,
+) {
+    spawn("resends", move || {
+        while !stop.load(Ordering::Acquire) {
+            let served = resender.serve().unwrap_or_else(|error| fail(&Stop::Io(error)));
+            // The shadow engine may have served the request just before a snapshot.
+            gateways.iter().for_each(Doorbell::ring);
+            if served.waiting > 0 {
+                shadow_engine.ring();
+            }
+            if sleeper.announce() {
+                sleeper.wait(RESENDS_SLEEP);
+            }
+        }
+    });
 }
 
 /// Queries run at normal priority: planning a large import takes seconds of CPU time, an operator

@@ -41,6 +41,7 @@ use storage::log_stream::consumers::Consumers;
 use storage::log_stream::messages::LINK;
 use storage::membership::Shared;
 use storage::recovery::{Start, start};
+use sys::fs::budget::WriteBudget;
 use sys::fs::file::DataDir;
 use sys::populate::{self, allocations_of};
 use sys::threads::clock::SteadyClock;
@@ -145,7 +146,7 @@ impl Standby {
         let peers = server.as_ref().map(|_| {
             let bell = host.engine_doorbell();
             let health = Arc::clone(&process.health);
-            Links::new(bell, health, Arc::clone(&admin.joining))
+            Links::new(bell, host.transports[0].doorbell(), health, Arc::clone(&admin.joining))
         });
         if let Some(mut server) = server {
             if let Some(entrance) = peers.as_ref().map(Links::entrance) {
@@ -271,7 +272,11 @@ impl Process {
         let (feed, to_come) = sync_channel(1);
         let thread = spawn_shadow_engine(
             shadow.engine,
-            Doorbells { own: shadow.sleeper, gateways: host.gateway_doorbells() },
+            Doorbells {
+                own: shadow.sleeper,
+                resends: shadow.resends,
+                gateways: host.gateway_doorbells(),
+            },
             to_come,
             questions,
             ShadowSettings {
@@ -301,10 +306,11 @@ struct Recovery {
     snapshot_seq: u64,
 }
 
-/// The shadow engine before its thread runs, and the doorbell on which the thread will sleep.
+/// The shadow engine before its thread runs, and the doorbells on which its threads will sleep.
 struct Shadow {
     engine: ShadowEngine<JournalReader>,
     sleeper: Sleeper,
+    resends: Sleeper,
 }
 
 /// Channels between the hot engine and the shadow engine.
@@ -337,6 +343,8 @@ fn recover(
     let begun = start(&RealDisk, data.path(), limits, settings, of_feed)?;
     let Start { mut journal, source, shadow, begun_seq, begun_batch, .. } = begun;
     let Start { outboxes: message_stores, snapshots, history, .. } = begun;
+    let budget = WriteBudget::new(u64::from(config.host.background_mib_per_s) << 20);
+    journal.limit_zeros(budget.clone());
     journal.allocate_segments_on_thread(cluster.is_some());
     if config.host.preallocate_log {
         journal.grow();
@@ -370,7 +378,8 @@ fn recover(
     let way = |_| message_store_channel(usize::from(config.fix.connections_max));
     let (mut to_shadow, servers): (Vec<_>, _) = (0..config.host.gateways).map(way).unzip();
     let sleeper = Sleeper::new().context("cannot create a doorbell (eventfd)")?;
-    to_shadow.iter_mut().for_each(|message_store| message_store.wakes(sleeper.doorbell()));
+    let resends = Sleeper::new().context("cannot create a doorbell (eventfd)")?;
+    to_shadow.iter_mut().for_each(|message_store| message_store.wakes(resends.doorbell()));
     let (checkpoints, of_hot_engine) = allocations_of(|| rtrb::RingBuffer::new(CHECKPOINTS));
     let interval = SnapshotInterval {
         events: config.host.snapshot_events,
@@ -378,13 +387,14 @@ fn recover(
     };
     let engine = ShadowEngine::new(shadow, source, message_stores, stores, servers, of_hot_engine)
         .with_snapshot_interval(interval)
+        .with_snapshot_thread(budget)
         .with_messages_kept(config.host.messages_kept);
     Ok(Recovery {
         log,
         recovered,
         readers,
         cluster,
-        shadow: Shadow { engine, sleeper },
+        shadow: Shadow { engine, sleeper, resends },
         message_stores: to_shadow,
         links: ShadowLinks { checkpoints, released },
         snapshot_seq: begun_seq,
@@ -435,7 +445,7 @@ impl Host {
     }
 
     /// Doorbell of the engine's thread.
-    fn engine_doorbell(&self) -> Doorbell {
+    pub(super) fn engine_doorbell(&self) -> Doorbell {
         match self.placement {
             Placement::Split => self.engine_sleeper.doorbell(),
             Placement::Fused | Placement::Auto => self.transports[0].doorbell(),

@@ -1,6 +1,7 @@
 //! Whatever a peer sends on a link, the carrier rejects it or passes it on, and partition 1 applies it.
 
 use engine::log::RULES_VERSION;
+use engine::log::packed_reports::{Unpacker, append_packed};
 use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS};
 use engine::partition::frame::{VERSION, VERSION_MIN};
 use engine::state::partitions::incarnation::Incarnation;
@@ -24,7 +25,24 @@ const LIMITS: Limits = Limits {
 /// Sends `entries` in a frame to each side of a link, and then as a frame of their own. Returns
 /// whether a side has accepted them.
 pub fn frames(entries: &[u8]) -> bool {
-    [0, 1].map(|side| deliver(side, entries)).contains(&true)
+    let is_accepted = [0, 1].map(|side| deliver(side, entries)).contains(&true);
+    unpack(entries); // As a command of a log, whatever it contains.
+    if is_accepted {
+        let mut packed = Vec::new();
+        append_packed(entries, &mut packed);
+        assert!(Commands::new(&packed).flat_map(unpack).eq(entries.iter().copied()));
+    }
+    is_accepted
+}
+
+fn unpack(command: &[u8]) -> Vec<u8> {
+    let mut unpacker = Unpacker::default();
+    unpacker.begin(command);
+    let mut entries = if unpacker.has_more() { Vec::new() } else { command.to_vec() };
+    while let Some(entry) = unpacker.next_entry() {
+        entries.extend_from_slice(entry);
+    }
+    entries
 }
 
 fn deliver(side: usize, entries: &[u8]) -> bool {

@@ -3,6 +3,7 @@
 //!
 //! `tools/begins_later.rs` tests logs whose first segments were reused, and snapshots.
 
+mod background_writes;
 mod begins_later;
 mod recover;
 mod small;

@@ -6,10 +6,12 @@
 //! - `decode.rs`: FIX requests to commands
 //! - `encode.rs`: events to FIX reports
 //! - `traffic.rs`: the orders that both are about
+//! - `path.rs`: a lone order from receive to send
 //! - `matching/counted.rs`: the order book and the engine
 
 mod decode;
 mod encode;
+mod path;
 mod traffic;
 
 use crate::{callgrind, matching};
@@ -19,11 +21,12 @@ use clap::builder::PossibleValuesParser;
 /// The name by which callgrind finds [`counted`].
 const COUNTED: &str = concat!(module_path!(), "::counted");
 
-const GROUPS: [Group; 4] = [
+const GROUPS: [Group; 5] = [
     Group { name: "book", collected: "*BookLayer*replay*", run: matching::counted::book },
     Group { name: "engine", collected: "*EngineLayer*apply*", run: matching::counted::engine },
     Group { name: "decode", collected: COUNTED, run: decode::run },
     Group { name: "encode", collected: COUNTED, run: encode::run },
+    Group { name: "path", collected: "*FusedVenue*serve_request*", run: path::run },
 ];
 
 /// Cases that share one run of valgrind.

@@ -233,7 +233,9 @@ impl Target<'_> {
             && args.venue.start
             && outcome.lost == 0
         {
-            audit.verify_open_orders(at_rest.open_orders)?;
+            audit.verify_open_orders(
+                at_rest.open_orders.context("the venue shows no open orders")?,
+            )?;
         }
         let background = watched.map(|(background, _)| background);
         Ok(Step { pace, outcome, cpu_ns_per_request: used, steal, background })

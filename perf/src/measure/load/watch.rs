@@ -35,7 +35,8 @@ pub(super) struct Sample {
     lag_commands: u64,
     snapshot_commands: u64,
     log_bytes: u64,
-    pub(super) open_orders: u64,
+    /// `None`: the shadow engine was too busy to report it.
+    pub(super) open_orders: Option<u64>,
     /// Requests that have waited for funds, and the sum of their waits.
     pub(super) waits: u64,
     pub(super) waited_us: u64,
@@ -66,7 +67,9 @@ impl Probe {
         loop {
             let sample = self.sample()?;
             match sample {
-                Some(sample) if sample.lag_commands == 0 => return Ok(sample),
+                Some(sample) if sample.lag_commands == 0 && sample.open_orders.is_some() => {
+                    return Ok(sample);
+                }
                 Some(Sample { lag_commands, .. }) if lag_commands < least => {
                     least = lag_commands;
                     since = Instant::now();
@@ -98,7 +101,7 @@ impl Probe {
             lag_commands,
             snapshot_commands: required("snapshot_commands")?,
             log_bytes,
-            open_orders: required("open_orders")?,
+            open_orders: value("open_orders"),
             // Nothing waits in release 0.2.0.
             waits: value("funds_waits_total").unwrap_or(0),
             waited_us: float("funds_wait_seconds_total")

@@ -36,7 +36,7 @@ impl OrderReference<'_> {
 
 impl Engine {
     #[inline(always)]
-    pub(super) fn cancel_plain(
+    pub(super) fn cancel_plain<const IS_ROUTED: bool>(
         &mut self,
         cancel: &j::CancelOrder,
         prepared: &Prepared<'_>,
@@ -55,15 +55,15 @@ impl Engine {
             side: cancel.side,
         };
         let session_index = sender(&cancel.head);
-        let slot = self.find_referenced_order(&reference, prepared)?;
+        let slot = self.find_referenced_order::<IS_ROUTED>(&reference, prepared)?;
         let session = &mut self.sessions[session_index];
         let record = self.orders.record(slot);
         let is_ordinary =
             !(record.is_special || self.details.has(slot) || self.third_parties.of(slot) != 0);
         if !is_ordinary || session.has_hours() {
-            return self.cancel_with_details(cancel, prepared, slot, sink);
+            return self.cancel_with_details::<IS_ROUTED>(cancel, prepared, slot, sink);
         }
-        count_request!(self, session, cancel.head);
+        count_request!(self, session, cancel.head, IS_ROUTED);
         // 2. Record the request's ClOrdID, before the order's own is finished: see
         // `on_cancel_order`.
         self.ids.add_of_cancel(
@@ -93,6 +93,9 @@ impl Engine {
             cancel,
             average,
         );
+        if IS_ROUTED {
+            self.partitions.queue_plain_report(emitter.sink.slot());
+        }
         emitter.counters.hash(emitter.sink.slot());
         let link = record.link;
         let own_links = order.own_links();
@@ -114,7 +117,7 @@ impl Engine {
     /// Cancels an order whose report needs more than its record, if it is plain.
     #[cold]
     #[inline(never)]
-    fn cancel_with_details(
+    fn cancel_with_details<const IS_ROUTED: bool>(
         &mut self,
         cancel: &j::CancelOrder,
         prepared: &Prepared<'_>,
@@ -126,7 +129,7 @@ impl Engine {
         }
         let session_index = sender(&cancel.head);
         let session = &mut self.sessions[session_index];
-        count_request!(self, session, cancel.head);
+        count_request!(self, session, cancel.head, IS_ROUTED);
         self.ids.add_of_cancel(
             prepared.cl_ord_id.of(session_index, &cancel.cl_ord_id),
             slot,
@@ -143,7 +146,7 @@ impl Engine {
     /// The open order whose current ClOrdID is the request's OrigClOrdID. `None` also if the
     /// request is out of sequence, or its own ClOrdID has been used.
     #[inline(always)]
-    pub(super) fn find_referenced_order(
+    pub(super) fn find_referenced_order<const IS_ROUTED: bool>(
         &self,
         reference: &OrderReference<'_>,
         prepared: &Prepared<'_>,
@@ -152,7 +155,7 @@ impl Engine {
         let session = self
             .sessions
             .get(session_index.place())
-            .filter(|s| is_next_in_sequence(s, reference.head))?;
+            .filter(|s| is_next_in_sequence::<IS_ROUTED>(s, reference.head))?;
         let cl_ord_id = prepared.cl_ord_id.of(session_index, reference.cl_ord_id);
         if !(self.ids.is_new(cl_ord_id, &session.finished) && self.ids.has_room(1)) {
             return None;

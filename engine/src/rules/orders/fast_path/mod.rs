@@ -11,6 +11,7 @@
 mod cancel;
 mod new;
 mod replace;
+mod routed;
 mod terms;
 
 use crate::log::output::Output;
@@ -22,15 +23,22 @@ use crate::state::sessions::session::Session;
 use sbe_schemas::header::Message;
 use sbe_schemas::types::{CommandFlags, CommandHead, Verdict};
 
+/// The values of `IS_ROUTED`. Partition 1 has checked and counted a request that comes from its
+/// link, and the reports go back there.
+const FROM_GATEWAY: bool = false;
+const FROM_LINK: bool = true;
+
 /// Advances the session for a request for which [`is_next_in_sequence`] holds, as the session rules
 /// would. This is a macro because a method would borrow the whole engine.
 macro_rules! count_request {
-    ($engine:ident, $session:ident, $head:expr) => {{
-        if let Some(bound) = &mut $session.bound {
-            bound.test_request = None;
+    ($engine:ident, $session:ident, $head:expr, $is_routed:expr) => {{
+        if !$is_routed {
+            if let Some(bound) = &mut $session.bound {
+                bound.test_request = None;
+            }
+            $session.next_in += 1;
+            $session.last_in = $engine.now;
         }
-        $session.next_in += 1;
-        $session.last_in = $engine.now;
         $engine.received = $head.received.get();
         $engine.requester = $head.session.get();
         $engine.on_behalf_of = 0;
@@ -46,13 +54,25 @@ impl Engine {
         if self.backlog.is_active || !self.fast_path_enabled {
             return false;
         }
-        let applied = match prepared.request {
-            Request::New(new) => self.enter_plain(new, prepared, sink),
-            Request::Cancel(cancel) => self.cancel_plain(cancel, prepared, sink),
-            Request::Replace(replace) => self.replace_plain(replace, prepared, sink),
-            Request::Other => return false,
-        };
-        applied.is_some() || self.dispatch_in_sequence(prepared, sink).is_some()
+        if matches!(prepared.request, Request::Other) {
+            return false;
+        }
+        self.apply_plain::<FROM_GATEWAY>(prepared, sink).is_some()
+            || self.dispatch_in_sequence(prepared, sink).is_some()
+    }
+
+    #[inline(always)]
+    fn apply_plain<const IS_ROUTED: bool>(
+        &mut self,
+        prepared: &Prepared<'_>,
+        sink: &mut Output<'_>,
+    ) -> Option<()> {
+        match prepared.request {
+            Request::New(new) => self.enter_plain::<IS_ROUTED>(new, prepared, sink),
+            Request::Cancel(cancel) => self.cancel_plain::<IS_ROUTED>(cancel, prepared, sink),
+            Request::Replace(replace) => self.replace_plain::<IS_ROUTED>(replace, prepared, sink),
+            Request::Other => None,
+        }
     }
 
     /// Passes a request for an order that is not plain straight to its handler. Since every failed
@@ -65,7 +85,7 @@ impl Engine {
         sink: &mut Output<'_>,
     ) -> Option<()> {
         if self.partitions.are_defined() {
-            return None; // The request may be for another partition.
+            return self.apply_routed(prepared, sink);
         }
         let command = prepared.command;
         match prepared.request {
@@ -91,8 +111,8 @@ impl Engine {
         let session = self
             .sessions
             .get_mut(session_index.place())
-            .filter(|s| is_next_in_sequence(s, head))?;
-        count_request!(self, session, head);
+            .filter(|s| is_next_in_sequence::<FROM_GATEWAY>(s, head))?;
+        count_request!(self, session, head, FROM_GATEWAY);
         Some(session_index)
     }
 }
@@ -106,9 +126,14 @@ fn sender(head: &CommandHead) -> SessionIndex {
 /// Whether a request has the expected number, comes from the bound connection of an ordinary
 /// session, and has no flags.
 #[inline(always)]
-fn is_next_in_sequence(session: &Session, head: &CommandHead) -> bool {
-    session.bound.as_ref().is_some_and(|bound| bound.conn.has_sent(head))
-        && head.msg_seq_num.get() == session.next_in
+fn is_next_in_sequence<const IS_ROUTED: bool>(session: &Session, head: &CommandHead) -> bool {
+    let is_next = if IS_ROUTED {
+        session.is_remote
+    } else {
+        session.bound.as_ref().is_some_and(|bound| bound.conn.has_sent(head))
+            && head.msg_seq_num.get() == session.next_in
+    };
+    is_next
         && (head.flags, head.verdict) == (CommandFlags::EMPTY, Verdict::Fine.into())
         && !session.is_special()
 }

@@ -27,32 +27,32 @@ use sbe_schemas::types::{
 
 impl Engine {
     #[inline(always)]
-    pub(super) fn enter_plain(
+    pub(super) fn enter_plain<const IS_ROUTED: bool>(
         &mut self,
         new: &j::NewOrder,
         prepared: &Prepared<'_>,
         sink: &mut Output<'_>,
     ) -> Option<()> {
         match new.price.get() {
-            Some(_) => self.enter_plain_order::<false>(new, prepared, sink),
-            None => self.enter_market_order(new, prepared, sink),
+            Some(_) => self.enter_plain_order::<IS_ROUTED, false>(new, prepared, sink),
+            None => self.enter_market_order::<IS_ROUTED>(new, prepared, sink),
         }
     }
 
     /// Market orders have their own copy of the code, so that limit orders do not pay for their
     /// checks.
     #[inline(never)]
-    fn enter_market_order(
+    fn enter_market_order<const IS_ROUTED: bool>(
         &mut self,
         new: &j::NewOrder,
         prepared: &Prepared<'_>,
         sink: &mut Output<'_>,
     ) -> Option<()> {
-        self.enter_plain_order::<true>(new, prepared, sink)
+        self.enter_plain_order::<IS_ROUTED, true>(new, prepared, sink)
     }
 
     #[inline(always)]
-    fn enter_plain_order<const IS_MARKET: bool>(
+    fn enter_plain_order<const IS_ROUTED: bool, const IS_MARKET: bool>(
         &mut self,
         new: &j::NewOrder,
         prepared: &Prepared<'_>,
@@ -61,7 +61,7 @@ impl Engine {
         // 1. Check.
         let session_index = sender(&new.head);
         let session = self.sessions.get(session_index.place())?;
-        if !is_next_in_sequence(session, &new.head) || has_rare_terms(new) {
+        if !is_next_in_sequence::<IS_ROUTED>(session, &new.head) || has_rare_terms(new) {
             return None;
         }
         let cl_ord_id = prepared.cl_ord_id.of(session_index, &new.cl_ord_id);
@@ -107,7 +107,7 @@ impl Engine {
         // 2. Store.
         let session = &mut self.sessions[session_index];
         let owner = self.owners.get_mut(owner_index);
-        count_request!(self, session, new.head);
+        count_request!(self, session, new.head, IS_ROUTED);
         let id = self.books.allocate_order_id(owner_index);
         let slot = id.slot();
         let order = Order {
@@ -143,6 +143,9 @@ impl Engine {
         let event = emitter.sink.slot();
         event.head = next_head(session, session_index, EventFlags::EMPTY, cause);
         write_confirmation(event, new, Confirmed { order: &order, exec_id, owner, session });
+        if IS_ROUTED {
+            self.partitions.queue_plain_report(event);
+        }
         emitter.publish();
         if self.books.may_trade(instrument.0, side, price.0) {
             self.trade_with_book(slot, false, 0, sink);

@@ -21,7 +21,7 @@ use sbe_schemas::types::{Boolean, Conditions, Decimal8Null, OrdType};
 
 impl Engine {
     #[inline(never)]
-    pub(super) fn replace_plain(
+    pub(super) fn replace_plain<const IS_ROUTED: bool>(
         &mut self,
         replace: &j::ReplaceOrder,
         prepared: &Prepared<'_>,
@@ -38,7 +38,7 @@ impl Engine {
             instrument: replace.instrument.get(),
             side: replace.side,
         };
-        let slot = self.find_referenced_order(&reference, prepared)?;
+        let slot = self.find_referenced_order::<IS_ROUTED>(&reference, prepared)?;
         if !self.is_plain(slot)
             || command.is_extended() && !self.only_repeats_terms(session_index, slot, command)
         {
@@ -61,7 +61,7 @@ impl Engine {
 
         // 2. Take the order out of its book, and change it.
         let session = &mut self.sessions[session_index];
-        count_request!(self, session, replace.head);
+        count_request!(self, session, replace.head, IS_ROUTED);
         if self.details.has(slot) {
             self.replace_details(session_index, slot, command);
         }

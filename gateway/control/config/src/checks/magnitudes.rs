@@ -14,7 +14,7 @@ impl Config {
         let s = SECONDS_MAX;
         let all = [
             ("host.stall_ms", host.stall_ms, ms),
-            ("host.snapshot_log_mib", host.snapshot_log_mib, MIB_MAX),
+            ("host.snapshot_log_mib", host.usual_snapshot_log_mib(), MIB_MAX),
             ("host.disk_reserve_mib", host.disk_reserve_mib, MIB_MAX),
             ("fix.logon_ms", fix.logon_ms, ms),
             ("fix.slow_ms", fix.slow_ms, ms),

@@ -1,7 +1,7 @@
 //! What the shadow engine reports for monitoring: how many reports of each kind and rejects of each
 //! reason there were, how long the log is, and how old the newest snapshot.
 
-use engine::{Engine, Event};
+use engine::Event;
 use sbe_schemas::order_entry as oe;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 pub struct ReportCounts {
     kinds: [AtomicU64; 256],
     rejects: [AtomicU64; 256],
+    applied_seq: AtomicU64,
     /// Length of the log that it has read.
     pub log_bytes: AtomicU64,
     /// Last command in the newest snapshot; 0: there is none.
@@ -24,6 +25,7 @@ impl Default for ReportCounts {
         Self {
             kinds: zeros(),
             rejects: zeros(),
+            applied_seq: AtomicU64::new(0),
             log_bytes: AtomicU64::new(0),
             snapshot_seq: AtomicU64::new(0),
             snapshot_time_ns: AtomicU64::new(0),
@@ -44,10 +46,19 @@ impl ReportCounts {
         }
     }
 
-    /// The state of this engine is in a snapshot.
-    pub(super) fn on_snapshot(&self, engine: &Engine) {
-        self.snapshot_seq.store(engine.seq(), Ordering::Relaxed);
-        self.snapshot_time_ns.store(engine.now(), Ordering::Relaxed);
+    /// Notes the last command of a new snapshot, and its time.
+    pub(super) fn on_snapshot(&self, seq: u64, time_ns: u64) {
+        self.snapshot_seq.store(seq, Ordering::Relaxed);
+        self.snapshot_time_ns.store(time_ns, Ordering::Relaxed);
+    }
+
+    pub(super) fn on_applied(&self, seq: u64) {
+        self.applied_seq.store(seq, Ordering::Relaxed);
+    }
+
+    /// The last command that the shadow engine has applied.
+    pub fn applied_seq(&self) -> u64 {
+        read(&self.applied_seq)
     }
 
     /// Names of the kinds that there were, with their numbers.

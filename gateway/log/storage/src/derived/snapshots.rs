@@ -6,13 +6,13 @@
 //! on. So a damaged newest snapshot costs only time. Older ones stay while a named consumer needs
 //! them. For cold threads only.
 
+use crate::derived::snapshot_writer::SnapshotJob;
 use engine::log::{PAGE_SECTORS, Tail};
 use engine::snapshot::{Header, SnapshotError};
 use engine::{Engine, Limits};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use sys::threads::background::pause_point;
 use sys::{Access, Disk, DiskFile, RealDisk};
 use zerocopy::little_endian::{U16, U32, U64};
 use zerocopy::{FromBytes, Immutable, IntoBytes, KnownLayout, Unaligned};
@@ -26,10 +26,6 @@ pub const FILE_VERSION: u16 = 2;
 const FILE_VERSION_PAGED: u16 = 1;
 /// Snapshots that are kept.
 const KEPT: usize = 2;
-/// Bytes written in one call.
-const CHUNK_BYTES: usize = 1 << 20;
-/// Bytes between two syncs. Small enough that the journal's writes never wait long behind them.
-const SYNC_BYTES: usize = 4 << 20;
 
 /// Header of the file.
 #[derive(Clone, Copy, Debug, FromBytes, IntoBytes, Immutable, KnownLayout, Unaligned)]
@@ -184,19 +180,50 @@ impl<D: Disk> Snapshots<D> {
     /// # Errors
     /// An error of the file system. Existing snapshots are still there.
     pub fn write(&self, tail: Tail, batch: Option<u64>, engine: &Engine) -> io::Result<u64> {
+        SnapshotJob::new(engine, tail, batch, Vec::new()).run(self, |_| {})
+    }
+
+    /// [`Self::write`] for the output of `Engine::save`.
+    pub(super) fn write_chunks(
+        &self,
+        tail: Tail,
+        batch: Option<u64>,
+        chunks: impl Iterator<Item = Vec<u8>>,
+    ) -> io::Result<u64> {
         self.disk.make_dir(&self.directory)?;
         let temporary = self.directory.join("new.tmp");
         self.disk.create(&temporary, 0)?;
         let file = self.disk.open(&temporary, Access::Write)?;
-        let mut out = Chunks::new(&file);
-        engine.save(&mut |bytes| out.put(bytes));
-        let length = out.finish()?;
+        let mut length = 0;
+        for chunk in chunks {
+            // The journal's writes never wait behind more than one chunk.
+            if length > 0 {
+                file.sync()?;
+            }
+            file.write_at(&chunk, FILE_HEADER_BYTES as u64 + length)?;
+            length += chunk.len() as u64;
+        }
         file.write_at(FileHeader::new(tail, batch, length).as_bytes(), 0)?;
         file.sync()?;
         let seq = tail.next_seq - 1;
-        self.disk.rename(&temporary, &self.directory.join(format!("{seq:020}.snap")))?;
+        self.disk.rename(&temporary, &self.path_of(seq))?;
         self.disk.sync_dir(&self.directory)?;
         self.forget_old()
+    }
+
+    /// Brings a file that the next snapshot requires to the device, with its name.
+    pub(super) fn sync_required_file(&self, path: &Path) -> io::Result<()> {
+        self.disk.open(path, Access::Write)?.sync()?;
+        path.parent().map_or(Ok(()), |directory| self.disk.sync_dir(directory))
+    }
+
+    /// The size of the snapshot after this command.
+    pub(super) fn bytes_at(&self, seq: u64) -> io::Result<u64> {
+        self.disk.open(&self.path_of(seq), Access::Read)?.bytes()
+    }
+
+    fn path_of(&self, seq: u64) -> PathBuf {
+        self.directory.join(format!("{seq:020}.snap"))
     }
 
     /// Deletes all but the newest snapshots. Returns the same as [`Self::write`].
@@ -376,55 +403,6 @@ impl FileHeader {
 /// The sequence in a file's name.
 fn seq_of(path: &Path) -> Option<u64> {
     path.file_stem()?.to_str()?.parse().ok()
-}
-
-/// Buffers the bytes after the header, and writes them in pieces that suit the disk.
-struct Chunks<'a, F> {
-    file: &'a F,
-    waiting: Vec<u8>,
-    written: u64,
-    unsynced: usize,
-    error: Option<io::Error>,
-}
-
-impl<'a, F: DiskFile> Chunks<'a, F> {
-    fn new(file: &'a F) -> Self {
-        let waiting = Vec::with_capacity(CHUNK_BYTES);
-        Self { file, waiting, written: 0, unsynced: 0, error: None }
-    }
-
-    fn put(&mut self, mut bytes: &[u8]) {
-        pause_point();
-        while !bytes.is_empty() && self.error.is_none() {
-            let (now, later) = bytes.split_at(bytes.len().min(CHUNK_BYTES - self.waiting.len()));
-            self.waiting.extend_from_slice(now);
-            bytes = later;
-            if self.waiting.len() == CHUNK_BYTES {
-                self.error = self.write().err();
-            }
-        }
-    }
-
-    fn write(&mut self) -> io::Result<()> {
-        self.file.write_at(&self.waiting, FILE_HEADER_BYTES as u64 + self.written)?;
-        self.written += self.waiting.len() as u64;
-        self.unsynced += self.waiting.len();
-        self.waiting.clear();
-        if self.unsynced >= SYNC_BYTES {
-            self.unsynced = 0;
-            self.file.sync()?;
-        }
-        Ok(())
-    }
-
-    /// Returns the total number of bytes.
-    fn finish(mut self) -> io::Result<u64> {
-        if let Some(error) = self.error.take() {
-            return Err(error);
-        }
-        self.write()?;
-        Ok(self.written)
-    }
 }
 
 #[cfg(test)]

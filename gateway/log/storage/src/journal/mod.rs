@@ -45,6 +45,7 @@ use std::io;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
+use sys::fs::budget::WriteBudget;
 use sys::fs::disk::DISK_BLOCK;
 use sys::threads::signal::Signal;
 use sys::threads::thread;
@@ -296,6 +297,15 @@ impl<D: Disk> Journal<D> {
         let mut segment_allocator = self.segment_allocator();
         segment_allocator.is_replicated = is_replicated;
         thread::spawn("segments", move || segment_allocator.run());
+    }
+
+    /// Makes the zeros of new segments keep to a budget.
+    ///
+    /// # Panics
+    /// If the segment allocator runs already.
+    #[doc(hidden)]
+    pub fn limit_zeros(&mut self, budget: WriteBudget) {
+        self.segment_allocator.as_mut().expect("the allocator does not run yet").budget = budget;
     }
 
     /// Lets the allocator bring a new log to its full size now, before it is needed.

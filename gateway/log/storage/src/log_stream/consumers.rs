@@ -4,6 +4,7 @@
 //! entry wins. The table is not in the log, so a read-only key is enough and trading never waits.
 //! An outdated entry only retains more. Next: `../retention.rs`.
 
+use crate::derived::snapshot_interval::SnapshotInterval;
 use crate::identity::Identity;
 use crate::log_stream::messages::Kind;
 use crate::retention::{RetentionLimit, StartPoints};
@@ -294,7 +295,12 @@ impl Consumers {
     fn survey(&self) -> io::Result<(StartPoints, usize, u64)> {
         let points = StartPoints::read(&self.data, self.partition)?;
         let own = points.0.len().saturating_sub(OWN_SNAPSHOTS);
-        let bytes_max = self.limit.bytes(&self.data, points.bytes_between(0, own))?;
+        // The log must be able to grow for two intervals, and a large state has longer ones.
+        let longer_bytes =
+            points.proportional_log_bytes().saturating_sub(SnapshotInterval::DEFAULT.log_bytes);
+        let free_bytes_min = self.limit.free_bytes_min.saturating_add(2 * longer_bytes);
+        let limit = RetentionLimit { free_bytes_min, ..self.limit };
+        let bytes_max = limit.bytes(&self.data, points.bytes_between(0, own))?;
         Ok((points, own, bytes_max))
     }
 

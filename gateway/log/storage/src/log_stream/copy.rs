@@ -8,6 +8,7 @@ use crate::derived::feed_history;
 use crate::derived::shadow_engine::{
     DerivedStores, MessageStoreClient, ShadowEngine, message_store_channel,
 };
+use crate::derived::snapshot_interval::SnapshotInterval;
 use crate::derived::snapshots::Snapshots;
 use crate::feed_epoch::feed_epoch;
 use crate::journal::{self, Durability, JournalReader, JournalReaders};
@@ -26,8 +27,6 @@ use std::time::Duration;
 use sys::threads::clock;
 use sys::{Access, Blocks, Disk, DiskFile, RealDisk};
 
-/// Commands between two snapshots. The default `SnapshotInterval` applies as well.
-const SNAPSHOT_COMMANDS: u64 = 1_000_000;
 /// Batches after which the shadow engine runs, even while more arrive.
 const BATCHES: u32 = 64;
 /// Exists while the first files of a copy arrive.
@@ -77,7 +76,7 @@ impl LogCopy {
         let stores = DerivedStores {
             history: begun.history,
             snapshots: begun.snapshots,
-            every_commands: SNAPSHOT_COMMANDS,
+            every_commands: SnapshotInterval::AUTO,
             released: Arc::clone(&released),
             cluster: None,
         };
@@ -90,7 +89,8 @@ impl LogCopy {
             stores,
             vec![server],
             checkpoints,
-        );
+        )
+        .with_snapshot_interval(SnapshotInterval::AUTOMATIC);
         let unused = (message_store_client, checkpoint_in);
         Ok(Self {
             mirror: Mirror::of(begun.journal),

@@ -123,6 +123,13 @@ impl<S: Default> Connections<S> {
         Some(slot)
     }
 
+    /// Turns the result of [`Self::admit`] into a connection that the caller knows already.
+    pub(super) fn mark_adopted(&mut self, admitted: Option<u16>) -> std::io::Result<ConnId> {
+        let slot = admitted.ok_or_else(|| std::io::Error::other("all places are taken"))?;
+        self.at(slot).events &= !ACCEPTED;
+        Ok(ConnId { slot, generation: self.generation(slot) })
+    }
+
     /// Number of connections that may be accepted now; `None`: no limit, because those without a
     /// slot are rejected.
     pub(super) fn room(&self) -> Option<usize> {

@@ -171,7 +171,7 @@ impl MioTransport {
                 }
                 listener.retry_at_ns = 0;
                 match listener.socket.accept() {
-                    Ok((stream, peer)) => self.welcome(number as u8, stream, peer),
+                    Ok((stream, peer)) => _ = self.welcome(number as u8, stream, peer),
                     Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
                         listener.may_accept = false;
                     }
@@ -184,9 +184,9 @@ impl MioTransport {
         }
     }
 
-    fn welcome(&mut self, listener: u8, stream: TcpStream, peer: SocketAddr) {
+    fn welcome(&mut self, listener: u8, stream: TcpStream, peer: SocketAddr) -> Option<u16> {
         let io = Io { may_read: true, may_write: true, ..Io::default() };
-        let Some(slot) = self.connections.admit(listener, peer, io) else { return };
+        let slot = self.connections.admit(listener, peer, io)?;
         let stream = self.connections.at(slot).io.stream.insert(stream);
         if let Some(slots) = &mut self.busy_polled
             && busy_poll::has_queue(&*stream)
@@ -201,6 +201,7 @@ impl MioTransport {
             self.connections.at(slot).ended = Some(CloseReason::Error(errno));
             self.connections.raise(slot, CLOSED);
         }
+        Some(slot)
     }
 
     /// Processes every connection that has changed, or that the caller has used.
@@ -363,6 +364,17 @@ impl StreamTransport for MioTransport {
 
     fn listen_with_others(&mut self, addr: SocketAddr) -> io::Result<SocketAddr> {
         self.open_listener(addr, true)
+    }
+
+    fn adopts_sockets(&self) -> bool {
+        true
+    }
+
+    fn adopt(&mut self, socket: std::net::TcpStream) -> io::Result<ConnId> {
+        let peer = socket.peer_addr()?;
+        socket.set_nonblocking(true)?;
+        let admitted = self.welcome(0, TcpStream::from_std(socket), peer);
+        self.connections.mark_adopted(admitted)
     }
 
     fn poll(&mut self, events: &mut Vec<NetEvent>) -> usize {

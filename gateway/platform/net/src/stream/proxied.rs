@@ -136,6 +136,17 @@ impl Proxied {
 }
 
 impl StreamTransport for Proxied {
+    fn adopts_sockets(&self) -> bool {
+        self.inner.adopts_sockets()
+    }
+
+    fn adopt(&mut self, socket: std::net::TcpStream) -> io::Result<ConnId> {
+        let conn = self.inner.adopt(socket)?;
+        self.places[usize::from(conn.slot)] = Some(conn);
+        self.free -= 1;
+        Ok(conn)
+    }
+
     fn poll(&mut self, events: &mut Vec<NetEvent>) -> usize {
         if self.events.is_empty() {
             let is_drained = self.inner.poll(events) < events.capacity();

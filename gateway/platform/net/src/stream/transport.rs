@@ -7,7 +7,7 @@
 //! `gateway/tests/components/transport` checks them all against this contract.
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
 use crate::stream::timestamps::TimestampSource;
@@ -182,6 +182,19 @@ pub trait StreamTransport {
     /// # Errors
     /// See [`Self::listen`].
     fn listen_with_others(&mut self, _addr: SocketAddr) -> io::Result<SocketAddr> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    /// Whether [`Self::adopt`] works.
+    fn adopts_sockets(&self) -> bool {
+        false
+    }
+
+    /// Serves a blocking socket that was connected elsewhere, without an `Accepted` event.
+    ///
+    /// # Errors
+    /// All places are taken, or the transport does not use the kernel's sockets.
+    fn adopt(&mut self, _socket: TcpStream) -> io::Result<ConnId> {
         Err(io::ErrorKind::Unsupported.into())
     }
 

@@ -1,5 +1,6 @@
 //! Files: one trait, implemented by the disk of this host and by a simulated disk with faults.
 
+pub mod budget;
 pub mod disk;
 pub mod file;
 pub mod mounts;

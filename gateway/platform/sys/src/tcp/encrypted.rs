@@ -12,11 +12,12 @@
 //! one thread.
 
 use super::noise_crypto::{AwsLcResolver, TAG_BYTES};
+use super::records::{RECORD_HEAD_BYTES, RECORD_OVERHEAD_BYTES, RecordCipher};
 use crate::interrupts::uninterrupted;
 use crate::threads::poll;
 use crate::timeouts::with_slack;
 use sha2::{Digest, Sha256};
-use snow::{Builder, HandshakeState, StatelessTransportState};
+use snow::{Builder, HandshakeState};
 use socket2::SockRef;
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
@@ -33,7 +34,7 @@ const PATTERNS: [&str; 2] =
     ["Noise_NNpsk0_25519_AESGCM_SHA256", "Noise_NNpsk0_25519_ChaChaPoly_SHA256"];
 /// Longest sealed record, a limit of the Noise protocol.
 const SEALED_BYTES_MAX: usize = 65_535;
-const RECORD_HEAD_BYTES: usize = 3;
+
 /// Longest message that is received. It bounds the memory that a peer can use.
 pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
 /// Pause after a failed accept.
@@ -201,8 +202,8 @@ fn ends(stream: TcpStream, noise: HandshakeState) -> io::Result<(Sender, Receive
     let cipher = Arc::new(noise.into_stateless_transport_mode().map_err(io::Error::other)?);
     let stream = Arc::new(stream);
     let to_peer = Arc::clone(&stream);
-    let of_peer = Arc::clone(&cipher);
-    let sender = Sender { stream: to_peer, cipher, records: 0, waiting: Vec::new() };
+    let of_peer = RecordCipher::new(Arc::clone(&cipher));
+    let sender = Sender { stream: to_peer, cipher: RecordCipher::new(cipher), waiting: Vec::new() };
     Ok((sender, Receiver::new(stream, of_peer)))
 }
 
@@ -230,9 +231,8 @@ fn other_key() -> io::Error {
 pub struct Sender {
     /// Shared and not duplicated: a preloaded stack may not know a duplicate descriptor.
     stream: Arc<TcpStream>,
-    cipher: Arc<StatelessTransportState>,
-    /// Records sealed so far; each has its own nonce.
-    records: u64,
+    cipher: RecordCipher,
+
     /// Sealed records that are not sent yet.
     waiting: Vec<u8>,
 }
@@ -253,17 +253,9 @@ impl Sender {
         };
         let mut pieces = message.chunks(SEALED_BYTES_MAX - TAG_BYTES).peekable();
         while let Some(piece) = pieces.next() {
-            let last = [u8::from(pieces.peek().is_none())];
-            let at = self.waiting.len();
-            let sealed = piece.len() + TAG_BYTES;
-            self.waiting.resize(at + RECORD_HEAD_BYTES + sealed, 0);
-            let (head, out) = self.waiting[at..].split_at_mut(RECORD_HEAD_BYTES);
-            head[..2].copy_from_slice(&(sealed as u16).to_le_bytes());
-            head[2] = last[0];
-            self.cipher
-                .write_message_with_additional_data(self.records, &last, piece, out)
-                .map_err(io::Error::other)?;
-            self.records += 1;
+            let start = self.waiting.len();
+            self.waiting.resize(start + piece.len() + RECORD_OVERHEAD_BYTES, 0);
+            self.cipher.seal(piece, pieces.peek().is_none(), &mut self.waiting[start..])?;
         }
         Ok(())
     }
@@ -330,6 +322,32 @@ impl Sender {
     }
 }
 
+/// A connection for a caller that performs its I/O itself.
+pub struct Detached {
+    /// It blocks.
+    pub socket: TcpStream,
+    /// For what is sent.
+    pub outbound: RecordCipher,
+    /// For what is received.
+    pub inbound: RecordCipher,
+    /// Bytes that were read from the socket, but not opened.
+    pub unread: Vec<u8>,
+}
+
+impl Detached {
+    /// Takes both ends of a connection, between two messages.
+    ///
+    /// # Errors
+    /// The connection has ended, or it has an [`End`].
+    pub fn of(mut sender: Sender, receiver: Receiver) -> io::Result<Self> {
+        sender.flush()?;
+        drop(sender.stream);
+        let socket = Arc::into_inner(receiver.stream).ok_or(ErrorKind::ResourceBusy)?;
+        let unread = receiver.bytes[receiver.begin..receiver.end].to_vec();
+        Ok(Self { socket, outbound: sender.cipher, inbound: receiver.cipher, unread })
+    }
+}
+
 /// The end of a connection.
 pub struct End(Arc<TcpStream>);
 
@@ -344,9 +362,8 @@ impl End {
 /// Receives messages.
 pub struct Receiver {
     stream: Arc<TcpStream>,
-    cipher: Arc<StatelessTransportState>,
-    /// Records opened so far.
-    records: u64,
+    cipher: RecordCipher,
+
     /// Received bytes; those before `begin` were read.
     bytes: Vec<u8>,
     begin: usize,
@@ -358,12 +375,11 @@ pub struct Receiver {
 }
 
 impl Receiver {
-    fn new(stream: Arc<TcpStream>, cipher: Arc<StatelessTransportState>) -> Self {
+    fn new(stream: Arc<TcpStream>, cipher: RecordCipher) -> Self {
         let bytes = vec![0; 2 * (SEALED_BYTES_MAX + RECORD_HEAD_BYTES)];
         Self {
             stream,
             cipher,
-            records: 0,
             bytes,
             begin: 0,
             end: 0,
@@ -418,30 +434,11 @@ impl Receiver {
         if std::mem::take(&mut self.is_complete) {
             self.message.clear();
         }
-        while let Some(head) = self.bytes[self.begin..self.end].first_chunk::<RECORD_HEAD_BYTES>() {
-            let length = usize::from(u16::from_le_bytes([head[0], head[1]]));
-            let last = head[2];
-            let from = self.begin + RECORD_HEAD_BYTES;
-            if self.end - from < length {
-                return Ok(false);
-            }
-            let damaged =
-                |subject: &str| io::Error::new(ErrorKind::InvalidData, subject.to_owned());
-            let at = self.message.len();
-            if length < TAG_BYTES || at + length > MESSAGE_BYTES_MAX {
-                return Err(damaged("a record has an impossible length"));
-            }
-            self.message.resize(at + length, 0);
-            let sealed = &self.bytes[from..from + length];
-            let out = &mut self.message[at..];
-            let opened =
-                self.cipher.read_message_with_additional_data(self.records, &[last], sealed, out);
-            let opened =
-                opened.map_err(|_| damaged("what the peer sent was changed on the way"))?;
-            self.message.truncate(at + opened);
-            self.records += 1;
-            self.begin = from + length;
-            if last == 1 {
+        while let Some(opened) =
+            self.cipher.open(&self.bytes[self.begin..self.end], &mut self.message)?
+        {
+            self.begin += opened.bytes;
+            if opened.is_last {
                 self.is_complete = true;
                 return Ok(true);
             }

@@ -8,7 +8,8 @@ pub mod inbox;
 mod listener;
 mod noise_crypto;
 pub mod proxy_header;
-mod readiness;
+pub mod readiness;
+pub mod records;
 pub mod reserved_port;
 
 pub use listener::{free_address, listener, listener_number};

@@ -99,6 +99,26 @@ impl Readiness {
     }
 }
 
+/// While it lives, the sockets of a thread's second transport end the thread's sleep in its first.
+pub struct SecondTransportWake {
+    _readiness: Readiness,
+}
+
+impl SecondTransportWake {
+    /// Takes the doorbells of both transports.
+    ///
+    /// # Errors
+    /// The second transport has no epoll, or the process is out of descriptors.
+    pub fn new(first: &Doorbell, second: &Doorbell) -> io::Result<Self> {
+        let epoll = second.epoll().ok_or(io::ErrorKind::Unsupported)?;
+        let mut readiness = Readiness::new(first)?;
+        // WHY: a doorbell offers its epoll as a bare descriptor.
+        // SAFETY: it is offered only while its transport, which belongs to this thread, has it open.
+        readiness.add(unsafe { BorrowedFd::borrow_raw(epoll) }, 0)?;
+        Ok(Self { _readiness: readiness })
+    }
+}
+
 fn checked(result: i32) -> io::Result<i32> {
     if result < 0 { Err(io::Error::last_os_error()) } else { Ok(result) }
 }

@@ -4,8 +4,6 @@
 //! The host's UTC clock can be stepped: by an operator, by time synchronisation, by a pause of the
 //! virtual machine. Timers and the log must not jump with it, so they use a [`SteadyClock`].
 
-use std::time::{SystemTime, UNIX_EPOCH};
-
 /// A difference up to this is the ordinary correction of a synchronised clock, not a step.
 pub const STEP_NS: u64 = 100_000_000;
 /// After a step the steady clock runs faster or slower by this part until both clocks agree. The
@@ -17,8 +15,7 @@ const SKEW_NS_MAX: u64 = STEP_NS / 10;
 /// Nanoseconds since 1970-01-01 UTC: one read of the host's clock, without a system call. Can jump.
 pub fn utc_now_ns() -> u64 {
     // Through the C library, so that `faketime` can step the clock in tests.
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    now.as_secs().saturating_mul(1_000_000_000).saturating_add(now.subsec_nanos().into())
+    read_ns(libc::CLOCK_REALTIME)
 }
 
 /// Nanoseconds of a monotonic clock, for intervals and deadlines.
@@ -117,7 +114,7 @@ fn read_both(mut last_boot_ns: u64, utc: impl Fn() -> u64, boot: impl Fn() -> u6
     }
 }
 
-/// Reads a clock that counts from the boot, without a system call.
+/// Reads a clock without a system call.
 fn read_ns(clock: libc::clockid_t) -> u64 {
     let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
     // WHY: rustix asks the kernel for the vDSO's address, and crashes because valgrind has unmapped

@@ -34,6 +34,8 @@ impl Gateway {
                             net::CloseReason::Eof => DisconnectReason::PeerClosed,
                             _ => DisconnectReason::TransportError,
                         });
+                    } else if let Some(links) = &mut self.links {
+                        links.on_closed(conn);
                     }
                     self.enqueue_for_reading(conn);
                 }

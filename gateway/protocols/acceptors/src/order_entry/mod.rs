@@ -28,6 +28,7 @@ use crate::auth::AuthClient;
 use crate::back_pressure::Health;
 use crate::command_ring::CommandSender;
 use crate::limits::ConnectionLimits;
+use crate::links::LinkSockets;
 use crate::message_log::{Port, Tap};
 use crate::operator_responses::OperatorResponse;
 use crate::order_entry::connected::{Connected, Turns};
@@ -174,6 +175,8 @@ pub struct Gateway {
     operator: Option<rtrb::Producer<OperatorResponse>>,
     operator_bell: Option<sys::Doorbell>,
     stages: Option<StageClock>,
+    /// Only in the first gateway of a host with a log stream.
+    links: Option<Box<LinkSockets>>,
     /// Hits and misses of FIX shapes that the health does not have yet.
     shape_counts: [u64; 2],
 }
@@ -231,6 +234,7 @@ impl Gateway {
             operator: None,
             operator_bell: None,
             stages: None,
+            links: None,
             shape_counts: [0; 2],
         }
     }
@@ -259,6 +263,11 @@ impl Gateway {
     /// Sets the queue for responses to the operator.
     pub fn set_operator_responses(&mut self, operator: rtrb::Producer<OperatorResponse>) {
         self.operator = Some(operator);
+    }
+
+    /// Serves the connections of the links to other partitions, too.
+    pub fn serve_links(&mut self, links: LinkSockets) {
+        self.links = Some(Box::new(links));
     }
 
     /// Records from now on how long requests take.
@@ -308,6 +317,9 @@ impl Gateway {
         self.last_turn = now;
         // Silence is judged only after all waiting bytes are read.
         let mut done = self.take_net_events(now);
+        if let Some(links) = &mut self.links {
+            done += links.receive(&mut *self.transport);
+        }
         // The settings are updated after the poll, so that none is older than a message.
         if let Some(market) = self.market.update() {
             self.directory.set_market(market.currencies, market.trading_day);
@@ -325,7 +337,10 @@ impl Gateway {
 
     /// The second half of a turn: encodes events and resends, runs timers, and sends.
     pub fn respond(&mut self, now: u64) -> usize {
-        let done = self.write_events(now) + self.write_pieces(now);
+        let mut done = self.write_events(now) + self.write_pieces(now);
+        if let Some(links) = &mut self.links {
+            done += links.send(&mut *self.transport);
+        }
         if now >= self.next_tick {
             self.next_tick = now + TICK_NS;
             self.check_timers(now);

@@ -39,7 +39,16 @@ impl Gateway {
                     None
                 }
                 // A client of another gateway, or one that is not connected.
-                Some(EventKind::Report) if event.head.gateway.get() != self.settings.number => None,
+                Some(EventKind::Report) if event.head.gateway.get() != self.settings.number => {
+                    if event.conn().is_none() {
+                        let details =
+                            if event.has_details() { self.details.as_ref() } else { None };
+                        self.message_store.offer_missed(event, details);
+                    }
+                    None
+                }
+                // Only the publisher needs the end of a batch.
+                Some(EventKind::Control) if event.get::<j::BatchEnd>().is_some() => None,
                 kind => kind.map(|kind| (kind, *event)),
             };
             self.events.release();
@@ -75,7 +84,7 @@ impl Gateway {
             if event.get::<j::LogonAccepted>().is_some() {
                 self.on_orphaned_logon(event);
             }
-            return;
+            return self.message_store.offer_missed(event, details);
         };
         let id = client.id;
         if let Some(accepted) = event.get::<j::LogonAccepted>() {
@@ -107,11 +116,16 @@ impl Gateway {
             if let Some(client) = self.client(id) {
                 client.cursor.sent();
             }
+            // The range that a client requests after a reconnect includes the Logon.
+            if event.head.flags.has(EventFlags::ADMIN) {
+                self.message_store.offer_missed(event, details);
+            }
         } else if let Some(client) = self.client(id) {
             client.cursor.keep(event, now);
             if let Some(details) = details {
                 client.cursor.keep_details(details);
             }
+            self.message_store.offer_missed(event, details);
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! While a client is live, the cursor is at the tail and messages come from the event ring. A
 //! resend, or a client that reads too slowly, leaves the cursor behind the tail. Then messages come
-//! from the message store in small pieces, read by the shadow engine, until the cursor reaches the
+//! from the message store in small pieces, read by the resender, until the cursor reaches the
 //! tail again. The last few live messages are kept beside it, because the shadow engine lags behind
 //! the ring. All buffers have a fixed size.
 //!

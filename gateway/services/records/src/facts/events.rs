@@ -211,6 +211,7 @@ fn is_of_operator(command: &[u8]) -> bool {
         j::LinkAsk::TEMPLATE_ID,
         j::LinkDebt::TEMPLATE_ID,
         j::LinkVolume::TEMPLATE_ID,
+        j::LinkReports::TEMPLATE_ID,
         j::ReferenceClaim::TEMPLATE_ID,
         j::SessionWindow::TEMPLATE_ID,
         j::DayEndSet::TEMPLATE_ID,

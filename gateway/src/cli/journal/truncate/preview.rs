@@ -12,8 +12,9 @@ use std::io::{self, Write};
 use storage::truncation::{FileChange, RETIRED_MEMBERS, Truncation};
 
 /// Commands without a session that the operator never needs to repeat.
-const ROUTINE: [u16; 15] = [
+const ROUTINE: [u16; 16] = [
     j::LinkVolume::TEMPLATE_ID,
+    j::LinkReports::TEMPLATE_ID,
     j::FundsRecall::TEMPLATE_ID,
     j::LinkAsk::TEMPLATE_ID,
     j::LinkDebt::TEMPLATE_ID,

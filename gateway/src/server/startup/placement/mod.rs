@@ -136,14 +136,13 @@ impl Layout {
         config.feed.own_thread.unwrap_or(is_free).then_some(core.flatten())
     }
 
-    /// Which batches share packets. With `disk` and in a cluster, commits take long enough.
+    /// Which batches share packets. In a cluster the log alone must decide that, for line B.
     pub(super) fn packet_rule(&self, config: &Config) -> PacketRule {
-        let commits_at_once =
-            config.cluster.is_none() && config.host.durability != Durability::Disk;
         match config.feed.pacing_us {
-            0 if commits_at_once && self.publisher(config).is_none() => {
-                PacketRule::WhileBusy(HELD_NS_MAX)
-            }
+            0 if config.cluster.is_some() => PacketRule::EachBatch,
+            0 if config.host.durability != Durability::Disk => PacketRule::WhileBusy(HELD_NS_MAX),
+            // A packet does not wait for the next commit, unless it would wait for the publisher.
+            0 if self.publisher(config).is_some() => PacketRule::WhileBusy(0),
             0 => PacketRule::EachBatch,
             us => PacketRule::Windows(us * 1000),
         }
@@ -358,9 +357,12 @@ mod tests {
             (layout.publisher(&config).is_some(), layout.packet_rule(&config))
         };
         let fast = || Builder::demo().set("host.durability", "process");
-        assert_eq!(on(5, fast()), (true, PacketRule::EachBatch));
+        assert_eq!(on(5, fast()), (true, PacketRule::WhileBusy(HELD_NS_MAX)));
         assert_eq!(on(4, fast()), (false, PacketRule::WhileBusy(HELD_NS_MAX)));
-        assert_eq!(on(4, fast().set("feed.own_thread", true)), (true, PacketRule::EachBatch));
+        assert_eq!(
+            on(4, Builder::demo().set("feed.own_thread", true)),
+            (true, PacketRule::WhileBusy(0))
+        );
         assert_eq!(on(4, Builder::demo()), (false, PacketRule::EachBatch));
         assert_eq!(on(9, fast().set("feed.pacing_us", 2)), (true, PacketRule::Windows(2000)));
     }

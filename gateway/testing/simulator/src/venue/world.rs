@@ -439,6 +439,7 @@ impl<S: Store> World<S> {
         self.store.carry(&mut life.partition.log_mut().log)?;
         life.gateway.respond(now);
         life.publisher.turn(now);
+        life.shadow_engine.resender().serve().map_err(|error| format!("shadow engine: {error}"))?;
         // The shadow engine lags behind: it does not get everything at once.
         if self.dice.hits(500) {
             self.store.show(&life.partition.log().log);
@@ -710,7 +711,12 @@ impl<S: Store> Life<S> {
     }
 
     fn turn_partition(&mut self, now: u64) -> Result<usize, String> {
-        let done = self.partition.turn(now, &mut self.rings, &mut self.events);
+        // Fused and split threads order a turn differently. Only the split order lets a crash fall
+        // between the batches of an admin request.
+        let is_fused =
+            self.node.is_none() && self.partition.is_live() && (now / 7_000_000).is_multiple_of(2);
+        let turn = if is_fused { Partition::append_and_apply } else { Partition::turn };
+        let done = turn(&mut self.partition, now, &mut self.rings, &mut self.events);
         if let Some(node) = &mut self.node {
             if node.has_lost_lead(&self.partition) {
                 *node =

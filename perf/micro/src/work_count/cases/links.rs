@@ -63,6 +63,13 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, .. }: Roles) {
         volume: amount,
         head: entry(5, 0),
     });
+    let entries = [6, 7].map(|number| {
+        followed_by(&j::LinkReport { head: entry(number, taker), ..fixed }, &report[..length])
+    });
+    let mut packed = Vec::new();
+    engine::log::packed_reports::append_packed(&entries.concat(), &mut packed);
+    rig.case("relayed").send_slot(OPERATOR, j::LinkReports::NAME, packed);
+    rig.expect::<Accepted>(2);
     rig.case("out of sequence").operate(command!(LinkDebt { head: entry(9, 0) }));
     rig.case("passed on").operate(j::FundsRecall {
         balance,

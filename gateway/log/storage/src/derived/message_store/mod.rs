@@ -234,6 +234,19 @@ impl<D: Disk> MessageStores<D> {
         Ok(())
     }
 
+    /// Writes all added reports to the kernel, and returns the files that the caller must sync.
+    pub(super) fn take_unsynced(&mut self) -> io::Result<Vec<PathBuf>> {
+        self.flush()?;
+        let segments = std::mem::take(&mut self.dirty);
+        Ok(segments.into_iter().map(|segment| self.path_of(segment)).collect())
+    }
+
+    /// Generation and next number of a session; `None`: this process has added no report of it.
+    pub(super) fn end_of_session(&self, session: u32) -> Option<(u32, u64)> {
+        let run = self.runs.get(2 * session as usize)?.as_deref()?;
+        Some((run.segment.id.generation, run.next))
+    }
+
     /// Whether message `number` and all before it exist.
     ///
     /// # Errors

@@ -258,6 +258,14 @@ impl StreamTransport for TlsTransport {
         self.inner.listen_with_others(addr)
     }
 
+    fn adopts_sockets(&self) -> bool {
+        self.inner.adopts_sockets()
+    }
+
+    fn adopt(&mut self, socket: std::net::TcpStream) -> io::Result<ConnId> {
+        self.inner.adopt(socket)
+    }
+
     fn poll(&mut self, events: &mut Vec<NetEvent>) -> usize {
         events.clear();
         self.take_handshakes();

@@ -45,6 +45,7 @@ impl UringTransport {
         }
         let socket = Some(socket);
         self.listeners.push(Listener { socket, accepting: 0, stopped: false, retry_at_ns: 0 });
+        self.lacks_accepts = true;
         Ok(bound)
     }
 
@@ -64,7 +65,14 @@ impl UringTransport {
     }
 
     /// Renews completed accepts, as far as there are free connection slots.
+    #[inline]
     pub(super) fn arm_listeners(&mut self) {
+        if self.lacks_accepts {
+            self.renew_accepts();
+        }
+    }
+
+    fn renew_accepts(&mut self) {
         let mut accepting: usize = self.listeners.iter().map(|listener| listener.accepting).sum();
         let room = self.connections.room().unwrap_or(usize::MAX);
         let mut lacks_slot = false;
@@ -92,6 +100,7 @@ impl UringTransport {
         if lacks_slot {
             self.connections.make_room();
         }
+        self.lacks_accepts = accepting < ACCEPTS_PER_LISTENER * self.listeners.len();
     }
 
     pub(super) fn on_accept(&mut self, number: u16, result: i32) {
@@ -103,6 +112,7 @@ impl UringTransport {
         }
         let Some(listener) = self.listeners.get_mut(usize::from(number)) else { return };
         listener.accepting -= 1;
+        self.lacks_accepts = true;
         if listener.stopped {
             if listener.accepting == 0 {
                 listener.socket = None;

@@ -84,6 +84,8 @@ pub struct UringTransport {
     bell_count: ManuallyDrop<Box<[u8; 8]>>,
     file_write: ManuallyDrop<FileWrite>,
     listeners: Vec<Listener>,
+    /// A listener may have fewer accepts in flight than it should.
+    lacks_accepts: bool,
     sleeper: Sleeper,
     /// Waits for the other descriptor that wakes this thread.
     awaits_watched: bool,
@@ -127,6 +129,7 @@ impl UringTransport {
             bell_count: ManuallyDrop::new(Box::new([0; 8])),
             file_write: ManuallyDrop::default(),
             listeners: Vec::new(),
+            lacks_accepts: false,
             sleeper: Sleeper::new()?,
             awaits_watched: false,
             enabled: false,
@@ -437,6 +440,17 @@ impl StreamTransport for UringTransport {
 
     fn listen_with_others(&mut self, addr: SocketAddr) -> io::Result<SocketAddr> {
         self.open_listener(addr, true)
+    }
+
+    fn adopts_sockets(&self) -> bool {
+        true
+    }
+
+    fn adopt(&mut self, socket: std::net::TcpStream) -> io::Result<ConnId> {
+        let peer = socket.peer_addr()?;
+        let io = Io { socket: Some(socket.into()), ..Io::default() };
+        let admitted = self.connections.admit(0, peer, io);
+        self.connections.mark_adopted(admitted)
     }
 
     fn poll(&mut self, events: &mut Vec<NetEvent>) -> usize {

@@ -1,70 +1,32 @@
 //! Runs the links between partitions on the engine's thread, which never waits for them.
 //!
 //! The engine's `Carrier` decides; this file gives it connections, frames and the time. Partition 1
-//! gets its connections from its log stream, the others from a thread that dials it.
+//! gets its connections from its log stream, the others from a thread that dials it. Next:
+//! `entrance.rs` (new connections), `pipe.rs` and `sockets.rs` (their I/O, on a gateway's thread).
+
+mod entrance;
+mod pipe;
+mod sockets;
+
+pub use entrance::{LinkEnd, LinkEntrance};
+pub use sockets::LinkSockets;
 
 use crate::back_pressure::Health;
 use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS, LinkError};
-use engine::partition::frame::{FRAME_BYTES_MAX, VERSION, VERSION_MIN};
 use engine::state::partitions::incarnation::Incarnation;
 use engine::state::partitions::{LinkStatus, PARTITIONS_MAX, links};
 use engine::{CommandBuffer, Engine, Inputs};
+use entrance::Offer;
+use pipe::FramePipe;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use storage::log_stream::entrance::Connection;
-use storage::log_stream::messages::LINK;
-use sys::tcp::encrypted::Sender;
-use sys::tcp::inbox::Inbox;
+use std::sync::mpsc::{Receiver, sync_channel};
 use sys::timeouts::with_slack_ns;
 use sys::{Doorbell, populate};
 
 /// Rivals of one peer whose greeting is awaited. A further one displaces the oldest.
 const RIVALS_MAX: usize = 4;
-
-/// Passes new connections to the engine's thread.
-#[derive(Clone)]
-pub struct LinkEntrance {
-    connections: SyncSender<Offer>,
-    bell: Doorbell,
-    is_open: Arc<AtomicBool>,
-}
-
-impl LinkEntrance {
-    /// Takes a connection of the log stream if this host leads. Otherwise the peer tries the next.
-    /// A peer of release 0.2.0 has offered no version, and expects none.
-    pub fn accept(&self, peer: u8, offered: Option<u8>, (mut sender, receiver): Connection) {
-        let version = offered.map(|offered| offered.clamp(VERSION_MIN, VERSION));
-        if self.is_open.load(Ordering::Acquire)
-            && sender.put(&[&[LINK], version.as_slice()]).and_then(|()| sender.flush()).is_ok()
-        {
-            self.enter(peer, version, (sender, receiver));
-        }
-    }
-
-    /// Takes a connection that the peer has accepted.
-    pub fn enter(&self, peer: u8, version: Option<u8>, connection: Connection) {
-        let version = version.unwrap_or(VERSION_MIN);
-        if self.connections.try_send(Offer { peer, version, connection }).is_ok() {
-            self.bell.ring();
-        }
-    }
-}
-
-/// A new connection.
-struct Offer {
-    peer: u8,
-    version: u8,
-    connection: Connection,
-}
-
-/// A connection that has arrived beside the current one. Its greeting decides which of them stays.
-struct Rival {
-    number: u64,
-    version: u8,
-    sender: Sender,
-}
 
 /// How far a further partition has joined partition 1, for all of its threads.
 #[derive(Default)]
@@ -81,11 +43,10 @@ pub struct Joining {
 pub struct Links {
     connections: Receiver<Offer>,
     entrance: LinkEntrance,
-    /// By position in `peers` and number of the connection.
-    inbox: Option<Inbox<(usize, u64)>>,
-    /// In the order of the engine's links. A venue without partitions has none, and no inbox.
+    /// Until the gateway takes them.
+    sockets: Option<LinkSockets>,
+    /// In the order of the engine's links. A venue without partitions has none.
     peers: Vec<Peer>,
-    frame: Vec<u8>,
     health: Arc<Health>,
     /// The link that gives its commands first in the next batch.
     first: usize,
@@ -96,11 +57,9 @@ pub struct Links {
 struct Peer {
     number: u8,
     carrier: Carrier,
-    sender: Option<Sender>,
-    /// The number of the connection of `sender`.
-    current: u64,
-    connections: u64,
-    rivals: VecDeque<Rival>,
+    pipe: Option<FramePipe>,
+    /// Connections that have arrived beside the current one. Their greetings decide which stays.
+    rivals: VecDeque<Offer>,
     /// Why the last rival was rejected, so that its retries repeat no line.
     rival_error: Option<LinkError>,
     /// The state that was logged last, so that a retry repeats no line.
@@ -116,16 +75,21 @@ enum Failure {
 }
 
 impl Links {
-    /// Creates no link yet: the engine's state says which there are. `bell` wakes the engine's
-    /// thread.
-    pub fn new(bell: Doorbell, health: Arc<Health>, joining: Arc<Joining>) -> Self {
-        let (sender, connections) = sync_channel(PARTITIONS_MAX.into());
+    /// Creates no link yet: the engine's state says which there are. The doorbells wake the
+    /// threads of the engine and of the first gateway.
+    pub fn new(
+        engine: Doorbell,
+        gateway: Doorbell,
+        health: Arc<Health>,
+        joining: Arc<Joining>,
+    ) -> Self {
+        let (offers, connections) = sync_channel(PARTITIONS_MAX.into());
+        let (sockets, arrivals) = sync_channel(PARTITIONS_MAX.into());
         Self {
             connections,
-            inbox: None,
+            sockets: Some(LinkSockets::new(arrivals)),
             peers: Vec::new(),
-            entrance: LinkEntrance { connections: sender, bell, is_open: Arc::default() },
-            frame: Vec::new(),
+            entrance: LinkEntrance { offers, sockets, engine, gateway, is_open: Arc::default() },
             health,
             first: 0,
             own: Incarnation::default(),
@@ -138,17 +102,19 @@ impl Links {
         self.entrance.clone()
     }
 
-    /// Accepts connections from now on, because this host leads.
-    pub fn open(&mut self, own: Incarnation) {
+    /// Accepts connections from now on, because this host leads. Returns the first gateway's part.
+    pub fn open(&mut self, own: Incarnation) -> LinkSockets {
         self.own = own;
         self.entrance.is_open.store(true, Ordering::Release);
+        self.sockets.take().expect("a process leads once")
     }
 
     /// Ends all connections for good, so that a shutdown gets no further commands.
     pub fn close(&mut self) {
         self.entrance.is_open.store(false, Ordering::Release);
         for peer in &mut self.peers {
-            peer.sender.take().iter().for_each(Sender::close);
+            peer.pipe = None;
+            peer.rivals.clear();
             peer.carrier.close();
         }
     }
@@ -167,31 +133,15 @@ impl Links {
         while let Ok(offer) = self.connections.try_recv() {
             self.connect(offer, now);
         }
-        let peers = &mut self.peers;
-        let mut done = 0;
-        let Some(inbox) = &mut self.inbox else { return 0 };
-        inbox.read(|(index, connection), frame| {
-            let peer = &mut peers[index];
-            if connection != peer.current {
-                peer.judge_rival(engine, now, connection, frame.as_deref().ok());
-            }
-            if connection == peer.current && peer.sender.is_some() {
-                done += 1;
-                let taken = frame.map_err(|_| Failure::Closed).and_then(|frame| {
-                    peer.carrier.on_frame(engine, now, frame).map_err(Failure::Link)
-                });
-                peer.on_result(taken);
-            }
-        });
-        done
+        self.peers.iter_mut().map(|peer| peer.receive(engine, now)).sum()
     }
 
-    /// Sends what is due, with one system call for each link.
+    /// Passes the frames that are due to the gateway.
     pub fn send(&mut self, engine: &Engine, now: u64) {
         for peer in &mut self.peers {
             peer.carrier.set_suspended(self.health.disk_is_low());
             peer.carrier.set_copied_catalog(self.joining.copied_catalog.load(Ordering::Acquire));
-            let sent = peer.send(engine, now, &mut self.frame);
+            let sent = peer.send(engine, now);
             peer.on_result(sent);
             if peer.carrier.is_up() {
                 self.joining.has_linked.store(true, Ordering::Relaxed);
@@ -206,33 +156,22 @@ impl Links {
             self.peers.extend(
                 links(engine).skip(self.peers.len()).map(|link| Peer::new(self.own, link.peer)),
             );
-            self.frame.reserve(FRAME_BYTES_MAX);
         });
     }
 
     #[cold]
     fn connect(&mut self, offer: Offer, now: u64) {
-        let Offer { peer: number, version, connection: (sender, receiver) } = offer;
-        let Some(index) = self.peers.iter().position(|peer| peer.number == number) else { return };
-        let inbox = self.inbox.take().map_or_else(|| Inbox::new(&self.entrance.bell), Ok);
-        let peer = &mut self.peers[index];
-        peer.connections += 1;
-
-        let added = inbox
-            .and_then(|inbox| self.inbox.insert(inbox).add((index, peer.connections), receiver));
-        let rival = Rival { number: peer.connections, version, sender };
-        if added.is_err() {
-            rival.sender.close();
-        } else if peer.sender.is_none() || number == 1 {
+        let Some(peer) = self.peers.iter_mut().find(|peer| peer.number == offer.peer) else {
+            return;
+        };
+        if peer.pipe.is_none() || offer.peer == 1 {
             // The dialer makes a connection to partition 1 only when the last has ended.
-            peer.adopt(rival, now);
+            peer.adopt(offer, now);
         } else {
-            if peer.rivals.len() == RIVALS_MAX
-                && let Some(oldest) = peer.rivals.pop_front()
-            {
-                oldest.sender.close();
+            if peer.rivals.len() == RIVALS_MAX {
+                peer.rivals.pop_front();
             }
-            peer.rivals.push_back(rival);
+            peer.rivals.push_back(offer);
         }
     }
 }
@@ -254,9 +193,7 @@ impl Peer {
         Self {
             number,
             carrier,
-            sender: None,
-            current: 0,
-            connections: 0,
+            pipe: None,
             rivals: VecDeque::new(),
             rival_error: None,
             reported: None,
@@ -265,24 +202,47 @@ impl Peer {
     }
 
     /// Makes a connection the current one.
-    fn adopt(&mut self, rival: Rival, now: u64) {
-        self.current = rival.number;
-        self.sender.replace(rival.sender).iter().for_each(Sender::close);
-        self.carrier.connect(now, rival.version);
+    fn adopt(&mut self, offer: Offer, now: u64) {
+        self.pipe = Some(offer.pipe);
+        self.carrier.connect(now, offer.version);
     }
 
-    /// Adopts or closes the connection of a rival. `None`: it has ended without a greeting.
+    /// Gives the carrier the frames that have arrived. Returns the amount of work done.
+    fn receive(&mut self, engine: &Engine, now: u64) -> usize {
+        let mut done = 0;
+        while let Some(pipe) = &mut self.pipe {
+            let is_closed = pipe.is_closed();
+            let result = match pipe.peek_frame() {
+                Some(frame) => {
+                    let taken = self.carrier.on_frame(engine, now, frame);
+                    pipe.release_frame();
+                    taken.map_err(Failure::Link)
+                }
+                None if is_closed => Err(Failure::Closed),
+                None => break,
+            };
+            self.on_result(result);
+            done += 1;
+        }
+        let is_decided =
+            |rival: &Offer| rival.pipe.peek_frame().is_some() || rival.pipe.is_closed();
+        if let Some(position) = self.rivals.iter().position(is_decided)
+            && let Some(rival) = self.rivals.remove(position)
+        {
+            self.judge_rival(engine, now, rival);
+            // The greeting of an adopted rival is taken before the next one is judged.
+            done += 1 + self.receive(engine, now);
+        }
+        done
+    }
+
+    /// Adopts or closes the connection of a rival that has greeted or ended.
     #[cold]
-    fn judge_rival(&mut self, engine: &Engine, now: u64, number: u64, greeting: Option<&[u8]>) {
-        let position = self.rivals.iter().position(|rival| rival.number == number);
-        let Some(rival) = position.and_then(|position| self.rivals.remove(position)) else {
-            return;
-        };
-        let Some(greeting) = greeting else { return };
+    fn judge_rival(&mut self, engine: &Engine, now: u64, rival: Offer) {
+        let Some(greeting) = rival.pipe.peek_frame() else { return };
         let Err(error) = self.carrier.check_rival(engine, rival.version, greeting) else {
             return self.adopt(rival, now);
         };
-        rival.sender.close();
         if self.rival_error.replace(error) != Some(error) {
             tracing::warn!(
                 "link to partition {}: a second connection is rejected: {error}",
@@ -291,18 +251,21 @@ impl Peer {
         }
     }
 
-    fn send(&mut self, engine: &Engine, now: u64, frame: &mut Vec<u8>) -> Result<(), Failure> {
-        let Some(sender) = &mut self.sender else { return Ok(()) };
-        while self.carrier.next_frame(engine, now, frame).map_err(Failure::Link)? {
-            sender.put(&[frame]).map_err(|_| Failure::Closed)?;
+    fn send(&mut self, engine: &Engine, now: u64) -> Result<(), Failure> {
+        let Some(pipe) = &mut self.pipe else { return Ok(()) };
+        while let Some(frame) = pipe.begin_frame() {
+            if !self.carrier.next_frame(engine, now, frame).map_err(Failure::Link)? {
+                return Ok(());
+            }
+            pipe.send_frame();
         }
-        sender.flush_some().map_err(|_| Failure::Closed)
+        self.carrier.check_timeout(now).map_err(Failure::Link)
     }
 
     /// Closes the connection after a failure, and logs each change once.
     fn on_result(&mut self, result: Result<(), Failure>) {
         if result.is_err() {
-            self.sender.take().iter().for_each(Sender::close);
+            self.pipe = None;
             self.carrier.close();
         } else if !self.carrier.is_up() {
             return;

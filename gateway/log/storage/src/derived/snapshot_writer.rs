@@ -1,0 +1,114 @@
+//! Brings a snapshot to the device. The shadow engine only encodes it in memory, and goes on while
+//! the thread `snapshots` writes it within the host's budget.
+
+use crate::derived::snapshots::Snapshots;
+use engine::Engine;
+use engine::log::Tail;
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, Sender, channel};
+use sys::Disk;
+use sys::fs::budget::WriteBudget;
+use sys::threads::background::pause_point;
+use sys::threads::thread::{give_way, spawn};
+
+/// One huge page. Each chunk is freed once it is written.
+const CHUNK_BYTES: usize = 2 << 20;
+
+/// A snapshot in memory.
+pub(super) struct SnapshotJob {
+    tail: Tail,
+    batch: Option<u64>,
+    /// Files that must be on the device before the snapshot is.
+    message_stores: Vec<PathBuf>,
+    chunks: Vec<Vec<u8>>,
+}
+
+impl SnapshotJob {
+    pub(super) fn new(
+        engine: &Engine,
+        tail: Tail,
+        batch: Option<u64>,
+        message_stores: Vec<PathBuf>,
+    ) -> Self {
+        let mut chunks = Vec::new();
+        let mut chunk = Vec::new();
+        engine.save(&mut |bytes| {
+            pause_point();
+            if chunk.len() + bytes.len() > CHUNK_BYTES {
+                chunks.push(std::mem::replace(&mut chunk, Vec::with_capacity(CHUNK_BYTES)));
+            }
+            chunk.extend_from_slice(bytes);
+        });
+        chunks.push(chunk);
+        Self { tail, batch, message_stores, chunks }
+    }
+
+    pub(super) fn bytes(&self) -> u64 {
+        self.chunks.iter().map(|chunk| chunk.len() as u64).sum()
+    }
+
+    /// Calls `pace` with the size of each write before it. Returns the last sequence that the log
+    /// may delete.
+    pub(super) fn run<D: Disk>(
+        self,
+        snapshots: &Snapshots<D>,
+        mut pace: impl FnMut(u64),
+    ) -> io::Result<u64> {
+        for path in &self.message_stores {
+            match snapshots.sync_required_file(path) {
+                // The shadow engine has deleted it since.
+                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+                synced => synced?,
+            }
+        }
+        let chunks = self.chunks.into_iter().inspect(|chunk| pace(chunk.len() as u64));
+        snapshots.write_chunks(self.tail, self.batch, chunks)
+    }
+}
+
+/// The shadow engine's end of the thread. It has at most one job at a time.
+pub(super) struct SnapshotWriter {
+    jobs: Sender<SnapshotJob>,
+    results: Receiver<io::Result<u64>>,
+    is_awaited: Arc<AtomicBool>,
+}
+
+impl SnapshotWriter {
+    pub(super) fn start<D: Disk>(snapshots: Snapshots<D>, budget: WriteBudget) -> Self {
+        let (jobs, submitted) = channel::<SnapshotJob>();
+        let (finished, results) = channel();
+        let is_awaited = Arc::<AtomicBool>::default();
+        let is_urgent = Arc::clone(&is_awaited);
+        spawn("snapshots", move || {
+            give_way();
+            for job in submitted {
+                let pace = |bytes| budget.spend(bytes, || is_urgent.load(Ordering::Relaxed));
+                let _ = finished.send(job.run(&snapshots, pace));
+            }
+        });
+        Self { jobs, results, is_awaited }
+    }
+
+    pub(super) fn submit(&self, job: SnapshotJob) {
+        self.is_awaited.store(false, Ordering::Relaxed);
+        assert!(self.jobs.send(job).is_ok(), "the snapshot thread has ended");
+    }
+
+    /// The result of the job, once it has ended.
+    pub(super) fn poll(&self) -> Option<io::Result<u64>> {
+        self.results.try_recv().ok()
+    }
+
+    pub(super) fn lift_budget(&self) {
+        self.is_awaited.store(true, Ordering::Relaxed);
+    }
+
+    /// Lifts the budget for the job, and waits for its result.
+    pub(super) fn finish(&self) -> io::Result<u64> {
+        self.lift_budget();
+        self.results.recv().expect("the snapshot thread has ended")
+    }
+}
