@@ -1,4 +1,4 @@
-//! Zeros are written ahead of the log, but not far ahead.
+//! Zeros and snapshots are written beside the log, and do not hold up other work.
 
 use super::truncate::{rest_orders, stop};
 use std::os::unix::fs::MetadataExt;
@@ -20,4 +20,23 @@ fn a_young_log_is_allocated_in_proportion_to_its_length() {
     wait_until("the log has grown", || allocated_mib(&venue) >= 16);
     stop(&mut venue);
     assert!(allocated_mib(&venue) <= 20, "{} MiB", allocated_mib(&venue));
+}
+
+#[test]
+fn a_snapshot_write_that_hangs_postpones_the_next_one() {
+    let mut venue = Setup::on(URING).set("host.snapshot_commands", 500).start();
+    let directory = venue.data().join("snapshots");
+    std::fs::create_dir_all(&directory).unwrap();
+    let made = std::process::Command::new("mkfifo").arg(directory.join("new.tmp")).status();
+    assert!(made.unwrap().success());
+
+    let mut client = venue.log_on("CLIENT1");
+    let mut round = 0;
+    wait_until("a snapshot is postponed", || {
+        round += 1;
+        rest_orders(&mut client, &format!("r{round}-"), 20);
+        venue.log().contains("a snapshot is postponed")
+    });
+    rest_orders(&mut client, "after", 1);
+    venue.kill_9();
 }

@@ -142,6 +142,10 @@ pub struct ShadowEngine<S, D: Disk = RealDisk> {
     kept: SnapshotPoint,
     /// The snapshot that is on its way there.
     writing: Option<SnapshotPoint>,
+    /// The next snapshot is due, and no longer waits for `writing`.
+    is_write_overdue: bool,
+    /// The last snapshot, if the disk had no room for it.
+    skipped: Option<SnapshotPoint>,
     /// `None`: a turn writes its snapshot itself.
     writer: Option<SnapshotWriter>,
     /// Messages of a session that are kept before those of the older snapshot; 0: all.
@@ -194,6 +198,8 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         Self {
             kept: SnapshotPoint::of(&engine, source.tail(), bytes),
             writing: None,
+            is_write_overdue: false,
+            skipped: None,
             writer: None,
             messages_kept: MESSAGES_KEPT_DEFAULT,
             events_since_snapshot: 0,
@@ -262,7 +268,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         self.counts.on_applied(self.engine.seq());
         self.compare()?;
         if let Some(released) = self.writer.as_ref().and_then(SnapshotWriter::poll) {
-            released.and_then(|released| self.on_snapshot_written(released)).map_err(Stop::Io)?;
+            self.on_write_ended(released).map_err(Stop::Io)?;
         }
         if self.is_snapshot_due(1) {
             self.take_snapshot().map_err(Stop::Io)?;
@@ -317,7 +323,7 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
 
     /// Whether `factor` times the work since the last snapshot makes the next one due.
     fn is_snapshot_due(&self, factor: u64) -> bool {
-        let last = self.writing.as_ref().unwrap_or(&self.kept);
+        let last = self.writing.as_ref().or(self.skipped.as_ref()).unwrap_or(&self.kept);
         let sectors = self.source.tail().position.saturating_sub(last.position);
         let work = Work {
             commands: factor * (self.engine.seq() - last.seq),
@@ -329,7 +335,19 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
 
     /// All messages before a snapshot must be in the message stores and the feed history.
     fn take_snapshot(&mut self) -> io::Result<()> {
-        self.finish_snapshot()?;
+        if self.is_write_overdue {
+            return Ok(());
+        }
+        if self.writing.is_some()
+            && let Some(writer) = &self.writer
+        {
+            let Some(released) = writer.try_finish() else {
+                tracing::warn!("a snapshot is postponed: the disk has not written the last one");
+                self.is_write_overdue = true;
+                return Ok(());
+            };
+            self.on_write_ended(released)?;
+        }
         let mut batch = None;
         if let Some((begun, vote_file)) = &self.keeping.cluster {
             let number = begun.wrapping_add(self.batches);
@@ -360,10 +378,22 @@ impl<S: Source, D: Disk> ShadowEngine<S, D> {
         if self.writing.is_some()
             && let Some(writer) = &self.writer
         {
-            let released = writer.finish()?;
-            self.on_snapshot_written(released)?;
+            self.on_write_ended(writer.finish())?;
         }
         Ok(())
+    }
+
+    fn on_write_ended(&mut self, released: io::Result<u64>) -> io::Result<()> {
+        self.is_write_overdue = false;
+        self.skipped = None;
+        match released {
+            Err(error) if error.kind() == io::ErrorKind::StorageFull => {
+                tracing::warn!("a snapshot is skipped, and the log is kept: {error}");
+                self.skipped = self.writing.take();
+                Ok(())
+            }
+            released => self.on_snapshot_written(released?),
+        }
     }
 
     /// Deletes the derived data that precedes the previous snapshot, which a start may still use.

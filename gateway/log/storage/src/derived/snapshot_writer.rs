@@ -9,6 +9,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
+use std::time::Duration;
 use sys::Disk;
 use sys::fs::budget::WriteBudget;
 use sys::threads::background::pause_point;
@@ -16,6 +17,8 @@ use sys::threads::thread::{give_way, spawn};
 
 /// One huge page. Each chunk is freed once it is written.
 const CHUNK_BYTES: usize = 2 << 20;
+/// How long a snapshot that is due waits for the previous one.
+const WAIT_MAX: Duration = Duration::from_secs(1);
 
 /// A snapshot in memory.
 pub(super) struct SnapshotJob {
@@ -61,7 +64,9 @@ impl SnapshotJob {
             match snapshots.sync_required_file(path) {
                 // The shadow engine has deleted it since.
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-                synced => synced?,
+                // A failed sync cannot be repeated, so this error must not look like a full disk.
+                Err(error) => return Err(io::Error::other(format!("{}: {error}", path.display()))),
+                Ok(()) => {}
             }
         }
         let chunks = self.chunks.into_iter().inspect(|chunk| pace(chunk.len() as u64));
@@ -104,6 +109,12 @@ impl SnapshotWriter {
 
     pub(super) fn lift_budget(&self) {
         self.is_awaited.store(true, Ordering::Relaxed);
+    }
+
+    /// [`Self::finish`], but `None` after [`WAIT_MAX`].
+    pub(super) fn try_finish(&self) -> Option<io::Result<u64>> {
+        self.lift_budget();
+        self.results.recv_timeout(WAIT_MAX).ok()
     }
 
     /// Lifts the budget for the job, and waits for its result.

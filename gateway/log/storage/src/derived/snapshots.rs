@@ -190,10 +190,27 @@ impl<D: Disk> Snapshots<D> {
         batch: Option<u64>,
         chunks: impl Iterator<Item = Vec<u8>>,
     ) -> io::Result<u64> {
-        self.disk.make_dir(&self.directory)?;
         let temporary = self.directory.join("new.tmp");
-        self.disk.create(&temporary, 0)?;
-        let file = self.disk.open(&temporary, Access::Write)?;
+        if let Err(error) = self.write_file(&temporary, tail, batch, chunks) {
+            // The log may need the space. The next snapshot replaces a file that stays.
+            let _ = self.disk.remove(&temporary);
+            return Err(io::Error::new(error.kind(), format!("{}: {error}", temporary.display())));
+        }
+        self.disk.rename(&temporary, &self.path_of(tail.next_seq - 1))?;
+        self.disk.sync_dir(&self.directory)?;
+        self.forget_old()
+    }
+
+    fn write_file(
+        &self,
+        path: &Path,
+        tail: Tail,
+        batch: Option<u64>,
+        chunks: impl Iterator<Item = Vec<u8>>,
+    ) -> io::Result<()> {
+        self.disk.make_dir(&self.directory)?;
+        self.disk.create(path, 0)?;
+        let file = self.disk.open(path, Access::Write)?;
         let mut length = 0;
         for chunk in chunks {
             // The journal's writes never wait behind more than one chunk.
@@ -204,11 +221,7 @@ impl<D: Disk> Snapshots<D> {
             length += chunk.len() as u64;
         }
         file.write_at(FileHeader::new(tail, batch, length).as_bytes(), 0)?;
-        file.sync()?;
-        let seq = tail.next_seq - 1;
-        self.disk.rename(&temporary, &self.path_of(seq))?;
-        self.disk.sync_dir(&self.directory)?;
-        self.forget_old()
+        file.sync()
     }
 
     /// Brings a file that the next snapshot requires to the device, with its name.
