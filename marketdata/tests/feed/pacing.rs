@@ -165,10 +165,7 @@ fn a_slow_publisher_gets_fuller_packets_instead_of_a_queue() {
         for rule in [WHILE_BUSY, PacketRule::WhileBusy(0)] {
             for (sent_ns, bytes) in lead_with_publisher(seed, rule, send_ns).0 {
                 let delay_ns = sent_ns - Packet::parse(&bytes).unwrap().header.time.get();
-                assert!(
-                    delay_ns <= WINDOW_NS + 5 * send_ns,
-                    "seed {seed}, {rule:?}: {delay_ns}"
-                );
+                assert!(delay_ns <= WINDOW_NS + 5 * send_ns, "seed {seed}, {rule:?}: {delay_ns}");
             }
         }
     }

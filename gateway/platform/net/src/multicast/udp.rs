@@ -29,6 +29,7 @@ const MESSAGES_MAX: usize = 2 * PACKETS_MAX;
 pub struct MulticastSender {
     socket: Socket,
     group: SockAddr,
+    interface: Ipv4Addr,
     dropped: AtomicU64,
 }
 
@@ -58,7 +59,7 @@ impl MulticastSender {
         // Packets can then be sent without an address. The route is still looked up for each,
         // because Linux does not cache it for connected multicast sockets.
         socket.connect(&group.into())?;
-        Ok(Self { socket, group: group.into(), dropped: AtomicU64::new(0) })
+        Ok(Self { socket, group: group.into(), interface, dropped: AtomicU64::new(0) })
     }
 
     /// Sends one packet. If the kernel has no room, the packet is dropped and counted.
@@ -69,7 +70,17 @@ impl MulticastSender {
     pub fn send(&self, packet: &[u8]) -> io::Result<()> {
         let Err(error) = self.socket.send(packet) else { return Ok(()) };
         self.dropped.fetch_add(1, Ordering::Relaxed);
+        self.find_interface_after(&error);
         if is_no_room(&error) { Ok(()) } else { Err(error) }
+    }
+
+    /// The socket holds the interface's index, which changes if the interface is created again.
+    #[cold]
+    fn find_interface_after(&self, error: &io::Error) {
+        if error.raw_os_error() == Some(libc::ENODEV) {
+            // While the interface is missing, packets go on being counted as dropped.
+            let _ = self.socket.set_multicast_if_v4(&self.interface);
+        }
     }
 
     /// Sends up to [`MESSAGES_MAX`] packets with one call, each to the group of a sender with the same
@@ -102,6 +113,7 @@ impl MulticastSender {
                 libc::sendmmsg(self.socket.as_raw_fd(), rest.as_mut_ptr(), rest.len() as u32, 0)
             };
             if sent <= 0 {
+                self.find_interface_after(&io::Error::last_os_error());
                 self.dropped.fetch_add(1, Ordering::Relaxed);
             }
             done += sent.max(1) as usize;
@@ -119,6 +131,7 @@ impl MulticastSender {
         let message = MsgHdr::new().with_buffers(&buffers).with_control(&control);
         let Err(error) = self.socket.sendmsg(&message, 0) else { return Ok(()) };
         if !is_no_room(&error) {
+            self.find_interface_after(&error);
             return Err(error);
         }
         self.dropped.fetch_add(bytes.len().div_ceil(segment) as u64, Ordering::Relaxed);
