@@ -165,6 +165,23 @@
       <validValue name="Kill" description="Block and cancel">3</validValue>
       <validValue name="Unblock">4</validValue>
     </enum>
+    <enum name="BusinessRejectReason" encodingType="uint8" description="The names for the reason of a BusinessReject, which is a plain number">
+      <validValue name="Other" description="With refField: that field is invalid">0</validValue>
+      <validValue name="UnsupportedMessage" description="Unknown request template">3</validValue>
+      <validValue name="NotAvailable" description="New orders are suspended, because the disk is nearly full">4</validValue>
+      <validValue name="NotAuthorized" description="A drop copy session cannot enter orders">6</validValue>
+      <validValue name="SequenceUsed" description="The sequence number was already used">100</validValue>
+      <validValue name="OtherPartition" description="A direct session names an instrument of another partition">101</validValue>
+      <validValue name="LinkCongested" description="New orders are suspended during a long outage of partition 1">102</validValue>
+      <validValue name="PartitionDown" description="A partition that the request needs is down">103</validValue>
+      <validValue name="NotInPartition" description="A partition does not have the session or the instrument yet">104</validValue>
+      <validValue name="SeveralPartitions" description="The instruments of the request are in several partitions">105</validValue>
+      <validValue name="Delayed" description="The request has waited for a partition that was down, and was not executed">106</validValue>
+      <validValue name="PartlyExecuted" description="A cancel for all partitions may have missed one. Send it again">107</validValue>
+      <validValue name="ResendUnchecked" description="A possible resend was not executed, but its original may be">108</validValue>
+      <validValue name="ReportsDropped" description="Some reports were not carried over a scheduled reset">109</validValue>
+      <validValue name="CancelledWhileWaiting" description="A cancel has covered the request while it waited for funds">110</validValue>
+    </enum>
     <enum name="MassActionScope" encodingType="uint8" description="Whose orders">
       <validValue name="Session">1</validValue>
       <validValue name="User">2</validValue>

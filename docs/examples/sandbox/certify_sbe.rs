@@ -2,20 +2,21 @@
 //!
 //! `portcullis certify --protocol sbe -- cargo run -q --example certify_sbe`
 
-use sbe_client::{Driver, Key, Memory, Received, Report, Session, Wants, Width};
 use sbe_schemas::amount::Amount;
-use sbe_schemas::header::{Message, fill_text, text};
+use sbe_schemas::header::{Message, fill_text};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Decimal8, Decimal8Null, OrdType, Side};
 use std::collections::HashMap;
 use std::error::Error;
-use std::net::SocketAddr;
+use venue_client::{Client, Event, Memory, Options, Report, Secret};
+
 use std::sync::mpsc::{TryRecvError, channel};
 use std::time::Duration;
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 const POLL: Duration = Duration::from_millis(5);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 struct Order {
     /// What a cancel or replace must repeat.
@@ -26,46 +27,44 @@ struct Order {
 }
 
 #[derive(Default)]
-struct Client {
-    driver: Option<Driver>,
-    /// Of the last connection.
+struct Adapter {
+    client: Option<Client>,
+    /// Of the last logout.
     memory: Memory,
-    is_ready: bool,
-    instruments: HashMap<Vec<u8>, u32>,
     /// By label, which is also the first ClOrdID.
     orders: HashMap<String, Order>,
 }
 
 fn main() -> Result<()> {
     let [host, port] = ["PORTCULLIS_HOST", "PORTCULLIS_PORT"].map(std::env::var);
-    let address: SocketAddr = format!("{}:{}", host?, port?).parse()?;
+    let address = format!("{}:{}", host?, port?);
     let (lines, instructions) = channel();
     std::thread::spawn(move || std::io::stdin().lines().try_for_each(|line| lines.send(line)));
-    let mut client = Client::default();
+    let mut adapter = Adapter::default();
     loop {
-        client.receive()?;
+        adapter.receive()?;
         match instructions.try_recv() {
-            Ok(line) => client.follow(&line?, address)?,
+            Ok(line) => adapter.follow(&line?, &address)?,
             Err(TryRecvError::Empty) => {}
             Err(TryRecvError::Disconnected) => return Ok(()),
         }
     }
 }
 
-impl Client {
-    fn follow(&mut self, instruction: &str, address: SocketAddr) -> Result<()> {
+impl Adapter {
+    fn follow(&mut self, instruction: &str, address: &str) -> Result<()> {
         let words: Vec<&str> = instruction.split_whitespace().collect();
         if words == ["logon"] {
             return self.log_on(address);
         }
-        let driver = self.driver.as_mut().ok_or("not connected")?;
-        let cl_ord_id = name(&format!("request-{}", driver.session().memory().next_request))?;
+        let client = self.client.as_mut().ok_or("not connected")?;
+        let cl_ord_id = name(&format!("request-{}", client.memory().next_request))?;
         match words[..] {
-            ["logout"] => driver.send_session_message(Session::terminate)?,
+            ["logout"] => client.log_out(TIMEOUT)?,
             [side @ ("buy" | "sell"), label, quantity, symbol, price] => {
                 let terms = oe::NewOrder {
                     cl_ord_id: name(label)?,
-                    instrument: self.instruments[symbol.as_bytes()].into(),
+                    instrument: client.instrument(symbol).ok_or("unknown symbol")?.info.instrument,
                     side: if side == "buy" { Side::Buy } else { Side::Sell }.into(),
                     ord_type: OrdType::Limit.into(),
                     price: Decimal8Null::new(Some(decimal(price)?.get())),
@@ -75,13 +74,13 @@ impl Client {
                     min_qty: Decimal8Null::new(None),
                     ..oe::NewOrder::ZERO
                 };
-                driver.send(terms)?;
+                client.send(terms)?;
                 let (filled, open) = (Decimal8::new(0), Decimal8::new(0));
                 self.orders.insert(label.into(), Order { terms, id: 0, filled, open });
             }
             ["replace", label, quantity, price] => {
                 let Order { terms, id, .. } = self.orders[label];
-                driver.send(oe::CancelReplace {
+                client.send(oe::CancelReplace {
                     cl_ord_id,
                     order_id: id.into(),
                     instrument: terms.instrument,
@@ -98,7 +97,7 @@ impl Client {
                 let Order { terms: oe::NewOrder { instrument, side, .. }, id, .. } =
                     self.orders[label];
                 let order_id = id.into();
-                driver.send(oe::Cancel {
+                client.send(oe::Cancel {
                     cl_ord_id,
                     order_id,
                     instrument,
@@ -115,28 +114,30 @@ impl Client {
         Ok(())
     }
 
-    fn log_on(&mut self, address: SocketAddr) -> Result<()> {
-        let memory = self.driver.take().map_or(self.memory, |old| old.session().memory());
-        let key = Key::Hmac(b"any key".to_vec());
-        let session = Session::new("MYFIRM", key, Width::Narrow, Wants::default(), memory);
-        (self.driver, self.is_ready) = (Some(Driver::connect(address, session)?), false);
-        while !self.is_ready && self.driver.is_some() {
-            self.receive()?;
+    /// After a lost connection, the client logs on again by itself.
+    fn log_on(&mut self, address: &str) -> Result<()> {
+        if let Some(client) = &mut self.client {
+            client.work_until(TIMEOUT, |client| Ok(client.is_connected()))?;
+            return Ok(());
         }
+        let mut options = Options::new(address, "MYFIRM", Secret::Hmac(b"any key".into()));
+        options.memory = self.memory;
+        self.client = Some(Client::open(options, TIMEOUT)?);
         Ok(())
     }
 
     /// Handles everything that has arrived.
     fn receive(&mut self) -> Result<()> {
-        while let Some(driver) = &mut self.driver {
-            match driver.receive(POLL) {
+        while let Some(client) = &mut self.client {
+            match client.poll(POLL) {
                 Ok(None) => return Ok(()),
-                Ok(Some(Received::Established { .. })) => {
-                    driver.send(oe::InstrumentListRequest::ZERO)?;
-                }
-                Ok(Some(Received::Report(report))) => self.on_report(&report),
+                Ok(Some(Event::Report(report))) => self.on_report(&report),
                 Ok(Some(_)) => {}
-                Err(_) => (self.memory, self.driver) = (driver.session().memory(), None),
+                Err(_) if client.is_logged_out()? => {
+                    self.memory = client.memory();
+                    self.client = None;
+                }
+                Err(error) => return Err(error.into()),
             }
         }
         std::thread::sleep(POLL);
@@ -144,10 +145,6 @@ impl Client {
     }
 
     fn on_report(&mut self, report: &Report) {
-        if let Some(info) = report.get::<oe::InstrumentInfo>() {
-            self.instruments.insert(text(&info.symbol).to_vec(), info.instrument.get());
-            self.is_ready = info.is_last.0 != 0;
-        }
         for order in self.orders.values_mut() {
             macro_rules! update {
                 ($($report:ident: |$it:ident| $open:expr;)*) => { $(

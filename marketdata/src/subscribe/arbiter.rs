@@ -8,6 +8,7 @@
 
 use crate::gap_recovery::{GapRecovery, GapRequest, GapRequestLimits, Verdict, Way};
 use crate::packet::Packet;
+use sbe_schemas::types::PacketFlags;
 use std::collections::BTreeMap;
 
 /// A packet that is this much newer than all before, but has a lower sequence, comes from a venue
@@ -31,7 +32,7 @@ pub enum Arrival<'a> {
         /// SBE header and body.
         bytes: &'a [u8],
     },
-    /// The next message is late on both lines, and was requested.
+    /// The next message is late on both lines, and was requested; or both lines are silent.
     Doubt,
     /// The late messages have arrived; nothing is missing.
     Whole,
@@ -133,6 +134,9 @@ impl Arbiter {
             self.recovery.begin(expected, now);
         }
         if count == 0 {
+            if start == expected && !packet.header.flags.has(PacketFlags::END_OF_SESSION) {
+                self.end_doubt(give);
+            }
             return PacketOutcome::Heartbeat;
         }
         if end <= expected {
@@ -143,11 +147,25 @@ impl Arbiter {
         }
         self.give_out(packet, give);
         self.drain(now, give);
-        if self.is_doubted && self.expected >= Some(self.published_to) {
+        self.end_doubt(give);
+        PacketOutcome::Fresh
+    }
+
+    pub(super) fn has_gap(&self) -> bool {
+        self.expected.is_some_and(|expected| expected < self.published_to)
+    }
+
+    pub(super) fn begin_doubt(&mut self, give: &mut impl FnMut(Arrival<'_>)) {
+        if !std::mem::replace(&mut self.is_doubted, true) {
+            give(Arrival::Doubt);
+        }
+    }
+
+    fn end_doubt(&mut self, give: &mut impl FnMut(Arrival<'_>)) {
+        if self.is_doubted && !self.has_gap() {
             self.is_doubted = false;
             give(Arrival::Whole);
         }
-        PacketOutcome::Fresh
     }
 
     /// Gives up a gap that has been open for too long, or returns the next request.
@@ -158,9 +176,7 @@ impl Arbiter {
         match self.recovery.look(from, self.published_to, now) {
             Verdict::Wait => None,
             Verdict::Request(request) => {
-                if !std::mem::replace(&mut self.is_doubted, true) {
-                    give(Arrival::Doubt);
-                }
+                self.begin_doubt(give);
                 Some(request)
             }
             Verdict::GiveUp => {

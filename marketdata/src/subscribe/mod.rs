@@ -15,7 +15,9 @@ pub mod instrument;
 pub(crate) mod pieces;
 mod recap;
 pub mod recovery;
+mod silence;
 pub mod subscriber;
+pub(crate) mod trades;
 pub(crate) mod venue;
 
 #[doc(hidden)]

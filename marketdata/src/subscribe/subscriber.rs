@@ -7,6 +7,7 @@
 
 use super::description::Part;
 use super::recap::{Stamp, auction_recap};
+use super::silence::SilenceWatch;
 use crate::AuctionReader;
 use crate::arbiter::{Arbiter, Arrival, PacketOutcome};
 use crate::book::BookMessage;
@@ -21,6 +22,9 @@ use sbe_schemas::internal::{INDICATIVE, RESULT};
 use sbe_schemas::market_data as md;
 use sbe_schemas::types::{AuctionRecap, PacketFlags, PacketHeader, ReplayRefusal};
 use std::collections::BTreeMap;
+
+/// The timeouts of a gap are a few of these.
+const GAP_TICK_NS: u64 = 1_000_000;
 
 /// Source of a packet. It is determined by the group, because packets of A and B are identical.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,6 +94,7 @@ pub struct Subscriber {
     statistics: Statistics,
     /// The next request, until the driver takes it.
     gap_request: Option<GapRequest>,
+    silence: Option<SilenceWatch>,
 }
 
 impl Subscriber {
@@ -104,6 +109,7 @@ impl Subscriber {
             books: Books::new(limits),
             statistics: Statistics::default(),
             gap_request: None,
+            silence: None,
         }
     }
 
@@ -115,7 +121,7 @@ impl Subscriber {
         now: u64,
         listen: &mut impl FnMut(FeedEvent<'_>),
     ) {
-        self.on_tick(now, listen);
+        self.check_gap(now, listen);
         match line {
             Line::A => self.statistics.packets_a += 1,
             Line::B => self.statistics.packets_b += 1,
@@ -134,6 +140,11 @@ impl Subscriber {
         }
         match line {
             Line::A | Line::B | Line::Udp | Line::Tcp => {
+                if line != Line::Udp
+                    && let Some(silence) = &mut self.silence
+                {
+                    silence.on_packet(line == Line::B, packet.header, now);
+                }
                 let before = self.statistics.messages;
                 self.on_incremental(&packet, bytes, now, listen);
                 if matches!(line, Line::Udp | Line::Tcp) {
@@ -144,8 +155,37 @@ impl Subscriber {
         }
     }
 
-    /// Detects packets that neither line has delivered in time. `on_packet` does this as well.
+    /// From now on, [`Self::on_tick`] makes all books stale once both lines have been silent for
+    /// `limit_ns`, or the venue has stopped. `None`: three heartbeats, and at least 3 s.
+    pub fn watch_for_silence(&mut self, limit_ns: Option<u64>) {
+        self.silence.get_or_insert_default().limit_ns = limit_ns;
+    }
+
+    /// Whether the books are stale for that reason.
+    pub fn is_silent(&self) -> bool {
+        self.silence.as_ref().is_some_and(|silence| silence.is_silent)
+    }
+
+    /// Nanoseconds until [`Self::on_tick`] is due; `None`: only a packet can change anything.
+    pub fn next_tick_in(&self, now: u64) -> Option<u64> {
+        if self.arbiter.has_gap() {
+            return Some(GAP_TICK_NS);
+        }
+        Some(self.silence.as_ref()?.deadline?.saturating_sub(now))
+    }
+
+    /// Detects silence, and packets that neither line has delivered in time. `on_packet` does the
+    /// latter as well.
     pub fn on_tick(&mut self, now: u64, listen: &mut impl FnMut(FeedEvent<'_>)) {
+        self.check_gap(now, listen);
+        let Self { arbiter, books, statistics, silence, .. } = self;
+        if silence.as_mut().is_some_and(|silence| silence.on_tick(now)) {
+            let mut report = counted(statistics, listen);
+            arbiter.begin_doubt(&mut |arrival| books.on_arrival(arrival, &mut report));
+        }
+    }
+
+    fn check_gap(&mut self, now: u64, listen: &mut impl FnMut(FeedEvent<'_>)) {
         let Self { arbiter, books, statistics, .. } = self;
         let mut report = counted(statistics, listen);
         let request = arbiter.on_tick(now, &mut |arrival| books.on_arrival(arrival, &mut report));

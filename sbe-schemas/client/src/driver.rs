@@ -1,6 +1,7 @@
 //! Runs a [`Session`] over a TCP connection. Once its buffers have grown, it allocates nothing.
 
-use crate::session::{Received, Request, Session};
+use crate::requests::Request;
+use crate::session::{Received, Session};
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::ops::Range;

@@ -4,7 +4,7 @@
 //! keep-alives, requests missed reports again, and returns each report once, in order. [`Memory`]
 //! has the state that must survive a restart of the client. [`Driver`] runs a session over a
 //! blocking TCP connection. The messages are those of `sbe_schemas::order_entry`; docs/wire/sbe.md
-//! has the rules.
+//! has the rules. A trading program wants `venue-client`, which adds leader search and recovery.
 //!
 //! Reading order: `session.rs`, `wire.rs` (frames and reports as bytes), `driver.rs`.
 
@@ -12,11 +12,15 @@
 
 mod compat;
 mod driver;
+mod requests;
 mod session;
+mod typed;
 mod wire;
 
 pub use driver::Driver;
+pub use requests::{MassQuote, OrderList, Request};
 #[doc(hidden)]
 pub use session::Heard;
-pub use session::{Key, MassQuote, Memory, Received, Request, Session, Wants};
+pub use session::{Key, Memory, Received, Session, Wants};
+pub use typed::{TypedReport, reject_reason};
 pub use wire::{ENCODING, Report, Width};

@@ -7,6 +7,7 @@
 //! Requests that had no response when a connection ended may be sent again with
 //! [`Session::repeat`]: the venue never executes a number twice.
 
+use crate::requests::Request;
 use crate::wire::{Report, Width, append, append_with, first};
 use ed25519_dalek::Signer;
 use hmac::{Hmac, KeyInit, Mac};
@@ -118,51 +119,6 @@ pub enum Received {
     Terminated(TerminateReason),
 }
 
-/// A message with a request number.
-pub trait Request {
-    /// Appends its frame with this head.
-    fn append(&self, head: RequestHead, width: Width, out: &mut Vec<u8>);
-}
-
-macro_rules! requests {
-    ($($name:ident)*) => { $(
-        impl Request for oe::$name {
-            fn append(&self, head: RequestHead, width: Width, out: &mut Vec<u8>) {
-                append(&Self { head, ..*self }, width, out);
-            }
-        }
-    )* };
-}
-
-/// Bids and offers for 1 to 16 instruments.
-#[derive(Clone, Copy, Debug)]
-pub struct MassQuote<'a> {
-    /// The fields that apply to all of them.
-    pub block: oe::MassQuote,
-    /// One for each instrument.
-    pub quotes: &'a [oe::MassQuoteQuotes],
-}
-
-impl Request for MassQuote<'_> {
-    fn append(&self, head: RequestHead, width: Width, out: &mut Vec<u8>) {
-        let block = oe::MassQuote { head, ..self.block };
-        let dimensions = 2 * size_of::<u16>();
-        let bytes = size_of::<MessageHeader>()
-            + size_of_val(&block)
-            + dimensions
-            + size_of_val(self.quotes);
-        append_with(bytes, width, out, |out| {
-            let out = oe::MassQuoteEncoder::new(out).block(&block);
-            out.quotes(self.quotes, |out, quote| out.block(quote)).finish()
-        });
-    }
-}
-
-requests! {
-    NewOrder NewOrderShort CancelReplace Cancel MassAction OrderStatusRequest MassStatusRequest
-    InstrumentListRequest QuoteCancel AccountRequest
-}
-
 /// The session of a client; see the top of this file. Times are nanoseconds since 1970 UTC.
 pub struct Session {
     comp_id: [u8; 24],
@@ -178,6 +134,8 @@ pub struct Session {
     early: BTreeMap<u64, Report>,
     /// Reports before this number have been requested again.
     requested_to: u64,
+    /// The number of the venue's next new report, when it last said so.
+    venue_next: u64,
     tick_tables: BTreeMap<u32, Vec<oe::TickTableBands>>,
 }
 
@@ -198,6 +156,7 @@ impl Session {
             last_sent: 0,
             early: BTreeMap::new(),
             requested_to: 0,
+            venue_next: 0,
             tick_tables: BTreeMap::new(),
         }
     }
@@ -232,14 +191,41 @@ impl Session {
     /// Writes a Negotiate for a new version on a new connection. Once the venue accepts it, the
     /// numbers of both sides begin at 1.
     pub fn negotiate(&mut self, now: u64, out: &mut Vec<u8>) {
+        self.negotiate_version(now, now, out);
+    }
+
+    /// [`Self::negotiate`] for this version, which must exceed all earlier ones.
+    pub fn negotiate_version(&mut self, now: u64, version_id: u64, out: &mut Vec<u8>) {
         self.begin();
         let request = oe::Negotiate {
             session: self.comp_id,
-            version_id: now.into(),
+            version_id: version_id.into(),
             timestamp: now.into(),
             signature: [0; 64],
         };
         self.write_signed(now, &request, out);
+    }
+
+    /// Writes the first message on a connection that reads the reports of the memory's version,
+    /// after a newer one was negotiated. It takes no requests.
+    pub fn open_previous(&mut self, now: u64, out: &mut Vec<u8>) {
+        self.begin();
+        self.write_establish(now, 0, out);
+    }
+
+    /// Whether no report is known to be missing.
+    pub fn is_caught_up(&self) -> bool {
+        self.memory.next_report >= self.venue_next && self.early.is_empty()
+    }
+
+    /// Right after `Established`: whether the memory has reports that the venue does not know.
+    pub fn is_ahead_of_venue(&self) -> bool {
+        self.memory.next_report > self.venue_next
+    }
+
+    /// Gives the next request at least this number.
+    pub fn skip_to_request(&mut self, number: u64) {
+        self.memory.next_request = self.memory.next_request.max(number);
     }
 
     /// Resets the state of the previous connection.
@@ -251,13 +237,17 @@ impl Session {
     }
 
     fn establish(&mut self, now: u64, out: &mut Vec<u8>) {
+        // Requests that the venue has not received may be sent again with their old numbers, so the
+        // lowest possible number is given.
+        self.write_establish(now, 1, out);
+    }
+
+    fn write_establish(&mut self, now: u64, next_seq_no: u64, out: &mut Vec<u8>) {
         let request = oe::Establish {
             session: self.comp_id,
             version_id: self.memory.version_id.into(),
             timestamp: now.into(),
-            // Requests that the venue has not received may be sent again with their old numbers, so
-            // the lowest possible number is given here.
-            next_seq_no: 1.into(),
+            next_seq_no: next_seq_no.into(),
             keepalive_ms: self.wants.keepalive_ms.into(),
             cancel_window_ms: self.wants.cancel_window_ms.into(),
             cancel_on_disconnect: self.wants.cancel_on_disconnect.into(),
@@ -435,6 +425,7 @@ impl Session {
     /// The venue's next report will be `next`. Requests missing earlier ones again, with one
     /// request at a time.
     fn request_up_to(&mut self, now: u64, next: u64, out: &mut Vec<u8>) {
+        self.venue_next = next;
         if self.memory.next_report < self.requested_to {
             return; // Reports of the last request are still arriving.
         }

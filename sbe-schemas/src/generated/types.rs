@@ -126,6 +126,40 @@ sbe_enums! {
         True = 1,
     }
 
+    /// The names for the reason of a BusinessReject, which is a plain number.
+    pub enum BusinessRejectReason: u8 as BusinessRejectReasonCode {
+        /// With refField: that field is invalid.
+        Other = 0,
+        /// Unknown request template.
+        UnsupportedMessage = 3,
+        /// New orders are suspended, because the disk is nearly full.
+        NotAvailable = 4,
+        /// A drop copy session cannot enter orders.
+        NotAuthorized = 6,
+        /// The sequence number was already used.
+        SequenceUsed = 100,
+        /// A direct session names an instrument of another partition.
+        OtherPartition = 101,
+        /// New orders are suspended during a long outage of partition 1.
+        LinkCongested = 102,
+        /// A partition that the request needs is down.
+        PartitionDown = 103,
+        /// A partition does not have the session or the instrument yet.
+        NotInPartition = 104,
+        /// The instruments of the request are in several partitions.
+        SeveralPartitions = 105,
+        /// The request has waited for a partition that was down, and was not executed.
+        Delayed = 106,
+        /// A cancel for all partitions may have missed one. Send it again.
+        PartlyExecuted = 107,
+        /// A possible resend was not executed, but its original may be.
+        ResendUnchecked = 108,
+        /// Some reports were not carried over a scheduled reset.
+        ReportsDropped = 109,
+        /// A cancel has covered the request while it waited for funds.
+        CancelledWhileWaiting = 110,
+    }
+
     /// Why an order ended without a trade.
     pub enum CancelCause: u8 as CancelCauseCode {
         /// An OrderCancelRequest.

@@ -92,6 +92,16 @@ impl Engine {
         self.sessions[session].undelivered.note_logon(self.now);
     }
 
+    /// An SBE client has read its previous version to the end, so it needs no second copy.
+    pub(crate) fn drop_carry(&mut self, session: SessionIndex) {
+        let session_state = &mut self.sessions[session];
+        if session_state.undelivered.carries_at_logon && !session_state.finished_sending {
+            session_state.undelivered.take_reports_before(session_state.generation);
+            session_state.undelivered.has_overflowed = false;
+            session_state.undelivered.carries_at_logon = false;
+        }
+    }
+
     /// Begins to give the undelivered reports new numbers.
     pub(crate) fn begin_carry(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
         if self.sessions[session].undelivered.has_overflowed {

@@ -106,6 +106,7 @@ impl Engine {
             }
             j::Disconnected::TEMPLATE_ID => self.close_earlier_version_reader(session, None, sink),
             j::Logout::TEMPLATE_ID => {
+                self.drop_carry(session);
                 self.close_earlier_version_reader(session, Some(TerminateReason::Finished), sink);
             }
             _ => self.close_earlier_version_reader(session, Some(TerminateReason::Violation), sink),

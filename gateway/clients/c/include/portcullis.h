@@ -39,7 +39,7 @@ typedef enum pc_status {
 typedef enum pc_feed_event_kind {
   // The instrument's book or its state has changed.
   PC_FEED_BOOK = 1,
-  // A trade.
+  // A trade, once. `pc_feed_event_details` has its aggressor.
   PC_FEED_TRADE = 2,
   // A trade is taken back.
   PC_FEED_BUST = 3,
@@ -52,6 +52,16 @@ typedef enum pc_feed_event_kind {
   PC_FEED_GAP = 6,
   // The venue has a new log: all instruments are forgotten.
   PC_FEED_RESET = 7,
+  // The venue has stopped sending, and no book is live.
+  PC_FEED_SILENT = 8,
+  // It sends again. Each book has an event when it is live.
+  PC_FEED_RESUMED = 9,
+  // The `price`, or `PC_NO_PRICE`, and the `quantity` that an auction would trade now.
+  PC_FEED_INDICATIVE = 10,
+  // The same for an auction that has ended. Its trades precede it.
+  PC_FEED_AUCTION = 11,
+  // The instrument has other `pc_feed_bands`.
+  PC_FEED_BANDS = 12,
 } pc_feed_event_kind;
 
 // What a `pc_report` is about.
@@ -78,7 +88,7 @@ typedef enum pc_report_kind {
   PC_REPORT_STATUS = 9,
   // A cancel or replace is rejected, for `reason`.
   PC_REPORT_CANCEL_REJECTED = 10,
-  // The request `request` is malformed or throttled, and was not executed.
+  // The request `request` is rejected for `reason`. Only `PartlyExecuted` has had an effect.
   PC_REPORT_BUSINESS_REJECTED = 11,
   // A mass cancel has ended `count` orders, unless it has a `reason`.
   PC_REPORT_MASS_ACTION = 12,
@@ -88,6 +98,11 @@ typedef enum pc_report_kind {
   PC_REPORT_DISCONNECTED = 14,
   // The session continues. Missed reports follow.
   PC_REPORT_RECONNECTED = 15,
+  // The venue no longer has `count` reports (0: some) from `number` on. Query the open orders
+  // and the positions.
+  PC_REPORT_LOST = 16,
+  // A scheduled reset: all earlier reports are delivered, and the numbers begin at 1.
+  PC_REPORT_RESET = 17,
 } pc_report_kind;
 
 // Values of `side`.
@@ -124,6 +139,20 @@ typedef enum pc_line {
   PC_LINE_B = 1,
   PC_LINE_SNAPSHOT = 2,
 } pc_line;
+
+// What a query lists, and the message of its rows.
+typedef enum pc_query_kind {
+  // ExecutionReportStatus.
+  PC_QUERY_OPEN_ORDERS = 1,
+  // PositionReport.
+  PC_QUERY_POSITIONS = 2,
+  // BalanceReport.
+  PC_QUERY_BALANCES = 3,
+  // TradeReport, for the trading day.
+  PC_QUERY_TRADES = 4,
+  // InstrumentInfo. It also updates the session's instruments.
+  PC_QUERY_INSTRUMENTS = 5,
+} pc_query_kind;
 
 // The books of one partition's feed.
 typedef struct pc_feed pc_feed;
@@ -263,6 +292,28 @@ typedef struct pc_feed_statistics {
   uint64_t unreadable;
 } pc_feed_statistics;
 
+// Further fields of an event. Those that its kind lacks are 0.
+typedef struct pc_feed_details {
+  // Of `PC_FEED_INDICATIVE`: what would stay unfilled at the price.
+  int64_t imbalance_quantity;
+  // Its `pc_side`.
+  uint8_t imbalance_side;
+  // Of a trade: the `pc_side` that has taken liquidity; 0 in an auction.
+  uint8_t aggressor;
+} pc_feed_details;
+
+// The price bands of an instrument; `PC_NO_PRICE`: there is no such band.
+typedef struct pc_bands {
+  // The lowest price that trades now.
+  int64_t low;
+  // The highest.
+  int64_t high;
+  // The lower end of the static band.
+  int64_t static_low;
+  // Its upper end.
+  int64_t static_high;
+} pc_bands;
+
 // What continues a session after a restart of the program.
 typedef struct pc_memory {
   // 0: begin a new version of the session, with new numbers.
@@ -285,12 +336,12 @@ typedef struct pc_session_options {
   const uint8_t *ed25519_key;
   // From `pc_session_memory`.
   struct pc_memory memory;
-  // Longest wait for a leader when opening, for the instruments and for a logout.
+  // Longest wait for a leader when opening, for the instruments, a flush and a logout.
   uint32_t timeout_ms;
   // A connection that is silent for twice this time is lost.
   uint32_t keepalive_ms;
   // After a reconnect, younger requests that the venue lacks are sent again. The others get
-  // `PC_REPORT_NOT_APPLIED`.
+  // `PC_REPORT_NOT_APPLIED`. Cancels are sent again at any age.
   uint32_t repeat_ms;
   // The venue cancels the session's orders after this much silence; 0: never.
   uint32_t dead_man_ms;
@@ -386,6 +437,24 @@ typedef struct pc_report {
   uint8_t message[304];
 } pc_report;
 
+// Further options, for `pc_session_start`. Zeros are the defaults.
+typedef struct pc_connect_options {
+  // A PEM file with the roots to trust; NULL: those of the system.
+  const char *ca_file;
+  // The name in the venue's certificate; NULL: that of each host.
+  const char *server_name;
+  // A PEM file with a client certificate, or NULL.
+  const char *certificate_file;
+  // A PEM file with its key.
+  const char *key_file;
+  // After this much silence with a request open, the other hosts are tried; 0: 250.
+  uint32_t response_ms;
+  // Connect with TLS. The four texts require it.
+  bool tls;
+  // For a venue with `sbe.wide_frames`.
+  bool wide_frames;
+} pc_connect_options;
+
 #ifdef __cplusplus
 extern "C" {
 #endif // __cplusplus
@@ -448,16 +517,30 @@ enum pc_status pc_feed_orders(const struct pc_feed *feed,
 // What the feed has received and lost.
 enum pc_status pc_feed_get_statistics(const struct pc_feed *feed, struct pc_feed_statistics *statistics);
 
+// The further fields of the event that the last poll has returned.
+enum pc_status pc_feed_event_details(const struct pc_feed *feed, struct pc_feed_details *details);
+
+// `PC_NOTHING`: the feed has sent none for this instrument.
+enum pc_status pc_feed_bands(const struct pc_feed *feed, uint32_t instrument, struct pc_bands *bands);
+
+// Sets the silence after which no book is live. By default that is three heartbeats and at least
+// 3 s, and never for a feed without sockets.
+enum pc_status pc_feed_set_stale_after(struct pc_feed *feed, uint32_t silence_ms);
+
+// As `pc_session_fd`.
+int32_t pc_feed_fd(const struct pc_feed *feed);
+
+// The longest wait for that descriptor before the next poll, in milliseconds.
+int32_t pc_feed_deadline_ms(const struct pc_feed *feed);
+
 // The price step at this price; 0 for NULL.
 int64_t pc_instrument_tick_at(const struct pc_instrument *instrument, int64_t price);
-
-// Timeout and keep-alive 10 s, repeats within 5 s, no cancels.
-struct pc_session_options pc_session_options_default(void);
 
 // Finds the leader, logs on and reads the instruments. Unless it succeeds, `*session` is NULL.
 enum pc_status pc_session_open(const struct pc_session_options *options, struct pc_session **session);
 
-// Sends what is queued and ends the session gracefully. Its last reports can still be polled.
+// Ends the session gracefully once the venue has all requests, if need be after a reconnect.
+// Its last reports can still be polled.
 enum pc_status pc_session_logout(struct pc_session *session);
 
 // Frees a session; NULL is allowed. Without a logout, the venue sees a disconnect.
@@ -486,7 +569,7 @@ enum pc_status pc_session_new_order(struct pc_session *session, const struct pc_
 // time in force must be those of the order, and its other terms stay.
 enum pc_status pc_session_replace(struct pc_session *session, const struct pc_order *order);
 
-// Queues a cancel. It uses the ids, the instrument and the side.
+// Queues a cancel, also without a connection. It uses the ids, the instrument and the side.
 enum pc_status pc_session_cancel(struct pc_session *session, const struct pc_order *order);
 
 // Queues a cancel of the session's orders in an instrument, or with 0 in all.
@@ -496,12 +579,68 @@ enum pc_status pc_session_mass_cancel(struct pc_session *session, const char *cl
 // 768 bytes. The session sets its `head`.
 enum pc_status pc_session_request(struct pc_session *session, const uint8_t *message, size_t bytes);
 
-// Sends what is queued. A poll reports a lost connection.
+// Sends what is queued. While the venue takes no more, it waits for up to `timeout_ms`; after
+// `PC_NOTHING`, polls send the rest. A poll reports a lost connection.
 enum pc_status pc_session_flush(struct pc_session *session);
 
 // Sends what is queued, and waits for the next report; with 0 it does not block. Call it within
-// every keep-alive interval. Without a connection, a host that drops packets can delay it by 500 ms.
+// every keep-alive interval.
 enum pc_status pc_session_poll(struct pc_session *session, uint32_t timeout_ms, struct pc_report *report);
+
+// As `pc_session_open`, but returns at once: call `pc_session_wait_ready` next. `connect` may be
+// NULL.
+enum pc_status pc_session_start(const struct pc_session_options *options,
+                                const struct pc_connect_options *connect,
+                                struct pc_session **session);
+
+// Works until the session has logged on and read the instruments. `PC_NOTHING`: not yet.
+enum pc_status pc_session_wait_ready(struct pc_session *session, uint32_t timeout_ms);
+
+// For a caller who stops waiting: returns `PC_DISCONNECTED`, and `pc_last_error` has the state of
+// each host.
+enum pc_status pc_session_explain_timeout(const struct pc_session *session);
+
+// A descriptor that is readable when the session has work. It stays the same until the session is
+// closed. Do not read or close it. -1 for NULL.
+int32_t pc_session_fd(const struct pc_session *session);
+
+// The longest wait for that descriptor, in milliseconds. It does not count reports that wait to be
+// polled, so poll until `PC_NOTHING` first. Any other call may shorten it.
+int32_t pc_session_deadline_ms(const struct pc_session *session);
+
+// Does the work that is due, but takes no report. `PC_OK`: a poll would return one, or an error.
+enum pc_status pc_session_work(struct pc_session *session);
+
+// As `pc_session_flush`, but never waits.
+enum pc_status pc_session_send(struct pc_session *session);
+
+// Begins or continues `pc_session_logout`. `PC_NOTHING`: the venue has not confirmed it yet.
+enum pc_status pc_session_wait_logout(struct pc_session *session, uint32_t timeout_ms);
+
+// Timeout and keep-alive 10 s, repeats within 5 s, no cancels.
+struct pc_session_options pc_session_options_default(void);
+
+// Queues a query of a `pc_query_kind`, also without a connection. Only open orders take an
+// `instrument` (0: all), and only positions, balances and trades an `account` (NULL: the
+// session's own).
+enum pc_status pc_session_query(struct pc_session *session,
+                                uint8_t kind,
+                                uint32_t instrument,
+                                const char *account,
+                                uint64_t *query);
+
+// Works until all rows of a query are there. `PC_NOTHING`: not yet.
+enum pc_status pc_session_wait_query(struct pc_session *session, uint64_t query, uint32_t timeout_ms);
+
+// The row with this index, from 0; `PC_NOTHING` after the last. It includes the effects of all
+// reports with a lower `number`.
+enum pc_status pc_session_query_row(const struct pc_session *session,
+                                    uint64_t query,
+                                    size_t index,
+                                    struct pc_report *row);
+
+// Frees a query, complete or not.
+enum pc_status pc_session_end_query(struct pc_session *session, uint64_t query);
 
 // A limit order for the day, without ids, instrument, side, price or quantity.
 struct pc_order pc_order_default(void);

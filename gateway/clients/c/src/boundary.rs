@@ -3,8 +3,9 @@
 use std::cell::RefCell;
 use std::ffi::{CStr, CString, c_char};
 use std::fmt::Display;
-use std::net::{SocketAddr, ToSocketAddrs};
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::time::Duration;
+use venue_client::ErrorKind;
 
 /// A price that is absent. `cbindgen.toml` defines it for C.
 pub(crate) const PC_NO_PRICE: i64 = i64::MIN;
@@ -34,6 +35,18 @@ pub enum pc_status {
 
 pub(crate) struct Error(pub(crate) pc_status, pub(crate) String);
 pub(crate) type Result<T> = std::result::Result<T, Error>;
+
+impl From<venue_client::Error> for Error {
+    fn from(error: venue_client::Error) -> Self {
+        let status = match error.kind() {
+            ErrorKind::Invalid => pc_status::PC_INVALID,
+            ErrorKind::Disconnected => pc_status::PC_DISCONNECTED,
+            ErrorKind::Rejected => pc_status::PC_REJECTED,
+            _ => pc_status::PC_SYSTEM,
+        };
+        Self(status, error.to_string())
+    }
+}
 
 pub(crate) fn invalid(problem: impl Display) -> Error {
     Error(pc_status::PC_INVALID, problem.to_string())
@@ -101,9 +114,13 @@ pub(crate) fn padded<const N: usize>(text: Option<&str>, name: &str) -> Result<[
         .ok_or_else(|| invalid(format_args!("{name} has more than {N} characters")))
 }
 
-pub(crate) fn addresses(text: &str, name: &str) -> Result<Vec<SocketAddr>> {
-    let resolved = text.trim().to_socket_addrs().map(Vec::from_iter);
-    resolved.map_err(|error| invalid(format_args!("{name}: {text:?} is not HOST:PORT: {error}")))
+pub(crate) fn millis(count: u32) -> Duration {
+    Duration::from_millis(count.into())
+}
+
+/// A deadline as the timeout of `poll`: rounded up, and at most a minute.
+pub(crate) fn poll_timeout(deadline: Duration) -> i32 {
+    deadline.min(Duration::from_secs(60)).as_nanos().div_ceil(1_000_000) as i32
 }
 
 /// Reads a decimal such as `10.25`, with at most eight places.

@@ -2,8 +2,9 @@
 
 use crate::boundary::terminated;
 use sbe_schemas::description::{BANDS_MAX, Description};
-use sbe_schemas::{market_data as md, order_entry as oe};
+use sbe_schemas::market_data as md;
 use std::ffi::c_char;
+use venue_client::ListedInstrument;
 
 /// From this price up to the next band, prices are multiples of `tick`.
 #[repr(C)]
@@ -65,7 +66,8 @@ pub extern "C" fn pc_instrument_tick_at(instrument: Option<&pc_instrument>, pric
 }
 
 impl pc_instrument {
-    pub(crate) fn of_info(info: &oe::InstrumentInfo, bands: &[oe::TickTableBands]) -> Self {
+    pub(crate) fn of_listed(listed: &ListedInstrument) -> Self {
+        let ListedInstrument { info, tick_table: bands, .. } = listed;
         let instrument = Self {
             number: info.instrument.get(),
             status: info.status.0,
@@ -118,9 +120,5 @@ impl pc_instrument {
             self.band_count += 1;
         }
         self
-    }
-
-    pub(crate) fn has_symbol(&self, symbol: &str) -> bool {
-        symbol.len() < self.symbol.len() && self.symbol == terminated(symbol.as_bytes())
     }
 }

@@ -1,7 +1,7 @@
 //! The C library; docs/clients.md describes it. `include/portcullis.h` is generated from this
 //! crate.
 //!
-//! `orders/` and `feed/` each have their C functions in `api.rs`, over safe code beside it.
+//! `orders/` and `feed/` wrap the client and the feed of `venue-client`, and decide nothing.
 //! `boundary.rs` turns errors and panics into a status.
 
 #![allow(non_camel_case_types, reason = "the names are those of the header")]

@@ -27,7 +27,8 @@ class Header(unittest.TestCase):
 
     def test_structures_have_the_fields_sizes_and_offsets_of_the_header(self) -> None:
         structures = dict(re.findall(r"typedef struct (\w+) \{(.*?)\}", DECLARATIONS, re.DOTALL))
-        del structures["pc_decimal_text"]
+        for unused in ["pc_decimal_text", "pc_feed_details", "pc_bands", "pc_connect_options"]:
+            del structures[unused]
         self.assertEqual(set(structures), {name for name in vars(_native) if name.startswith("pc_")})
         conditions = []
         for name, body in structures.items():

@@ -2,8 +2,8 @@
 
 use anyhow::Context as _;
 use marketdata::Line;
-use net::multicast::udp::MulticastReceiver;
 use std::net::{Ipv4Addr, SocketAddrV4};
+use venue_client::internal::FeedSockets;
 
 // An ordinary comment, because clap would show a doc comment as the text of the whole command.
 // The multicast groups of a feed, and the interface on which to join them.
@@ -31,8 +31,18 @@ impl FeedGroups {
         [(Line::A, self.a), (Line::B, self.b), (Line::Snapshot, self.snapshot)]
     }
 
-    pub(crate) fn join(&self, group: SocketAddrV4) -> anyhow::Result<MulticastReceiver> {
-        MulticastReceiver::join_from(group, self.interface, self.source)
-            .with_context(|| format!("cannot join {group} on interface {}", self.interface))
+    pub(crate) fn join(&self, sockets: &mut FeedSockets) -> anyhow::Result<()> {
+        for (line, group) in self.lines() {
+            let failure = || format!("cannot join {group} on interface {}", self.interface);
+            anyhow::ensure!(
+                group.ip().is_multicast(),
+                "{}: it is not a multicast group",
+                failure()
+            );
+            sockets
+                .add_line(line, group.into(), self.interface, self.source)
+                .with_context(failure)?;
+        }
+        Ok(())
     }
 }

@@ -1,22 +1,24 @@
 //! The C functions of the feed handler.
 
-use super::events::pc_feed_event;
-use super::handler::Handler;
-use super::replay::Replay;
-use super::sockets::open_line;
+use super::events::{pc_feed_details, pc_feed_event};
 use crate::boundary::{
-    Error, Result, addresses, guarded, invalid, pc_status, required, slice_of, terminated, text_of,
+    PC_NO_PRICE, guarded, invalid, millis, pc_status, poll_timeout, required, slice_of, terminated,
+    text_of,
 };
 use crate::instrument::pc_instrument;
 use marketdata::{Book, Instrument, Line, State};
 use sbe_schemas::types::{Side, SideCode};
 use std::ffi::c_char;
 use std::mem::MaybeUninit;
-use std::net::Ipv4Addr;
-use std::time::Duration;
+use std::os::fd::{AsFd, AsRawFd};
+use venue_client::{Feed, FeedOptions, Waitable};
 
 /// The books of one partition's feed.
-pub struct pc_feed(Handler);
+pub struct pc_feed {
+    feed: Feed,
+    /// Of the last event.
+    details: pc_feed_details,
+}
 
 /// Addresses are `HOST:PORT`, and NULL leaves one out. Without any line, call `pc_feed_put_packet`.
 #[repr(C)]
@@ -100,10 +102,6 @@ pub struct pc_feed_statistics {
     pub unreadable: u64,
 }
 
-fn system(subject: &str) -> impl FnOnce(std::io::Error) -> Error {
-    move |error| Error(pc_status::PC_SYSTEM, format!("{subject}: {error}"))
-}
-
 /// Joins the groups. Unless it succeeds, `*feed` is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn pc_feed_open(
@@ -117,29 +115,14 @@ pub unsafe extern "C" fn pc_feed_open(
         // SAFETY: see `pc_status`.
         let text = |text, name| unsafe { text_of(text, name) };
         let interface = text(options.interface, "interface")?.map(str::parse).transpose();
-        let interface = interface.map_err(|_| invalid("interface is not an IPv4 address"))?;
-        let groups = [options.line_a, options.line_b, options.snapshot];
-        let mut lines = Vec::new();
-        for ((line, group), name) in
-            LINES.into_iter().zip(groups).zip(["line_a", "line_b", "snapshot"])
-        {
-            let Some(group) = text(group, name)? else { continue };
-            let address = required(addresses(group, name)?.pop(), name)?;
-            let socket = open_line(address, interface.unwrap_or(Ipv4Addr::UNSPECIFIED));
-            lines.push((line, socket.map_err(system(group))?));
-        }
-        let replay = match text(options.replay, "replay")? {
-            Some(_) if lines.is_empty() => return Err(invalid("replay needs a line")),
-            Some(hosts) => {
-                let hosts = hosts.split(',').map(|host| addresses(host, "replay"));
-                let mut hosts = hosts.collect::<Result<Vec<_>>>()?.concat();
-                hosts.retain(|host| host.is_ipv4());
-                required(hosts.first(), "the IPv4 address of replay")?;
-                Some(Replay::open(hosts).map_err(system("replay"))?)
-            }
-            None => None,
-        };
-        *feed = Box::into_raw(Box::new(pc_feed(Handler::new(lines, replay))));
+        let mut converted = FeedOptions::default();
+        converted.interface = interface.map_err(|_| invalid("interface is not an IPv4 address"))?;
+        converted.line_a = text(options.line_a, "line_a")?.map(Into::into);
+        converted.line_b = text(options.line_b, "line_b")?.map(Into::into);
+        converted.snapshot = text(options.snapshot, "snapshot")?.map(Into::into);
+        converted.replay = text(options.replay, "replay")?.map(Into::into);
+        let opened = pc_feed { feed: Feed::open(&converted)?, details: pc_feed_details::default() };
+        *feed = Box::into_raw(Box::new(opened));
         Ok(true)
     })
 }
@@ -161,8 +144,10 @@ pub extern "C" fn pc_feed_poll(
     guarded(|| {
         let feed = required(feed, "feed")?;
         let event = required(event, "event")?;
-        let next = feed.0.poll(Duration::from_millis(timeout_ms.into())).map_err(system("feed"))?;
-        Ok(next.map(|next| event.write(next)).is_some())
+        let Some(next) = feed.feed.poll(millis(timeout_ms))? else { return Ok(false) };
+        event.write(pc_feed_event::of(&next, feed.feed.event_time()));
+        feed.details = pc_feed_details::of(&next);
+        Ok(true)
     })
 }
 
@@ -178,14 +163,12 @@ pub unsafe extern "C" fn pc_feed_put_packet(
 ) -> pc_status {
     guarded(|| {
         let feed = required(feed, "feed")?;
-        if feed.0.has_lines() {
-            return Err(invalid("this feed reads its own sockets"));
-        }
+
         let line = *LINES.get(usize::from(line)).ok_or_else(|| invalid("line is not a pc_line"))?;
         // WHY: C passes an array as a pointer.
         // SAFETY: see `pc_status`.
         let packet = (!packet.is_null()).then(|| unsafe { slice_of(packet, bytes, "packet") });
-        feed.0.put(packet.transpose()?.map(|packet| (line, packet)), now_ns);
+        feed.feed.put_packet(packet.transpose()?.map(|packet| (line, packet)), now_ns)?;
         Ok(true)
     })
 }
@@ -206,7 +189,7 @@ pub unsafe extern "C" fn pc_feed_instrument(
         // WHY: C passes text as a pointer.
         // SAFETY: see `pc_status`.
         let symbol = required(unsafe { text_of(symbol, "symbol") }?, "symbol")?.as_bytes();
-        let mut all = required(feed, "feed")?.0.subscriber.instruments().map(|it| it.1);
+        let mut all = required(feed, "feed")?.feed.subscriber().instruments().map(|it| it.1);
         let found = all.find(|it| {
             it.definition().is_some_and(|it| sbe_schemas::header::text(&it.symbol) == symbol)
         });
@@ -223,7 +206,7 @@ pub extern "C" fn pc_feed_next_instrument(
     instrument: Option<&mut MaybeUninit<pc_instrument>>,
 ) -> pc_status {
     guarded(|| {
-        let subscriber = &required(feed, "feed")?.0.subscriber;
+        let subscriber = required(feed, "feed")?.feed.subscriber();
         let next = after.checked_add(1).and_then(|next| described(subscriber.instrument(next)?));
         let mut later = subscriber.instruments().filter(|it| it.0 > after);
         let found = next.or_else(|| later.find_map(|it| described(it.1)));
@@ -242,7 +225,7 @@ pub extern "C" fn pc_feed_book(
     guarded(|| {
         let feed = required(feed, "feed")?;
         let book = required(book, "book")?;
-        let Some(it) = feed.0.subscriber.instrument(instrument) else { return Ok(false) };
+        let Some(it) = feed.feed.subscriber().instrument(instrument) else { return Ok(false) };
         book.write(pc_book {
             is_live: it.state() == State::Live,
             phase: terminated(it.phase().map_or("", |phase| phase.schema_name()).as_bytes()),
@@ -268,7 +251,7 @@ unsafe fn copy_side<'a, T, I: Iterator<Item = T>>(
         let count = required(count, "count")?;
         let to = required(std::ptr::NonNull::new(to), "the array")?;
         let side = SideCode(side).known().ok_or_else(|| invalid("side is not a pc_side"))?;
-        let found = required(feed, "feed")?.0.subscriber.instrument(instrument);
+        let found = required(feed, "feed")?.feed.subscriber().instrument(instrument);
         let room = std::mem::take(count);
         let Some(found) = found.filter(|it| it.state() == State::Live) else { return Ok(false) };
         for item in items(found.book(), side).take(room) {
@@ -330,7 +313,7 @@ pub extern "C" fn pc_feed_get_statistics(
     statistics: Option<&mut MaybeUninit<pc_feed_statistics>>,
 ) -> pc_status {
     guarded(|| {
-        let counts = required(feed, "feed")?.0.subscriber.statistics();
+        let counts = required(feed, "feed")?.feed.subscriber().statistics();
         required(statistics, "statistics")?.write(pc_feed_statistics {
             messages: counts.messages,
             messages_replayed: counts.messages_replayed,
@@ -341,4 +324,79 @@ pub extern "C" fn pc_feed_get_statistics(
         });
         Ok(true)
     })
+}
+
+/// The further fields of the event that the last poll has returned.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_feed_event_details(
+    feed: Option<&pc_feed>,
+    details: Option<&mut MaybeUninit<pc_feed_details>>,
+) -> pc_status {
+    guarded(|| {
+        required(details, "details")?.write(required(feed, "feed")?.details);
+        Ok(true)
+    })
+}
+
+/// The price bands of an instrument; `PC_NO_PRICE`: there is no such band.
+#[repr(C)]
+pub struct pc_bands {
+    /// The lowest price that trades now.
+    pub low: i64,
+    /// The highest.
+    pub high: i64,
+    /// The lower end of the static band.
+    pub static_low: i64,
+    /// Its upper end.
+    pub static_high: i64,
+}
+
+/// `PC_NOTHING`: the feed has sent none for this instrument.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_feed_bands(
+    feed: Option<&pc_feed>,
+    instrument: u32,
+    bands: Option<&mut MaybeUninit<pc_bands>>,
+) -> pc_status {
+    guarded(|| {
+        let bands = required(bands, "bands")?;
+        let instrument = required(feed, "feed")?.feed.subscriber().instrument(instrument);
+        let Some(known) = instrument.and_then(Instrument::bands) else { return Ok(false) };
+        let price = |price: sbe_schemas::types::Decimal8Null| price.get().unwrap_or(PC_NO_PRICE);
+        bands.write(pc_bands {
+            low: price(known.low),
+            high: price(known.high),
+            static_low: price(known.static_low),
+            static_high: price(known.static_high),
+        });
+        Ok(true)
+    })
+}
+
+/// Sets the silence after which no book is live. By default that is three heartbeats and at least
+/// 3 s, and never for a feed without sockets.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_feed_set_stale_after(
+    feed: Option<&mut pc_feed>,
+    silence_ms: u32,
+) -> pc_status {
+    guarded(|| {
+        if silence_ms == 0 {
+            return Err(invalid("the silence is 0"));
+        }
+        required(feed, "feed")?.feed.set_stale_after(millis(silence_ms));
+        Ok(true)
+    })
+}
+
+/// As `pc_session_fd`.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_feed_fd(feed: Option<&pc_feed>) -> i32 {
+    feed.map_or(-1, |feed| feed.feed.as_fd().as_raw_fd())
+}
+
+/// The longest wait for that descriptor before the next poll, in milliseconds.
+#[unsafe(no_mangle)]
+pub extern "C" fn pc_feed_deadline_ms(feed: Option<&pc_feed>) -> i32 {
+    feed.map_or(0, |feed| poll_timeout(feed.feed.next_deadline()))
 }

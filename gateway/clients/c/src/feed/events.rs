@@ -1,9 +1,8 @@
-//! Queues a subscriber's events, in the form of the C interface.
+//! The feed's events in the form of the C interface.
 
-use marketdata::{BookMessage, FeedEvent};
-use sbe_schemas::header::Message;
-use sbe_schemas::market_data as md;
-use std::collections::VecDeque;
+use crate::boundary::PC_NO_PRICE;
+use sbe_schemas::types::{Decimal8, Decimal8Null, Side};
+use venue_client::MarketEvent;
 
 /// What a `pc_feed_event` is about.
 #[repr(C)]
@@ -11,7 +10,7 @@ use std::collections::VecDeque;
 pub enum pc_feed_event_kind {
     /// The instrument's book or its state has changed.
     PC_FEED_BOOK = 1,
-    /// A trade.
+    /// A trade, once. `pc_feed_event_details` has its aggressor.
     PC_FEED_TRADE = 2,
     /// A trade is taken back.
     PC_FEED_BUST = 3,
@@ -24,6 +23,16 @@ pub enum pc_feed_event_kind {
     PC_FEED_GAP = 6,
     /// The venue has a new log: all instruments are forgotten.
     PC_FEED_RESET = 7,
+    /// The venue has stopped sending, and no book is live.
+    PC_FEED_SILENT = 8,
+    /// It sends again. Each book has an event when it is live.
+    PC_FEED_RESUMED = 9,
+    /// The `price`, or `PC_NO_PRICE`, and the `quantity` that an auction would trade now.
+    PC_FEED_INDICATIVE = 10,
+    /// The same for an auction that has ended. Its trades precede it.
+    PC_FEED_AUCTION = 11,
+    /// The instrument has other `pc_feed_bands`.
+    PC_FEED_BANDS = 12,
 }
 
 /// Fields that its kind lacks are 0.
@@ -44,61 +53,86 @@ pub struct pc_feed_event {
     pub quantity: i64,
 }
 
-pub(super) struct Events {
-    pub(super) queue: VecDeque<pc_feed_event>,
-    time: u64,
+/// Further fields of an event. Those that its kind lacks are 0.
+#[repr(C)]
+#[derive(Clone, Copy, Default)]
+pub struct pc_feed_details {
+    /// Of `PC_FEED_INDICATIVE`: what would stay unfilled at the price.
+    pub imbalance_quantity: i64,
+    /// Its `pc_side`.
+    pub imbalance_side: u8,
+    /// Of a trade: the `pc_side` that has taken liquidity; 0 in an auction.
+    pub aggressor: u8,
 }
 
-impl Events {
-    pub(super) fn new() -> Self {
-        Self { queue: VecDeque::with_capacity(4096), time: 0 }
-    }
-
-    pub(super) fn take(&mut self, event: FeedEvent<'_>) {
+impl pc_feed_event {
+    pub(super) fn of(event: &MarketEvent, time: u64) -> Self {
         use pc_feed_event_kind as Kind;
-        macro_rules! trade {
-            ($kind:ident, $m:expr) => {
-                self.queue.push_back(pc_feed_event {
-                    trade_id: $m.trade_id.get(),
-                    price: $m.price.get(),
-                    quantity: $m.qty.get(),
-                    ..self.of(Kind::$kind, $m.instrument.get())
-                })
-            };
+        let plain =
+            |kind, instrument| Self { kind, instrument, time, trade_id: 0, price: 0, quantity: 0 };
+        let of_trade = |kind, instrument, trade_id, price: Decimal8, qty: Decimal8| Self {
+            trade_id,
+            price: price.get(),
+            quantity: qty.get(),
+            ..plain(kind, instrument)
+        };
+        let of_auction = |kind, instrument, price: Decimal8Null, qty: Decimal8| Self {
+            price: price.get().unwrap_or(PC_NO_PRICE),
+            quantity: qty.get(),
+            ..plain(kind, instrument)
+        };
+        match *event {
+            MarketEvent::Book(instrument) => plain(Kind::PC_FEED_BOOK, instrument),
+            MarketEvent::Trade(trade) => of_trade(
+                Kind::PC_FEED_TRADE,
+                trade.instrument,
+                trade.trade_id,
+                trade.price,
+                trade.qty,
+            ),
+            MarketEvent::Bust(bust) => of_trade(
+                Kind::PC_FEED_BUST,
+                bust.instrument.get(),
+                bust.trade_id.get(),
+                bust.price,
+                bust.qty,
+            ),
+            MarketEvent::Phase(status) => plain(Kind::PC_FEED_PHASE, status.instrument.get()),
+            MarketEvent::Bands(bands) => plain(Kind::PC_FEED_BANDS, bands.instrument.get()),
+            MarketEvent::Indicative(auction) => of_auction(
+                Kind::PC_FEED_INDICATIVE,
+                auction.instrument.get(),
+                auction.price,
+                auction.qty,
+            ),
+            MarketEvent::AuctionResult(auction) => of_auction(
+                Kind::PC_FEED_AUCTION,
+                auction.instrument.get(),
+                auction.price,
+                auction.qty,
+            ),
+            MarketEvent::Instrument(instrument) => plain(Kind::PC_FEED_INSTRUMENT, instrument),
+            MarketEvent::Gap => plain(Kind::PC_FEED_GAP, 0),
+            MarketEvent::Reset => plain(Kind::PC_FEED_RESET, 0),
+            MarketEvent::Silent => plain(Kind::PC_FEED_SILENT, 0),
+            MarketEvent::Resumed => plain(Kind::PC_FEED_RESUMED, 0),
+            _ => unreachable!("every event has a kind"),
         }
+    }
+}
+
+impl pc_feed_details {
+    pub(super) fn of(event: &MarketEvent) -> Self {
         match event {
-            FeedEvent::Message { time, bytes, .. } => {
-                self.time = time;
-                // Also while the book is not live.
-                if let Some(BookMessage::Execute(m)) = BookMessage::decode(bytes) {
-                    trade!(PC_FEED_TRADE, m);
-                } else if let Ok((m, ..)) = md::InstrumentDescription::decode(bytes) {
-                    self.push(Kind::PC_FEED_INSTRUMENT, m.instrument.get());
-                }
+            MarketEvent::Trade(trade) => {
+                Self { aggressor: trade.aggressor.map_or(0, Side::code), ..Self::default() }
             }
-            FeedEvent::Trade { trade } => trade!(PC_FEED_TRADE, trade),
-            FeedEvent::Bust { bust } => trade!(PC_FEED_BUST, bust),
-            FeedEvent::Changed { instrument, .. } | FeedEvent::State { instrument, .. } => {
-                self.push(Kind::PC_FEED_BOOK, instrument);
-            }
-            FeedEvent::Phase { status } => self.push(Kind::PC_FEED_PHASE, status.instrument.get()),
-            FeedEvent::Defined { definition } => {
-                self.push(Kind::PC_FEED_INSTRUMENT, definition.instrument.get());
-            }
-            FeedEvent::Gap { .. } => self.push(Kind::PC_FEED_GAP, 0),
-            FeedEvent::Reset { .. } => self.push(Kind::PC_FEED_RESET, 0),
-            _ => {}
+            MarketEvent::Indicative(auction) => Self {
+                imbalance_quantity: auction.imbalance_qty.get(),
+                imbalance_side: auction.imbalance_side,
+                aggressor: 0,
+            },
+            _ => Self::default(),
         }
-    }
-
-    /// Unless it is the last one already.
-    fn push(&mut self, kind: pc_feed_event_kind, instrument: u32) {
-        if self.queue.back().is_none_or(|last| (last.kind, last.instrument) != (kind, instrument)) {
-            self.queue.push_back(self.of(kind, instrument));
-        }
-    }
-
-    fn of(&self, kind: pc_feed_event_kind, instrument: u32) -> pc_feed_event {
-        pc_feed_event { kind, instrument, time: self.time, trade_id: 0, price: 0, quantity: 0 }
     }
 }

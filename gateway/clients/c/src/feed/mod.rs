@@ -1,7 +1,4 @@
-//! The feed handler: `sockets.rs` and `replay.rs` ─► `handler.rs` ─► `events.rs` ─► `api.rs`.
+//! The feed handler: its functions in `api.rs`, its events in `events.rs`.
 
 mod api;
 mod events;
-mod handler;
-mod replay;
-mod sockets;

@@ -1,7 +1,9 @@
-//! Binary order entry: `api.rs` ─► `requests.rs` ─► `session.rs` ─► `reports.rs`.
+//! Order entry: `options.rs` ─► `api.rs`, with `requests.rs` and `reports.rs`. `queries.rs` has the
+//! responses that are lists, and `event_loop.rs` the calls for a program that never waits.
 
 mod api;
-mod history;
+mod event_loop;
+mod options;
+mod queries;
 mod reports;
 mod requests;
-mod session;

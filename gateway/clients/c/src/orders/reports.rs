@@ -1,12 +1,12 @@
 //! One flat structure for all reports, with the whole message for what it leaves out.
 
-use super::session::News;
 use crate::boundary::{PC_NO_PRICE, terminated};
-use sbe_client::Report;
+use sbe_client::{Report, reject_reason};
 use sbe_schemas::header::{Message, MessageHeader};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{EventFlags, ReportHead};
 use std::ffi::c_char;
+use venue_client::Event;
 use zerocopy::IntoBytes;
 
 /// What a `pc_report` is about.
@@ -35,7 +35,7 @@ pub enum pc_report_kind {
     PC_REPORT_STATUS = 9,
     /// A cancel or replace is rejected, for `reason`.
     PC_REPORT_CANCEL_REJECTED = 10,
-    /// The request `request` is malformed or throttled, and was not executed.
+    /// The request `request` is rejected for `reason`. Only `PartlyExecuted` has had an effect.
     PC_REPORT_BUSINESS_REJECTED = 11,
     /// A mass cancel has ended `count` orders, unless it has a `reason`.
     PC_REPORT_MASS_ACTION = 12,
@@ -45,6 +45,11 @@ pub enum pc_report_kind {
     PC_REPORT_DISCONNECTED = 14,
     /// The session continues. Missed reports follow.
     PC_REPORT_RECONNECTED = 15,
+    /// The venue no longer has `count` reports (0: some) from `number` on. Query the open orders
+    /// and the positions.
+    PC_REPORT_LOST = 16,
+    /// A scheduled reset: all earlier reports are delivered, and the numbers begin at 1.
+    PC_REPORT_RESET = 17,
 }
 
 /// A report. Fields that its kind lacks are 0 or empty.
@@ -127,20 +132,31 @@ impl pc_report {
         }
     }
 
-    pub(super) fn of(news: &News) -> Self {
-        use pc_report_kind::{PC_REPORT_DISCONNECTED, PC_REPORT_OTHER, PC_REPORT_RECONNECTED};
-        match news {
-            News::Reconnected => Self::empty(PC_REPORT_RECONNECTED),
-            News::Disconnected(cause) => {
-                Self { reason: terminated(cause.as_bytes()), ..Self::empty(PC_REPORT_DISCONNECTED) }
+    pub(super) fn of(event: &Event) -> Self {
+        use pc_report_kind as Kind;
+        match *event {
+            Event::Report(ref report) => Self::of_report(report),
+            Event::Disconnected(ref cause) => Self {
+                reason: terminated(cause.as_bytes()),
+                ..Self::empty(Kind::PC_REPORT_DISCONNECTED)
+            },
+            Event::Reconnected => Self::empty(Kind::PC_REPORT_RECONNECTED),
+            Event::ReportsLost { first, count } => {
+                Self { number: first, count, ..Self::empty(Kind::PC_REPORT_LOST) }
             }
-            News::Report(report) => {
-                let mut flat = Self::empty(PC_REPORT_OTHER);
-                flat.copy_message(report);
-                flat.copy_fields(report);
-                flat
+            Event::NotApplied(request) => {
+                Self { request, count: 1, ..Self::empty(Kind::PC_REPORT_NOT_APPLIED) }
             }
+            Event::Reset => Self::empty(Kind::PC_REPORT_RESET),
+            _ => unreachable!("every event has a kind"),
         }
+    }
+
+    pub(super) fn of_report(report: &Report) -> Self {
+        let mut flat = Self::empty(pc_report_kind::PC_REPORT_OTHER);
+        flat.copy_message(report);
+        flat.copy_fields(report);
+        flat
     }
 
     fn copy_message(&mut self, report: &Report) {
@@ -207,18 +223,8 @@ impl pc_report {
             BusinessReject => PC_REPORT_BUSINESS_REJECTED [] {
                 request: m.ref_seq_num.get(),
                 cl_ord_id: terminated(&m.ref_id),
-                reason: terminated(business_reason(m).as_bytes())
+                reason: terminated(reject_reason(m).as_bytes())
             }
         }
-    }
-}
-
-fn business_reason(reject: &oe::BusinessReject) -> &'static str {
-    match (reject.throttled, reject.ref_field.get(), reject.reason) {
-        (1.., ..) => "Throttled",
-        (_, 1.., _) => "InvalidField",
-        (.., 3) => "UnsupportedMessage",
-        (.., 4) => "NotAvailable",
-        _ => "Other",
     }
 }

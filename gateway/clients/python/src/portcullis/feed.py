@@ -9,7 +9,7 @@ from decimal import Decimal
 from enum import IntEnum
 from typing import Any
 
-from ._convert import from_fixed, from_text, to_bytes, to_hosts, to_text, to_unsigned
+from ._convert import NO_PRICE, from_fixed, from_text, to_bytes, to_hosts, to_text, to_unsigned
 from ._handle import EMPTY, Handle
 from ._native import (
     library,
@@ -32,7 +32,11 @@ class Line(IntEnum):
 
 
 class EventKind(IntEnum):
-    """`GAP`: messages are lost, and books recover from snapshots. `RESET`: all instruments are forgotten."""
+    """`GAP`: messages are lost, and books recover from snapshots. `RESET`: all instruments are forgotten.
+
+    `SILENT`: the venue has stopped sending, and no book is live before `RESUMED`. `INDICATIVE`, `AUCTION`: what
+    an auction would trade now, or has traded; `price` is `None` if it has none. `BANDS`: new price bands.
+    """
 
     BOOK = 1
     TRADE = 2
@@ -41,6 +45,11 @@ class EventKind(IntEnum):
     INSTRUMENT = 5
     GAP = 6
     RESET = 7
+    SILENT = 8
+    RESUMED = 9
+    INDICATIVE = 10
+    AUCTION = 11
+    BANDS = 12
 
 
 @dataclass(frozen=True)
@@ -52,7 +61,7 @@ class Event:
     symbol: str
     time: int
     trade_id: int
-    price: Decimal
+    price: Decimal | None
     quantity: Decimal
 
 
@@ -215,7 +224,8 @@ class Feed:
         if raw.instrument:
             self._handle.call(library.pc_feed_next_instrument, raw.instrument - 1, instrument)
         symbol = from_text(instrument.symbol) if instrument.number == raw.instrument else ""
-        price, quantity = from_fixed(raw.price), from_fixed(raw.quantity)
+        price = None if raw.price == NO_PRICE else from_fixed(raw.price)
+        quantity = from_fixed(raw.quantity)
         return Event(EventKind(raw.kind), raw.instrument, symbol, raw.time, raw.trade_id, price, quantity)
 
 

@@ -60,7 +60,11 @@ class CancelOn(IntEnum):
 
 
 class ReportKind(IntEnum):
-    """`NOT_APPLIED`: the `requests` were lost with a connection, and are never executed."""
+    """`NOT_APPLIED`: the `requests` were lost with a connection, and are never executed.
+
+    `LOST`: the venue no longer has `count` reports (0: some) from `number` on. `RESET`: a scheduled reset, after
+    which the numbers begin at 1.
+    """
 
     OTHER = 0
     NEW = 1
@@ -78,6 +82,8 @@ class ReportKind(IntEnum):
     NOT_APPLIED = 13
     DISCONNECTED = 14
     RECONNECTED = 15
+    LOST = 16
+    RESET = 17
 
 
 @dataclass(frozen=True)

@@ -2,12 +2,12 @@
 
 use admin::tables::Phase;
 use anyhow::{Context, bail};
-use sbe_client::{Driver, Key, Memory, Received, Report, Session, Wants, Width};
 use sbe_schemas::header::{Message, fill_text, text};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Decimal8, Decimal8Null, Side, TimeInForce};
 use std::net::SocketAddr;
 use std::time::Duration;
+use venue_client::{Client, Event, Options, Report, Request, Secret, Wants};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 const PHASES: [Phase; 7] = {
@@ -37,7 +37,7 @@ pub(crate) struct Order {
 }
 
 pub(crate) struct Trader {
-    driver: Driver,
+    client: Client,
     last_id: u64,
 }
 
@@ -50,19 +50,20 @@ impl Trader {
         wants: Wants,
         last_id: u64,
     ) -> anyhow::Result<Self> {
-        let key = Key::Hmac(key.to_vec());
-        let session = Session::new(comp_id, key, Width::Narrow, wants, Memory::default());
-        let mut trader = Self { driver: Driver::connect(address, session)?, last_id };
-        match trader.receive()? {
-            Received::Established { .. } => Ok(trader),
-            other => bail!("the venue has rejected {comp_id}: {other:?}"),
-        }
+        let mut options = Options::new(&address.to_string(), comp_id, Secret::Hmac(key.to_vec()));
+        options.wants = wants;
+        // The venue's clock may stand still, and a run must not depend on real time.
+        options.response_timeout = Duration::MAX;
+        options.lists_instruments = false;
+        let client =
+            Client::open(options, TIMEOUT).with_context(|| format!("{comp_id} cannot log on"))?;
+        Ok(Self { client, last_id })
     }
 
     /// Queues an order, and returns its ClOrdID.
     pub(crate) fn enter(&mut self, order: Order, time_in_force: TimeInForce) -> u64 {
         let cl_ord_id = self.next_id();
-        self.driver.queue(oe::NewOrderShort {
+        self.queue(oe::NewOrderShort {
             cl_ord_id: cl_ord_id.into(),
             price: Decimal8Null::new(Some(order.price)),
             order_qty: Decimal8::new(order.quantity),
@@ -84,7 +85,7 @@ impl Trader {
             side: order.side.into(),
             ..oe::Cancel::ZERO
         };
-        self.driver.queue(request);
+        self.queue(request);
     }
 
     /// Sends what is queued, and returns all reports up to now.
@@ -111,11 +112,11 @@ impl Trader {
     /// Requests an instrument, or with 0 all. The response follows those to all earlier requests.
     fn list(&mut self, instrument: u32) -> anyhow::Result<Vec<Report>> {
         let request = oe::InstrumentListRequest::ZERO;
-        self.driver.queue(oe::InstrumentListRequest { instrument: instrument.into(), ..request });
+        self.queue(oe::InstrumentListRequest { instrument: instrument.into(), ..request });
         let mut reports = Vec::new();
         loop {
             let report = match self.receive()? {
-                Received::Report(report) => report,
+                Event::Report(report) => report,
                 other => bail!("the simulated market has lost its session: {other:?}"),
             };
             reports.push(report);
@@ -128,14 +129,19 @@ impl Trader {
         }
     }
 
+    /// A request fails only without a connection, which the next flush reports.
+    fn queue(&mut self, request: impl Request) {
+        let _ = self.client.queue(request);
+    }
+
     fn next_id(&mut self) -> u64 {
         self.last_id += 1;
         self.last_id
     }
 
-    fn receive(&mut self) -> anyhow::Result<Received> {
+    fn receive(&mut self) -> anyhow::Result<Event> {
         let received =
-            self.driver.receive(TIMEOUT).context("the simulated market has lost its connection")?;
+            self.client.poll(TIMEOUT).context("the simulated market has lost its connection")?;
         received.context("the venue does not respond to the simulated market")
     }
 }

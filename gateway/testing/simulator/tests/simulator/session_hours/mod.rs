@@ -3,6 +3,8 @@
 //! Members stay away, hang up or fall silent, and the venue crashes. A session without hours sells to
 //! their resting bids at any time.
 
+mod hosts;
+mod library;
 mod members;
 
 use config::Config;

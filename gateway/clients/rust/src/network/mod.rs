@@ -1,0 +1,43 @@
+//! All that the order client needs of its host. `system.rs` is the real one: `names.rs`, `tcp.rs`
+//! and `tls.rs`.
+
+pub(crate) mod names;
+pub(crate) mod system;
+pub(crate) mod tcp;
+pub(crate) mod tls;
+
+use std::io::{self, Read, Write};
+use std::net::SocketAddr;
+
+/// One address of one of the venue's hosts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Endpoint {
+    /// The position of the host in the options.
+    pub host: usize,
+    /// To what its name resolves.
+    pub address: SocketAddr,
+}
+
+/// Names, connections and clocks. No call blocks.
+pub trait Network {
+    /// Its calls fail with `WouldBlock` until it is connected. Dropping it closes it.
+    type Stream: Read + Write;
+
+    /// Nanoseconds of a clock that never jumps.
+    fn steady_ns(&self) -> u64;
+
+    /// Nanoseconds since 1970 UTC.
+    fn utc_ns(&self) -> u64;
+
+    /// The known addresses. While it is being called, names are resolved again and again.
+    fn endpoints(&mut self) -> Vec<Endpoint>;
+
+    /// Each host without an address, with the cause.
+    fn unresolved(&self) -> Vec<String>;
+
+    /// Begins a connection.
+    ///
+    /// # Errors
+    /// The attempt has failed at once.
+    fn connect(&mut self, endpoint: Endpoint) -> io::Result<Self::Stream>;
+}

@@ -1,0 +1,60 @@
+//! A TCP connection that never blocks. After a write has found no room, room wakes its poller.
+
+use crate::waiting::{Poller, is_not_ready};
+use rustix::io::Errno;
+use socket2::{Domain, Socket, Type};
+use std::io::{self, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+
+pub(crate) struct Tcp {
+    stream: TcpStream,
+    poller: Poller,
+    awaits_room: bool,
+}
+
+impl Tcp {
+    pub(crate) fn connect(address: SocketAddr, poller: &Poller) -> io::Result<Self> {
+        let socket = Socket::new(Domain::for_address(address), Type::STREAM.nonblocking(), None)?;
+        socket.set_tcp_nodelay(true)?;
+        if let Err(error) = socket.connect(&address.into())
+            && Errno::from_io_error(&error) != Some(Errno::INPROGRESS)
+        {
+            return Err(error);
+        }
+        // Without a listener, the kernel may pick the destination as the source port.
+        if socket.local_addr()?.as_socket() == Some(address) {
+            socket.set_linger(Some(std::time::Duration::ZERO))?;
+            return Err(io::ErrorKind::ConnectionRefused.into());
+        }
+        poller.add(&socket)?;
+        Ok(Self { stream: socket.into(), poller: poller.clone(), awaits_room: false })
+    }
+}
+
+impl Read for Tcp {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.stream.read(buffer)
+    }
+}
+
+impl Write for Tcp {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let result = self.stream.write(bytes);
+        let awaits_room = result.as_ref().is_err_and(is_not_ready);
+        if self.awaits_room != awaits_room {
+            self.awaits_room = awaits_room;
+            self.poller.await_room(&self.stream, awaits_room)?;
+        }
+        result
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+impl Drop for Tcp {
+    fn drop(&mut self) {
+        self.poller.remove(&self.stream);
+    }
+}
