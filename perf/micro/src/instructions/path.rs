@@ -204,6 +204,11 @@ fn reference_data() -> ReferenceData {
     };
     let session = j::SessionDefine { comp_id: padded(CLIENT), ..Message::ZERO };
     ReferenceData {
+        venue: j::VenueDefine {
+            heartbeat_min_s: 1.into(),
+            heartbeat_max_s: 60.into(),
+            ..ReferenceData::default().venue
+        },
         instruments: vec![instrument],
         sessions: vec![session],
         ..ReferenceData::default()

@@ -54,25 +54,15 @@ impl Engine {
         if self.backlog.is_active || !self.fast_path_enabled {
             return false;
         }
-        if matches!(prepared.request, Request::Other) {
-            return false;
-        }
-        self.apply_plain::<FROM_GATEWAY>(prepared, sink).is_some()
-            || self.dispatch_in_sequence(prepared, sink).is_some()
-    }
-
-    #[inline(always)]
-    fn apply_plain<const IS_ROUTED: bool>(
-        &mut self,
-        prepared: &Prepared<'_>,
-        sink: &mut Output<'_>,
-    ) -> Option<()> {
-        match prepared.request {
-            Request::New(new) => self.enter_plain::<IS_ROUTED>(new, prepared, sink),
-            Request::Cancel(cancel) => self.cancel_plain::<IS_ROUTED>(cancel, prepared, sink),
-            Request::Replace(replace) => self.replace_plain::<IS_ROUTED>(replace, prepared, sink),
-            Request::Other => None,
-        }
+        let applied = match prepared.request {
+            Request::New(new) => self.enter_plain::<FROM_GATEWAY>(new, prepared, sink),
+            Request::Cancel(cancel) => self.cancel_plain::<FROM_GATEWAY>(cancel, prepared, sink),
+            Request::Replace(replace) => {
+                self.replace_plain::<FROM_GATEWAY>(replace, prepared, sink)
+            }
+            Request::Other => return false,
+        };
+        applied.is_some() || self.dispatch_in_sequence(prepared, sink).is_some()
     }
 
     /// Passes a request for an order that is not plain straight to its handler. Since every failed

@@ -80,7 +80,14 @@ impl Engine {
             return None;
         }
         let received = link.received.after(prepared.command);
-        self.apply_plain::<FROM_LINK>(prepared, sink)?;
+        match prepared.request {
+            Request::New(new) => self.enter_plain::<FROM_LINK>(new, prepared, sink)?,
+            Request::Cancel(cancel) => self.cancel_plain::<FROM_LINK>(cancel, prepared, sink)?,
+            Request::Replace(replace) => {
+                self.replace_plain::<FROM_LINK>(replace, prepared, sink)?
+            }
+            Request::Other => return None,
+        }
         self.partitions.links[0].received = received;
         self.update_fast_path(); // The report may have congested the link.
         Some(())
