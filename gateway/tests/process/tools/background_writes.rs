@@ -13,8 +13,11 @@ fn allocated_mib(venue: &Venue) -> u64 {
 
 #[test]
 fn a_young_log_is_allocated_in_proportion_to_its_length() {
-    let mut venue =
-        Setup::on(URING).set("host.durability", "disk").set("host.background_mib_per_s", 0).start();
+    let mut venue = Setup::on(URING)
+        .set("host.segment_kib", 65_536)
+        .set("host.durability", "disk")
+        .set("host.background_mib_per_s", 0)
+        .start();
     rest_orders(&mut venue.log_on("CLIENT1"), "a", 4400);
 
     wait_until("the log has grown", || allocated_mib(&venue) >= 16);

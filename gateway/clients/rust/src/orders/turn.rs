@@ -17,14 +17,24 @@ use std::time::Duration;
 /// A load balancer may have another host behind the suspect address. That is tried after so many
 /// further response timeouts, because a second logon burdens a leader that is only slow.
 const SAME_ADDRESS_TIMEOUTS: u64 = 3;
+/// Reads in a turn that finds no event.
+const READS_MAX: usize = 4;
 
 impl<N: Network> Client<N> {
     /// Does all work that is due, without waiting. Events stay queued for a poll.
     pub fn turn(&mut self) {
         self.flush();
         let now = self.now();
-        if let Err(cause) = self.receive(now) {
-            self.disconnect(cause, now);
+        for _ in 0..READS_MAX {
+            if let Err(cause) = self.receive(now) {
+                self.disconnect(cause, now);
+            }
+            // A keep-alive must not hide the end of the connection behind it from this poll.
+            let may_have_input =
+                self.established.as_ref().is_some_and(|established| established.may_have_input);
+            if !may_have_input || self.has_events() {
+                break;
+            }
         }
         self.check_deadlines(now);
         self.continue_search(now);

@@ -711,10 +711,8 @@ impl<S: Store> Life<S> {
     }
 
     fn turn_partition(&mut self, now: u64) -> Result<usize, String> {
-        // Fused and split threads order a turn differently. Only the split order lets a crash fall
-        // between the batches of an admin request.
-        let is_fused =
-            self.node.is_none() && self.partition.is_live() && (now / 7_000_000).is_multiple_of(2);
+        // Fused and split threads order a turn differently.
+        let is_fused = self.partition.is_live() && (now / 7_000_000).is_multiple_of(2);
         let turn = if is_fused { Partition::append_and_apply } else { Partition::turn };
         let done = turn(&mut self.partition, now, &mut self.rings, &mut self.events);
         if let Some(node) = &mut self.node {

@@ -151,7 +151,9 @@ impl Run {
     }
 
     fn fail_over(&mut self, is_frozen: bool) {
-        self.world.crash();
+        if self.world.net().is_some() {
+            self.world.crash();
+        }
         let mut hosts = self.hosts.0.borrow_mut();
         hosts.frozen = is_frozen.then_some(hosts.leader);
         hosts.leader = (hosts.leader + 1 + self.dice.below(2) as usize) % HOSTS;
