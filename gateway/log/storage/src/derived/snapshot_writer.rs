@@ -1,4 +1,4 @@
-//! Brings a snapshot to the device. The shadow engine only encodes it in memory, and goes on while
+//! Writes and syncs a snapshot. The shadow engine only encodes it in memory, and continues while
 //! the thread `snapshots` writes it within the host's budget.
 
 use crate::derived::snapshots::Snapshots;
