@@ -7,6 +7,7 @@
 //! - `schema/`: XML to a checked model
 //! - `rust/`: the model as Rust
 //! - `pages/`: the model as Markdown pages, and as a Wireshark dissector
+//! - `clients/`: order entry as a C header and a Python module
 //! - `names.rs`: converts names of the XML to Rust names
 //! - `main.rs`: the command
 #![doc(hidden)]
@@ -16,6 +17,7 @@ macro_rules! line {
     ($out:expr, $($text:tt)*) => {{ let _ = writeln!($out, $($text)*); }};
 }
 
+mod clients;
 mod names;
 mod pages;
 mod rust;
@@ -66,6 +68,7 @@ pub fn outputs(room: &Path) -> Result<Vec<(PathBuf, String)>> {
         }
     }
     outputs.extend(published(room)?);
+    outputs.extend(client_messages(room)?);
     Ok(outputs)
 }
 
@@ -82,6 +85,17 @@ fn published(room: &Path) -> Result<Vec<(PathBuf, String)>> {
     let both: Vec<&Schema> = schemas.iter().map(|(_, schema)| schema).collect();
     outputs.push((docs.join("portcullis.lua"), lua::dissector(&both)));
     Ok(outputs)
+}
+
+/// The typed messages of the C and Python libraries.
+fn client_messages(room: &Path) -> Result<[(PathBuf, String); 2]> {
+    let file = "schemas/order-entry.xml";
+    let schema = schema::read(file, &fs::read_to_string(room.join(file)).context(file)?)?;
+    let libraries = room.join("../gateway/clients");
+    Ok([
+        (libraries.join("c/include/portcullis_messages.h"), clients::c::header(&schema)?),
+        (libraries.join("python/src/portcullis/messages.py"), clients::python::module(&schema)?),
+    ])
 }
 
 /// Rust modules for `schemas`, given as (file name, XML text): `types` first, then one per schema
