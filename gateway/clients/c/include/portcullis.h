@@ -453,6 +453,9 @@ typedef struct pc_connect_options {
   bool tls;
   // For a venue with `sbe.wide_frames`.
   bool wide_frames;
+  // After `PC_REPORT_LOST`, each lost report also comes as `PC_REPORT_NOT_APPLIED` with a `count`
+  // of 0. `pc_session_open` always does that.
+  bool lost_as_not_applied;
 } pc_connect_options;
 
 #ifdef __cplusplus

@@ -46,7 +46,10 @@ pub unsafe extern "C" fn pc_session_open(
 
         // WHY: the options have pointers.
         // SAFETY: see `pc_status`.
-        let client = Client::open(unsafe { options_of(options) }?, millis(options.timeout_ms))?;
+        let mut converted = unsafe { options_of(options) }?;
+        // A program that was written for 0.2.0 knows no `PC_REPORT_LOST`.
+        converted.delivers_stand_ins = true;
+        let client = Client::open(converted, millis(options.timeout_ms))?;
         *session = pc_session::boxed(client, options);
         Ok(true)
     })

@@ -114,6 +114,9 @@ pub struct pc_connect_options {
     pub tls: bool,
     /// For a venue with `sbe.wide_frames`.
     pub wide_frames: bool,
+    /// After `PC_REPORT_LOST`, each lost report also comes as `PC_REPORT_NOT_APPLIED` with a `count`
+    /// of 0. `pc_session_open` always does that.
+    pub lost_as_not_applied: bool,
 }
 
 /// # Safety
@@ -144,6 +147,7 @@ pub(super) unsafe fn apply_connect_options(
     if connect.response_ms != 0 {
         options.response_timeout = millis(connect.response_ms);
     }
+    options.delivers_stand_ins = connect.lost_as_not_applied;
     if connect.wide_frames {
         options.width = Width::Wide;
     }

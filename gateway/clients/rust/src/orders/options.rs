@@ -40,6 +40,9 @@ pub struct Options {
     pub repeat_within: Duration,
     /// Whether the client reads the instruments after its first logon and each reset. Default: true.
     pub lists_instruments: bool,
+    /// After `ReportsLost`, the venue's stand-in for each lost report is an event too: a
+    /// `NotApplied` with a count of 0. Default: false.
+    pub delivers_stand_ins: bool,
 }
 
 impl Options {
@@ -56,6 +59,7 @@ impl Options {
             response_timeout: Duration::from_millis(250),
             repeat_within: Duration::from_secs(5),
             lists_instruments: true,
+            delivers_stand_ins: false,
         }
     }
 

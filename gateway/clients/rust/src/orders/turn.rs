@@ -144,7 +144,7 @@ impl<N: Network> Client<N> {
             TypedReport::NotApplied(gap) if gap.count.get() == 0 => {
                 self.queries.on_reports_lost(established.last_taken);
                 self.push_lost_report(number);
-                is_event = false;
+                is_event = self.options.delivers_stand_ins;
             }
             TypedReport::NotApplied(gap) => {
                 self.history.confirm(gap.from_seq_no.get().saturating_add(gap.count.get() - 1))
@@ -180,7 +180,8 @@ impl<N: Network> Client<N> {
     }
 
     fn push_lost_report(&mut self, number: u64) {
-        match self.events.back_mut().map(|queued| &mut queued.event) {
+        let mut newest_first = self.events.iter_mut().rev().map(|queued| &mut queued.event);
+        match newest_first.find(|event| !is_stand_in(event)) {
             Some(Event::ReportsLost { first, count }) if *first + *count == number => *count += 1,
             _ => self.push_event(Event::ReportsLost { first: number, count: 1 }),
         }
@@ -248,4 +249,9 @@ impl<S> Established<S> {
     fn logon(&self) -> Logon {
         if self.reads_previous { Logon::ReadPrevious } else { Logon::Establish }
     }
+}
+
+fn is_stand_in(event: &Event) -> bool {
+    let Event::Report(report) = event else { return false };
+    matches!(report.typed(), TypedReport::NotApplied(gap) if gap.count.get() == 0)
 }
