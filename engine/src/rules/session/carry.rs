@@ -92,10 +92,13 @@ impl Engine {
         self.sessions[session].undelivered.note_logon(self.now);
     }
 
-    /// An SBE client has read its previous version to the end, so it needs no second copy.
+    /// An SBE client ends the reading of its previous version. If it has reached the last report,
+    /// it needs no second copy.
     pub(crate) fn drop_carry(&mut self, session: SessionIndex) {
         let session_state = &mut self.sessions[session];
-        if session_state.undelivered.carries_at_logon && !session_state.finished_sending {
+        let has_all = session_state.undelivered.has_sent_all_before(session_state.generation);
+        if has_all && session_state.undelivered.carries_at_logon && !session_state.finished_sending
+        {
             session_state.undelivered.take_reports_before(session_state.generation);
             session_state.undelivered.has_overflowed = false;
             session_state.undelivered.carries_at_logon = false;

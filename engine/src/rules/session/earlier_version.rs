@@ -79,12 +79,17 @@ impl Engine {
             j::RetransmitRequest::TEMPLATE_ID => {
                 let request = command.get::<j::RetransmitRequest>();
                 match Self::check_retransmit_request(request, next) {
-                    Ok((response, _)) => self.send_to_earlier_version_reader(
-                        session,
-                        command.conn(),
-                        &response,
-                        sink,
-                    ),
+                    Ok((response, last)) => {
+                        if self.rules.carries_reports() {
+                            self.sessions[session].undelivered.note_reading(last + 1 == next);
+                        }
+                        self.send_to_earlier_version_reader(
+                            session,
+                            command.conn(),
+                            &response,
+                            sink,
+                        )
+                    }
                     Err(reject) => {
                         self.send_to_earlier_version_reader(session, command.conn(), &reject, sink)
                     }

@@ -31,12 +31,22 @@ enum Gap {
     Certain,
 }
 
+/// How much of its previous version an SBE client has requested.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Reading {
+    #[default]
+    Nothing,
+    Part,
+    ToTheEnd,
+}
+
 #[derive(Default)]
 pub(crate) struct Undelivered {
     /// Oldest first, each report followed by its details. A report has its TransactTime in
     /// `received`. One that is in doubt has the flag `POSS_RESEND`, and in `time` when it was sent.
     events: VecDeque<Event>,
     gap: Gap,
+    reading: Reading,
     /// The client has not logged on since a scheduled reset, or not long enough to read the carry.
     pub(crate) carries_at_logon: bool,
     /// It has logged on since that reset.
@@ -104,6 +114,35 @@ impl Undelivered {
         self.gap = Gap::None;
     }
 
+    /// An SBE client has begun a new version, and can read the one before.
+    pub(crate) fn note_new_version(&mut self) {
+        self.reading = Reading::Nothing;
+    }
+
+    /// An SBE client has requested reports of its previous version.
+    pub(crate) fn note_reading(&mut self, reaches_end: bool) {
+        if reaches_end {
+            self.reading = Reading::ToTheEnd;
+        } else if self.reading == Reading::Nothing {
+            self.reading = Reading::Part;
+        }
+    }
+
+    /// Whether the last report before this generation was sent to an SBE client, at first or on
+    /// request. A client that has stopped its requests earlier still lacks some.
+    pub(crate) fn has_sent_all_before(&self, generation: u32) -> bool {
+        let is_unsent = |event: &Event| {
+            event.template().0 == SCHEMA_ID
+                && event.head.generation != generation
+                && !event.head.flags.has(EventFlags::POSS_RESEND)
+        };
+        match self.reading {
+            Reading::Nothing => self.gap != Gap::Certain && !self.events.iter().any(is_unsent),
+            Reading::Part => false,
+            Reading::ToTheEnd => true,
+        }
+    }
+
     /// The client has everything that was sent.
     pub(crate) fn note_orderly_logout(&mut self) {
         while self.has_doubts() && self.gap == Gap::None {
@@ -139,6 +178,7 @@ impl Undelivered {
         w.flag(self.has_overflowed);
         w.flag(self.has_logged_on);
         w.u8(self.gap as u8);
+        w.u8(self.reading as u8);
         w.count(self.events.len());
         self.events.iter().for_each(|event| save_message(w, event.as_bytes()));
     }
@@ -151,6 +191,10 @@ impl Undelivered {
         let gap = [Gap::None, Gap::Possible, Gap::Certain].get(usize::from(r.u8()?)).copied();
         r.check(gap.is_some(), "an invalid gap")?;
         let gap = gap.unwrap_or_default();
+        let readings = [Reading::Nothing, Reading::Part, Reading::ToTheEnd];
+        let reading = readings.get(usize::from(r.u8()?)).copied();
+        r.check(reading.is_some(), "an invalid reading")?;
+        let reading = reading.unwrap_or_default();
         let mut events = VecDeque::new();
         for _ in 0..r.u32()? {
             let event: Event = load_message(r)?;
@@ -161,6 +205,14 @@ impl Undelivered {
             r.check(is_valid, "an invalid undelivered report")?;
             events.push_back(event);
         }
-        Ok(Self { events, gap, carries_at_logon, has_logged_on, is_carry_deferred, has_overflowed })
+        Ok(Self {
+            events,
+            gap,
+            reading,
+            carries_at_logon,
+            has_logged_on,
+            is_carry_deferred,
+            has_overflowed,
+        })
     }
 }

@@ -47,7 +47,7 @@ pub struct Member {
 
 impl Member {
     pub fn new(number: usize, style: Style) -> Self {
-        let comp_id = format!("M{number}");
+        let comp_id = Self::comp_id(number);
         let wants = Wants { keepalive_ms: 60_000, ..Wants::default() };
         Self {
             fills: Vec::new(),
@@ -70,6 +70,14 @@ impl Member {
             ),
             unread: Vec::new(),
         }
+    }
+
+    pub fn comp_id(number: usize) -> String {
+        format!("M{number}")
+    }
+
+    pub fn memory(&self) -> Memory {
+        self.session.memory()
     }
 
     /// Returns whether this is its first logon of the window.

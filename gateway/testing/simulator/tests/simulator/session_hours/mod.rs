@@ -6,6 +6,7 @@
 mod hosts;
 mod library;
 mod members;
+mod previous_version;
 
 use config::Config;
 use engine::log::simulated::{Dice, Faults};
@@ -57,6 +58,28 @@ struct Run {
 }
 
 impl Run {
+    /// Each buyer has a resting bid.
+    fn start(seed: u64, is_planted: bool) -> Self {
+        let is_gapless = seed.is_multiple_of(2);
+        let world = World::of_config(seed, config(is_gapless), Fake::new(seed, Faults::default()));
+        let start = world.now();
+        let mut run = Self {
+            world,
+            dice: Dice(seed),
+            buyers: std::array::from_fn(|number| Member::new(number, BUYERS[number])),
+            sold: [0; _],
+            first_close: start + 100 * NS_PER_S,
+            is_gapless,
+            is_planted,
+        };
+        for number in 0..BUYERS.len() {
+            run.log_on(number);
+            run.buyers[number].order(&run.world, number, 1, 10_000);
+            run.settle();
+        }
+        run
+    }
+
     fn settle(&mut self) {
         for _ in 0..25 {
             self.world.step_on();
@@ -122,23 +145,8 @@ impl Run {
 
 /// `is_planted`: what the venue carries into a new sequence is lost.
 fn play(seed: u64, is_planted: bool) -> Result<(), String> {
-    let is_gapless = seed.is_multiple_of(2);
-    let world = World::of_config(seed, config(is_gapless), Fake::new(seed, Faults::default()));
-    let start = world.now();
-    let mut run = Run {
-        world,
-        dice: Dice(seed),
-        buyers: std::array::from_fn(|number| Member::new(number, BUYERS[number])),
-        sold: [0; _],
-        first_close: start + 100 * NS_PER_S,
-        is_gapless,
-        is_planted,
-    };
-    for number in 0..BUYERS.len() {
-        run.log_on(number);
-        run.buyers[number].order(&run.world, number, 1, 10_000);
-        run.settle();
-    }
+    let mut run = Run::start(seed, is_planted);
+    let start = run.first_close - 100 * NS_PER_S;
     for day in 1..=DAYS {
         (0..20).for_each(|_| run.act());
         run.world.pass(start + day * NS_PER_DAY - run.world.now());
