@@ -55,7 +55,8 @@ fn a_new_log_is_small_and_grows_without_losing_an_order() {
         assert!(disk_bytes(&journal) < 9 << 20, "{}", disk_bytes(&journal));
         let mut client = venue.reconnect(&client);
         // Every round trip takes at least a sector, so this passes the part that was allocated.
-        for n in 0..18_000 {
+        // A young log is allocated up to eight times its length, which then covers three segments.
+        for n in 0..3 * (64 << 20) / 8 / 512 {
             client.send("1", &format!("112={n}|"));
             client.expect_skipping(&format!("35=0 112={n}"));
         }
