@@ -9,7 +9,7 @@ import signal
 import unittest
 
 from portcullis import DisconnectedError, Order, Report, ReportKind, Session, Side
-from venue import Host, log_on, next_report, wait_until
+from venue import log_on, next_report, start_cluster
 
 BURST = 40
 
@@ -51,30 +51,6 @@ class Trader:
 
     def trade_ids(self) -> list[int]:
         return [report.trade_id for report in self.reports if report.kind == ReportKind.TRADE]
-
-
-def start_cluster(stack: contextlib.ExitStack) -> list[Host]:
-    """The leader comes first. The long election timeout keeps it in office on a busy machine."""
-    hosts = [Host(name) for name in "abc"]
-    members = ", ".join(f'{host.name} = "{host.ip}:29005"' for host in hosts)
-    for host in hosts:
-        settings = f"""
-            [log_stream]
-            listen = "{host.ip}:29005"
-            key = "text:{"5a" * 32}"
-            [cluster]
-            name = "{host.name}"
-            hosts = {{ {members} }}
-            election_ms = 2000
-        """
-        stack.enter_context(host.running(*(["--first-host"] if host is hosts[0] else []), settings=settings))
-
-    def status() -> str:
-        return hosts[0].operate("cluster")
-
-    wait_until(lambda: (text := status()).count(" voter ") == text.count(" current ") == 3, "three voters")
-    leader = status().split()[0]
-    return sorted(hosts, key=lambda host: host.name != leader)
 
 
 class Failover(unittest.TestCase):

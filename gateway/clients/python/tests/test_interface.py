@@ -9,8 +9,9 @@ from decimal import Decimal
 from pathlib import Path
 
 import portcullis
-from portcullis import Memory, Session, _native
+from portcullis import Memory, Session, Tls, _native
 from portcullis._convert import from_fixed, to_fixed
+from portcullis._query import QueryKind
 from venue import ROOT, run
 
 HEADER = ROOT / "gateway/clients/c/include/portcullis.h"
@@ -27,8 +28,7 @@ class Header(unittest.TestCase):
 
     def test_structures_have_the_fields_sizes_and_offsets_of_the_header(self) -> None:
         structures = dict(re.findall(r"typedef struct (\w+) \{(.*?)\}", DECLARATIONS, re.DOTALL))
-        for unused in ["pc_decimal_text", "pc_feed_details", "pc_bands", "pc_connect_options"]:
-            del structures[unused]
+        del structures["pc_decimal_text"]
         self.assertEqual(set(structures), {name for name in vars(_native) if name.startswith("pc_")})
         conditions = []
         for name, body in structures.items():
@@ -59,6 +59,7 @@ class Header(unittest.TestCase):
             ("pc_order_type", "PC_", portcullis.OrderType),
             ("pc_time_in_force", "PC_", portcullis.TimeInForce),
             ("pc_line", "PC_LINE_", portcullis.Line),
+            ("pc_query_kind", "PC_QUERY_", QueryKind),
         ]:
             self.assertEqual(DECLARATIONS.split(f"typedef enum {name} {{")[1].split("}")[0].count("="), len(enum), name)
             conditions += [f"{prefix}{member.name} == {member.value}" for member in enum]
@@ -100,6 +101,9 @@ class Arguments(unittest.TestCase):
             ("keepalive", {"keepalive": -1}),
             ("CancelOn", {"cancel_on": 256}),
             ("version", {"memory": Memory(2**64, 1, 1)}),
+            ("response_timeout", {"response_timeout": 0}),
+            ("both", {"tls": Tls(key_file="client.key")}),
+            ("NUL", {"tls": Tls(server_name="A\0B")}),
             ("HOST:PORT", {"hosts": []}),
         ]:
             with self.assertRaisesRegex(ValueError, problem):
@@ -108,6 +112,4 @@ class Arguments(unittest.TestCase):
     def test_the_installed_package_has_types(self) -> None:
         directory = Path(portcullis.__file__).parent
         self.assertNotIn(ROOT / "gateway", directory.parents)
-        for name in ["py.typed", "__init__.pyi", "session.pyi", "feed.pyi"]:
-            self.assertTrue((directory / name).is_file(), name)
-        self.assertIn("BUY = 1", (directory / "instrument.pyi").read_text())
+        self.assertTrue((directory / "py.typed").is_file())

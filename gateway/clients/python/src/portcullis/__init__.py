@@ -1,16 +1,39 @@
-"""Binary order entry (`Session`) and market data (`Feed`) for the portcullis exchange.
+"""Binary order entry (`Session`, `AsyncSession`) and market data (`Feed`, `AsyncFeed`) for the portcullis exchange.
 
 Prices and quantities are exact decimals. Times are integer nanoseconds since 1970 UTC, and
 durations are seconds. The protocols are implemented by the bundled C library.
 """
 
+from . import messages
+from .async_feed import AsyncFeed
+from .async_session import AsyncSession
 from .errors import ClosedError, DisconnectedError, Error, InternalError, RejectedError, SystemCallError
-from .feed import Book, BookOrder, Event, EventKind, Feed, Level, Line, Statistics
+from .feed import Bands, Book, BookOrder, Event, EventKind, Feed, Level, Line, Statistics
 from .instrument import Instrument, InstrumentStatus, Side, TickBand
-from .orders import CancelOn, Conditions, Memory, Order, OrderType, Report, ReportKind, Request, SelfTrade, TimeInForce
+from .orders import (
+    CancelOn,
+    Conditions,
+    Liquidity,
+    ListOrder,
+    ListType,
+    Memory,
+    Order,
+    OrderType,
+    Quote,
+    QuoteRequest,
+    Report,
+    ReportKind,
+    Request,
+    SelfTrade,
+    TimeInForce,
+)
 from .session import Session
+from .tls import Tls
 
 __all__ = [
+    "AsyncFeed",
+    "AsyncSession",
+    "Bands",
     "Book",
     "BookOrder",
     "CancelOn",
@@ -26,9 +49,14 @@ __all__ = [
     "InternalError",
     "Level",
     "Line",
+    "Liquidity",
+    "ListOrder",
+    "ListType",
     "Memory",
     "Order",
     "OrderType",
+    "Quote",
+    "QuoteRequest",
     "RejectedError",
     "Report",
     "ReportKind",
@@ -40,4 +68,6 @@ __all__ = [
     "SystemCallError",
     "TickBand",
     "TimeInForce",
+    "Tls",
+    "messages",
 ]

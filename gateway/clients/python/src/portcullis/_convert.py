@@ -6,6 +6,7 @@ Never uses the decimal context: its precision, rounding and traps belong to the 
 from __future__ import annotations
 
 import math
+import os
 import re
 from collections.abc import Sequence
 from decimal import Decimal
@@ -47,6 +48,19 @@ def to_price(value: Decimal | int | str | None, name: str) -> int:
     return NO_PRICE if value is None else to_fixed(value, name)
 
 
+def from_price(value: int) -> Decimal | None:
+    return None if value == NO_PRICE else from_fixed(value)
+
+
+def to_decimal(value: Decimal | int | str, name: str) -> Decimal:
+    """The value, if the venue can represent it exactly."""
+    return from_fixed(to_fixed(value, name))
+
+
+def to_optional_decimal(value: Decimal | int | str | None, name: str, default: Decimal | None = None) -> Decimal | None:
+    return default if value is None else to_decimal(value, name)
+
+
 def to_unsigned(value: int, bits: int, name: str) -> int:
     if isinstance(value, bool) or not isinstance(value, int):
         raise TypeError(f"{name} must be an int, not {type(value).__name__}")
@@ -72,6 +86,10 @@ def to_text(value: str | None, name: str) -> bytes | None:
     if "\0" in value:
         raise ValueError(f"{name} contains a NUL character")
     return value.encode()
+
+
+def to_path(path: str | os.PathLike[str] | None, name: str) -> bytes | None:
+    return to_text(None if path is None else os.fspath(path), name)
 
 
 def to_hosts(hosts: str | Sequence[str] | None, name: str) -> bytes | None:

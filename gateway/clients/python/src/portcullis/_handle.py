@@ -1,4 +1,7 @@
-"""Owns a C session or feed, which only one thread at a time may use and none after it is freed."""
+"""Owns a C session or feed, which only one thread at a time may use and none after it is freed.
+
+No call waits inside the library. Next: `_thread_waiter.py` and `_loop_waiter.py`, which wait for its descriptor.
+"""
 
 from __future__ import annotations
 
@@ -8,59 +11,86 @@ import time
 import weakref
 from collections.abc import Callable
 from ctypes import Structure, c_void_p
-from typing import TypeVar
+from dataclasses import dataclass
 
 from ._convert import to_milliseconds
-from ._native import check
+from ._native import check, library
 from .errors import ClosedError
 
-T = TypeVar("T")
-
-# The longest wait inside the library. Signal handlers and other threads run between two waits.
-POLL_SLICE_MS = 10
 # The `kind` of a buffer that holds no item.
 EMPTY = -1
+# Every call may read the socket, so another caller's can complete a query, a flush or a logout
+# unnoticed. Those waits therefore check again after this time. Polls are woken instead.
+RECHECK_S = 0.01
+
+
+@dataclass(frozen=True)
+class Functions:
+    """What a session and a feed both have."""
+
+    open: Callable[..., int]
+    close: Callable[[c_void_p], None]
+    fd: Callable[[c_void_p], int]
+    deadline_ms: Callable[[c_void_p], int]
+
+
+SESSION = Functions(
+    library.pc_session_start, library.pc_session_close, library.pc_session_fd, library.pc_session_deadline_ms
+)
+FEED = Functions(library.pc_feed_open, library.pc_feed_close, library.pc_feed_fd, library.pc_feed_deadline_ms)
+
+
+class Handle:
+    """Each method takes `lock`. Hold it around calls that belong together, and never while waiting."""
+
+    def __init__(self, functions: Functions, *options: Structure) -> None:
+        self.lock = threading.RLock()
+        self._functions = functions
+        self._pointer = c_void_p()
+        self._free = weakref.finalize(self, free, functions.close, self._pointer)
+        self._free.atexit = False  # A daemon thread may still be inside the library then.
+        check(functions.open(*options, self._pointer))
+
+    @property
+    def is_open(self) -> bool:
+        return bool(self._pointer)
+
+    def check_open(self) -> None:
+        if not self._pointer:
+            raise ClosedError("the session or feed is closed")
+
+    def call(self, function: Callable[..., int], *arguments: object) -> bool:
+        """True for `PC_OK`, false for `PC_NOTHING`."""
+        with self.lock:
+            self.check_open()
+            return check(function(self._pointer, *arguments))
+
+    def fileno(self) -> int:
+        with self.lock:
+            descriptor = self._functions.fd(self._pointer)
+            self.check_open()
+            return descriptor
+
+    def next_deadline(self) -> float:
+        """In seconds from now."""
+        with self.lock:
+            self.check_open()
+            return self._functions.deadline_ms(self._pointer) / 1000
+
+    def close(self) -> None:
+        with self.lock:
+            self._free()
 
 
 def free(close: Callable[[c_void_p], None], pointer: c_void_p) -> None:
     # Calls pass this very object, so one that a signal handler has interrupted passes NULL.
-    owned, pointer.value = c_void_p(pointer.value), None
+    owned = c_void_p(pointer.value)
+    pointer.value = None
     close(owned)
 
 
-class Handle:
-    """Hold `with handle.queue, handle.lock` around calls that belong together."""
-
-    def __init__(self, open: Callable[..., int], close: Callable[[c_void_p], None], options: Structure) -> None:
-        self.pointer = c_void_p()
-        self.lock = threading.RLock()
-        # Locks are not fair. A poll passes this one before each wait, so that it cannot starve others.
-        self.queue = threading.RLock()
-        self.free = weakref.finalize(self, free, close, self.pointer)
-        self.free.atexit = False  # A daemon thread may still be inside the library then.
-        check(open(options, self.pointer))
-
-    def call(self, function: Callable[..., int], *arguments: object) -> bool:
-        """The caller holds `lock`."""
-        if not self.pointer:
-            raise ClosedError("the session or feed is closed")
-        return check(function(self.pointer, *arguments))
-
-    def poll(
-        self, function: Callable[..., int], buffer: Structure, convert: Callable[[], T], timeout: float | None
-    ) -> T | None:
-        """An item whose arrival coincides with Ctrl-C stays in `buffer` for the next poll."""
-        left_ms = math.inf if timeout is None else to_milliseconds(timeout, "timeout")
-        deadline_ms = time.monotonic() * 1000 + left_ms
-        while True:
-            with self.queue:
-                pass
-            with self.lock:
-                is_waiting = buffer.kind != EMPTY and self.pointer
-                if is_waiting or self.call(function, math.ceil(min(left_ms, POLL_SLICE_MS)), buffer):
-                    item = convert()
-                    buffer.kind = EMPTY
-                    return item
-            left_ms = deadline_ms - time.monotonic() * 1000
-            if left_ms <= 0:
-                return None
+def deadline_after(timeout: float | None) -> float:
+    """By `time.monotonic`."""
+    if timeout is None:
+        return math.inf
+    return time.monotonic() + to_milliseconds(timeout, "timeout") / 1000

@@ -111,6 +111,23 @@ class pc_feed_statistics(Structure):
     ]
 
 
+class pc_feed_details(Structure):
+    _fields_ = [
+        ("imbalance_quantity", c_int64),
+        ("imbalance_side", c_uint8),
+        ("aggressor", c_uint8),
+    ]
+
+
+class pc_bands(Structure):
+    _fields_ = [
+        ("low", c_int64),
+        ("high", c_int64),
+        ("static_low", c_int64),
+        ("static_high", c_int64),
+    ]
+
+
 class pc_memory(Structure):
     _fields_ = [
         ("version", c_uint64),
@@ -132,6 +149,19 @@ class pc_session_options(Structure):
         ("dead_man_ms", c_uint32),
         ("cancel_window_ms", c_uint32),
         ("cancel_on_disconnect", c_uint8),
+    ]
+
+
+class pc_connect_options(Structure):
+    _fields_ = [
+        ("ca_file", c_char_p),
+        ("server_name", c_char_p),
+        ("certificate_file", c_char_p),
+        ("key_file", c_char_p),
+        ("response_ms", c_uint32),
+        ("tls", c_bool),
+        ("wide_frames", c_bool),
+        ("lost_as_not_applied", c_bool),
     ]
 
 
@@ -195,17 +225,26 @@ ARGUMENTS: dict[str, list[Any]] = {
     "pc_feed_levels": [c_void_p, c_uint32, c_uint8, POINTER(pc_level), POINTER(c_size_t)],
     "pc_feed_orders": [c_void_p, c_uint32, c_uint8, POINTER(pc_book_order), POINTER(c_size_t)],
     "pc_feed_get_statistics": [c_void_p, POINTER(pc_feed_statistics)],
-    "pc_session_open": [POINTER(pc_session_options), POINTER(c_void_p)],
-    "pc_session_logout": [c_void_p],
+    "pc_feed_event_details": [c_void_p, POINTER(pc_feed_details)],
+    "pc_feed_bands": [c_void_p, c_uint32, POINTER(pc_bands)],
+    "pc_feed_set_stale_after": [c_void_p, c_uint32],
+    "pc_session_start": [POINTER(pc_session_options), POINTER(pc_connect_options), POINTER(c_void_p)],
+    "pc_session_wait_ready": [c_void_p, c_uint32],
+    "pc_session_wait_logout": [c_void_p, c_uint32],
+    "pc_session_explain_timeout": [c_void_p],
     "pc_session_memory": [c_void_p, POINTER(pc_memory)],
     "pc_session_next_instrument": [c_void_p, c_uint32, POINTER(pc_instrument)],
-    "pc_session_list_instruments": [c_void_p],
     "pc_session_new_order": [c_void_p, POINTER(pc_order)],
     "pc_session_replace": [c_void_p, POINTER(pc_order)],
     "pc_session_cancel": [c_void_p, POINTER(pc_order)],
     "pc_session_mass_cancel": [c_void_p, c_char_p, c_uint32],
     "pc_session_request": [c_void_p, c_char_p, c_size_t],
-    "pc_session_flush": [c_void_p],
+    "pc_session_send": [c_void_p],
+    "pc_session_work": [c_void_p],
+    "pc_session_query": [c_void_p, c_uint8, c_uint32, c_char_p, POINTER(c_uint64)],
+    "pc_session_wait_query": [c_void_p, c_uint64, c_uint32],
+    "pc_session_query_row": [c_void_p, c_uint64, c_size_t, POINTER(pc_report)],
+    "pc_session_end_query": [c_void_p, c_uint64],
     "pc_session_poll": [c_void_p, c_uint32, POINTER(pc_report)],
 }
 ERRORS = {-1: ValueError, -2: DisconnectedError, -3: RejectedError, -4: SystemCallError}
@@ -220,7 +259,10 @@ def load() -> CDLL:
     for name, arguments in ARGUMENTS.items():
         getattr(loaded, name).argtypes = arguments
     for close in loaded.pc_feed_close, loaded.pc_session_close:
-        close.argtypes, close.restype = [c_void_p], None
+        close.argtypes = [c_void_p]
+        close.restype = None
+    for name in "pc_feed_fd", "pc_feed_deadline_ms", "pc_session_fd", "pc_session_deadline_ms":
+        getattr(loaded, name).argtypes = [c_void_p]
     loaded.pc_last_error.restype = c_char_p
     return loaded
 

@@ -17,6 +17,10 @@ class Side(IntEnum):
     SELL = 2
 
 
+def _side_of(code: int) -> Side | None:
+    return Side(code) if code in (Side.BUY, Side.SELL) else None
+
+
 class InstrumentStatus(IntEnum):
     UNKNOWN = -1  # A status of a newer venue.
     ACTIVE = 0

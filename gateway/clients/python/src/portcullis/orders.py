@@ -1,11 +1,13 @@
-"""The values of order entry. Next: `session.py`."""
+"""The values of order entry. Next: `base_session.py`."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
 from decimal import Decimal
 from enum import IntEnum, IntFlag
+from functools import cached_property
 
+from . import messages
 from .instrument import Side
 
 
@@ -57,6 +59,19 @@ class CancelOn(IntEnum):
     DISCONNECT = 1
     LOGOUT = 2
     DISCONNECT_OR_LOGOUT = 3
+
+
+class ListType(IntEnum):
+    ONE_CANCELS_OTHER = 1
+    ONE_TRIGGERS_OTHER = 2
+
+
+class Liquidity(IntEnum):
+    """The role of an order in a trade."""
+
+    MAKER = 1
+    TAKER = 2
+    AUCTION = 3
 
 
 class ReportKind(IntEnum):
@@ -124,6 +139,41 @@ class Order:
 
 
 @dataclass(frozen=True)
+class Quote:
+    """An entry of a mass quote. A side without a price is removed; a quantity is the new open quantity."""
+
+    symbol: str
+    bid_price: Decimal | int | str | None = None
+    bid_quantity: Decimal | int | str = 0
+    offer_price: Decimal | int | str | None = None
+    offer_quantity: Decimal | int | str = 0
+
+
+@dataclass(frozen=True)
+class QuoteRequest:
+    """A mass quote or quote cancel as it was sent. Each `QuoteAck` has its `quote_id`."""
+
+    quote_id: int
+    request: int
+
+
+@dataclass(frozen=True)
+class ListOrder:
+    """The terms of one order of a list, as for `new_order`."""
+
+    side: Side
+    quantity: Decimal | int | str
+    price: Decimal | int | str | None = None
+    order_type: OrderType = OrderType.LIMIT
+    time_in_force: TimeInForce = TimeInForce.DAY
+    stop_price: Decimal | int | str | None = None
+    display_quantity: Decimal | int | str | None = None
+    expire_time: int = 0
+    conditions: Conditions = Conditions.NONE
+    cl_ord_id: str | None = None
+
+
+@dataclass(frozen=True)
 class Report:
     """A report of the venue, or a change of the connection. Fields that its kind lacks are 0, empty or `None`.
 
@@ -154,3 +204,22 @@ class Report:
     requests: range
     count: int
     message: bytes = field(repr=False)
+
+    @cached_property
+    def typed(self) -> messages.Report | None:
+        """The message with all of its fields. `None`: there is none, or it is of a newer schema."""
+        return messages.decode(self.message) if self.message else None
+
+    @property
+    def account(self) -> str:
+        return getattr(self.typed, "account", "")
+
+    @property
+    def liquidity(self) -> Liquidity | None:
+        """Of a `TRADE` or `BUST`."""
+        fill = self.typed
+        if not isinstance(fill, (messages.ExecutionReportTrade, messages.ExecutionReportTradeBust)):
+            return None
+        if fill.auction:
+            return Liquidity.AUCTION
+        return Liquidity.TAKER if fill.aggressor else Liquidity.MAKER
