@@ -1,4 +1,4 @@
-# A GitHub Actions workflow. PORTCULLIS_WHEEL_URL is where you keep the wheel of `scripts/package`.
+# A GitHub Actions workflow. PORTCULLIS_WHEEL_URL is where you keep portcullis_exchange-*.whl, from `scripts/package`.
 name: trading client
 on: [push, pull_request]
 jobs:

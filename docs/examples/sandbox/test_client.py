@@ -1,4 +1,4 @@
-"""Tests of a client against the sandbox: `pytest docs/examples/sandbox`, with the portcullis wheel installed."""
+"""Tests of a client against the sandbox: `pytest docs/examples/sandbox`, with portcullis-exchange installed."""
 
 import time
 
