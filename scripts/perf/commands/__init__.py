@@ -5,6 +5,7 @@ import importlib
 import sys
 
 COMMANDS = {
+    "clients": "the round trip of an order through the C library and through the Rust client",
     "docs": "regenerate the figures of docs/performance.md and the README",
     "full": "run most measurements once, and keep their results in a directory",
     "growth": "the engine and whole processes, as orders, instruments and accounts grow",
