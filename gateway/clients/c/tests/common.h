@@ -14,7 +14,7 @@
 #define CHECK(condition) ((condition) ? (void)0 : fail(__FILE__, __LINE__, #condition))
 #define OK(call) CHECK((call) == PC_OK)
 
-static inline _Noreturn void fail(const char *file, int line, const char *condition) {
+__attribute__((noreturn)) static inline void fail(const char *file, int line, const char *condition) {
     fprintf(stderr, "%s:%d: %s\nlast error: %s\n", file, line, condition, pc_last_error());
     exit(1);
 }
