@@ -147,7 +147,7 @@ def sandbox(request: pytest.FixtureRequest) -> Iterator[Sandbox]:
 def find_program() -> str:
     """Prefers the wheel's program, which is not in PATH unless its environment is activated."""
     with contextlib.suppress(importlib.metadata.PackageNotFoundError):
-        for file in importlib.metadata.files("portcullis") or []:
+        for file in importlib.metadata.files("portcullis-exchange") or []:
             if file.parts[-2:] == ("bin", "portcullis") and (path := Path(file.locate())).is_file():
                 return str(path.resolve())
     return shutil.which("portcullis") or pytest.fail(
