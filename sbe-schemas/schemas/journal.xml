@@ -1252,7 +1252,7 @@
   </sbe:message>
   <sbe:message name="RecoverySet" id="155" description="Since rules 17: changes the causes for which the partition takes only cancels">
     <field name="head" id="1" type="CommandHead"/>
-    <field name="begins" id="2" type="uint8" description="Sum of causes: 1 outage, 2 link, 4 queue, 8 operator"/>
+    <field name="begins" id="2" type="uint8" description="Sum of causes: 1 outage, 2 link, 4 queue, 8 operator, 16 restore"/>
     <field name="ends" id="3" type="uint8" description="Sum of causes"/>
   </sbe:message>
   <sbe:message name="RecoveryDefine" id="156" description="Since rules 17: when a recovery begins and ends">
@@ -1295,8 +1295,8 @@
     <field name="head" id="1" type="CommandHead"/>
     <field name="balance" id="2" type="BalanceName"/>
     <field name="amount" id="3" type="WideDecimal8"/>
-    <field name="serial" id="4" type="uint64" description="It rises, also across epochs"/>
-    <field name="isReturn" id="5" type="Boolean" description="The sender lacks the account or asset"/>
+    <field name="isReturn" id="4" type="Boolean" description="The sender lacks the account or asset"/>
+    <field name="isRestated" id="5" type="Boolean" description="The sum of the sender's moves before this epoch, which it has booked already"/>
   </sbe:message>
   <sbe:message name="LinkDebt" id="162" description="Since rules 17: what an account owes in partition 1">
     <field name="head" id="1" type="CommandHead"/>
@@ -1323,6 +1323,37 @@
   <sbe:message name="LinkReports" id="166" description="Since rules 17: consecutive LinkReports of one frame. They follow the message in its slot, each as its difference to an earlier one">
     <field name="head" id="1" type="CommandHead"/>
     <field name="count" id="2" type="uint16"/>
+  </sbe:message>
+  <sbe:message name="LinkEpoch" id="167" description="Since rules 17: a further partition has restated its moves for a new epoch. From partition 1: all have">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="queued" id="2" type="uint64" description="Entries that the sender's log has queued in the epoch before"/>
+    <field name="received" id="3" type="uint64" description="Entries that it has applied in that epoch"/>
+    <field name="lastTradeId" id="4" type="uint64" description="Its last trade before this epoch; 0: none"/>
+  </sbe:message>
+  <sbe:message name="InstrumentMove" id="168" description="Since rules 17: a closed instrument without orders gets another partition">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="instrument" id="2" type="uint32"/>
+    <field name="partition" id="3" type="uint8"/>
+  </sbe:message>
+  <sbe:message name="LinkPosition" id="169" description="Since rules 17: a position in an instrument that moves">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="instrument" id="2" type="uint32"/>
+    <field name="number" id="3" type="uint32" description="That of its LinkHandover"/>
+    <field name="firm" id="4" type="uint32"/>
+    <field name="account" id="5" type="Account"/>
+    <field name="quantity" id="6" type="WideDecimal8"/>
+    <field name="fromPartition" id="7" type="uint8"/>
+    <field name="toPartition" id="8" type="uint8"/>
+  </sbe:message>
+  <sbe:message name="LinkHandover" id="170" description="Since rules 17: follows the positions of an instrument that moves, with its prices">
+    <field name="head" id="1" type="CommandHead"/>
+    <field name="instrument" id="2" type="uint32"/>
+    <field name="number" id="3" type="uint32" description="Counts the moves of the instrument"/>
+    <field name="lastPrice" id="4" type="Decimal8Null"/>
+    <field name="marketPrice" id="5" type="Decimal8Null"/>
+    <field name="referencePrice" id="6" type="Decimal8Null"/>
+    <field name="fromPartition" id="7" type="uint8"/>
+    <field name="toPartition" id="8" type="uint8"/>
   </sbe:message>
   <sbe:message name="Annotation" id="106" description="Since rules 17: the regulatory fields of an order, which its reports return">
     <field name="fields" id="1" type="AnnotationBytes"/>

@@ -181,6 +181,7 @@
       <validValue name="ResendUnchecked" description="A possible resend was not executed, but its original may be">108</validValue>
       <validValue name="ReportsDropped" description="Some reports were not carried over a scheduled reset">109</validValue>
       <validValue name="CancelledWhileWaiting" description="A cancel has covered the request while it waited for funds">110</validValue>
+      <validValue name="VenueRestored" description="The venue was restored from a backup. Query the open orders, positions and balances">112</validValue>
     </enum>
     <enum name="MassActionScope" encodingType="uint8" description="Whose orders">
       <validValue name="Session">1</validValue>

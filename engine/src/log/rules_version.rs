@@ -272,4 +272,8 @@ conditions! {
     packs_link_reports: 17,
     /// Routed requests take the fast path in both partitions.
     has_fast_path_for_links: 17,
+    /// A new link epoch halts the venue, reconciles its funds, and skips trade ids.
+    reconciles_epochs: 17,
+    /// A session can change between routed and direct, and an instrument its partition.
+    rebalances_partitions: 17,
 }

@@ -75,7 +75,7 @@ impl fmt::Display for LinkError {
             Self::Rival => "another process of that partition is linked",
             Self::Definitions => "sessions or instruments differ. See `operate drift`",
             Self::FirstIsBehind => {
-                "partition 1 lacks sessions or instruments of its peer. Create them again, in their order"
+                "partition 1 lacks sessions or instruments of its peer. See `operate drift`"
             }
         })
     }

@@ -234,9 +234,7 @@ impl Engine {
             Part::Positions => self.instruments.len() as u32,
             Part::Balances => self.risk.money().assets_len(),
             // Both sides of each trade that is kept.
-            Part::Trades => {
-                (response.last_trade + 1 - self.trades.oldest(response.last_trade)) as u32 * 2
-            }
+            Part::Trades => self.trades.count_until(response.last_trade) as u32 * 2,
         };
         for _ in 0..SCAN_MAX {
             let row = match response.part {
@@ -311,8 +309,7 @@ impl Engine {
 
     /// One side of one of the last trades, oldest first; the buyer is first.
     fn side_of_trade(&self, response: &AccountResponse, row: u32) -> Option<(&Kept, usize)> {
-        let oldest = self.trades.oldest(response.last_trade);
-        let kept = self.trades.get(oldest + u64::from(row / 2))?;
+        let kept = self.trades.nth_until(response.last_trade, u64::from(row / 2))?;
         Some((kept, row as usize % 2))
     }
 

@@ -39,14 +39,17 @@ impl Causes {
     pub const LINK: Self = Self(2);
     /// The queue of reports for partition 1 is full.
     pub const QUEUE: Self = Self(4);
-    /// `serve --halted`.
+    /// `serve --halted`, a log that was set back, or a new link epoch.
     pub const OPERATOR: Self = Self(8);
+    /// The partitions have not all reconciled a new link epoch.
+    pub const RESTORE: Self = Self(16);
     /// Each cause with its name in metrics and responses.
-    pub const NAMED: [(Self, &'static str); 4] = [
+    pub const NAMED: [(Self, &'static str); 5] = [
         (Self::OUTAGE, "outage"),
         (Self::LINK, "link"),
         (Self::QUEUE, "queue"),
         (Self::OPERATOR, "operator"),
+        (Self::RESTORE, "restore"),
     ];
 
     /// Whether it has one of these.

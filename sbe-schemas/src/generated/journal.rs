@@ -1451,7 +1451,7 @@ sbe_messages! {
     pub struct RecoverySet = 155, 42 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
-        /// Sum of causes: 1 outage, 2 link, 4 queue, 8 operator.
+        /// Sum of causes: 1 outage, 2 link, 4 queue, 8 operator, 16 restore.
         begins: u8,
         /// Sum of causes.
         ends: u8,
@@ -1527,17 +1527,17 @@ sbe_messages! {
 
     /// Since rules 17: moves funds within one account, or a share of a limit. A negative amount is
     /// a debt.
-    pub struct LinkFunds = 161, 118 bytes {
+    pub struct LinkFunds = 161, 111 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// A balance or a limit, as all partitions know it.
         balance: BalanceName as block,
         /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
         amount: WideDecimal8 as block,
-        /// It rises, also across epochs.
-        serial: U64,
         /// The sender lacks the account or asset.
         is_return: BooleanCode => isReturn,
+        /// The sum of the sender's moves before this epoch, which it has booked already.
+        is_restated: BooleanCode => isRestated,
     }
 
     /// Since rules 17: what an account owes in partition 1.
@@ -1588,6 +1588,60 @@ sbe_messages! {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         count: U16,
+    }
+
+    /// Since rules 17: a further partition has restated its moves for a new epoch. From partition
+    /// 1: all have.
+    pub struct LinkEpoch = 167, 64 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        /// Entries that the sender's log has queued in the epoch before.
+        queued: U64,
+        /// Entries that it has applied in that epoch.
+        received: U64,
+        /// Its last trade before this epoch; 0: none.
+        last_trade_id: U64 => lastTradeId,
+    }
+
+    /// Since rules 17: a closed instrument without orders gets another partition.
+    pub struct InstrumentMove = 168, 45 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        instrument: U32,
+        partition: u8,
+    }
+
+    /// Since rules 17: a position in an instrument that moves.
+    pub struct LinkPosition = 169, 86 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        instrument: U32,
+        /// That of its LinkHandover.
+        number: U32,
+        firm: U32,
+        /// Account (1), NUL padded; empty: the session's own.
+        account: [u8; 16] as text,
+        /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
+        quantity: WideDecimal8 as block,
+        from_partition: u8 => fromPartition,
+        to_partition: u8 => toPartition,
+    }
+
+    /// Since rules 17: follows the positions of an instrument that moves, with its prices.
+    pub struct LinkHandover = 170, 74 bytes {
+        /// The 40 bytes after the message header of every command.
+        head: CommandHead as block,
+        instrument: U32,
+        /// Counts the moves of the instrument.
+        number: U32,
+        /// A price or a quantity that may be absent.
+        last_price: Decimal8Null => lastPrice,
+        /// A price or a quantity that may be absent.
+        market_price: Decimal8Null => marketPrice,
+        /// A price or a quantity that may be absent.
+        reference_price: Decimal8Null => referencePrice,
+        from_partition: u8 => fromPartition,
+        to_partition: u8 => toPartition,
     }
 
     /// Since rules 17: the regulatory fields of an order, which its reports return.

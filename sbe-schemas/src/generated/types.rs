@@ -158,6 +158,8 @@ sbe_enums! {
         ReportsDropped = 109,
         /// A cancel has covered the request while it waited for funds.
         CancelledWhileWaiting = 110,
+        /// The venue was restored from a backup. Query the open orders, positions and balances.
+        VenueRestored = 112,
     }
 
     /// Why an order ended without a trade.

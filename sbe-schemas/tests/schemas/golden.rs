@@ -88,7 +88,7 @@ fn every_block() -> Vec<Known> {
             AccountDefine AdminAnswer FeesDefine FirmDefine MassAction OrderMassStatusRequest
             PhaseSet ReferencePriceSet AuctionRelease RecoverySet RecoveryDefine TimersHold LinkPeer
             Annotation AnnotatedDetails FundsRecall LinkAsk LinkFunds LinkDebt ReferenceClaim
-            LinkVolume FundsMove LinkReports
+            LinkVolume FundsMove LinkReports LinkEpoch InstrumentMove LinkPosition LinkHandover
             ScheduleDefine Transfer PermissionsDefine SessionWindow
             Negotiate Establish SequenceHeard RetransmitRequest FinishedSending InstrumentListRequest
             QuoteCancel TradeBust RulesBegin HostChange AccountRequest QuoteProtectionDefine

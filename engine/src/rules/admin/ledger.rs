@@ -142,7 +142,7 @@ impl Engine {
         from: Option<u32>,
         to: Option<u32>,
     ) -> Result<(), AdminResult> {
-        if self.money_gate(flow, asset, from, to).obstacle().is_some() {
+        if self.money_gate(flow, asset, from, to).obstacle().is_some() || self.is_reconciling() {
             return Err(AdminResult::NotActive);
         }
         let money = self.risk.money();

@@ -86,14 +86,19 @@ impl Engine {
     ) {
         let becomes_binary = define.protocol.known() == Some(Protocol::Sbe);
         if self.rules.has_admin_requests() && becomes_binary != self.is_binary(session) {
-            self.disconnect_by_operator(session, sink);
-            self.begin_generation(session);
-            let session_state = &mut self.sessions[session];
-            session_state.version_id = 0;
-            session_state.undelivered = Undelivered::default();
-            session_state.finished_sending = false;
-            session_state.earlier = EarlierVersion::default();
+            self.restart_session(session, sink);
         }
+    }
+
+    /// Ends a session's connections, and begins its sequence numbers at 1.
+    pub(crate) fn restart_session(&mut self, session: SessionIndex, sink: &mut Output<'_>) {
+        self.disconnect_by_operator(session, sink);
+        self.begin_generation(session);
+        let session_state = &mut self.sessions[session];
+        session_state.version_id = 0;
+        session_state.undelivered = Undelivered::default();
+        session_state.finished_sending = false;
+        session_state.earlier = EarlierVersion::default();
     }
 
     /// Whether a session may log on: it is active, and its firm is not closed.

@@ -65,7 +65,8 @@ impl Engine {
     pub(crate) fn forced_phase(&self, instrument: InstrumentIndex) -> Option<Phase> {
         match self.admin.instruments.get(instrument.0) {
             _ if self.admin.calendar.has_expired(instrument)
-                || self.is_in_other_partition(instrument) =>
+                || self.is_in_other_partition(instrument)
+                || self.is_handed_over(instrument) =>
             {
                 Some(Phase::Closed)
             }

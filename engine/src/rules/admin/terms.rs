@@ -102,6 +102,9 @@ impl Engine {
         let instrument =
             instrument.filter(|instrument| instrument.place() < self.instruments.len());
         let instrument = instrument.ok_or(AdminResult::UnknownInstrument)?;
+        if self.is_handed_over(instrument) {
+            return Err(AdminResult::NotActive);
+        }
         let lots = Lots::of_amount(adjust.quantity.into(), self.instruments[instrument].lot_size);
         let lots = lots.filter(|lots| i128::from(lots.0).abs() <= LOTS_MAX);
         let Lots(lots) = lots.ok_or(AdminResult::OutOfRange)?;

@@ -50,11 +50,14 @@ impl Engine {
     pub(super) fn revert_prices(&mut self, busted: &Kept, ticks: Ticks, sink: &mut Output<'_>) {
         let instrument = busted.instrument();
         let definition = &mut self.instruments[instrument];
-        let later = busted.trade_id + 1..=self.trade_id;
+        let newest = self.trade_id;
         let is_overruled = busted.trade_id <= definition.reference_set_after;
 
         // A later trade inherits the earlier prices, in case it is busted too.
-        match self.trades.first_among(later.clone(), |trade| trade.instrument() == instrument) {
+        match self
+            .trades
+            .first_after(busted.trade_id, newest, |trade| trade.instrument() == instrument)
+        {
             Some(next) => {
                 next.before.last = busted.before.last;
                 if !is_overruled {
@@ -73,7 +76,7 @@ impl Engine {
         if busted.is_of_auction() && !is_overruled {
             let is_own_auction =
                 |trade: &Kept| trade.instrument() == instrument && trade.is_of_auction();
-            match self.trades.first_among(later, is_own_auction) {
+            match self.trades.first_after(busted.trade_id, newest, is_own_auction) {
                 Some(next) => next.before.reference = busted.before.reference,
                 None => definition.reference = busted.before.reference,
             }

@@ -22,12 +22,16 @@ impl Engine {
 
     /// Applies a decision of the leader, or the operator's `reopen`.
     pub(crate) fn on_recovery_set(&mut self, set: &j::RecoverySet, sink: &mut Output<'_>) {
-        let recovery = &mut self.recovery;
-        let was_active = recovery.is_active();
-        recovery.causes = recovery.causes.without(Causes(set.ends)).with(Causes(set.begins));
         if self.operator_conn.admin_ticket() != 0 {
             self.send_admin_result(AdminResult::Done, 0, sink);
         }
+        self.change_recovery(Causes(set.begins), Causes(set.ends), sink);
+    }
+
+    pub(crate) fn change_recovery(&mut self, begins: Causes, ends: Causes, sink: &mut Output<'_>) {
+        let recovery = &mut self.recovery;
+        let was_active = recovery.is_active();
+        recovery.causes = recovery.causes.without(ends).with(begins);
         if self.recovery.is_active() != was_active {
             // The feed's schema has no reason of its own, which older subscribers would not know.
             self.request_phase(None, None, PhaseReason::Start, sink);

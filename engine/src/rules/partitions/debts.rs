@@ -40,6 +40,10 @@ impl Engine {
 
     /// In partition 1: tells the others what is owed, also if that is nothing.
     pub(super) fn announce_debt(&mut self, key: BalanceKey) {
+        // Until all partitions have restated their moves, a balance says nothing.
+        if self.is_reconciling() {
+            return;
+        }
         let owed = self.owed(key);
         self.set_debt(key, (owed != 0).then_some(owed));
         let debt = j::LinkDebt { balance: key.name(self), amount: wide(owed), ..Message::ZERO };
@@ -65,6 +69,12 @@ impl Engine {
             self.set_debt(key, Some(open - given));
         } else if self.owed(key) == 0 {
             self.announce_debt(key);
+        }
+    }
+
+    pub(super) fn forget_all_debts(&mut self) {
+        while let Some((&key, _)) = self.partitions.funds.debts.first_key_value() {
+            self.set_debt(key, None);
         }
     }
 

@@ -32,6 +32,9 @@ pub(super) fn is_valid_entry(command: &[u8], sender: u8) -> bool {
         || j::LinkVolume::decode(command)
             .is_ok_and(|(entry, ..)| (0..=AMOUNT_MAX).contains(&mantissa(entry.volume)))
         || j::LinkAsk::decode(command).is_ok_and(|(ask, ..)| fits(ask.wanted) && fits(ask.shortage))
+        || j::LinkEpoch::decode(command).is_ok()
+        || j::LinkPosition::decode(command).is_ok()
+        || j::LinkHandover::decode(command).is_ok()
         || j::ReferenceClaim::decode(command).is_ok_and(|(claim, ..)| claim.partition == sender)
         || j::LinkDebt::decode(command).is_ok_and(|(debt, ..)| fits(debt.amount) && sender == FIRST)
 }
@@ -91,9 +94,9 @@ impl Engine {
     pub(super) fn send_funds(&mut self, peer: u8, resource: Resource, amount: i128) {
         if amount != 0 {
             self.book_move(resource, -amount);
-            self.queue_funds(
+            self.queue_entry(
                 peer,
-                j::LinkFunds {
+                &j::LinkFunds {
                     balance: resource.name(self),
                     amount: wide(amount),
                     ..Message::ZERO
@@ -102,28 +105,13 @@ impl Engine {
         }
     }
 
-    fn queue_funds(&mut self, peer: u8, funds: j::LinkFunds) {
-        let own = self.partitions.number;
-        let last = self.partitions.funds.serial_of(own);
-        // With the time, it also rises after a restore from backup.
-        *last = self.now.max(*last + 1);
-        let serial = (*last).into();
-        self.queue_entry(peer, &j::LinkFunds { serial, ..funds });
-    }
-
     pub(super) fn on_link_funds(&mut self, sender: u8, funds: &j::LinkFunds) {
-        // A new epoch sends entries again that were applied.
-        let last = self.partitions.funds.serial_of(sender);
-        if funds.serial.get() <= *last {
-            return;
-        }
-        *last = funds.serial.get();
         let is_return = funds.is_return == Boolean::True.into();
         let Some(resource) = self.credited_resource(&funds.balance, is_return) else {
             if !is_return {
-                self.queue_funds(
+                self.queue_entry(
                     sender,
-                    j::LinkFunds { is_return: Boolean::True.into(), ..*funds },
+                    &j::LinkFunds { is_return: Boolean::True.into(), ..*funds },
                 );
             }
             return;
@@ -132,10 +120,14 @@ impl Engine {
         let amount = mantissa(funds.amount);
         self.book_move(resource, amount);
         if let Resource::Funds(key) = resource
-            && amount < 0
             && self.partitions.number == FIRST
         {
-            self.announce_debt(key);
+            if funds.is_restated == Boolean::True.into() {
+                self.partitions.reconciliation.correct(key, amount);
+            }
+            if amount < 0 {
+                self.announce_debt(key);
+            }
         }
     }
 
@@ -154,7 +146,7 @@ impl Engine {
         Some(Resource::Funds(BalanceKey { account, asset }))
     }
 
-    fn book_move(&mut self, resource: Resource, amount: i128) {
+    pub(super) fn book_move(&mut self, resource: Resource, amount: i128) {
         let key = match resource {
             Resource::Funds(key) => key,
             Resource::Limit(limit) => {

@@ -5,17 +5,21 @@
 //! Next: `routing.rs` (requests), `reports.rs` (to partition 1), `gather.rs` and `merge.rs` (requests
 //! for all partitions), `sessions.rs` (disconnects), `funds.rs`, `debts.rs` and `transfers.rs`
 //! (money), `shortages.rs`, `asks.rs`, `shares.rs`, `volumes.rs` and `balance_rows.rs` (one
-//! account), `state/partitions/`.
+//! account), `epochs.rs` (after a restore), `rerouting.rs` and `handovers.rs` (rebalancing),
+//! `state/partitions/`.
 
 mod asks;
 mod balance_rows;
 mod debts;
 pub mod demand;
+pub mod epochs;
 mod former_symbols;
 pub mod funds;
 mod gather;
+mod handovers;
 mod merge;
 pub(crate) mod reports;
+pub mod rerouting;
 pub mod routing;
 mod sessions;
 mod shares;
@@ -28,18 +32,13 @@ use crate::rules::session::inbound::Inbound;
 use crate::state::engine::Engine;
 use crate::state::indices::SessionIndex;
 use crate::state::market::trades::ID_BITS;
-use crate::state::partitions::link::{Defined, Link, Position, sender_of};
-use crate::state::partitions::routed::Notice;
-use crate::state::partitions::volumes::LOST;
+use crate::state::partitions::link::{Defined, Position, sender_of};
 use crate::state::partitions::{EPOCH_MAX, FIRST, PARTITIONS_MAX, QUEUE_MIB_MAX};
 use reports::Relayed;
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
 use sbe_schemas::types::{AdminResult, Boolean};
-
-/// An epoch skips more ExecIDs than a log can have lost. All skips take half of a partition's.
-const EPOCH_ID_BITS: u32 = ID_BITS - 1 - EPOCH_MAX.ilog2();
 
 /// Whether the partition `sender` can have sent this command on a link.
 pub(crate) fn is_valid_entry(command: &[u8], sender: u8) -> bool {
@@ -59,7 +58,11 @@ pub(crate) fn is_valid_entry(command: &[u8], sender: u8) -> bool {
 
 impl Engine {
     /// Defines this partition and its peers. A partition keeps its number, and none is removed.
-    pub(crate) fn on_partition_define(&mut self, define: &j::PartitionDefine) -> AdminResult {
+    pub(crate) fn on_partition_define(
+        &mut self,
+        define: &j::PartitionDefine,
+        sink: &mut Output<'_>,
+    ) -> AdminResult {
         let number = define.number;
         let count = define.count;
         let partitions = &mut *self.partitions;
@@ -90,20 +93,16 @@ impl Engine {
             self.announce_instruments_again(); // The definitions now name their partition.
         }
         let partitions = &mut *self.partitions;
-        let is_new_epoch = partitions.are_defined() && partitions.epoch != define.epoch.get();
-        if is_new_epoch {
-            // Clients drop a report whose ExecID they know, and this log may have lost some.
-            let epochs = u64::from(define.epoch.get() - partitions.epoch);
-            self.counters.exec_id += epochs << EPOCH_ID_BITS;
-        }
+        let new_epochs =
+            if partitions.are_defined() { define.epoch.get() - partitions.epoch } else { 0 };
         partitions.number = number;
         partitions.count = count;
         partitions.epoch = define.epoch.get();
         partitions.queue_mib = define.queue_mib.get();
         partitions.add_links();
         (0..self.sessions.len() as u32).for_each(|index| self.find_remote(SessionIndex(index)));
-        if is_new_epoch {
-            self.begin_epoch();
+        if new_epochs != 0 {
+            self.begin_epoch(new_epochs, sink);
         }
         self.update_fast_path();
         AdminResult::Done
@@ -117,7 +116,7 @@ impl Engine {
             return true;
         }
         if command.template == j::LinkPeer::TEMPLATE_ID && self.rules.fences_links() {
-            self.on_link_peer(command.get());
+            self.on_link_peer(command.get(), sink);
             return true;
         }
         if command.template == j::LinkReports::TEMPLATE_ID && self.rules.packs_link_reports() {
@@ -135,6 +134,9 @@ impl Engine {
             j::LinkAsk::TEMPLATE_ID => self.on_link_ask(sender, command.get()),
             j::LinkVolume::TEMPLATE_ID => self.on_link_volume(sender, command.get()),
             j::LinkDebt::TEMPLATE_ID => self.on_link_debt(command.get()),
+            j::LinkPosition::TEMPLATE_ID => self.on_link_position(command.get()),
+            j::LinkHandover::TEMPLATE_ID => self.on_link_handover(command.get(), sink),
+            j::LinkEpoch::TEMPLATE_ID => self.on_link_epoch(sender, command.get(), sink),
             _ => self.on_entry_of_session(command, sink),
         }
         true
@@ -162,7 +164,7 @@ impl Engine {
         }
     }
 
-    fn on_link_peer(&mut self, peer: &j::LinkPeer) {
+    fn on_link_peer(&mut self, peer: &j::LinkPeer, sink: &mut Output<'_>) {
         if peer.epoch.get() == self.partitions.epoch
             && let Some(link) = self.partitions.link_mut(peer.peer)
         {
@@ -172,6 +174,7 @@ impl Engine {
                 self.share_all_limits();
                 self.schedule_volumes(0, u32::MAX);
                 self.claim_all_references();
+                self.on_first_link_of_epoch(peer, sink);
             }
         }
     }
@@ -236,19 +239,5 @@ impl Engine {
     /// Marks all links as down, because a new term or epoch begins without connections.
     pub(crate) fn disconnect_links(&mut self) {
         (0..self.partitions.links.len()).for_each(|link_index| self.set_link_up(link_index, false));
-    }
-
-    /// Resets all links. Either side may have lost any entry, so the sessions' states are sent
-    /// again.
-    fn begin_epoch(&mut self) {
-        self.disconnect_links();
-        self.partitions.links.iter_mut().for_each(Link::reset);
-        self.abandon_remote_parts();
-        self.partitions.asks.open.clear();
-        self.partitions.volumes.sent.values_mut().for_each(|volume| *volume = LOST);
-        for session in (0..self.partitions.routed.len() as u32).map(SessionIndex) {
-            let has_ended = self.sessions[session].bound.is_none();
-            self.notify_partitions(session, Notice { has_ended, cancel: None });
-        }
     }
 }

@@ -267,6 +267,7 @@ impl Engine {
         command: Inbound<'_>,
         sink: &mut Output<'_>,
     ) {
+        self.follow_rerouting(session, sink);
         if self.backlog.has_overdue_timers {
             self.fire_overdue_timers_of(session, sink);
         }

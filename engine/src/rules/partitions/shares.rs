@@ -33,7 +33,7 @@ impl Engine {
         }
     }
 
-    fn on_limit_changed(&mut self, limit: Limit, value: i128) {
+    pub(super) fn on_limit_changed(&mut self, limit: Limit, value: i128) {
         let resource = Resource::Limit(limit);
         let is_further = self.partitions.number != FIRST;
         let share = self.partitions.asks.shares.entry(limit).or_default();

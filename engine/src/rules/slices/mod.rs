@@ -247,6 +247,7 @@ impl Engine {
                 j::SessionDefine::TEMPLATE_ID => {
                     self.find_session(&command.read::<j::SessionDefine>().comp_id).is_some()
                 }
+                j::InstrumentMove::TEMPLATE_ID => true,
                 // Work from before an outage ends at its own time, and no order outlasts a
                 // recovery.
                 j::TimersHold::TEMPLATE_ID => {

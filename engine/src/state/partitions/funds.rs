@@ -4,7 +4,6 @@
 //! so its sum over the partitions is the venue's at any positions of their logs. Next:
 //! `rules/partitions/funds.rs`.
 
-use super::PARTITIONS_MAX;
 use super::resources::{FUNDS, Resource};
 use super::transfers::net_received;
 use crate::log::Rules;
@@ -60,8 +59,6 @@ pub(crate) struct SharedFunds {
 
     /// In partition 1: the ledger references that are left to another one.
     pub(crate) claims: BTreeMap<Box<[u8]>, u8>,
-    /// The serial of the last `LinkFunds` of each partition, this one included.
-    serials: [u64; PARTITIONS_MAX as usize],
 }
 
 impl SharedFunds {
@@ -86,8 +83,9 @@ impl SharedFunds {
         self.debts.range(BalanceKey::all_of(account)).next().is_some()
     }
 
-    pub(crate) fn serial_of(&mut self, partition: u8) -> &mut u64 {
-        &mut self.serials[usize::from(partition - 1)]
+    /// Each balance that has had moves, with their sum.
+    pub(crate) fn moves(&self) -> impl Iterator<Item = (BalanceKey, i128)> {
+        self.moved.iter().map(|(key, amount)| (*key, *amount))
     }
 }
 
@@ -148,8 +146,7 @@ pub fn awaits_approval(engine: &Engine, reference: &[u8]) -> bool {
 
 impl Engine {
     pub(crate) fn save_shared_funds(&self, w: &mut Writer<'_>) {
-        let SharedFunds { moved, moved_by_asset: _, debts, claims, serials } =
-            &self.partitions.funds;
+        let SharedFunds { moved, moved_by_asset: _, debts, claims } = &self.partitions.funds;
         save_by_balance(w, moved);
         save_by_balance(w, debts);
 
@@ -158,7 +155,8 @@ impl Engine {
             w.blob(reference);
             w.u8(*partition);
         }
-        serials.iter().for_each(|serial| w.u64(*serial));
+        self.save_reconciliation(w);
+        self.save_handovers(w);
         self.save_asks(w);
         self.save_waiting_room(w);
         self.save_shared_volumes(w);
@@ -179,10 +177,9 @@ impl Engine {
         for _ in 0..r.u32()? {
             funds.claims.insert(r.blob()?.into(), r.u8()?);
         }
-        for serial in &mut funds.serials {
-            *serial = r.u64()?;
-        }
         self.partitions.funds = funds;
+        self.load_reconciliation(r)?;
+        self.load_handovers(r)?;
         self.load_asks(r)?;
         self.load_waiting_room(r)?;
         self.load_shared_volumes(r)?;
@@ -200,7 +197,7 @@ impl Engine {
     }
 }
 
-fn save_by_balance(w: &mut Writer<'_>, map: &BTreeMap<BalanceKey, i128>) {
+pub(super) fn save_by_balance(w: &mut Writer<'_>, map: &BTreeMap<BalanceKey, i128>) {
     w.count(map.len());
     for (key, value) in map {
         w.u32(key.account);

@@ -36,7 +36,7 @@ impl Incarnation {
     }
 
     /// Whether it is `earlier` itself, or a later leader of the same history.
-    pub(crate) fn continues(self, earlier: Self) -> bool {
+    pub fn continues(self, earlier: Self) -> bool {
         let has_same_history = self.log_id == earlier.log_id && self.timeline == earlier.timeline;
         self == earlier || has_same_history && self.term > earlier.term
     }
@@ -70,4 +70,19 @@ pub fn rules_of_peer(engine: &Engine, peer: u8) -> Rules {
 pub fn oldest_rules_of_copies(engine: &Engine) -> Rules {
     let further = super::FIRST + 1..=engine.partitions.count;
     further.map(|peer| rules_of_peer(engine, peer)).min().unwrap_or(Rules::NEWEST)
+}
+
+/// The process of a peer that was linked last in this epoch.
+pub fn last_linked(engine: &Engine, peer: u8) -> Option<Incarnation> {
+    Incarnation::of(&engine.partitions.link(peer)?.last_peer)
+}
+
+/// Whether a peer has ever linked, in any epoch.
+pub fn has_ever_linked(engine: &Engine, peer: u8) -> bool {
+    engine.partitions.link(peer).is_some_and(|link| link.last_state != 0)
+}
+
+/// `venue.link_epoch` as the log has it.
+pub fn epoch_of(engine: &Engine) -> u32 {
+    engine.partitions.epoch
 }

@@ -102,7 +102,7 @@ impl Link {
         &self.bytes
     }
 
-    pub(super) fn entries(&self) -> &[u8] {
+    pub(crate) fn entries(&self) -> &[u8] {
         &self.bytes[self.start..]
     }
 
@@ -163,6 +163,15 @@ impl Link {
 
     pub(crate) fn entries_from(&self, offset: u64) -> &[u8] {
         &self.entries()[(offset - self.dropped_bytes) as usize..]
+    }
+
+    /// Drops some of the queued entries. [`Self::reset`] must follow, which numbers the others.
+    pub(crate) fn drop_entries(&mut self, is_dropped: impl Fn(&[u8]) -> bool) {
+        let kept = Commands::new(self.entries()).filter(|entry| !is_dropped(entry));
+        let kept = Vec::from_iter(kept.flatten().copied());
+        self.bytes.clear();
+        self.bytes.extend(kept);
+        self.start = 0;
     }
 
     /// Begins a new epoch. The peer may have applied the queued entries, so they are possible

@@ -9,8 +9,10 @@ pub(crate) mod asks;
 pub(crate) mod balance_rows;
 pub mod funds;
 pub(crate) mod gather;
+pub mod handovers;
 pub mod incarnation;
 pub mod link;
+pub mod reconciliation;
 pub(crate) mod resources;
 pub(crate) mod routed;
 mod save;
@@ -38,7 +40,7 @@ pub use sbe_schemas::internal::PARTITIONS_MAX;
 /// Largest `link_queue_mib`.
 pub const QUEUE_MIB_MAX: u32 = 2048;
 
-/// Largest `link_epoch`. Each epoch has its own ExecIDs.
+/// Largest `link_epoch`. Each epoch has its own ExecIDs and trade ids.
 pub const EPOCH_MAX: u32 = 4096;
 
 /// The partition at which routed sessions log on. It has a link to each of the others.
@@ -69,6 +71,8 @@ pub(crate) struct Partitions {
     pub(crate) waiting: waiting::WaitingRoom,
     pub(crate) volumes: volumes::SharedVolumes,
     pub(crate) balance_rows: balance_rows::BalanceRows,
+    pub(crate) reconciliation: reconciliation::Reconciliation,
+    pub(crate) handovers: handovers::Handovers,
     /// The earliest timer of `waiting` and `volumes`.
     pub(crate) due: u64,
     /// By asset: transfers from other partitions less those to them, without those that are moves.
@@ -99,6 +103,8 @@ impl Partitions {
             waiting: waiting::WaitingRoom::default(),
             volumes: volumes::SharedVolumes::default(),
             balance_rows: balance_rows::BalanceRows::default(),
+            reconciliation: reconciliation::Reconciliation::default(),
+            handovers: handovers::Handovers::default(),
             due: u64::MAX,
             symbol_holders: BTreeMap::new(),
             unpacker: Some(Box::default()),

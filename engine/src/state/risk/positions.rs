@@ -59,9 +59,15 @@ impl Risk {
             return false;
         }
         self.watch(account, instrument);
+        self.add_to_position(account, instrument, lots);
+        true
+    }
+
+    /// The same without a check, and without a notice to subscribers.
+    pub(crate) fn add_to_position(&mut self, account: u32, instrument: u32, lots: Lots) {
+        let firm = self.accounts.get(account).firm;
         self.positions.get_mut(account, instrument).add(Side::Buy, Lots::ZERO, lots);
         self.firm_positions.get_mut(firm, instrument).add(Side::Buy, Lots::ZERO, lots);
-        true
     }
 
     /// The instruments from `first` on in which an account has a position or open orders.

@@ -14,25 +14,25 @@ use sbe_schemas::types::{AdminResult, LedgerKind};
 use sbe_schemas::{Amount, journal as j};
 
 /// `None`: that partition lacks the account, or is replaying its log.
-fn key(venue: &Venue, at: usize, account: &str, asset: &str) -> Option<BalanceKey> {
+pub(super) fn key(venue: &Venue, at: usize, account: &str, asset: &str) -> Option<BalanceKey> {
     let risk = venue.engine(at).risk();
     let asset = risk.money().find_named(asset.as_bytes())?;
     Some(BalanceKey { account: risk.find_account(FIRM, &text(account))?, asset })
 }
 
-fn submit(venue: &mut Venue, at: usize, command: &impl Message) -> String {
+pub(super) fn submit(venue: &mut Venue, at: usize, command: &impl Message) -> String {
     let mut step = Change::default();
     step.push(command);
     request(venue, at, step)
 }
 
-fn execute(venue: &mut Venue, at: usize, command: &impl Message) -> AdminResult {
+pub(super) fn execute(venue: &mut Venue, at: usize, command: &impl Message) -> AdminResult {
     let id = submit(venue, at, command);
     venue.run(100);
     venue.engine(at).admin().requests.find(id.as_bytes()).unwrap().result
 }
 
-fn recall(venue: &mut Venue, at: usize, account: &str, asset: &str, amount: i128) {
+pub(super) fn recall(venue: &mut Venue, at: usize, account: &str, asset: &str, amount: i128) {
     let Some(key) = key(venue, at, account, asset) else { return };
     let balance = key.name(venue.engine(at));
     submit(
@@ -43,7 +43,7 @@ fn recall(venue: &mut Venue, at: usize, account: &str, asset: &str, amount: i128
 }
 
 /// A deposit to the first account, or with a negative amount a withdrawal.
-fn entry(reference: &str, asset: &str, amount: i128) -> j::LedgerPost {
+pub(super) fn entry(reference: &str, asset: &str, amount: i128) -> j::LedgerPost {
     let (narrow, wide_amount) = Amount::from_mantissa(amount.abs()).split();
     let post = j::LedgerPost {
         reference: text(reference),
@@ -83,14 +83,53 @@ fn reversal(deposit: &j::LedgerPost) -> j::LedgerReverse {
     }
 }
 
-fn available(venue: &Venue, account: &str, asset: &str) -> [i128; 3] {
+pub(super) fn available(venue: &Venue, account: &str, asset: &str) -> [i128; 3] {
     [0, 1, 2]
         .map(|at| key(venue, at, account, asset).map_or(0, |key| key.available(venue.engine(at))))
 }
 
-fn booked_in(venue: &Venue, at: usize, account: &str, asset: &str) -> i128 {
+pub(super) fn booked_in(venue: &Venue, at: usize, account: &str, asset: &str) -> i128 {
     key(venue, at, account, asset)
         .map_or(0, |key| booked(venue.engine(at), key.account, key.asset).total)
+}
+
+/// Maybe moves or books funds. Returns the partition and the asset.
+pub(super) fn act(
+    venue: &mut Venue,
+    step: u32,
+    deposits: &mut Vec<(usize, j::LedgerPost)>,
+) -> (usize, &'static str) {
+    let mut pick = |count: usize| venue.dice.below(count as u64) as usize;
+    let [at, account, asset, amount, action] = [3, 3, 2, 900, 30].map(&mut pick);
+    let asset = ASSETS[asset];
+    let amount = 1 + amount as i128;
+    let reference = format!("r{step}");
+    match action {
+        0..=5 => recall(venue, at, ACCOUNTS[account], asset, amount),
+        6 | 7 => _ = submit(venue, at, &entry(&reference, asset, -amount)),
+        8 | 9 => {
+            deposits.push((at, entry(&reference, asset, amount)));
+            submit(venue, at, &entry(&reference, asset, amount));
+        }
+        10 if !deposits.is_empty() => {
+            let (at, deposit) = deposits.remove(0);
+            submit(venue, at, &reversal(&deposit));
+        }
+        11 => {
+            let to_partition = if at == 0 { 3 } else { 1 };
+            let to_account = text(ACCOUNTS[account]);
+            send(
+                venue,
+                at,
+                &j::PartitionTransfer {
+                    to_account,
+                    ..transfer(&reference, amount / 9, to_partition)
+                },
+            );
+        }
+        _ => {}
+    }
+    (at, asset)
 }
 
 /// Returns the sum of the moves that have remained.
@@ -101,35 +140,7 @@ fn play(seed: u64, planted: Option<Planted>) -> Result<i128, String> {
     venue.hosts[1].planted = planted;
     let mut deposits = Vec::new();
     for step in 0..2500 {
-        let mut pick = |count: usize| venue.dice.below(count as u64) as usize;
-        let [at, account, asset, amount, action] = [3, 3, 2, 900, 30].map(&mut pick);
-        let asset = ASSETS[asset];
-        let amount = 1 + amount as i128;
-        let reference = format!("r{step}");
-        match action {
-            0..=5 => recall(&mut venue, at, ACCOUNTS[account], asset, amount),
-            6 | 7 => _ = submit(&mut venue, at, &entry(&reference, asset, -amount)),
-            8 | 9 => {
-                deposits.push((at, entry(&reference, asset, amount)));
-                submit(&mut venue, at, &entry(&reference, asset, amount));
-            }
-            10 if !deposits.is_empty() => {
-                let (at, deposit) = deposits.remove(0);
-                submit(&mut venue, at, &reversal(&deposit));
-            }
-            11 => {
-                let to_partition = if at == 0 { 3 } else { 1 };
-                send(
-                    &mut venue,
-                    at,
-                    &j::PartitionTransfer {
-                        to_account: text(ACCOUNTS[account]),
-                        ..transfer(&reference, amount / 9, to_partition)
-                    },
-                );
-            }
-            _ => {}
-        }
+        let (at, asset) = act(&mut venue, step, &mut deposits);
         if !is_calm {
             venue.disturb();
         }
@@ -148,7 +159,7 @@ fn play(seed: u64, planted: Option<Planted>) -> Result<i128, String> {
     check_at_rest(&venue).map(|()| balances(&venue, 1, "EUR"))
 }
 
-fn check_at_rest(venue: &Venue) -> Result<(), String> {
+pub(super) fn check_at_rest(venue: &Venue) -> Result<(), String> {
     for (account, asset) in ACCOUNTS.iter().flat_map(|account| ASSETS.map(|asset| (account, asset)))
     {
         let parts = available(venue, account, asset);

@@ -3,11 +3,13 @@
 mod back_pressure;
 mod fencing;
 mod funds;
+mod handovers;
 mod ids;
 mod links;
 mod outages;
 mod recovery;
 mod rejects;
+mod restores;
 mod rig;
 mod routed;
 mod script;

@@ -11,7 +11,7 @@ use engine::log::{Tail, scan};
 use engine::partition::carrier::{Carrier, LINK_TIMEOUT_NS, LinkError};
 use engine::partition::frame::VERSION;
 use engine::partition::outages::OutagePolicy;
-use engine::state::partitions::incarnation::Incarnation;
+use engine::state::partitions::incarnation::{Incarnation, epoch_of};
 use engine::state::partitions::{LinkStatus, links};
 use engine::{CommandBuffer, Commands, Engine, Event, Inputs, Limits, Partition, Sink};
 use sbe_schemas::header::{Message, fill_text};
@@ -233,6 +233,41 @@ impl Venue {
         self.hosts[at].partition = open(disk, self.faults, seed);
         self.hosts[at].process = seed;
         self.stop_leading(at);
+    }
+
+    /// The length of a partition's log, for [`Self::restore`].
+    pub(super) fn back_up(&self, at: usize) -> usize {
+        let mut batches = 0;
+        scan(self.hosts[at].partition.log().disk(), &mut Tail::genesis(1), |_| batches += 1);
+        batches
+    }
+
+    pub(super) fn restore(&mut self, at: usize, backup: usize) {
+        self.crash(at, 0);
+        self.crash(at, self.back_up(at).saturating_sub(backup));
+    }
+
+    /// Sends a command again through crashes, until the partition shows its effect.
+    pub(super) fn insist(
+        &mut self,
+        at: usize,
+        command: &impl Message,
+        is_done: impl Fn(&Engine) -> bool,
+    ) {
+        while !(self.hosts[at].partition.is_live() && is_done(self.engine(at))) {
+            self.send(at, command);
+            self.run(20);
+        }
+    }
+
+    /// Raises the epoch in one partition after the other, as copies of the catalog do.
+    pub(super) fn begin_epoch(&mut self, epoch: u32) {
+        let count = self.hosts.len() as u8;
+        for at in 0..self.hosts.len() {
+            let define =
+                j::PartitionDefine { epoch: epoch.into(), ..partition(at as u8 + 1, count) };
+            self.insist(at, &define, |engine| epoch_of(engine) == epoch);
+        }
     }
 
     /// Kills a partition, which starts again after this time.

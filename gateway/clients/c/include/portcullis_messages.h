@@ -155,6 +155,8 @@ enum pc_msg_business_reject_reason {
   PC_MSG_BUSINESS_REJECT_REASON_REPORTS_DROPPED = 109,
   // A cancel has covered the request while it waited for funds
   PC_MSG_BUSINESS_REJECT_REASON_CANCELLED_WHILE_WAITING = 110,
+  // The venue was restored from a backup. Query the open orders, positions and balances
+  PC_MSG_BUSINESS_REJECT_REASON_VENUE_RESTORED = 112,
 };
 
 static inline const char *pc_msg_business_reject_reason_name(uint8_t value) {
@@ -174,6 +176,7 @@ static inline const char *pc_msg_business_reject_reason_name(uint8_t value) {
     case PC_MSG_BUSINESS_REJECT_REASON_RESEND_UNCHECKED: return "ResendUnchecked";
     case PC_MSG_BUSINESS_REJECT_REASON_REPORTS_DROPPED: return "ReportsDropped";
     case PC_MSG_BUSINESS_REJECT_REASON_CANCELLED_WHILE_WAITING: return "CancelledWhileWaiting";
+    case PC_MSG_BUSINESS_REJECT_REASON_VENUE_RESTORED: return "VenueRestored";
     default: return "Unknown";
   }
 }

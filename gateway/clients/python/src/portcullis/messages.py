@@ -80,6 +80,8 @@ class BusinessRejectReason(_codec.OpenEnum):
     REPORTS_DROPPED = 109
     # A cancel has covered the request while it waited for funds
     CANCELLED_WHILE_WAITING = 110
+    # The venue was restored from a backup. Query the open orders, positions and balances
+    VENUE_RESTORED = 112
 
 
 # Why an order ended without a trade

@@ -11,6 +11,7 @@ use crate::network::Network;
 use crate::waiting::nanos;
 use sbe_client::{Received, Report, TypedReport};
 use sbe_schemas::internal::NS_PER_MS;
+use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{BusinessRejectReason, TerminateReason};
 use std::time::Duration;
 
@@ -149,11 +150,9 @@ impl<N: Network> Client<N> {
             TypedReport::NotApplied(gap) => {
                 self.history.confirm(gap.from_seq_no.get().saturating_add(gap.count.get() - 1))
             }
-            TypedReport::BusinessReject(reject)
-                if reject.reason == BusinessRejectReason::ReportsDropped.code() =>
-            {
+            TypedReport::BusinessReject(reject) if announces_loss(reject) => {
                 self.push_event(Event::ReportsLost { first: number, count: 0 });
-                is_event = false;
+                is_event = self.options.delivers_stand_ins;
             }
             TypedReport::BusinessReject(reject) => {
                 self.history.confirm(reject.ref_seq_num.get());
@@ -215,7 +214,11 @@ impl<N: Network> Client<N> {
         }
         let same_address_at =
             self.suspect_at(established).saturating_add(SAME_ADDRESS_TIMEOUTS * timeout_ns);
+        // A logon would reopen a session that only lacks the confirmation of its logout.
+        let awaits_only_logout =
+            self.is_logging_out && established.has_sent_terminate && self.history.is_settled();
         if established.awaits_since.is_some()
+            && !awaits_only_logout
             && now.steady >= same_address_at
             && let Some(search) = &mut self.search
         {
@@ -254,4 +257,9 @@ impl<S> Established<S> {
 fn is_stand_in(event: &Event) -> bool {
     let Event::Report(report) = event else { return false };
     matches!(report.typed(), TypedReport::NotApplied(gap) if gap.count.get() == 0)
+}
+
+fn announces_loss(reject: &oe::BusinessReject) -> bool {
+    let reasons = [BusinessRejectReason::ReportsDropped, BusinessRejectReason::VenueRestored];
+    reasons.iter().any(|reason| reject.reason == reason.code())
 }

@@ -50,7 +50,7 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, .. }: Roles) {
     rig.case("credited").operate(j::LinkFunds {
         balance,
         amount,
-        ..command!(LinkFunds { head: entry(3, 0), serial: 1_u64 })
+        ..command!(LinkFunds { head: entry(3, 0) })
     });
     rig.case("served").operate(j::LinkAsk {
         balance,

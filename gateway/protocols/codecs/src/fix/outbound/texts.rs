@@ -1,6 +1,7 @@
 //! Every Text (58) that clients can get. docs/fix/reasons.md lists all of them, and a test below
 //! compares both: clients look up on that page what they have received.
 
+use engine::rules::partitions::epochs::VENUE_RESTORED;
 use engine::rules::partitions::funds::NOT_AT_HAND;
 use engine::rules::partitions::routing::{
     CANCELLED_WHILE_WAITING, DELAYED, LINK_CONGESTED, NOT_IN_PARTITION, OTHER_PARTITION,
@@ -104,6 +105,7 @@ pub fn business_rejected(reason: u8, throttled: bool) -> &'static [u8] {
             b"the resend could not be checked, and its original may have been executed"
         }
         CANCELLED_WHILE_WAITING => b"cancelled while it waited for funds; it was not executed",
+        VENUE_RESTORED => b"the venue was restored: request trades and mass status",
         REPORTS_DROPPED => b"older reports were dropped: request trades and mass status",
         PARTLY_EXECUTED => b"executed, but perhaps not in all partitions: send it again",
         _ => b"",
@@ -116,7 +118,11 @@ pub(super) fn business_reject_reason(reason: u8) -> u8 {
         OTHER_PARTITION => 2,
         LINK_CONGESTED | PARTITION_DOWN | NOT_IN_PARTITION | DELAYED | PARTLY_EXECUTED
         | RESEND_UNCHECKED => 4,
-        SEVERAL_PARTITIONS | REPORTS_DROPPED | CANCELLED_WHILE_WAITING | NOT_AT_HAND => 0,
+        SEVERAL_PARTITIONS
+        | REPORTS_DROPPED
+        | VENUE_RESTORED
+        | CANCELLED_WHILE_WAITING
+        | NOT_AT_HAND => 0,
         standard => standard,
     }
 }
