@@ -111,9 +111,19 @@ fn follow(
     println!("{}: following from sequence {}", subscription.host(), copy.seq());
     *fails_fast = args.once;
     let mut was_current = false;
+    let mut named = Vec::new();
     while !stop.load(Ordering::Relaxed) {
         copy.turn(&mut subscription, WAIT)?;
         let is_current = copy.lag() == Some(0);
+        if is_current && copy.other_partitions() != named {
+            named = copy.other_partitions();
+            let numbers = Vec::from_iter(named.iter().map(u8::to_string)).join(", ");
+            eprintln!(
+                "portcullis: this copy has only partition {}, and lacks partition {numbers}\n  \
+                 fix: run one `follow` for each, into DIR/partition-K for a further one",
+                copy.partition()
+            );
+        }
         if is_current && !was_current {
             println!("current at sequence {}", copy.seq());
             was_current = true;

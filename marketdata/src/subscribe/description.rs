@@ -34,6 +34,11 @@ pub(crate) struct DescriptionTracker {
 }
 
 impl DescriptionTracker {
+    /// 0: unknown, or the venue has only one.
+    pub(crate) fn partition(&self) -> u8 {
+        self.description.terms().partition
+    }
+
     pub(crate) fn get(&self) -> Option<&Description> {
         Some(&self.description).filter(|it| it.is_complete())
     }

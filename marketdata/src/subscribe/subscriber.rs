@@ -234,12 +234,19 @@ impl Subscriber {
 
     /// All known instruments, in the order of their numbers.
     pub fn instruments(&self) -> impl Iterator<Item = (u32, &Instrument)> {
-        self.books.instruments.iter().map(|(number, instrument)| (*number, instrument))
+        let all = self.books.instruments.iter().map(|(number, instrument)| (*number, instrument));
+        all.filter(|(_, instrument)| !self.has_left(instrument))
     }
 
     /// One instrument by its number.
     pub fn instrument(&self, number: u32) -> Option<&Instrument> {
-        self.books.instruments.get(&number)
+        self.books.instruments.get(&number).filter(|instrument| !self.has_left(instrument))
+    }
+
+    /// Whether an instrument has moved to the channels of another partition.
+    fn has_left(&self, instrument: &Instrument) -> bool {
+        let home = instrument.description.partition();
+        home != 0 && self.channels[0].is_some_and(|channel| channel.div_ceil(2) != u16::from(home))
     }
 
     /// Whether the last message was the end of its event, as far as is known, so that the books are

@@ -76,7 +76,12 @@ impl VenueSubscriber {
 
     /// The subscriber that has an instrument. Ask it whether its books are between two events.
     pub fn partition_of(&self, instrument: u32) -> Option<&Subscriber> {
-        self.partitions.values().find(|it| it.instrument(instrument).is_some())
+        // After a gap, its former partition may not know that it has moved.
+        let knowing = || self.partitions.values().filter(|it| it.instrument(instrument).is_some());
+        let is_live = |it: &&Subscriber| {
+            it.instrument(instrument).is_some_and(|it| it.state() == crate::State::Live)
+        };
+        knowing().find(is_live).or_else(|| knowing().next())
     }
 
     /// One instrument by its number.

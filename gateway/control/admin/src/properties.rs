@@ -33,7 +33,7 @@ pub enum Property {
     Grant,
     /// A change needs no new definition of its instrument or session.
     OutsideDefinition,
-    /// It says whether a session is routed between partitions.
+    /// It says whether a session is routed between partitions, and cannot change with them.
     Routing,
     /// It is part of `PartitionDefine`.
     Links,
@@ -149,7 +149,7 @@ declare! {
         drop_copy [Grant, Routing, SessionAccount],
         acts_for_others [Grant, Routing, SessionAccount],
         customers [Since(12)],
-        direct [Since(16), Routing],
+        direct [Since(16)],
         quote_protection_notional [Decimal, QuoteProtection, OutsideDefinition],
         quote_protection_ms [QuoteProtection, OutsideDefinition],
         instruments [Permission, OutsideDefinition, Symbols],

@@ -68,7 +68,7 @@ impl Core {
             if !dry_run && first.is_some_and(|first| first.result != AdminResult::Interrupted) {
                 // The engine repeats the first result, unless that expires just now.
                 let steps = vec![Change::rejection(AdminResult::Interrupted)];
-                return Ok((Plan { steps, ..Plan::default() }, None));
+                return Ok((Plan { steps, ..Plan::default() }, None, false));
             }
             let mut draft = draft(catalog, engine);
             draft.rules = Some(catalog.rules);
@@ -79,6 +79,7 @@ impl Core {
                 )));
             }
             let trial = has_partitions.then(|| draft.trial()).flatten();
+            let needs_all = has_partitions && draft.needs_every_partition();
             let mut plan = catalog.plan(draft, engine);
             // What a turn would take long to free is freed here.
             plan.problems = bounds::bound_problems(plan.problems);
@@ -88,11 +89,15 @@ impl Core {
             if !plan.problems.is_empty() {
                 plan.steps = Vec::new();
             }
-            Ok((plan, trial))
+            Ok((plan, trial, needs_all))
         });
-        let (mut plan, trial) = plan.await??;
+        let (mut plan, trial, needs_all) = plan.await??;
         self.check_hosts(&mut plan).await;
-        self.try_in_partitions(trial, &mut plan, dry_run).await;
+        let is_tried = self.try_in_partitions(trial, &mut plan, dry_run).await;
+        if needs_all && !is_tried && plan.problems.is_empty() {
+            let error = "not every partition has checked this change; send it again, by itself";
+            return Err(Response::unavailable(error).into());
+        }
         if dry_run {
             return Ok(self.io.work(|| preview(plan)).await);
         }

@@ -33,7 +33,7 @@ pub fn plan(
     match command {
         Command::CancelOrder(cancel) => Ok(plan_cancel(cancel.order_id, engine)),
         Command::Uncross(uncross) => crate::auctions::plan_uncross(uncross, store, engine),
-        Command::Reopen(_) => Ok(crate::recovery::plan_reopen(engine)),
+        Command::Reopen(_) => crate::recovery::plan_reopen(engine),
         Command::Resume(resume) => plan_resume(&resume.instrument, store, engine, host),
         Command::Reverse(entry) => ledger::plan_reversal(entry, author, &store.names, engine),
         Command::Approve(it) => approvals::plan(it.approval, Some(author), role, store, engine),

@@ -37,6 +37,7 @@ mod host;
 mod io;
 pub mod ledger;
 mod link;
+mod losses;
 pub mod operator;
 mod partitions;
 mod peers;
@@ -119,6 +120,8 @@ struct State {
     /// In partition 1: the others, by number.
     partitions: BTreeMap<u8, partitions::source::Peer>,
     copy: partitions::copier::CopyStatus,
+    adoption: partitions::restores::Adoption,
+    has_halted_for_restore: bool,
 }
 
 impl Service {
@@ -137,6 +140,8 @@ impl Service {
             has_drift: false,
             partitions: BTreeMap::new(),
             copy: Default::default(),
+            adoption: Default::default(),
+            has_halted_for_restore: false,
         };
         let fixed = Arc::clone(&catalog.fixed);
         let core = Rc::new(Core { fixed, io: Io::default(), state: state.into() });
@@ -226,6 +231,11 @@ impl Service {
     /// In a further partition: it has the reference data, or cannot reach partition 1.
     pub fn has_tried_copying(&self) -> bool {
         self.has_copied() || self.core.state.borrow().copy.has_failed
+    }
+
+    /// In a further partition: why it must end.
+    pub fn refusal(&self) -> Option<String> {
+        self.core.state.borrow().copy.refusal.clone()
     }
 
     pub fn names(&self) -> Arc<Names> {

@@ -1,14 +1,33 @@
 //! The command `reopen`, and the warning that a recovery delays a requested phase.
 
-use crate::planned::Planned;
+use crate::planned::{Planned, Rejection};
 use config::planning::store::name_of;
 use engine::Engine;
+use engine::state::partitions::partition_of;
+use engine::state::partitions::reconciliation::{has_reconciled, unreconciled_peers};
 use engine::state::recovery::{Causes, causes_of, has_reopening_call};
+use sbe_schemas::types::AdminResult;
 
 /// The causes that wait for a time or for the operator. The others protect the link.
 const ENDED_BY_REOPEN: Causes = Causes::OPERATOR.with(Causes::OUTAGE);
 
-pub(crate) fn plan_reopen(engine: &Engine) -> Planned {
+/// Why partition 1 takes no `reopen`, and no partition a command that moves money.
+pub(crate) fn describe_reconciliation(engine: &Engine) -> Option<String> {
+    let awaited = Vec::from_iter(unreconciled_peers(engine).map(|peer| peer.to_string()));
+    causes_of(engine).has(Causes::RESTORE).then(|| {
+        format!(
+            "the new link epoch is not reconciled yet; it waits for partition {}",
+            awaited.join(", ")
+        )
+    })
+}
+
+pub(crate) fn plan_reopen(engine: &Engine) -> Result<Planned, Rejection> {
+    if let Some(reason) = describe_reconciliation(engine)
+        && partition_of(engine).is_some_and(|(own, _)| own == 1)
+    {
+        return Err((AdminResult::NotActive, format!("{reason}; see `show links`")));
+    }
     let causes = causes_of(engine);
     let remaining = causes.without(ENDED_BY_REOPEN);
     let mut planned = Planned::default();
@@ -22,7 +41,10 @@ pub(crate) fn plan_reopen(engine: &Engine) -> Planned {
     if engine.admin().phase_facts(None).is_halted {
         planned.warnings.push("the market is halted; `resume '*'` lifts that".into());
     }
-    planned
+    if causes.has(Causes::OPERATOR) && has_reconciled(engine) {
+        planned.warnings.extend(crate::losses::describe(engine));
+    }
+    Ok(planned)
 }
 
 /// `selected` is a symbol or `*`.

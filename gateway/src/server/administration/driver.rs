@@ -81,6 +81,10 @@ impl Driver {
                 service.on_response(response);
             }
             service.turn(monotonic_ns());
+            if let Some(refusal) = service.refusal() {
+                tracing::error!("{refusal}");
+                std::process::exit(1);
+            }
             self.has_drift.store(service.has_drift(), Ordering::Relaxed);
             self.joining.copied_catalog.store(service.copied_catalog(), Ordering::Release);
             self.joining.has_copied.store(service.has_copied(), Ordering::Release);

@@ -209,8 +209,8 @@ fn what_a_partition_cannot_apply_is_rejected_or_held_and_delays_nothing_else() {
 fn what_would_make_the_partitions_differ_is_rejected() {
     let [one, two] = start_both(&with_direct_session());
     for (venue, command, cause) in [
-        (&one, "set instrument BTC-USD partition=2", "cannot move"),
-        (&one, "set session CLIENT1 direct=false", "cannot change"),
+        (&one, "set instrument BTC-USD partition=2", "only while it is closed"),
+        (&one, "set session CLIENT1 drop_copy=true", "cannot change"),
         (&one, "set venue partitions=1", "none can be removed"),
         (&one, &format!("create instrument NEW {TERMS} partition=3"), "partition"),
         (&two, NEW_SESSION, "without --partition"),

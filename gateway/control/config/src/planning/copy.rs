@@ -67,6 +67,27 @@ impl Copied {
             && store.get(&self.key).is_some_and(|own| own == self.fields)
     }
 
+    /// In partition 1: whether it has lost this entity of another partition. One that it knows
+    /// under a later name does not count.
+    pub fn is_missing_in(&self, store: &Store) -> bool {
+        let names = &store.names;
+        let known =
+            if self.key.kind == Kind::Session { &names.sessions } else { &names.instruments };
+        match self.number {
+            Some(number) => number as usize > known.len(),
+            None => !store.has(&self.key) && !self.has_former_name(store),
+        }
+    }
+
+    /// Whether this partition has renamed it.
+    pub fn has_former_name(&self, store: &Store) -> bool {
+        match self.key.kind {
+            Kind::Instrument => store.former_symbols.contains_key(&self.key.id),
+            Kind::Asset => store.former_assets.contains_key(&self.key.id),
+            _ => false,
+        }
+    }
+
     /// The entity under the name that it still has here, if partition 1 has renamed it.
     pub fn outdated(&self, store: &Store, engine: &Engine) -> Option<Key> {
         if self.former.is_empty() {
@@ -101,7 +122,11 @@ impl Draft {
 
     pub fn of_trial(trial: &Trial, store: &Store) -> Self {
         match trial.clone() {
-            Trial::Edits(entities) => Self::copy(&entities, store),
+            Trial::Edits(entities) => {
+                let mut draft = Self::copy(&entities, store);
+                draft.is_trial = true;
+                draft
+            }
             Trial::Rename(key, to) => {
                 let mut draft = Self::copy([], store);
                 draft.rename = Some(super::rename::Rename { key, to });
@@ -146,6 +171,12 @@ impl Draft {
         draft
     }
 
+    /// Whether it must not be logged unless every partition has tried it.
+    pub fn needs_every_partition(&self) -> bool {
+        let rebalances = |edit: &Edit| edit.new_home().is_some() || edit.changes_routing();
+        self.origin != Origin::Copy && self.edits.iter().any(rebalances)
+    }
+
     /// `None`: the state of another partition cannot prevent this draft, and nobody requests its
     /// effects. So a revocation waits for no trial.
     pub fn trial(&self) -> Option<Trial> {
@@ -159,6 +190,7 @@ impl Draft {
                 true
             }
             Kind::Account => edit.before.is_some() && edit.changes(&["funded"]),
+            Kind::Session => edit.changes_routing(),
             _ => false,
         };
         let is_wanted = self.is_dry_run || self.edits.iter().any(depends_on_state);

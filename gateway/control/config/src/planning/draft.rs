@@ -80,6 +80,20 @@ impl Edit {
         self.before.as_ref().and_then(|before| before.get(name)) != self.after.get(name)
     }
 
+    /// The partition to which a known instrument moves.
+    pub(super) fn new_home(&self) -> Option<u8> {
+        let home = |fields: &Fields| fields.get("partition").and_then(Value::as_u64).unwrap_or(1);
+        let before = self.before.as_ref().filter(|_| self.key.kind == Kind::Instrument)?;
+        let after = u8::try_from(home(&self.after)).ok()?;
+        (home(before) != u64::from(after)).then_some(after)
+    }
+
+    /// Whether a known session changes between routed and direct.
+    pub(super) fn changes_routing(&self) -> bool {
+        let is_direct = |fields: &Fields| fields.get("direct") == Some(&Value::Bool(true));
+        self.before.as_ref().is_some_and(|before| is_direct(before) != is_direct(&self.after))
+    }
+
     /// Whether it is new, or a field changes that its definition has.
     pub(super) fn changes_definition(&self) -> bool {
         let mut all = self.after.keys().chain(self.before.iter().flat_map(Fields::keys));
@@ -100,6 +114,8 @@ pub struct Draft {
     pub(super) place: Option<Place>,
     /// Its plan is not logged, and so needs no catalog entries and audit notes.
     pub is_dry_run: bool,
+    /// Partition 1 has not logged it yet, and asks whether this partition could follow.
+    pub(super) is_trial: bool,
     /// The rules that all hosts of the cluster know; `None`: the newest.
     pub rules: Option<Rules>,
     /// The new baseline of these entities.

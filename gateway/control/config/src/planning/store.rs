@@ -8,6 +8,7 @@ use admin::tables::{Fees, Schedule, Status};
 use admin::{Fields, Key, Kind};
 use engine::Engine;
 use engine::state::admin::catalog::Entry;
+use engine::state::partitions::handovers::moved_instruments;
 use engine::state::partitions::{foreign_home, partition_of};
 use sbe_schemas::header::{fill_text, text};
 use serde::Serializer;
@@ -129,6 +130,11 @@ impl Names {
         for (number, instrument) in (1..).zip(engine.instruments()).skip(self.instruments.len()) {
             self.instruments.insert(name_of(&instrument.symbol), number);
             self.foreign.extend(foreign_home(engine, number as usize - 1).map(|it| (number, it)));
+        }
+        for at in moved_instruments(engine) {
+            let number = at as u32 + 1;
+            self.foreign.remove(&number);
+            self.foreign.extend(foreign_home(engine, at).map(|home| (number, home)));
         }
         for session in engine.sessions().iter().skip(self.comp_ids.len()) {
             self.comp_ids.push(name_of(&session.comp_id));

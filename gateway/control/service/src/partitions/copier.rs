@@ -2,9 +2,10 @@
 //!
 //! What this partition's state prevents is *held* and tried again, and delays nothing else.
 
+use super::FIRST;
 use super::actions::SharedAction;
-use super::backlog::digests;
-use super::messages::{Delivery, Forwarded, Held, Job, Poll, Polled, Sender};
+use super::backlog::{Backlog, digests};
+use super::messages::{Delivery, Forwarded, Held, Job, Poll, Polled, Sender, Standing};
 use super::restrictions::lifts_newer_restriction;
 use super::source::{IS_RIVAL, POLL_TIME};
 use crate::authors::author;
@@ -20,6 +21,8 @@ use config::planning::copy::Copied;
 use config::planning::draft::Draft;
 use engine::Engine;
 use engine::log::admin_request::Change;
+use engine::state::partitions::incarnation::{epoch_of, last_linked};
+use engine::state::recovery::{Causes, causes_of};
 use sbe_schemas::types::AdminResult;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -46,13 +49,13 @@ const EFFECTS_MAX: usize = 20;
 const HELD_MAX: usize = 1000;
 
 /// Something from partition 1, with the version of its entry and its last problem.
-struct Item<T> {
+pub(super) struct Item<T> {
     version: u64,
-    it: T,
-    problem: String,
+    pub(super) it: T,
+    pub(super) problem: String,
 }
 
-type Entity = Item<Arc<Copied>>;
+pub(super) type Entity = Item<Arc<Copied>>;
 
 #[derive(Default)]
 struct Copier {
@@ -75,6 +78,8 @@ pub(crate) struct CopyStatus {
     /// The host of partition 1 that has delivered last.
     pub(super) host: String,
     pub(crate) problems: Vec<String>,
+    /// Why partition 1 does not accept this data directory.
+    pub(crate) refusal: Option<String>,
 }
 
 impl Core {
@@ -143,12 +148,45 @@ impl Core {
                 copier.poll = Poll { partition: copier.poll.partition, is_new, ..Poll::default() };
                 self.take(delivery, copier).await.map_err(own_error)?;
             }
-            Ok(Polled::BeginAgain) => copier.poll.token = None,
+            Ok(Polled::Compare(process, digests)) => {
+                self.offer(host, &copier.poll, digests).await?;
+                copier.poll.standing.iter_mut().for_each(|it| it.offered_to = Some(process));
+            }
+            Ok(Polled::Refused(reason)) => {
+                self.state.borrow_mut().copy.refusal = Some(reason.clone());
+                return Err(reason);
+            }
+            Ok(Polled::BeginAgain | Polled::Adopted) => copier.poll.token = None,
             Ok(Polled::Rejected(reason)) => return Err(format!("{host}: {reason}")),
             Err(Failure::Unreachable(cause) | Failure::NoResponse(cause)) => return Err(cause),
             Err(Failure::TooLarge) => return Err("a poll is too large".into()),
         }
         Ok(())
+    }
+
+    /// Sends partition 1 the entities of the buckets in which its catalog differs.
+    async fn offer(&self, host: &str, poll: &Poll, digests: Vec<u64>) -> Result<(), String> {
+        let mut backlog =
+            self.io.on_catalog(move |it| Backlog::new(&it.store, &digests, false)).await;
+        loop {
+            let next = self.on_engine(move |catalog, engine| {
+                let (delivery, _) = backlog.next(&catalog.store, engine);
+                (delivery, backlog)
+            });
+            let (delivery, rest) =
+                next.await.map_err(|response| response.error.unwrap_or_default())?;
+            backlog = rest;
+            let offer = Some(delivery.entities.into_iter().map(|(_, entity)| entity).collect());
+            let poll =
+                Poll { partition: poll.partition, sender: poll.sender, offer, ..Poll::default() };
+            match self.io.call_peer(host, Message::Poll(poll), COMPARISON_TIMEOUT).await {
+                Ok(Polled::Adopted) if delivery.is_last => return Ok(()),
+                Ok(Polled::Adopted) => self.note_first_partition_contact().await.unwrap_or(()),
+                Ok(Polled::Rejected(reason)) => return Err(format!("{host}: {reason}")),
+                Err(Failure::Unreachable(cause) | Failure::NoResponse(cause)) => return Err(cause),
+                Ok(_) | Err(Failure::TooLarge) => return Err(format!("{host} takes no entities")),
+            }
+        }
     }
 
     /// `last` still has its digests if nothing was delivered since.
@@ -161,11 +199,21 @@ impl Core {
         let digests = self.io.on_catalog(|it| digests(&it.store)).await;
         let partition = self.fixed.config.venue.partition as u8;
         let sender = self.leading().map(|leading| Sender(leading.incarnation));
-        Ok(Poll { partition, sender, digests, is_new, ..Poll::default() })
+        let standing = self.on_engine(|_, engine| Standing {
+            epoch: epoch_of(engine),
+            first: last_linked(engine, FIRST).map(Sender),
+            is_halted: causes_of(engine).has(Causes::OPERATOR),
+            offered_to: None,
+        });
+        let standing = Some(standing.await?);
+        Ok(Poll { partition, sender, standing, digests, is_new, ..Poll::default() })
     }
 
     async fn take(&self, delivery: Delivery, copier: &mut Copier) -> Handled<()> {
-        let Delivery { token, entities, actions, is_last, version, jobs } = delivery;
+        let Delivery { token, entities, actions, is_last, version, is_set_back, jobs } = delivery;
+        if is_set_back {
+            self.halt_once("partition 1 knows a later log of this partition").await?;
+        }
         if !entities.is_empty() || !actions.is_empty() {
             self.note_first_partition_contact().await?;
         }
@@ -230,13 +278,14 @@ impl Core {
 
     fn copy_header(&self) -> Handled<Header> {
         let id = self.fixed.host.random_id();
-        let author = author("partition-1", self.fixed.name());
+        let is_first = self.partitions().is_some_and(|(own, _)| own == FIRST);
+        let author = author(if is_first { "adoption" } else { "partition-1" }, self.fixed.name());
         Header::new(&id, &author, "copy".into(), Fields::new(), &())
     }
 
     /// Returns those that cannot be applied. It halves a list that fails, to find them; a retry
     /// does so only `until` some time.
-    async fn copy_entities(
+    pub(super) async fn copy_entities(
         &self,
         entities: Vec<Entity>,
         until: Option<u64>,
@@ -272,7 +321,10 @@ impl Core {
     }
 
     /// Follows the renames among these entities. Returns those that then differ from its own.
-    async fn rename_and_filter(&self, mut entities: Vec<Entity>) -> Handled<Vec<Entity>> {
+    pub(super) async fn rename_and_filter(
+        &self,
+        mut entities: Vec<Entity>,
+    ) -> Handled<Vec<Entity>> {
         loop {
             let renames;
             (entities, renames) = self
@@ -375,7 +427,7 @@ impl Core {
 }
 
 impl<T> Item<T> {
-    fn new(version: u64, it: T) -> Self {
+    pub(super) fn new(version: u64, it: T) -> Self {
         Self { version, it, problem: String::new() }
     }
 

@@ -97,6 +97,12 @@ impl Core {
 
     /// Executes a command of partition 1 in the others too.
     async fn with_running_partitions(&self, mut response: Response, forwarded: &Forwarded) -> Body {
+        response
+            .warnings
+            .extend(crate::losses::describe_adopted(&self.state.borrow().adoption.adopted));
+        if !forwarded.dry_run {
+            self.state.borrow_mut().adoption.adopted.clear();
+        }
         for warning in &mut response.warnings {
             *warning = format!("partition {FIRST}: {warning}");
         }

@@ -11,6 +11,7 @@ use super::source::PARTITION_TIMEOUT;
 use super::survey::{AccountName, Inquiry, ReferenceUse, Survey, sum_holdings, use_of_reference};
 use crate::commands::Header;
 use crate::preview::{NEEDS_APPROVAL, preview};
+use crate::recovery::describe_reconciliation;
 use crate::{Catalog, Core, Handled, actions, approvals};
 use admin::Response;
 use admin::command::Command;
@@ -245,6 +246,9 @@ impl Core {
         request: &Forwarded,
         own: u8,
     ) -> Handled<Prepared<'_>> {
+        if let Some(reason) = self.on_engine(|_, engine| describe_reconciliation(engine)).await? {
+            return Err(Response::unavailable(reason).into());
+        }
         let first = self.needs_of(request, own).await?;
         if let Some(peer) = first.unheard {
             let error = format!("partition {peer} has not linked since the upgrade; start it");

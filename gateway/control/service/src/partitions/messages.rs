@@ -17,6 +17,10 @@ pub(crate) struct Poll {
     pub(super) partition: u8,
     /// When the copy begins. Release 0.2.0 sends none.
     pub(super) sender: Option<Sender>,
+    /// When the copy begins. Release 0.2.0 sends none.
+    pub(super) standing: Option<Standing>,
+    /// A part of the entities that [`Polled::Compare`] has asked for. Such a poll does nothing else.
+    pub(super) offer: Option<Vec<Copied>>,
     /// Of that delivery; `None`: the copy begins again, with `digests`.
     pub(super) token: Option<String>,
     /// Of the sender's catalog, by bucket.
@@ -29,6 +33,18 @@ pub(crate) struct Poll {
     pub(super) affected: Vec<(u64, u32)>,
     /// The responses to the delivery's jobs.
     pub(super) results: Vec<(u64, Value)>,
+}
+
+/// What shows whether a partition or partition 1 was restored.
+#[derive(Clone, Copy, Deserialize, Serialize)]
+pub(super) struct Standing {
+    pub(super) epoch: u32,
+    /// The process of partition 1 that was linked last in this epoch.
+    pub(super) first: Option<Sender>,
+    /// It was started with `--halted`.
+    pub(super) is_halted: bool,
+    /// The process of partition 1 that has had all of its offers.
+    pub(super) offered_to: Option<u64>,
 }
 
 /// Asks partition 1 for a survey (`survey.rs`).
@@ -69,6 +85,12 @@ pub enum Polled {
     BeginAgain,
     /// This host cannot serve the partition, for this reason.
     Rejected(String),
+    /// Partition 1 may lack entities. It sends its process and the digests of its catalog.
+    Compare(u64, Vec<u64>),
+    /// The response to an offer.
+    Adopted,
+    /// The sender must end, for this reason.
+    Refused(String),
 }
 
 /// The next part of what a partition lacks.
@@ -82,6 +104,9 @@ pub struct Delivery {
     pub(super) is_last: bool,
     /// The version of the catalog that it completes. Release 0.2.0 sends none.
     pub(super) version: Option<u64>,
+    /// The receiver does not continue the log that was linked last, and must halt.
+    #[serde(default)]
+    pub(super) is_set_back: bool,
     /// Only the last has jobs.
     pub(super) jobs: Vec<(u64, Job)>,
 }

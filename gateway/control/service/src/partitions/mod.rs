@@ -8,7 +8,8 @@
 //! Partition 1 owns the catalog, which also has the last of each action for the whole venue
 //! (`actions.rs`). The others poll for what differs from theirs, so partition 1 needs no address of
 //! them, and neither side stores a position. `messages.rs` has what they exchange.
-//! `reads.rs` and `funds.rs` make them one venue for queries and for the ledger.
+//! `reads.rs` and `funds.rs` make them one venue for queries and for the ledger. `restores.rs`
+//! precedes a copy.
 
 pub(crate) mod actions;
 pub(crate) mod backlog;
@@ -17,6 +18,7 @@ mod fan_out;
 mod funds;
 pub(crate) mod messages;
 pub(crate) mod reads;
+pub(crate) mod restores;
 mod restrictions;
 pub(crate) mod source;
 mod sums;

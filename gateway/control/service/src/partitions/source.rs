@@ -38,6 +38,8 @@ pub(crate) struct Peer {
     /// The same once it is confirmed.
     version: u64,
     held: Vec<Held>,
+    /// Its process does not continue the log that was linked last.
+    pub(super) is_set_back: bool,
     affected: VecDeque<(u64, u32)>,
     /// Not delivered yet.
     jobs: Vec<(u64, Job)>,
@@ -62,7 +64,7 @@ impl Absence {
 }
 
 impl Core {
-    fn peer(&self, number: u8) -> RefMut<'_, Peer> {
+    pub(super) fn peer(&self, number: u8) -> RefMut<'_, Peer> {
         RefMut::map(self.state.borrow_mut(), |state| state.partitions.entry(number).or_default())
     }
 
@@ -71,11 +73,12 @@ impl Core {
         result.unwrap_or_else(|response| Polled::Rejected(response.error.unwrap_or_default()))
     }
 
-    async fn serve_poll(&self, poll: Poll) -> Handled<Polled> {
-        let Poll { partition, sender, token, digests, is_new, held, affected, results } = poll;
+    async fn serve_poll(&self, mut poll: Poll) -> Handled<Polled> {
+        let Poll { partition, sender, .. } = poll;
+        let begins = poll.token.is_none();
         if !self.leads() {
             return Ok(Polled::Rejected("it does not lead".into()));
-        } else if token.is_none() {
+        } else if begins {
             // A deposed leader must not bring back what a newer one has revoked.
             self.read(|_| ()).await?;
         }
@@ -83,7 +86,7 @@ impl Core {
             let fix = format!("run `portcullis operate set venue partitions={partition}` there");
             return Ok(Polled::Rejected(format!("it has no partition {partition}; {fix}")));
         }
-        if token.is_none()
+        if begins
             && self
                 .on_engine(move |_, engine| {
                     is_rival(engine, partition, sender.map(|sender| sender.0))
@@ -93,6 +96,14 @@ impl Core {
             let cause = format!("another process is linked as partition {partition}");
             return Ok(Polled::Rejected(format!("{cause}; {IS_RIVAL}")));
         }
+        if let Some(offer) = poll.offer.take() {
+            return self.adopt(offer).await.map(|()| Polled::Adopted);
+        }
+        self.continue_adoption().await?;
+        if begins && let Some(response) = self.check_standing(&poll).await? {
+            return Ok(response);
+        }
+        let Poll { token, digests, is_new, held, affected, results, .. } = poll;
         let next = self.fixed.host.random_id();
         {
             let mut peer = self.peer(partition);
@@ -144,7 +155,14 @@ impl Core {
         };
         peer.delivered = delivery.is_last.then_some(version);
         let jobs = if delivery.is_last { std::mem::take(&mut peer.jobs) } else { Vec::new() };
-        Ok(Polled::Delivery(Delivery { token, jobs, version: peer.delivered, ..delivery }))
+        let is_set_back = std::mem::take(&mut peer.is_set_back);
+        Ok(Polled::Delivery(Delivery {
+            token,
+            jobs,
+            version: peer.delivered,
+            is_set_back,
+            ..delivery
+        }))
     }
 
     /// Waits until `check` has a value, but not for a partition whose link is down.
@@ -238,7 +256,7 @@ impl Core {
             all.push(HostDrift {
                 host: format!("partition {partition}"),
                 file: absence.is_none().then(|| self.view().applied_digest).flatten(),
-                problems: absence.into_iter().chain(held).collect(),
+                problems: absence.into_iter().chain(held).chain(self.adoption_problems()).collect(),
                 ..HostDrift::default()
             });
         }

@@ -8,17 +8,18 @@ use config::planning::copy::Trial;
 use config::planning::plan::Plan;
 
 impl Core {
-    /// Adds their problems and effects to the plan. One that is down blocks nothing.
+    /// Adds their problems and effects to the plan. Returns whether all have responded.
     pub(crate) async fn try_in_partitions(
         &self,
         trial: Option<Trial>,
         plan: &mut Plan,
         is_dry_run: bool,
-    ) {
-        let Some(trial) = trial else { return };
+    ) -> bool {
+        let Some(trial) = trial else { return false };
         if !plan.problems.is_empty() {
-            return;
+            return false;
         }
+        let mut is_complete = true;
         for partition in self.further_partitions() {
             let response = self.run_job(partition, Job::Try(trial.clone())).await;
             let response =
@@ -36,11 +37,16 @@ impl Core {
                         ..it
                     }));
                 }
-                _ if is_dry_run => plan.warnings.push(format!(
-                    "partition {partition} is down or busy, and did not get the request"
-                )),
-                _ => {}
+                _ => {
+                    is_complete = false;
+                    if is_dry_run {
+                        plan.warnings.push(format!(
+                            "partition {partition} is down or busy, and did not get the request"
+                        ));
+                    }
+                }
             }
         }
+        is_complete
     }
 }

@@ -122,6 +122,16 @@ impl LogCopy {
         self.mirror.tail().partition
     }
 
+    /// The other partitions of its venue, as far as the copy has been applied.
+    #[doc(hidden)]
+    pub fn other_partitions(&self) -> Vec<u8> {
+        let Some((own, count)) = engine::state::partitions::partition_of(self.shadow.engine())
+        else {
+            return Vec::new();
+        };
+        (1..=count).filter(|number| *number != own).collect()
+    }
+
     /// Opens readers of the copy on other threads.
     pub fn readers(&self) -> JournalReaders {
         self.mirror.readers()

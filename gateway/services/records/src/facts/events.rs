@@ -8,6 +8,7 @@ use crate::facts::reference::{definition, exact_auction, finished_action, instru
 use crate::facts::tables::FormerSymbol;
 use crate::facts::{Changes, annotations, audit, days, orders, state, text_of};
 use engine::log::{BatchRef, annotation};
+use engine::state::partitions::handovers::{PositionMove, moved_positions};
 use engine::{Engine, Event};
 use sbe_schemas::Amount;
 use sbe_schemas::header::Message;
@@ -118,6 +119,10 @@ impl BatchRows {
                 "adjustment",
             );
         }
+        for PositionMove { account, instrument, lots } in moved_positions(engine).iter().copied() {
+            let quantity = state::quantity(engine, instrument, lots);
+            change_position(to, at, i64::from(account) + 1, instrument + 1, quantity, "move");
+        }
         self.ledger.transit(to, at, engine, command);
         let is_repeated =
             matches!(self.result, Some(AdminResult::Skipped | AdminResult::AlreadyBooked));
@@ -211,6 +216,9 @@ fn is_of_operator(command: &[u8]) -> bool {
         j::LinkAsk::TEMPLATE_ID,
         j::LinkDebt::TEMPLATE_ID,
         j::LinkVolume::TEMPLATE_ID,
+        j::LinkEpoch::TEMPLATE_ID,
+        j::LinkPosition::TEMPLATE_ID,
+        j::LinkHandover::TEMPLATE_ID,
         j::LinkReports::TEMPLATE_ID,
         j::ReferenceClaim::TEMPLATE_ID,
         j::SessionWindow::TEMPLATE_ID,

@@ -10,10 +10,12 @@
 //! gap's sequence. What neither has is an error.
 //!
 //! `trades.rs`, `candles.rs`, `orders.rs` and `lists.rs` have the queries. `seed.rs` loads what
-//! tickers, open candles and open orders need before the instance is ready.
+//! tickers, open candles and open orders need before the instance is ready. `moved.rs` joins the
+//! partitions of an instrument.
 
 pub(crate) mod candles;
 pub(crate) mod lists;
+pub(crate) mod moved;
 pub(crate) mod orders;
 pub(crate) mod past;
 pub(crate) mod seed;

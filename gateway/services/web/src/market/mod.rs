@@ -17,6 +17,7 @@ use candles::{Candles, Earlier};
 use engine::log::BatchRef;
 use engine::state::indices::SessionIndex;
 use engine::state::orders::table::OrderId;
+use engine::state::partitions::foreign_home;
 use engine::{Engine, Event};
 use levels::Levels;
 use marketdata::{Book, BookMessage};
@@ -90,8 +91,7 @@ impl Exchange {
 
     /// The other partition of this instance that has an instrument.
     pub(crate) fn sibling_of(&self, at: usize) -> Option<u8> {
-        engine::state::partitions::foreign_home(self.engine()?, at)
-            .filter(|it| self.siblings.contains(it))
+        foreign_home(self.engine()?, at).filter(|it| self.siblings.contains(it))
     }
 
     /// Applies what has come from the venue, and returns all its news at once.
@@ -166,6 +166,11 @@ impl Exchange {
                         let since = std::mem::replace(&mut self.catalog_version, catalog.version());
                         news.has_definitions |=
                             catalog.changes_since(since).any(|it| describes_instruments(it.key()));
+                    }
+                    if let Ok((moved, ..)) = j::InstrumentMove::decode(command) {
+                        news.has_listings = true;
+                        let at = (moved.instrument.get() as usize).wrapping_sub(1);
+                        news.departed.extend(foreign_home(engine, at).map(|_| at));
                     }
                     if j::InstrumentRename::decode(command).is_ok()
                         || j::InstrumentArchive::decode(command).is_ok()

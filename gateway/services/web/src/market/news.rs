@@ -24,6 +24,8 @@ pub struct News {
     pub(crate) levels: Vec<(usize, Side, i64)>,
     /// Whether instruments were listed or renamed.
     pub(crate) has_listings: bool,
+    /// Instruments that have moved to another partition.
+    pub(crate) departed: Vec<usize>,
     /// Whether an admin request may have changed `exchangeInfo`.
     pub(crate) has_definitions: bool,
     /// Instruments whose phase has changed.

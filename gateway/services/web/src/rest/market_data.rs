@@ -234,7 +234,8 @@ pub(super) async fn historical_trades(
 ) -> Result<Vec<PublicTrade>, ApiError> {
     let at = recent.symbol.find(&app.exchange())?;
     let page = Page { from_id, ..Page::newest(Limit::rows(recent.limit)) };
-    Ok(history::trades::trades(app, at, page).await?.into_iter().map(Into::into).collect())
+    let sources = history::moved::sources(app, at)?;
+    Ok(history::moved::all_trades(&sources, at, page).await?.into_iter().map(Into::into).collect())
 }
 
 pub(super) async fn aggregate_trades(
@@ -249,7 +250,14 @@ pub(super) async fn aggregate_trades(
     if page.start.is_some_and(|start| start > page.end) {
         return Err(ApiError::invalid("startTime"));
     }
-    Ok(history::trades::aggregates(app, at, page).await?.into_iter().map(Into::into).collect())
+    let sources = history::moved::sources(app, at)?;
+    let fetch = |index: usize, page| history::trades::aggregates(sources[index], at, page);
+    let place = |sum: &crate::market::trades::Aggregate| (sum.first.time, sum.first.id);
+    Ok(history::moved::join(&sources, page, fetch, place)
+        .await?
+        .into_iter()
+        .map(Into::into)
+        .collect())
 }
 
 pub(super) async fn klines(app: &App, request: KlineRequest) -> Result<Vec<Kline>, ApiError> {
@@ -259,7 +267,8 @@ pub(super) async fn klines(app: &App, request: KlineRequest) -> Result<Vec<Kline
     };
     let page = request.period.page(None);
     let page = Page { end: page.end.min(now), ..page };
-    let candles = history::candles::candles(app, at, request.interval, page).await?;
+    let sources = history::moved::sources(app, at)?;
+    let candles = history::moved::all_candles(&sources, at, request.interval, page).await?;
     Ok(candles.iter().map(|candle| Kline::of(candle, request.interval)).collect())
 }
 

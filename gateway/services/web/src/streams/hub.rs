@@ -112,10 +112,10 @@ impl Hub {
     }
 
     /// Closes every connection that gets market data of this instrument.
-    pub(super) fn disconnect_subscribers(&self, instrument: usize) {
+    pub(super) fn disconnect_subscribers(&self, instrument: usize, reason: &'static str) {
         for (_, topic) in self.topics().extract_if(|stream, _| stream.covers(instrument)) {
             for (client, _) in topic.audience.subscribers.iter() {
-                client.close(close_code::AGAIN, "an instrument was renamed; reload exchangeInfo");
+                client.close(close_code::AGAIN, reason);
             }
         }
     }

@@ -77,7 +77,11 @@ pub(crate) fn publish(app: &App, exchange: &Exchange, news: &News) {
 pub fn publish_news(app: &App, exchange: &Exchange, news: &News) {
     // Subscribers would take its prices for those of the instrument that now has its name.
     for at in &news.renamed {
-        app.hub.disconnect_subscribers(*at);
+        app.hub.disconnect_subscribers(*at, "an instrument was renamed; reload exchangeInfo");
+    }
+    // Their depth numbers continue in another log, so they need a new snapshot.
+    for at in &news.departed {
+        app.hub.disconnect_subscribers(*at, "an instrument has moved; subscribe again");
     }
     for at in &news.books {
         let changed = app.hub.topics().get_mut(&Stream::BookTicker(*at)).and_then(|topic| {

@@ -296,3 +296,46 @@ fn ccxt_trades_in_both_partitions_through_a_failover_of_each() {
     bot.0.stdin = None;
     assert!(bot.0.wait().unwrap().success());
 }
+
+#[test]
+fn the_history_of_a_moved_instrument_is_in_one_piece() {
+    let (venues, web) = start();
+    let mut market = connect(&web, "ws/ethusd@trade");
+    let mut order_ids = Vec::new();
+    for (home, price) in [(2, 3000), (1, 3002), (2, 3001)] {
+        if !order_ids.is_empty() {
+            venues[0].operate_ok("close instrument ETH-USD");
+            venues[0].operate_ok(&format!("set instrument ETH-USD partition={home}"));
+            venues[0].operate_ok("activate instrument ETH-USD");
+            wait_until("the instance trades it there", || {
+                let symbol = web.get("exchangeInfo?symbol=ETHUSD")["symbols"][0].take();
+                symbol["partition"] == home && symbol["status"] == "TRADING"
+            });
+            // A subscriber is told to come again, and is not left with a silent stream.
+            assert!(next(&mut market).is_none());
+            market = connect(&web, "ws/ethusd@trade");
+        }
+        order_ids.push(done(&web, &order("CLIENT1", "ETHUSD", "BUY", price))["orderId"].take());
+        done(&web, &order("CLIENT2", "ETHUSD", "SELL", price));
+        assert_eq!(next(&mut market).unwrap()["p"], format!("{price}.00000000"));
+    }
+
+    let prices = ["3000.00000000", "3002.00000000", "3001.00000000"];
+    let own = |path, terms: &str| {
+        done(&web, &signed("GET", "CLIENT1", path, &format!("symbol=ETHUSD{terms}")))
+    };
+    assert_eq!(column(&web.get("trades?symbol=ETHUSD"), "price"), prices);
+    assert_eq!(column(&web.get("aggTrades?symbol=ETHUSD&limit=2"), "p"), prices[1..]);
+    assert_eq!(column(&own("allOrders", ""), "orderId"), order_ids);
+    assert_eq!(own("order", &format!("&orderId={}", order_ids[1]))["status"], "FILLED");
+    let mut from_id = 0;
+    for expected in [&prices[..1], &prices[1..2], &prices[2..], &[]] {
+        let page = own("myTrades", &format!("&fromId={from_id}&limit=1"));
+        assert_eq!(column(&page, "price"), expected);
+        from_id = page[0]["id"].as_u64().unwrap_or(0) + 1;
+    }
+    let candles = web.get("klines?symbol=ETHUSD&interval=1M");
+    let trades: u64 = rows(&candles).iter().map(|candle| candle[8].as_u64().unwrap()).sum();
+    let last = rows(&candles).last().unwrap();
+    assert_eq!((&candles[0][1], &last[4], trades), (&json!(prices[0]), &json!(prices[2]), 3));
+}

@@ -47,6 +47,14 @@ pub(in crate::cli) fn newest_whole(data: &Path, partition: u32) -> io::Result<Op
     Ok(whole.map(|whole| whole.tail).find(|tail| tail.partition == partition))
 }
 
+/// The number of partitions by the newest snapshot; 0: there is none, or the venue has only one.
+pub(in crate::cli) fn partition_count(data: &Path, partition: u32) -> io::Result<u8> {
+    let snapshots = storage::derived::snapshots::Snapshots::on(sys::RealDisk, data);
+    let newest = snapshots.newest(partition, engine::Limits::default(), |_| Ok(()), |_, _| {})?;
+    let defined = newest.and_then(|it| engine::state::partitions::partition_of(&it.engine));
+    Ok(defined.map_or(0, |(_, count)| count))
+}
+
 /// Format of hashes, as in `journal replay`.
 pub(in crate::cli) fn hash_text(hash: u64) -> String {
     format!("{hash:#018x}")

@@ -12,7 +12,10 @@ use std::io::{self, Write};
 use storage::truncation::{FileChange, RETIRED_MEMBERS, Truncation};
 
 /// Commands without a session that the operator never needs to repeat.
-const ROUTINE: [u16; 16] = [
+const ROUTINE: [u16; 19] = [
+    j::LinkEpoch::TEMPLATE_ID,
+    j::LinkPosition::TEMPLATE_ID,
+    j::LinkHandover::TEMPLATE_ID,
     j::LinkVolume::TEMPLATE_ID,
     j::LinkReports::TEMPLATE_ID,
     j::FundsRecall::TEMPLATE_ID,

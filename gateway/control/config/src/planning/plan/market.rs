@@ -176,6 +176,7 @@ impl Planner<'_> {
         let had_bands =
             edit.before.as_ref().is_some_and(|before| before.contains_key("tick_table"));
         let changes_bands = edit.changes(&["tick", "tick_table"]);
+        let is_closed_for_move = self.plan_move(edit, at)?;
         if had_bands && changes_bands {
             self.push(&j::TickBandDefine { symbol: define.symbol, ..Message::ZERO })?;
         }
@@ -202,7 +203,8 @@ impl Planner<'_> {
                 ..Message::ZERO
             })?;
         }
-        if changes_listing || self.engine.admin().instruments.get(at as u32) != status.known() {
+        let changes_status = self.engine.admin().instruments.get(at as u32) != status.known();
+        if changes_listing || changes_status || is_closed_for_move {
             self.push_status(EntityKind::Instrument, 0, symbol, status.known())?;
             self.plan_phase(edit, at, &define)?;
             if known.is_some() {
@@ -411,7 +413,7 @@ impl Planner<'_> {
     }
 }
 
-fn phase_update(at: usize, phase: Phase, replaces: bool) -> j::PhaseUpdate {
+pub(super) fn phase_update(at: usize, phase: Phase, replaces: bool) -> j::PhaseUpdate {
     j::PhaseUpdate {
         instrument: (at as u32 + 1).into(),
         phase: phase.into(),

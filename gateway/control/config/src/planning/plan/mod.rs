@@ -5,7 +5,8 @@
 //! changes. Otherwise a later change elsewhere could prevent the suspension of an entity.
 //!
 //! Next: `implied.rs`, `market.rs` (settings, instruments, assets), `members.rs` (firms to keys),
-//! `calendar.rs`, `deposits.rs`, `balances.rs`, `loosening.rs`, `partitions.rs` and `session_account.rs`.
+//! `calendar.rs`, `deposits.rs`, `balances.rs`, `loosening.rs`, `partitions.rs`,
+//! `rebalancing.rs` and `session_account.rs`.
 
 mod balances;
 mod calendar;
@@ -16,6 +17,7 @@ mod market;
 mod members;
 pub mod mixed_versions;
 mod partitions;
+mod rebalancing;
 mod session_account;
 
 pub(super) use balances::firm_and_name;
@@ -91,6 +93,7 @@ impl Plan {
             origin,
             place,
             is_dry_run,
+            is_trial,
             baseline,
             file_digest,
             file_symbols,
@@ -111,6 +114,7 @@ impl Plan {
             origin,
             place,
             is_dry_run,
+            is_trial,
             // The instruments of a first file begin as it says.
             scheduled: match store.file_digest {
                 Some(_) => Scheduled::new(&settings, engine),
@@ -229,6 +233,7 @@ struct Planner<'a> {
     origin: Origin,
     place: Option<Place>,
     is_dry_run: bool,
+    is_trial: bool,
     scheduled: Scheduled<'a>,
     has_earlier_hosts: bool,
     /// The rules that all hosts know.

@@ -4,32 +4,44 @@ use super::super::draft::{Edit, Origin};
 use super::{Checked, Planner};
 use admin::properties::Property;
 use admin::{Key, Kind};
-use engine::state::partitions::{PARTITIONS_MAX, partition_of};
+use engine::state::partitions::{PARTITIONS_MAX, links, partition_of};
+use engine::state::recovery::{Causes, causes_of};
 use sbe_schemas::header::Message;
 use sbe_schemas::journal as j;
-use serde_json::Value;
 
 const QUEUE_MIB_DEFAULT: u32 = 256;
 
 impl Planner<'_> {
     /// Rejects a change that the partitions cannot make at one moment.
     pub(super) fn check_partitions(&self, edit: &Edit) -> Checked {
-        let Edit { key, before: Some(before), after, .. } = edit else { return Ok(()) };
-        let home = |value: Option<&Value>| value.and_then(Value::as_u64).unwrap_or(1);
-        let [from, to] = [before, after].map(|fields| home(fields.get("partition")));
+        let key = &edit.key;
+        let is_partitioned = partition_of(self.engine).is_some();
         match key.kind {
-            Kind::Instrument if from != to => self.error(
-                key,
-                format!("cannot move from partition {from}"),
-                "list it under a new symbol, or use a new data directory",
-            ),
-            Kind::Session
-                if partition_of(self.engine).is_some() && edit.changes_any(Property::Routing) =>
-            {
-                let problem =
-                    "with partitions, direct, drop_copy and acts_for_others cannot change";
+            Kind::Instrument | Kind::Session if edit.before.is_none() => {
+                self.check_next_number(key)
+            }
+            Kind::Instrument if edit.new_home().is_some() => self.check_move(edit),
+            Kind::Session if is_partitioned && edit.changes_any(Property::Routing) => {
+                let problem = "with partitions, drop_copy and acts_for_others cannot change";
                 self.error(key, problem, "use a new session")
             }
+            Kind::Session if is_partitioned && edit.changes_routing() => self.check_rerouting(edit),
+            _ => Ok(()),
+        }
+    }
+
+    /// A restored partition 1 must adopt what it has lost before it gives these numbers away.
+    fn check_next_number(&self, key: &Key) -> Checked {
+        let may_be_restored = causes_of(self.engine).has(Causes::OPERATOR.with(Causes::RESTORE));
+        match links(self.engine).find(|link| !link.is_up) {
+            Some(link) if may_be_restored && self.origin.is_request() => self.error(
+                key,
+                format!(
+                    "could get a number that partition {} has from before a restore",
+                    link.peer
+                ),
+                "create it when that partition has linked",
+            ),
             _ => Ok(()),
         }
     }
@@ -58,7 +70,7 @@ impl Planner<'_> {
                 let fix = format!("set venue.link_epoch to {before} or more");
                 return self.error(&key, "link_epoch cannot go down", &fix);
             }
-            self.effects.push("resets the links".into());
+            self.effects.push("resets the links, and halts the venue until `reopen`".into());
         }
         self.push(&j::PartitionDefine {
             epoch: venue.link_epoch.unwrap_or(1).into(),

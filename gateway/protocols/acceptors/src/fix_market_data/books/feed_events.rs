@@ -121,6 +121,12 @@ fn on_definition(
     match listed.get_mut(&number) {
         Some(listed) => {
             listed.definition = *definition;
+            // The instrument has moved, and its trade ids and sequences continue elsewhere.
+            if std::mem::replace(&mut listed.source, partition) != partition {
+                listed.newest_trade_id = 0;
+                listed.seq = 0;
+                listed.rebuild = true;
+            }
             if listed.status.phase != definition.phase.known() {
                 listed.on_phase(definition.phase, None);
             }

@@ -2,6 +2,7 @@
 
 use super::PrivateRequest;
 use super::payloads::{ListResponse, OrderStatus, OwnTrade};
+use crate::App;
 use crate::history::lists::ListKey;
 use crate::history::orders::OrderKey;
 use crate::history::{self, Page, Unavailable};
@@ -10,6 +11,8 @@ use crate::market::candles::DAY;
 use crate::rest::error::ApiError;
 use crate::rest::fields::{ClientId, Symbol, requests};
 use crate::rest::market_data::Period;
+use engine::state::indices::SessionIndex;
+use engine::state::orders::table::OrderId;
 
 requests! {
     struct OrderRequest {
@@ -92,6 +95,15 @@ pub(crate) async fn order(
             .cloned()
             .map_or(found, |it| Ok(Some(it)));
     }
+    if matches!(found, Ok(None)) {
+        for (source, client) in history_clients(requested, key.market)? {
+            if source.number != requested.app.number
+                && let Some(order) = history::orders::order(source, client, key).await?
+            {
+                return Ok(OrderStatus::of(&source.exchange(), &order));
+            }
+        }
+    }
     Ok(OrderStatus::of(&requested.app.exchange(), &existing(found)?))
 }
 
@@ -122,9 +134,20 @@ pub(crate) async fn all_orders(
 ) -> Result<Vec<OrderStatus>, ApiError> {
     let market = request.symbol.find(&requested.app.exchange())?;
     let page = page_of(&request.period, request.from_id)?;
-    let orders = history::orders::orders(requested.app, requested.client, market, page).await?;
-    let exchange = requested.app.exchange();
-    Ok(orders.iter().map(|order| OrderStatus::of(&exchange, order)).collect())
+    let mut all = Vec::new();
+    for (source, client) in history_clients(requested, market)? {
+        let orders = history::orders::orders(source, client, market, page).await?;
+        let exchange = source.exchange();
+        all.extend(orders.iter().map(|order| {
+            let place = match page.from_id {
+                Some(_) => (0, exchange.numbers().number(order.id)),
+                None => (order.entered, order.entry_exec_id),
+            };
+            (place, OrderStatus::of(&exchange, order))
+        }));
+    }
+    all.sort_by_key(|(place, _)| *place);
+    Ok(page.cut(all.into_iter().map(|(_, status)| status)))
 }
 
 pub(crate) async fn trades(
@@ -136,15 +159,41 @@ pub(crate) async fn trades(
         (request.symbol.find(&exchange)?, request.order.map(|number| exchange.numbers().id(number)))
     };
     let page = page_of(&request.period, request.from_id)?;
-    let fills =
-        history::trades::fills(requested.app, requested.client, market, order, page).await?;
+    let clients = history_clients(requested, market)?;
+    let sources = Vec::from_iter(clients.iter().map(|(source, _)| *source));
+    let fetch = |index: usize, page| own_trades(clients[index], market, order, page);
+    let rows = history::moved::join(&sources, page, fetch, |row: &PlacedTrade| row.0).await?;
+    Ok(rows.into_iter().map(|(_, trade)| trade).collect())
+}
+
+/// With its time and id.
+type PlacedTrade = ((i64, u64), OwnTrade);
+
+async fn own_trades(
+    (app, client): (&App, SessionIndex),
+    market: usize,
+    order: Option<OrderId>,
+    page: Page,
+) -> Result<Vec<PlacedTrade>, Unavailable> {
+    let fills = history::trades::fills(app, client, market, order, page).await?;
     let orders = fills.iter().map(|fill| fill.order).collect();
-    let lists = history::lists::of_orders(requested.app, requested.client, market, orders).await?;
-    let exchange = requested.app.exchange();
-    Ok(fills
-        .iter()
-        .map(|fill| OwnTrade::of(&exchange, fill, lists.get(&fill.order.0).copied()))
-        .collect())
+    let lists = history::lists::of_orders(app, client, market, orders).await?;
+    let exchange = app.exchange();
+    let placed = fills.iter().map(|fill| {
+        ((fill.time, fill.trade), OwnTrade::of(&exchange, fill, lists.get(&fill.order.0).copied()))
+    });
+    Ok(placed.collect())
+}
+
+/// The client in each partition that can have history of an instrument.
+fn history_clients<'a>(
+    requested: &'a PrivateRequest<'_>,
+    market: usize,
+) -> Result<Vec<(&'a App, SessionIndex)>, ApiError> {
+    match history::moved::sources(requested.app, market)?[..] {
+        [only] => Ok(vec![(only, requested.client)]),
+        _ => requested.all_clients(),
+    }
 }
 
 pub(super) fn list_key(

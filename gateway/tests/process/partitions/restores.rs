@@ -1,0 +1,156 @@
+//! The manual's backup and restore, for either partition.
+
+use super::{assert_rejected, bid, log_on, start};
+use serde_json::Value;
+use std::path::PathBuf;
+use testkit::rig::partitions::await_link;
+use testkit::rig::{LOG_KEY, Setup, URING, command, output};
+use testkit::{Venue, wait_until};
+
+/// Returns the copy, and what `follow` has warned of.
+fn back_up(venue: &Venue, directory: PathBuf) -> (PathBuf, String) {
+    let arguments = format!("follow --once --from {} --key {LOG_KEY} --data", venue.log_stream());
+    let followed = output(command(testkit::program()).args(arguments.split(' ')).arg(&directory));
+    assert!(followed.status.success(), "{followed:?}");
+    (directory, String::from_utf8(followed.stderr).unwrap())
+}
+
+/// `None`: the directory is lost.
+fn replace_data(venue: &mut Venue, backup: Option<PathBuf>) {
+    venue.kill_9();
+    std::fs::remove_dir_all(venue.data()).unwrap();
+    backup.into_iter().for_each(|backup| std::fs::rename(backup, venue.data()).unwrap());
+}
+
+fn placed(venue: &Venue) -> f64 {
+    let balances = venue.operate_ok("show balances 1/CLIENT1");
+    let row = balances["rows"].as_array().unwrap().iter().find(|row| row["asset"] == "USD");
+    row.map_or(0.0, |row| row["total"].as_str().unwrap().parse().unwrap())
+}
+
+fn recovery_of(venue: &Venue) -> Value {
+    venue.operate_ok("status")["rows"][0]["recovery"].clone()
+}
+
+/// Returns the list of what was lost.
+fn reconcile(one: &Venue, two: &Venue) -> String {
+    one.operate_ok("set venue link_epoch=2");
+    await_link(one, true);
+    wait_until("both have reconciled", || {
+        [one, two].iter().all(|it| recovery_of(it) == "operator")
+    });
+    one.operate_ok("reopen --dry-run")["warnings"].to_string()
+}
+
+#[test]
+fn a_restored_second_partition_loses_no_funds_and_repeats_no_trade_id() {
+    let (one, mut two, _cable) = start(&Setup::on(URING));
+    let owned = placed(&one);
+    let mut buyer = log_on(one.address(), "CLIENT1");
+    let mut seller = log_on(one.address(), "CLIENT2");
+    buyer.send("D", &bid("a", "ACME"));
+    buyer.expect("35=8 150=0");
+    let (backup, warning) = back_up(&two, two.directory().join("backup"));
+    assert!(warning.contains("has only partition 2, and lacks partition 1"), "{warning}");
+    seller.send("D", &bid("s", "ACME").replace("54=1", "54=2"));
+    let lost_id = buyer.expect("35=8 150=F").number("527");
+    one.operate_ok("ledger transfer 500 USD from=1/CLIENT1 to_partition=2 reference=wire");
+
+    // It halts by itself, although nobody has said --halted.
+    replace_data(&mut two, Some(backup));
+    two.launch();
+    wait_until("it has halted", || recovery_of(&two).to_string().contains("operator"));
+    let lost = reconcile(&one, &two);
+    for expected in
+        ["corrected by 500 USD", "partition 2 has lost at least", "partition 2: 1 orders are open"]
+    {
+        assert!(lost.contains(expected), "{lost}");
+    }
+    assert_eq!(placed(&one) + placed(&two), owned);
+    buyer.expect("35=j 380=0");
+    buyer.expect("35=5");
+
+    one.operate_ok("reopen");
+    let mut buyer = log_on(one.address(), "CLIENT1");
+    log_on(one.address(), "CLIENT2").send("D", &bid("t", "ACME").replace("54=1", "54=2"));
+    assert!(buyer.expect("35=8 150=F 11=a").number("527") > lost_id);
+}
+
+#[test]
+fn a_restored_first_partition_adopts_what_it_has_lost_and_waits_for_the_others() {
+    let (mut one, mut two, _cable) = start(&Setup::on(URING));
+    let owned = placed(&one);
+    let (backup, _) = back_up(&one, one.directory().join("backup"));
+    let verify = |json: &[&str]| {
+        output(command(testkit::program()).args(["journal", "verify"]).arg(&backup).args(json))
+    };
+    assert!(
+        String::from_utf8(verify(&[]).stdout)
+            .unwrap()
+            .contains("partition 2: NOT IN THIS DIRECTORY")
+    );
+    back_up(&two, backup.join("partition-2"));
+    let report: Value = serde_json::from_slice(&verify(&["--json"]).stdout).unwrap();
+    assert!(
+        report["further"][0]["partition"] == 2 && report["missing"] == Value::Array(vec![]),
+        "{report}"
+    );
+    for lost in [
+        "create account 1/NEW shared=true",
+        "create session DESK-A firm=1 account=NEW password=text:secret",
+        "create session DESK-B firm=1 account=NEW password=text:secret",
+        "set instrument ACME symbol=APEX",
+        "create instrument LATE partition=2 tick=1 lot=1 quantity_max=100",
+        "ledger transfer 500 USD from=1/CLIENT1 to_partition=2 reference=wire",
+    ] {
+        one.operate_ok(lost);
+    }
+
+    two.kill_9();
+    replace_data(&mut one, Some(backup));
+    one.launch_with("--halted");
+    assert_rejected(&one, "create session OTHER firm=1 account=CLIENT1", "from before a restore");
+    one.operate_ok("set venue link_epoch=2");
+    assert_rejected(&one, "reopen", "waits for partition 2");
+    assert_rejected(
+        &one,
+        "ledger deposit 1 USD to=1/CLIENT1 reference=early",
+        "waits for partition 2",
+    );
+    two.launch();
+    let lost = reconcile(&one, &two);
+    assert!(lost.contains("DESK-B was lost") && lost.contains("corrected by -500 USD"), "{lost}");
+    assert_eq!(placed(&one) + placed(&two), owned);
+
+    one.operate_ok("reopen");
+    let mut client = log_on(one.address(), "DESK-B");
+    for symbol in ["APEX", "LATE"] {
+        client.send("D", &bid(symbol, symbol));
+        client.expect(&format!("35=8 150=0 55={symbol}"));
+    }
+}
+
+#[test]
+fn an_empty_directory_replaces_a_partition_only_on_request() {
+    let (mut one, mut two, _cable) = start(&Setup::on(URING));
+    let owned = placed(&one);
+    one.operate_ok("ledger transfer 500 USD from=1/CLIENT1 to_partition=2 reference=wire");
+    replace_data(&mut two, None);
+    await_link(&one, false);
+    for command in ["status", "set venue link_epoch=2"] {
+        one.operate_ok(command);
+        two.spawn();
+        assert_eq!(two.wait_for_exit(), Some(1));
+        assert!(two.log().contains("has traded before, and this data directory is empty"));
+    }
+    two.launch_with("--halted");
+    reconcile(&one, &two);
+    assert_eq!(placed(&one), owned);
+    one.operate_ok("reopen");
+
+    // Partition 1 learns it from the others.
+    replace_data(&mut one, None);
+    one.launch();
+    one.await_log("knows a later log of partition 1");
+    wait_until("it has halted", || recovery_of(&one) == "operator");
+}
