@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import multiprocessing
 import os
 import select
 import signal
 import socket
+import sys
 import threading
 import unittest
 from collections.abc import Awaitable, Callable, Iterator
@@ -21,6 +23,7 @@ from portcullis import (
     AsyncSession,
     ClosedError,
     DisconnectedError,
+    Error,
     EventKind,
     Feed,
     RejectedError,
@@ -152,6 +155,51 @@ class Threads(unittest.TestCase):
                     with self.interrupted():
                         session.flush()
 
+    def test_a_signal_handler_and_the_request_that_it_interrupts_have_their_own_numbers(self) -> None:
+        def interrupt(frame: object, event: str, argument: object) -> None:
+            # A handler can run at any of these points, and is not profiled.
+            if event == "return":
+                numbers.append(session.send_message(request, flush=False))
+
+        request = messages.QuoteCancel(quote_id=1).encode()
+        numbers: list[int] = []
+        with log_on(HOSTS, 1) as session:
+            first = session.memory.next_request
+            sys.setprofile(interrupt)
+            try:
+                numbers.append(session.send_message(request, flush=False))
+            finally:
+                sys.setprofile(None)
+        self.assertEqual(sorted(numbers), list(range(first, first + len(numbers))))
+
+    def test_after_a_fork_only_the_first_process_to_use_a_session_can(self) -> None:
+        def trade() -> None:
+            order = session.new_order("ACME", Side.BUY, 1, OFF_TICK)
+            self.assertEqual(session.poll(TIMEOUT_S).cl_ord_id, order.cl_ord_id)
+
+        def run_child(work: Callable[[], object]) -> None:
+            child = context.Process(target=work)
+            child.start()
+            child.join(TIMEOUT_S)
+            self.assertEqual(child.exitcode, 0)
+
+        def come_second() -> None:
+            self.assertTrue(has_traded.wait(TIMEOUT_S))
+            self.assertRaisesRegex(Error, "fork", trade)
+
+        context = multiprocessing.get_context("fork")
+        has_traded = context.Event()
+        with contextlib.closing(log_on(HOSTS, 1)) as session:
+            run_child(lambda: session.memory)
+            second = context.Process(target=come_second)
+            second.start()
+            trade()
+            has_traded.set()
+            second.join(TIMEOUT_S)
+            self.assertEqual(second.exitcode, 0)
+            run_child(lambda: (trade(), session.logout()))
+            self.assertRaisesRegex(Error, "fork", trade)
+
     def test_a_query_has_a_timeout(self) -> None:
         with contextlib.closing(log_on(HOSTS, 1, response_timeout=TIMEOUT_S)) as session:
             with HOSTS[0].frozen(), mock.patch.object(session, "_timeout", 0.05):
@@ -215,6 +263,20 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
             await session.balances()
             self.assertEqual((await session.poll(0)).kind, ReportKind.REJECTED)
             self.assertIsNone(await session.poll(0))
+
+    async def test_a_request_from_another_thread_raises_and_is_not_sent(self) -> None:
+        def send() -> None:
+            session.new_order("ACME", Side.BUY, 1, OFF_TICK)
+
+        async def send_on_another_loop() -> None:
+            send()
+
+        async with log_on(HOSTS, 1, AsyncSession) as session:
+            before = session.memory
+            for work in send, lambda: asyncio.run(send_on_another_loop()):
+                with self.assertRaisesRegex(RuntimeError, "event loop"):
+                    await asyncio.to_thread(work)
+            self.assertEqual(session.memory, before)
 
     async def test_a_failed_logon_closes_the_session(self) -> None:
         session = log_on(HOSTS, 3, AsyncSession, hmac_key="another key")

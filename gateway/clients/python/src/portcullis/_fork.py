@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import weakref
+from collections.abc import Callable
 
 from .errors import Error
 
@@ -39,12 +40,16 @@ class Ownership:
             os.close(writer)
             self._token = reader
 
+    def inherit(self) -> None:
+        # Another thread of the parent has claimed it between the offer and the fork.
+        self._is_lost = self._token is None
 
-def _offer_all() -> None:
+
+def _for_all(step: Callable[[Ownership], None]) -> None:
     for reference in _OWNERSHIPS.copy():
         if ownership := reference():
-            ownership.offer()
+            step(ownership)
 
 
 _OWNERSHIPS: set[weakref.ref[Ownership]] = set()
-os.register_at_fork(before=_offer_all)
+os.register_at_fork(before=lambda: _for_all(Ownership.offer), after_in_child=lambda: _for_all(Ownership.inherit))

@@ -5,6 +5,7 @@ No call waits inside the library. Next: `_thread_waiter.py` and `_loop_waiter.py
 
 from __future__ import annotations
 
+import itertools
 import math
 import threading
 import time
@@ -14,6 +15,7 @@ from ctypes import Structure, c_void_p
 from dataclasses import dataclass
 
 from ._convert import to_milliseconds
+from ._fork import Ownership
 from ._native import check, library
 from .errors import ClosedError
 
@@ -46,6 +48,8 @@ class Handle:
     def __init__(self, functions: Functions, *options: Structure) -> None:
         self.lock = threading.RLock()
         self._functions = functions
+        # A child may read its copy of a feed's books.
+        self._ownership = Ownership() if functions is SESSION else None
         self._pointer = c_void_p()
         self._free = weakref.finalize(self, free, functions.close, self._pointer)
         self._free.atexit = False  # A daemon thread may still be inside the library then.
@@ -62,8 +66,26 @@ class Handle:
     def call(self, function: Callable[..., int], *arguments: object) -> bool:
         """True for `PC_OK`, false for `PC_NOTHING`."""
         with self.lock:
-            self.check_open()
+            self._claim()
             return check(function(self._pointer, *arguments))
+
+    def read(self, function: Callable[..., int], result: Structure) -> None:
+        """A call that changes nothing, so any process may make it after a fork."""
+        with self.lock:
+            self.check_open()
+            check(function(self._pointer, result))
+
+    def read_and_call(
+        self, read: Callable[..., int], result: Structure, function: Callable[..., int], *arguments: object
+    ) -> None:
+        """No signal handler runs between the two, because no bytecode does."""
+        first = itertools.starmap(read, [(self._pointer, result)])
+        second = itertools.starmap(function, [(self._pointer, *arguments)])
+        with self.lock:
+            self._claim()
+            read_status, status = itertools.chain(first, second)
+            check(status)
+            check(read_status)
 
     def fileno(self) -> int:
         with self.lock:
@@ -80,6 +102,11 @@ class Handle:
     def close(self) -> None:
         with self.lock:
             self._free()
+
+    def _claim(self) -> None:
+        self.check_open()
+        if self._ownership is not None:
+            self._ownership.claim()
 
 
 def free(close: Callable[[c_void_p], None], pointer: c_void_p) -> None:

@@ -62,6 +62,15 @@ class LoopWaiter:
                 return False
             await self._sleep(min(left, RECHECK_S), is_poll=False)
 
+    def check_loop(self) -> None:
+        """Raises unless the caller may `watch`."""
+        try:
+            loop = asyncio.get_running_loop()
+        except RuntimeError:
+            loop = None
+        if loop is None or (self._loop is not None and self._loop is not loop and self._loop.is_running()):
+            raise RuntimeError("call this on the session's event loop; other threads need loop.call_soon_threadsafe")
+
     def watch(self) -> None:
         """Call this after whatever may have shortened the handle's deadline."""
         if not self._handle.is_open:

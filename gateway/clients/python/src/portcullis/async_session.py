@@ -99,6 +99,10 @@ class AsyncSession(BaseSession):
     def _on_started(self) -> None:
         self._waiter = LoopWaiter(self._handle, self._work)
 
+    def _check_caller(self) -> None:
+        self._handle.check_open()
+        self._waiter.check_loop()
+
     def _on_queued(self, flush: bool) -> None:
         if flush:
             self._handle.call(library.pc_session_send)

@@ -281,6 +281,9 @@ class BaseSession:
     def _on_started(self) -> None:
         raise NotImplementedError
 
+    def _check_caller(self) -> None:
+        """Precedes each request, so that one which raises has not been sent."""
+
     def _on_queued(self, flush: bool) -> None:
         """Follows each request, without the lock."""
         raise NotImplementedError
@@ -352,7 +355,7 @@ class BaseSession:
 
     def _read_memory(self) -> pc_memory:
         raw = pc_memory()
-        self._handle.call(library.pc_session_memory, raw)
+        self._handle.read(library.pc_session_memory, raw)
         return raw
 
     def _name(self, cl_ord_id: str | None) -> str:
@@ -411,9 +414,10 @@ class BaseSession:
         )
 
     def _send(self, flush: bool, function: Callable[..., int], *arguments: object) -> int:
-        with self._handle.lock:
-            number: int = self._read_memory().next_request
-            self._handle.call(function, *arguments)
+        self._check_caller()
+        before = pc_memory()
+        self._handle.read_and_call(library.pc_session_memory, before, function, *arguments)
+        number: int = before.next_request
         self._on_queued(flush)
         return number
 
