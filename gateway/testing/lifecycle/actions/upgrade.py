@@ -1,10 +1,12 @@
 """A rolling upgrade from an earlier release, while clients trade (docs/upgrading.md). Runs once, before the rounds."""
 
 import re
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
 from actions.credentials import switch_consumers
+from actions.funds import fund
 from actions.members import admit_first_member
 from actions.trading import cross, trade, while_trading
 from checks import feed, records, web
@@ -20,11 +22,12 @@ NEWER_OPTIONS = ("--secrets-key=", "--history-")
 
 def start_and_upgrade(world: World, earlier: Path) -> None:
     rig = world.rig
-    current = {process: (process.command, process.file.read_text()) for process in [*rig.hosts, *rig.consumers]}
+    current = {process: (process.command, process.file.read_text()) for process in [*rig.all_hosts, *rig.consumers]}
     for process, ((program, *options), text) in current.items():
-        known = [option for option in options if not str(option).startswith(NEWER_OPTIONS)]
-        process.command = [earlier / Path(program).name, *known]
-        process.file.write_text(NEWER_SETTINGS.sub("", text))
+        if len(rig.partitions) == 1:  # A release with partitions knows all of these.
+            options = [option for option in options if not str(option).startswith(NEWER_OPTIONS)]
+            process.file.write_text(NEWER_SETTINGS.sub("", text))
+        process.command = [earlier / Path(program).name, *options]
     write_keys(rig.consumer_key, MEMBER_KEY)
 
     def upgrade(process: Process) -> None:
@@ -36,10 +39,23 @@ def start_and_upgrade(world: World, earlier: Path) -> None:
 
     rig.start()
     admit_first_member(world)
+    if len(rig.partitions) > 1:  # The orders of release 0.2.0 fetch no funds.
+        with rig.select(2):
+            for asset in ("USD", world.first_base_asset):
+                fund(world, world.members[0].account, asset)
     trade(world, 30)
     for consumer in rig.consumers:
         while_trading(world, partial(upgrade, consumer))
     _trade_and_compare(world)
+    for number in reversed(rig.partitions):
+        with rig.select(number):
+            _upgrade_hosts(world, upgrade)
+    switch_consumers(world, READ_KEY)
+
+
+def _upgrade_hosts(world: World, upgrade: Callable[[Process], None]) -> None:
+    """Those of the selected partition. Each release leads the other meanwhile."""
+    rig = world.rig
     *followers, last = world.random.sample(rig.hosts, len(rig.hosts))
     for host in followers:
         while_trading(world, partial(upgrade, host))
@@ -48,7 +64,6 @@ def start_and_upgrade(world: World, earlier: Path) -> None:
             _trade_and_compare(world)
     while_trading(world, partial(upgrade, last))
     _trade_and_compare(world)
-    switch_consumers(world, READ_KEY)
 
 
 def _move_leadership(rig: Rig, successor: Host) -> None:
