@@ -233,8 +233,8 @@ fn a_new_epoch_ends_the_requests_that_wait() {
     }
     rig.venue.run(100);
     rig.venue.settle();
-    rig.buy(1, "a", 2);
-    rig.expect(1, &[&format!("BusinessReject reason={PARTITION_DOWN}"), "ExecutionReportNew"]);
+    let request_ended = format!("BusinessReject reason={PARTITION_DOWN}");
+    rig.expect(1, &["BusinessReject reason=112", "LogoutSent", &request_ended]);
 }
 
 #[test]
