@@ -189,6 +189,78 @@ fn levels_that_are_odd_throughout_fail() {
     }
 }
 
+/// A book whose bid moves, and a trade at the time of each quote that it causes.
+fn book_and_trades() -> [Vec<Vec<String>>; 2] {
+    let cells = |line: String| line.split(',').map(str::to_owned).collect();
+    let time = |n: i64| 1_700_000_000 + n;
+    let book = (0..60).map(|n| format!("{},XYZ,{},{},120,500", time(n), 100 + n % 7, 500 - n));
+    let trades =
+        (1..60).map(|n| format!("{},XYZ,sell,{},{}", time(n), 100 + (n - 1) % 7, 1 + n % 3));
+    [book.map(cells).collect(), trades.map(cells).collect()]
+}
+
+fn verify_tables(name: &str, tables: &[(&str, &[Vec<String>])]) -> Output {
+    let paths = tables.iter().enumerate().map(|(at, (header, rows))| {
+        let rows: String = rows.iter().map(|cells| cells.join(",") + "\n").collect();
+        file(&format!("{name}-{at}.csv"), format!("{header}\n{rows}").as_bytes())
+    });
+    sandbox().args(["--verify", "--json", "--replay"]).args(paths).output().unwrap()
+}
+
+#[test]
+fn trades_verify_only_if_they_meet_the_recorded_book_once() {
+    const BOOK: &str = "time,symbol,bid,bid_size,ask,ask_size";
+    const TRADES: &str = "time,symbol,side,price,size";
+    let [book, trades] = book_and_trades();
+    let report = json_of(&verify_tables("met", &[(BOOK, &book), (TRADES, &trades)]), 0);
+    assert_eq!(report["trades_against_book"]["met"], 59);
+    assert!(report["notes"][0].as_str().unwrap().ends_with("is read as the best price levels"));
+
+    let fails = |name: &str, tables: &[(&str, &[Vec<String>])], cause: &str| {
+        let report = json_of(&verify_tables(name, tables), 1);
+        assert!(report["failures"].to_string().contains(cause), "{name}: {report}");
+    };
+    let alterations: [Alteration; 7] = [
+        ("early", |_, it| add(true, &mut it[0], -18_000)),
+        ("late", |_, it| add(true, &mut it[0], 18_000)),
+        ("cents", |_, it| it[3] += "00"),
+        ("lots", |_, it| it[4] += "000"),
+        ("other-symbol", |_, it| it[1] = "ABC".into()),
+        ("reversed", |_, it| it[2] = "buy".into()),
+        ("swapped", |_, it| it.swap(3, 4)),
+    ];
+    for (name, alter) in alterations {
+        let trades = altered(trades.iter().cloned(), alter);
+        fails(name, &[(BOOK, &book), (TRADES, &trades)], "meet the recorded book");
+    }
+    fails("named-twice", &[(BOOK, &book), (TRADES, &trades), (TRADES, &trades)], "repeat");
+    let doubled: Vec<_> = trades.iter().flat_map(|row| [row.clone(), row.clone()]).collect();
+    fails("doubled", &[(BOOK, &book), (TRADES, &doubled)], "repeat");
+    fails("appended", &[(BOOK, &book), (TRADES, &[&trades[..], &trades].concat())], "meet the");
+    fails("book-alone", &[(BOOK, &book)], "nothing to verify");
+    fails("trades-alone", &[(TRADES, &trades)], "nothing to verify");
+}
+
+#[test]
+fn a_file_of_unclear_kind_needs_an_option() {
+    let rows = "time,side,price,size\n1700000000,buy,99,5\n1700000000,sell,101,5\n";
+    let path = file("unclear.csv", rows.as_bytes());
+    let run = |options: &[&str]| {
+        sandbox()
+            .args(["--verify", "--json", "--replay"])
+            .arg(&path)
+            .args(options)
+            .output()
+            .unwrap()
+    };
+    assert!(String::from_utf8_lossy(&run(&[]).stderr).contains("--levels FILE or --trades FILE"));
+    assert_eq!(json_of(&run(&["--levels", "replay-unclear.csv"]), 1)["resting_orders"], 2);
+    assert_eq!(json_of(&run(&["--trades", "replay-unclear.csv"]), 1)["resting_orders"], 0);
+    assert!(
+        String::from_utf8_lossy(&run(&["--levels", "other.csv"]).stderr).contains("not one of")
+    );
+}
+
 #[test]
 fn a_replay_begins_at_its_start_time_and_warns_of_a_market_that_is_not_the_recorded_one() {
     let path = file("warned-_XYZ_2012-06-21.csv", files::lobster(1, 1, 3000).0.as_bytes());

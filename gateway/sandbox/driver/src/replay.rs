@@ -12,6 +12,7 @@ use admin::envelope::Operation;
 use anyhow::{Context, ensure};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 use replay::Player;
+use replay::file::StatedKind;
 use replay::verdict::{SHARE_MIN_PERCENT, Verdict};
 use sbe_schemas::internal::NS_PER_S;
 use serde::{Deserialize, Serialize};
@@ -42,6 +43,12 @@ pub(crate) struct ReplayOptions {
     #[arg(long = "replay", id = "replay", value_name = "FILE", num_args = 1..)]
     #[arg(conflicts_with_all = ["price", "spread", "volatility", "trades_per_minute", "history"])]
     files: Vec<PathBuf>,
+    /// This CSV file of --replay has price levels, although its header does not show it
+    #[arg(long, requires = "replay", value_name = "FILE", num_args = 1..)]
+    levels: Vec<PathBuf>,
+    /// This CSV file of --replay has trades, although its header does not show it
+    #[arg(long, requires = "replay", value_name = "FILE", num_args = 1..)]
+    trades: Vec<PathBuf>,
     /// Replay only this symbol; may be repeated
     #[arg(long, requires = "replay")]
     symbol: Vec<String>,
@@ -67,7 +74,12 @@ pub(crate) struct ReplayOptions {
 impl ReplayOptions {
     fn open(&self) -> anyhow::Result<Option<Player>> {
         let options = replay::Options { symbols: self.symbol.clone() };
-        (!self.files.is_empty()).then(|| Player::new(&self.files, &options)).transpose()
+        let levels = self.levels.iter().map(|path| (path.clone(), StatedKind::Levels));
+        let trades = self.trades.iter().map(|path| (path.clone(), StatedKind::Trades));
+        let kinds: Vec<_> = levels.chain(trades).collect();
+        (!self.files.is_empty())
+            .then(|| Player::with_kinds(&self.files, &options, &kinds))
+            .transpose()
     }
 }
 

@@ -3,6 +3,7 @@
 
 use crate::file::Layout;
 use crate::file::plausibility::Plausibility;
+use crate::file::trade_check::TradeTally;
 use crate::findings::{Findings, Occurrences, Volume};
 use crate::report::Report;
 use sbe_schemas::amount::Amount;
@@ -28,6 +29,7 @@ pub struct Verdict {
     pub(crate) reproduced: Volume,
     pub(crate) book_rows: u64,
     pub(crate) plausibility: Plausibility,
+    pub(crate) trades: TradeTally,
     pub(crate) is_finished: bool,
     /// A lower share fails.
     pub share_min_percent: u8,
@@ -38,7 +40,10 @@ impl Verdict {
     pub fn failures(&self) -> Vec<String> {
         let comparison = &self.report.comparison;
         let mut failures = self.doubts(self.reproduced);
+        let lacking_source = self.trades.lacking_source();
+        failures.extend(lacking_source.map(|why| format!("there is nothing to verify: {why}")));
         match comparison.differences() {
+            0 if lacking_source.is_some() => {}
             0 if comparison.fills == 0 && comparison.resting_orders.unwrap_or(0) == 0 => {
                 failures.push("there is no fill and no resting order to compare".into());
             }
@@ -88,6 +93,7 @@ impl Verdict {
             ));
         }
         doubts.extend(self.plausibility.doubts());
+        doubts.extend(self.trades.doubts(self.share_min_percent));
         doubts
     }
 
@@ -118,6 +124,9 @@ impl Verdict {
         json["reproduced"] = volume(self.reproduced);
         json["reproduced_percent"] = json!({"fills": fills, "volume": qty});
         json["order_book_rows"] = json!(self.book_rows);
+        let TradeTally { checked, met, unexplained, repeated, .. } = self.trades;
+        json["trades_against_book"] =
+            json!({"checked": checked, "met": met, "hidden": unexplained, "repeated": repeated});
         json["contradictions"] = contradictions
             .map(|(it, at)| (it.name(), json!(at.count)))
             .collect::<Map<_, _>>()
@@ -148,6 +157,14 @@ impl fmt::Display for Verdict {
         if self.book_rows > 0 {
             writeln!(f, "{:>10} rows of the order book file compared", self.book_rows)?;
         }
+        let TradeTally { has_levels, checked, met, unexplained, .. } = self.trades;
+        if has_levels && checked > 0 {
+            writeln!(
+                f,
+                "{met:>10} of {checked} trades meet the recorded book, and {unexplained} may be \
+                 with hidden orders; each time counts once"
+            )?;
+        }
         if not_shown.fills > 0 {
             let [_, volume] = shares(not_shown, in_file);
             let fills = not_shown.fills;
@@ -163,7 +180,8 @@ impl fmt::Display for Verdict {
         let reproduced = self.reproduced_of_shown().fills;
         let [fills, volume] = shares(self.reproduced_of_shown(), self.shown());
         let other = if not_shown.fills > 0 { " other" } else { "" };
-        if shown > 0 {
+        // Invented orders reproduce every fill.
+        if shown > 0 && checked == 0 {
             writeln!(
                 f,
                 "{reproduced:>10} of {shown}{other} fills reproduced: {fills}, and {volume} of their volume"

@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use jiff::civil::{DateTime, Time};
 use jiff::tz::TimeZone;
 
+const FROM_1990_TO_2100_S: std::ops::Range<i128> = 631_152_000..4_102_444_800;
 const SECOND_NS: i128 = 1_000_000_000;
 /// From this many digits on, the last ones are taken for artefacts of floating point.
 const FLOAT_DIGITS: usize = 15;
@@ -56,10 +57,10 @@ impl Table {
             let in_utc = || TimeZone::UTC.to_timestamp(cell.parse::<DateTime>().ok()?).ok();
             cell.parse().ok().or_else(in_utc).map(Timestamp::as_nanosecond)
         } else {
-            // Each unit covers the years 1973 to 5138.
+            // A date in digits, such as 202401020930, is outside these years in every unit.
             let value: i128 = self.decimal(at, 9, "time")?;
             let mut units = [1, 1000, 1_000_000, SECOND_NS].into_iter().map(|unit| value / unit);
-            units.find(|time_ns| (SECOND_NS.pow(2) / 10..SECOND_NS.pow(2) * 100).contains(time_ns))
+            units.find(|time_ns| FROM_1990_TO_2100_S.contains(&(time_ns / SECOND_NS)))
         };
         time_ns.and_then(|it| u64::try_from(i64::try_from(it).ok()?).ok()).with_context(|| {
             format!(

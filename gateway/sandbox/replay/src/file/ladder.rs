@@ -4,7 +4,7 @@
 //! Trades take the oldest. So a client's order moves up only through trades, or when nothing is
 //! behind it. Next: `reference.rs`, which does the same for a book whose orders are partly known.
 
-use super::row::Depth;
+use super::row::{Depth, Snapshot};
 use crate::findings::Contradiction;
 use crate::record::{Action, Detail, Omission, Price, Print, Shown, Side, opposite, rank, row};
 use rustc_hash::FxHashMap;
@@ -76,6 +76,20 @@ impl Ladder {
             }
         }
         steps.end_event();
+    }
+
+    /// Removes the levels that a snapshot lacks. The others keep their orders.
+    pub(super) fn keep_only(&mut self, snapshot: &Snapshot, steps: &mut Steps) {
+        for side in SIDES {
+            let prices = self.sides[row(side)].keys().map(|at| rank(side, *at));
+            let ended: Vec<Price> = prices.filter(|price| !snapshot.has(side, *price)).collect();
+            ended.into_iter().for_each(|price| self.set_level(side, price, 0, steps));
+        }
+    }
+
+    /// The best price of a side, and its quantity.
+    pub(super) fn best(&self, side: Side) -> Option<(Price, u64)> {
+        self.sides[row(side)].first_key_value().map(|(at, level)| (rank(side, *at), level.qty))
     }
 
     /// Whether the levels in a row of this event still lack a trade that was already subtracted.

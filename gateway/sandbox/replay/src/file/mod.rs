@@ -9,6 +9,8 @@
 //! | `table.rs`, `cells.rs`, `depth_columns.rs` | CSV: rows, values, and columns of price levels |
 //! | `databento/`, `lobster.rs`, `itch.rs`, `level_csv.rs` | the formats; each returns a `row.rs` |
 //! | `ladder.rs`, `reference.rs` | turn price levels into orders |
+//! | `table_kind.rs`, `instant.rs` | what the rows of a CSV file are, and their order at one time |
+//! | `trade_check.rs`, `plausibility.rs` | check trades against levels, and levels by themselves |
 //! | `name.rs` | the symbol and date in a file name |
 //! | `symbols.rs` | selects and numbers the symbols |
 
@@ -17,6 +19,7 @@ mod compression;
 mod databento;
 mod depth_columns;
 mod input;
+mod instant;
 mod itch;
 mod ladder;
 mod level_csv;
@@ -29,13 +32,17 @@ mod sequence;
 mod source;
 mod symbols;
 mod table;
+mod table_kind;
+pub(crate) mod trade_check;
 mod unpack;
 mod utf16;
 
 pub(crate) use source::Layout;
+pub use table_kind::StatedKind;
 
 use crate::findings::Contradiction;
 use crate::record::{Action, Entry, Omission, Record};
+use anyhow::ensure;
 use input::Input;
 use ladder::{Ladder, Step, Steps};
 use row::{Content, Row};
@@ -74,6 +81,7 @@ pub struct MarketFile {
     /// Rows of order book files that were compared with their messages.
     pub(crate) book_rows: u64,
     pub(crate) plausibility: plausibility::Plausibility,
+    pub(crate) trade_check: trade_check::TradeCheck,
 }
 
 impl MarketFile {
@@ -82,12 +90,26 @@ impl MarketFile {
     /// # Errors
     /// It cannot be read, or has none of the formats.
     pub fn of_path(path: &Path, symbols: &[String]) -> anyhow::Result<Self> {
-        Self::of_paths(&[path.to_owned()], symbols)
+        Self::of_paths(&[path.to_owned()], symbols, &[])
     }
 
-    pub(crate) fn of_paths(paths: &[PathBuf], symbols: &[String]) -> anyhow::Result<Self> {
+    pub(crate) fn of_paths(
+        paths: &[PathBuf],
+        symbols: &[String],
+        kinds: &[(PathBuf, StatedKind)],
+    ) -> anyhow::Result<Self> {
+        let mut locations = unpack::locate(paths)?;
+        for (name, kind) in kinds {
+            let mut named = locations.iter_mut().filter(|it| it.is_named(name)).peekable();
+            let name = name.display();
+            ensure!(named.peek().is_some(), "{name} is not one of the files of --replay");
+            for location in named {
+                let before = location.kind.replace(*kind);
+                ensure!(before.is_none_or(|it| it == *kind), "{name} cannot be levels and trades");
+            }
+        }
         let mut symbols = Symbols::new(symbols);
-        Ok(Self::new(Sequence::open(unpack::locate(paths)?, &mut symbols)?, symbols))
+        Ok(Self::new(Sequence::open(locations, &mut symbols)?, symbols))
     }
 
     /// Reads uncompressed bytes. `name` gives the symbol and date where the format has none.
@@ -100,7 +122,7 @@ impl MarketFile {
         symbols: &[String],
     ) -> anyhow::Result<Self> {
         let mut symbols = Symbols::new(symbols);
-        let source = Source::new(Input::new(stream), name, &mut symbols)?;
+        let source = Source::new(Input::new(stream), name, None, &mut symbols)?;
         Ok(Self::new(Sequence::of_source(source), symbols))
     }
 
@@ -115,6 +137,7 @@ impl MarketFile {
             records: 0,
             book_rows: 0,
             plausibility: Default::default(),
+            trade_check: Default::default(),
         }
     }
 
@@ -147,7 +170,7 @@ impl MarketFile {
         Ok(self.entries.pop_front())
     }
 
-    fn translate(&mut self, Next { row, follows_ns }: Next) {
+    fn translate(&mut self, Next { row, source, follows_ns }: Next) {
         let layout = self.sequence.layout;
         let instrument = row.instrument.unwrap_or(0);
         self.ladders.resize_with(self.ladders.len().max(instrument + 1), Ladder::default);
@@ -167,6 +190,12 @@ impl MarketFile {
                 self.plausibility.crossed.count(depth.is_crossed());
             }
         }
+        if matches!(
+            row.content,
+            Content::Depth(_) | Content::Level { .. } | Content::Trade(_, Some(_))
+        ) {
+            self.trade_check.on_levels(instrument, row.event_ns);
+        }
         match row.content {
             Content::Order(action, detail) => {
                 steps.0.push(Step { action, detail, ends_event: row.ends_event });
@@ -177,15 +206,16 @@ impl MarketFile {
             }
             Content::Depth(_) if is_behind && !row.ends_event => {}
             Content::Depth(depth) => ladder.set_depth(&depth, steps),
-            Content::Level { side, price, qty, clears } => {
-                if clears {
-                    ladder.clear(steps);
+            Content::Level { side, price, qty, snapshot } => {
+                if let Some(snapshot) = snapshot {
+                    ladder.keep_only(&snapshot, steps);
                 }
                 ladder.update(side, price, qty, steps);
             }
             Content::Trade(print, before) => {
                 let before = before.filter(|_| !is_behind);
                 before.iter().for_each(|depth| ladder.set_depth(depth, steps));
+                self.trade_check.on_trade(instrument, row.event_ns, print, ladder, source);
                 let is_certain = is_exact && before.is_some() && print.aggressor.is_some();
                 let has_book = ladder.sides.iter().all(|side| !side.is_empty());
                 let has_passed = ladder.trade(print, row.event_ns, steps);

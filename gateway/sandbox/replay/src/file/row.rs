@@ -2,6 +2,7 @@
 
 use crate::record::{Action, Detail, Omission, Price, Print, Side, rank, row};
 use anyhow::ensure;
+use rustc_hash::FxHashSet;
 
 /// One record of a file.
 pub(super) struct Row {
@@ -21,13 +22,31 @@ pub(super) enum Content {
     OrderAndDepth(Action, Option<Detail>, Depth),
     /// The best levels.
     Depth(Depth),
-    /// The new quantity of one price. With `clears`, all other levels have ended.
-    Level { side: Side, price: Price, qty: u64, clears: bool },
+    /// The new quantity of one price. With `snapshot`, all levels outside that have ended.
+    Level { side: Side, price: Price, qty: u64, snapshot: Option<Snapshot> },
     /// A trade in price-level data, and the best levels before it.
     Trade(Print, Option<Depth>),
 }
 
+/// The prices of the bids and of the offers in a snapshot.
+#[derive(Default)]
+pub(super) struct Snapshot([FxHashSet<Price>; 2]);
+
+impl Snapshot {
+    pub(super) fn insert(&mut self, side: Side, price: Price) {
+        self.0[row(side)].insert(price);
+    }
+
+    pub(super) fn has(&self, side: Side, price: Price) -> bool {
+        self.0[row(side)].contains(&price)
+    }
+}
+
 impl Row {
+    pub(super) const fn is_trade(&self) -> bool {
+        matches!(self.content, Content::Trade(..))
+    }
+
     pub(super) const fn omitted(omission: Omission) -> Self {
         let content = Content::Order(Action::Omit(omission), None);
         Self { time_ns: 0, event_ns: 0, ends_event: false, instrument: None, content }

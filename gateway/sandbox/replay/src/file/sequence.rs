@@ -1,6 +1,6 @@
 //! Reads several files as one, in the order of their records' times.
 //!
-//! A file is opened when its first record is due, so consecutive days need no more memory than one.
+//! Among rows of the same time, trades come first: `instant.rs` has the reason. A file is opened when its first record is due, so consecutive days need no more memory than one.
 
 use super::row::{Content, Row};
 use super::source::{Layout, Source};
@@ -20,6 +20,8 @@ struct Open {
 /// A row, and where it comes from.
 pub(super) struct Next {
     pub(super) row: Row,
+    /// Number of its file.
+    pub(super) source: usize,
     /// The instrument's previous row was in another file, which has ended; with that row's time.
     pub(super) follows_ns: Option<u64>,
 }
@@ -42,7 +44,7 @@ pub(super) struct Sequence {
     open: Vec<Open>,
     opened: usize,
     last: Vec<Option<Last>>,
-    /// Of the files that have ended.
+    /// The kinds of all files, and the notes of those that have ended.
     notes: Vec<String>,
     bytes_read: u64,
     bytes: u64,
@@ -58,7 +60,7 @@ impl Sequence {
             waiting: VecDeque::new(),
             opened: 1,
             last: Vec::new(),
-            notes: Vec::new(),
+            notes: Vec::from_iter(source.kind_note()),
             bytes_read: 0,
             bytes: source.bytes,
             open: vec![Open { number: 0, source, next: None }],
@@ -72,9 +74,11 @@ impl Sequence {
         }
         let mut waiting = Vec::new();
         let mut first = None;
+        let mut notes = Vec::new();
         for location in locations {
             let mut symbols = symbols.unused_copy();
             let mut source = Source::open(&location, &mut symbols)?;
+            notes.extend(source.kind_note());
             let layout = source.layout();
             let (name, known) = first.get_or_insert((source.name.clone(), layout));
             ensure!(
@@ -93,16 +97,17 @@ impl Sequence {
         let mut waiting = VecDeque::from(waiting);
         let (_, first, _) = waiting.pop_front().expect("there are several");
         let name = format!("{first} and {} more", waiting.len());
-        Ok(Self { name, waiting, bytes, ..Self::of_source(Source::open(&first, symbols)?) })
+        Ok(Self { name, waiting, notes, bytes, ..Self::of_source(Source::open(&first, symbols)?) })
     }
 
     pub(super) fn read(&mut self, symbols: &mut Symbols) -> anyhow::Result<Option<Next>> {
         let at = loop {
             self.fill(symbols)?;
             let time_of = |at: &usize| self.open[*at].next.as_ref().map(|row| row.time_ns);
-            let earliest = (0..self.open.len()).min_by_key(time_of);
+            let is_trade = |at: &usize| self.open[*at].next.as_ref().is_some_and(Row::is_trade);
+            let earliest = (0..self.open.len()).min_by_key(|at| (time_of(at), !is_trade(at)));
             let earliest_ns = earliest.as_ref().and_then(time_of).unwrap_or(u64::MAX);
-            if self.waiting.front().is_none_or(|(first_ns, ..)| *first_ns >= earliest_ns) {
+            if self.waiting.front().is_none_or(|(first_ns, ..)| *first_ns > earliest_ns) {
                 break earliest;
             }
             let (_, location, _) = self.waiting.pop_front().expect("it has a front");
@@ -113,7 +118,7 @@ impl Sequence {
         let Some(at) = at else { return Ok(None) };
         let row = self.open[at].next.take().expect("it was filled");
         let follows_ns = self.note_source(at, &row, symbols)?;
-        Ok(Some(Next { row, follows_ns }))
+        Ok(Some(Next { row, source: self.open[at].number, follows_ns }))
     }
 
     /// Gives each open file a next row, and closes those that have ended.

@@ -5,10 +5,11 @@ use super::input::Input;
 use super::row::Row;
 use super::symbols::Symbols;
 use super::table::Table;
+use super::table_kind::StatedKind;
 use super::unpack::{self, Location};
 use super::{Format, itch, level_csv, lobster, name, utf16};
 use crate::record::ONE;
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
@@ -75,7 +76,8 @@ impl Source {
         let file = open(location)?;
         let bytes = file.bytes;
         let position = file.position.clone();
-        let mut source = Self::new(Input::new(file), &location.to_string(), symbols)?;
+        let mut source =
+            Self::new(Input::new(file), &location.to_string(), location.kind, symbols)?;
         if let (Reader::Lobster(reader), Some(book)) = (&mut source.reader, &location.book) {
             let input =
                 utf16::to_utf8(Input::new(open(book)?)).with_context(|| book.to_string())?;
@@ -84,10 +86,19 @@ impl Source {
         Ok(Self { bytes, position, ..source })
     }
 
-    pub(super) fn new(input: Input, name: &str, symbols: &mut Symbols) -> anyhow::Result<Self> {
+    pub(super) fn new(
+        input: Input,
+        name: &str,
+        kind: Option<StatedKind>,
+        symbols: &mut Symbols,
+    ) -> anyhow::Result<Self> {
         let mut input = utf16::to_utf8(input).with_context(|| format!("{name}: offset 0"))?;
-        let reader = detect(&mut input, name, symbols)
+        let reader = detect(&mut input, name, kind, symbols)
             .with_context(|| format!("{name}: offset {}", input.offset()))?;
+        ensure!(
+            kind.is_none() || matches!(reader, Reader::LevelCsv(_)),
+            "{name}: --levels and --trades are only for CSV files of price levels or trades"
+        );
         Ok(Self {
             name: name.into(),
             bytes: 0,
@@ -134,6 +145,12 @@ impl Source {
         }
     }
 
+    /// Says what the rows of a CSV file of levels or trades are taken for.
+    pub(super) fn kind_note(&self) -> Option<String> {
+        let Reader::LevelCsv(reader) = &self.reader else { return None };
+        Some(format!("{} is read as {}", self.name, reader.kind.describe()))
+    }
+
     /// What a user should know about the file so far.
     pub(super) fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
@@ -161,7 +178,12 @@ impl Source {
     }
 }
 
-fn detect(input: &mut Input, name: &str, symbols: &mut Symbols) -> anyhow::Result<Reader> {
+fn detect(
+    input: &mut Input,
+    name: &str,
+    kind: Option<StatedKind>,
+    symbols: &mut Symbols,
+) -> anyhow::Result<Reader> {
     let head = input.peek(HEAD_BYTES)?.to_vec();
     match head[..] {
         [] => bail!("the file is empty"),
@@ -178,7 +200,8 @@ fn detect(input: &mut Input, name: &str, symbols: &mut Symbols) -> anyhow::Resul
             let reader = lobster::Reader::new(table, columns, name, symbols)?;
             return Ok(Reader::Lobster(Box::new(reader)));
         } else if level_csv::Reader::matches(&table) {
-            return Ok(Reader::LevelCsv(Box::new(level_csv::Reader::new(table, name, symbols)?)));
+            let reader = level_csv::Reader::new(table, input, name, kind, symbols)?;
+            return Ok(Reader::LevelCsv(Box::new(reader)));
         }
     }
     bail!(

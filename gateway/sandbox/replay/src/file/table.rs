@@ -114,6 +114,21 @@ impl Table {
         }
     }
 
+    /// The cells of the current row and of those that the input has buffered, in lower case.
+    pub(super) fn sample(&self, input: &mut Input) -> anyhow::Result<Vec<Vec<String>>> {
+        let bytes = input.peek(LINE_BYTES_MAX)?;
+        let text = String::from_utf8_lossy(bytes).to_ascii_lowercase();
+        let mut lines: Vec<&str> = text.split(['\n', '\r']).collect();
+        if bytes.len() >= LINE_BYTES_MAX {
+            lines.pop(); // It may be incomplete.
+        }
+        lines.retain(|line| !line.is_empty() && !line.eq_ignore_ascii_case(&self.header));
+        let cells = |line: &&str| {
+            line.split(char::from(self.separator)).map(|cell| unquoted(cell).into()).collect()
+        };
+        Ok(lines.iter().map(cells).collect())
+    }
+
     /// Number of cells in the current row.
     pub(super) fn columns(&self) -> usize {
         self.cells.len()

@@ -4,6 +4,7 @@
 //! ends with the file, or when [`Unpacked`] is dropped.
 
 use super::compression::decompress;
+use super::table_kind::StatedKind;
 use anyhow::{Context, anyhow, bail, ensure};
 use sevenz_rust2::{ArchiveReader, Password};
 use std::fmt;
@@ -39,6 +40,15 @@ pub(super) struct Location {
     member: Option<String>,
     /// The order book file that belongs to it, if it is one of LOBSTER's message files.
     pub(super) book: Option<Box<Location>>,
+    pub(super) kind: Option<StatedKind>,
+}
+
+impl Location {
+    /// Whether a user means it with this path, file name, or name in an archive.
+    pub(super) fn is_named(&self, name: &Path) -> bool {
+        let member = self.member.as_ref().map(Path::new);
+        self.path.ends_with(name) || member.is_some_and(|member| member.ends_with(name))
+    }
 }
 
 impl fmt::Display for Location {
@@ -63,6 +73,7 @@ pub(super) fn locate(paths: &[PathBuf]) -> anyhow::Result<Vec<Location>> {
 
 fn locate_in(path: &Path) -> anyhow::Result<Vec<Location>> {
     let at = |path: &Path, member: Option<&str>, book: Option<Location>| Location {
+        kind: None,
         path: path.into(),
         member: member.map(str::to_owned),
         book: book.map(Box::new),

@@ -16,7 +16,7 @@ mod orders;
 pub mod venue;
 mod verifier;
 
-use crate::file::MarketFile;
+use crate::file::{MarketFile, StatedKind};
 use crate::history::{History, Request};
 use crate::record::Omission;
 use crate::report::Report;
@@ -75,7 +75,19 @@ impl Player {
     /// # Errors
     /// A file is foreign, damaged or empty, the formats differ, or no file has one of the symbols.
     pub fn new(paths: &[PathBuf], options: &Options) -> anyhow::Result<Self> {
-        let history = History::open(MarketFile::of_paths(paths, &options.symbols)?, true)?;
+        Self::with_kinds(paths, options, &[])
+    }
+
+    /// As [`Self::new`], with the kinds of CSV files whose headers do not show them.
+    ///
+    /// # Errors
+    /// As [`Self::new`], or a kind names no such file.
+    pub fn with_kinds(
+        paths: &[PathBuf],
+        options: &Options,
+        kinds: &[(PathBuf, StatedKind)],
+    ) -> anyhow::Result<Self> {
+        let history = History::open(MarketFile::of_paths(paths, &options.symbols, kinds)?, true)?;
         let listings = Listings::new(history.file());
         Ok(Self { history, listings, link: None, requests: Vec::new(), records: 0, busy_ns: 0 })
     }
@@ -176,6 +188,7 @@ impl Player {
             reproduced: self.link.as_ref().map(|it| it.verifier.reproduced).unwrap_or_default(),
             book_rows: file.book_rows,
             plausibility: file.plausibility,
+            trades: file.trade_check.tally,
             is_finished: self.next_time_ns().is_none(),
             share_min_percent: SHARE_MIN_PERCENT,
         }

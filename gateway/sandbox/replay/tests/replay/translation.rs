@@ -136,3 +136,19 @@ fn a_snapshot_of_levels_replaces_the_book() {
     assert!(requests.ends_with("Buy 200000000@98; {}"), "{requests}");
     assert_eq!(requests.matches("cancel").count(), 2, "{requests}");
 }
+
+#[test]
+fn a_snapshot_changes_only_the_levels_that_differ_and_ends_with_its_time() {
+    let rows = "timestamp,side,update_type,price,qty\n\
+                1700000000,b,snap,100,0.00000009\n1700000000,b,snap,99,0.00000005\n\
+                1700000001,b,snap,99,0.00000005\n1700000001,a,snap,100,0.00000001\n";
+    assert_eq!(translate(rows, &[]), "Buy 9@100, Buy 5@99, cancel 1, Sell 1@100; {}");
+}
+
+#[test]
+fn a_trade_comes_before_the_level_of_its_time() {
+    let rows = "time,side,price,size\n1700000000,bid,100,0.00000009\n\
+                1700000001,bid,100,0\n1700000001,sell,100,0.00000009\n";
+    let requests = translate(rows, &[]);
+    assert!(requests.starts_with("Buy 9@100, Sell 9@100 Immediate, fill 9"), "{requests}");
+}
