@@ -6,16 +6,38 @@
 
 import contextlib
 import os
+import pickle
 import select
 import socket
 import sys
 import time
 from dataclasses import dataclass
 from decimal import Decimal
+from pathlib import Path
 
 Message = dict[int, str]
 HEARTBEAT_S = int(os.environ.get("PORTCULLIS_HEARTBEAT_S", "30"))
 SESSION_MESSAGES = "012345A"
+TIME_FORMAT = "%Y%m%d-%H:%M:%S"
+STORED = ["sent", "next_in", "orders", "by_label"]
+# The fields of each order kind. "=" stands for its value, and "" removes a field.
+ORDER_KINDS: dict[str, Message] = {
+    "market": {40: "1", 44: ""},
+    "market-to-limit": {40: "K", 44: ""},
+    "stop": {40: "4", 99: "="},
+    "if-touched": {40: "J", 99: "="},
+    "trailing": {40: "4", 211: "="},
+    "ioc": {59: "3"},
+    "fok": {59: "4"},
+    "gtc": {59: "1"},
+    "gtd": {59: "6", 126: "="},
+    "at-open": {59: "2"},
+    "post-only": {18: "6"},
+    "all-or-none": {18: "G"},
+    "min-qty": {110: "="},
+    "iceberg": {111: "="},
+    "hidden": {111: "0"},
+}
 
 
 @dataclass
@@ -25,22 +47,37 @@ class Order:
     side: str
     filled: Decimal = Decimal(0)
     open: Decimal = Decimal(0)
+    value: Decimal = Decimal(0)  # Of its trades.
 
 
 class Client:
     def __init__(self, host: str, port: int, comp_id: str = "MYFIRM") -> None:
         self.address, self.comp_id = (host, port), comp_id
         self.socket: socket.socket | None = None
-        self.is_logged_on = self.is_logging_out = False
-        self.last_sent = time.monotonic()
+        self.is_logged_on = self.is_logging_out = self.is_testing = False
+        self.last_sent = self.last_received = time.monotonic()
+        self.store: Path | None = None
+        self.by_label: dict[str, Order] = {}
         self.unread = b""
         self.sent: list[Message] = []
         self.next_in, self.requested_to = 1, 0
         self.early: dict[int, Message] = {}  # Messages behind a gap.
         self.orders: dict[str, Order] = {}  # By every ClOrdID that they have had.
 
+    def save(self) -> None:
+        """Replaces the stored state in one step. Only this program writes that file."""
+        if self.store:
+            self.store.with_suffix(".new").write_bytes(pickle.dumps({name: vars(self)[name] for name in STORED}))
+            self.store.with_suffix(".new").replace(self.store)
+
+    def load(self, store: Path) -> None:
+        self.store = store
+        if store.exists():
+            vars(self).update(pickle.loads(store.read_bytes()))
+
     def log_on(self) -> None:
         self.socket = socket.create_connection(self.address)
+        self.last_received = time.monotonic()
         self.unread, self.requested_to, self.is_logging_out = b"", 0, False
         self.send({35: "A", 98: "0", 108: str(HEARTBEAT_S), 554: "any password"})
 
@@ -53,10 +90,25 @@ class Client:
     def keep_alive(self) -> None:
         if self.is_logged_on and time.monotonic() - self.last_sent >= HEARTBEAT_S:
             self.send({35: "0"})
+        silence_s = time.monotonic() - self.last_received
+        if self.is_logged_on and silence_s >= 1.2 * HEARTBEAT_S and not self.is_testing:
+            self.is_testing = True
+            self.send({35: "1", 112: "are you there"})
+        if silence_s >= 2.4 * HEARTBEAT_S:
+            self.close()
 
-    def enter(self, side: str, quantity: str, symbol: str, price: str) -> Order:
+    def close(self) -> None:
+        if self.socket:
+            self.socket.close()
+        self.socket, self.is_logged_on = None, False
+
+    def enter(self, side: str, quantity: str, symbol: str, price: str, kind: str = "") -> Order:
         order = Order("", symbol, "1" if side == "buy" else "2")
-        order.cl_ord_id = self.request(order, {35: "D", 38: quantity, 40: "2", 44: price})
+        name, _, value = kind.partition("=")
+        if name == "gtd":
+            value = time.strftime(TIME_FORMAT, time.gmtime(int(value)))
+        fields = {35: "D", 38: quantity, 40: "2", 44: price} | ORDER_KINDS.get(name or price, {})
+        order.cl_ord_id = self.request(order, {tag: it.replace("=", value) for tag, it in fields.items() if it})
         return order
 
     def replace(self, order: Order, quantity: str, price: str) -> None:
@@ -73,6 +125,7 @@ class Client:
 
     def send(self, fields: Message) -> None:
         self.sent.append({34: str(len(self.sent) + 1), 52: now()} | fields)
+        self.save()  # First, so that a restart cannot use the number again.
         self.write(self.sent[-1])
 
     def write(self, fields: Message) -> None:
@@ -86,16 +139,19 @@ class Client:
 
     def receive(self, timeout_s: float = 0.05) -> None:
         """Handles what arrives within the timeout."""
+        if self.socket and select.select([self.socket], [], [], timeout_s)[0]:
+            self.read(self.socket)
+            self.save()
         self.keep_alive()
-        if not self.socket or not select.select([self.socket], [], [], timeout_s)[0]:
-            return
+
+    def read(self, connection: socket.socket) -> None:
         try:
-            data = self.socket.recv(65536)
+            data = connection.recv(65536)
         except ConnectionResetError:
             data = b""
         if not data:
-            self.socket.close()
-            self.socket, self.is_logged_on = None, False
+            self.close()
+        self.last_received, self.is_testing = time.monotonic(), False
         self.unread += data
         while 0 <= (end := self.unread.find(b"\x0110=")) <= len(self.unread) - 8:
             start, checksum = self.unread[: end + 1], self.unread[end + 4 : end + 7]
@@ -132,14 +188,16 @@ class Client:
             order.open = Decimal(message[151])
             if message[150] == "F":
                 order.filled += Decimal(message[32])
+                order.value += Decimal(message[32]) * Decimal(message[31])
             elif message[150] == "H":
                 order.filled -= Decimal(message[32])
+                order.value -= Decimal(message[32]) * Decimal(message[31])
             elif message[150] == "5":
                 order.cl_ord_id = message[11]
 
 
 def now() -> str:
-    return time.strftime("%Y%m%d-%H:%M:%S", time.gmtime())
+    return time.strftime(TIME_FORMAT, time.gmtime())
 
 
 def follow(client: Client, orders: dict[str, Order], instruction: str) -> None:
@@ -149,26 +207,32 @@ def follow(client: Client, orders: dict[str, Order], instruction: str) -> None:
             client.log_on()
         case ["logout"]:
             client.log_out()
-        case ["buy" | "sell" as side, label, quantity, symbol, price]:
-            orders[label] = client.enter(side, quantity, symbol, price)
+        case ["buy" | "sell" as side, label, quantity, symbol, price, *kind]:
+            orders[label] = client.enter(side, quantity, symbol, price, *kind)
         case ["replace", label, quantity, price]:
             client.replace(orders[label], quantity, price)
         case ["cancel", label]:
             client.cancel(orders[label])
         case ["report", label]:
             print(f"report {label} filled={orders[label].filled} open={orders[label].open}", flush=True)
+        case ["position", symbol]:
+            signed = [(1 if it.side == "1" else -1, it) for it in orders.values() if it.symbol == symbol]
+            held, cash = sum(sign * it.filled for sign, it in signed), sum(-sign * it.value for sign, it in signed)
+            print(f"position {symbol} quantity={held} cash={cash}", flush=True)
 
 
 def main() -> None:
     client = Client(os.environ["PORTCULLIS_HOST"], int(os.environ["PORTCULLIS_PORT"]))
-    orders: dict[str, Order] = {}
+    client.load(Path(os.environ["PORTCULLIS_STORE"], "state"))
+    print("supports position restated restart silence", *ORDER_KINDS, flush=True)
     instructions = open(sys.stdin.fileno(), "rb", buffering=0)  # noqa: SIM115
     while True:
         readable, _, _ = select.select([instructions, client.socket or instructions], [], [], 0.1)
         if not readable or client.socket in readable:
             client.receive(0)
         elif instruction := instructions.readline():
-            follow(client, orders, instruction.decode())
+            follow(client, client.by_label, instruction.decode())
+            client.save()
         else:
             return
 

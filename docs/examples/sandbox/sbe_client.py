@@ -7,6 +7,7 @@
 import contextlib
 import hmac
 import os
+import pickle
 import select
 import socket
 import struct
@@ -14,6 +15,7 @@ import sys
 import time
 from dataclasses import dataclass
 from decimal import Decimal
+from pathlib import Path
 
 HEARTBEAT_S = int(os.environ.get("PORTCULLIS_HEARTBEAT_S", "30"))
 ENCODING, SCHEMA, VERSION = 0xEB50, 1, 9
@@ -22,10 +24,29 @@ RETRANSMIT_COUNT_MAX = 1000
 
 NEGOTIATE, NEGOTIATE_RESPONSE, NEGOTIATE_REJECT, ESTABLISH, ESTABLISH_ACK, ESTABLISH_REJECT = range(1, 7)
 SEQUENCE, RETRANSMIT_REQUEST, RETRANSMIT_REJECT, TERMINATE = 7, 8, 10, 11
-NEW_ORDER_SHORT, CANCEL_REPLACE, CANCEL, INSTRUMENT_LIST_REQUEST = 21, 22, 23, 27
+NEW_ORDER, NEW_ORDER_SHORT, CANCEL_REPLACE, CANCEL, INSTRUMENT_LIST_REQUEST = 20, 21, 22, 23, 27
 NEW, TRADE, REPLACED, CANCELED, REJECTED, CANCEL_REJECT = 40, 41, 42, 43, 44, 47
-NOT_APPLIED, INSTRUMENT_INFO, BUST, EXPIRED = 51, 52, 54, 55
+RESTATED, NOT_APPLIED, INSTRUMENT_INFO, BUST, EXPIRED = 49, 51, 52, 54, 55
 REPORT_HEAD_BYTES = 33
+STORED = ["version_id", "sent", "next_in", "instruments", "has_instruments", "by_cl_ord_id", "by_id", "by_label"]
+# OrdType, TimeInForce and Conditions of each order kind, and the field that has its value.
+ORDER_KINDS = {
+    "market": (1, DAY, 0, ""),
+    "market-to-limit": (5, DAY, 0, ""),
+    "stop": (4, DAY, 0, "stopPx"),
+    "if-touched": (7, DAY, 0, "stopPx"),
+    "trailing": (4, DAY, 32, "stopPx"),
+    "ioc": (LIMIT, 3, 0, ""),
+    "fok": (LIMIT, 4, 0, ""),
+    "gtc": (LIMIT, 1, 0, ""),
+    "gtd": (LIMIT, 6, 0, "expireTime"),
+    "at-open": (LIMIT, 2, 0, ""),
+    "post-only": (LIMIT, DAY, 1, ""),
+    "all-or-none": (LIMIT, DAY, 4, ""),
+    "min-qty": (LIMIT, DAY, 0, "minQty"),
+    "iceberg": (LIMIT, DAY, 0, "displayQty"),
+    "hidden": (LIMIT, DAY, 8, ""),
+}
 
 
 @dataclass
@@ -35,6 +56,7 @@ class Order:
     id: int = 0
     filled: int = 0  # Quantities are mantissas.
     open: int = 0
+    value: int = 0  # Of its trades: the product of two mantissas.
 
 
 class Client:
@@ -42,7 +64,9 @@ class Client:
         self.address, self.comp_id, self.key = (host, port), comp_id.encode(), key
         self.socket: socket.socket | None = None
         self.is_established = self.is_terminating = self.has_instruments = False
-        self.last_sent = time.monotonic()
+        self.last_sent = self.last_received = time.monotonic()
+        self.store: Path | None = None
+        self.by_label: dict[str, Order] = {}
         self.unread = b""
         self.version_id = 0
         self.sent: list[tuple[int, bytes]] = []  # Template and body of each request.
@@ -52,9 +76,21 @@ class Client:
         self.by_cl_ord_id: dict[int, Order] = {}
         self.by_id: dict[int, Order] = {}
 
+    def save(self) -> None:
+        """Replaces the stored state in one step. Only this program writes that file."""
+        if self.store:
+            self.store.with_suffix(".new").write_bytes(pickle.dumps({name: vars(self)[name] for name in STORED}))
+            self.store.with_suffix(".new").replace(self.store)
+
+    def load(self, store: Path) -> None:
+        self.store = store
+        if store.exists():
+            vars(self).update(pickle.loads(store.read_bytes()))
+
     def log_on(self) -> None:
         """Returns once orders can be sent. Only the first connection negotiates: that resets the numbers."""
         self.socket = socket.create_connection(self.address)
+        self.last_received = time.monotonic()
         self.unread, self.requested_end, self.is_established, self.is_terminating = b"", 0, False, False
         if self.version_id:
             self.establish()
@@ -76,10 +112,13 @@ class Client:
     def heartbeat(self) -> None:
         self.write(SEQUENCE, struct.pack("<QB", len(self.sent) + 1, 0))
 
-    def enter(self, side: str, quantity: str, symbol: str, price: str) -> Order:
+    def enter(self, side: str, quantity: str, symbol: str, price: str, kind: str = "") -> Order:
         order = Order(self.instruments[symbol], 1 if side == "buy" else 2)
         cl_ord_id = len(self.sent) + 1
         self.by_cl_ord_id[cl_ord_id] = order
+        if kind or price in ORDER_KINDS:
+            self.send(NEW_ORDER, new_order(cl_ord_id, order, quantity, price, kind or price))
+            return order
         terms = mantissa(price), mantissa(quantity), order.instrument, order.side, DAY, 0
         self.send(NEW_ORDER_SHORT, struct.pack("<QqqIBBB", cl_ord_id, *terms))
         return order
@@ -97,6 +136,7 @@ class Client:
 
     def send(self, template: int, body: bytes) -> None:
         self.sent.append((template, body))
+        self.save()  # First, so that a restart cannot use the number again.
         self.write(template, struct.pack("<QQ", len(self.sent), time.time_ns()) + body)
 
     def write_signed(self, template: int, fields: bytes) -> None:
@@ -116,10 +156,16 @@ class Client:
         """Handles what arrives within the timeout."""
         if self.is_established and not self.is_terminating and time.monotonic() - self.last_sent >= HEARTBEAT_S:
             self.heartbeat()
-        if not self.socket or not select.select([self.socket], [], [], timeout_s)[0]:
-            return
+        if self.socket and select.select([self.socket], [], [], timeout_s)[0]:
+            self.last_received = time.monotonic()
+            self.read(self.socket)
+            self.save()
+        elif time.monotonic() - self.last_received > 2 * HEARTBEAT_S:
+            self.close()
+
+    def read(self, connection: socket.socket) -> None:
         try:
-            data = self.socket.recv(65536)
+            data = connection.recv(65536)
         except ConnectionResetError:
             data = b""
         self.unread += data
@@ -190,16 +236,30 @@ class Client:
             order = self.by_id[order_id] = self.by_cl_ord_id[int(cl_ord_id.rstrip(b"\0"))]
             order.id, order.open = order_id, quantity
         elif template in (TRADE, BUST):
-            order_id, last_qty, leaves_qty = struct.unpack_from("<Q100xq8xq", body)
+            order_id, last_px, last_qty, leaves_qty = struct.unpack_from("<Q92xqq8xq", body)
+            self.by_id[order_id].value += last_px * last_qty * (-1 if template == BUST else 1)
             self.by_id[order_id].filled += last_qty if template == TRADE else -last_qty
             self.by_id[order_id].open = leaves_qty
         elif template == REPLACED:
             order_id, leaves_qty = struct.unpack_from("<Q128xq", body)
             self.by_id[order_id].open = leaves_qty
+        elif template == RESTATED:
+            order_id, leaves_qty = struct.unpack_from("<Q92xq", body)
+            self.by_id[order_id].open = leaves_qty
         elif template in (CANCELED, EXPIRED):
             self.by_id[struct.unpack_from("<Q", body)[0]].open = 0
         elif template in (REJECTED, CANCEL_REJECT):
             pass  # A rejected order was never open, and a rejected request changes nothing.
+
+
+def new_order(cl_ord_id: int, order: Order, quantity: str, price: str, kind: str) -> bytes:
+    name, _, value = kind.partition("=")
+    ord_type, time_in_force, conditions, field = ORDER_KINDS[name]
+    limit = NULL if price == name else mantissa(price)
+    amounts = [mantissa(value) if field == it else NULL for it in ("stopPx", "displayQty", "minQty")]
+    expire_time = int(value) * 10**9 if field == "expireTime" else 0
+    start = struct.pack("<36s16xIBBBx", b"%d" % cl_ord_id, order.instrument, order.side, ord_type, time_in_force)
+    return start + struct.pack("<5qQBx", limit, mantissa(quantity), *amounts, expire_time, conditions)
 
 
 def header(template: int, block_bytes: int) -> bytes:
@@ -217,8 +277,8 @@ def follow(client: Client, orders: dict[str, Order], instruction: str) -> None:
             client.log_on()
         case ["logout"]:
             client.log_out()
-        case ["buy" | "sell" as side, label, quantity, symbol, price]:
-            orders[label] = client.enter(side, quantity, symbol, price)
+        case ["buy" | "sell" as side, label, quantity, symbol, price, *kind]:
+            orders[label] = client.enter(side, quantity, symbol, price, *kind)
         case ["replace", label, quantity, price]:
             client.replace(orders[label], quantity, price)
         case ["cancel", label]:
@@ -226,18 +286,25 @@ def follow(client: Client, orders: dict[str, Order], instruction: str) -> None:
         case ["report", label]:
             filled, left = (Decimal(value).scaleb(-8) for value in (orders[label].filled, orders[label].open))
             print(f"report {label} filled={filled:f} open={left:f}", flush=True)
+        case ["position", symbol]:
+            own = [it for it in orders.values() if it.instrument == client.instruments[symbol]]
+            held = Decimal(sum(it.filled if it.side == 1 else -it.filled for it in own)).scaleb(-8)
+            cash = Decimal(sum(-it.value if it.side == 1 else it.value for it in own)).scaleb(-16)
+            print(f"position {symbol} quantity={held:f} cash={cash:f}", flush=True)
 
 
 def main() -> None:
     client = Client(os.environ["PORTCULLIS_HOST"], int(os.environ["PORTCULLIS_PORT"]))
-    orders: dict[str, Order] = {}
+    client.load(Path(os.environ["PORTCULLIS_STORE"], "state"))
+    print("supports position restated restart silence", *ORDER_KINDS, flush=True)
     instructions = open(sys.stdin.fileno(), "rb", buffering=0)  # noqa: SIM115
     while True:
         readable, _, _ = select.select([instructions, client.socket or instructions], [], [], 0.1)
         if not readable or client.socket in readable:
             client.receive(0)
         elif instruction := instructions.readline():
-            follow(client, orders, instruction.decode())
+            follow(client, client.by_label, instruction.decode())
+            client.save()
         else:
             return
 

@@ -38,6 +38,10 @@ public:
             const Order &order = *orders.at(label);
             std::cout << "report " << label << " filled=" << FIX::DoubleConvertor::convert(order.filled)
                       << " open=" << FIX::DoubleConvertor::convert(order.open) << std::endl;
+        } else if (verb == "position") {
+            std::lock_guard<std::mutex> lock(mutex);
+            std::cout << "position " << label << " quantity=" << std::to_string(position)
+                      << " cash=" << std::to_string(cash) << std::endl;
         } else {
             // Sent without our lock: the engine holds its own while it calls fromApp.
             FIX::Message message = request(verb, label, word);
@@ -49,6 +53,7 @@ private:
     std::mutex mutex;
     // By every ClOrdID that they have had. The first one is the label.
     std::map<std::string, std::shared_ptr<Order>> orders;
+    double position = 0, cash = 0; // Of the one instrument that certification trades.
 
     FIX::Message request(const std::string &verb, const std::string &label, const std::string (&word)[3]) {
         std::lock_guard<std::mutex> lock(mutex);
@@ -80,14 +85,22 @@ private:
         message.setField(Tag::Price, price);
     }
 
+    void book(Order &order, const FIX::Message &report, int sign) {
+        const double quantity = sign * std::stod(report.getField(Tag::LastQty));
+        const double change = order.side == "1" ? quantity : -quantity;
+        order.filled += quantity;
+        position += change;
+        cash -= change * std::stod(report.getField(Tag::LastPx));
+    }
+
     void fromApp(const FIX::Message &report, const FIX::SessionID &) noexcept override {
         if (!report.isSetField(Tag::ExecType)) return;
         std::lock_guard<std::mutex> lock(mutex);
         Order &order = *orders.at(report.getField(Tag::ClOrdID));
         order.open = std::stod(report.getField(Tag::LeavesQty));
         switch (report.getField(Tag::ExecType)[0]) {
-        case FIX::ExecType_TRADE: order.filled += std::stod(report.getField(Tag::LastQty)); break;
-        case FIX::ExecType_TRADE_CANCEL: order.filled -= std::stod(report.getField(Tag::LastQty)); break;
+        case FIX::ExecType_TRADE: book(order, report, 1); break;
+        case FIX::ExecType_TRADE_CANCEL: book(order, report, -1); break;
         case FIX::ExecType_REPLACED: order.clOrdId = report.getField(Tag::ClOrdID); break;
         }
     }
@@ -114,6 +127,7 @@ int main(int count, char **arguments) try {
     Adapter adapter;
     FIX::FileStoreFactory store(settings);
     FIX::ThreadedSocketInitiator initiator(adapter, store, settings);
+    std::cout << "supports position restated silence" << std::endl;
     initiator.start();
     for (std::string line; std::getline(std::cin, line);) adapter.follow(*FIX::Session::lookupSession(id), line);
     initiator.stop(true);

@@ -29,6 +29,8 @@ type adapter struct {
 	isLoggedOn atomic.Bool
 	mutex      sync.Mutex
 	orders     map[string]*order // By every ClOrdID that they have had. The first one is the label.
+	position   decimal.Decimal   // Of the one instrument that certification trades.
+	cash       decimal.Decimal
 }
 
 func main() {
@@ -46,6 +48,7 @@ func main() {
 	}
 	a := &adapter{orders: map[string]*order{}}
 	a.initiator = must(quickfix.NewInitiator(a, file.NewStoreFactory(settings), settings, quickfix.NewNullLogFactory()))
+	fmt.Println("supports position restated silence")
 	check(a.initiator.Start())
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
 		a.follow(strings.Fields(input.Text()))
@@ -64,6 +67,10 @@ func (a *adapter) follow(words []string) {
 		a.mutex.Lock()
 		defer a.mutex.Unlock()
 		fmt.Printf("report %s filled=%s open=%s\n", words[1], a.orders[words[1]].filled, a.orders[words[1]].open)
+	case "position":
+		a.mutex.Lock()
+		defer a.mutex.Unlock()
+		fmt.Printf("position %s quantity=%s cash=%s\n", words[1], a.position, a.cash)
 	case "buy", "sell", "replace", "cancel":
 		check(quickfix.SendToTarget(a.request(words), a.session))
 	default:
@@ -107,13 +114,22 @@ func (a *adapter) FromApp(report *quickfix.Message, _ quickfix.SessionID) quickf
 	it.open = decimal.RequireFromString(field(tag.LeavesQty))
 	switch field(tag.ExecType) {
 	case "F": // Trade
-		it.filled = it.filled.Add(decimal.RequireFromString(field(tag.LastQty)))
+		a.book(it, decimal.RequireFromString(field(tag.LastQty)), field(tag.LastPx))
 	case "H": // Trade cancel
-		it.filled = it.filled.Sub(decimal.RequireFromString(field(tag.LastQty)))
+		a.book(it, decimal.RequireFromString(field(tag.LastQty)).Neg(), field(tag.LastPx))
 	case "5": // Replaced
 		it.clOrdID = field(tag.ClOrdID)
 	}
 	return nil
+}
+
+func (a *adapter) book(it *order, quantity decimal.Decimal, price string) {
+	it.filled = it.filled.Add(quantity)
+	if it.side != "1" {
+		quantity = quantity.Neg()
+	}
+	a.position = a.position.Add(quantity)
+	a.cash = a.cash.Sub(quantity.Mul(decimal.RequireFromString(price)))
 }
 
 func (a *adapter) OnCreate(session quickfix.SessionID) { a.session = session }

@@ -16,6 +16,7 @@ import quickfix.SessionSettings;
 import quickfix.SocketInitiator;
 import quickfix.field.ClOrdID;
 import quickfix.field.ExecType;
+import quickfix.field.LastPx;
 import quickfix.field.LastQty;
 import quickfix.field.LeavesQty;
 import quickfix.field.MsgType;
@@ -35,6 +36,9 @@ public final class Adapter extends ApplicationAdapter {
     /** By every ClOrdID that they have had. The first one is the label. */
     private final Map<String, Order> orders = new ConcurrentHashMap<>();
 
+    /** Of the one instrument that certification trades. */
+    private BigDecimal position = BigDecimal.ZERO, cash = BigDecimal.ZERO;
+
     public static void main(String[] arguments) throws Exception {
         SessionSettings settings = new SessionSettings(arguments[0]);
         SessionID id = settings.sectionIterator().next();
@@ -52,6 +56,7 @@ public final class Adapter extends ApplicationAdapter {
                         settings,
                         new ScreenLogFactory(false, false, true),
                         new DefaultMessageFactory());
+        System.out.println("supports position restated silence");
         initiator.start();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
@@ -75,6 +80,7 @@ public final class Adapter extends ApplicationAdapter {
             case "replace" -> session.send(limit(change("G", words[1]), words[2], words[3]));
             case "cancel" -> session.send(change("F", words[1]));
             case "report" -> System.out.println("report " + words[1] + orders.get(words[1]));
+            case "position" -> printPosition(words[1]);
             default -> throw new IllegalArgumentException(words[0]);
         }
     }
@@ -107,7 +113,23 @@ public final class Adapter extends ApplicationAdapter {
     public void fromApp(Message message, SessionID session) throws FieldNotFound {
         if (message.isSetField(ExecType.FIELD)) {
             orders.get(message.getString(ClOrdID.FIELD)).update(message);
+            book(message);
         }
+    }
+
+    private synchronized void book(Message report) throws FieldNotFound {
+        char type = report.getChar(ExecType.FIELD);
+        if (type == 'F' || type == 'H') {
+            BigDecimal quantity = report.getDecimal(LastQty.FIELD);
+            boolean adds = (report.getChar(Side.FIELD) == '1') == (type == 'F');
+            BigDecimal change = adds ? quantity : quantity.negate();
+            position = position.add(change);
+            cash = cash.subtract(change.multiply(report.getDecimal(LastPx.FIELD)));
+        }
+    }
+
+    private synchronized void printPosition(String symbol) {
+        System.out.println("position " + symbol + " quantity=" + position + " cash=" + cash);
     }
 
     private static final class Order {

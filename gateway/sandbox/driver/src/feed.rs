@@ -1,18 +1,23 @@
 //! Relays the venue's feed lines to the public multicast groups, and drops or reorders packets.
 //!
 //! The groups are derived from a UDP port that the sandbox keeps bound, so no two sandboxes on a
-//! host share them. The snapshot channel is not relayed.
+//! host share them. The snapshot channel is not relayed. A venue with a stopped clock sends no
+//! heartbeats, so the relay does.
 
 use crate::controls::Lines;
+use crate::options::ClockMode;
 use anyhow::Context;
 use net::multicast::udp::{MulticastReceiver, MulticastSender};
 use sbe_schemas::types::PacketHeader;
 use std::net::{Ipv4Addr, SocketAddrV4, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use zerocopy::FromBytes;
+use std::time::Duration;
+use zerocopy::{FromBytes, IntoBytes};
 
 const RECEIVE_BUFFER_BYTES: usize = 8 << 20;
+/// `heartbeat_ms` of the sandbox's venue.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Packets of a line that are still to be affected.
 #[derive(Default)]
@@ -31,7 +36,7 @@ pub(crate) struct Feed {
 }
 
 impl Feed {
-    pub(crate) fn open() -> anyhow::Result<Self> {
+    pub(crate) fn open(clock: ClockMode) -> anyhow::Result<Self> {
         let reserved = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?;
         let port = reserved.local_addr()?.port();
         let [high, low] = port.to_be_bytes();
@@ -44,6 +49,9 @@ impl Feed {
             let from = MulticastReceiver::join(internal[line], Ipv4Addr::LOCALHOST)
                 .context("cannot join a multicast group on the loopback interface")?;
             from.set_receive_buffer(RECEIVE_BUFFER_BYTES)?;
+            if clock == ClockMode::Manual {
+                from.set_read_timeout(HEARTBEAT_INTERVAL)?;
+            }
             let to = MulticastSender::open(public[line], Ipv4Addr::LOCALHOST, 0, true)?;
             sys::threads::thread::spawn("feed relay", move || {
                 if let Err(error) = relay(&from, &to, &faults) {
@@ -82,11 +90,16 @@ fn relay(
     };
     let mut buffer = vec![0; 1 << 16];
     let mut overtaken = None::<Vec<u8>>;
+    let mut heartbeat = None::<PacketHeader>;
     loop {
-        let Some(length) = from.receive(&mut buffer)? else { continue };
+        let Some(length) = from.receive(&mut buffer)? else {
+            heartbeat.as_ref().map_or(Ok(()), |header| to.send(header.as_bytes()))?;
+            continue;
+        };
         let packet = &buffer[..length];
-        let is_heartbeat =
-            PacketHeader::ref_from_prefix(packet).is_ok_and(|(_, messages)| messages.is_empty());
+        let header = PacketHeader::read_from_prefix(packet).ok().map(|(header, _)| header);
+        let is_heartbeat = header.is_some_and(|header| header.message_count.get() == 0);
+        heartbeat = header.map(heartbeat_after);
         if !is_heartbeat && take(&faults.drops) {
             continue;
         }
@@ -97,4 +110,10 @@ fn relay(
         to.send(packet)?;
         overtaken.take_if(|_| !is_heartbeat).map_or(Ok(()), |packet| to.send(&packet))?;
     }
+}
+
+/// The heartbeat that follows a packet.
+fn heartbeat_after(packet: PacketHeader) -> PacketHeader {
+    let sequence = packet.sequence.get() + u64::from(packet.message_count.get());
+    PacketHeader { sequence: sequence.into(), message_count: 0.into(), ..packet }
 }

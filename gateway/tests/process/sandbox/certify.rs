@@ -26,10 +26,10 @@ fn a_correct_client_passes_every_case() {
     let directory = scratch("certify");
     let junit = directory.join("junit.xml").display().to_string();
     let (code, text) = certify(&["--timeout", "60s", "--junit", &junit], CLIENT);
-    assert!(code == Some(0) && text.ends_with("21 of 21 cases passed\n"), "{text}");
+    assert!(code == Some(0) && text.ends_with("24 of 24 cases passed\n"), "{text}");
     let xml = std::fs::read_to_string(junit).unwrap();
     let document = roxmltree::Document::parse(&xml).unwrap();
-    assert_eq!(document.descendants().filter(|node| node.has_tag_name("testcase")).count(), 21);
+    assert_eq!(document.descendants().filter(|node| node.has_tag_name("testcase")).count(), 24);
     assert!(!xml.contains("<failure") && xml.contains("(dropped) 8=FIX.4.4|"), "{xml}");
     std::fs::remove_dir_all(directory).unwrap();
 }
@@ -37,7 +37,7 @@ fn a_correct_client_passes_every_case() {
 #[test]
 fn the_clients_for_sbe_and_for_market_data_pass() {
     for (client, options, cases) in [
-        (SBE_CLIENT, "--protocol sbe", 19),
+        (SBE_CLIENT, "--protocol sbe", 22),
         (FIX_BOOK, "--market-data", 3),
         (SBE_BOOK, "--market-data --protocol sbe", 2),
     ] {
@@ -64,6 +64,27 @@ fn other_ways_of_being_correct_pass() {
         let (code, text) = certify(&options, &CLIENT.replace(right, other));
         assert_eq!(code, Some(0), "{other}: {text}");
     }
+}
+
+#[test]
+fn a_client_without_capabilities_gets_only_limit_orders_and_is_told_what_to_add() {
+    let client =
+        CLIENT.replace("print(\"supports", "print(\"no").replace("price, *kind]", "price]");
+    let client = client.replace("price, *kind)", "price)");
+    let (code, text) = certify(&["--timeout", "60s", "--case", "random", "--seed", "2"], &client);
+    let is_partial = text.starts_with("PASS random\nNOT RUN random, in part: the program must");
+    assert!(code == Some(0) && is_partial && text.contains("`supports position "), "{text}");
+    let (code, text) = certify(&["--timeout", "60s", "--case", "restart"], &client);
+    assert!(code == Some(1) && text.starts_with("NOT RUN restart: "), "{text}");
+}
+
+#[test]
+fn a_client_may_cancel_its_orders_before_it_logs_out() {
+    let logout = "        case [\"logout\"]:\n";
+    let habit = format!("{logout}            [client.cancel(it) for it in orders.values()]\n");
+    let (code, text) =
+        certify(&["--timeout", "60s", "--case", "bust"], &CLIENT.replace(logout, &habit));
+    assert_eq!(code, Some(0), "{text}");
 }
 
 #[test]

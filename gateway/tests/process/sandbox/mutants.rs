@@ -28,7 +28,7 @@ const SEEN: &[Mutant] = &[
 /// Their bugs show when a step times out.
 #[rustfmt::skip]
 const TIMED_OUT: &[Mutant] = &[
-    ("heartbeat", "self.send({35: \"0\"})", "pass", "no heartbeat"),
+    ("heartbeat", "        self.keep_alive()", "        pass", "no heartbeat"),
     ("heartbeat", "self.unread += data", "self.unread += data; self.last_sent = time.monotonic()", "no heartbeat"),
     ("test-request", "112: message[112]", "112: \"other\"", "no response to the test request"),
     ("venue-logout", "            self.log_out()", "            pass", "not confirmed the logout"),
@@ -47,6 +47,10 @@ const TIMED_OUT: &[Mutant] = &[
     ("duplicate", "return  # A duplicate.", "return self.apply(message)", "reports filled=12"),
     ("reconnect", "self.send({35: \"A\",", "self.sent, self.next_in = [], 1\n        self.send({35: \"A\", 141: \"Y\",", "has reset its sequence numbers"),
     ("garbled", "if sum(start) % 256 == int(checksum):", "if checksum:", "no resend-request"),
+    ("restart", "vars(self).update(pickle.loads(store.read_bytes()))", "pass", "the "),
+    ("silence", "silence_s >= 2.4 * HEARTBEAT_S", "False", "not closed the silent connection"),
+    ("random", "== \"F\":", "== \"F\" and message.get(851) != \"2\":", "|851=2|"),
+    ("random", "order.value += Decimal(message[32]) * Decimal(message[31])", "order.value += Decimal(message[32]) * Decimal(message.get(44, message[31]))", "seed 1, first wrong report"),
     ("gap-fill", "int(following[36]) if following[35] == \"4\" else ", "", "reports filled=0 open=0"),
 ];
 
@@ -82,6 +86,9 @@ const SBE_TIMED_OUT: &[Mutant] = &[
     ("gap-recovery", "self.requested_end = self.next_in + count", "self.requested_end = 999", "no resend-request"),
     ("gap-recovery", "self.recover(next_number)", "pass", "reports filled=37"),
     ("duplicate", "return  # A duplicate.", "return self.apply(template, block[REPORT_HEAD_BYTES:])", "reports filled=12"),
+    ("restart", "vars(self).update(pickle.loads(store.read_bytes()))", "pass", "the "),
+    ("silence", "> 2 * HEARTBEAT_S", "> 2000 * HEARTBEAT_S", "not closed the silent connection"),
+    ("random", "elif template == RESTATED:", "elif False:", "first wrong report [ExecutionReportRestated"),
     ("lost-order", "self.send(*request)", "self.by_cl_ord_id[first].open = mantissa('1')", "reports filled=0 open=1"),
     ("reconnect", "        if self.version_id:", "        self.sent, self.next_in, self.known_end, self.version_id = [], 1, 0, 0\n        if self.version_id:", "has reset its sequence numbers"),
     ("reconnect", "self.recover(struct.unpack_from(\"<16xQ\", block)[0])", "self.next_in = struct.unpack_from(\"<16xQ\", block)[0]", "reports filled=0 open=10"),
@@ -156,8 +163,8 @@ fn each_omission_in_market_data_times_out_in_its_case() {
 #[test]
 fn every_case_has_a_mutant_and_says_what_its_failure_means() {
     for (options, count, mutants) in [
-        ("--print", 21, [SEEN, TIMED_OUT].concat()),
-        ("--print --protocol sbe", 19, [SBE_SEEN, SBE_TIMED_OUT].concat()),
+        ("--print", 24, [SEEN, TIMED_OUT].concat()),
+        ("--print --protocol sbe", 22, [SBE_SEEN, SBE_TIMED_OUT].concat()),
         ("--print --market-data", 3, FIX_BOOK_TIMED_OUT.into()),
         ("--print --market-data --protocol sbe", 2, SBE_BOOK_TIMED_OUT.into()),
     ] {

@@ -23,6 +23,7 @@ const CASES: &[(Scope, &str, &str)] = &cases! {
     Orders: "venue-cancel" "expiry" "bust";
     Orders: "split-packets" "merged-packets" "gap-recovery" "duplicate" "lost-order" "reconnect";
     FixOrders: "garbled" "gap-fill";
+    Orders: "restart" "silence" "random";
     MarketData: "market-data" "market-data-gap";
     FixMarketData: "market-data-reconnect";
 };

@@ -6,6 +6,19 @@ use crate::proxy::transcript::Entry;
 use crate::wire::Kind;
 use anyhow::{bail, ensure};
 use std::collections::BTreeSet;
+use std::fmt;
+
+/// A failure that any case can have, so it says nothing about the subject of this one.
+#[derive(Debug)]
+pub(super) struct Misconduct(pub(super) String);
+
+impl fmt::Display for Misconduct {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for Misconduct {}
 
 #[derive(Default)]
 pub(super) struct Conduct {
@@ -13,12 +26,16 @@ pub(super) struct Conduct {
     pub(super) requests_due: u32,
     /// The client was told to log out, and has not logged on again.
     pub(super) may_leave: bool,
+    /// The random case is causing rejects.
+    pub(super) tolerates_rejects: bool,
     /// The venue has accepted a logon, and no logout has followed.
     is_in_session: bool,
     /// The client has reset its sequence numbers after a disconnect.
     has_reset: bool,
     /// Sent by the venue.
     resend_requests: usize,
+    /// Set by the random case. Otherwise the scenario's steps decide.
+    resend_requests_max: Option<usize>,
     /// Of the client's requests. It may send one again.
     cl_ord_ids: BTreeSet<Option<String>>,
 }
@@ -35,6 +52,16 @@ impl Conduct {
         }
     }
 
+    /// The next gap in the client's messages must be closed after one resend request.
+    pub(super) fn allow_one_resend_request(&mut self) {
+        self.resend_requests_max = Some(self.resend_requests + 1);
+    }
+
+    /// A reconnect can lose any number of the client's messages.
+    pub(super) fn allow_any_resend_requests(&mut self) {
+        self.resend_requests_max = None;
+    }
+
     /// Checks the next message.
     pub(super) fn check(&mut self, entry: &Entry, scenario: &Scenario) -> anyhow::Result<()> {
         let message = &entry.message;
@@ -49,9 +76,19 @@ impl Conduct {
                 self.is_in_session = false;
                 return Ok(());
             }
+            // Many programs cancel their orders before they log out.
+            (ToVenue, Kind::Cancel) | (ToClient, Kind::CancelReject) if self.may_leave => {
+                return Ok(());
+            }
+            (ToClient, Kind::SessionReject | Kind::Rejected | Kind::CancelReject)
+                if self.tolerates_rejects =>
+            {
+                return Ok(());
+            }
             (ToVenue, Kind::NewOrder | Kind::Cancel | Kind::Replace) => {
                 if self.cl_ord_ids.insert(message.cl_ord_id.clone()) {
-                    ensure!(self.requests_due > 0, "the client has sent a request of its own");
+                    let problem = "the client has sent a request of its own";
+                    ensure!(self.requests_due > 0, Misconduct(problem.into()));
                     self.requests_due -= 1;
                 }
                 return Ok(());
@@ -60,8 +97,9 @@ impl Conduct {
             (ToClient, Kind::ResendRequest) => {
                 self.resend_requests += 1;
                 let expected = scenario.expected_count(ToClient, Kind::ResendRequest);
+                let allowed = self.resend_requests_max.or((expected > 0).then_some(expected));
                 ensure!(
-                    expected == 0 || self.resend_requests <= expected,
+                    allowed.is_none_or(|allowed| self.resend_requests <= allowed),
                     "the venue had to repeat its resend request: the client did not send the whole range"
                 );
                 return Ok(());
@@ -80,8 +118,8 @@ impl Conduct {
             _ => return Ok(()),
         };
         if !scenario.expects(entry.direction, message.kind) {
-            ensure!(message.kind != Kind::Disconnect, problem);
-            bail!("{problem}: {}", message.text);
+            ensure!(message.kind != Kind::Disconnect, Misconduct(problem.into()));
+            bail!(Misconduct(format!("{problem}: {}", message.text)));
         }
         Ok(())
     }

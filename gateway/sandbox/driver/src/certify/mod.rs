@@ -1,11 +1,15 @@
 //! `portcullis certify`: leads a client through cases, each on a new venue, and gives verdicts.
 //!
 //! `scenario.rs` parses a case, `runner.rs` runs it against the `client.rs`, `conduct.rs` has the
-//! rules that always apply, and `verdict.rs` writes the result. `cases.rs` has the built-in ones.
+//! rules that always apply, and `verdict.rs` writes the result. `cases.rs` has the built-in ones,
+//! `random/` the one that a seed generates, and `capability.rs` what a client may leave out.
 
+mod capability;
 mod cases;
 mod client;
 mod conduct;
+mod program;
+mod random;
 mod runner;
 pub mod scenario;
 mod session;
@@ -18,7 +22,10 @@ use crate::options::{MANUAL_START_NS, Options, Service};
 use crate::values::Interval;
 use crate::wire::Protocol;
 use anyhow::{Context, ensure};
+use capability::NotRun;
 use client::Client;
+use conduct::Misconduct;
+use program::Program;
 use runner::Runner;
 use scenario::{Action, Scenario, Step};
 use std::ffi::OsString;
@@ -28,7 +35,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
-use verdict::Verdict;
+use verdict::{Outcome, Totals, Verdict};
 
 /// Suggested heartbeat intervals. A case that waits for a heartbeat is faster with a short one.
 const HEARTBEAT_S: u32 = 30;
@@ -40,7 +47,7 @@ const PERSON_TIMEOUT: Duration = Duration::from_secs(600);
 ///
 /// Each case starts CLIENT against a new venue at PORTCULLIS_HOST and PORTCULLIS_PORT, and writes
 /// instructions such as `buy A 10 ACME 99.50` to its standard input. Without CLIENT, it prints the
-/// instructions for you to carry out. Exit code 0: all cases have passed.
+/// instructions for you to carry out. Exit code 0: no case has failed.
 /// Docs: docs/test-your-client.md.
 #[derive(Debug, clap::Args)]
 pub struct CertifyArgs {
@@ -53,6 +60,9 @@ pub struct CertifyArgs {
     /// Run the built-in cases for market data instead of those for order entry
     #[arg(long, conflicts_with = "case")]
     market_data: bool,
+    /// Seed of the case `random`
+    #[arg(long, default_value_t = 1)]
+    seed: u64,
     /// Print the scenarios instead of running them
     #[arg(long)]
     print: bool,
@@ -103,9 +113,14 @@ pub fn run(args: &CertifyArgs) -> anyhow::Result<ExitCode> {
         std::fs::write(path, verdict::junit(suite, &verdicts))
             .with_context(|| format!("--junit {}", path.display()))?;
     }
-    let passed = verdicts.iter().filter(|verdict| verdict.failure.is_none()).count();
-    writeln!(out, "{passed} of {} cases passed", verdicts.len())?;
-    Ok(if passed == verdicts.len() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    let Totals { passed, failed, not_run } = Totals::of(&verdicts);
+    if not_run > 0 {
+        writeln!(out, "{not_run} not run; each line above says what the client needs")?;
+    }
+    writeln!(out, "{passed} of {} cases passed", passed + failed)?;
+    // A case that `--case` names must be run.
+    let is_complete = args.case.is_empty() || passed == scenarios.len();
+    Ok(if failed == 0 && is_complete { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// Name and text of each case.
@@ -182,7 +197,8 @@ fn run_cases(args: &CertifyArgs, scenarios: &[Scenario]) -> anyhow::Result<Vec<V
         let mut client = match &typed {
             None => {
                 let environment = environment(&sandbox, address, scenario);
-                Client::start(&args.client, &environment, sandbox.directory.path())?
+                let program = Program::start(&args.client, &environment, sandbox.directory.path())?;
+                Client::Program(Box::new(program))
             }
             Some(lines) => {
                 writeln!(out, "{case}: a new venue is at {address}; sequence numbers begin at 1")?;
@@ -197,36 +213,59 @@ fn run_cases(args: &CertifyArgs, scenarios: &[Scenario]) -> anyhow::Result<Vec<V
                 Client::Person(lines)
             }
         };
-        let protocol = args.protocol;
-        let stop = &*stop;
-        let progress = Default::default();
-        let sandbox = &mut sandbox;
-        let client = &mut client;
-        let failure = Runner { sandbox, client, scenario, protocol, timeout, stop, progress }.run();
+        let mut runner = Runner {
+            sandbox: &mut sandbox,
+            client: &mut client,
+            scenario,
+            protocol: args.protocol,
+            timeout,
+            seed: args.seed,
+            stop: &stop,
+            progress: Default::default(),
+        };
+        let failure = runner.run();
         ensure!(!stop.load(Ordering::Relaxed), "interrupted");
-        // A client that has not got that far has another problem.
-        let is_first_logon = |step: &Step| {
-            matches!(step.action, Action::Logon)
-                && step.line == scenario.steps[0].line
-                && scenario.name != "logon"
+        let missing = runner.progress.missing_capabilities;
+        let (outcome, meaning) = match failure {
+            None => (Outcome::Passed, None),
+            Some((_, error)) if error.is::<NotRun>() => {
+                (Outcome::NotRun(error.root_cause().to_string()), None)
+            }
+            Some((step, error)) => {
+                let failure = format!("line {}, `{}`: {error:#}", step.line, step.text);
+                (Outcome::Failed(failure), meaning(scenario, step, &error))
+            }
         };
-        let meaning = match &failure {
-            Some((step, _)) if is_first_logon(step) => Some("The client has not logged on.".into()),
-            _ => scenario.meaning.clone(),
-        };
-        let failure =
-            failure.map(|(step, why)| format!("line {}, `{}`: {why:#}", step.line, step.text));
         let messages = sandbox.proxy.lanes.iter().flat_map(|lane| lane.transcript.after(0));
-        let verdict = Verdict {
-            case,
+        let printed = verdicts.len();
+        verdicts.push(Verdict {
+            case: case.clone(),
             duration: begun.elapsed(),
-            failure,
+            outcome,
             meaning,
             messages: messages.map(ToString::to_string).collect(),
             client_errors: client.errors(),
-        };
-        out.write_all(verdict.text(args.messages).as_bytes())?;
-        verdicts.push(verdict);
+        });
+        if !missing.is_empty() {
+            let reason = NotRun::for_lack_of(&missing).to_string();
+            verdicts.push(Verdict::not_run(format!("{case}, in part"), reason));
+        }
+        for verdict in &verdicts[printed..] {
+            out.write_all(verdict.text(args.messages).as_bytes())?;
+        }
     }
     Ok(verdicts)
+}
+
+/// What a failure means. A built-in case says that only if its own check has failed.
+fn meaning(scenario: &Scenario, step: &Step, error: &anyhow::Error) -> Option<String> {
+    let is_first = step.line == scenario.steps[0].line;
+    let is_built_in = cases::text(&scenario.name).is_some();
+    match step.action {
+        _ if scenario.name == "logon" => scenario.meaning.clone(),
+        Action::Logon if is_first => Some("The client has not logged on.".into()),
+        Action::Logout if is_built_in => None,
+        _ if is_built_in && error.is::<Misconduct>() => None,
+        _ => scenario.meaning.clone(),
+    }
 }

@@ -1,9 +1,11 @@
 //! Runs the steps of one case: instructs the client, acts as the venue, and watches the messages.
 //!
-//! Requests are here. Next: `session.rs` and `views.rs`, which have the other steps.
+//! Requests are here. Next: `session.rs`, `views.rs` and `random/`, which have the other steps.
 
+use crate::certify::capability::{Capability, NotRun};
 use crate::certify::client::Client;
 use crate::certify::conduct::Conduct;
+use crate::certify::random;
 use crate::certify::scenario::{Action, Scenario, Step, Terms};
 use crate::controls::{Control, Direction, Port};
 use crate::driver::Sandbox;
@@ -21,7 +23,7 @@ const CONNECT_TIMEOUTS: u32 = 6;
 
 /// An order that the client was told to send.
 pub(super) struct Order {
-    terms: Terms,
+    pub(super) terms: Terms,
     /// Of the order and of the requests about it, oldest first.
     pub(super) cl_ord_ids: Vec<String>,
 }
@@ -33,6 +35,8 @@ pub(super) struct Runner<'a, 'b> {
     pub(super) protocol: Protocol,
     /// Of one step.
     pub(super) timeout: Duration,
+    /// Of the random case.
+    pub(super) seed: u64,
     pub(super) stop: &'a AtomicBool,
     pub(super) progress: Progress,
 }
@@ -42,6 +46,8 @@ pub(super) struct Progress {
     pub(super) conduct: Conduct,
     pub(super) orders: BTreeMap<String, Order>,
     pub(super) comp_id: Option<String>,
+    /// What the random case has left out.
+    pub(super) missing_capabilities: Vec<Capability>,
     is_held: bool,
     /// Numbers in the transcript: of the last checked message, and by direction of the last one
     /// that a step has matched.
@@ -52,18 +58,31 @@ pub(super) struct Progress {
 impl<'a> Runner<'a, '_> {
     /// Returns the step that fails, and why.
     pub(super) fn run(&mut self) -> Option<(&'a Step, anyhow::Error)> {
-        let timeout = self.timeout;
         let scenario = self.scenario;
         let mut has_subscribed = false;
         for step in &scenario.steps {
-            let connects = has_subscribed || matches!(step.action, Action::Logon);
-            has_subscribed = matches!(step.action, Action::Subscribe(_));
-            self.timeout = timeout.saturating_mul(if connects { CONNECT_TIMEOUTS } else { 1 });
-            if let Err(error) = self.step(step).and_then(|()| self.check_conduct()) {
+            if let Err(error) = self.run_step(step, has_subscribed) {
                 return Some((step, error));
             }
+            has_subscribed = matches!(step.action, Action::Subscribe(_));
         }
         None
+    }
+
+    pub(super) fn run_step(&mut self, step: &Step, has_subscribed: bool) -> anyhow::Result<()> {
+        let timeout = self.timeout;
+        if has_subscribed || matches!(step.action, Action::Logon) {
+            self.timeout = timeout.saturating_mul(CONNECT_TIMEOUTS);
+        }
+        let result = self.step(step).and_then(|()| self.check_conduct());
+        self.timeout = timeout;
+        result
+    }
+
+    fn require(&mut self, capability: Capability) -> anyhow::Result<()> {
+        ensure!(self.progress.comp_id.is_some(), "no `logon` comes before");
+        ensure!(self.client.has(capability)?, NotRun::for_lack_of(&[capability]));
+        Ok(())
     }
 
     fn step(&mut self, step: &Step) -> anyhow::Result<()> {
@@ -72,24 +91,39 @@ impl<'a> Runner<'a, '_> {
             Action::Logout => self.log_out()?,
             Action::SlowLogout => self.log_out_slowly()?,
             Action::Heartbeat => self.await_heartbeat()?,
+            Action::Restart => {
+                self.require(Capability::Restart)?;
+                self.restart_client()?;
+            }
+            Action::Silence => {
+                self.require(Capability::Silence)?;
+                self.fall_silent()?;
+            }
+            Action::Random => random::run(self)?,
             Action::Subscribe(symbol) => {
                 let sentence = format!("Subscribe to the book of {symbol}, unless the client has.");
                 self.client.instruct(&step.text, &sentence)?;
             }
             Action::Book(symbol) => self.book(symbol)?,
             Action::Order { label, terms } => {
-                let Terms { is_buy, quantity, symbol, price } = terms;
+                let Terms { is_buy, quantity, symbol, price, kind } = terms;
+                if let Some(kind) = kind {
+                    self.require(Capability::Order(*kind))?;
+                }
                 let order = Order { terms: terms.clone(), cl_ord_ids: Vec::new() };
                 self.progress.orders.insert(label.clone(), order);
                 let side = if *is_buy { "buy" } else { "sell" };
+                let limit = price.map(|price| format!(", limit {price}")).unwrap_or_default();
+                let kind = kind.and(step.text.rsplit(' ').next());
+                let kind = kind.map(|word| format!(", {word}")).unwrap_or_default();
                 let sentence =
-                    format!("Send order {label}: {side} {quantity} {symbol}, limit {price}.");
+                    format!("Send order {label}: {side} {quantity} {symbol}{limit}{kind}.");
                 self.request(step, &sentence, Kind::NewOrder, label)?;
             }
             Action::Replace { label, quantity, price } => {
                 let terms = &mut self.order(label).terms;
                 terms.quantity = *quantity;
-                terms.price = *price;
+                terms.price = Some(*price);
                 let sentence =
                     format!("Replace order {label}: total quantity {quantity}, limit {price}.");
                 self.request(step, &sentence, Kind::Replace, label)?;
@@ -189,7 +223,12 @@ impl<'a> Runner<'a, '_> {
             ("instrument", sent.instrument.as_ref().is_none_or(|named| *named == instrument)),
             ("side", sent.is_buy.is_none_or(|is_buy| is_buy == terms.is_buy)),
             ("quantity", kind == Kind::Cancel || sent.quantity == Some(terms.quantity)),
-            ("price", kind == Kind::Cancel || sent.price == Some(terms.price)),
+            ("price", kind == Kind::Cancel || terms.price.is_none() || sent.price == terms.price),
+            (
+                "order kind",
+                kind != Kind::NewOrder
+                    || terms.kind.is_none_or(|kind| sent.order_kinds.contains(&kind)),
+            ),
         ];
         if let Some((field, _)) = checks.into_iter().find(|(_, is_right)| !is_right) {
             bail!("the request has the wrong {field}: {}", sent.text);

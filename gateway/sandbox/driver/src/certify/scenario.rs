@@ -4,7 +4,7 @@
 
 use crate::controls::{Control, Direction};
 use crate::values::Decimal;
-use crate::wire::{Kind, Protocol};
+use crate::wire::{Kind, OrderKind, Protocol};
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::{Parser, ValueEnum};
 
@@ -33,6 +33,9 @@ pub(super) enum Action {
     /// A logout that the venue confirms late.
     SlowLogout,
     Heartbeat,
+    Restart,
+    Silence,
+    Random,
     Subscribe(String),
     Book(String),
     Order {
@@ -76,7 +79,9 @@ pub(super) struct Terms {
     pub(super) is_buy: bool,
     pub(super) quantity: Decimal,
     pub(super) symbol: String,
-    pub(super) price: Decimal,
+    pub(super) price: Option<Decimal>,
+    /// `None`: a limit order, with the time in force that the client chooses.
+    pub(super) kind: Option<OrderKind>,
 }
 
 #[derive(Parser)]
@@ -115,7 +120,7 @@ impl Scenario {
 
     /// Whether it waits for a heartbeat in real time.
     pub(super) fn awaits_heartbeat(&self) -> bool {
-        self.steps.iter().any(|step| matches!(step.action, Action::Heartbeat))
+        self.steps.iter().any(|step| matches!(step.action, Action::Heartbeat | Action::Silence))
     }
 
     /// Whether a step expects such a message, which otherwise fails the case.
@@ -132,21 +137,27 @@ impl Scenario {
     }
 }
 
-fn action(arguments: &[&str]) -> anyhow::Result<Action> {
+pub(super) fn action(arguments: &[&str]) -> anyhow::Result<Action> {
     Ok(match *arguments {
         ["logon"] => Action::Logon,
         ["logout"] => Action::Logout,
         ["slow-logout"] => Action::SlowLogout,
         ["heartbeat"] => Action::Heartbeat,
+        ["restart"] => Action::Restart,
+        ["silence"] => Action::Silence,
+        ["random"] => Action::Random,
         ["subscribe", symbol] => Action::Subscribe(symbol.into()),
         ["book", symbol] => Action::Book(symbol.into()),
         ["hold"] => Action::Hold(true),
         ["release"] => Action::Hold(false),
         ["test-request"] => Action::TestRequest,
-        [side @ ("buy" | "sell"), label, quantity, symbol, price] => {
+        [side @ ("buy" | "sell"), label, quantity, symbol, ref rest @ ..]
+            if matches!(rest.len(), 1 | 2) =>
+        {
             let quantity = quantity.parse()?;
-            let price = price.parse()?;
-            let terms = Terms { is_buy: side == "buy", quantity, symbol: symbol.into(), price };
+            let (price, kind) = price_and_kind(rest)?;
+            let is_buy = side == "buy";
+            let terms = Terms { is_buy, quantity, symbol: symbol.into(), price, kind };
             Action::Order { label: label.into(), terms }
         }
         ["replace", label, quantity, price] => Action::Replace {
@@ -179,7 +190,7 @@ fn action(arguments: &[&str]) -> anyhow::Result<Action> {
         [name @ ("subscribe" | "book"), ..] => bail!("write `{name} SYMBOL`"),
         [
             name @ ("logon" | "logout" | "slow-logout" | "heartbeat" | "hold" | "release"
-            | "test-request"),
+            | "test-request" | "restart" | "silence" | "random"),
             ..,
         ] => {
             bail!("`{name}` takes no arguments")
@@ -196,6 +207,28 @@ fn action(arguments: &[&str]) -> anyhow::Result<Action> {
     })
 }
 
+/// Reads `PRICE`, `PRICE KIND`, `PRICE KIND=VALUE`, or a kind that has no price.
+fn price_and_kind(words: &[&str]) -> anyhow::Result<(Option<Decimal>, Option<OrderKind>)> {
+    let without_price = OrderKind::from_str(words[0], true).ok();
+    if let ([_], Some(kind)) = (words, without_price.filter(|kind| kind.replaces_price())) {
+        return Ok((None, Some(kind)));
+    }
+    let price = Some(words[0].parse()?);
+    let Some(word) = words.get(1) else { return Ok((price, None)) };
+    let (name, value) = word.split_once('=').map_or((*word, None), |(a, b)| (a, Some(b)));
+    let kind = OrderKind::from_str(name, true).map_err(|_| {
+        let names: Vec<_> = OrderKind::value_variants().iter().map(ToString::to_string).collect();
+        anyhow!("`{name}` is not one of {}", names.join(", "))
+    })?;
+    ensure!(!kind.replaces_price(), "write `{kind}` instead of the price");
+    match value {
+        Some(value) if kind.has_value() => drop(value.parse::<Decimal>()?),
+        Some(_) => bail!("`{kind}` takes no value"),
+        None => ensure!(!kind.has_value(), "write `{kind}=VALUE`"),
+    }
+    Ok((price, Some(kind)))
+}
+
 /// Reads `FIRST=NUMBER` and `SECOND=NUMBER`, in any order.
 pub(super) fn values(
     arguments: &[&str],
@@ -207,7 +240,15 @@ pub(super) fn values(
 
 fn value(arguments: &[&str], name: &str) -> anyhow::Result<Option<Decimal>> {
     let text = arguments.iter().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
-    text.map(str::parse).transpose()
+    text.map(number).transpose()
+}
+
+/// A decimal, or a floating-point number as programs print it, such as `1E+1`.
+fn number(text: &str) -> anyhow::Result<Decimal> {
+    text.parse().or_else(|error| match text.parse::<f64>() {
+        Ok(number) if number.abs() < 9e10 => Ok(Decimal((number * 1e8).round() as i64)),
+        _ => Err(error),
+    })
 }
 
 fn message_kind(name: &str) -> anyhow::Result<Kind> {
@@ -257,6 +298,10 @@ mod tests {
             ("buy B 10 ACME", "write `buy LABEL QUANTITY SYMBOL PRICE`"),
             ("buy A 1 ACME 2", "an earlier order has the label A"),
             ("buy B 1,5 ACME 2", "`1,5` is not a decimal"),
+            ("buy B 1 ACME 2 stop", "write `stop=VALUE`"),
+            ("buy B 1 ACME 2 ioc=1", "`ioc` takes no value"),
+            ("buy B 1 ACME 2 market", "write `market` instead of the price"),
+            ("buy B 1 ACME 2 day", "`day` is not one of market,"),
             ("fill 1 --order B", "no earlier `buy` or `sell` has the label B"),
             ("report A filled=1 left=2", "write filled=QUANTITY open=QUANTITY"),
             ("expect venue filled A", "is not one of negotiate, logon"),

@@ -1,5 +1,6 @@
-//! The steps about the session itself: logon, logout, heartbeats and test requests.
+//! The steps about the session itself: logon, logout, heartbeats, silence and restarts.
 
+use crate::certify::client::Client;
 use crate::certify::runner::Runner;
 use crate::controls::Direction::{ToClient, ToVenue};
 use crate::controls::{Control, Port};
@@ -17,6 +18,8 @@ const LOGOUT_HOLD_DIVISOR: u32 = 30;
 const LOGOUT_HOLD_MAX: Duration = Duration::from_secs(1);
 /// A heartbeat may be late by this part of the timeout.
 const HEARTBEAT_SLACK_DIVISOR: u32 = 5;
+/// Heartbeat intervals of silence after which a client must have closed the connection.
+const SILENT_INTERVALS_MAX: u32 = 3;
 
 impl Runner<'_, '_> {
     pub(super) fn log_on(&mut self) -> anyhow::Result<()> {
@@ -86,8 +89,7 @@ impl Runner<'_, '_> {
     /// Waits in real time for a heartbeat at the interval of the client's Logon. Meanwhile the
     /// venue sends heartbeats and no test request.
     pub(super) fn await_heartbeat(&mut self) -> anyhow::Result<()> {
-        let intervals = self.transcript().after(0).filter_map(|it| it.message.heartbeat_interval);
-        let interval = intervals.last().context("no `logon` comes before")?;
+        let interval = self.heartbeat_interval()?;
         let time_max = interval.mul_f64(1.2) + self.timeout / HEARTBEAT_SLACK_DIVISOR;
         self.skip_messages()?;
         let begun = Instant::now();
@@ -102,6 +104,62 @@ impl Runner<'_, '_> {
         bail!(
             "the client has sent no heartbeat within {time_max:.1?}, and its interval is {interval:?}"
         )
+    }
+
+    /// Withholds the venue's messages until the client gives up the connection. They are lost.
+    pub(super) fn fall_silent(&mut self) -> anyhow::Result<()> {
+        let silence_max = self.heartbeat_interval()? * SILENT_INTERVALS_MAX;
+        self.skip_messages()?;
+        self.progress.conduct.may_leave = true;
+        self.faults()?.of(ToClient).is_held = true;
+        let timeout = self.timeout;
+        self.timeout = silence_max + timeout / HEARTBEAT_SLACK_DIVISOR;
+        let closed = self.await_close("the client has not closed the silent connection");
+        self.timeout = timeout;
+        closed?;
+        self.faults()?.of(ToClient).is_held = false;
+        Ok(())
+    }
+
+    /// Ends the client without a logout, and starts it again. Delayed messages are lost.
+    pub(super) fn restart_client(&mut self) -> anyhow::Result<()> {
+        self.skip_messages()?;
+        self.progress.conduct.may_leave = true;
+        if let Client::Program(program) = self.client {
+            program.kill();
+            self.sandbox.settle()?;
+            self.drop_connections();
+        }
+        match self.client {
+            Client::Program(program) => program.start_again(),
+            Client::Person(_) => {
+                self.client
+                    .instruct("", "Kill the client without a logout, and start it again.")?;
+                self.await_close("the client has not closed the connection")
+            }
+        }
+    }
+
+    /// Waits until the client closes its connection or opens another one, and drops both.
+    fn await_close(&mut self, missing: &str) -> anyhow::Result<()> {
+        self.wait(missing, |runner| {
+            let closed = runner.find(ToVenue, Kind::Disconnect, |_| true);
+            Ok(closed.or_else(|| runner.find(ToVenue, Kind::Logon, |_| true)))
+        })?;
+        self.drop_connections();
+        self.sandbox.settle()
+    }
+
+    fn drop_connections(&mut self) {
+        if let Some(comp_id) = &self.progress.comp_id {
+            self.sandbox.proxy.disconnect(comp_id, Port::OrderEntry);
+        }
+    }
+
+    /// Of the client's last Logon.
+    fn heartbeat_interval(&self) -> anyhow::Result<Duration> {
+        let intervals = self.transcript().after(0).filter_map(|it| it.message.heartbeat_interval);
+        intervals.last().context("no `logon` comes before")
     }
 
     /// No step matches the messages so far.

@@ -3,12 +3,22 @@
 use std::fmt::Write;
 use std::time::Duration;
 
+/// Messages that the text of a failed case has, unless all are requested.
+const MESSAGES_SHOWN_MAX: usize = 100;
+
+pub(super) enum Outcome {
+    Passed,
+    /// With the step and the cause.
+    Failed(String),
+    /// With what the client needs for it.
+    NotRun(String),
+}
+
 pub(super) struct Verdict {
     pub(super) case: String,
     pub(super) duration: Duration,
-    /// The step and the cause; `None`: the case has passed.
-    pub(super) failure: Option<String>,
-    /// What a failure of this case means.
+    pub(super) outcome: Outcome,
+    /// What its failure means.
     pub(super) meaning: Option<String>,
     pub(super) messages: Vec<String>,
     /// The end of the client's standard error.
@@ -16,46 +26,85 @@ pub(super) struct Verdict {
 }
 
 impl Verdict {
-    /// A failed case always has its messages.
+    pub(super) fn not_run(case: String, reason: String) -> Self {
+        Self {
+            case,
+            duration: Duration::ZERO,
+            outcome: Outcome::NotRun(reason),
+            meaning: None,
+            messages: Vec::new(),
+            client_errors: Vec::new(),
+        }
+    }
+
+    /// A failed case always has its last messages.
     pub(super) fn text(&self, with_messages: bool) -> String {
-        let mut text = match &self.failure {
-            None => format!("PASS {}\n", self.case),
-            Some(failure) => format!("FAIL {}: {failure}\n", self.case),
+        let mut text = match &self.outcome {
+            Outcome::Passed => format!("PASS {}\n", self.case),
+            Outcome::Failed(failure) => format!("FAIL {}: {failure}\n", self.case),
+            Outcome::NotRun(reason) => format!("NOT RUN {}: {reason}\n", self.case),
         };
-        if let Some(meaning) = self.meaning.as_ref()
-            && self.failure.is_some()
-        {
-            text += &format!("  {meaning}\n");
+        let has_failed = matches!(self.outcome, Outcome::Failed(_));
+        text.extend(self.meaning.iter().map(|meaning| format!("  {meaning}\n")));
+        if with_messages || has_failed {
+            let shown_max = if with_messages { usize::MAX } else { MESSAGES_SHOWN_MAX };
+            let omitted = self.messages.len().saturating_sub(shown_max);
+            if omitted > 0 {
+                text += &format!("    ({omitted} earlier messages; --messages shows them)\n");
+            }
+            text.extend(self.messages[omitted..].iter().map(|message| format!("    {message}\n")));
         }
-        if with_messages || self.failure.is_some() {
-            text.extend(self.messages.iter().map(|message| format!("    {message}\n")));
-        }
-        if self.failure.is_some() {
+        if has_failed {
             text.extend(self.client_errors.iter().map(|line| format!("    stderr {line}\n")));
         }
         text
     }
 }
 
+/// Numbers of cases.
+#[derive(Default)]
+pub(super) struct Totals {
+    pub(super) passed: usize,
+    pub(super) failed: usize,
+    pub(super) not_run: usize,
+}
+
+impl Totals {
+    pub(super) fn of(verdicts: &[Verdict]) -> Self {
+        let mut totals = Self::default();
+        for verdict in verdicts {
+            match verdict.outcome {
+                Outcome::Passed => totals.passed += 1,
+                Outcome::Failed(_) => totals.failed += 1,
+                Outcome::NotRun(_) => totals.not_run += 1,
+            }
+        }
+        totals
+    }
+}
+
 pub(super) fn junit(suite: &str, verdicts: &[Verdict]) -> String {
-    let failures = verdicts.iter().filter(|verdict| verdict.failure.is_some()).count();
+    let Totals { failed, not_run, .. } = Totals::of(verdicts);
     let mut xml = format!(
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n  <testsuite name=\"{suite}\" \
-         tests=\"{}\" failures=\"{failures}\" errors=\"0\">\n",
+         tests=\"{}\" failures=\"{failed}\" errors=\"0\" skipped=\"{not_run}\">\n",
         verdicts.len()
     );
     for verdict in verdicts {
         let name = escape(&verdict.case);
         let seconds = verdict.duration.as_secs_f64();
-        let failure = verdict.failure.as_deref().map(escape);
         let meaning = escape(verdict.meaning.as_deref().unwrap_or_default());
+        let outcome = match &verdict.outcome {
+            Outcome::Passed => String::new(),
+            Outcome::Failed(failure) => {
+                format!("      <failure message=\"{}\">{meaning}</failure>\n", escape(failure))
+            }
+            Outcome::NotRun(reason) => format!("      <skipped message=\"{}\"/>\n", escape(reason)),
+        };
         let _ = writeln!(
             xml,
-            "    <testcase classname=\"{suite}\" name=\"{name}\" time=\"{seconds:.3}\">\n{}      \
+            "    <testcase classname=\"{suite}\" name=\"{name}\" time=\"{seconds:.3}\">\n{outcome}      \
              <system-out>{}</system-out>\n      <system-err>{}</system-err>\n    </testcase>",
-            failure
-                .map(|it| format!("      <failure message=\"{it}\">{meaning}</failure>\n"))
-                .unwrap_or_default(),
             escape(&verdict.messages.join("\n")),
             escape(&verdict.client_errors.join("\n")),
         );
@@ -84,7 +133,7 @@ mod tests {
         let verdict = Verdict {
             case: text.into(),
             duration: Duration::ZERO,
-            failure: Some(text.into()),
+            outcome: Outcome::Failed(text.into()),
             meaning: Some(text.into()),
             messages: vec![text.into()],
             client_errors: vec!["\u{1b}[31m".into()],

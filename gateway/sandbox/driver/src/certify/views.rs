@@ -1,34 +1,79 @@
-//! The steps that ask a client what it knows of an order or a book, and compare that with the
+//! The steps that ask a client what it knows of an order, its position or a book, and compare that with the
 //! venue.
 
 use crate::certify::runner::Runner;
 use crate::certify::scenario::{Quantities, values};
 use crate::values::Decimal;
 use anyhow::{Context, bail};
+use std::fmt;
 use std::time::{Duration, Instant};
 
 /// Interval at which a query with a wrong response is repeated.
 const QUERY_INTERVAL: Duration = Duration::from_millis(20);
 
 /// An instruction to print two values.
-struct Question<'a> {
-    verb: &'a str,
+#[derive(Clone, Copy)]
+pub(super) struct Question<'a> {
+    verb: &'static str,
     subject: &'a str,
-    names: [&'a str; 2],
+    names: [&'static str; 2],
+    /// Largest difference that counts as equal.
+    tolerance: Decimal,
 }
+
+impl<'a> Question<'a> {
+    pub(super) const fn order(label: &'a str) -> Self {
+        Self { verb: "report", subject: label, names: ["filled", "open"], tolerance: Decimal(0) }
+    }
+
+    /// Cash may come from a rounded average price, or from floating point.
+    pub(super) const fn position(symbol: &'a str) -> Self {
+        let tolerance = Decimal(400_000);
+        Self { verb: "position", subject: symbol, names: ["quantity", "cash"], tolerance }
+    }
+
+    const fn book(symbol: &'a str) -> Self {
+        Self { verb: "book", subject: symbol, names: ["bid", "ask"], tolerance: Decimal(0) }
+    }
+}
+
+/// The error for a client whose values differ from the venue's.
+#[derive(Debug)]
+pub(super) struct WrongView {
+    names: [&'static str; 2],
+    shown: [Decimal; 2],
+    right: [Decimal; 2],
+    hint: &'static str,
+}
+
+impl WrongView {
+    /// The client's values minus the venue's.
+    pub(super) fn differences(&self) -> [i64; 2] {
+        [0, 1].map(|at| self.shown[at].0.saturating_sub(self.right[at].0))
+    }
+}
+
+impl fmt::Display for WrongView {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let [first, second] = self.names;
+        let [shown, right] =
+            [self.shown, self.right].map(|[a, b]| format!("{first}={a} {second}={b}"));
+        write!(f, "the client reports {shown}, and the venue has {right}{}", self.hint)
+    }
+}
+
+impl std::error::Error for WrongView {}
 
 impl Runner<'_, '_> {
     pub(super) fn report(&mut self, label: &str, expected: Quantities) -> anyhow::Result<()> {
-        let question = Question { verb: "report", subject: label, names: ["filled", "open"] };
-        self.query(&question, |runner| {
+        self.query(Question::order(label), |runner| {
             let open = expected.open.map_or_else(|| runner.open_at_venue(label), Ok)?;
             Ok([expected.filled, Some(open)])
         })
     }
 
     pub(super) fn book(&mut self, symbol: &str) -> anyhow::Result<()> {
-        let question = Question { verb: "book", subject: symbol, names: ["bid", "ask"] };
-        self.query(&question, |runner| {
+        self.query(Question::book(symbol), |runner| {
             let status = runner.sandbox.market.status();
             let best = |side| serde_json::from_value(status[symbol][side].clone());
             let cause = || format!("{symbol} has no quotes; start its market with `price`");
@@ -37,12 +82,12 @@ impl Runner<'_, '_> {
     }
 
     /// Polls until the client's values are the expected ones. It may still be reading its messages.
-    fn query(
+    pub(super) fn query(
         &mut self,
-        question: &Question<'_>,
-        expected: impl Fn(&mut Self) -> anyhow::Result<[Option<Decimal>; 2]>,
+        question: Question<'_>,
+        mut expected: impl FnMut(&mut Self) -> anyhow::Result<[Option<Decimal>; 2]>,
     ) -> anyhow::Result<()> {
-        let Question { verb, subject, names: [first, second] } = *question;
+        let Question { verb, subject, names: [first, second], tolerance } = question;
         let description = if verb == "book" { "the best prices of" } else { "order" };
         let sentence =
             format!("Type what the client shows for {description} {subject}: {first}=N {second}=N");
@@ -59,20 +104,23 @@ impl Runner<'_, '_> {
             };
             let expected = expected(self)?;
             let right = [0, 1].map(|at| expected[at].unwrap_or(shown[at]));
-            if shown == right {
+            let hint = self.progress.conduct.hint();
+            let view = WrongView { names: question.names, shown, right, hint };
+            if view
+                .differences()
+                .iter()
+                .all(|difference| difference.saturating_abs() <= tolerance.0)
+            {
                 return Ok(());
             }
             if self.client.is_person() || begun.elapsed() >= self.timeout {
-                let [shown, right] =
-                    [shown, right].map(|[a, b]| format!("{first}={a} {second}={b}"));
-                let hint = self.progress.conduct.hint();
-                bail!("the client reports {shown}, and the venue has {right}{hint}");
+                bail!(view);
             }
             self.pause(QUERY_INTERVAL)?;
         }
     }
 
-    fn open_at_venue(&mut self, label: &str) -> anyhow::Result<Decimal> {
+    pub(super) fn open_at_venue(&mut self, label: &str) -> anyhow::Result<Decimal> {
         self.sandbox.settle()?;
         let comp_id = self.progress.comp_id.as_ref().context("no `logon` comes before")?;
         let order_id = self.order_id(label);

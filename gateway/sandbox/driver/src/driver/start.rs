@@ -46,7 +46,7 @@ impl Sandbox {
             let _ = rustix::thread::disable_transparent_huge_pages(true);
         }
         let directory = Directory::create()?;
-        let feed = Feed::open()?;
+        let feed = Feed::open(options.clock)?;
         let proxy = Proxy::open(&options)?;
         let mut reserved_ports = Vec::new();
         // A reset restarts the processes that listen on these.

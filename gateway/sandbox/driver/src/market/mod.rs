@@ -9,6 +9,7 @@ mod prices;
 mod trader;
 
 pub(crate) use book::Behaviour;
+pub(crate) use prices::Random;
 pub(crate) use trader::{Instrument, Order};
 
 use crate::values::Decimal;
@@ -20,11 +21,13 @@ use sbe_schemas::internal::{NS_PER_S, ONE};
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{Side, TimeInForce};
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use trader::Trader;
 
 /// Interval at which the market moves while the clock runs.
 pub(crate) const STEP_NS: u64 = NS_PER_S / 2;
+const QUOTES_PER_FLUSH: usize = 200;
 /// First prices of the instruments of the sandbox and the demo venue.
 pub(crate) const PRICES: [(&str, Decimal); 5] = [
     ("BTC-USD", Decimal(60_000 * ONE)),
@@ -56,6 +59,8 @@ pub(crate) struct Market {
     books: Vec<Book>,
     /// Orders of the maker outside `books`, with their ClOrdIDs.
     loose_quotes: Vec<(u64, Order)>,
+    /// Orders of the maker that stay until they are withdrawn, by ClOrdID.
+    lasting_quotes: BTreeMap<u64, Order>,
     seed: u64,
     /// Of books that are added.
     behaviour: Behaviour,
@@ -82,6 +87,7 @@ impl Market {
             taker,
             books,
             loose_quotes: Vec::new(),
+            lasting_quotes: BTreeMap::new(),
             seed,
             behaviour,
             stepped_ns: now_ns,
@@ -203,6 +209,27 @@ impl Market {
         self.flush_maker()
     }
 
+    /// Sends orders of the maker that stay until [`Self::withdraw_quotes`].
+    pub(crate) fn place_quotes(&mut self, orders: &[Order]) -> anyhow::Result<()> {
+        for orders in orders.chunks(QUOTES_PER_FLUSH) {
+            for order in orders {
+                let cl_ord_id = self.maker.enter(*order, TimeInForce::GoodTillCancel);
+                self.lasting_quotes.insert(cl_ord_id, *order);
+            }
+            self.flush_maker()?;
+        }
+        Ok(())
+    }
+
+    /// Cancels what is left of the orders of [`Self::place_quotes`].
+    pub(crate) fn withdraw_quotes(&mut self) -> anyhow::Result<()> {
+        self.flush_maker()?;
+        for (cl_ord_id, quote) in std::mem::take(&mut self.lasting_quotes) {
+            self.maker.cancel(cl_ord_id, quote);
+        }
+        self.flush_maker()
+    }
+
     /// Sends an IOC order of the taker.
     pub(crate) fn take(&mut self, order: Order) -> anyhow::Result<Vec<Trade>> {
         self.taker.enter(order, TimeInForce::ImmediateOrCancel);
@@ -233,6 +260,7 @@ impl Market {
     /// Sends the maker's requests, and forgets the quotes that have ended.
     fn flush_maker(&mut self) -> anyhow::Result<()> {
         for cl_ord_id in self.maker.flush()?.iter().filter_map(ended_order) {
+            self.lasting_quotes.remove(&cl_ord_id);
             for book in &mut self.books {
                 book.quotes.remove(&cl_ord_id);
             }

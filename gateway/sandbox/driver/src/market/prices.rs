@@ -6,6 +6,7 @@
 
 use sbe_schemas::internal::NS_PER_S;
 use std::f64::consts::TAU;
+use std::ops::RangeInclusive;
 
 const OCTAVES: u32 = 25;
 const SHORTEST_PERIOD_NS: u64 = NS_PER_S / 2;
@@ -14,15 +15,21 @@ const VARIANCE_PER_S: f64 = 4.3;
 const S_PER_DAY: f64 = 86_400.0;
 
 /// Pseudorandom numbers from a seed.
-pub(super) struct Random(u64);
+pub(crate) struct Random(u64);
 
 impl Random {
-    pub(super) fn new(seeds: impl IntoIterator<Item = u64>) -> Self {
+    pub(crate) fn new(seeds: impl IntoIterator<Item = u64>) -> Self {
         seeds.into_iter().fold(Self(0), |mut random, seed| Self(random.next() ^ seed))
     }
 
     pub(super) fn next(&mut self) -> u64 {
         sys::split_mix::split_mix(&mut self.0)
+    }
+
+    /// One of these numbers.
+    pub(crate) fn within(&mut self, range: RangeInclusive<i64>) -> i64 {
+        let count = range.end().abs_diff(*range.start()) + 1;
+        range.start().wrapping_add_unsigned(self.next() % count)
     }
 
     /// From 0 to below 1.

@@ -6,6 +6,7 @@ use crate::members::{Members, WEB_SESSION};
 use crate::options::Service;
 use crate::proxy::Lane;
 use crate::proxy::faults::Fault;
+use crate::proxy::keep_alive::KeepAlive;
 use crate::proxy::pipe::Pipe;
 use crate::proxy::transcript::Transcript;
 use crate::venue::{COMP_ID, Venue};
@@ -16,7 +17,7 @@ use admin::request::{Action, MassAction, Scope};
 use mio::net::TcpStream;
 use sbe_schemas::internal::NS_PER_S;
 use std::net::Shutdown;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use sys::threads::clock::utc_now_ns;
 
 /// What all links share.
@@ -29,6 +30,7 @@ pub(super) struct Shared<'a> {
     pub(super) is_strict: bool,
     /// SendingTime must show the host's time, which is not the venue's.
     pub(super) corrects_sending_time: bool,
+    pub(super) has_manual_clock: bool,
 }
 
 pub(super) struct Link {
@@ -53,6 +55,7 @@ pub(super) struct Link {
     pub(super) is_finished: bool,
     /// SBE: the highest number of a report so far. Lower ones are retransmissions.
     report_seq: u64,
+    keep_alive: KeepAlive,
 }
 
 impl Link {
@@ -75,6 +78,7 @@ impl Link {
             awaits_logon: false,
             is_half_closed: false,
             report_seq: 0,
+            keep_alive: KeepAlive::default(),
         }
     }
 
@@ -91,6 +95,13 @@ impl Link {
         }
         while let Some(frame) = self.take(Direction::ToClient, shared) {
             self.pass_to_client(frame, shared);
+        }
+        // A keep-alive must not overtake the messages that a fault holds back.
+        if shared.has_manual_clock
+            && self.delay(Direction::ToClient, shared.lane) == Some(Duration::ZERO)
+            && let Some(next_seq) = self.keep_alive.due(Instant::now())
+        {
+            self.pass_to_client(sbe::sequence(next_seq), shared);
         }
         let faults = shared.lane.faults.get_mut(&self.session);
         let stays_open = faults.as_ref().is_some_and(|faults| faults.stays_open);
@@ -172,6 +183,13 @@ impl Link {
         } else if is_rejected {
             self.protocol.reverse_side(&mut frame);
         }
+        if message.kind == Kind::Replace
+            && let Some(faults) = shared.lane.faults.get_mut(&owner)
+            && let Some(damage) = faults.rejects.damage.take()
+        {
+            self.protocol.damage(&mut frame, damage);
+        }
+        self.keep_alive.on_client_message(&message);
         self.forward(Direction::ToVenue, frame, message, shared);
         Ok(())
     }
@@ -183,7 +201,8 @@ impl Link {
         if is_logon && !shared.is_strict {
             let target = fields.get(56).filter(|target| *target != COMP_ID.as_bytes());
             self.target_comp_id = target.map(<[u8]>::to_vec);
-            fields.remove_username();
+            // The venue accepts only the CompID as Username.
+            fields.remove(553);
         }
         if is_logon && self.is_signed {
             fields.sign();
@@ -247,6 +266,7 @@ impl Link {
             message = self.protocol.read(&frame);
         }
         self.has_logged_on |= message.kind == Kind::Logon;
+        self.keep_alive.on_venue_message(&message, Instant::now());
         if let (Protocol::Sbe, Some(seq)) = (self.protocol, message.seq) {
             message.is_resent = seq <= self.report_seq;
             self.report_seq = self.report_seq.max(seq);

@@ -1,9 +1,11 @@
 //! The proxy between clients and the venue. It owns the public ports, so they outlast a reset.
 //!
 //! `link.rs` is one connection, `pipe.rs` one direction of it, `faults.rs` and `rejects.rs` what
-//! the controls have set, and `transcript.rs` what has passed.
+//! the controls have set, and `transcript.rs` what has passed. `keep_alive.rs` stands in for the
+//! venue's timer while its clock is stopped.
 
 pub(crate) mod faults;
+mod keep_alive;
 mod link;
 mod pipe;
 pub(crate) mod rejects;
@@ -11,7 +13,7 @@ pub(crate) mod transcript;
 
 use crate::controls::{Direction, Port};
 use crate::members::Members;
-use crate::options::{Options, Service};
+use crate::options::{ClockMode, Options, Service};
 use crate::venue::Venue;
 use crate::wire::Message;
 use anyhow::Context;
@@ -56,6 +58,7 @@ pub(crate) struct Proxy {
     is_strict: bool,
     /// Gives FIX messages to clients the host's time as SendingTime.
     pub(crate) corrects_sending_time: bool,
+    has_manual_clock: bool,
 }
 
 impl Proxy {
@@ -78,6 +81,7 @@ impl Proxy {
             checks_times: options.has_limits,
             is_strict: options.strict,
             corrects_sending_time,
+            has_manual_clock: options.clock == ClockMode::Manual,
         })
     }
 
@@ -136,13 +140,20 @@ impl Proxy {
                 }
             }
         }
-        let Self { checks_times, is_strict, corrects_sending_time, .. } = *self;
+        let Self { checks_times, is_strict, corrects_sending_time, has_manual_clock, .. } = *self;
         for link in &mut self.links {
             let lane = &mut self.lanes[link.port as usize];
             let venue = &mut *venue;
             let members = &mut *members;
-            let mut shared =
-                Shared { venue, members, lane, checks_times, is_strict, corrects_sending_time };
+            let mut shared = Shared {
+                venue,
+                members,
+                lane,
+                checks_times,
+                is_strict,
+                corrects_sending_time,
+                has_manual_clock,
+            };
             has_worked |= link.turn(&mut shared)?;
         }
         for link in self.links.extract_if(.., |link| link.is_finished) {

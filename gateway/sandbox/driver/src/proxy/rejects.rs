@@ -61,6 +61,15 @@ fn find<const N: usize>(name: &str, all: [(&str, Reason); N]) -> anyhow::Result<
     found.with_context(|| format!("`{name}` is not one of {}", names()))
 }
 
+/// The level at which the venue rejects a damaged message. SBE has only one.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Damage {
+    /// FIX: Reject (3).
+    SessionLevel,
+    /// FIX: BusinessMessageReject (j).
+    BusinessLevel,
+}
+
 /// A request that the venue is made to reject.
 #[derive(Debug)]
 struct Forced {
@@ -75,6 +84,8 @@ pub(crate) struct Rejects {
     /// How many new orders are still to be rejected, and how many cancels and replaces.
     due: [Option<(u32, Reason)>; 2],
     forced: VecDeque<Forced>,
+    /// Of the next replace.
+    pub(crate) damage: Option<Damage>,
 }
 
 impl Rejects {

@@ -3,7 +3,7 @@
 use crate::proxy::rejects::Reason;
 use crate::values::timestamp;
 use crate::venue::MEMBER_SECRET;
-use crate::wire::{Kind, Message};
+use crate::wire::{Kind, Message, OrderKind};
 use codecs::fix::frame::{self, Frame};
 use jiff::SignedDuration;
 use jiff::civil::DateTime;
@@ -72,9 +72,8 @@ impl Fields {
         self.0.splice(trailer..trailer, credentials);
     }
 
-    /// The venue accepts only the CompID as Username.
-    pub(crate) fn remove_username(&mut self) {
-        self.0.retain(|(tag, _)| *tag != 553);
+    pub(crate) fn remove(&mut self, tag: u32) {
+        self.0.retain(|(found, _)| *found != tag);
     }
 
     /// Makes it a possible duplicate of itself.
@@ -206,6 +205,14 @@ pub(super) fn read(frame: &[u8]) -> Option<Message> {
         is_buy: fields.get(54).map(|side| side == b"1"),
         quantity: fields.parsed(38),
         price: fields.parsed(44),
+        order_kinds: if kind == Kind::NewOrder {
+            OrderKind::all_of_fix(&fields)
+        } else {
+            Vec::new()
+        },
+        last_qty: fields.parsed(32),
+        last_px: fields.parsed(31),
+        next_seq: None,
     })
 }
 

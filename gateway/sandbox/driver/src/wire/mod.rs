@@ -3,9 +3,12 @@
 //! [`Message`] is what both protocols have in common. `fix.rs` and `sbe.rs` have the rest.
 
 pub(crate) mod fix;
+mod order_kind;
 pub(crate) mod sbe;
 
-use crate::proxy::rejects::Reason;
+pub(crate) use order_kind::OrderKind;
+
+use crate::proxy::rejects::{Damage, Reason};
 use crate::values::Decimal;
 use serde::Serialize;
 use std::fmt;
@@ -44,6 +47,15 @@ impl Protocol {
         match self {
             Self::Fix => fix::edit(frame, fix::Fields::reverse_side),
             Self::Sbe => sbe::reverse_side(frame),
+        }
+    }
+
+    /// Makes a replace invalid, so that the venue rejects the message instead of the request.
+    pub(crate) fn damage(self, frame: &mut Vec<u8>, damage: Damage) {
+        match (self, damage) {
+            (Self::Fix, Damage::SessionLevel) => fix::edit(frame, |fields| fields.remove(60)),
+            (Self::Fix, Damage::BusinessLevel) => fix::edit(frame, |fields| fields.remove(38)),
+            (Self::Sbe, _) => sbe::invalidate_side(frame),
         }
     }
 
@@ -128,6 +140,13 @@ pub struct Message {
     pub(crate) is_buy: Option<bool>,
     pub(crate) quantity: Option<Decimal>,
     pub(crate) price: Option<Decimal>,
+    /// Of a new order.
+    pub(crate) order_kinds: Vec<OrderKind>,
+    /// Of a trade or a bust.
+    pub(crate) last_qty: Option<Decimal>,
+    pub(crate) last_px: Option<Decimal>,
+    /// SBE: the sender's next sequence number, as an EstablishAck or a Sequence states it.
+    pub(crate) next_seq: Option<u64>,
 }
 
 impl Message {

@@ -3,13 +3,14 @@
 use crate::proxy::rejects::Reason;
 use crate::values::Decimal;
 use crate::venue::MEMBER_SECRET;
-use crate::wire::{Kind, Message};
+use crate::wire::order_kind::SbeTerms;
+use crate::wire::{Kind, Message, OrderKind};
 use hmac::{Hmac, KeyInit, Mac};
 use sbe_schemas::header::{Message as Template, MessageHeader, text};
 use sbe_schemas::internal::NS_PER_S;
 use sbe_schemas::order_entry as oe;
 use sbe_schemas::types::{
-    EstablishRejectReason, NegotiateRejectReason, ReportHead, RequestHead, Side,
+    EstablishRejectReason, NegotiateRejectReason, OrdType, ReportHead, RequestHead, Side,
 };
 use sha2::Sha256;
 use std::mem::offset_of;
@@ -85,7 +86,9 @@ fn read_session(bytes: &[u8]) -> Option<Message> {
     let is_reset = kind == Kind::Negotiate;
     let keepalive_ms = get::<oe::Establish>(bytes).map(|m| m.keepalive_ms.get().into());
     let heartbeat_interval = keepalive_ms.map(Duration::from_millis);
-    Some(Message { kind, comp_id, is_reset, heartbeat_interval, ..Message::default() })
+    let next_seq = (get::<oe::EstablishAck>(bytes).map(|m| m.next_seq_no.get()))
+        .or_else(|| get::<oe::Sequence>(bytes).map(|m| m.next_seq_no.get()));
+    Some(Message { kind, comp_id, is_reset, heartbeat_interval, next_seq, ..Message::default() })
 }
 
 fn read_request(bytes: &[u8]) -> Option<Message> {
@@ -111,7 +114,14 @@ fn read_request(bytes: &[u8]) -> Option<Message> {
     if let Some(m) = get::<oe::NewOrder>(bytes) {
         let cl_ord_id = name(&m.cl_ord_id);
         let accounts = Vec::from_iter(name(&m.account));
-        return Some(Message { cl_ord_id, accounts, ..with_terms!(NewOrder, m) });
+        let order_kinds = OrderKind::all_of_sbe(&SbeTerms {
+            ord_type: m.ord_type.known(),
+            time_in_force: m.time_in_force.known(),
+            conditions: m.conditions,
+            has_min_qty: m.min_qty.get().is_some(),
+            has_display_qty: m.display_qty.get().is_some(),
+        });
+        return Some(Message { cl_ord_id, accounts, order_kinds, ..with_terms!(NewOrder, m) });
     }
     let (header, block) = MessageHeader::ref_from_prefix(bytes).ok()?;
     if header.template_id.get() == oe::MassQuote::TEMPLATE_ID {
@@ -120,7 +130,14 @@ fn read_request(bytes: &[u8]) -> Option<Message> {
     }
     if let Some(m) = get::<oe::NewOrderShort>(bytes) {
         let cl_ord_id = Some(m.cl_ord_id.get().to_string());
-        return Some(Message { cl_ord_id, ..with_terms!(NewOrder, m) });
+        let order_kinds = OrderKind::all_of_sbe(&SbeTerms {
+            ord_type: Some(m.price.get().map_or(OrdType::Market, |_| OrdType::Limit)),
+            time_in_force: m.time_in_force.known(),
+            conditions: m.conditions,
+            has_min_qty: false,
+            has_display_qty: false,
+        });
+        return Some(Message { cl_ord_id, order_kinds, ..with_terms!(NewOrder, m) });
     }
     let (message, cl_ord_id, original, order_id) = match get::<oe::CancelReplace>(bytes) {
         Some(m) => (with_terms!(Replace, m), &m.cl_ord_id, &m.orig_cl_ord_id, m.order_id),
@@ -150,7 +167,7 @@ fn read_report(bytes: &[u8]) -> Option<Message> {
         };
     }
     let reject = || Message { kind: Kind::SessionReject, ..Message::default() };
-    get::<oe::BusinessReject>(bytes).map(|_| reject()).or(first_of! {
+    let message = get::<oe::BusinessReject>(bytes).map(|_| reject()).or(first_of! {
         ExecutionReportNew => Accepted, order_id;
         ExecutionReportTrade => Trade, order_id, trade_id;
         ExecutionReportReplaced => Replaced, order_id;
@@ -159,7 +176,13 @@ fn read_report(bytes: &[u8]) -> Option<Message> {
         ExecutionReportRejected => Rejected;
         CancelReject => CancelReject, order_id;
         ExecutionReportTradeBust => Bust, order_id, trade_id;
-    })
+        ExecutionReportRestated => Other, order_id;
+    })?;
+    let last = (get::<oe::ExecutionReportTrade>(bytes).map(|m| (m.last_qty, m.last_px)))
+        .or_else(|| get::<oe::ExecutionReportTradeBust>(bytes).map(|m| (m.last_qty, m.last_px)));
+    let last_qty = last.map(|(quantity, _)| quantity.into());
+    let last_px = last.map(|(_, price)| price.into());
+    Some(Message { last_qty, last_px, ..message })
 }
 
 /// The message as text, up to its signature.
@@ -209,6 +232,13 @@ pub(super) fn reverse_side(frame: &mut [u8]) {
     };
     if let Some(side) = frame.get_mut(HEADERS_BYTES + at) {
         *side = if *side == Side::Buy.code() { Side::Sell } else { Side::Buy }.code();
+    }
+}
+
+/// Gives a CancelReplace a side that the schema does not have.
+pub(super) fn invalidate_side(frame: &mut [u8]) {
+    if let Some(side) = frame.get_mut(HEADERS_BYTES + offset_of!(oe::CancelReplace, side)) {
+        *side = 0;
     }
 }
 

@@ -1,0 +1,232 @@
+//! Adds up the trades and busts that the venue has sent, and finds the report that explains a
+//! client's wrong view.
+
+use crate::certify::runner::Order;
+use crate::controls::Direction;
+use crate::proxy::transcript::Transcript;
+use crate::values::Decimal;
+use crate::wire::{Kind, Message};
+use sbe_schemas::internal::ONE;
+use std::collections::BTreeMap;
+
+/// What a client can be asked about.
+#[derive(Clone, Debug)]
+pub(super) enum Subject {
+    /// By label.
+    Order(String),
+    Position,
+}
+
+/// What a report adds, in units of 10^-8.
+#[derive(Clone, Copy, Debug, Default)]
+struct Effect {
+    filled: i64,
+    position: i64,
+    cash: i64,
+}
+
+#[derive(Debug)]
+struct Report {
+    kind: Kind,
+    /// `None`: it names no order.
+    label: Option<String>,
+    trade_id: Option<u64>,
+    effect: Effect,
+    text: String,
+}
+
+impl Report {
+    /// The change of an order's filled quantity, or of position and cash.
+    fn effect_on(&self, subject: &Subject) -> [i64; 2] {
+        match subject {
+            Subject::Position => [self.effect.position, self.effect.cash],
+            Subject::Order(label) if self.label.as_ref() == Some(label) => [self.effect.filled, 0],
+            Subject::Order(_) => [0, 0],
+        }
+    }
+
+    fn concerns(&self, subject: &Subject) -> bool {
+        match (subject, &self.label) {
+            (Subject::Order(asked), Some(named)) => asked == named,
+            _ => true,
+        }
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Ledger {
+    /// Each report once, in the venue's order.
+    reports: Vec<Report>,
+    /// Number of reports after which the client's view was right.
+    confirmed: usize,
+    /// The last entry of the transcript that was read.
+    entry_number: u64,
+}
+
+impl Ledger {
+    pub(super) fn read(&mut self, transcript: &Transcript, orders: &BTreeMap<String, Order>) {
+        for entry in transcript.after(self.entry_number) {
+            self.entry_number = entry.number;
+            let message = &entry.message;
+            let is_report = message.kind.is_application() || message.kind == Kind::SessionReject;
+            if entry.direction == Direction::ToClient && is_report {
+                let name = message.cl_ord_id.as_ref();
+                let order = (orders.iter())
+                    .find(|(_, order)| name.is_some_and(|name| order.cl_ord_ids.contains(name)));
+                self.add(message, order.map(|(label, order)| (&label[..], order.terms.is_buy)));
+            }
+        }
+    }
+
+    /// `order`: its label, and whether it buys.
+    fn add(&mut self, message: &Message, order: Option<(&str, bool)>) {
+        let label = order.map(|(label, _)| label.to_owned());
+        let filled = match (message.kind, message.last_qty) {
+            (Kind::Trade, Some(quantity)) => quantity.0,
+            (Kind::Bust, Some(quantity)) => -quantity.0,
+            _ => 0,
+        };
+        let is_same = |report: &Report| {
+            (report.trade_id, report.kind) == (message.trade_id, message.kind)
+                && report.label == label
+        };
+        let is_known =
+            if filled == 0 { message.is_resent } else { self.reports.iter().any(is_same) };
+        if is_known {
+            return;
+        }
+        let position = order.map_or(0, |(_, is_buy)| if is_buy { filled } else { -filled });
+        let cash = -(position / ONE) * message.last_px.unwrap_or_default().0;
+        self.reports.push(Report {
+            kind: message.kind,
+            label,
+            trade_id: message.trade_id,
+            effect: Effect { filled, position, cash },
+            text: message.text.clone(),
+        });
+    }
+
+    /// An order's filled quantity and 0, or position and cash.
+    pub(super) fn totals(&self, subject: &Subject) -> [Decimal; 2] {
+        let total = |at: usize| self.reports.iter().map(|it| it.effect_on(subject)[at]).sum();
+        [Decimal(total(0)), Decimal(total(1))]
+    }
+
+    /// The trades of an order that are not busted.
+    pub(super) fn trade_ids(&self, label: &str) -> Vec<u64> {
+        let ids = |kind| {
+            let reports = self.reports.iter().filter(move |report| report.kind == kind);
+            reports.filter(|it| it.label.as_deref() == Some(label)).filter_map(|it| it.trade_id)
+        };
+        ids(Kind::Trade).filter(|id| !ids(Kind::Bust).any(|busted| busted == *id)).collect()
+    }
+
+    pub(super) fn unconfirmed_labels(&self) -> Vec<String> {
+        self.reports[self.confirmed..].iter().filter_map(|report| report.label.clone()).collect()
+    }
+
+    pub(super) fn confirm_reports(&mut self) {
+        self.confirmed = self.reports.len();
+    }
+
+    /// The first unconfirmed report that explains a failure. `wrong_view`: the subject, and the
+    /// client's values minus the venue's; `None`: the client has failed in another way.
+    pub(super) fn first_wrong_report(
+        &self,
+        wrong_view: Option<(&Subject, [i64; 2])>,
+    ) -> Option<&str> {
+        let (confirmed, unconfirmed) = self.reports.split_at(self.confirmed);
+        let report = match wrong_view {
+            Some((subject, difference)) => {
+                let reports: Vec<_> =
+                    unconfirmed.iter().filter(|it| it.concerns(subject)).collect();
+                explain_totals(&reports, subject, difference).or_else(|| explain_open(&reports))
+            }
+            None => {
+                let is_new = |report: &&Report| confirmed.iter().all(|old| old.kind != report.kind);
+                let others = || unconfirmed.iter().filter(|it| it.kind != Kind::Accepted);
+                let is_unusual = |report: &&Report| report.kind != Kind::Trade;
+                (others().find(is_new).or_else(|| others().find(is_unusual)))
+                    .or_else(|| others().next())
+            }
+        };
+        report.map(|report| &report.text[..])
+    }
+}
+
+/// The trade or bust from which on the client has stopped, or the one that it has skipped or
+/// applied twice, or else the first one.
+fn explain_totals<'a>(
+    reports: &[&'a Report],
+    subject: &Subject,
+    difference: [i64; 2],
+) -> Option<&'a Report> {
+    let at = match (subject, difference) {
+        (_, [0, 0]) | (Subject::Order(_), [0, _]) => return None,
+        (_, [0, _]) => 1,
+        _ => 0,
+    };
+    let effect = |report: &Report| report.effect_on(subject)[at];
+    let trades: Vec<&Report> = reports.iter().copied().filter(|it| effect(it) != 0).collect();
+    let mut rest: i64 = trades.iter().map(|trade| effect(trade)).sum();
+    for trade in &trades {
+        if rest.saturating_add(difference[at]) == 0 {
+            return Some(trade);
+        }
+        rest -= effect(trade);
+    }
+    let is_difference = |trade: &&&Report| effect(trade).abs() == difference[at].saturating_abs();
+    trades.iter().find(is_difference).or(trades.first()).copied()
+}
+
+/// The report that explains a wrong open quantity.
+fn explain_open<'a>(reports: &[&'a Report]) -> Option<&'a Report> {
+    let is_unusual = |report: &&&Report| !matches!(report.kind, Kind::Accepted | Kind::Trade);
+    reports.iter().find(is_unusual).or(reports.last()).copied()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn report(kind: Kind, trade_id: u64, lots: i64) -> Message {
+        Message {
+            trade_id: Some(trade_id),
+            last_qty: Some(Decimal(lots * ONE)),
+            last_px: Some(Decimal(100 * ONE)),
+            ..Message::of(kind, format!("{kind} {trade_id}"))
+        }
+    }
+
+    #[test]
+    fn a_resent_trade_counts_once_and_a_bust_reverses_it() {
+        let mut ledger = Ledger::default();
+        for (kind, id, lots) in [(Kind::Trade, 1, 2), (Kind::Trade, 1, 2), (Kind::Trade, 2, 5)] {
+            ledger.add(&report(kind, id, lots), Some(("A", false)));
+        }
+        ledger.add(&report(Kind::Bust, 1, 2), Some(("A", false)));
+        assert_eq!(ledger.totals(&Subject::Position), [Decimal(-5 * ONE), Decimal(500 * ONE)]);
+        assert_eq!(ledger.trade_ids("A"), [2]);
+    }
+
+    #[test]
+    fn the_first_wrong_report_is_the_one_that_explains_the_difference() {
+        let mut ledger = Ledger::default();
+        ledger.add(&report(Kind::Trade, 1, 7), Some(("A", true)));
+        ledger.confirm_reports();
+        for (id, lots) in [(2, 2), (3, 7), (4, 20)] {
+            ledger.add(&report(Kind::Trade, id, lots), Some(("A", true)));
+        }
+        ledger.add(&report(Kind::Canceled, 0, 0), Some(("A", true)));
+        let order = Subject::Order("A".into());
+        for (lots, open, wrong) in [
+            (-27, 0, "trade 3"),
+            (-7, 0, "trade 3"),
+            (20, 0, "trade 4"),
+            (-9, 0, "trade 2"),
+            (0, 1, "canceled 0"),
+        ] {
+            assert_eq!(ledger.first_wrong_report(Some((&order, [lots * ONE, open]))), Some(wrong));
+        }
+    }
+}
