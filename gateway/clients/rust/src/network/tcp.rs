@@ -10,6 +10,8 @@ pub(crate) struct Tcp {
     stream: TcpStream,
     poller: Poller,
     awaits_room: bool,
+    /// The process that has connected.
+    opener_pid: u32,
 }
 
 impl Tcp {
@@ -27,7 +29,8 @@ impl Tcp {
             return Err(io::ErrorKind::ConnectionRefused.into());
         }
         poller.add(&socket)?;
-        Ok(Self { stream: socket.into(), poller: poller.clone(), awaits_room: false })
+        let opener_pid = std::process::id();
+        Ok(Self { stream: socket.into(), poller: poller.clone(), awaits_room: false, opener_pid })
     }
 }
 
@@ -55,6 +58,35 @@ impl Write for Tcp {
 
 impl Drop for Tcp {
     fn drop(&mut self) {
-        self.poller.remove(&self.stream);
+        // A forked child shares the socket and the poller. Its close must not affect the parent,
+        // and its copy must not keep the parent's connection open.
+        if std::process::id() == self.opener_pid {
+            self.poller.remove(&self.stream);
+            let _ = self.stream.shutdown(std::net::Shutdown::Write);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::net::TcpListener;
+
+    #[test]
+    fn only_the_process_that_has_connected_ends_a_shared_connection() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        for (is_opener, received) in [(true, &b""[..]), (false, b"still open")] {
+            let poller = Poller::new().unwrap();
+            let mut connection = Tcp::connect(listener.local_addr().unwrap(), &poller).unwrap();
+            let (mut peer, _) = listener.accept().unwrap();
+            let mut copy_after_fork = connection.stream.try_clone().unwrap();
+            connection.opener_pid += u32::from(!is_opener);
+            drop(connection);
+            let _ = copy_after_fork.write_all(b"still open");
+            drop(copy_after_fork);
+            let mut bytes = Vec::new();
+            peer.read_to_end(&mut bytes).unwrap();
+            assert_eq!(bytes, received);
+        }
     }
 }
