@@ -25,7 +25,7 @@ fn replace_data(venue: &mut Venue, backup: Option<PathBuf>) {
 fn placed(venue: &Venue) -> f64 {
     let balances = venue.operate_ok("show balances 1/CLIENT1");
     let row = balances["rows"].as_array().unwrap().iter().find(|row| row["asset"] == "USD");
-    row.map_or(0.0, |row| row["total"].as_str().unwrap().parse().unwrap())
+    row.map_or(0.0, |row| row["balance"].as_str().unwrap().parse().unwrap())
 }
 
 fn recovery_of(venue: &Venue) -> Value {

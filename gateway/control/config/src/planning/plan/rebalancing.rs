@@ -4,6 +4,7 @@
 //! have to follow a change that its state would prevent.
 
 use super::super::draft::{Edit, Origin};
+use super::market::phase_update;
 use super::{Checked, Planner};
 use admin::Key;
 use admin::entity::status_of;
@@ -107,7 +108,7 @@ impl Planner<'_> {
         let must_close = self.is_forced() && is_open;
         if must_close {
             self.push_status(EntityKind::Instrument, 0, &edit.key.id, EntityStatus::Closed)?;
-            self.push(&super::market::phase_update(at, Phase::Halted, false))?;
+            self.push(&phase_update(at, Phase::Halted, false))?;
             self.push(&j::MassAction {
                 instrument,
                 scope: MassActionScope::Everyone.into(),
@@ -116,6 +117,14 @@ impl Planner<'_> {
             })?;
         }
         self.push(&j::InstrumentMove { instrument, partition, ..Message::ZERO })?;
+        // The new home has known it only as closed. Its status keeps it so until it is activated.
+        let is_held_closed = must_close || status_of(&edit.after) != Status::Active;
+        let is_new_home = partition_of(self.engine).is_some_and(|(own, _)| own == partition);
+        if is_held_closed && is_new_home {
+            let table = self.instruments[edit.key.id.as_str()];
+            let phase = self.scheduled.phase(Some(table)).unwrap_or(table.phase.known());
+            self.push(&phase_update(at, phase, true))?;
+        }
         if !self.is_trial {
             self.effects.push(format!("moves it to partition {partition}, with its positions"));
         }
