@@ -9,8 +9,9 @@ use testkit::{Venue, wait_until};
 
 /// Returns the copy, and what `follow` has warned of.
 fn back_up(venue: &Venue, directory: PathBuf) -> (PathBuf, String) {
-    let arguments = format!("follow --once --from {} --key {LOG_KEY} --data", venue.log_stream());
-    let followed = output(command(testkit::program()).args(arguments.split(' ')).arg(&directory));
+    let mut follow = command(testkit::program());
+    follow.args(["follow", "--once", "--from", venue.log_stream(), "--key", LOG_KEY]);
+    let followed = output(follow.arg("--data").arg(&directory));
     assert!(followed.status.success(), "{followed:?}");
     (directory, String::from_utf8(followed.stderr).unwrap())
 }

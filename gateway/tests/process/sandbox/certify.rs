@@ -71,6 +71,9 @@ fn a_client_without_capabilities_gets_only_limit_orders_and_is_told_what_to_add(
     let client =
         CLIENT.replace("print(\"supports", "print(\"no").replace("price, *kind]", "price]");
     let client = client.replace("price, *kind)", "price)");
+    // The C example of 0.2.0 has room for this many orders.
+    let client = client
+        .replace("    match instruction", "    assert len(orders) <= 64\n    match instruction");
     let (code, text) = certify(&["--timeout", "60s", "--case", "random", "--seed", "2"], &client);
     let is_partial = text.starts_with("PASS random\nNOT RUN random, in part: the program must");
     assert!(code == Some(0) && is_partial && text.contains("`supports position "), "{text}");

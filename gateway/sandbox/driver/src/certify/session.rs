@@ -42,7 +42,8 @@ impl Runner<'_, '_> {
 
     /// The venue confirms the logout late, and the client must still be connected then.
     pub(super) fn log_out_slowly(&mut self) -> anyhow::Result<()> {
-        self.faults()?.of(ToClient).is_held = true;
+        // A slow client may still wait for a response, such as its list of instruments.
+        self.faults()?.holds_at_logout = true;
         self.log_out()?;
         self.pause((self.timeout / LOGOUT_HOLD_DIVISOR).min(LOGOUT_HOLD_MAX))?;
         self.sandbox.settle()?;

@@ -20,6 +20,8 @@ pub(crate) struct SessionFaults {
     pub(crate) rejects: Rejects,
     /// The client stays connected after the venue has closed its side.
     pub(crate) stays_open: bool,
+    /// The client's next Logout holds the venue's messages.
+    pub(crate) holds_at_logout: bool,
     directions: [DirectionFaults; 2],
 }
 

@@ -189,6 +189,12 @@ impl Link {
         {
             self.protocol.damage(&mut frame, damage);
         }
+        if message.kind == Kind::Logout
+            && let Some(faults) = shared.lane.faults.get_mut(&self.session)
+            && std::mem::take(&mut faults.holds_at_logout)
+        {
+            faults.of(Direction::ToClient).is_held = true;
+        }
         self.keep_alive.on_client_message(&message);
         self.forward(Direction::ToVenue, frame, message, shared);
         Ok(())

@@ -31,6 +31,7 @@ impl RandomCase<'_, '_, '_> {
                     self.fill_part(&order)?;
                 }
                 self.step("release")?;
+                self.confirm()?;
             }
         }
         Ok(())

@@ -24,6 +24,8 @@ const SYMBOL: &str = "ACME";
 /// Prices are in cents. Between events, no order is within [`GAP_CENTS`] of this one.
 const MIDDLE_CENTS: i64 = 10_000;
 const GAP_CENTS: i64 = 50;
+/// Distance of the marker's price from the middle.
+const MARKER_CENTS: i64 = 200;
 const CENT: i64 = ONE / 100;
 /// The firms of the sandbox's maker and taker.
 const MARKET_FIRMS: [u64; 2] = [1, 2];
@@ -43,8 +45,8 @@ struct RandomCase<'r, 'a, 'b> {
     capabilities: BTreeSet<Capability>,
     /// Labels of the orders that were sent since the last confirmation.
     unconfirmed_orders: Vec<String>,
-    /// The order of the last confirmation, until an event uses it.
-    spare_order: Option<Sent>,
+    /// The order that each confirmation changes. It is far from the others.
+    marker: Option<Sent>,
     /// What the client was last asked about; `None`: its last view was right.
     subject: Option<Subject>,
 }
@@ -69,7 +71,7 @@ pub(super) fn run(runner: &mut Runner<'_, '_>) -> anyhow::Result<()> {
         ledger: Ledger::default(),
         capabilities,
         unconfirmed_orders: Vec::new(),
-        spare_order: None,
+        marker: None,
         subject: None,
     };
     let Err(error) = case.play_events() else { return Ok(()) };
@@ -107,9 +109,7 @@ impl RandomCase<'_, '_, '_> {
 
     /// Compares the client's view with the venue's, wherever a report or a request has changed it.
     fn confirm(&mut self) -> anyhow::Result<()> {
-        // Once the client knows a new order, it has read all earlier reports. The order's report
-        // also reveals a gap.
-        let marker = self.send_resting_order()?;
+        let marker = self.change_marker()?;
         self.read_reports();
         let mut labels = self.ledger.unconfirmed_labels();
         labels.append(&mut self.unconfirmed_orders);
@@ -122,8 +122,22 @@ impl RandomCase<'_, '_, '_> {
         }
         self.check_position()?;
         self.ledger.confirm_reports();
-        self.spare_order = Some(marker);
         Ok(())
+    }
+
+    /// Causes one more report. It reveals a gap, and a client that knows it has read all others.
+    /// It is usually a replace, because an adapter may have room for only 64 orders.
+    fn change_marker(&mut self) -> anyhow::Result<Sent> {
+        let limit = price(1, -MARKER_CENTS);
+        if let Some(marker) = self.marker.clone()
+            && self.open_lots(&marker)? > 0
+        {
+            self.replace(&marker, 1, limit)?;
+            return Ok(marker);
+        }
+        let marker = self.send_order(1, 1, &limit.to_string())?;
+        self.marker = Some(marker.clone());
+        Ok(marker)
     }
 
     fn check_order(&mut self, label: &str) -> anyhow::Result<()> {
@@ -184,10 +198,9 @@ impl RandomCase<'_, '_, '_> {
 
     /// An open order whose report the client has read.
     fn open_order(&mut self) -> anyhow::Result<Sent> {
-        if self.spare_order.is_none() {
-            self.confirm()?;
-        }
-        Ok(self.spare_order.take().expect("a confirmation leaves one"))
+        let order = self.send_resting_order()?;
+        self.check_order(&order.label)?;
+        Ok(order)
     }
 
     fn open_lots(&mut self, order: &Sent) -> anyhow::Result<i64> {
