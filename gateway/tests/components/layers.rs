@@ -251,6 +251,7 @@ fn the_top_level_has_only_the_agreed_entries() {
         "README.md",
         "LICENSE-APACHE",
         "LICENSE-MIT",
+        "pyproject.toml",
         "gateway",
         "engine",
         "marketdata",

@@ -51,6 +51,8 @@ fn a_restored_second_partition_loses_no_funds_and_repeats_no_trade_id() {
     let mut seller = log_on(one.address(), "CLIENT2");
     buyer.send("D", &bid("a", "ACME"));
     buyer.expect("35=8 150=0");
+    // A log counts as empty until its first copy of the definitions is complete.
+    one.operate_ok("create firm 50");
     let (backup, warning) = back_up(&two, two.directory().join("backup"));
     assert!(warning.contains("has only partition 2, and lacks partition 1"), "{warning}");
     seller.send("D", &bid("s", "ACME").replace("54=1", "54=2"));
@@ -99,7 +101,7 @@ fn a_restored_first_partition_adopts_what_it_has_lost_and_waits_for_the_others()
     for lost in [
         "create account 1/NEW shared=true",
         "create session DESK-A firm=1 account=NEW password=text:secret",
-        "create session DESK-B firm=1 account=NEW password=text:secret",
+        "create session DESK-B firm=1 account=NEW password=text:desk-b",
         "set instrument ACME symbol=APEX",
         "create instrument LATE partition=2 tick=1 lot=1 quantity_max=100",
         "ledger transfer 500 USD from=1/CLIENT1 to_partition=2 reference=wire",
