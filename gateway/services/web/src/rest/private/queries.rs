@@ -12,7 +12,6 @@ use crate::rest::error::ApiError;
 use crate::rest::fields::{ClientId, Symbol, requests};
 use crate::rest::market_data::Period;
 use engine::state::indices::SessionIndex;
-use engine::state::orders::table::OrderId;
 
 requests! {
     struct OrderRequest {
@@ -97,6 +96,9 @@ pub(crate) async fn order(
     }
     if matches!(found, Ok(None)) {
         for (source, client) in history_clients(requested, key.market)? {
+            // Each partition has its own order numbers.
+            let id = key.id.and(request.id).map(|number| source.exchange().numbers().id(number));
+            let key = OrderKey { id, ..key };
             if source.number != requested.app.number
                 && let Some(order) = history::orders::order(source, client, key).await?
             {
@@ -154,14 +156,11 @@ pub(crate) async fn trades(
     requested: &PrivateRequest<'_>,
     request: MyTrades,
 ) -> Result<Vec<OwnTrade>, ApiError> {
-    let (market, order) = {
-        let exchange = requested.app.exchange();
-        (request.symbol.find(&exchange)?, request.order.map(|number| exchange.numbers().id(number)))
-    };
+    let market = request.symbol.find(&requested.app.exchange())?;
     let page = page_of(&request.period, request.from_id)?;
     let clients = history_clients(requested, market)?;
     let sources = Vec::from_iter(clients.iter().map(|(source, _)| *source));
-    let fetch = |index: usize, page| own_trades(clients[index], market, order, page);
+    let fetch = |index: usize, page| own_trades(clients[index], market, request.order, page);
     let rows = history::moved::join(&sources, page, fetch, |row: &PlacedTrade| row.0).await?;
     Ok(rows.into_iter().map(|(_, trade)| trade).collect())
 }
@@ -172,9 +171,10 @@ type PlacedTrade = ((i64, u64), OwnTrade);
 async fn own_trades(
     (app, client): (&App, SessionIndex),
     market: usize,
-    order: Option<OrderId>,
+    order_number: Option<u64>,
     page: Page,
 ) -> Result<Vec<PlacedTrade>, Unavailable> {
+    let order = order_number.map(|number| app.exchange().numbers().id(number));
     let fills = history::trades::fills(app, client, market, order, page).await?;
     let orders = fills.iter().map(|fill| fill.order).collect();
     let lists = history::lists::of_orders(app, client, market, orders).await?;
