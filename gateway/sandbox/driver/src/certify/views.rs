@@ -1,5 +1,5 @@
-//! The steps that ask a client what it knows of an order, its position or a book, and compare that with the
-//! venue.
+//! The steps that ask a client what it knows of an order, its position or a book, and compare that
+//! with the venue.
 
 use crate::certify::runner::Runner;
 use crate::certify::scenario::{Quantities, values};

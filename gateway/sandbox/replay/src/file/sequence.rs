@@ -1,6 +1,7 @@
 //! Reads several files as one, in the order of their records' times.
 //!
-//! Among rows of the same time, trades come first: `instant.rs` has the reason. A file is opened when its first record is due, so consecutive days need no more memory than one.
+//! Among rows of the same time, trades come first: `instant.rs` has the reason.
+//! A file is opened when its first record is due, so consecutive days need no more memory than one.
 
 use super::row::{Content, Row};
 use super::source::{Layout, Source};

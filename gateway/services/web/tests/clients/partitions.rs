@@ -311,7 +311,7 @@ fn the_history_of_a_moved_instrument_is_in_one_piece() {
                 let symbol = web.get("exchangeInfo?symbol=ETHUSD")["symbols"][0].take();
                 symbol["partition"] == home && symbol["status"] == "TRADING"
             });
-            // A subscriber is told to come again, and is not left with a silent stream.
+            // A subscriber is disconnected, so that it reconnects to a stream that has data.
             assert!(next(&mut market).is_none());
             market = connect(&web, "ws/ethusd@trade");
         }
