@@ -7,8 +7,9 @@
 
 /// The automatic limit in commands for a small state.
 const COMMANDS_MIN: u64 = 1_000_000;
-/// The log grows by this multiple of a snapshot before an automatic limit is reached.
-pub(crate) const LOG_PER_SNAPSHOT: u64 = 4;
+/// The log grows by this multiple of a snapshot before an automatic limit is reached. With a
+/// million open orders, a larger one more than doubles the time of a restart.
+pub(crate) const LOG_PER_SNAPSHOT: u64 = 3;
 /// An event takes as long to replay as this much of a log of orders.
 const EVENT_WEIGHT_BYTES: u64 = 64;
 
@@ -73,7 +74,7 @@ mod tests {
     #[test]
     fn the_automatic_interval_grows_with_the_state() {
         let intervals = [0, 50, 200, 2000].map(|size| millions(AUTOMATIC, AUTO, size));
-        assert_eq!(intervals, [1, 1, 4, 40].map(Some));
+        assert_eq!(intervals, [1, 1, 3, 30].map(Some));
     }
 
     #[test]
