@@ -1295,8 +1295,9 @@
     <field name="head" id="1" type="CommandHead"/>
     <field name="balance" id="2" type="BalanceName"/>
     <field name="amount" id="3" type="WideDecimal8"/>
-    <field name="isReturn" id="4" type="Boolean" description="The sender lacks the account or asset"/>
-    <field name="isRestated" id="5" type="Boolean" description="The sum of the sender's moves before this epoch, which it has booked already"/>
+    <field name="serial" id="4" type="uint64" description="Unused; 0"/>
+    <field name="isReturn" id="5" type="Boolean" description="The sender lacks the account or asset"/>
+    <field name="isRestated" id="6" type="Boolean" description="The sum of the sender's moves before this epoch, which it has booked already"/>
   </sbe:message>
   <sbe:message name="LinkDebt" id="162" description="Since rules 17: what an account owes in partition 1">
     <field name="head" id="1" type="CommandHead"/>
@@ -1335,7 +1336,7 @@
     <field name="instrument" id="2" type="uint32"/>
     <field name="partition" id="3" type="uint8"/>
   </sbe:message>
-  <sbe:message name="LinkPosition" id="169" description="Since rules 17: a position in an instrument that moves">
+  <sbe:message name="LinkPosition" id="169" description="Since rules 17: what one partition has added to a position in an instrument that has left it">
     <field name="head" id="1" type="CommandHead"/>
     <field name="instrument" id="2" type="uint32"/>
     <field name="number" id="3" type="uint32" description="That of its LinkHandover"/>
@@ -1348,12 +1349,13 @@
   <sbe:message name="LinkHandover" id="170" description="Since rules 17: follows the positions of an instrument that moves, with its prices">
     <field name="head" id="1" type="CommandHead"/>
     <field name="instrument" id="2" type="uint32"/>
-    <field name="number" id="3" type="uint32" description="Counts the moves of the instrument"/>
+    <field name="number" id="3" type="uint32" description="Counts the moves of the instrument, up to the last one away from fromPartition"/>
     <field name="lastPrice" id="4" type="Decimal8Null"/>
     <field name="marketPrice" id="5" type="Decimal8Null"/>
     <field name="referencePrice" id="6" type="Decimal8Null"/>
     <field name="fromPartition" id="7" type="uint8"/>
     <field name="toPartition" id="8" type="uint8"/>
+    <field name="isRelayed" id="9" type="Boolean" description="A later holder passes it on, so it gives no custody"/>
   </sbe:message>
   <sbe:message name="Annotation" id="106" description="Since rules 17: the regulatory fields of an order, which its reports return">
     <field name="fields" id="1" type="AnnotationBytes"/>

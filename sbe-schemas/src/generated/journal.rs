@@ -1527,13 +1527,15 @@ sbe_messages! {
 
     /// Since rules 17: moves funds within one account, or a share of a limit. A negative amount is
     /// a debt.
-    pub struct LinkFunds = 161, 111 bytes {
+    pub struct LinkFunds = 161, 119 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         /// A balance or a limit, as all partitions know it.
         balance: BalanceName as block,
         /// An amount of 128 bits: (high x 2^64 + low) x 10^-8, exact.
         amount: WideDecimal8 as block,
+        /// Unused; 0.
+        serial: U64,
         /// The sender lacks the account or asset.
         is_return: BooleanCode => isReturn,
         /// The sum of the sender's moves before this epoch, which it has booked already.
@@ -1611,7 +1613,8 @@ sbe_messages! {
         partition: u8,
     }
 
-    /// Since rules 17: a position in an instrument that moves.
+    /// Since rules 17: what one partition has added to a position in an instrument that has left
+    /// it.
     pub struct LinkPosition = 169, 86 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
@@ -1628,11 +1631,11 @@ sbe_messages! {
     }
 
     /// Since rules 17: follows the positions of an instrument that moves, with its prices.
-    pub struct LinkHandover = 170, 74 bytes {
+    pub struct LinkHandover = 170, 75 bytes {
         /// The 40 bytes after the message header of every command.
         head: CommandHead as block,
         instrument: U32,
-        /// Counts the moves of the instrument.
+        /// Counts the moves of the instrument, up to the last one away from fromPartition.
         number: U32,
         /// A price or a quantity that may be absent.
         last_price: Decimal8Null => lastPrice,
@@ -1642,6 +1645,8 @@ sbe_messages! {
         reference_price: Decimal8Null => referencePrice,
         from_partition: u8 => fromPartition,
         to_partition: u8 => toPartition,
+        /// A later holder passes it on, so it gives no custody.
+        is_relayed: BooleanCode => isRelayed,
     }
 
     /// Since rules 17: the regulatory fields of an order, which its reports return.

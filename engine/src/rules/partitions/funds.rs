@@ -33,7 +33,7 @@ pub(super) fn is_valid_entry(command: &[u8], sender: u8) -> bool {
             .is_ok_and(|(entry, ..)| (0..=AMOUNT_MAX).contains(&mantissa(entry.volume)))
         || j::LinkAsk::decode(command).is_ok_and(|(ask, ..)| fits(ask.wanted) && fits(ask.shortage))
         || j::LinkEpoch::decode(command).is_ok()
-        || j::LinkPosition::decode(command).is_ok()
+        || j::LinkPosition::decode(command).is_ok_and(|(position, ..)| fits(position.quantity))
         || j::LinkHandover::decode(command).is_ok()
         || j::ReferenceClaim::decode(command).is_ok_and(|(claim, ..)| claim.partition == sender)
         || j::LinkDebt::decode(command).is_ok_and(|(debt, ..)| fits(debt.amount) && sender == FIRST)

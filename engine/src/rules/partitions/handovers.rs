@@ -1,24 +1,27 @@
 //! Moves a closed instrument to another partition, with its positions and prices. Since rules 17.
 //!
 //! ```text
-//! holder ─ LinkPosition for each, LinkHandover ─► partition 1 ─► new home
+//! holder ─ for each part: LinkPosition for each account, LinkHandover ─► partition 1 ─► new home
 //! ```
-//! Handovers are numbered, and the receiver applies one whole, and only if it is newer than its
-//! last. So a new epoch can send each again, and no restore loses or doubles a position.
+//! A position is the sum of *parts*: what each partition has added while it held the instrument. A
+//! part stays in the log that has its trades. A new epoch drops the copies, and each partition sends
+//! its own part again, so a restore undoes a position together with its trades. A partition that
+//! has given the instrument away passes parts on to its successor.
 //! Next: `state/partitions/handovers.rs`.
 
-use super::funds::wide;
+use super::funds::{mantissa, wide};
+use super::sessions::boolean;
 use crate::log::output::Output;
 use crate::rules::description::description;
 use crate::state::engine::Engine;
 use crate::state::indices::InstrumentIndex;
 use crate::state::partitions::FIRST;
-use crate::state::partitions::handovers::{Custody, Handover, PositionMove, holds};
+use crate::state::partitions::handovers::{Custody, Part, PositionMove, Quantities, holds};
 use crate::state::risk::exposure::LOTS_MAX;
 use crate::state::units::{Lots, Ticks};
 use sbe_schemas::header::Message;
-use sbe_schemas::journal as j;
-use sbe_schemas::types::{AdminResult, Decimal8Null, Phase, PhaseReason};
+use sbe_schemas::types::{AdminResult, Boolean, Decimal8Null, Phase, PhaseReason};
+use sbe_schemas::{Amount, journal as j};
 
 impl Engine {
     /// Gives an instrument another home. Every partition applies this.
@@ -86,39 +89,60 @@ impl Engine {
             to_partition: self.partitions.homes[instrument.place()],
             ..Message::ZERO
         };
-        let removed = self.remove_positions(instrument);
+        let own = Part { positions: self.take_own_part(instrument, &end), end };
+        let custody = self.custody_of(instrument);
+        custody.number = end.number.get();
+        custody.is_held = false;
+        custody.parts.insert(end.from_partition, own);
+
+        // Its own part gives the custody, so it comes last.
+        let mut parts = Vec::from_iter(custody.parts.values().cloned());
+        parts.sort_by_key(|part| part.end.from_partition == end.from_partition);
+        parts.iter().for_each(|part| self.send_part(part, end.to_partition));
+    }
+
+    /// Removes all positions, and returns what this partition has added to them in all its stays.
+    fn take_own_part(
+        &mut self,
+        instrument: InstrumentIndex,
+        end: &j::LinkHandover,
+    ) -> Vec<j::LinkPosition> {
+        let included = std::mem::take(&mut self.custody_of(instrument).included);
+        let earlier =
+            self.partitions.handovers.custodies[&instrument].parts.get(&end.from_partition);
+        let mut own = self.sum_of(earlier).expect("this partition has named these accounts");
+        subtract(&mut own, &included);
+        for account in 0..self.risk.accounts().count() {
+            let lots = self.risk.position(account, instrument.0);
+            if lots != 0 {
+                let quantity = self.instruments[instrument].amount(lots).mantissa();
+                *own.entry(account).or_default() += quantity;
+                self.move_position(PositionMove { account, instrument: instrument.0, lots: -lots });
+            }
+        }
+        own.retain(|_, quantity| *quantity != 0);
+
         let accounts = self.risk.accounts();
-        let positions = removed.into_iter().map(|(account, lots)| j::LinkPosition {
+        let positions = own.into_iter().map(|(account, quantity)| j::LinkPosition {
             instrument: end.instrument,
             number: end.number,
             firm: accounts.firm_of(account).number.into(),
             account: accounts.get(account).name,
-            quantity: wide(self.instruments[instrument].amount(lots).mantissa()),
+            quantity: wide(quantity),
             from_partition: end.from_partition,
-            to_partition: end.to_partition,
             ..Message::ZERO
         });
-        let sent = Handover { positions: positions.collect(), end: Some(end) };
-        self.send_handover(&sent);
-        let custody = self.custody_of(instrument);
-        custody.number = end.number.get();
-        custody.is_held = false;
-        custody.sent = sent;
+        positions.collect()
     }
 
-    /// Returns the accounts that had one, with its lots.
-    fn remove_positions(&mut self, instrument: InstrumentIndex) -> Vec<(u32, i64)> {
-        let accounts = 0..self.risk.accounts().count();
-        let all = accounts.map(|account| (account, self.risk.position(account, instrument.0)));
-        let open = Vec::from_iter(all.filter(|(_, lots)| *lots != 0));
-        for (account, lots) in &open {
-            self.move_position(PositionMove {
-                account: *account,
-                instrument: instrument.0,
-                lots: -lots,
-            });
+    /// `None`: this partition lacks one of the accounts.
+    fn sum_of<'a>(&self, parts: impl IntoIterator<Item = &'a Part>) -> Option<Quantities> {
+        let mut sums = Quantities::new();
+        for position in parts.into_iter().flat_map(|part| &part.positions) {
+            let account = self.risk.find_account(position.firm.get(), &position.account)?;
+            *sums.entry(account).or_default() += mantissa(position.quantity);
         }
-        open
+        Some(sums)
     }
 
     /// Its owner's position in the venue stays the same, so no subscriber is notified.
@@ -131,13 +155,12 @@ impl Engine {
         changes.push(change);
     }
 
-    fn send_handover(&mut self, handover: &Handover) {
-        let Some(end) = &handover.end else { return };
-        handover
-            .positions
-            .iter()
-            .for_each(|position| self.send_towards(end.to_partition, position));
-        self.send_towards(end.to_partition, end);
+    fn send_part(&mut self, part: &Part, to_partition: u8) {
+        for position in &part.positions {
+            self.send_towards(to_partition, &j::LinkPosition { to_partition, ..*position });
+        }
+        let is_relayed = boolean(part.end.from_partition != self.partitions.number);
+        self.send_towards(to_partition, &j::LinkHandover { to_partition, is_relayed, ..part.end });
     }
 
     fn send_towards(&mut self, partition: u8, entry: &impl Message) {
@@ -148,14 +171,21 @@ impl Engine {
         }
     }
 
-    /// A new epoch has dropped what was on its way, and a receiver may have lost what had arrived.
-    pub(super) fn repeat_handovers(&mut self) {
-        let mut sent = Vec::new();
-        for custody in self.partitions.handovers.custodies.values_mut() {
-            custody.arriving = Handover::default();
-            sent.push(custody.sent.clone());
+    /// Begins a new epoch: any other partition may have lost trades, or a handover.
+    pub(super) fn restate_parts(&mut self, sink: &mut Output<'_>) {
+        let own = self.partitions.number;
+        for instrument in Vec::from_iter(self.partitions.handovers.custodies.keys().copied()) {
+            let custody = self.custody_of(instrument);
+            custody.parts.retain(|partition, _| *partition == own);
+            custody.arriving.clear();
+            custody.offer = None;
+            if !custody.is_held
+                && let Some(part) = custody.parts.get(&own).cloned()
+            {
+                self.send_part(&part, part.end.to_partition);
+            }
+            self.apply_parts(instrument, sink);
         }
-        sent.iter().for_each(|handover| self.send_handover(handover));
     }
 
     pub(super) fn on_link_position(&mut self, position: &j::LinkPosition) {
@@ -163,23 +193,37 @@ impl Engine {
             return self.pass_on(position.to_partition, position);
         }
         let Ok(instrument) = self.known_instrument(position.instrument.get()) else { return };
-        let custody = self.custody_of(instrument);
-        if position.number.get() > custody.number {
-            custody.arriving.positions.push(*position);
-        }
+        self.custody_of(instrument).arriving.push(*position);
     }
 
     pub(super) fn on_link_handover(&mut self, end: &j::LinkHandover, sink: &mut Output<'_>) {
-        if end.to_partition != self.partitions.number {
+        let own = self.partitions.number;
+        if end.to_partition != own {
             return self.pass_on(end.to_partition, end);
         }
         let Ok(instrument) = self.known_instrument(end.instrument.get()) else { return };
         let custody = self.custody_of(instrument);
-        let newest = custody.arriving.end.map_or(custody.number, |waiting| waiting.number.get());
-        if end.number.get() > newest {
-            custody.arriving.end = Some(*end);
-            self.take_over(instrument, sink);
+        let part = Part { positions: take_positions(&mut custody.arriving, end), end: *end };
+        if end.from_partition == own {
+            return;
         }
+
+        let newest = custody.offer.map_or(custody.number, |offer| offer.number.get());
+        if end.is_relayed == Boolean::False.into() && end.number.get() > newest {
+            custody.offer = Some(*end);
+        }
+        let known = custody.parts.get(&end.from_partition);
+        if known.is_none_or(|known| known.end.number.get() < end.number.get()) {
+            custody.parts.insert(end.from_partition, part.clone());
+            let successor = custody.parts.get(&own).map(|given| given.end.to_partition);
+            if let Some(successor) = successor
+                && !custody.is_held
+                && custody.offer.is_none()
+            {
+                self.send_part(&part, successor);
+            }
+        }
+        self.apply_parts(instrument, sink);
     }
 
     fn pass_on(&mut self, partition: u8, entry: &impl Message) {
@@ -191,38 +235,41 @@ impl Engine {
     /// Follows the definition of an account, for which a handover may wait.
     pub(crate) fn continue_handovers(&mut self, sink: &mut Output<'_>) {
         let custodies = self.partitions.handovers.custodies.iter();
-        let waiting = custodies.filter(|(_, custody)| custody.arriving.end.is_some());
+        let waiting = custodies.filter(|(_, custody)| custody.awaits_account);
         for instrument in Vec::from_iter(waiting.map(|(instrument, _)| *instrument)) {
-            self.take_over(instrument, sink);
+            self.apply_parts(instrument, sink);
         }
     }
 
-    /// Applies a complete handover, unless this partition lacks one of its accounts yet.
-    fn take_over(&mut self, instrument: InstrumentIndex, sink: &mut Output<'_>) {
-        let arriving = &self.partitions.handovers.custodies[&instrument].arriving;
-        let Some(end) = arriving.end else { return };
-        let definition = &self.instruments[instrument];
-        let change_of = |position: &j::LinkPosition| {
-            let account = self.risk.find_account(position.firm.get(), &position.account)?;
-            let Lots(lots) = Lots::of_amount(position.quantity.into(), definition.lot_size)?;
+    /// If this partition holds the instrument or is offered it, makes its positions include all parts.
+    fn apply_parts(&mut self, instrument: InstrumentIndex, sink: &mut Output<'_>) {
+        let custody = self.custody_of(instrument);
+        custody.awaits_account = custody.is_held || custody.offer.is_some();
+        if !custody.awaits_account {
+            return;
+        }
+        let custody = &self.partitions.handovers.custodies[&instrument];
+        let Some(sums) = self.sum_of(custody.parts.values()) else { return };
+        let mut differences = sums.clone();
+        subtract(&mut differences, &custody.included);
+        differences.retain(|_, quantity| *quantity != 0);
+        let lot_size = self.instruments[instrument].lot_size;
+        let change_of = |(account, quantity)| {
+            let Lots(lots) = Lots::of_amount(Amount::from_mantissa(quantity), lot_size)?;
             let change = PositionMove { account, instrument: instrument.0, lots };
             (i128::from(lots).abs() <= LOTS_MAX).then_some(change)
         };
-        let own = arriving.positions.iter().filter(|position| {
-            position.number == end.number && position.from_partition == end.from_partition
-        });
-        let Some(changes) = own.map(change_of).collect::<Option<Vec<_>>>() else { return };
+        let changes = differences.into_iter().map(change_of).collect::<Option<Vec<_>>>();
+        let Some(changes) = changes else { return };
 
-        // A restored partition may still have the positions of an earlier stay.
-        self.remove_positions(instrument);
         changes.into_iter().for_each(|change| self.move_position(change));
         let custody = self.custody_of(instrument);
-        custody.number = end.number.get();
+        custody.included = sums;
+        custody.awaits_account = false;
+        let Some(offer) = custody.offer.take() else { return };
+        custody.number = offer.number.get();
         custody.is_held = true;
-        custody.sent = Handover::default();
-        custody.arriving.end = None;
-        custody.arriving.positions.retain(|position| position.number.get() > end.number.get());
-        self.take_over_prices(instrument, &end, sink);
+        self.take_over_prices(instrument, &offer, sink);
         if !self.is_in_other_partition(instrument) {
             self.request_phase(None, None, PhaseReason::Start, sink);
         }
@@ -247,4 +294,25 @@ impl Engine {
         self.move_bands(instrument, sink);
         self.renew_auction_limits(instrument);
     }
+}
+
+fn subtract(quantities: &mut Quantities, other: &Quantities) {
+    for (account, quantity) in other {
+        *quantities.entry(*account).or_default() -= quantity;
+    }
+}
+
+/// Removes the positions that belong to this end. Two partitions may relay one part at a time.
+fn take_positions(
+    arriving: &mut Vec<j::LinkPosition>,
+    end: &j::LinkHandover,
+) -> Vec<j::LinkPosition> {
+    let belongs = |position: &mut j::LinkPosition| {
+        position.number == end.number && position.from_partition == end.from_partition
+    };
+    let key = |position: &j::LinkPosition| (position.firm.get(), position.account);
+    let mut positions = Vec::from_iter(arriving.extract_if(.., belongs));
+    positions.sort_by_key(key);
+    positions.dedup_by_key(|position| key(position));
+    positions
 }

@@ -90,7 +90,10 @@ impl Engine {
     pub(super) fn on_link_credit(&mut self, sender: u8, command: &j::LinkCredit) {
         let is_return = command.is_return == Boolean::True.into();
         let key = credit_key(sender, is_return, text(&command.reference));
-        if self.admin.ledger.get(&key).is_some() || old_booking(&self.admin, &key).is_some() {
+        let is_booked =
+            self.admin.ledger.get(&key).is_some() || old_booking(&self.admin, &key).is_some();
+        // A move is never sent twice. Its reference is known if a restored sender uses it again.
+        if is_booked && !command.head.flags.has(CommandFlags::MOVES) {
             return;
         }
         let money = self.risk.money();

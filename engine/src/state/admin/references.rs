@@ -44,7 +44,9 @@ impl Admin {
 
     pub(crate) fn book(&mut self, reference: &[u8], booking: Booking) {
         self.ledger_index.add(reference, &booking);
-        self.ledger.0.insert(reference.into(), booking);
+        if let Some(replaced) = self.ledger.0.insert(reference.into(), booking) {
+            self.ledger_index.settled.remove(&replaced.seq);
+        }
     }
 
     /// Takes an amount from a hold, and returns what is left; `None`: there is no such hold.

@@ -24,16 +24,26 @@ pub(crate) struct Custody {
     /// That of the last handover that this partition has sent or applied.
     pub(crate) number: u32,
     pub(crate) is_held: bool,
-    /// The last handover, because its receiver may lose it in a restore.
-    pub(crate) sent: Handover,
-    pub(crate) arriving: Handover,
+    /// By partition, this one included: what it had added to the positions when it last gave the
+    /// instrument away.
+    pub(crate) parts: BTreeMap<u8, Part>,
+    /// The sums of the parts that the positions here include.
+    pub(crate) included: Quantities,
+    /// The positions of parts whose end has not arrived.
+    pub(crate) arriving: Vec<j::LinkPosition>,
+    /// The end of a handover to this partition that is not applied yet.
+    pub(crate) offer: Option<j::LinkHandover>,
+    /// The parts have an account that this partition does not know yet.
+    pub(crate) awaits_account: bool,
 }
 
-#[derive(Clone, Default)]
-pub(crate) struct Handover {
+/// Mantissas of quantities, by the index of their account.
+pub(crate) type Quantities = BTreeMap<u32, i128>;
+
+#[derive(Clone)]
+pub(crate) struct Part {
     pub(crate) positions: Vec<j::LinkPosition>,
-    /// `None`: it is not complete.
-    pub(crate) end: Option<j::LinkHandover>,
+    pub(crate) end: j::LinkHandover,
 }
 
 /// A position that has left this partition or has arrived in it.
@@ -79,12 +89,9 @@ impl Engine {
     pub(super) fn save_handovers(&self, w: &mut Writer<'_>) {
         let custodies = &self.partitions.handovers.custodies;
         w.count(custodies.len());
-        for (instrument, Custody { number, is_held, sent, arriving }) in custodies {
+        for (instrument, custody) in custodies {
             w.u32(instrument.0);
-            w.u32(*number);
-            w.flag(*is_held);
-            sent.save(w);
-            arriving.save(w);
+            custody.save(w);
         }
     }
 
@@ -92,29 +99,61 @@ impl Engine {
         for _ in 0..r.u32()? {
             let instrument =
                 InstrumentIndex(r.index_below((self.instruments.len() as u32).into())?);
-            let custody = Custody {
-                number: r.u32()?,
-                is_held: r.flag()?,
-                sent: Handover::load(r)?,
-                arriving: Handover::load(r)?,
-            };
+            let custody = Custody::load(r, self.risk.accounts().count())?;
             self.partitions.handovers.custodies.insert(instrument, custody);
         }
         Ok(())
     }
 }
 
-impl Handover {
+impl Custody {
     fn save(&self, w: &mut Writer<'_>) {
-        w.count(self.positions.len());
-        self.positions.iter().for_each(|position| save_message(w, position.as_bytes()));
-        w.flag(self.end.is_some());
-        self.end.iter().for_each(|end| save_message(w, end.as_bytes()));
+        let Self { number, is_held, parts, included, arriving, offer, awaits_account } = self;
+        w.u32(*number);
+        w.flag(*is_held);
+        w.flag(*awaits_account);
+        w.count(parts.len());
+        for Part { positions, end } in parts.values() {
+            save_positions(w, positions);
+            save_message(w, end.as_bytes());
+        }
+        w.count(included.len());
+        for (account, quantity) in included {
+            w.u32(*account);
+            w.i128(*quantity);
+        }
+        save_positions(w, arriving);
+        w.flag(offer.is_some());
+        offer.iter().for_each(|end| save_message(w, end.as_bytes()));
     }
 
-    fn load(r: &mut Reader<'_>) -> Result<Self, SnapshotError> {
-        let positions = (0..r.u32()?).map(|_| load_message(r)).collect::<Result<_, _>>()?;
-        let end = if r.flag()? { Some(load_message(r)?) } else { None };
-        Ok(Self { positions, end })
+    fn load(r: &mut Reader<'_>, accounts: u32) -> Result<Self, SnapshotError> {
+        let mut custody = Self {
+            number: r.u32()?,
+            is_held: r.flag()?,
+            awaits_account: r.flag()?,
+            ..Self::default()
+        };
+        for _ in 0..r.u32()? {
+            let part = Part { positions: load_positions(r)?, end: load_message(r)? };
+            custody.parts.insert(part.end.from_partition, part);
+        }
+        for _ in 0..r.u32()? {
+            custody.included.insert(r.index_below(accounts.into())?, r.i128()?);
+        }
+        custody.arriving = load_positions(r)?;
+        if r.flag()? {
+            custody.offer = Some(load_message(r)?);
+        }
+        Ok(custody)
     }
+}
+
+fn save_positions(w: &mut Writer<'_>, positions: &[j::LinkPosition]) {
+    w.count(positions.len());
+    positions.iter().for_each(|position| save_message(w, position.as_bytes()));
+}
+
+fn load_positions(r: &mut Reader<'_>) -> Result<Vec<j::LinkPosition>, SnapshotError> {
+    (0..r.u32()?).map(|_| load_message(r)).collect()
 }

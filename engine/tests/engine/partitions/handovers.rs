@@ -16,7 +16,6 @@ use sbe_schemas::{Amount, journal as j};
 
 /// The index of the instrument that moves. It begins in partition 2.
 const MOVED: usize = 1;
-const LOTS: [i64; 2] = [7, -7];
 
 fn status(status: EntityStatus) -> Change {
     let mut step = Change::default();
@@ -64,15 +63,40 @@ fn follow(venue: &mut Venue, at: usize, home: u8, is_calm: bool) {
     }
 }
 
-fn check_at_rest(venue: &mut Venue, home: u8, reference: i64) -> Result<(), String> {
+/// Changes two positions, as a trade does.
+fn trade(venue: &mut Venue, at: usize, lots: i64) {
+    let definition = venue.engine(at).instruments()[MOVED];
+    let mut step = Change::default();
+    for (account, lots) in ACCOUNTS.iter().zip([lots, -lots]) {
+        step.push(&j::PositionAdjust {
+            account: text(account),
+            firm: FIRM.into(),
+            instrument: 2.into(),
+            quantity: definition.amount(lots).wide(),
+            ..Message::ZERO
+        });
+    }
+    request(venue, at, step);
     venue.settle();
+}
+
+/// `traded` has the lots of the trades in each partition's log.
+fn check_at_rest(
+    venue: &mut Venue,
+    home: u8,
+    traded: [i64; 3],
+    reference: i64,
+) -> Result<(), String> {
+    venue.settle();
+    let lots = traded.iter().sum::<i64>();
     for at in 0..3 {
         let is_home = at + 1 == usize::from(home);
         let found = positions(venue.engine(at));
-        if found != if is_home { LOTS } else { [0; 2] } || holds(venue.engine(at), MOVED) != is_home
+        if found != if is_home { [lots, -lots] } else { [0; 2] }
+            || holds(venue.engine(at), MOVED) != is_home
         {
             return Err(format!(
-                "partition {} has the positions {found:?}; the home is {home}",
+                "partition {} has the positions {found:?}; the home is {home}, with {traded:?}",
                 at + 1
             ));
         }
@@ -86,16 +110,6 @@ fn play(seed: u64, planted: Option<Planted>) -> Result<(), String> {
     let mut venue = funded(seed, Faults::default());
     let definition = venue.engine(1).instruments()[MOVED];
     let mut step = Change::default();
-    for (account, lots) in ACCOUNTS.iter().zip(LOTS) {
-        let quantity = definition.amount(lots).wide();
-        step.push(&j::PositionAdjust {
-            account: text(account),
-            firm: FIRM.into(),
-            instrument: 2.into(),
-            quantity,
-            ..Message::ZERO
-        });
-    }
     let reference = 123;
     step.push(&j::ReferencePriceSet {
         instrument: 2.into(),
@@ -104,8 +118,10 @@ fn play(seed: u64, planted: Option<Planted>) -> Result<(), String> {
     });
     request(&mut venue, 1, step);
     venue.settle();
+    trade(&mut venue, 1, 7);
+    let mut traded = [0, 7, 0];
     venue.hosts[0].planted = planted;
-    let mut backups = [0, 1, 2].map(|at| venue.back_up(at));
+    let mut backups = [0, 1, 2].map(|at| (venue.back_up(at), traded[at]));
     let mut home = 2;
     let mut epoch = 1;
     for _ in 0..8 {
@@ -114,26 +130,30 @@ fn play(seed: u64, planted: Option<Planted>) -> Result<(), String> {
         (first..first + 3).for_each(|at| follow(&mut venue, at % 3, home, is_calm));
         if venue.dice.hits(400) && !is_calm {
             let restored = 1 + venue.dice.below(7);
-            (0..3)
-                .filter(|at| restored >> at & 1 != 0)
-                .for_each(|at| venue.restore(at, backups[at]));
+            for at in (0..3).filter(|at| restored >> at & 1 != 0) {
+                venue.restore(at, backups[at].0);
+                traded[at] = backups[at].1;
+            }
             venue.is_cut.fill(true);
             epoch += 1;
             venue.begin_epoch(epoch);
             (0..3).for_each(|at| follow(&mut venue, at, home, true));
-            check_at_rest(&mut venue, home, reference)?;
+            check_at_rest(&mut venue, home, traded, reference)?;
             (0..3).for_each(|at| venue.send(at, &Causes::OPERATOR.end()));
         }
-        check_at_rest(&mut venue, home, reference)?;
+        check_at_rest(&mut venue, home, traded, reference)?;
         let at = venue.dice.below(3) as usize;
-        backups[at] = venue.back_up(at);
+        backups[at] = (venue.back_up(at), traded[at]);
+        let lots = 1 + venue.dice.below(9) as i64;
+        trade(&mut venue, usize::from(home) - 1, lots);
+        traded[usize::from(home) - 1] += lots;
     }
     (0..3).for_each(|at| drop(venue.events(at)));
     Ok(())
 }
 
 #[test]
-fn positions_and_prices_are_in_one_partition_through_moves_crashes_and_restores() {
+fn positions_are_those_of_the_logged_trades_through_moves_crashes_and_restores() {
     for seed in 0..testkit::tier::cases(100) {
         assert_eq!(play(seed, None), Ok(()), "seed {seed}");
     }

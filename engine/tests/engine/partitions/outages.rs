@@ -3,6 +3,7 @@
 use super::rig::{DIRECT, Rig, TIMEOUT, buy, mass_status};
 use super::script::{Output, extended, mass_action, quote};
 use super::venue::{boolean, instrument, partition, session};
+use crate::common::MORNING;
 use crate::common::commands::{cancel, disconnected, name, on_behalf_of, slot_of};
 use engine::partition::carrier::LINK_TIMEOUT_NS;
 use engine::rules::partitions::routing::{
@@ -248,7 +249,9 @@ fn a_new_epoch_has_new_exec_ids_and_cannot_go_back() {
     rig.venue.settle();
     rig.buy(1, "a", 2);
     let last = Output::all(&rig.venue.events(0)).pop().unwrap();
-    assert_eq!(last.get("execId"), ((1_u64 << 49) + (2 << 36) + 1).to_string(), "{last:?}");
+    let seconds_since_2026 = MORNING / 1_000_000_000 - 1_767_225_600;
+    let first = (1 << 49) + (2 << 36) + (seconds_since_2026 << 17) + 1;
+    assert_eq!(last.get("execId"), first.to_string(), "{last:?}");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use super::funds::{act, available, booked_in, check_at_rest, entry, execute, recall};
 use super::rig::{DIRECT, Rig};
-use super::transfers::{ACCOUNTS, ASSETS, DEPOSIT, funded};
+use super::transfers::{ACCOUNTS, ASSETS, DEPOSIT, funded, send, transfer};
 use super::venue::{Planted, Venue};
 use crate::common::commands::slot_of;
 use engine::log::simulated::Faults;
@@ -134,4 +134,19 @@ fn a_restored_order_trades_again_only_after_a_notice_and_a_reopen_and_under_a_ne
     let told =
         rig.venue.events(1).into_iter().filter(is_notice).map(|event| event.head.session.get());
     assert_eq!(Vec::from_iter(told), [DIRECT]);
+}
+
+#[test]
+fn a_lost_transfer_can_be_repeated_under_its_reference() {
+    let mut venue = funded(3, Faults::default());
+    venue.settle();
+    let backup = venue.back_up(0);
+    send(&mut venue, 0, &transfer("wire", 400, 2));
+    venue.settle();
+    venue.restore(0, backup);
+    venue.begin_epoch(2);
+    venue.settle();
+    send(&mut venue, 0, &transfer("wire", 400, 2));
+    venue.settle();
+    assert_eq!(available(&venue, "A", "USD"), [DEPOSIT - 800, 800, 0]);
 }
