@@ -2,7 +2,8 @@
 
 use anyhow::{Context, anyhow, bail};
 use app::keys::log_stream_key;
-use std::path::PathBuf;
+use config::partitions::directory_of;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -117,12 +118,7 @@ fn follow(
         let is_current = copy.lag() == Some(0);
         if is_current && copy.other_partitions() != named {
             named = copy.other_partitions();
-            let numbers = Vec::from_iter(named.iter().map(u8::to_string)).join(", ");
-            eprintln!(
-                "portcullis: this copy has only partition {}, and lacks partition {numbers}\n  \
-                 fix: run one `follow` for each, into DIR/partition-K for a further one",
-                copy.partition()
-            );
+            warn_of_missing_partitions(&args.data, copy.partition(), &named);
         }
         if is_current && !was_current {
             println!("current at sequence {}", copy.seq());
@@ -133,4 +129,18 @@ fn follow(
         }
     }
     Ok(())
+}
+
+/// A partition is not missing if its copy is where a data directory has it.
+fn warn_of_missing_partitions(data: &Path, own: u32, others: &[u8]) {
+    let first = if own == 1 { data.into() } else { data.join("..") };
+    let is_missing = |other: &&u8| !directory_of(&first, (**other).into()).join("journal").is_dir();
+    let missing = Vec::from_iter(others.iter().filter(is_missing).map(u8::to_string));
+    if !missing.is_empty() {
+        eprintln!(
+            "portcullis: this copy has only partition {own}, and lacks partition {}\n  \
+             fix: run one `follow` for each, into DIR/partition-K for a further one",
+            missing.join(", ")
+        );
+    }
 }

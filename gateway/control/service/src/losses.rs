@@ -1,5 +1,6 @@
 //! Lists for the operator what a restore has lost, and what it has left to decide.
 
+use crate::partitions::restores::Adoption;
 use config::planning::store::name_of;
 use engine::Engine;
 use engine::state::partitions::funds::BalanceKey;
@@ -50,11 +51,14 @@ pub(crate) fn describe(engine: &Engine) -> Vec<String> {
     lines
 }
 
-pub(crate) fn describe_adopted(keys: &[String]) -> Vec<String> {
-    bounded(
-        keys.iter().map(|key| format!("{key} was lost, and is adopted from another partition")),
-        "entities; see `audit`",
-    )
+pub(crate) fn describe_adoption(adoption: &Adoption) -> Vec<String> {
+    let adopted = |key| format!("{key} was lost, and is adopted from another partition");
+    let reverted = |key| {
+        format!("{key} was different in another partition; if a change was lost, make it again")
+    };
+    let mut lines = bounded(adoption.adopted.iter().map(adopted), "entities; see `audit`");
+    lines.extend(bounded(adoption.reverted.iter().map(reverted), "entities that were different"));
+    lines
 }
 
 fn debts(engine: &Engine) -> impl Iterator<Item = String> {

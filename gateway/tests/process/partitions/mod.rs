@@ -27,6 +27,10 @@ fn bid(name: &str, symbol: &str) -> String {
     format!("11={name}|21=1|55={symbol}|54=1|60=NOW|38=1|40=2|44=10|59=1|")
 }
 
+fn recovery_of(venue: &Venue) -> Value {
+    venue.operate_ok("status")["rows"][0]["recovery"].clone()
+}
+
 /// Partition 1 and 2, linked by a cable.
 fn start(setup: &Setup) -> (Venue, Venue, Cable) {
     let mut one = first(setup);

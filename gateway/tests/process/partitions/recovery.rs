@@ -1,14 +1,10 @@
 //! Recovery and fencing, with real processes.
 
-use super::{bid, log_on, outcomes, start};
+use super::{bid, log_on, outcomes, recovery_of, start};
 use serde_json::Value;
 use testkit::rig::partitions::{await_link, clusters, second};
 use testkit::rig::{MIO_SPLIT, Setup, URING, command, output};
 use testkit::{Venue, wait_until};
-
-fn recovery_of(venue: &Venue) -> Value {
-    venue.operate_ok("status")["rows"][0]["recovery"].clone()
-}
 
 #[test]
 fn a_halted_start_takes_only_cancels_until_a_reopen_reaches_its_partition() {
@@ -53,7 +49,14 @@ fn a_failover_of_either_partition_logs_no_recovery() {
         cluster.hosts[leader].kill_9();
         let successor = cluster.successor(leader);
         await_link(&cluster.hosts[successor], true);
-        assert_eq!(recovery_of(&cluster.hosts[successor]), Value::Null);
+        // A busy machine can cause a further election.
+        let mut status = Value::Null;
+        wait_until("a leader responds", || {
+            let leader = cluster.leader();
+            status = cluster.hosts[leader].operate("status");
+            status["ok"] == true
+        });
+        assert_eq!(status["rows"][0]["recovery"], Value::Null);
     }
 
     // The same settings do halt a cluster that was down as a whole.

@@ -1,6 +1,6 @@
 //! The manual's backup and restore, for either partition.
 
-use super::{assert_rejected, bid, log_on, start};
+use super::{assert_rejected, bid, log_on, recovery_of, start};
 use serde_json::Value;
 use std::path::PathBuf;
 use testkit::rig::partitions::await_link;
@@ -19,18 +19,16 @@ fn back_up(venue: &Venue, directory: PathBuf) -> (PathBuf, String) {
 /// `None`: the directory is lost.
 fn replace_data(venue: &mut Venue, backup: Option<PathBuf>) {
     venue.kill_9();
-    std::fs::remove_dir_all(venue.data()).unwrap();
-    backup.into_iter().for_each(|backup| std::fs::rename(backup, venue.data()).unwrap());
+    let of_second = venue.data().join("partition-2");
+    let data = if of_second.exists() { of_second } else { venue.data() };
+    std::fs::remove_dir_all(&data).unwrap();
+    backup.into_iter().for_each(|backup| std::fs::rename(backup, &data).unwrap());
 }
 
 fn placed(venue: &Venue) -> f64 {
     let balances = venue.operate_ok("show balances 1/CLIENT1");
     let row = balances["rows"].as_array().unwrap().iter().find(|row| row["asset"] == "USD");
     row.map_or(0.0, |row| row["balance"].as_str().unwrap().parse().unwrap())
-}
-
-fn recovery_of(venue: &Venue) -> Value {
-    venue.operate_ok("status")["rows"][0]["recovery"].clone()
 }
 
 /// Returns the list of what was lost.
@@ -51,8 +49,6 @@ fn a_restored_second_partition_loses_no_funds_and_repeats_no_trade_id() {
     let mut seller = log_on(one.address(), "CLIENT2");
     buyer.send("D", &bid("a", "ACME"));
     buyer.expect("35=8 150=0");
-    // A log counts as empty until its first copy of the definitions is complete.
-    one.operate_ok("create firm 50");
     let (backup, warning) = back_up(&two, two.directory().join("backup"));
     assert!(warning.contains("has only partition 2, and lacks partition 1"), "{warning}");
     seller.send("D", &bid("s", "ACME").replace("54=1", "54=2"));
@@ -102,6 +98,7 @@ fn a_restored_first_partition_adopts_what_it_has_lost_and_waits_for_the_others()
         "create account 1/NEW shared=true",
         "create session DESK-A firm=1 account=NEW password=text:secret",
         "create session DESK-B firm=1 account=NEW password=text:desk-b",
+        "suspend session CLIENT2",
         "set instrument ACME symbol=APEX",
         "create instrument LATE partition=2 tick=1 lot=1 quantity_max=100",
         "ledger transfer 500 USD from=1/CLIENT1 to_partition=2 reference=wire",
@@ -123,6 +120,7 @@ fn a_restored_first_partition_adopts_what_it_has_lost_and_waits_for_the_others()
     two.launch();
     let lost = reconcile(&one, &two);
     assert!(lost.contains("DESK-B was lost") && lost.contains("corrected by -500 USD"), "{lost}");
+    assert!(lost.contains("session CLIENT2 was different"), "{lost}");
     assert_eq!(placed(&one) + placed(&two), owned);
 
     one.operate_ok("reopen");
@@ -156,4 +154,42 @@ fn an_empty_directory_replaces_a_partition_only_on_request() {
     one.launch();
     one.await_log("knows a later log of partition 1");
     wait_until("it has halted", || recovery_of(&one) == "operator");
+}
+
+#[test]
+fn a_second_restore_with_the_same_epoch_repeats_no_trade_id() {
+    let (mut one, mut two, _cable) = start(&Setup::on(URING));
+    let backups = ["first", "second"]
+        .map(|name| [&one, &two].map(|it| back_up(it, it.directory().join(name)).0));
+    let ids = backups.map(|[of_one, of_two]| {
+        replace_data(&mut one, Some(of_one));
+        replace_data(&mut two, Some(of_two));
+        one.launch_with("--halted");
+        two.launch_with("--halted");
+        reconcile(&one, &two);
+        one.operate_ok("reopen");
+        let mut buyer = log_on(one.address(), "CLIENT1");
+        buyer.send("D", &bid("a", "ACME"));
+        buyer.expect("35=8 150=0");
+        log_on(one.address(), "CLIENT2").send("D", &bid("s", "ACME").replace("54=1", "54=2"));
+        let id = buyer.expect("35=8 150=F").number("527");
+        // The ids follow the second in which an epoch begins.
+        std::thread::sleep(std::time::Duration::from_secs(1));
+        id
+    });
+    assert!(ids[0] < ids[1], "{ids:?}");
+}
+
+#[test]
+fn an_empty_first_partition_does_not_trade_beside_the_log_of_another() {
+    let (mut one, mut two, _cable) = start(&Setup::on(URING));
+    two.stop();
+    replace_data(&mut one, None);
+    std::fs::create_dir(one.data()).unwrap();
+    std::fs::rename(two.data().join("partition-2"), one.data().join("partition-2")).unwrap();
+    one.spawn();
+    assert_eq!(one.wait_for_exit(), Some(1));
+    assert!(one.log().contains("partition 1 has no log"), "{}", one.log());
+    one.launch_with("--halted");
+    assert_eq!(recovery_of(&one), "operator");
 }

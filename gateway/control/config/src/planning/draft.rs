@@ -83,7 +83,10 @@ impl Edit {
     /// The partition to which a known instrument moves.
     pub(super) fn new_home(&self) -> Option<u8> {
         let home = |fields: &Fields| fields.get("partition").and_then(Value::as_u64).unwrap_or(1);
-        let before = self.before.as_ref().filter(|_| self.key.kind == Kind::Instrument)?;
+        if self.key.kind != Kind::Instrument {
+            return None;
+        }
+        let before = self.before.as_ref()?;
         let after = u8::try_from(home(&self.after)).ok()?;
         (home(before) != u64::from(after)).then_some(after)
     }

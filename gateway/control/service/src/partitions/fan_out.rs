@@ -75,9 +75,14 @@ impl Core {
             (Reach::Venue, 2..) => record_restriction(command, self.fixed.host.utc_ns()),
             _ => action.as_ref().map(SharedAction::step),
         };
+        let mut unmatched = Vec::new();
+        if own == FIRST && reach == Reach::Running {
+            unmatched = self.describe_unmatched_transfers().await?;
+        }
         let mut response = self.command(parsed, author.clone(), role, step).await?;
         drop(turn);
         if own == FIRST && reach == Reach::Running && response.ok {
+            response.warnings.extend(unmatched);
             return Ok(self.with_running_partitions(response, &forwarded()).await);
         }
         let approves_control =
@@ -97,11 +102,11 @@ impl Core {
 
     /// Executes a command of partition 1 in the others too.
     async fn with_running_partitions(&self, mut response: Response, forwarded: &Forwarded) -> Body {
-        response
-            .warnings
-            .extend(crate::losses::describe_adopted(&self.state.borrow().adoption.adopted));
+        response.warnings.extend(crate::losses::describe_adoption(&self.state.borrow().adoption));
         if !forwarded.dry_run {
-            self.state.borrow_mut().adoption.adopted.clear();
+            let adoption = &mut self.state.borrow_mut().adoption;
+            adoption.adopted.clear();
+            adoption.reverted.clear();
         }
         for warning in &mut response.warnings {
             *warning = format!("partition {FIRST}: {warning}");

@@ -17,6 +17,7 @@ pub(crate) mod copier;
 mod fan_out;
 mod funds;
 pub(crate) mod messages;
+mod old_transfers;
 pub(crate) mod reads;
 pub(crate) mod restores;
 mod restrictions;

@@ -5,6 +5,7 @@
 
 use super::FIRST;
 use super::messages::Job;
+use super::old_transfers::net_received_by_asset;
 use super::sums::{RowKey, is_summed, rows_by_key};
 use super::survey::Inquiry;
 use crate::operator::show::ROWS_MAX;
@@ -40,6 +41,7 @@ pub(super) enum Read {
     Funds(Inquiry),
     /// A page of all booked balances of one moment.
     Balances(Paging),
+    NetReceived,
 }
 
 /// A page of a table or of a list.
@@ -297,6 +299,9 @@ impl Core {
                 self.read(move |engine| Response::data(rows_by_key(engine, &keys))).await
             }
             Read::Funds(inquiry) => self.inquire_here(inquiry).await.map(Response::data),
+            Read::NetReceived => {
+                self.read(|engine| Response::data(net_received_by_asset(engine))).await
+            }
             Read::Balances(paging) => {
                 let begin = async {
                     self.read(|_| ()).await?;

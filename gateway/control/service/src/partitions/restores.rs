@@ -13,7 +13,8 @@ use engine::Engine;
 use engine::log::admin_request::Change;
 use engine::state::partitions::incarnation::{epoch_of, has_ever_linked, last_linked};
 use engine::state::partitions::reconciliation::unreconciled_peers;
-use engine::state::recovery::Causes;
+use engine::state::recovery::{Causes, causes_of};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// What partition 1 has taken from the others since this process began.
@@ -21,6 +22,8 @@ use std::sync::Arc;
 pub(crate) struct Adoption {
     /// The keys of the entities, for the operator.
     pub(crate) adopted: Vec<String>,
+    /// The keys of those that another partition had in another state while this one was halted.
+    pub(crate) reverted: BTreeSet<String>,
     /// Those that its state prevents so far.
     held: Vec<Entity>,
     /// The version of the catalog at their last attempt.
@@ -96,13 +99,22 @@ impl Core {
         let offered = offer.into_iter().map(|entity| Item::new(0, Arc::new(entity)));
         let mut entities = Vec::from_iter(offered);
         let select = move |Catalog { store, .. }: &mut Catalog, engine: &Engine| {
+            let mut reverted = Vec::new();
+            if causes_of(engine).has(Causes::OPERATOR) {
+                let different = entities
+                    .iter()
+                    .filter(|Item { it, .. }| store.has(&it.key) && !it.is_in(store));
+                reverted.extend(different.map(|entity| entity.it.key.to_string()));
+            }
             entities.retain(|Item { it, .. }| {
                 it.is_missing_in(store)
                     || it.outdated(store, engine).is_some() && !it.has_former_name(store)
             });
-            entities
+            (entities, reverted)
         };
-        let entities = self.rename_and_filter(self.on_engine(select).await?).await?;
+        let (entities, reverted) = self.on_engine(select).await?;
+        self.state.borrow_mut().adoption.reverted.extend(reverted);
+        let entities = self.rename_and_filter(entities).await?;
         self.adopt_missing(entities).await
     }
 

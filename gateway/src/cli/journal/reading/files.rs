@@ -204,7 +204,11 @@ impl JournalFiles {
 
     /// The data directory that the journal belongs to.
     pub fn data(&self) -> PathBuf {
-        self.layout.directory.join("..")
+        let directory = &self.layout.directory;
+        match directory.parent() {
+            Some(data) if directory.ends_with("journal") && !directory.is_symlink() => data.into(),
+            _ => directory.join(".."),
+        }
     }
 
     /// Bytes of all segments.
