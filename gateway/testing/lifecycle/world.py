@@ -45,6 +45,7 @@ class World:
         self.admin, self.feeds = Admin(rig, seed), {number: Feed(rig, number) for number in rig.partitions}
         self.members: list[Member] = []  # Those that can trade.
         self.symbols = [FIRST_SYMBOLS[number] for number in rig.partitions]  # Those that can be traded.
+        self.departed: set[tuple[str, int]] = set()  # Symbols that have moved, with their former partitions.
         self.sessions: dict[str, Session] = {}  # All, closed ones included.
         self.commands: dict[str, Command] = {}  # By request id.
         self._placed: dict[int, Counter[tuple[str, str]]] = {}  # By partition, as last read.

@@ -1,12 +1,13 @@
-"""Lists, changes, suspends and delists instruments and their assets."""
+"""Lists, changes, moves, suspends and delists instruments and their assets."""
 
 from actions.funds import fund
 from actions.registry import action
 from actions.settings import make_room
 from actions.trading import FAR_BID, accepted, bid, cancels, cross, rejected, trade, while_trading
-from checks import web
+from checks import admin, web
+from clients import rest
 from clients.commands import Command, change, create, ledger, toml_table
-from expect import Json, eventually
+from expect import Json, eventually, same
 from model.amounts import units
 from world import World
 
@@ -30,6 +31,32 @@ def list_from_files(world: World) -> None:
     _open(world, fields["symbol"])
     if len(_listed(world)) > 1:
         _delist(world, _listed(world)[0])
+
+
+@action(is_fault=True, partitions_min=2)
+def move_instrument(world: World) -> None:
+    """It trades in the selected partition, and then in the other one."""
+    fields = _prepare(world)
+    symbol, target = fields["symbol"], 3 - world.partition
+    world.execute(create("instrument", **fields))
+    _open(world, symbol)
+    move = change("instrument", symbol, partition=target)
+    world.execute(move, "Invalid")
+    cancels(world, change("instrument", symbol, status="closed"), lambda order: order.terms.symbol == symbol)
+    world.symbols.remove(symbol)
+    before = _trade_ids(world, symbol)
+
+    while_trading(world, lambda: world.execute(move))
+    world.departed.add((symbol, world.partition))
+    world.settle()
+    eventually(lambda: admin.positions_and_fees(world))
+    world.execute(change("instrument", symbol, status="active"))
+    eventually(lambda: _compare_listing(world, symbol, target))
+    _open(world, symbol)
+    world.settle()
+    history = sorted(before) + sorted(_trade_ids(world, symbol) - before)
+    eventually(lambda: _compare_history(world, symbol, history))
+    _delist(world, symbol)
 
 
 @action()
@@ -66,6 +93,22 @@ def _prepare(world: World) -> Json:
         fund(world, member.account, asset)
     home = {"partition": world.partition} if world.partition > 1 else {}
     return {"symbol": f"{asset}-USD", "base": asset} | TERMS | home
+
+
+def _trade_ids(world: World, symbol: str) -> set[int]:
+    return {trade_id for trade_id, trade in world.model.trading.trades().items() if trade[0] == symbol}
+
+
+def _compare_listing(world: World, symbol: str, partition: int) -> None:
+    for instance in world.rig.webs:
+        (row,) = rest.get(instance.http, "exchangeInfo", symbol=symbol)["symbols"]
+        same(f"{symbol} on {instance.name}", (row["partition"], row["status"]), (partition, "TRADING"))
+
+
+def _compare_history(world: World, symbol: str, trade_ids: list[int]) -> None:
+    for instance in world.rig.webs:
+        rows = rest.get(instance.http, "historicalTrades", symbol=symbol, fromId=trade_ids[0], limit=1000)
+        same(f"trades in {symbol} on {instance.name}", [row["id"] for row in rows], trade_ids)
 
 
 def _listed(world: World) -> list[str]:

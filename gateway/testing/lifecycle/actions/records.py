@@ -6,13 +6,15 @@ from dataclasses import replace
 
 from actions.registry import action
 from actions.trading import MID, bid, cross, fill_log, trade
+from actions.transfers import await_arrival, execute, prepare
 from checks import verify
 from checks.records import sql
-from clients.commands import ledger
-from expect import Json, Unsupported, require, wait_for
+from clients.commands import change, ledger, market
+from expect import Json, Unsupported, eventually, report_skip, require, same, wait_for
+from model.transfers import CREDITED
 from rig import Rig
 from rig.process import Host
-from world import World
+from world import World, is_applied_everywhere
 
 ARCHIVE = '[[store]]\nname = "archive"\narchive = "{}/archive"\nevery_s = 1\nbase_commands = 500\n'
 
@@ -33,35 +35,57 @@ def lose_recorder_host(world: World) -> None:
 
 @action("http", is_fault=True)
 def disaster_drill(world: World) -> None:
-    """All hosts are lost. The database and the archive survive, but the restore uses an older copy of the latter."""
+    """All hosts are lost. The databases and the archives survive, but the restore uses older copies of the latter.
+
+    With two partitions, only the other one's copy has a transfer between them.
+    """
     rig = world.rig
     if rig.records("restore", "--help").returncode:
         raise Unsupported("portcullis-records was built without the feature `archive`")
-    replica = rig.directory / "replica"
-    _archive_everything(world)
-    shutil.copytree(rig.directory / "archive", replica)
-    rig.recorder.start()
+    if rig.postgres:
+        rig.postgres.execute(f"CREATE PUBLICATION {world.name('changes_')} FOR ALL TABLES")
+    elif len(rig.partitions) > 1:
+        report_skip("a publication in the disaster drill", "PostgreSQL is not installed")
+    _add_archive(world)
+    verify(world, everything=False)
+    _replicate_archive(world)
+    for other in rig.partitions.keys() - {world.partition}:
+        source, target = world.random.sample([world.partition, other], 2)
+        await_arrival(world, execute(world, prepare(world, "client", source, target)), CREDITED)
+        with rig.select(other):
+            _replicate_archive(world)
     lost = _trade_unrecorded(world)
     rig.stop()
-    for directory in [rig.directory / "recorder", *(host.data for host in rig.hosts)]:
+    for directory in [rig.directory / "recorder", *(host.data for host in rig.all_hosts)]:
         shutil.rmtree(directory)
 
-    for words in (["verify", replica], ["restore", replica, "--data", rig.hosts[0].data]):
-        done = rig.records(*words)
-        require(done.returncode == 0, f"{done}")
-    shutil.rmtree(replica)
-    world.feed.expect_new_epoch()
-    for host in rig.hosts:
-        host.start(*(["--first-host"] if host is rig.hosts[0] else []))
-    rig.leader()
+    for number in rig.partitions:
+        with rig.select(number):
+            _restore(world)
     rig.recorder.start()
-    wait_for("both stores to be rejected", lambda: all("rewind" in store["trouble"] for store in rig.stores()))
+    wait_for("all stores to be rejected", lambda: all("rewind" in store["trouble"] for store in rig.stores()))
     rig.recorder.stop(gracefully=True)
     done = rig.records("rewind", rig.recorder.file)
-    require(done.returncode == 0 and done.stdout.count(f"lost trades: {lost}\n") == 2, f"{lost} trades: {done}")
+    rewound = done.stdout.count(f"lost trades: {len(lost)}\n")
+    require(done.returncode == 0 and rewound == len(_store_names(rig)), f"{lost}: {done}")
+    if len(rig.partitions) > 1:
+        _reconcile(world)
     rig.heal()
     cross(world)
+    if len(rig.partitions) > 1:
+        same("lost trade ids that were issued again", lost & world.model.trading.trades().keys(), set())
     wait_for("healthy stores", lambda: all(store["healthy"] for store in rig.stores()))
+    eventually(lambda: _compare_published_trades(world))
+
+
+def _store_names(rig: Rig) -> list[str]:
+    return ["sqlite", "archive", *(["postgres"] if rig.postgres else [])]
+
+
+def _compare_published_trades(world: World) -> None:
+    if postgres := world.rig.postgres:
+        recorded = sorted(map(int, postgres.execute("SELECT trade_id FROM venue.trades")))
+        same("trades in PostgreSQL", recorded, sorted(world.model.trading.trades()))
 
 
 def _consumer(rig: Rig, host: Host) -> Json:
@@ -70,23 +94,74 @@ def _consumer(rig: Rig, host: Host) -> Json:
     raise ConnectionError(f"host {host.name} knows no consumer")
 
 
-def _archive_everything(world: World) -> None:
-    """Leaves the recorder stopped, with an archive that has all that the model knows."""
+def _add_archive(world: World) -> None:
     rig = world.rig
     if (store := ARCHIVE.format(rig.directory)) not in (text := rig.recorder.file.read_text()):
         rig.recorder.stop(gracefully=True)
         rig.recorder.file.write_text(text + store)
         rig.recorder.start()
-    verify(world, everything=False)
+
+
+def _suffix(world: World) -> str:
+    """Of the selected partition's stores and their directories."""
+    return f"-p{world.partition}" if world.partition > 1 else ""
+
+
+def _await_stores(world: World, sequence: int) -> None:
+    names = {f"{name}{_suffix(world)}" for name in _store_names(world.rig)}
+    wait_for("the archive", lambda: names <= {it["store"] for it in world.rig.stores() if it["position"] >= sequence})
+
+
+def _replicate_archive(world: World) -> None:
+    """Copies the selected partition's archive, once it has all that the model knows."""
+    rig = world.rig
     last = world.execute(ledger("deposit", 1, "USD", world.name("ref-"), {"to": world.member().account}))["sequence"]
-    wait_for("the archive", lambda: all(store["position"] > last for store in rig.stores()))
+    _await_stores(world, last + 1)
     rig.recorder.stop(gracefully=True)
+    shutil.copytree(rig.directory / f"archive{_suffix(world)}", rig.directory / f"replica{_suffix(world)}")
+    rig.recorder.start()
 
 
-def _trade_unrecorded(world: World) -> int:
-    """Makes trades that the stores get and the model does not. Returns their number."""
+def _restore(world: World) -> None:
+    """Founds the selected partition's cluster again from its replica."""
+    rig = world.rig
+    replica = rig.directory / f"replica{_suffix(world)}"
+    for words in (["verify", replica], ["restore", replica, "--data", rig.hosts[0].data]):
+        done = rig.records(*words)
+        require(done.returncode == 0, f"{done}")
+    shutil.rmtree(replica)
+    world.feed.expect_new_epoch()
+    halted = ["--halted"] if len(rig.partitions) > 1 else []
+    for host in rig.hosts:
+        host.start(*halted, *(["--first-host"] if host is rig.hosts[0] else []))
+    rig.leader()
+
+
+def _reconcile(world: World) -> None:
+    """Follows "After a restore" in docs/outages.md."""
+    rig = world.rig
+    sessions = [session for member in world.members for session in (member.fix, member.sbe)]
+    notices = [session.restore_notices + 1 for session in sessions]
+    world.admin.channel = "cli"  # The web instances are still down.
+    epoch = world.model.reference.entities["venue", ""].get("link_epoch", 1)
+    world.execute(change("venue", link_epoch=epoch + 1))
+
+    def has_reconciled() -> bool:
+        rows = [rig.operate(rig.leader(number), "status")["rows"][0] for number in rig.partitions]
+        is_linked = all(rig.links(number) == [True] for number in rig.partitions)
+        return is_linked and all(row["recovery"] == "operator" for row in rows)
+
+    wait_for("the reconciliation", has_reconciled)
+    response = world.execute(market("reopen"))
+    require("is lost" in str(response["warnings"]) and is_applied_everywhere(response), f"reopen: {response}")
+    world.settle()
+    same("notices of the restore", [session.restore_notices for session in sessions], notices)
+
+
+def _trade_unrecorded(world: World) -> set[int]:
+    """Makes trades that the stores get and the model does not. Returns their ids."""
     buyer, seller = (copy.copy(member.fix) for member in world.members[:2])
-    known = len(world.model.trading.trades())
+    known = len(world.trading.trades())
     trades: set[int] = set()
     for session, side in ((buyer, "Buy"), (seller, "Sell")):
         session.on_report = lambda report: trades.update([report.trade_id] if report.kind == "Trade" else [])
@@ -95,7 +170,7 @@ def _trade_unrecorded(world: World) -> int:
     require(trades, "no trade was made")
     wait_for("the lost trades", lambda: sql(world, "SELECT COUNT(*) FROM trades") == [(known + len(trades),)])
     recorded = sql(world, "SELECT MAX(seq) FROM fills")[0][0]
-    wait_for("the archive", lambda: all(store["position"] >= recorded for store in world.rig.stores()))
+    _await_stores(world, recorded)
     for each in world.sessions.values():
         each.close()  # Unread reports are lost too.
-    return len(trades)
+    return trades

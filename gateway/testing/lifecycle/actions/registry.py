@@ -9,11 +9,6 @@ from world import World
 
 Action = Callable[[World], None]
 
-# The actions that do not run with two partitions, and why. Each such run prints them.
-LEFT_OUT_WITH_PARTITIONS = {
-    "disaster_drill": "after a restore the other partition keeps lost transfers and reports, which the model lacks",
-}
-
 
 @dataclass(frozen=True)
 class Step:
@@ -57,8 +52,7 @@ def steps_for(partitions: int, random: Random) -> list[Step]:
         return steps
     aimed, numbers = [], range(1, partitions + 1)
     for function in dict.fromkeys(step.action for step in steps):
-        if function.__name__ not in LEFT_OUT_WITH_PARTITIONS:
-            step = random.choice([step for step in steps if step.action is function])
-            targets = numbers if step.in_each_partition else [step.only_in or random.choice(numbers)]
-            aimed += [replace(step, partition=number) for number in targets]
+        step = random.choice([step for step in steps if step.action is function])
+        targets = numbers if step.in_each_partition else [step.only_in or random.choice(numbers)]
+        aimed += [replace(step, partition=number) for number in targets]
     return aimed

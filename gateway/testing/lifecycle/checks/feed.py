@@ -22,7 +22,8 @@ def books_and_trades(world: World) -> None:
 @check(may_lag=True, every_step=True, per_partition=True)
 def instruments(world: World) -> None:
     world.feed.poll()
-    found = {row["symbol"]: (row["tickSize"], row["lotSize"], row["phase"]) for row in world.feed.instruments.values()}
+    rows = [row for row in world.feed.instruments.values() if (row["symbol"], world.partition) not in world.departed]
+    found = {row["symbol"]: (row["tickSize"], row["lotSize"], row["phase"]) for row in rows}
     expected = {
         symbol: (units(fields["tick"]), units(fields["lot"]), "Continuous" if symbol in world.symbols else "Closed")
         for symbol, fields in world.model.reference.of_kind("instrument").items()

@@ -4,7 +4,7 @@ import re
 import time
 from collections.abc import Callable
 
-from clients.session import ACCEPTED, NOT_EXECUTED, Session
+from clients.session import ACCEPTED, NOT_EXECUTED, RESTORED, Session
 from expect import require
 from model.amounts import decimal, units
 from model.trading import Report, Terms
@@ -93,6 +93,9 @@ class FixSession(Session):
     def _handle(self, message: Message) -> None:
         if message[35] == "j" and message.get(58) in NOT_EXECUTED:
             self.answers[self.pending] = message[58]
+            return
+        if message[35] == "j" and message.get(58) == RESTORED:
+            self.restore_notices += 1
             return
         require(message[35] not in "23j", f"{self.name}: unexpected {message}")
         if message[35] == "1":

@@ -13,6 +13,7 @@ from rig import Rig
 SCHEMA = Schema("order-entry")
 SIGNATURE_BYTES = 64
 NOT_EXECUTED_REASONS = {103: PARTITION_DOWN, 106: DELAYED}
+VENUE_RESTORED = 112
 
 
 class SbeSession(Session):
@@ -87,6 +88,9 @@ class SbeSession(Session):
         return fields
 
     def _handle(self, name: str, fields: Json) -> None:
+        if name == "BusinessReject" and fields["reason"] == VENUE_RESTORED:
+            self.restore_notices += 1
+            return
         if name == "BusinessReject":
             require(fields["reason"] in NOT_EXECUTED_REASONS, f"{self.name}: {name} {fields}")
             self.answers[self.pending] = NOT_EXECUTED_REASONS[fields["reason"]]

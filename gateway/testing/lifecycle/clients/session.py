@@ -18,6 +18,7 @@ from rig import FIRST_SYMBOLS, Rig
 
 ACCEPTED, PARTITION_DOWN = "accepted", "a partition that the request needs is down"
 DELAYED = "not executed: the request has waited for a partition that was down"
+RESTORED = "the venue was restored: request trades and mass status"
 NOT_EXECUTED = (PARTITION_DOWN, DELAYED)
 _request_ids = (f"q{number}" for number in itertools.count())
 
@@ -33,6 +34,7 @@ class Session(ABC):
         self.connection: socket.socket | None = None
         self.buffer = b""
         self.pending = ""  # The ClOrdID of the last request.
+        self.restore_notices = 0
 
     def place(self, terms: Terms, replaces: Terms | None = None) -> str:
         return self._request(terms.cl_ord_id, lambda _: self._send_order(terms, replaces))

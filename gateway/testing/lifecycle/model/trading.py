@@ -45,6 +45,7 @@ class Order:
     account: str
     fee_rates: tuple[int, int]
     leaves: int
+    partition: int  # Where it was entered. Its instrument may have moved since.
     filled: int = 0
 
 
@@ -90,14 +91,15 @@ class Trading:
 
     def enter(self, order_id: int, terms: Terms, account: str) -> None:
         require(order_id not in self.orders, f"OrderID {order_id} is used twice: {terms}")
-        self.orders[order_id] = Order(terms, account, self.reference.fee_rates(), terms.qty)
+        partition = self.reference.partition_of(terms.symbol)
+        self.orders[order_id] = Order(terms, account, self.reference.fee_rates(), terms.qty, partition)
 
     def within(self, partition: int) -> "Trading":
-        """What belongs to this partition now. Only for reading."""
+        """The orders and fills of this partition, and the positions that it has now. Only for reading."""
         symbols = {it for it in self.reference.of_kind("instrument") if self.reference.partition_of(it) == partition}
         part = Trading(self.reference, {partition: self.funds[partition]})
-        part.orders = {order_id: order for order_id, order in self.orders.items() if order.terms.symbol in symbols}
-        part.fills = {key: fill for key, fill in self.fills.items() if fill.symbol in symbols}
+        part.orders = {order_id: order for order_id, order in self.orders.items() if order.partition == partition}
+        part.fills = {key: fill for key, fill in self.fills.items() if fill.order_id in part.orders}
         part.busted = self.busted & part.trades().keys()
         part.positions = Counter({key: qty for key, qty in self.positions.items() if key[1] in symbols})
         return part
@@ -143,7 +145,7 @@ class Trading:
 
     def _settle(self, order: Order, fill: Fill, sign: int) -> None:
         base, quote = self.reference.assets_of(fill.symbol)
-        funds = self.funds[self.reference.partition_of(fill.symbol)]
+        funds = self.funds[order.partition]
         direction = sign if order.terms.side == "Buy" else -sign
         order.filled += sign * fill.qty
         self.positions[order.account, fill.symbol] += direction * fill.qty

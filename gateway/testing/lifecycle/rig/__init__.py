@@ -17,6 +17,7 @@ from string import Template
 from clients.transport import is_ready, request
 from expect import TIMEOUT_S, Json, require, wait_for
 from rig.partition import Partition
+from rig.postgres import Postgres, installed_programs
 from rig.process import Host, Process
 
 PROJECT = Path(__file__).resolve().parents[4]
@@ -54,6 +55,8 @@ class Rig:
         self.proxy, self.recorder = Process(directory, "haproxy"), Process(directory, "recorder")
         self.consumers = [self.recorder, *self.webs]
         self.processes = [*self.all_hosts, *self.consumers, self.proxy]
+        programs = installed_programs() if partitions > 1 else None
+        self.postgres = Postgres(directory, programs) if programs else None
         for file, key in ((self.key_file, FILE_PASSWORD), (self.read_keys, READ_KEY), (self.consumer_key, READ_KEY)):
             write_keys(file, key)
         self._configure_hosts()
@@ -75,6 +78,8 @@ class Rig:
             self.selected = before
 
     def start(self) -> None:
+        if self.postgres:
+            self.postgres.start()
         for partition in self.partitions.values():
             first, *others = partition.hosts
             first.start("--first-host")
@@ -205,10 +210,11 @@ class Rig:
     def _configure_recorder(self, program: Path) -> None:
         first, *others = self.partitions.values()
         further = "".join(f"[[partition]]\nnumber = {it.number}\nhosts = {it.streams()}\n" for it in others)
+        postgres = f'[[store]]\nname = "postgres"\npostgres = "{self.postgres.url}"\n' if self.postgres else ""
         self.recorder.file.write_text(
             f'data = "{self.directory}/recorder"\nlisten = "127.0.0.1:{self.recorder.http}"\n'
             f'[venue]\nhosts = {first.streams()}\nkey = "file:{self.consumer_key}"\n{further}'
-            f'[[store]]\nname = "sqlite"\nsqlite = "{first.database}"\n'
+            f'[[store]]\nname = "sqlite"\nsqlite = "{first.database}"\n{postgres}'
         )
         self.recorder.command = [program, "run", self.recorder.file]
 
