@@ -8,6 +8,8 @@ from listing import Surface
 
 PATH = re.compile(r"\w+(?:::\w+)+")
 MEMBER = re.compile(r"variant (\w+)|(\w+): ")
+# The list of an enum's values, which grows with the enum.
+ALL_VALUES = re.compile(r"const ALL: \[Self; (\d+)\]")
 UNNAMED = "::_::"
 # The types without a path in a release that cannot be found by their name.
 RENAMED = {
@@ -119,13 +121,21 @@ def facts_of(surface: Surface, path: str, own: str, moved: dict[str, str]) -> se
     return facts
 
 
+def has_longer_list(fact: str, after: set[str]) -> bool:
+    before = ALL_VALUES.fullmatch(fact)
+    lengths = [int(found[1]) for it in after if (found := ALL_VALUES.fullmatch(it))]
+    return before is not None and any(length > int(before[1]) for length in lengths)
+
+
 def compare(path: str, before: set[str], after: set[str]) -> Iterator[Break]:
     # A function may become `const`, and a required method may gain a default.
     offered = after | {fact.replace("const fn ", "fn ", 1) for fact in after}
     # A struct without a promised layout may get one (The Cargo Book, "SemVer Compatibility").
     offered |= {"struct Self"} if "#[repr(C)] struct Self" in after else set()
     for fact in sorted(before - offered):
-        if not fact.startswith("requires "):
+        if has_longer_list(fact, after):
+            yield Break(f"{path}::ALL", "has grown", is_growth=True)
+        elif not fact.startswith("requires "):
             is_closed = fact.split(" ")[0] == "closed"
             yield Break(path, "can no longer be constructed or matched in full" if is_closed else f"lost `{fact}`")
     members = {found[1] or found[2] for fact in before if (found := MEMBER.match(fact))}

@@ -127,6 +127,17 @@ class Api(unittest.TestCase):
         self.assertEqual(self.api("pub enum Kind { A, B, C }", "--update")[:-1], expected)
         self.assertEqual(self.api("pub enum Kind { A, B } pub struct Table { pub a: u8 }", "--update"), [])
 
+    def test_the_list_of_an_enum_grows_only_as_an_exception(self) -> None:
+        def kind(length: int) -> str:
+            constant = f"pub const ALL: [Self; {length}] = [Self::A; {length}];"
+            return f"#[derive(Clone, Copy)] pub enum Kind {{ A }} impl Kind {{ {constant} }}"
+
+        self.assertEqual(self.api(kind(2), "--release"), [])
+        self.assertEqual(self.api(kind(3), "--update")[:-1], ["break: top::Kind::ALL has grown"])
+        self.write("docs/upgrading.md", NOTES + "| `top::Kind::ALL` | The schema has it. |\n")
+        self.assertEqual(self.api(kind(1), "--update")[:-1], ["break: top::Kind lost `const ALL: [Self; 2]`"])
+        self.assertEqual(self.api(kind(3), "--update"), [])
+
     def test_a_hidden_crate_keeps_its_released_items_and_promises_no_new_ones(self) -> None:
         library = "pub fn take(_: base::Shared) {}"
         self.assertEqual(self.api(library, "--release"), [])
