@@ -237,6 +237,13 @@ fn trades_verify_only_if_they_meet_the_recorded_book_once() {
     let doubled: Vec<_> = trades.iter().flat_map(|row| [row.clone(), row.clone()]).collect();
     fails("doubled", &[(BOOK, &book), (TRADES, &doubled)], "repeat");
     fails("appended", &[(BOOK, &book), (TRADES, &[&trades[..], &trades].concat())], "meet the");
+    let with_ids = (1..).zip(&trades).map(|(id, row)| [&row[..], &[format!("{id}")]].concat());
+    let with_ids = Vec::from_iter(with_ids);
+    let pages = [&with_ids[..30], &with_ids[20..]].concat();
+    let header = format!("{TRADES},trade_id");
+    let report = json_of(&verify_tables("pages", &[(BOOK, &book), (&header, &pages)]), 1);
+    assert!(report["failures"].to_string().contains("10 trades repeat the id"), "{report}");
+    assert_eq!(report["in_file"]["fills"], 59);
     fails("book-alone", &[(BOOK, &book)], "nothing to verify");
     fails("trades-alone", &[(TRADES, &trades)], "nothing to verify");
 }

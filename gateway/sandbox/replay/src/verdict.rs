@@ -124,7 +124,8 @@ impl Verdict {
         json["reproduced"] = volume(self.reproduced);
         json["reproduced_percent"] = json!({"fills": fills, "volume": qty});
         json["order_book_rows"] = json!(self.book_rows);
-        let TradeTally { checked, met, unexplained, repeated, .. } = self.trades;
+        let TradeTally { checked, met, unexplained, repeated, repeated_ids, .. } = self.trades;
+        let repeated = repeated + repeated_ids;
         json["trades_against_book"] =
             json!({"checked": checked, "met": met, "hidden": unexplained, "repeated": repeated});
         json["contradictions"] = contradictions
@@ -164,6 +165,9 @@ impl fmt::Display for Verdict {
                 "{met:>10} of {checked} trades meet the recorded book, and {unexplained} may be \
                  with hidden orders; each time counts once"
             )?;
+        }
+        if let count @ 1.. = self.trades.repeated_ids {
+            writeln!(f, "{count:>10} trades with the id of an earlier one are left out")?;
         }
         if not_shown.fills > 0 {
             let [_, volume] = shares(not_shown, in_file);

@@ -10,8 +10,9 @@ use super::row::{Content, Row, Snapshot};
 use super::symbols::Symbols;
 use super::table::Table;
 use super::table_kind::{KeyColumns, SIDE, StatedKind, TYPE, TableKind};
+use super::trade_ids::RecentTrades;
 use super::{instant, name};
-use crate::record::{Omission, Print, Side, opposite};
+use crate::record::{Omission, Print, Side, opposite, row};
 use anyhow::{Context, bail, ensure};
 use rustc_hash::FxHashMap;
 use std::collections::VecDeque;
@@ -43,6 +44,8 @@ pub(super) struct Reader {
     /// The time is in the unnamed first column, as pandas saves an index.
     is_time_index: bool,
     symbol: Option<usize>,
+    trade_id: Option<usize>,
+    recent_trades: RecentTrades,
     single: Option<Single>,
     depth: Option<DepthColumns>,
     default_symbol: String,
@@ -102,6 +105,8 @@ impl Reader {
             time,
             is_time_index: index.is_some(),
             symbol: table.column(&["symbol", "ticker", "instrument", "pair"]),
+            trade_id: table.column(&["tradeid", "aggtradeid", "id"]),
+            recent_trades: RecentTrades::default(),
             single,
             depth,
             default_symbol: symbol.unwrap_or_else(|| DEFAULT_SYMBOL.into()),
@@ -154,12 +159,18 @@ impl Reader {
             return Ok(None);
         }
         let symbol = self.symbol.map_or(&self.default_symbol[..], |at| self.table.cell(at));
-        let (time_ns, content) = self.table.parse(|table| {
+        let (time_ns, mut content) = self.table.parse(|table| {
             let has_time = !self.is_time_index || table.cell(self.time).contains(':');
             ensure!(has_time, "the header has no column \"time\"");
             ensure!(!symbol.is_empty(), "the symbol is empty");
             Ok((table.timestamp(self.time)?, self.content()?))
         })?;
+        if let (Content::Trade(print, None), Some(id)) = (&content, self.trade_id) {
+            let terms = (symbol, time_ns, print.aggressor.map(row), print.price, print.qty);
+            if !self.recent_trades.insert(self.table.cell(id), terms) {
+                content = Content::RepeatedTrade;
+            }
+        }
         if !self.instruments.contains_key(symbol) {
             self.instruments.insert(symbol.into(), symbols.select(symbol, 0)?);
         }

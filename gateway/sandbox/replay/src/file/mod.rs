@@ -34,6 +34,7 @@ mod symbols;
 mod table;
 mod table_kind;
 pub(crate) mod trade_check;
+mod trade_ids;
 mod unpack;
 mod utf16;
 
@@ -212,6 +213,7 @@ impl MarketFile {
                 }
                 ladder.update(side, price, qty, steps);
             }
+            Content::RepeatedTrade => self.trade_check.tally.repeated_ids += 1,
             Content::Trade(print, before) => {
                 let before = before.filter(|_| !is_behind);
                 before.iter().for_each(|depth| ladder.set_depth(depth, steps));

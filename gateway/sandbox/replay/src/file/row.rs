@@ -26,6 +26,8 @@ pub(super) enum Content {
     Level { side: Side, price: Price, qty: u64, snapshot: Option<Snapshot> },
     /// A trade in price-level data, and the best levels before it.
     Trade(Print, Option<Depth>),
+    /// A trade with the id and the terms of an earlier one. It is only counted.
+    RepeatedTrade,
 }
 
 /// The prices of the bids and of the offers in a snapshot.

@@ -29,6 +29,8 @@ pub(crate) struct TradeTally {
     pub(crate) unexplained: u64,
     /// Of all trades: those that another file has too.
     pub(crate) repeated: u64,
+    /// Those that are left out, because an earlier one of their file has their id.
+    pub(crate) repeated_ids: u64,
     trades: u64,
     distinct: u64,
     /// Distinct trades that occur an odd number of times.
@@ -61,6 +63,11 @@ impl TradeTally {
                 "only {met} of {checked} trades meet the recorded book; check that both have the \
                  same symbol, time zone, units and sides"
             ));
+        }
+        if 100 * self.repeated_ids > trades {
+            let count = self.repeated_ids;
+            doubts
+                .push(format!("{count} trades repeat the id of an earlier one, and are left out"));
         }
         if 100 * repeated > trades {
             doubts.push(format!("{repeated} of {trades} trades repeat those of another file"));
@@ -127,8 +134,10 @@ impl TradeCheck {
 
         tally.checked += 1;
         instrument.latest_trade_ns = instrument.latest_trade_ns.max(time_ns);
-        let is_in_order = instrument.latest_trade_ns - time_ns <= DISORDER_NS_MAX;
-        let Some(book_ns) = instrument.book_ns.filter(|_| is_in_order) else { return };
+        if instrument.latest_trade_ns - time_ns > DISORDER_NS_MAX {
+            return;
+        }
+        let Some(book_ns) = instrument.book_ns else { return };
         let is_recent = time_ns.saturating_sub(book_ns) <= BOOK_AGE_NS_MAX;
         match (place(print, book), is_recent) {
             (Place::AtBest, true) => tally.met += 1,
