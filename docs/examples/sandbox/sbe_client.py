@@ -296,7 +296,7 @@ def follow(client: Client, orders: dict[str, Order], instruction: str) -> None:
 def main() -> None:
     client = Client(os.environ["PORTCULLIS_HOST"], int(os.environ["PORTCULLIS_PORT"]))
     client.load(Path(os.environ["PORTCULLIS_STORE"], "state"))
-    print("supports position restated restart silence", *ORDER_KINDS, flush=True)
+    print("supports position restated restart silence fractions", *ORDER_KINDS, flush=True)
     instructions = open(sys.stdin.fileno(), "rb", buffering=0)  # noqa: SIM115
     while True:
         readable, _, _ = select.select([instructions, client.socket or instructions], [], [], 0.1)

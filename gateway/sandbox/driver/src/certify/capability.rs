@@ -13,13 +13,16 @@ pub(super) enum Capability {
     Restated,
     Restart,
     Silence,
+    Fractions,
     Order(OrderKind),
 }
 
 impl Capability {
     pub(super) fn all() -> impl Iterator<Item = Self> {
         let orders = OrderKind::value_variants().iter().copied().map(Self::Order);
-        [Self::Position, Self::Restated, Self::Restart, Self::Silence].into_iter().chain(orders)
+        let others =
+            [Self::Position, Self::Restated, Self::Restart, Self::Silence, Self::Fractions];
+        others.into_iter().chain(orders)
     }
 
     pub(super) fn named(name: &str) -> Option<Self> {
@@ -35,6 +38,7 @@ impl Capability {
             Self::Restated => "take an order's open quantity from a Restated report",
             Self::Restart => "keep its session and its orders in PORTCULLIS_STORE",
             Self::Silence => "close a connection that is silent for three heartbeat intervals",
+            Self::Fractions => "trade BTC-USD too, whose quantities have decimals",
             Self::Order(_) => "send the order kind that follows the price in `buy` and `sell`",
         }
     }
@@ -47,6 +51,7 @@ impl fmt::Display for Capability {
             Self::Restated => f.write_str("restated"),
             Self::Restart => f.write_str("restart"),
             Self::Silence => f.write_str("silence"),
+            Self::Fractions => f.write_str("fractions"),
             Self::Order(kind) => kind.fmt(f),
         }
     }

@@ -46,7 +46,7 @@ pub(super) struct Progress {
     pub(super) conduct: Conduct,
     pub(super) orders: BTreeMap<String, Order>,
     pub(super) comp_id: Option<String>,
-    /// What the random case has left out.
+    /// For lack of these, a part of the case was left out.
     pub(super) missing_capabilities: Vec<Capability>,
     is_held: bool,
     /// Numbers in the transcript: of the last checked message, and by direction of the last one
@@ -131,6 +131,13 @@ impl<'a> Runner<'a, '_> {
             Action::Cancel { label } => {
                 self.request(step, &format!("Cancel order {label}."), Kind::Cancel, label)?;
             }
+            Action::CancelIfOpen { label } => {
+                if self.open_at_venue(label)?.0 > 0 {
+                    let action = Action::Cancel { label: label.clone() };
+                    self.step(&Step { line: step.line, text: format!("cancel {label}"), action })?;
+                }
+            }
+            Action::Position { symbol, expected } => self.position(symbol, *expected)?,
             Action::Report { label, expected } => self.report(label, *expected)?,
             Action::Expect { direction, kind, label } => {
                 let names = label.as_ref().map(|label| self.order(label).cl_ord_ids.clone());

@@ -50,6 +50,14 @@ pub(super) enum Action {
     Cancel {
         label: String,
     },
+    CancelIfOpen {
+        label: String,
+    },
+    Position {
+        symbol: String,
+        /// Quantity and cash.
+        expected: [Decimal; 2],
+    },
     Report {
         label: String,
         expected: Quantities,
@@ -166,6 +174,11 @@ pub(super) fn action(arguments: &[&str]) -> anyhow::Result<Action> {
             price: price.parse()?,
         },
         ["cancel", label] => Action::Cancel { label: label.into() },
+        ["cancel-if-open", label] => Action::CancelIfOpen { label: label.into() },
+        ["position", symbol, ref given @ ..] => Action::Position {
+            symbol: symbol.into(),
+            expected: values(given, ["quantity", "cash"])?,
+        },
         ["report", label, ref given @ ..] => {
             let [filled, open] = ["filled", "open"].map(|name| value(given, name));
             let expected = Quantities { filled: filled?, open: open? };
@@ -184,7 +197,8 @@ pub(super) fn action(arguments: &[&str]) -> anyhow::Result<Action> {
         }
         [side @ ("buy" | "sell"), ..] => bail!("write `{side} LABEL QUANTITY SYMBOL PRICE`"),
         ["replace", ..] => bail!("write `replace LABEL QUANTITY PRICE`"),
-        ["cancel", ..] => bail!("write `cancel LABEL`"),
+        [name @ ("cancel" | "cancel-if-open"), ..] => bail!("write `{name} LABEL`"),
+        ["position"] => bail!("write `position SYMBOL quantity=N cash=N`"),
         ["report", ..] => bail!("write `report LABEL filled=QUANTITY open=QUANTITY`"),
         ["expect", ..] => bail!("write `expect venue|client KIND [LABEL]`"),
         [name @ ("subscribe" | "book"), ..] => bail!("write `{name} SYMBOL`"),
@@ -267,6 +281,7 @@ fn check_label(action: Action, labels: &mut Vec<String>) -> anyhow::Result<Actio
         }
         Action::Replace { label, .. }
         | Action::Cancel { label }
+        | Action::CancelIfOpen { label }
         | Action::Report { label, .. }
         | Action::Expect { label: Some(label), .. }
         | Action::Control(

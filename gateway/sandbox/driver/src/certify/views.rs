@@ -1,6 +1,7 @@
 //! The steps that ask a client what it knows of an order, its position or a book, and compare that
 //! with the venue.
 
+use crate::certify::capability::Capability;
 use crate::certify::runner::Runner;
 use crate::certify::scenario::{Quantities, values};
 use crate::values::Decimal;
@@ -72,6 +73,17 @@ impl Runner<'_, '_> {
         })
     }
 
+    pub(super) fn position(&mut self, symbol: &str, expected: [Decimal; 2]) -> anyhow::Result<()> {
+        if self.client.has(Capability::Position)? {
+            return self.query(Question::position(symbol), |_| Ok(expected.map(Some)));
+        }
+        let missing = &mut self.progress.missing_capabilities;
+        if !missing.contains(&Capability::Position) {
+            missing.push(Capability::Position);
+        }
+        Ok(())
+    }
+
     pub(super) fn book(&mut self, symbol: &str) -> anyhow::Result<()> {
         self.query(Question::book(symbol), |runner| {
             let status = runner.sandbox.market.status();
@@ -88,7 +100,11 @@ impl Runner<'_, '_> {
         mut expected: impl FnMut(&mut Self) -> anyhow::Result<[Option<Decimal>; 2]>,
     ) -> anyhow::Result<()> {
         let Question { verb, subject, names: [first, second], tolerance } = question;
-        let description = if verb == "book" { "the best prices of" } else { "order" };
+        let description = match verb {
+            "book" => "the best prices of",
+            "position" => "its position in",
+            _ => "order",
+        };
         let sentence =
             format!("Type what the client shows for {description} {subject}: {first}=N {second}=N");
         let missing = format!("the client has printed no `{verb} {subject} {first}=N {second}=N`");

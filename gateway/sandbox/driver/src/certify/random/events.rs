@@ -11,6 +11,7 @@ use std::fmt;
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Event {
     Fills,
+    FractionalFills,
     /// A marketable order of this kind, or a plain one, for less or more than the book offers.
     Take {
         kind: Option<OrderKind>,
@@ -73,6 +74,9 @@ pub(super) fn sequence(random: &mut Random, capabilities: &BTreeSet<Capability>)
             events.extend(events_of(*kind));
         }
     }
+    if capabilities.contains(&Capability::Fractions) {
+        events.push(Event::FractionalFills);
+    }
     for last in (1..events.len()).rev() {
         events.swap(last, random.within(0..=last as i64) as usize);
     }
@@ -98,6 +102,7 @@ impl RandomCase<'_, '_, '_> {
     pub(super) fn play(&mut self, event: Event) -> anyhow::Result<()> {
         match event {
             Event::Fills => self.fill_in_parts(),
+            Event::FractionalFills => self.fill_fractions(),
             Event::Take { kind, exceeds_book } => self.take(kind, exceeds_book),
             Event::Rest(kind) => self.rest(kind),
             Event::Trigger(kind) => self.trigger(kind),
@@ -133,6 +138,7 @@ impl fmt::Display for Event {
             | Self::Trigger(kind) => return write!(f, "with an order of the kind `{kind}`"),
             Self::MessageFault(control) => return write!(f, "with the control `{control}`"),
             Self::Fills => "with partial fills",
+            Self::FractionalFills => "with fractional quantities in another instrument",
             Self::Take { kind: None, .. } => "with an order that trades on arrival",
             Self::Auction(None) => "in an auction",
             Self::Replaces => "with fills after replaces",

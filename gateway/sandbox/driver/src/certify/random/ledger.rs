@@ -1,6 +1,7 @@
 //! Adds up the trades and busts that the venue has sent, and finds the report that explains a
 //! client's wrong view.
 
+use crate::certify::random::SYMBOL;
 use crate::certify::runner::Order;
 use crate::controls::Direction;
 use crate::proxy::transcript::Transcript;
@@ -73,13 +74,13 @@ impl Ledger {
                 let name = message.cl_ord_id.as_ref();
                 let order = (orders.iter())
                     .find(|(_, order)| name.is_some_and(|name| order.cl_ord_ids.contains(name)));
-                self.add(message, order.map(|(label, order)| (&label[..], order.terms.is_buy)));
+                self.add(message, order.map(|(label, order)| (&label[..], sign_of(order))));
             }
         }
     }
 
-    /// `order`: its label, and whether it buys.
-    fn add(&mut self, message: &Message, order: Option<(&str, bool)>) {
+    /// `order`: its label, and the sign of its effect on the position.
+    fn add(&mut self, message: &Message, order: Option<(&str, i64)>) {
         let label = order.map(|(label, _)| label.to_owned());
         let filled = match (message.kind, message.last_qty) {
             (Kind::Trade, Some(quantity)) => quantity.0,
@@ -95,7 +96,7 @@ impl Ledger {
         if is_known {
             return;
         }
-        let position = order.map_or(0, |(_, is_buy)| if is_buy { filled } else { -filled });
+        let position = order.map_or(0, |(_, sign)| sign * filled);
         let cash = -(position / ONE) * message.last_px.unwrap_or_default().0;
         self.reports.push(Report {
             kind: message.kind,
@@ -154,6 +155,15 @@ impl Ledger {
     }
 }
 
+/// 0 for an order in another instrument.
+fn sign_of(order: &Order) -> i64 {
+    match order.terms.is_buy {
+        _ if order.terms.symbol != SYMBOL => 0,
+        true => 1,
+        false => -1,
+    }
+}
+
 /// The trade or bust from which on the client has stopped, or the one that it has skipped or
 /// applied twice, or else the first one.
 fn explain_totals<'a>(
@@ -202,9 +212,9 @@ mod tests {
     fn a_resent_trade_counts_once_and_a_bust_reverses_it() {
         let mut ledger = Ledger::default();
         for (kind, id, lots) in [(Kind::Trade, 1, 2), (Kind::Trade, 1, 2), (Kind::Trade, 2, 5)] {
-            ledger.add(&report(kind, id, lots), Some(("A", false)));
+            ledger.add(&report(kind, id, lots), Some(("A", -1)));
         }
-        ledger.add(&report(Kind::Bust, 1, 2), Some(("A", false)));
+        ledger.add(&report(Kind::Bust, 1, 2), Some(("A", -1)));
         assert_eq!(ledger.totals(&Subject::Position), [Decimal(-5 * ONE), Decimal(500 * ONE)]);
         assert_eq!(ledger.trade_ids("A"), [2]);
     }
@@ -212,12 +222,12 @@ mod tests {
     #[test]
     fn the_first_wrong_report_is_the_one_that_explains_the_difference() {
         let mut ledger = Ledger::default();
-        ledger.add(&report(Kind::Trade, 1, 7), Some(("A", true)));
+        ledger.add(&report(Kind::Trade, 1, 7), Some(("A", 1)));
         ledger.confirm_reports();
         for (id, lots) in [(2, 2), (3, 7), (4, 20)] {
-            ledger.add(&report(Kind::Trade, id, lots), Some(("A", true)));
+            ledger.add(&report(Kind::Trade, id, lots), Some(("A", 1)));
         }
-        ledger.add(&report(Kind::Canceled, 0, 0), Some(("A", true)));
+        ledger.add(&report(Kind::Canceled, 0, 0), Some(("A", 1)));
         let order = Subject::Order("A".into());
         for (lots, open, wrong) in [
             (-27, 0, "trade 3"),

@@ -180,11 +180,16 @@ impl RandomCase<'_, '_, '_> {
         self.ledger.read(self.runner.transcript(), &self.runner.progress.orders);
     }
 
+    fn next_label(&mut self) -> String {
+        let label = format!("R{}", self.runner.progress.orders.len() + 1);
+        self.unconfirmed_orders.push(label.clone());
+        label
+    }
+
     /// `terms`: the price, with an order kind if any.
     fn send_order(&mut self, sign: i64, lots: i64, terms: &str) -> anyhow::Result<Sent> {
-        let label = format!("R{}", self.runner.progress.orders.len() + 1);
+        let label = self.next_label();
         let side = if sign > 0 { "buy" } else { "sell" };
-        self.unconfirmed_orders.push(label.clone());
         self.step(&format!("{side} {label} {lots} {SYMBOL} {terms}"))?;
         Ok(Sent { label, sign })
     }

@@ -32,6 +32,18 @@ impl RandomCase<'_, '_, '_> {
         self.fill_rest(&order)
     }
 
+    /// The position in the case's own instrument must not change.
+    pub(super) fn fill_fractions(&mut self) -> anyhow::Result<()> {
+        let label = self.next_label();
+        self.step(&format!("buy {label} 1.5 BTC-USD 59999.99"))?;
+        for _ in 0..2 {
+            let quantity = Decimal(self.random.within(1..=70_000) * (ONE / 100_000));
+            self.step(&format!("fill {quantity} --order {label}"))?;
+        }
+        self.confirm()?;
+        self.step(&format!("cancel {label}"))
+    }
+
     pub(super) fn take(
         &mut self,
         kind: Option<OrderKind>,
@@ -111,10 +123,13 @@ impl RandomCase<'_, '_, '_> {
         self.step(&format!("{step} {}", order.label))
     }
 
-    /// Busts a trade of an open order, of a filled one, and of a cancelled one.
+    /// Busts a trade of an open order, of a filled one, and of a cancelled one. The first has
+    /// another price than the order and its last trade.
     pub(super) fn bust_trades(&mut self) -> anyhow::Result<()> {
         let order = self.open_order()?;
         self.fill_part(&order)?;
+        self.replace(&order, 0, price(order.sign, -GAP_CENTS))?;
+        self.confirm()?;
         self.fill_part(&order)?;
         self.bust(&order)?;
         self.fill_rest(&order)?;
@@ -202,12 +217,10 @@ impl RandomCase<'_, '_, '_> {
 
     fn bust(&mut self, order: &Sent) -> anyhow::Result<()> {
         self.read_reports();
-        let trade_ids = self.ledger.trade_ids(&order.label);
-        if trade_ids.is_empty() {
+        let Some(oldest) = self.ledger.trade_ids(&order.label).first().copied() else {
             return Ok(());
-        }
-        let at = self.random.within(0..=trade_ids.len() as i64 - 1);
-        self.step(&format!("bust {}", trade_ids[at as usize]))?;
+        };
+        self.step(&format!("bust {oldest}"))?;
         self.confirm()
     }
 
