@@ -121,6 +121,7 @@ fn a_restored_first_partition_adopts_what_it_has_lost_and_waits_for_the_others()
     let lost = reconcile(&one, &two);
     assert!(lost.contains("DESK-B was lost") && lost.contains("corrected by -500 USD"), "{lost}");
     assert!(lost.contains("session CLIENT2 was different"), "{lost}");
+    assert_eq!(lost.matches("was different").count(), 1, "{lost}");
     assert_eq!(placed(&one) + placed(&two), owned);
 
     one.operate_ok("reopen");
@@ -192,4 +193,21 @@ fn an_empty_first_partition_does_not_trade_beside_the_log_of_another() {
     assert!(one.log().contains("partition 1 has no log"), "{}", one.log());
     one.launch_with("--halted");
     assert_eq!(recovery_of(&one), "operator");
+}
+
+#[test]
+fn an_instrument_trades_in_a_partition_that_is_restored_to_before_its_arrival() {
+    let (one, mut two, _cable) = start(&Setup::on(URING));
+    let (backup, _) = back_up(&two, two.directory().join("backup"));
+    for step in ["close instrument BTC-USD", "set instrument BTC-USD partition=2"] {
+        one.operate_ok(step);
+    }
+    one.operate_ok("activate instrument BTC-USD");
+    replace_data(&mut two, Some(backup));
+    two.launch_with("--halted");
+    reconcile(&one, &two);
+    one.operate_ok("reopen");
+    let mut client = log_on(one.address(), "CLIENT1");
+    client.send("D", &bid("a", "BTC-USD"));
+    client.expect("35=8 150=0");
 }

@@ -67,6 +67,17 @@ impl Copied {
             && store.get(&self.key).is_some_and(|own| own == self.fields)
     }
 
+    /// In partition 1: whether it has this entity of another partition in another state.
+    pub fn differs_in(&self, store: &Store) -> bool {
+        store.get(&self.key).is_some_and(|mut own| {
+            // Only a copy states this for an account of the first file.
+            if let Some(funded) = self.fields.get("funded") {
+                own.entry("funded").or_insert(funded.clone());
+            }
+            own != self.fields
+        })
+    }
+
     /// In partition 1: whether it has lost this entity of another partition. One that it knows
     /// under a later name does not count.
     pub fn is_missing_in(&self, store: &Store) -> bool {

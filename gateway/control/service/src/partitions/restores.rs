@@ -101,9 +101,7 @@ impl Core {
         let select = move |Catalog { store, .. }: &mut Catalog, engine: &Engine| {
             let mut reverted = Vec::new();
             if causes_of(engine).has(Causes::OPERATOR) {
-                let different = entities
-                    .iter()
-                    .filter(|Item { it, .. }| store.has(&it.key) && !it.is_in(store));
+                let different = entities.iter().filter(|entity| entity.it.differs_in(store));
                 reverted.extend(different.map(|entity| entity.it.key.to_string()));
             }
             entities.retain(|Item { it, .. }| {

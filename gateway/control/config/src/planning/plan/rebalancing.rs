@@ -117,10 +117,8 @@ impl Planner<'_> {
             })?;
         }
         self.push(&j::InstrumentMove { instrument, partition, ..Message::ZERO })?;
-        // The new home has known it only as closed. Its status keeps it so until it is activated.
-        let is_held_closed = must_close || status_of(&edit.after) != Status::Active;
-        let is_new_home = partition_of(self.engine).is_some_and(|(own, _)| own == partition);
-        if is_held_closed && is_new_home {
+        // The new home has known it only as closed. It opens once it is active and has arrived.
+        if partition_of(self.engine).is_some_and(|(own, _)| own == partition) {
             let table = self.instruments[edit.key.id.as_str()];
             let phase = self.scheduled.phase(Some(table)).unwrap_or(table.phase.known());
             self.push(&phase_update(at, phase, true))?;
