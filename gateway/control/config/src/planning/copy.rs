@@ -74,7 +74,11 @@ impl Copied {
             if let Some(funded) = self.fields.get("funded") {
                 own.entry("funded").or_insert(funded.clone());
             }
-            own != self.fields
+            // The restore itself raises the epoch.
+            let mut theirs = self.fields.clone();
+            theirs.remove("link_epoch");
+            own.remove("link_epoch");
+            own != theirs
         })
     }
 

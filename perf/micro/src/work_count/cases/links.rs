@@ -9,7 +9,7 @@ use sbe_schemas::types::{BalanceName, CommandHead};
 /// The gateway in the head of an entry from partition 2.
 const SECOND_PARTITION: u16 = 0xFFE2;
 
-pub(super) fn entries(rig: &mut Rig, Roles { taker, .. }: Roles) {
+pub(super) fn entries(rig: &mut Rig, Roles { taker, empty, .. }: Roles) {
     let define =
         command!(PartitionDefine { epoch: 1_u32, queue_mib: 256_u32, number: 1_u8, count: 2_u8 });
     rig.case("first").operate(define).linear_in(Sessions, "each is routed or direct");
@@ -71,6 +71,33 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, .. }: Roles) {
     rig.case("relayed").send_slot(OPERATOR, j::LinkReports::NAME, packed);
     rig.expect::<Accepted>(2);
     rig.case("out of sequence").operate(command!(LinkDebt { head: entry(9, 0) }));
+    rig.case("reconciled").operate(command!(LinkEpoch { head: entry(8, 0) }));
+
+    // An instrument leaves, and returns with a position.
+    rig.operate(command!(PhaseSet { instrument: empty, phase: Phase::Closed }));
+    rig.case("away").operate(command!(InstrumentMove { instrument: empty, partition: 2_u8 }));
+    rig.linear_in(Accounts, "each can have a position");
+    rig.linear_in(Instruments, "the partitions of all former symbols are derived again");
+    rig.operate(command!(InstrumentMove { instrument: empty, partition: 1_u8 }));
+    let end = command!(LinkHandover {
+        head: entry(10, 0),
+        instrument: empty,
+        number: 2_u32,
+        from_partition: 2_u8,
+        to_partition: 1_u8
+    });
+    rig.case("stored").operate(j::LinkPosition {
+        head: entry(9, 0),
+        instrument: end.instrument,
+        number: end.number,
+        firm: balance.firm,
+        account,
+        quantity: amount,
+        from_partition: end.from_partition,
+        to_partition: end.to_partition,
+    });
+    rig.case("applied").operate(end).linear_in(Instruments, "all phases are derived again");
+
     rig.case("passed on").operate(j::FundsRecall {
         balance,
         amount: Amount::MAX.wide(),
