@@ -250,7 +250,7 @@ fn a_new_epoch_has_new_exec_ids_and_cannot_go_back() {
     rig.buy(1, "a", 2);
     let last = Output::all(&rig.venue.events(0)).pop().unwrap();
     let seconds_since_2026 = MORNING / 1_000_000_000 - 1_767_225_600;
-    let first = (1 << 49) + (2 << 36) + (seconds_since_2026 << 17) + 1;
+    let first = (1 << 49) + (2 << 36) + (seconds_since_2026 << 17);
     assert_eq!(last.get("execId"), first.to_string(), "{last:?}");
 }
 

@@ -17,6 +17,8 @@ def retry(world: World, request_id: str) -> Json:
     first = _with_later_events(world, request_id, _without_plan_warnings(command, first), again)
     if not (is_applied_everywhere(first) and is_applied_everywhere(again)):  # These report the state of the moment.
         first, again = (_without(it, "partitions", "warnings") for it in (first, again))
+    if len(first.get("partitions", [])) > 1 and again["affected"] < first["affected"]:
+        first = first | {"affected": again["affected"]}  # A new leader counts only its own partition.
     same(f"the response to a retry of {request_id}", again, first | {"repeated": True})
     return again
 

@@ -222,7 +222,7 @@ impl Core {
         for partition in others {
             let affected = match &stored {
                 Ok((version, entries)) => {
-                    self.await_copy(partition, *version, entries, deadline).await
+                    self.await_copy(partition, *version, entries, response.sequence, deadline).await
                 }
                 Err(_) => Err("partition 1 is busy, and passes it on later".into()),
             };

@@ -40,7 +40,7 @@ pub(crate) struct Peer {
     held: Vec<Held>,
     /// Its process does not continue the log that was linked last.
     pub(super) is_set_back: bool,
-    affected: VecDeque<(u64, u32)>,
+    affected: VecDeque<Cancelled>,
     /// Not delivered yet.
     jobs: Vec<(u64, Job)>,
     /// Of the jobs that a caller waits for.
@@ -191,18 +191,28 @@ impl Core {
         partition: u8,
         version: u64,
         entries: &[u64],
+        request: Option<u64>,
         deadline: u64,
     ) -> Result<u32, String> {
         let has_it = || (self.peer(partition).version >= version).then_some(());
         let waited = self.await_partition(partition, deadline, has_it).await;
         waited.map_err(|absence| format!("it {}, and catches up by itself", absence.describe()))?;
-        let peer = self.peer(partition);
-        match peer.held.iter().find(|it| entries.is_empty() || entries.contains(&it.version)) {
-            Some(held) => Err(format!("it keeps trying. {}", held.problem)),
-            None => {
-                Ok(peer.affected.iter().filter(|it| entries.contains(&it.0)).map(|it| it.1).sum())
+        let mut peer = self.peer(partition);
+        let held = peer.held.iter().find(|it| entries.is_empty() || entries.contains(&it.version));
+        if let Some(held) = held {
+            return Err(format!("it keeps trying. {}", held.problem));
+        }
+        // For a retry, `entries` can be those of a later request.
+        let mut orders = 0;
+        for cancelled in &mut peer.affected {
+            if cancelled.request.is_none() && entries.contains(&cancelled.version) {
+                cancelled.request = request;
+            }
+            if request.is_some() && cancelled.request == request {
+                orders += cancelled.orders;
             }
         }
+        Ok(orders)
     }
 
     /// Has a partition do a job, after it has copied the catalog.
@@ -268,10 +278,19 @@ impl Peer {
     fn confirm(&mut self, held: Vec<Held>, affected: Vec<(u64, u32)>, results: Vec<(u64, Value)>) {
         self.version = self.delivered.unwrap_or(self.version);
         self.held = held;
-        self.affected.extend(affected);
+        let unclaimed = |(version, orders)| Cancelled { version, orders, request: None };
+        self.affected.extend(affected.into_iter().map(unclaimed));
         self.affected.drain(..self.affected.len().saturating_sub(AFFECTED_MAX));
         for (job, response) in results {
             self.results.entry(job).and_modify(|place| *place = Some(response));
         }
     }
+}
+
+/// The orders that the copy of a catalog entry has cancelled in a further partition.
+struct Cancelled {
+    version: u64,
+    orders: u32,
+    /// The sequence of the request whose response includes them.
+    request: Option<u64>,
 }

@@ -19,15 +19,6 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, empty, .. }: Roles) {
     let up = command!(LinkState { number: 1_u64, epoch: 1_u32, peer: 2_u8, is_up: Boolean::True });
     rig.case("up").operate(up).linear_in(Sessions, "each can have a notice or a gather");
     rig.case("confirmation").operate(j::LinkState { number: 2.into(), ..up });
-    let entry = |number: u32, session: u32| {
-        let mut head = CommandHead {
-            gateway: SECOND_PARTITION.into(),
-            session: session.into(),
-            ..CommandHead::ZERO
-        };
-        head.set_link_entry_number(number);
-        head
-    };
     let mut report = [0; 256];
     let length = Accepted::ZERO.encode(&mut report).expect("it fits");
     let fixed = command!(LinkReport { head: entry(1, taker), report_bytes: length as u8 });
@@ -72,32 +63,7 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, empty, .. }: Roles) {
     rig.expect::<Accepted>(2);
     rig.case("out of sequence").operate(command!(LinkDebt { head: entry(9, 0) }));
     rig.case("reconciled").operate(command!(LinkEpoch { head: entry(8, 0) }));
-
-    // An instrument leaves, and returns with a position.
-    rig.operate(command!(PhaseSet { instrument: empty, phase: Phase::Closed }));
-    rig.case("away").operate(command!(InstrumentMove { instrument: empty, partition: 2_u8 }));
-    rig.linear_in(Accounts, "each can have a position");
-    rig.linear_in(Instruments, "the partitions of all former symbols are derived again");
-    rig.operate(command!(InstrumentMove { instrument: empty, partition: 1_u8 }));
-    let end = command!(LinkHandover {
-        head: entry(10, 0),
-        instrument: empty,
-        number: 2_u32,
-        from_partition: 2_u8,
-        to_partition: 1_u8
-    });
-    rig.case("stored").operate(j::LinkPosition {
-        head: entry(9, 0),
-        instrument: end.instrument,
-        number: end.number,
-        firm: balance.firm,
-        account,
-        quantity: amount,
-        from_partition: end.from_partition,
-        to_partition: end.to_partition,
-    });
-    rig.case("applied").operate(end).linear_in(Instruments, "all phases are derived again");
-
+    move_instrument(rig, empty, balance);
     rig.case("passed on").operate(j::FundsRecall {
         balance,
         amount: Amount::MAX.wide(),
@@ -123,6 +89,44 @@ pub(super) fn entries(rig: &mut Rig, Roles { taker, empty, .. }: Roles) {
         to_account,
         ..transfer
     });
+}
+
+/// An instrument leaves, and returns with a position.
+fn move_instrument(rig: &mut Rig, empty: u32, balance: BalanceName) {
+    rig.operate(command!(PhaseSet { instrument: empty, phase: Phase::Closed }));
+    rig.case("away").operate(command!(InstrumentMove { instrument: empty, partition: 2_u8 }));
+    rig.linear_in(Accounts, "each can have a position");
+    rig.linear_in(Instruments, "the partitions of all former symbols are derived again");
+    rig.operate(command!(InstrumentMove { instrument: empty, partition: 1_u8 }));
+    let end = command!(LinkHandover {
+        head: entry(10, 0),
+        instrument: empty,
+        number: 2_u32,
+        from_partition: 2_u8,
+        to_partition: 1_u8
+    });
+    rig.case("stored").operate(j::LinkPosition {
+        head: entry(9, 0),
+        instrument: end.instrument,
+        number: end.number,
+        firm: balance.firm,
+        account: balance.account,
+        quantity: Amount::ONE.wide(),
+        from_partition: end.from_partition,
+        to_partition: end.to_partition,
+    });
+    rig.case("applied").operate(end).linear_in(Instruments, "all phases are derived again");
+}
+
+/// The head of an entry from partition 2.
+fn entry(number: u32, session: u32) -> CommandHead {
+    let mut head = CommandHead {
+        gateway: SECOND_PARTITION.into(),
+        session: session.into(),
+        ..CommandHead::ZERO
+    };
+    head.set_link_entry_number(number);
+    head
 }
 
 /// The slot of a `LinkReport` with its report.
