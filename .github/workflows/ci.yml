@@ -29,6 +29,13 @@ jobs:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
       - uses: Swatinem/rust-cache@98c8021b550208e191a6a3145459bfc9fb29c4c0 # v2.8.0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # `.ci/run` uses it to install MinIO, mdBook, Python 3.12 and Go.
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
+        with:
+          micromamba-version: 2.8.1-0
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
       - run: .ci/run
 
   # The fixtures were written on x86-64, and must replay to the same bytes and hashes.
@@ -71,8 +78,11 @@ jobs:
   package:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    # The C library of Debian 12 is the oldest that the packages then run with.
-    container: rust:1.95-bookworm
+    container:
+      # The C library of Debian 12 is the oldest that the packages then run with.
+      image: rust:1.95-bookworm
+      # Docker's default profile denies io_uring, which the training of the programs needs.
+      options: --security-opt seccomp=unconfined
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
       - uses: Swatinem/rust-cache@98c8021b550208e191a6a3145459bfc9fb29c4c0 # v2.8.0
