@@ -128,9 +128,7 @@ Resources:
             RESOURCE=Host$(hostname -I | sed -E 's/.*10\.42\.0\.1([1-4]).*/\1/')
             END
             for _ in {1..20}; do
-              apt-get update -qq &&
-                DEBIAN_FRONTEND=noninteractive apt-get install -y -qq -o DPkg::Lock::Timeout=600 awscli curl >/dev/null &&
-                aws s3 cp --region ${AWS::Region} s3://${Folder}/hosts/first-boot /root/first-boot && break
+              aws s3 cp --region ${AWS::Region} s3://${Folder}/hosts/first-boot /root/first-boot && break
               sleep 15
             done
             exec bash /root/first-boot

@@ -174,9 +174,7 @@ Resources:
             READ_KEY=${LogKey}
             END
             for _ in {1..20}; do
-              apt-get update -qq &&
-                DEBIAN_FRONTEND=noninteractive apt-get install -y -qq -o DPkg::Lock::Timeout=600 awscli curl >/dev/null &&
-                aws s3 cp --region ${AWS::Region} s3://${Files}/hosts/first-boot /root/first-boot && break
+              aws s3 cp --region ${AWS::Region} s3://${Files}/hosts/first-boot /root/first-boot && break
               sleep 15
             done
             exec bash /root/first-boot

@@ -74,8 +74,10 @@ def first_boot(stacks: Stacks) -> Iterator[str]:
                 yield f"{stack}.{name}: comes after the signal, which needs the volume"
     for name, one in each(stacks, "AWS::EC2::LaunchTemplate"):
         data = one["LaunchTemplateData"]
-        if "/hosts/first-boot" not in data["UserData"] or "DPkg::Lock::Timeout" not in data["UserData"]:
-            yield f"{name}: must wait for apt's lock, and run hosts/first-boot"
+        if "/hosts/first-boot" not in data["UserData"]:
+            yield f"{name}: must run hosts/first-boot"
+        if re.search(r"\bapt(-get)? ", data["UserData"]):
+            yield f"{name}: nothing reports a failure of apt before hosts/first-boot"
         is_graviton = stacks["core"].known["Architecture"] == "arm64"
         if not name.startswith("lab.") and ("g." in data["InstanceType"]) != is_graviton:  # `deploy` chooses a lab's.
             yield f"{name}: {data['InstanceType']} cannot run the package"
@@ -497,7 +499,7 @@ def lab(stacks: Stacks) -> Iterator[str]:
     data = template.resources("AWS::EC2::LaunchTemplate")["Template"]["LaunchTemplateData"]
     if data.get("InstanceInitiatedShutdownBehavior") != "terminate":
         yield "lab.Template: a host that has stopped keeps its volume"
-    if not re.search(r"(?s)enable --now[^\n]* portcullis-deadline.*apt-get", data["UserData"]):
+    if not re.search(r"(?s)enable --now[^\n]* portcullis-deadline.*aws s3 cp", data["UserData"]):
         yield "lab.Template: the deadline must be running before the first download"
     if "CidrIp" in str(template.resources("AWS::EC2::SecurityGroup", "AWS::EC2::SecurityGroupIngress")):
         yield "lab.Hosts: the sandbox accepts any password, so no port may be open"

@@ -123,6 +123,39 @@ class Configuration(unittest.TestCase):
         self.assertEqual(kafka["kafka_settings"]["security.protocol"], "sasl_ssl")
 
 
+class FirstBoot(unittest.TestCase):
+    def boot(self, failing: str) -> tuple[list[str], str]:
+        """The calls and the log of `first-boot` in a directory of stubs. Calls that match `failing` exit with 100."""
+        root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for folder in ("etc", "var/log", "var/lib/cloud/data", "usr/local/sbin"):
+            (root / folder).mkdir(parents=True)
+        settings = "ROLE=sandbox\nFILES=files\nSTACK=try\nRESOURCE=Host1\nAWS_DEFAULT_REGION=region\n"
+        (root / "etc/portcullis-aws.env").write_text(settings)
+        (root / "var/lib/cloud/data/instance-id").write_text("i-1")
+        stubs = root / "usr/local/sbin"
+        stub = f'#!/bin/sh\ncall="${{0##*/}} $*"\necho "$call" >>{root}/calls\n'
+        stub += f"case $call in {failing}) exit 100 ;; esac\n"
+        for name in ("apt-get", "aws", "curl", "dpkg", "portcullis-aws", "sleep", "systemctl"):
+            (stubs / name).write_text(stub)
+            (stubs / name).chmod(0o755)
+        script = (FOLDER / "hosts/first-boot").read_text()
+        script = re.sub(r"(?<=[\s=>])/(etc|root|run|usr|var)/", rf"{root}/\1/", script)
+        subprocess.run(["bash", "-c", script], env={"PATH": f"{stubs}:/usr/bin:/bin"}, capture_output=True, timeout=60)
+        return (root / "calls").read_text().splitlines(), (root / "var/log/portcullis-first-boot.log").read_text()
+
+    def test_a_missing_suite_is_only_a_warning(self) -> None:
+        calls, log = self.boot("apt-get?update*")
+        self.assertEqual(calls[0], "apt-get update -qq")
+        self.assertIn("portcullis-aws start", calls)
+        self.assertIn("warning: some package lists are not current", log)
+        self.assertRegex(calls[-1], "signal-resource .* SUCCESS")
+
+    def test_a_failed_installation_is_reported(self) -> None:
+        calls, _ = self.boot("apt-get*")
+        self.assertIn("s3://files/boot-logs/i-1.log", calls[-2])
+        self.assertRegex(calls[-1], "signal-resource .* FAILURE")
+
+
 class Metrics(unittest.TestCase):
     def histogram(self, *counts):
         bounds = zip(["0.001", "0.002", "0.004", "+Inf"], counts, strict=True)

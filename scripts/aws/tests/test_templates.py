@@ -30,7 +30,7 @@ FAULTS = [
     ),
     ("first_boot", "core", "    CreationPolicy: { ResourceSignal: { Timeout: PT55M } }\n", ""),
     ("first_boot", "records", "WaitOnResourceSignals: true", "WaitOnResourceSignals: false"),
-    ("first_boot", "second-region", "-o DPkg::Lock::Timeout=600", ""),
+    ("first_boot", "second-region", "aws s3 cp", "apt-get update && aws s3 cp"),
     ("first_boot", "records", "m7g.large, m7i.large", "m7i.large, m7i.large"),
     (
         "rollback",
