@@ -34,7 +34,7 @@ Parameters:
     Type: Number
     Default: 100000
     MinValue: 100
-    Description: Requests without an API key from one address in five minutes, above which the firewall blocks them
+    Description: Requests from one address in five minutes, above which the firewall blocks them
   Shield:
     Type: String
     Default: "no"
@@ -137,20 +137,6 @@ Resources:
             RateBasedStatement:
               AggregateKeyType: IP
               Limit: !Ref RequestLimit
-              ScopeDownStatement: # Not the signed requests
-                NotStatement:
-                  Statement:
-                    AndStatement:
-                      Statements:
-                        - SizeConstraintStatement:
-                            FieldToMatch: { SingleHeader: { Name: x-mbx-apikey } }
-                            ComparisonOperator: GT
-                            Size: 0
-                            TextTransformations: [{ Priority: 0, Type: NONE }]
-                        - RegexMatchStatement:
-                            FieldToMatch: { UriPath: {} }
-                            RegexString: ^/s?api/
-                            TextTransformations: [{ Priority: 0, Type: NONE }]
           VisibilityConfig: { SampledRequestsEnabled: true, CloudWatchMetricsEnabled: true, MetricName: rate }
         - Name: known-attackers
           Priority: 1

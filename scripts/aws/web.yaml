@@ -104,7 +104,7 @@ Parameters:
     Type: Number
     Default: 100000
     MinValue: 100
-    Description: Requests without an API key from one address in five minutes, above which the firewall blocks them. With Edge=yes, that stack's limit applies
+    Description: Requests from one address in five minutes, above which the firewall blocks them. With Edge=yes, that stack's limit applies
   Shield:
     Type: String
     Default: "no"
@@ -634,8 +634,8 @@ Resources:
       EndpointGroupRegion: !Ref AWS::Region
       EndpointConfigurations: [{ EndpointId: !Ref Balancer, ClientIPPreservationEnabled: true }]
 
-  # --- Guards. Signed requests skip the rate limit and the string rules, which could block a cancel. The gateway limits
-  # them by key, and invalid signatures by address (docs/web.md).
+  # --- Guards. The firewall cannot check an API key, so its rate limit counts all requests. Those with a key skip only
+  # the string rules, which could block a cancel.
 
   Firewall:
     Type: AWS::WAFv2::WebACL
@@ -673,20 +673,6 @@ Resources:
               RateBasedStatement:
                 AggregateKeyType: IP
                 Limit: !Ref RequestLimit
-                ScopeDownStatement: # Not the signed requests
-                  NotStatement:
-                    Statement:
-                      AndStatement:
-                        Statements:
-                          - SizeConstraintStatement:
-                              FieldToMatch: { SingleHeader: { Name: x-mbx-apikey } }
-                              ComparisonOperator: GT
-                              Size: 0
-                              TextTransformations: [{ Priority: 0, Type: NONE }]
-                          - RegexMatchStatement:
-                              FieldToMatch: { UriPath: {} }
-                              RegexString: ^/s?api/
-                              TextTransformations: [{ Priority: 0, Type: NONE }]
             VisibilityConfig: { SampledRequestsEnabled: true, CloudWatchMetricsEnabled: true, MetricName: rate }
         - Name: known-bad-addresses
           Priority: 1

@@ -373,7 +373,10 @@ def permissions(stacks: Stacks) -> Iterator[str]:
 
 
 def firewall(stacks: Stacks) -> Iterator[str]:
-    """Managed rules let the requests of trading bots pass: without User-Agent, or with a long query."""
+    """Managed rules let the requests of trading bots pass: without User-Agent, or with a long query.
+
+    The rate limit counts every request: anybody can send a header with an API key.
+    """
     (common,) = [
         group
         for rule in stacks["web"].resources("AWS::WAFv2::WebACL")["Firewall"]["Rules"]
@@ -387,7 +390,7 @@ def firewall(stacks: Stacks) -> Iterator[str]:
     for name, acl in each(stacks, "AWS::WAFv2::WebACL"):
         for rule in acl["Rules"]:
             ((kind, statement),) = rule["Statement"].items()
-            if kind == "RateBasedStatement" or statement == common:
+            if statement == common:
                 scope = statement.get("ScopeDownStatement")
                 for path in SIGNED_PATHS:
                     if not scope or matches(scope, path, "key"):
@@ -395,6 +398,8 @@ def firewall(stacks: Stacks) -> Iterator[str]:
                 if scope and not (matches(scope, SIGNED_PATHS[0], "") and matches(scope, "/", "key")):
                     yield f"{name}: {rule['Name']} skips requests that are not signed"
             if kind == "RateBasedStatement":
+                if "ScopeDownStatement" in statement:
+                    yield f"{name}: a client can avoid {rule['Name']}"
                 limits.append((name, int(statement["Limit"])))
     for name, limit in limits:
         if limit < (promised := unsigned_requests_in_five_minutes()):
