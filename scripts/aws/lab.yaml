@@ -12,9 +12,9 @@ Parameters:
   Hours: { Type: Number, Default: 2, MinValue: 0.5, Description: "Time after which each host terminates itself, from 0.5 to 72" }
   InstanceType:
     Type: String
-    Default: c7i.large
+    Default: c7i-flex.large
     AllowedPattern: "[a-z][a-z0-9-]*\\.[a-z0-9-]+"
-    Description: With at least 2 GiB of memory. For an arm64 package the default is c7g.large
+    Description: With at least 2 GiB of memory. For an arm64 package the default is t4g.small
   Image:
     Type: AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>
     Default: /aws/service/debian/release/12/latest/amd64

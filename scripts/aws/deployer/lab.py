@@ -18,7 +18,10 @@ from .parameters import Parameters
 from .stacks import Stack
 
 HOURS_MAX = 72
-TYPES = {"amd64": "c7i.large", "arm64": "c7g.large"}
+TYPES = {"amd64": "c7i-flex.large", "arm64": "t4g.small"}
+"""For one host. An account on the free plan can launch them."""
+CLUSTER_TYPES = {"amd64": "c7i.large", "arm64": "c7g.large"}
+"""Small types that can join a cluster placement group. They need the paid plan."""
 
 
 def launch(aws: Aws, name: str, given: Parameters, role: str, count: int = 1) -> Stack:
@@ -41,8 +44,9 @@ def launch(aws: Aws, name: str, given: Parameters, role: str, count: int = 1) ->
     prices.announce(aws, kind, count, hours)
     zone = choose_zone(aws, kind, architecture, count)
     if preflight.is_on():
-        smallest = TYPES[architecture]
+        smallest = small_type(architecture, count)
         hint = "" if kind == smallest else f"; with InstanceType={smallest} it would be {2 * count}"
+        preflight.plan(aws, kind, alternative=smallest if count == 1 else "")
         preflight.instances(aws, kind, count, hint=hint)
         if not before:
             preflight.networks(aws)
@@ -78,16 +82,21 @@ def is_running(aws: Aws, name: str, stack: Stack) -> bool:
     return all(provision.instance_state(aws, host.instance) == "running" for host in hosts(aws, name, stack))
 
 
+def small_type(architecture: str, count: int) -> str:
+    return TYPES[architecture] if count == 1 else CLUSTER_TYPES[architecture]
+
+
 def choose_zone(aws: Aws, kind: str, architecture: str, count: int) -> str:
     # Not a Local Zone, which has a longer name and other prices.
     if not (zones := [zone for zone in preflight.offering_zones(aws, kind) if zone[:-1] == aws.region]):
         raise Failure(f"{aws.region} does not offer {kind}\n  fix: name another InstanceType, or use another region")
     command = ["ec2", "describe-instance-types", "--filters", f"Name=instance-type,Values={kind}"]
     (facts,) = aws.json(*command)["InstanceTypes"]
+    fix = f"use {small_type(architecture, count)}, for example"
     if architecture.replace("amd64", "x86_64") not in facts["ProcessorInfo"]["SupportedArchitectures"]:
-        raise Failure(f"{kind} cannot run a package for {architecture}\n  fix: use {TYPES[architecture]}, for example")
+        raise Failure(f"{kind} cannot run a package for {architecture}\n  fix: {fix}")
     if count > 1 and "cluster" not in facts.get("PlacementGroupInfo", {}).get("SupportedStrategies", []):
-        raise Failure(f"{kind} cannot join a cluster placement group\n  fix: use {TYPES[architecture]}, for example")
+        raise Failure(f"{kind} cannot join a cluster placement group\n  fix: {fix}")
     return zones[0]
 
 

@@ -1,4 +1,4 @@
-"""Checks quotas, instance offerings and engine versions before a stack is created. Only reads from AWS.
+"""Checks the account's plan, quotas, offerings and engine versions before a stack is created. Only reads from AWS.
 
 A check that the caller has no permission for is skipped with a warning. `PREFLIGHT=no` skips all of them.
 """
@@ -57,6 +57,7 @@ def check(aws: Aws, name: str, values: Parameters, before: Stack | None) -> None
         had = nat_gateways(before.parameters) if before else 0
         addresses(aws, nat_gateways(values) - had)
         if not before:
+            plan(aws, core_type({"Size": "trial"}))
             networks(aws)
             vcpus(aws, SMALLEST_CORE_VCPUS, "the smallest core", "; `deploy try` needs only 2")
     elif before:
@@ -146,6 +147,23 @@ def offered(aws: Aws, kind: str, zones: list[str], needs_all: bool = True) -> No
         if missing and (needs_all or missing == zones):
             fix = f"use another size, or a network with ZoneIds of {', '.join(offering)}"
             raise Failure(f"{kind} is not offered in {', '.join(missing)}\n  fix: {fix}")
+
+
+def plan(aws: Aws, kind: str, alternative: str = "") -> None:
+    """An account on the free plan launches only the types that are eligible for the Free Tier."""
+    try:
+        state = aws.at("us-east-1").json_unless("ResourceNotFoundException", "freetier", "get-account-plan-state")
+    except AwsFailure as failure:  # An AWS CLI from before July 2025 lacks the command.
+        say(f"warning: not checked: the account's plan: {failure}")
+        return
+    if not state or state["accountPlanType"] != "FREE":
+        return
+    with unless_denied(f"whether the free plan allows {kind}"):
+        found = aws.json("ec2", "describe-instance-types", "--filters", f"Name=instance-type,Values={kind}")
+        if not any(one["FreeTierEligible"] for one in found["InstanceTypes"]):
+            fix = f"use InstanceType={alternative}" if alternative else "use `deploy try`"
+            problem = f"this account is on the free plan, which cannot launch {kind}"
+            raise Failure(f"{problem}\n  fix: upgrade it to the paid plan, or {fix}")
 
 
 def aurora(aws: Aws) -> None:

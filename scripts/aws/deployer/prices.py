@@ -4,7 +4,7 @@ import json
 
 from .cli import Aws, AwsFailure, say
 
-ESTIMATES = {"c7i.large": 0.0893, "c7g.large": 0.0725}
+ESTIMATES = {"c7i-flex.large": 0.0848, "t4g.small": 0.0168, "c7i.large": 0.0893, "c7g.large": 0.0725}
 """Dollars an hour in us-east-1 in 2025, for callers who cannot read the price list."""
 ADDRESS_AND_VOLUME = 0.005 + 20 * 0.08 / 730
 """A public IPv4 address and 20 GB of gp3, likewise."""

@@ -16,6 +16,7 @@ SEEN = set()
 """Service, operation and options of all calls, which `test_deploy.py` compares with the real CLI."""
 NEW_ACCOUNT = {"L-1216C47A": 5, "L-0263D0A3": 5, "L-F678F1CE": 5, "L-3032A538": 6}
 """Default quotas: vCPUs, Elastic IP addresses, VPCs and Fargate vCPUs."""
+FREE_TYPES = {"t3.micro", "t3.small", "t4g.micro", "t4g.small", "c7i-flex.large", "m7i-flex.large"}
 
 
 class Refused(Exception):
@@ -78,7 +79,7 @@ def options_of(words):
 
 def vcpus(kind):
     size = kind.partition(".")[2]
-    return 2 if size == "large" else 4 * int(size.removesuffix("xlarge") or 1)
+    return 2 if size in ("small", "large") else 4 * int(size.removesuffix("xlarge") or 1)
 
 
 class Cloud:
@@ -91,6 +92,8 @@ class Cloud:
         self.quotas, self.unoffered, self.other_instances = {"L-1216C47A": 256}, set(), []
         """Raised quotas. Zones and versions that AWS lacks. Instances that no stack has launched."""
         self.locked_buckets, self.receivers, self.association = set(), 0, "associated"
+        self.plan = "PAID"
+        """None for an account from before there were plans."""
 
     def execute(self, words, root=""):
         """`root`: where the caller's files are."""
@@ -479,7 +482,7 @@ class Cloud:
     def ec2_describe_instance_types(self, filters, **_):
         return {
             "InstanceTypes": [
-                {"InstanceType": kind, "VCpuInfo": {"DefaultVCpus": vcpus(kind)}}
+                {"InstanceType": kind, "FreeTierEligible": kind in FREE_TYPES, "VCpuInfo": {"DefaultVCpus": vcpus(kind)}}
                 | {"ProcessorInfo": {"SupportedArchitectures": ["arm64" if "g." in kind else "x86_64"]}}
                 | {"PlacementGroupInfo": {"SupportedStrategies": ["spread"] + ["cluster"] * (kind[0] != "t")}}
                 for kind in filters.partition("Values=")[2].split(",")
@@ -497,6 +500,12 @@ class Cloud:
     def kafka_list_kafka_versions(self, **_):
         status = "DEPRECATED" if "kafka" in self.unoffered else "ACTIVE"
         return {"KafkaVersions": [{"Version": "3.8.x", "Status": status}, {"Version": "3.9.x", "Status": "ACTIVE"}]}
+
+    def freetier_get_account_plan_state(self, **_: str) -> dict[str, str]:
+        assert self.region == "us-east-1", "only this region has the API"
+        if not self.plan:
+            raise Refused("(ResourceNotFoundException)")
+        return {"accountPlanType": self.plan}
 
     def pricing_get_products(self, **_):
         assert self.region == "us-east-1", "few regions have this API"

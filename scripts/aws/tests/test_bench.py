@@ -98,7 +98,7 @@ class Bench(test_deploy.Case):
         for options, reason in {
             "": "2 × c7i.2xlarge needs 16",
             "InstanceType=c9.large": "does not offer c9.large",
-            "InstanceType=t3.large": "cluster placement group",
+            "InstanceType=t3.large": "cluster placement group\n  fix: use c7i.large",
             "Venues=2": "matches 1|3",
             "Rates=1;reboot": "Rates=1;reboot is invalid",
             "Round=1": "write Rounds",

@@ -16,7 +16,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from cloud import ACCOUNT, SEEN, Cloud, Exports
+from cloud import ACCOUNT, FREE_TYPES, SEEN, Cloud, Exports
 from deployer import declarations, parameters, venue_file
 from deployer.cli import Aws
 from deployer.main import STACKS, main
@@ -597,18 +597,41 @@ class Try(Case):
     def test_it_fits_a_new_account_and_prints_its_cost_first(self):
         cloud = Cloud(Model())
         cloud.quotas.clear()
-        cloud.unoffered.add(("c7i.large", "a"))
+        cloud.unoffered.add(("c7i-flex.large", "a"))
         output = deploy(cloud, "try Hours=3")
-        self.assertTrue(output.startswith("1 × c7i.large: about $0.11 an hour, $0.33 for 3 hours"), output)
+        self.assertTrue(output.startswith("1 × c7i-flex.large: about $0.11 an hour, $0.33 for 3 hours"), output)
         self.assertIn(f"--target {host(cloud, '1', 'try').id} --document-name AWS-StartPortForwardingSession", output)
         values = stack(cloud, "try").parameters
         self.assertAlmostEqual(int(values["Deadline"]), time.time() + 3 * 3600, delta=600)
         self.assertEqual((values["HostZone"], len(cloud.instances), cloud.secrets), (f"{FIRST}b", 1, {}))
 
+    def test_the_defaults_work_on_the_free_plan(self) -> None:
+        for architecture in ("amd64", "arm64"):
+            cloud = Cloud(Model())
+            cloud.plan = "FREE"
+            deploy(cloud, "try", PACKAGE=package(architecture=architecture))
+            self.assertIn(host(cloud, "1", "try").type, FREE_TYPES)
+
+    def test_what_the_free_plan_cannot_launch_changes_nothing(self) -> None:
+        cloud = Cloud(Model())
+        cloud.plan = "FREE"
+        for command, reason in {
+            "try InstanceType=c7i.large": "paid plan, or use InstanceType=c7i-flex.large",
+            "bench InstanceType=c7i.large": "free plan, which cannot launch c7i.large",
+            "network": "free plan, which cannot launch c7i.xlarge",
+        }.items():
+            with self.subTest(command):
+                self.assert_refused(cloud, command, reason)
+
+    def test_an_account_without_a_plan_launches_any_type(self) -> None:
+        cloud = Cloud(Model())
+        cloud.plan = None
+        self.assertNotIn("warning", deploy(cloud, "try InstanceType=c7i.large"))
+
     def test_without_the_price_list_it_prints_an_estimate(self):
         cloud = Cloud(Model())
         output = deploy(cloud, "try", execute=Faulty(cloud, 2, "refused"))
-        self.assertIn("about $0.10 an hour, $0.19 for 2 hours (an estimate for us-east-1)", output)
+        self.assertIn("about $0.09 an hour, $0.18 for 2 hours (an estimate for us-east-1)", output)
 
     def test_a_running_host_is_only_shown_and_can_be_deleted(self):
         cloud = after("try")
@@ -623,7 +646,7 @@ class Try(Case):
         before = dict(cloud.buckets[BUCKET])
         deploy(cloud, "try", PACKAGE=package(architecture="arm64"))
         self.assertEqual({key: one for key, one in cloud.buckets[BUCKET].items() if key[:4] != "try/"}, before)
-        self.assertEqual(host(cloud, "1", "try").type, "c7g.large")
+        self.assertEqual(host(cloud, "1", "try").type, "t4g.small")
 
     def test_what_cannot_work_changes_nothing(self):
         for options, reason in {
@@ -631,7 +654,7 @@ class Try(Case):
             "Hours=0": "at least 0.5",
             "Deadline=0": "deploy sets Deadline",
             "InstanceType=c7g.large": "cannot run a package for amd64",
-            "InstanceType=c7i.2xlarge": "needs 8; with InstanceType=c7i.large it would be 2",
+            "InstanceType=c7i.2xlarge": "needs 8; with InstanceType=c7i-flex.large it would be 2",
             "InstanceType=c9.large": "does not offer c9.large",
         }.items():
             with self.subTest(options):
