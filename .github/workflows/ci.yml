@@ -24,8 +24,15 @@ jobs:
     # Debian 12, where `.ci/run` installs what it needs. Its networks and faults need privileges.
     container:
       image: rust:1.95-bookworm
-      options: --privileged --shm-size=12g
+      # Without --init, process 1 reaps no orphans, and a killed one would seem to live on.
+      options: --init --privileged --shm-size=12g
+      volumes:
+        - /usr/local/lib/android:/unused/android
+        - /usr/share/dotnet:/unused/dotnet
     steps:
+      # A runner promises 14 GB, which is too little for the builds and the tools.
+      - name: Free disk space
+        run: find /unused -mindepth 2 -delete && df -h .
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
       - uses: Swatinem/rust-cache@98c8021b550208e191a6a3145459bfc9fb29c4c0 # v2.8.0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -76,8 +83,15 @@ jobs:
           "$tools/bin/cargo-deny" --locked --workspace check --config .deny.toml advisories
 
   package:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    name: package (${{ matrix.architecture }})
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
     container:
       # The C library of Debian 12 is the oldest that the packages then run with.
       image: rust:1.95-bookworm
@@ -92,14 +106,26 @@ jobs:
       - run: scripts/package
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
-          name: packages
+          name: packages-${{ matrix.architecture }}
           path: target/packages/
+          if-no-files-found: error
 
   image:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    name: image (${{ matrix.architecture }})
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      # The Arm runner has neither.
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq buildah podman
+      - name: Install the Rust that builds the packages
+        run: rustup toolchain install --profile minimal 1.95 && rustup default 1.95
       - uses: Swatinem/rust-cache@98c8021b550208e191a6a3145459bfc9fb29c4c0 # v2.8.0
       - run: scripts/image
       - name: The image runs a sandbox
@@ -109,5 +135,6 @@ jobs:
           curl -fsS --retry 5 --retry-all-errors -H "Authorization: Bearer ci-sandbox-token" http://127.0.0.1:9004/status
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
-          name: image
+          name: images-${{ matrix.architecture }}
           path: target/packages/*.oci.tar
+          if-no-files-found: error

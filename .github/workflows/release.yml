@@ -41,17 +41,20 @@ jobs:
         with:
           merge-multiple: true
       # Set the repository variable CONTAINER_REGISTRY to the host name of GitHub's container registry.
-      - name: Push the images
+      - name: Push the images, with one tag for both architectures
         if: vars.CONTAINER_REGISTRY != ''
         env:
           REGISTRY: ${{ vars.CONTAINER_REGISTRY }}
         run: |
           version=${GITHUB_REF_NAME#v}
-          skopeo login --username "$GITHUB_ACTOR" --password-stdin "$REGISTRY" <<<"$GH_TOKEN"
+          buildah login --username "$GITHUB_ACTOR" --password-stdin "$REGISTRY" <<<"$GH_TOKEN"
           for name in portcullis portcullis-web; do
-            skopeo copy "oci-archive:$name-$version.oci.tar" "docker://$REGISTRY/${GITHUB_REPOSITORY_OWNER,,}/$name:$version"
+            buildah manifest create "$name"
+            buildah manifest add "$name" "oci-archive:$name-$version.oci.tar"
+            buildah manifest add "$name" "oci-archive:$name-$version-arm64.oci.tar"
+            buildah manifest push --all "$name" "docker://$REGISTRY/${GITHUB_REPOSITORY_OWNER,,}/$name:$version"
           done
-      - name: Create the release with the Debian package, the tarball, the wheel and the images
+      - name: Create the release with the Debian packages, the tarballs, the wheels and the images
         run: |
           files=(portcullis*.deb portcullis*.tar.zst portcullis*.whl portcullis*.oci.tar)
           sha256sum "${files[@]}" >SHA256SUMS
